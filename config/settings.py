@@ -8,6 +8,7 @@ import contextlib
 import json
 import math
 import os
+import re
 import secrets
 import warnings
 from datetime import timedelta
@@ -437,6 +438,9 @@ CHANNEL_KEY_PREFIX = env.str("ASSIZE_CHANNEL_KEY_PREFIX", "bencher_runner_")
 CHANNEL_MAX_BYTES = channel_max_bytes()
 # ASSIZE_METRICS_TOKEN: the bearer token for /metrics, which is off without one.
 METRICS_TOKEN = os.environ.get("ASSIZE_METRICS_TOKEN", "").strip()
+# ASSIZE_ALERT_URLS: where alerts go, as addresses of Apprise. An address can hold commas, so only one before a scheme separates.
+_alert_urls = os.environ.get("ASSIZE_ALERT_URLS", "").strip(", \t\r\n")
+ALERT_URLS = re.split(r"[\s,]+(?=[A-Za-z][A-Za-z0-9+.-]*://)", _alert_urls) if _alert_urls else []
 # ASSIZE_PUBLIC_URL: how runners and teams reach this server, such as https://judge.example; else what each request says.
 PUBLIC_URL = env.str("ASSIZE_PUBLIC_URL", "").rstrip("/")
 

@@ -9,7 +9,6 @@ from config.shared.admin.side_bar import MENU, Group, MenuEntry
 from config.shared.contests import ANSWERS
 from config.shared.registry import COMPANIONS, METRICS, PANELS, SERVICES, WARM_UP, Panel
 from contests.admin.answers import WithContests
-from contests.admin.overview.waits import alarms_of_contests
 from contests.models import Activity, Assignment, Operator, Organization, PersonalTime
 from contests.models.options import is_class
 from contests.models.practice import is_only_practice
@@ -20,7 +19,6 @@ from contests.serving.service import OpenPages
 from contests.tasks import supervisor
 from contests.tasks.metrics import TaskCollector
 from contests.visibility import JURY
-from judging.admin.dashboard import ALARMS
 from judging.health.fleets import AWAITED_POOLS
 from judging.models import Problem, ProblemVersion, Submission, Verification
 
@@ -30,7 +28,6 @@ if not settings.FOR_RUNNERS:
 SERVICES.add(OpenPages)
 WARM_UP.add(read_running_contests)
 METRICS.add(TaskCollector())
-ALARMS.add(alarms_of_contests)
 AWAITED_POOLS.add(awaited_pools)
 
 PANELS.add(Panel("operators/pool", "operators/contest/in_pool.html"))

@@ -1,12 +1,18 @@
 """What a contest's overview tells its director: matters that need a person, and the lines of its checklists."""
 
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 from datetime import datetime
+from typing import TYPE_CHECKING
 
 from django.utils.safestring import SafeString
 
+from config.shared.hooks import StartupHook
 from contests.models import Activity
-from judging.health.alerts import Mend
+from judging.health.alerts import Alert, Mend
+
+if TYPE_CHECKING:
+    from django_stubs_ext import StrOrPromise
 
 DONE, TO_DO, WRONG, BUSY, WARNING = "done", "to do", "wrong", "busy", "warning"
 ICONS = {WARNING: "warning", DONE: "check_circle", TO_DO: "radio_button_unchecked", WRONG: "error", BUSY: "sync"}
@@ -62,6 +68,25 @@ class Trouble:
     bold: str
     rest: str
     mend: Mend
-    address: str
+    address: "StrOrPromise"
     where: Activity | None = None
     red: bool = False
+
+
+TROUBLES = StartupHook[Callable[[Activity | None, datetime], Iterable[Trouble]]]()
+"""Each finds the faults of a feature's own jobs, in one contest or in all.
+
+The alerts include them, and `reap` reads those. So add to it in `startup.py`, with lazy addresses.
+"""
+
+
+def troubles_of(contest: Activity | None, now: datetime) -> list[Trouble]:
+    return [trouble for find in TROUBLES for trouble in find(contest, now)]
+
+
+def alerts_of_contests(now: datetime) -> Iterator[Alert]:
+    for trouble in troubles_of(None, now):
+        key, words = f"trouble {trouble.matter}", trouble.bold
+        if trouble.where is not None:
+            key, words = f"{key} {trouble.where.id}", f"{trouble.where}: {words}"
+        yield Alert(key, words, trouble.rest, trouble.mend, red=trouble.red, address=trouble.address)

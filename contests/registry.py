@@ -20,7 +20,8 @@ from django.http import HttpRequest
 from config.shared.admin.side_bar import Mark
 from config.shared.hooks import Hook
 from contests.lines import LineNotes
-from contests.matters import Check, Matter, Trouble
+from contests.matters import TROUBLES as TROUBLES  # noqa: PLC0414 - features find it here too
+from contests.matters import Check, Matter
 from contests.models import Activity, ContestSubmission, Participant, Publication
 from judging.models import ProblemVersion
 
@@ -50,9 +51,6 @@ CONTEST_MENU = Hook[ContestPage]()
 
 MATTERS = Hook[Callable[[Activity, datetime], Iterable[Matter]]]()
 """What needs a person, for a contest's overview."""
-
-TROUBLES = Hook[Callable[[Activity | None, datetime], Iterable[Trouble]]]()
-"""Faults of one contest for its overview, or of all contests for Health."""
 
 FINAL_CHECKS: Hook[Callable[[Viewer], Iterable[Check]]] = Hook()
 """What is left to do after the end."""

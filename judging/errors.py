@@ -157,6 +157,12 @@ class ServerMaintenance(Refusal, code="server.maintenance", status=HTTPStatus.SE
     retry_after = 30
 
 
+class JudgingStopped(Refusal, code="judging.stopped", status=HTTPStatus.SERVICE_UNAVAILABLE):
+    """A running contest cannot be judged."""
+
+    retry_after = 30
+
+
 class ServerStopping(Refusal, code="server.stopping", status=HTTPStatus.SERVICE_UNAVAILABLE):
     """The server is stopping and cut this request off. It may have taken effect or not; send it again."""
 

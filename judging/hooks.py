@@ -1,12 +1,21 @@
 """What the queue adds to the operators' site."""
 
+from django.conf import settings
+
 from config.shared.admin.side_bar import MENU, Group, MenuEntry
+from config.shared.registry import COMPANIONS
+from judging.admin.dashboard import health_mark
+from judging.health.watch import Watcher
 from judging.models import Delivery, Installation, Job, Lane, LedgerRecord
+
+# The runners' own server leaves this to the site and to cron.
+if not settings.FOR_RUNNERS:
+    COMPANIONS.add(Watcher())
 
 MENU.add(MenuEntry(Group.JUDGING, 30, "Jobs", "gavel", Job))
 MENU.add(MenuEntry(Group.JUDGING, 40, "Leases", "timer", Delivery))
 MENU.add(MenuEntry(Group.JUDGING, 50, "Reaper", "cleaning_services", Installation, route="reaper"))
-MENU.add(MenuEntry(Group.JUDGING, 60, "Health", "monitoring", Job, route="health"))
+MENU.add(MenuEntry(Group.JUDGING, 60, "Health", "monitoring", Job, route="health", mark=health_mark))
 MENU.add(MenuEntry(Group.ADVANCED, 10, "Queues", "alt_route", Lane))
 MENU.add(MenuEntry(Group.ADVANCED, 30, "Audit log", "receipt_long", LedgerRecord))
 MENU.add(MenuEntry(Group.ADVANCED, 200, "Maintenance", "build", Installation))

@@ -2,6 +2,7 @@
 
 import re
 import unicodedata
+from collections.abc import Iterable
 from datetime import UTC, datetime
 from uuid import UUID
 
@@ -66,3 +67,13 @@ _WITH_DIGITS = len("2026-03-01T09:00:07.120331+00:00")
 """Without, a time of a whole second has none. Twice as fast as asking for them always; an audit asks a lot."""
 _latest: list[tuple[datetime | None, str]] = [(None, "")]
 """The last one asked for: a record's time is written in the record and in the row it leaves. One entry, set at once."""
+
+
+def listed(names: Iterable[str], *, most: int = 5) -> str:
+    """Return "A, B and C", each name once. More than `most` are counted."""
+    words = list(dict.fromkeys(names))
+    if len(words) > most:
+        words = [*words[:most], f"{len(words) - most} more"]
+    if len(words) < 2:
+        return "".join(words)
+    return f"{', '.join(words[:-1])} and {words[-1]}"

@@ -15,7 +15,7 @@ from runners.agent.packages.generations import LANGUAGES_1
 
 def abilities(product: str, version: str, machine: str) -> dict[str, Any]:
     """Return the columns of a runner that follow from its registration. `machine` is JSON or empty."""
-    listed = _document(machine).get("languages")
+    listed = machine_document(machine).get("languages")
     words = {word.lower() for word in listed if isinstance(word, str) and word.isprintable()} if isinstance(listed, list) else set()
     generation = _generation(version, words) if product == PRODUCT else None
     if not words and not (generation and listed == []):
@@ -28,13 +28,14 @@ def features(generation: int | None, machine: str) -> list[str] | None:
     """Return the features that our runner declares, or else those of its generation. None for other makers' runners, which get any job."""
     if generation is None:
         return None
-    declared = _document(machine).get("features")
+    declared = machine_document(machine).get("features")
     if not isinstance(declared, list):
         return sorted(features_of_generation(generation))
     return sorted({word for word in declared if isinstance(word, str) and word.isprintable()})
 
 
-def _document(machine: str) -> dict[str, Any]:
+def machine_document(machine: str) -> dict[str, Any]:
+    """Return a runner's `machine`, which is JSON or empty, as an object."""
     described = json.loads(machine) if machine else None
     return described if isinstance(described, dict) else {}
 

@@ -144,6 +144,39 @@ class Runner(models.Model):
     max_members = models.IntegerField(null=True, editable=False)
     joined_at = models.DateTimeField(null=True, editable=False)
     member_due_at = models.DateTimeField(null=True, editable=False)
+    paused_alone = models.BooleanField(
+        default=False,
+        db_default=False,
+        editable=False,
+        help_text="A member has a pause of its own, which outlasts its fleet's.",
+    )
+    fault = models.TextField(
+        default="",
+        db_default="",
+        editable=False,
+        help_text="Why its machine cannot judge. While there is one, the runner is unwell and gets no job.",
+    )
+    broken_languages = models.JSONField(
+        default=dict,
+        db_default={},
+        editable=False,
+        help_text="Why each of them fails, by the language's id.",
+    )
+    withdrawn = ArrayField(
+        models.TextField(),
+        default=list,
+        db_default=[],
+        editable=False,
+        help_text="The names of its broken languages, and the versions of problems that need one.",
+    )
+    versions = models.JSONField(
+        default=dict,
+        db_default={},
+        editable=False,
+        help_text="The version of each language's compiler.",
+    )
+    workers = models.IntegerField(default=1, db_default=1, editable=False, help_text="Jobs at a time.")
+    speed_ms = models.FloatField(null=True, editable=False, help_text="CPU time of a fixed program.")
 
     class Meta:
         verbose_name = "runner"

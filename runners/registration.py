@@ -11,8 +11,9 @@ from django.db import IntegrityError, transaction
 
 from config.shared.database import Clock
 from runners import keys
-from runners.abilities import abilities, features
+from runners.abilities import abilities, features, machine_document
 from runners.authentication import spend
+from runners.condition import condition
 from runners.errors import KeyLength, KeyMalformed, RunnerRevoked, SignatureWrong, TagsCount, TagsLength, TagsMalformed
 from runners.models import DEFAULT_POOL, Pool, Runner, RunnerState, Transport
 
@@ -89,7 +90,8 @@ class Introduction:
 def _abilities(product: str, version: str, machine: str) -> dict[str, Any]:
     """Return all columns that follow from a registration. A released migration writes those of `abilities`, so it cannot get more."""
     columns = abilities(product, version, machine)
-    return {**columns, "features": features(columns["generation"], machine)}
+    columns["features"] = features(columns["generation"], machine)
+    return columns | condition(machine_document(machine))
 
 
 def register(said: Introduction) -> Runner:
@@ -107,6 +109,15 @@ def register(said: Introduction) -> Runner:
     return _refresh(said, raw, identity)
 
 
+def describe(runner: UUID, machine: str) -> bool:
+    """Replace what a runner has said of its machine. Return whether that is news."""
+    outdated = Runner.objects.filter(id=runner).exclude(machine=machine)
+    found = outdated.values_list("product", "version").first()
+    if found is None:
+        return False
+    return bool(outdated.update(machine=machine, **_abilities(*found, machine)))
+
+
 def note_second_generation(runner: Runner) -> bool:
     """Note that a runner made a call which the first generation of ours does not know. Return whether that is news."""
     if runner.generation != 1:
@@ -119,6 +130,8 @@ def approve(runner: UUID) -> bool:
     """Pending becomes approved; whether the runner is approved now. A revoked one never is."""
     pending = Runner.objects.filter(id=runner, state=RunnerState.PENDING)
     if pending.update(state=RunnerState.APPROVED, approved_at=Clock()):
+        # Only now, because anybody can register a key with any tags.
+        note_pools(Runner.objects.values_list("tags", flat=True).get(id=runner))
         return True
     return Runner.objects.filter(id=runner, state=RunnerState.APPROVED).exists()
 
@@ -140,7 +153,7 @@ def _enrol(said: Introduction, raw: bytes, identity: str) -> Runner | None:
     try:
         with transaction.atomic():
             created = Runner.objects.create(fingerprint=identity, public_key=raw, tags=tags, **said.refreshed())
-            note_pools(tags)
+            note_pools(())
     except IntegrityError:
         return None
     return Runner.objects.get(id=created.id)

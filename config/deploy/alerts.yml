@@ -20,6 +20,15 @@ groups:
           summary: A server or its database does not answer.
           description: Run `assize doctor` on {{ $labels.instance }}.
 
+      - alert: AssizeContestStopped
+        expr: max without (instance) (assize_contest_stopped) == 1 unless on (job) assize_maintenance == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: A running contest cannot be judged.
+          description: The page Health says why.
+
       - alert: AssizePoolWithoutRunners
         expr: >-
           max without (instance) (assize_queue_length) > 0 and max without (instance) (assize_pool_runners) == 0

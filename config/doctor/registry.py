@@ -8,7 +8,7 @@ from django.core import checks
 from django.core.checks.registry import CheckRegistry
 from django.templatetags.static import static
 
-from config.doctor import database, proxy, storage, tasks
+from config.doctor import database, judging, proxy, storage, tasks
 
 Check = Callable[[], Iterable[checks.CheckMessage]]
 
@@ -41,6 +41,7 @@ CHECKS: dict[str, Check] = {
     "tasks": tasks.check_tasks,
     "reaper": database.check_reaper,
     "audit": database.check_audit,
+    "judging": judging.check_judging,
     "backup": storage.check_backup,
 }
 REQUIRES = {
@@ -52,6 +53,7 @@ REQUIRES = {
     "tasks": {"migrations"},
     "reaper": {"migrations"},
     "audit": {"migrations"},
+    "judging": {"migrations"},
     "backup": {"storage"},
 }
 """A check is skipped when one that it requires has found an error, or was skipped."""

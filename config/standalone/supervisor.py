@@ -17,6 +17,7 @@ from config.admin_site import first_administrator
 from config.backup import handover
 from config.shared.accounts import demo_passwords
 from config.shared.errors import Refusal
+from config.standalone.alert_watch import AlertWatch
 from config.standalone.disk_watch import DiskWatch
 from config.standalone.local_runner import LocalRunner, runner_of
 from config.standalone.logs import cut_if_long
@@ -48,6 +49,7 @@ class Supervisor:
         self._listener = listener
         self._say = say
         self._disk = DiskWatch(data, say)
+        self._alerts = AlertWatch(say)
         self._parts: list[Part | PeriodicJobs] = []
         self._trouble: set[str] = set()
 
@@ -195,7 +197,7 @@ class Supervisor:
 
     def _check(self) -> None:
         """Look after every part. Trouble that lasts is said once."""
-        checks: list[Callable[[], None]] = [self._check_database]
+        checks: list[Callable[[], None]] = [self._check_database, self._alerts.check]
         for part in self._parts:
             # On a full disk the periodic jobs could only fail. They stay due until there is room.
             must_wait = self._disk.is_full and isinstance(part, PeriodicJobs)

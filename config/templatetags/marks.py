@@ -10,6 +10,7 @@ from django.utils.html import format_html
 from django.utils.safestring import SafeString
 
 from config.shared.admin import html
+from config.shared.admin.side_bar import MENU
 from config.shared.contests import contests
 from judging.files.file_responses import shown
 from judging.markup import pieces
@@ -41,6 +42,15 @@ def link(context: template.Context, row: Model | None, text: object = None) -> S
 @register.simple_tag(takes_context=True)
 def job_link(context: template.Context, job: Job) -> SafeString:
     return link(context, job, pieces.job_name(job))
+
+
+@register.simple_tag(takes_context=True)
+def title_mark(context: template.Context) -> str:
+    """Return what stands before a page's title while there are alerts, so that its tab shows them."""
+    request = context.get("request")
+    health = next(entry for entry in MENU if entry.route == "health")
+    mark = health.mark(request) if health.mark and request else None
+    return f"({mark.text}) " if mark and mark.text else ""
 
 
 @register.simple_tag

@@ -5,7 +5,6 @@ from collections.abc import Collection
 from config.shared.registry import PANELS, Panel
 from contests.importing.admin.conversions import conversion_matters
 from contests.importing.admin.drop_matters import drop_matters, incoming
-from contests.importing.admin.troubles import troubles
 from contests.importing.generating.status import generating_of
 from contests.models import DropCandidate, Participant
 from contests.registry import (
@@ -13,7 +12,6 @@ from contests.registry import (
     GENERATING,
     INCOMING,
     MATTERS,
-    TROUBLES,
     Erasing,
 )
 
@@ -38,5 +36,4 @@ INCOMING.add(incoming)
 GENERATING.add(generating_of)
 MATTERS.add(conversion_matters)
 MATTERS.add(drop_matters)
-TROUBLES.add(troubles)
 ERASING.add(Erasing(with_teams=_forget_effects))

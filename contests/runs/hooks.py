@@ -6,13 +6,11 @@ from config.shared.registry import PANELS, Panel
 from contests.registry import (
     ERASING,
     SETTINGS,
-    TROUBLES,
     Erasing,
 )
 from contests.runs.erase import erase_runs, erase_runs_in, threads_of_runs
 from contests.runs.settings import RunOptions
 from contests.runs.site.form import panel_facts
-from contests.runs.troubles import troubles
 
 
 def _threads(team: UUID) -> list[UUID]:
@@ -22,5 +20,4 @@ def _threads(team: UUID) -> list[UUID]:
 PANELS.add(Panel("site/beside submit", "runs/run_button.html", panel_facts))
 PANELS.add(Panel("site/submit form", "runs/run.html", panel_facts))
 SETTINGS.add(RunOptions)
-TROUBLES.add(troubles)
 ERASING.add(Erasing("runs", withdraw=erase_runs, before_reset=erase_runs_in, threads=_threads))

@@ -1,6 +1,8 @@
 """The app's periodic work. Every command imports this, so keep it light."""
 
 from config.shared.registry import PERIODIC, Every, JobsRemoved, Periodic
+from contests.matters import TROUBLES
+from contests.runs.troubles import troubles
 from contests.runs.upkeep import cancel_waiting, prune_runs, prune_some_runs
 
 
@@ -11,3 +13,4 @@ def _prune() -> JobsRemoved:
 PERIODIC.add(Periodic(Every.SWEEP, cancel_waiting))
 PERIODIC.add(Periodic(Every.SWEEP, prune_some_runs))
 PERIODIC.add(Periodic(Every.DAY, _prune))
+TROUBLES.add(troubles)

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from datetime import datetime, timedelta
 
 from django.db.models import F, Q, QuerySet
-from django.urls import reverse
+from django.urls import reverse_lazy
 
 from contests.access import ended_now
 from contests.matters import Trouble
@@ -40,7 +40,7 @@ def _without_runs(problems: QuerySet[Assignment]) -> Iterator[Trouble]:
     contests = {task.lane_id: task.round.activity for task in offered[:MOST]}
     for contest in dict.fromkeys(contests[lane] for lane in lanes_without_runs(list(contests))):
         rest = "No runner that answers can take runs. Upgrade Assize on one, or switch runs off in the settings."
-        address = reverse("admin:runners_runner_changelist")
+        address = reverse_lazy("admin:runners_runner_changelist")
         yield Trouble("no runs", "Nobody can run a program.", rest, Mend.RUNNERS, address, contest)
 
 
@@ -53,7 +53,7 @@ def _of_runs(runs: QuerySet[Job], contest: Activity | None) -> Iterator[Trouble]
     def trouble(state: JobState, what: str, rest: str) -> Trouble:
         listed = {"runs": str(contest.id) if contest else "all", "state__exact": state.value}
         bold = f"{'At least ' if len(ended) == MOST else ''}{many(counts[state], 'run')} {what} in the last hour."
-        return Trouble(f"runs {state}", bold, rest, Mend.JOBS, reverse("admin:judging_job_changelist", query=listed))
+        return Trouble(f"runs {state}", bold, rest, Mend.JOBS, reverse_lazy("admin:judging_job_changelist", query=listed))
 
     if counts[JobState.CANCELLED]:
         yield trouble(JobState.CANCELLED, "cancelled", "No runner was free in time. Start another runner.")

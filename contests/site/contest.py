@@ -13,6 +13,7 @@ from django.views.decorators.http import require_http_methods, require_POST, req
 
 from config.shared.pages.refusals import is_passing, unsent, words_for_teams
 from contests.errors import WindowClosed
+from contests.pools.compiler_versions import compiler_versions
 from contests.problems.offered import offered
 from contests.schedule import practice
 from contests.schedule.store import start_window
@@ -123,7 +124,8 @@ def _after(slug: str, form: SubmitForm) -> str:
 def languages(request: HttpRequest, slug: str) -> HttpResponse:
     """Show how programs are compiled and run."""
     viewer = viewer_of(request, slug)
-    shown = [(language, *commands(language)) for language in offered(viewer.contest)]
+    versions = compiler_versions(viewer.contest)
+    shown = [(language, versions.get(language.id), *commands(language)) for language in offered(viewer.contest)]
     context = {"commands": shown, "most": settings.LIMITS.submission_bytes // 1000}
     return render(request, "site/languages.html", context | viewer.page_facts)
 

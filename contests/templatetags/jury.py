@@ -29,4 +29,4 @@ def joining_address(context: template.Context) -> str:
 def fresh_marks() -> str:
     """Return the selectors of the side bar's marks, which a page takes from each of its refreshes."""
     routes = {page.route for page in CONTEST_MENU if page.mark}
-    return ",".join(f"#mark-{name}" for name in [*sorted(routes), "runners_runner"])
+    return ",".join(f"#mark-{name}" for name in [*sorted(routes), "runners_runner", "health"])

@@ -18,6 +18,7 @@ from config.shared.admin.filters import MomentFilter
 from config.shared.database import Clock
 from judging import queue
 from judging.admin.filters import HeldBy
+from judging.admin.given_up import GivenUp
 from judging.admin.priorities import Prioritising, is_open
 from judging.admin.timeline import history_of
 from judging.health import waits
@@ -52,7 +53,7 @@ class Returning(Note, EndingLease):
 
 
 @admin.register(Job)
-class JobPages(Prioritising):
+class JobPages(Prioritising, GivenUp):
     """Every attempt at judging a submission."""
 
     change_form_template = "operators/queue/job.html"

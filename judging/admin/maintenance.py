@@ -15,12 +15,19 @@ from config.shared.admin.base import Watched
 from config.shared.admin.html import spoken
 from config.shared.database import Clock
 from judging import queue
-from judging.health import queries
+from judging.errors import Refusal
+from judging.health import queries, receivers
 from judging.models import Installation, Job, Maintenance
 from judging.rules.states import JobState
-from judging.text import many
+from judging.text import listed, many
 
 MAINTAIN = "judging.maintain_installation"
+ELSEWHERE = ("sweep_now", "test_alerts")
+"""These buttons are on the pages Reaper and Health."""
+
+
+class AlertNotSent(Refusal, code="alert.notSent"):
+    """A receiver did not take the message."""
 
 
 class Draining(Reason):
@@ -50,14 +57,14 @@ def _is(*levels: Maintenance) -> Any:
 class InstallationPages(Watched):
     """One page about one row."""
 
-    actions_list = ["drain", "close", "reopen", "external_on", "external_off", "sweep_now"]
+    actions_list = ["drain", "close", "reopen", "external_on", "external_off", *ELSEWHERE]
 
     def subject(self, request: HttpRequest) -> Installation:
         return Installation.read()
 
     def get_actions_list(self, request: HttpRequest) -> list[Any]:
-        """Return the switches that would change something. The reaper's button is on its own page."""
-        switches = [action for action in super().get_actions_list(request) if action.method.__name__ != "sweep_now"]
+        """Return the switches that would change something."""
+        switches = [action for action in super().get_actions_list(request) if action.method.__name__ not in ELSEWHERE]
         return offered(switches, request, Installation.read())
 
     def changelist_view(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> HttpResponse:
@@ -136,6 +143,23 @@ class InstallationPages(Watched):
     )
     def sweep_now(self, request: HttpRequest, row: Installation, said: Said) -> str:
         return f"Done: {queue.sweep().summary}."
+
+    @act(
+        "Send a test",
+        permission=MAINTAIN,
+        text="Every address of ASSIZE_ALERT_URLS gets a short message.",
+        submit="Send it",
+        form=Note,
+        icon="send",
+        then="changelist",
+    )
+    def test_alerts(self, request: HttpRequest, row: Installation, said: Said) -> str:
+        if not receivers.addresses():
+            raise AlertNotSent("There is no address. Set ASSIZE_ALERT_URLS, and restart the site.")
+        if missed := receivers.send_test():
+            numbers = listed(str(address.number) for address in missed)
+            raise AlertNotSent(f"The test did not reach address {numbers}. The site's log has the cause.")
+        return "Every address has taken the test."
 
     @act(
         "Judge elsewhere",

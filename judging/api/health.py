@@ -10,7 +10,8 @@ from config.db_backend.call import limited
 from judging import files
 from judging.api.base import ApiViewSet
 from judging.api.serializers import HealthSerializer, ReadySerializer
-from judging.errors import StorageUnavailable
+from judging.errors import JudgingStopped, StorageUnavailable
+from judging.health.current_alerts import is_a_contest_stopped
 from judging.models import Installation, Maintenance
 
 DATABASE_SECONDS, STORAGE_SECONDS = 0.5, 0.25
@@ -44,4 +45,12 @@ class HealthViewSet(ApiViewSet):
         """For load balancers: whether the database has just taken a write. Answers within two seconds, 503 when it has not."""
         if trouble := availability.ask(within=PROOF_SECONDS):
             raise StorageUnavailable(trouble.sentence)
+        return Response(ReadySerializer({"status": "ok"}).data)
+
+    @extend_schema(operation_id="readJudgingHealth", responses=ReadySerializer)
+    @action(detail=False)
+    def judging(self, request: Request) -> Response:
+        """For uptime checks: 503 while a running contest cannot be judged. Operators read why on the page Health."""
+        if is_a_contest_stopped():
+            raise JudgingStopped
         return Response(ReadySerializer({"status": "ok"}).data)

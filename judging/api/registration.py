@@ -77,12 +77,20 @@ class HandshakeViewSet(ProtocolViewSet):
 
 
 class PresenceViewSet(ProtocolViewSet):
-    """Calls without a body. Authentication has noted by then that the runner was seen."""
+    """What a runner says of itself. Authentication has noted by then that the runner was seen."""
 
     @extend_schema(operation_id="sendHeartbeat", request=None, responses={204: None})
     @action(detail=False, methods=["post"])
     def heartbeat(self, request: Request) -> Response:
         """I am here."""
+        return Response(status=HTTPStatus.NO_CONTENT)
+
+    @extend_schema(operation_id="describeMachine", responses={204: None, 422: None})
+    @action(detail=False, methods=["post"], serializer_class=serializers.MachineSerializer)
+    def machine(self, request: Request) -> Response:
+        """Replace what the registration said of the machine, such as its fault or its broken languages."""
+        said = self.validated(request.data)
+        queue.describe_machine(self.caller.runner.id, machine=said["machine"])
         return Response(status=HTTPStatus.NO_CONTENT)
 
     @extend_schema(operation_id="leaveFleet", request=None, responses={204: None, 409: None})

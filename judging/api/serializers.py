@@ -15,7 +15,7 @@ from judging import json_documents, queue
 from judging.api.fields import Flag, Id, Instant, List, Number, Opaque, Sha256, StorableText, Text, Texts, WholeNumber, finite
 from judging.errors import BatchSize, ChecksumMismatch, FileRequired, FileTooMany
 from judging.files import SentFile
-from judging.queue.give_way import gives_way
+from judging.queue.long_jobs import gives_way
 from judging.rules.states import JobState
 from judging.text import storable
 from runners.models import RunnerState
@@ -57,6 +57,18 @@ def reused(kind: type[serializers.Serializer]) -> serializers.Serializer:
     Each new instance builds its fields again. For a claimed job and a report, that took a quarter of the time.
     """
     return kind()
+
+
+class MachineSerializer(RequestSerializer):
+    """What a runner says of its machine now."""
+
+    machine = Opaque(most_bytes=lambda: MACHINE_BYTES, help_text="As in the registration.")
+
+    def validate(self, attrs: dict[str, Any]) -> dict[str, Any]:
+        # A mistaken call must not wipe out the runner's languages.
+        if not attrs["machine"]:
+            raise serializers.ValidationError({"machine": "This member is required."})
+        return attrs
 
 
 class RegistrationSerializer(RequestSerializer):

@@ -3,6 +3,7 @@
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 from datetime import timedelta
+from typing import Any
 from uuid import UUID
 
 from django.conf import settings
@@ -19,6 +20,9 @@ AWAITED_POOLS = Hook[Callable[[], Iterable[str]]]()
 
 MOST_COUNTED = 10_000
 """Of the jobs with one lane, version and language. No fleet is larger."""
+
+MOST_REPLACED = 5
+"""Of a fleet's unwell members. If its image is broken, each replacement would ask for another."""
 
 MEMORY_TRUSTED = timedelta(minutes=15)
 """The demand trusts a fleet's remembered abilities for this long after a join.
@@ -40,8 +44,18 @@ SELECT f.id, f.name, f.tags, s.gets_work,
             AND judge_fits(w.needs, l.config, f.generation, f.features, f.languages, f.missing_languages) IN ('yes', 'unread')),
     (SELECT count(*) FROM judging_job j JOIN runners_runner m ON m.id = j.runner_id WHERE j.state = 'running' AND m.fleet_id = f.id),
     s.members,
-    (SELECT count(*) FROM runners_runner m WHERE s.is_open AND m.fleet_id = f.id AND m.state = 'approved' AND m.paused_at IS NOT NULL
-        AND judge_answers(m.id, m.product, m.last_seen_at, %(silent)s, %(connected)s)),
+    (SELECT coalesce(sum(m.workers), 0)::int FROM runners_runner m
+        WHERE s.is_open AND m.fleet_id = f.id AND m.state = 'approved' AND m.paused_at IS NOT NULL
+            AND judge_answers(m.id, m.product, m.last_seen_at, %(silent)s, %(connected)s)),
+    (SELECT coalesce(sum(u.workers), 0)::int FROM (
+        SELECT m.workers FROM runners_runner m
+        WHERE s.is_open AND m.fleet_id = f.id AND m.state = 'approved' AND m.paused_at IS NULL
+            AND (m.fault <> '' OR m.withdrawn <> '{}' AND EXISTS (
+                SELECT FROM judging_lane l, judge_waiting_needs(l.id) w
+                WHERE l.active AND l.pools && CASE WHEN f.tags = '{}' THEN '{default}' ELSE f.tags END
+                    AND judge_withdrawn(w.needs, m.withdrawn)))
+            AND judge_answers(m.id, m.product, m.last_seen_at, %(silent)s, %(connected)s)
+        LIMIT %(replaced)s) u),
     CASE WHEN s.is_open AND s.members = 0 AND coalesce(f.joined_at, f.approved_at) < judge_now() - %(trusted)s::interval THEN EXISTS (
         SELECT FROM judging_lane l, judge_waiting_needs(l.id) w, judge_obstacles(l.id, w.needs, %(silent)s, %(connected)s) o (causes)
         WHERE l.active AND l.paused_at IS NULL AND l.pools && CASE WHEN f.tags = '{}' THEN '{default}' ELSE f.tags END
@@ -58,7 +72,9 @@ WHERE f.max_members IS NOT NULL ORDER BY f.name
 
 @dataclass(frozen=True, slots=True)
 class Load:
-    """A fleet's work. `members` answer, without the `paused` ones that answer but are paused alone.
+    """A fleet's work. `members` answer, and are neither unwell nor paused alone.
+
+    `paused` and `unwell` count the workers of those, and of members that cannot compile what waits.
 
     `is_asked`: work waits that only a new member might judge. `is_late`: it has had work and no member for too long.
     """
@@ -70,6 +86,7 @@ class Load:
     held: int
     members: int
     paused: int
+    unwell: int
     is_asked: bool
     is_awaited: bool
     is_timed: bool
@@ -77,12 +94,12 @@ class Load:
 
     @property
     def demand(self) -> int:
-        """Return how many members it needs, if each takes one job."""
+        """Return how many workers it needs. The autoscaler divides that by the workers of a member."""
         jobs = max(self.claimable + self.held, int(self.is_awaited or self.is_asked))
         if jobs == 0:
             return 0
-        # To an autoscaler, a paused member is as good as any other.
-        return jobs + self.paused
+        # To an autoscaler, a member that takes no work is as good as any other.
+        return jobs + self.paused + self.unwell
 
     @property
     def lacks_members(self) -> bool:
@@ -91,14 +108,15 @@ class Load:
 
 def loads(*, most: int = MOST_COUNTED) -> list[Load]:
     """Return the load of every fleet, revoked ones too, by name. Without fleets it takes one query."""
+    limits: dict[str, Any] = {"most": most, "replaced": MOST_REPLACED, "trusted": str(MEMORY_TRUSTED)}
     with connection.cursor() as cursor:
-        cursor.execute(_LOADS, {"most": most, "trusted": str(MEMORY_TRUSTED), **silence_limits()})
+        cursor.execute(_LOADS, {**limits, **silence_limits()})
         rows = cursor.fetchall()
     if not rows:
         return []
     awaited = {pool for find in AWAITED_POOLS for pool in find()}
     found = []
-    for fleet, name, tags, gets_work, claimable, held, members, paused, is_asked, is_timed, is_late in rows:
+    for fleet, name, tags, gets_work, claimable, held, members, paused, unwell, is_asked, is_timed, is_late in rows:
         pools = frozenset(pools_of(tags))
         load = Load(
             fleet=fleet,
@@ -108,6 +126,7 @@ def loads(*, most: int = MOST_COUNTED) -> list[Load]:
             held=held,
             members=members,
             paused=paused,
+            unwell=unwell,
             is_asked=is_asked,
             is_awaited=gets_work and not pools.isdisjoint(awaited),
             is_timed=is_timed,

@@ -10,6 +10,7 @@ from prometheus_client.core import GaugeMetricFamily
 from prometheus_client.registry import Collector
 
 from judging.health import fleets, queries, waits
+from judging.health.current_alerts import current_alerts
 from judging.health.why_waiting import LASTING, Squad
 from judging.ledger.audit import shown
 from judging.models import Installation, Maintenance
@@ -22,9 +23,9 @@ QUANTILES = [0.5, 0.95, 1.0]
 _RECENT = f"""
 SELECT count(*), percentile_cont(%(quantiles)s::float[]) WITHIN GROUP (ORDER BY extract(epoch FROM finished_at - created_at)::float),
     (SELECT count(*) FROM judging_job WHERE state = 'running' AND lease_until < %(now)s),
-    (SELECT count(*) FROM runners_runner r, LATERAL (
+    (SELECT count(*) FROM (
         SELECT FROM judging_delivery d
-        WHERE d.runner_id = r.id AND d.failure = %(expired)s AND d.ended_at > %(now)s - interval '1 hour'
+        WHERE d.failure <> '' AND d.failure = %(expired)s AND d.ended_at > %(now)s - interval '1 hour'
         LIMIT {queries.DEPTH_CAP}) expired)
 FROM (
     SELECT state, priority, lane_id, created_at, finished_at FROM judging_job WHERE finished_at > %(now)s - interval '5 minutes'
@@ -36,17 +37,29 @@ WHERE state = 'completed' AND priority <> {Priority.JURY:d} AND lane_id NOT IN (
 class InstallationCollector(Collector):
     def collect(self) -> Iterator[GaugeMetricFamily]:
         counts, runners = queries.counts(), queries.squads()
-        yield from _queue(runners, counts.now)
+        heaps = waits.heaps()
+        yield from _alerts(heaps)
+        yield from _queue(runners, waits.kinds(heaps), counts.now)
         yield from _judging(counts)
         yield _runners(runners)
         yield from _fleets()
         yield from _upkeep(counts.now)
 
 
-def _queue(runners: tuple[Squad, ...], now: datetime) -> Iterator[GaugeMetricFamily]:
+def _alerts(heaps: list[waits.Heap]) -> Iterator[GaugeMetricFamily]:
+    alerts = current_alerts(heaps)
+    red = sum(alert.red for alert in alerts)
+    by_severity = {"critical": red, "note": len(alerts) - red}
+    is_stopped = any(alert.stops_contest for alert in alerts)
+    yield _labelled("alerts", "Entries in the list of what is wrong.", "severity", by_severity)
+    yield _gauge("contest_stopped", "1 while a running contest cannot be judged.", is_stopped)
+
+
+def _queue(runners: tuple[Squad, ...], kinds: list[waits.Kind], now: datetime) -> Iterator[GaugeMetricFamily]:
     """A job that several pools may judge counts in each."""
-    kinds = waits.kinds()
-    pools = {DEFAULT_POOL}.union(*(group.pools for group in runners), *(kind.need.pools for kind in kinds))
+    # Anybody can register a key with any tags.
+    approved = [group for group in runners if group.approved or group.paused]
+    pools = {DEFAULT_POOL}.union(*(group.pools for group in approved), *(kind.need.pools for kind in kinds))
     waiting = {pool: [kind for kind in kinds if pool in kind.need.pools and not kind.paused] for pool in pools}
     lengths = {pool: sum(kind.depth for kind in found) for pool, found in waiting.items()}
     ages = {pool: max((_age(kind.oldest, now) for kind in found), default=0) for pool, found in waiting.items()}
@@ -73,10 +86,11 @@ def _judging(counts: queries.Counts) -> Iterator[GaugeMetricFamily]:
 
 
 def _runners(runners: tuple[Squad, ...]) -> GaugeMetricFamily:
-    states = Counter(idle=0, busy=0, silent=0, paused=0, pending=0)
+    states = Counter(idle=0, busy=0, silent=0, unwell=0, paused=0, pending=0)
     for group in runners:
-        busy, silent = group.connected - group.idle, group.approved - group.connected - group.at_zero
-        states.update(idle=group.idle, busy=busy, silent=silent, paused=group.paused, pending=group.pending)
+        busy = group.connected - group.idle
+        silent = group.approved - group.connected - group.at_zero - group.unwell
+        states.update(idle=group.idle, busy=busy, silent=silent, unwell=group.unwell, paused=group.paused, pending=group.pending)
     return _labelled("runners", "Runners, without revoked ones.", "state", states)
 
 
@@ -86,7 +100,7 @@ def _fleets() -> Iterator[GaugeMetricFamily]:
     members = {load.name: load.members for load in loads}
     starting = Counter(pool for load in loads if load.lacks_members and not load.is_late for pool in load.pools)
     yield _labelled("fleet_demand", "Jobs that the fleet can claim or holds; at least 1 around a contest's start.", "fleet", demand)
-    yield _labelled("fleet_members", "Members of the fleet that answer and are not paused alone.", "fleet", members)
+    yield _labelled("fleet_members", "Members of the fleet that answer, and are neither unwell nor paused alone.", "fleet", members)
     yield _labelled("pool_starting_fleets", "Fleets that have work, and still have time to start a member.", "pool", starting)
 
 

@@ -3,37 +3,28 @@
 from collections import Counter, defaultdict
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
-from datetime import datetime
+from datetime import datetime, timedelta
 from typing import Any
-from uuid import UUID
 
 from django.conf import settings
 from django.db import connection
-from django.db.models import Case, Exists, Func, IntegerField, OuterRef, Q, QuerySet, Subquery, Value, When
+from django.db.models import Case, Exists, F, Func, IntegerField, OuterRef, Q, QuerySet, Subquery, Value, When
 
-from config.shared.database import Clock
-from judging.health.alerts import PausedRunner
+from config.shared.database import Clock, database_now
 from judging.health.why_waiting import Need, Squad
 from judging.models import Delivery, Job, Lane
 from judging.models.submissions import PRIVATE_WORK
 from judging.rules.failures import LEASE_RAN_OUT
 from judging.rules.states import JobState, Priority
-from judging.text import many
+from runners.agent.packages.icpc.generating_plan import GENERATING_TYPE
 from runners.models import IS_FLEET, Runner, RunnerState
 from runners.silence import is_silent
 
 DEPTH_CAP = 1000
 RUNNING_CAP = 50
 JUDGED_CAP = 20_000
-PAUSED_CAP = 10
 _PRIVATE_TYPES = ", ".join(f"'{name}'" for name in PRIVATE_WORK)
 PRIVATE_LANES = f"SELECT id FROM judging_lane WHERE problem_type IN ({_PRIVATE_TYPES})"
-
-_BEHIND = f"""
-SELECT count(*) FROM (
-    SELECT 1 FROM judging_job r JOIN judging_job q ON q.thread_id = r.thread_id AND q.state = 'queued'
-    WHERE r.state = 'running' LIMIT {DEPTH_CAP} + 1) b
-"""
 
 # The jury's own submissions wait behind everybody's: how long says nothing of how the others fare. Private work does not count either.
 # (SELECT judge_now()): asked once. As it stands it would be asked for every row, and no index could serve.
@@ -47,6 +38,21 @@ FROM (SELECT j.finished_at, j.state, extract(epoch FROM j.finished_at - j.create
           AND j.lane_id NOT IN ({PRIVATE_LANES})
       ORDER BY j.finished_at DESC LIMIT {JUDGED_CAP}) f
 GROUP BY 1 ORDER BY 1
+"""
+
+# Each job adds one when it is made, and takes one away when it ends. A row has a minute's peak and its change.
+_BACKLOG = f"""
+WITH jobs AS (
+    (SELECT created_at, finished_at, lane_id FROM judging_job WHERE finished_at > (SELECT judge_now()) - interval '1 hour'
+        ORDER BY finished_at DESC LIMIT {JUDGED_CAP})
+    UNION ALL (SELECT created_at, finished_at, lane_id FROM judging_job WHERE state = 'running' LIMIT {JUDGED_CAP})
+    UNION ALL (SELECT created_at, finished_at, lane_id FROM judging_job WHERE state = 'queued' LIMIT {JUDGED_CAP})
+), levels AS (
+    SELECT e.at, e.change, sum(e.change) OVER (ORDER BY e.at) AS level
+    FROM jobs j, LATERAL (VALUES (j.created_at, 1), (j.finished_at, -1)) e (at, change)
+    WHERE e.at IS NOT NULL AND j.lane_id NOT IN ({PRIVATE_LANES})
+)
+SELECT date_trunc('minute', at), max(level)::int, sum(change)::int FROM levels GROUP BY 1
 """
 
 _COUNTS = f"""
@@ -147,7 +153,9 @@ def counted_as(runner: Any) -> Iterator[str]:
             yield "resumable"
     else:
         yield "approved"
-        if answers(runner):
+        if answers(runner) and runner.fault:
+            yield "unwell"
+        elif answers(runner):
             yield "connected"
             if runner.granted is None:
                 yield "idle"
@@ -161,15 +169,6 @@ def _fleet_counted_as(fleet: Any) -> tuple[str, ...]:
     return ("approved", "at_zero") if fleet.can_start(fleet.now) else ("approved",)
 
 
-def fleet_state(fleet: Any) -> tuple[str, str]:
-    """Return in a few words how a fleet that was read `with_contact` is doing, and their tone."""
-    if answers(fleet):
-        return many(fleet.members_answering, "member"), "good"
-    if fleet.member_due_at is None:
-        return "at zero", "off"
-    return ("starting", "busy") if fleet.can_start(fleet.now) else ("no member starts", "bad")
-
-
 def has_gone(runner: Any) -> bool:
     """Return True for a silent runner that holds no job and is replaced. That is not a fault.
 
@@ -180,16 +179,15 @@ def has_gone(runner: Any) -> bool:
     return is_replaced and runner.granted is None and not answers(runner)
 
 
-def paused_runners() -> tuple[PausedRunner, ...]:
-    """Return those that are paused. A paused fleet stands for its members."""
-    paused = Runner.objects.filter(state=RunnerState.APPROVED, fleet__paused_at=None).exclude(paused_at=None).order_by("-paused_at")
-    return tuple(PausedRunner(*row) for row in paused.values_list("id", "name", "paused_reason")[:PAUSED_CAP])
+def pending_runners() -> int:
+    return Runner.objects.filter(state=RunnerState.PENDING).count()
 
 
-def late_fleets() -> tuple[tuple[UUID, str], ...]:
-    """Return the id and name of each fleet that has had work and no member for too long."""
-    late = Runner.objects.filter(IS_FLEET, member_due_at__lte=Clock()).order_by("name")
-    return tuple(late.values_list("id", "name"))
+def given_up(*, within: timedelta) -> QuerySet[Job]:
+    """Return the jobs that failed lately, and whose submissions have had no attempt since."""
+    failed = Job.objects.filter(state=JobState.FAILED, finished_at__gt=database_now() - within)
+    last = failed.filter(attempt=F("submission__attempts"), submission__deleted_at=None)
+    return last.exclude(lane__problem_type__in=[*PRIVATE_WORK, GENERATING_TYPE]).order_by("finished_at")
 
 
 def counts() -> Counts:
@@ -197,9 +195,17 @@ def counts() -> Counts:
     return Counts(*_rows(_COUNTS)[0])
 
 
-def behind_siblings() -> int:
-    """Waiting jobs whose thread is being judged; DEPTH_CAP + 1 means more."""
-    return int(_rows(_BEHIND)[0][0])
+def backlog(now: datetime) -> dict[datetime, float]:
+    """Return the most jobs without a verdict in each minute of the last hour."""
+    rows = _rows(_BACKLOG)
+    peaks = {minute: peak for minute, peak, _ in rows}
+    last = now.replace(second=0, microsecond=0)
+    found: dict[datetime, float] = {}
+    for ago in range(60):
+        minute = last - timedelta(minutes=ago)
+        left_over = sum(change for at, _, change in rows if at < minute)
+        found[minute] = max(left_over, peaks.get(minute, 0))
+    return found
 
 
 def tempo() -> list[Minute]:

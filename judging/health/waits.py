@@ -14,7 +14,7 @@ from judging.health.queries import DEPTH_CAP, counted_as, with_contact
 from judging.health.why_waiting import NO_TESTS_YET, Candidate, Need, Obstacle, Strength, Wait, Why
 from judging.models import ItemState, Job, Rejudging, RejudgingState
 from judging.models.present import lanes_without_tests
-from judging.rules.states import JobState
+from judging.rules.states import JobState, Priority
 from runners.agent.packages.features import TESTS_TO_GENERATE
 from runners.models import Runner, RunnerState
 
@@ -32,9 +32,10 @@ _NEEDS = "SELECT id, judge_needs(id) FROM unnest(%s::uuid[]) id"
 # The index is walked for at most a thousand heads of each heap, so that a flood in one lane costs no more.
 # BETWEEN makes the planner take the right index, as in claim.sql.
 _HEAPS = f"""
-SELECT l.id, w.needs, h.depth, h.oldest FROM judging_lane l, judge_waiting_needs(l.id) w, LATERAL (
-    SELECT count(*) AS depth, min(o.head_created_at) AS oldest FROM (
-        SELECT t.head_created_at FROM judging_thread t
+SELECT l.id, w.needs, h.depth, h.oldest, h.oldest_of_teams FROM judging_lane l, judge_waiting_needs(l.id) w, LATERAL (
+    SELECT count(*) AS depth, min(o.head_created_at) AS oldest,
+        min(o.head_created_at) FILTER (WHERE o.head_priority < {Priority.REJUDGE:d}) AS oldest_of_teams FROM (
+        SELECT t.head_created_at, t.head_priority FROM judging_thread t
         WHERE t.lane_id = l.id AND t.claimable AND t.head_needs BETWEEN w.needs AND w.needs
         ORDER BY t.head_needs, t.head_priority, t.head_place, t.head LIMIT {DEPTH_CAP} + 1) o) h
 WHERE l.active AND (%(lanes)s::uuid[] IS NULL OR l.id = ANY (%(lanes)s::uuid[]))
@@ -48,15 +49,23 @@ class Work(NamedTuple):
     lane: UUID
     needs: str
 
+    @property
+    def language(self) -> str:
+        return self.needs.partition(" ")[2]
+
 
 @dataclass(frozen=True, slots=True)
 class Heap:
-    """The next jobs of threads that are one `Work`: how many, since when the oldest waits, and why. A `depth` past DEPTH_CAP means more."""
+    """The next jobs of threads that are one `Work`: how many, since when the oldest waits, and why. A `depth` past DEPTH_CAP means more.
+
+    `oldest_of_teams` leaves out rejudgings and the jury's own programs.
+    """
 
     lane: UUID
     depth: int
     oldest: datetime
     wait: Wait
+    oldest_of_teams: datetime | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -113,17 +122,29 @@ def explain(works: Iterable[Work]) -> dict[Work, Wait]:
 
 def heaps(lanes: Iterable[UUID] | None = None) -> list[Heap]:
     """Return what waits in these lanes, or in all, the longest waiting first."""
+    rows = _heap_rows(lanes)
+    waits = explain(Work(lane, needs) for lane, needs, *_ in rows)
+    found = []
+    for lane, needs, depth, oldest, oldest_of_teams in rows:
+        if wait := waits.get(Work(lane, needs)):
+            found.append(Heap(lane, depth, oldest, wait, oldest_of_teams))
+    return found
+
+
+def waiting_work() -> list[Work]:
+    return [Work(lane, needs) for lane, needs, *_ in _heap_rows(None)]
+
+
+def _heap_rows(lanes: Iterable[UUID] | None) -> list[tuple[Any, ...]]:
     with connection.cursor() as cursor:
         cursor.execute(_HEAPS, {"lanes": None if lanes is None else list(lanes)})
-        rows = cursor.fetchall()
-    waits = explain(Work(lane, needs) for lane, needs, _, _ in rows)
-    return [Heap(lane, depth, oldest, waits[Work(lane, needs)]) for lane, needs, depth, oldest in rows if (lane, needs) in waits]
+        return list(cursor.fetchall())
 
 
-def kinds() -> list[Kind]:
-    """Return the next jobs of all threads, by kind and reason, the longest waiting first."""
+def kinds(waiting: Iterable[Heap] | None = None) -> list[Kind]:
+    """Return these heaps, or all, by kind and reason, the longest waiting first."""
     alike: dict[tuple[Need, tuple[Why, ...]], list[Heap]] = defaultdict(list)
-    for heap in heaps():
+    for heap in heaps() if waiting is None else waiting:
         alike[heap.wait.need, tuple(heap.wait.reasons())].append(heap)
     return [_kind(found) for found in alike.values()][:KINDS_CAP]
 

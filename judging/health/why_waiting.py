@@ -1,11 +1,11 @@
 """PURE: the causes of a wait, and words for them that an operator can act on. judging/sql/obstacles.sql decides which hold."""
 
 from collections.abc import Iterable, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from enum import StrEnum
 from uuid import UUID
 
-from judging.text import many
+from judging.text import listed, many
 from runners.agent.errors import Unavailable
 from runners.agent.judging.language_table import find_language
 
@@ -44,6 +44,8 @@ class Obstacle(StrEnum):
     """Runners serve its lane, but they lack its language."""
     NONE_CONNECTED = "none connected"
     """Approved runners match, but none has been seen lately."""
+    UNWELL = "unwell"
+    """Runners answer, but their machine or a compiler that the job needs is broken."""
     ALL_PAUSED = "all paused"
     """Approved runners match, but each that answers is paused. An operator resumes one."""
     ALL_BUSY = "all busy"
@@ -76,6 +78,7 @@ WAITS_FOR = {
     Obstacle.NO_FLAG: WaitsFor.RUNNER,
     Obstacle.NO_POOL: WaitsFor.RUNNER,
     Obstacle.NONE_CONNECTED: WaitsFor.RUNNER,
+    Obstacle.UNWELL: WaitsFor.RUNNER,
     Obstacle.ALL_PAUSED: WaitsFor.RUNNER,
 }
 LASTING = frozenset(WAITS_FOR)
@@ -101,6 +104,7 @@ class Squad:
 
     `connected` and `idle` are among the approved, of which those that are `paused` are no part; `pending` wait for approval.
     `resumable` are the paused that answer. `at_zero` are the approved fleets that have no member and will start one for work.
+    `unwell` are the approved that answer, but claim nothing. They do not count as connected.
     """
 
     problem_types: frozenset[str]
@@ -113,6 +117,7 @@ class Squad:
     paused: int = 0
     resumable: int = 0
     at_zero: int = 0
+    unwell: int = 0
 
     def takes(self, need: Need) -> bool:
         """Return whether these runners may be given this work."""
@@ -130,6 +135,7 @@ class Strength:
     paused: int = 0
     resumable: int = 0
     at_zero: int = 0
+    unwell: int = 0
 
     @property
     def available(self) -> int:
@@ -195,24 +201,8 @@ def strength(need: Need, squads: Iterable[Squad]) -> Strength:
         paused=sum(squad.paused for squad in match),
         resumable=sum(squad.resumable for squad in match),
         at_zero=sum(squad.at_zero for squad in match),
+        unwell=sum(squad.unwell for squad in match),
     )
-
-
-def stranded(needs: Iterable[Need], squads: Iterable[Squad]) -> list[Need]:
-    """The work that no approved runner may take: what a retag or a revocation must warn of."""
-    known = tuple(squads)
-    return [need for need in needs if not strength(need, known).approved]
-
-
-def without(squads: Iterable[Squad], leaving: Iterable[Squad]) -> list[Squad]:
-    """The fleet after these runners, each a squad of one, have left it."""
-    left = list(squads)
-    for one in leaving:
-        for place, squad in enumerate(left):
-            if (squad.problem_types, squad.external, squad.pools) == (one.problem_types, one.external, one.pools):
-                left[place] = replace(squad, approved=squad.approved - one.approved)
-                break
-    return left
 
 
 def sentence(obstacle: Obstacle, wait: Wait) -> str:
@@ -220,11 +210,12 @@ def sentence(obstacle: Obstacle, wait: Wait) -> str:
     need, able = wait.need, wait.able
     if obstacle in {Obstacle.TOO_OLD, Obstacle.NO_LANGUAGE}:
         words = _of_unfit(obstacle, wait)
+    elif obstacle in {Obstacle.NONE_CONNECTED, Obstacle.UNWELL}:
+        words = _of_absent(obstacle, wait)
     else:
         words = _WORDS[obstacle].format(
             kind=f"{'external ' if need.external else ''}{need.problem_type}",
             pools=", ".join(sorted(need.pools)),
-            approved=many(able.approved, "runner"),
             connected=many(able.connected, "runner"),
             other="non-external" if need.external else "external",
             idle=many(able.idle, "runner"),
@@ -235,6 +226,24 @@ def sentence(obstacle: Obstacle, wait: Wait) -> str:
     return words
 
 
+def _of_absent(obstacle: Obstacle, wait: Wait) -> str:
+    """Name the runners that would judge the work if they were connected and well."""
+    approved = [each for each in wait.candidates if "approved" in each.counted]
+    if obstacle is Obstacle.UNWELL:
+        absent = [each for each in approved if each.fits == "unwell"]
+        is_whole = all("unwell" in each.counted for each in absent)
+        state = "unwell" if is_whole else "without a working compiler for this work"
+    else:
+        absent = [each for each in approved if each.is_able or each.fits == "unwell"]
+        state = "not connected"
+    names = list(dict.fromkeys(each.name for each in absent))
+    if not names:
+        return "No runner for this work is connected."
+    verb = "is" if len(names) == 1 else "are"
+    pools = ", ".join(sorted(wait.need.pools))
+    return f"{listed(names)} {verb} {state}, and the pool {pools} has no other runner for it."
+
+
 def _of_unfit(obstacle: Obstacle, wait: Wait) -> str:
     """Name what the runners lack, and those to mend: the ones that ask for work, if any do."""
     approved = [each for each in wait.candidates if "pending" not in each.counted]
@@ -243,7 +252,7 @@ def _of_unfit(obstacle: Obstacle, wait: Wait) -> str:
     other = f" Or start or resume {_names(resting)}." if resting else ""
     if obstacle is Obstacle.NO_LANGUAGE:
         which = "working runner" if resting else "runner"
-        return f"No {which} has {_title(wait.language)}. Install it on {_names(asking)}, and restart the runner.{other}"
+        return f"No {which} has {language_title(wait.language)}. Install it on {_names(asking)}.{other}"
     old = [each for each in asking if each.fits == "old"]
     missing = sorted({feature for each in old for feature in each.missing_features})
     lacking = f" (missing: {', '.join(missing)})" if missing else ""
@@ -255,7 +264,8 @@ def _names(candidates: Sequence[Candidate]) -> str:
     return " or ".join(each.name for each in candidates[:MOST_NAMES]) + more
 
 
-def _title(name: str) -> str:
+def language_title(name: str) -> str:
+    """Return what people call a language. An unknown name stays as it is."""
     try:
         language = find_language(name)
     except Unavailable:
@@ -276,7 +286,6 @@ _WORDS = {
     Obstacle.NO_POOL: "No approved runner for {kind} serves the pool {pools}.",
     Obstacle.NO_TESTS: NO_TESTS_YET,
     Obstacle.NO_LIMIT: "The problem has no time limit. Set one in the contest's list of problems, and judging begins.",
-    Obstacle.NONE_CONNECTED: "{approved} may judge it, but none is connected.",
     Obstacle.ALL_PAUSED: "{paused} paused, and no other runner that may judge it answers.",
     Obstacle.ALL_BUSY: "All of {connected} connected that may judge it are busy.",
     Obstacle.STARTING: "It waits until a fleet has started a runner.",

@@ -7,6 +7,7 @@ from typing import Any
 from uuid import UUID
 
 from judging.ledger.replay import format_1
+from judging.rules.failures import OUT_OF_TIME
 from judging.rules.job import Illegal, JobRow, Move, Scalar
 from judging.rules.states import Cause, JobState, RecordType
 from judging.rules.wording import reworded
@@ -115,7 +116,7 @@ def _words(record: Told, before: JobRow | None, after: JobRow | None) -> Iterato
             heard = "" if before is None or before.heard else " The runner was never heard of."
             yield f"The lease expired.{heard}"
         case RecordType.REQUEUED:
-            yield _CAUSES.get(_cause(data), "It went back to the queue.")
+            yield _requeued(data)
         case RecordType.REFUSED:
             yield _refusal(data)
         case RecordType.REPORTED:
@@ -125,6 +126,12 @@ def _words(record: Told, before: JobRow | None, after: JobRow | None) -> Iterato
         case _:
             yield _PLAIN.get(record.type, f"{record.type}: a record this version does not know.")
     yield from _consequence(before, after)
+
+
+def _requeued(data: Mapping[str, Any]) -> str:
+    if data.get("reason") == OUT_OF_TIME:
+        return "It gave way to other jobs and so ran out of time. It went back to the queue."
+    return _CAUSES.get(_cause(data), "It went back to the queue.")
 
 
 _WHY = {

@@ -39,6 +39,9 @@ def job_link(job: Job) -> SafeString:
 
 def runner_link(held: Job | Delivery) -> SafeString:
     """Return the runner of a job or a lease. Of a forgotten runner only the id is left."""
+    if held.runner and held.runner.fleet:
+        # A member is called after its host, on which another runner can be too.
+        return link(held.runner, f"{held.runner.name} ({held.runner.fleet.name})")
     if held.runner:
         return link(held.runner, held.runner.name)
     return short(held.runner_id) if held.runner_id else NOTHING

@@ -28,6 +28,7 @@ class Installation(models.Model):
     last_work_at = models.DateTimeField(null=True, editable=False)
     last_work = models.CharField(max_length=200, blank=True, default="", db_default="", editable=False)
     last_reap_command_at = models.DateTimeField(null=True, editable=False)
+    last_watch_at = models.DateTimeField(null=True, editable=False)
 
     class Meta:
         verbose_name = "maintenance"

@@ -4,7 +4,8 @@ from collections.abc import Iterable
 from typing import Protocol
 from uuid import UUID
 
-from django.db.models import Exists, OuterRef, Q
+from django.db.models import Exists, OuterRef, Q, Subquery, UUIDField
+from django.db.models.functions import Coalesce
 
 from judging.models.facts import lacks_tests, versions_without_tests
 from judging.models.problems import ProblemVersion
@@ -44,6 +45,12 @@ def present_versions(uses: Iterable[ProblemUse]) -> dict[UUID, ProblemVersion]:
 def present_version(use: ProblemUse) -> ProblemVersion | None:
     """Return the present version, with problem, package and facts; None if the problem has no version."""
     return present_versions([use]).get(use.id)
+
+
+def present_version_id() -> Coalesce:
+    """Return the same rule for a query of lanes, as an expression that gives the version's id."""
+    versions = ProblemVersion.objects.filter(problem=OuterRef("problem")).order_by("-number")
+    return Coalesce("version", Subquery(versions.values("id")[:1]), output_field=UUIDField())
 
 
 def lanes_without_tests() -> set[UUID]:

@@ -75,7 +75,7 @@ from judging.queue.reroute import announce_work_of, pause, reroute, resume
 from judging.queue.restore import restore
 from judging.queue.run_rejudgings import work_off
 from judging.queue.run_verifications import end_cancelled, verify
-from judging.queue.runners import approve, forget, pause_runner, resume_runner, retag, revoke
+from judging.queue.runners import approve, describe_machine, forget, pause_runner, resume_runner, retag, revoke
 from judging.queue.sending_limits import require_allowance
 from judging.queue.submit import NewSubmission, Receipt, SourceFile, known_key, sent_before, submit
 from judging.queue.tests_done import note_tests

@@ -1,6 +1,8 @@
 """Apply one act to many items, some at a time and each in a transaction of its own."""
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
+from contextlib import contextmanager
+from contextvars import ContextVar
 from typing import TypeVar
 from uuid import UUID
 
@@ -11,6 +13,26 @@ from judging.queue.cancel import cancel
 
 log = structlog.get_logger()
 T = TypeVar("T")
+
+
+_failures: ContextVar[list[str] | None] = ContextVar("failures", default=None)
+
+
+@contextmanager
+def collected_failures() -> Iterator[list[str]]:
+    """Give the names of the steps that fail in this block, however deep, and are only logged."""
+    names: list[str] = []
+    token = _failures.set(names)
+    try:
+        yield names
+    finally:
+        _failures.reset(token)
+
+
+def note_failure(name: str) -> None:
+    names = _failures.get()
+    if names is not None and name not in names:
+        names.append(name)
 
 
 def some_of(batches: Iterable[T], step: Callable[[T, int], int], *, most: int) -> int:
@@ -35,6 +57,7 @@ def _safely(item: T, act: Callable[[T], bool], of: str) -> bool:
         log.warning("item_refused", of=of, item=str(item), code=refusal.code)
     except Exception:
         log.exception("item_failed", of=of, item=str(item))
+        note_failure(of)
     return False
 
 

@@ -50,7 +50,8 @@ def waits_for(runner: Runner, answer: Nothing) -> Fits:
     """Return the work whose announcement wakes a runner that was answered this; a paused one hears only of itself."""
     types = frozenset() if answer is Nothing.PAUSED else frozenset(runner.problem_types)
     languages = None if runner.languages is None else tuple(runner.languages)
-    return Fits(types, runner.external, runner.pools, abilities=hash((runner.generation, languages, *(runner.features or ()))))
+    abilities = (runner.generation, languages, tuple(runner.withdrawn), *(runner.features or ()))
+    return Fits(types, runner.external, runner.pools, abilities=hash(abilities))
 
 
 @dataclass(frozen=True, slots=True)

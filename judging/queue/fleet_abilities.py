@@ -12,7 +12,7 @@ from runners.models import IS_FLEET, Runner
 
 # Nothing here names a machine, so equal members leave the fleet's row as it is, and the caches that depend on it.
 _KINDS = """
-SELECT DISTINCT product, version, problem_types, external, generation, languages, missing_languages, features
+SELECT DISTINCT product, version, problem_types, external, generation, languages, missing_languages, features, versions::text
 FROM runners_runner WHERE fleet_id = %s AND state = 'approved'
 """
 
@@ -36,7 +36,7 @@ def abilities_of_members(fleet: UUID) -> dict[str, Any]:
         kinds = cursor.fetchall()
     if not kinds:
         return {}
-    products, versions, types, externals, generations, languages, missing, features = zip(*kinds, strict=True)
+    products, versions, types, externals, generations, languages, missing, features, compilers = zip(*kinds, strict=True)
     columns = {
         "product": ", ".join(sorted(set(products)))[:128],
         "version": ", ".join(sorted(set(versions)))[:64],
@@ -47,6 +47,7 @@ def abilities_of_members(fleet: UUID) -> dict[str, Any]:
         "languages": None,
         "missing_languages": None,
         "machine": "",
+        "versions": _merged(compilers),
     }
     # A member that declares no generation or no languages gets any job.
     if None not in generations:
@@ -59,6 +60,14 @@ def abilities_of_members(fleet: UUID) -> dict[str, Any]:
         columns["missing_languages"] = [name for name in _union(missing) if name not in names]
         columns["machine"] = json.dumps({"languages": names}, separators=(",", ":"))
     return columns
+
+
+def _merged(documents: Iterable[str]) -> dict[str, str]:
+    """Return one version for each language, the same one in whichever order the members come."""
+    merged: dict[str, str] = {}
+    for document in sorted(documents):
+        merged |= json.loads(document)
+    return merged
 
 
 def _union(lists: Iterable[list[str] | None]) -> list[str]:

@@ -59,11 +59,16 @@ def add_fleet(name: str, *, tags: Iterable[str] = (), max_members: int = USUAL_S
 
 
 def replace_fleet_token(fleet: UUID, *, old_lasts: timedelta = OLD_TOKEN_LASTS) -> str:
-    """Return a new token. The present one admits runners for `old_lasts` more, and members stay. Raises NotFound, FleetRevoked."""
+    """Return a new token. Earlier ones admit runners for at most `old_lasts` more, and members stay.
+
+    Raises NotFound, FleetRevoked.
+    """
     with one_transaction():
         row = _lock(fleet)
-        row.fleet_tokens.exclude(expires_at=None).delete()
-        row.fleet_tokens.update(expires_at=Clock() + old_lasts)
+        row.fleet_tokens.filter(expires_at__lte=Clock()).delete()
+        # One that was replaced before keeps its time: it may be the one that is deployed.
+        until = Clock() + old_lasts
+        row.fleet_tokens.exclude(expires_at__lte=until).update(expires_at=until)
         return _new_token(row)
 
 

@@ -11,6 +11,7 @@ from django.conf import settings
 from config.shared.database import database_now
 from judging.models import Job
 from judging.queue.claim import ClaimedJob, Nothing, Terms, claim_on
+from judging.queue.long_jobs import gives_way
 from judging.rules.limits import granted_lease
 from judging.rules.states import JobState, Priority
 from judging.transactions import one_read
@@ -40,29 +41,26 @@ def give_way(
         takes_turns = held.priority != Priority.JURY and paused_seconds < TURN_SECONDS
         # Urgent work that waits for the tests must not stop the running contests either.
         last_class = max(held.priority, Priority.CONTEST) if takes_turns else held.priority - 1
-        alike = _waiting_alike(held)
+        long_jobs = _waiting_to_generate()
     limits = settings.LIMITS
     granted = granted_lease(lease_seconds, default=limits.lease, limits=limits)
-    return claim_on(runner, Terms(int(granted.total_seconds()), channel=False, last_class=last_class, passed_over=alike))
-
-
-def gives_way(problem_type: str, priority: int) -> bool:
-    """Return True for the lowest class, and for generating in any class."""
-    return priority == Priority.JURY or problem_type == GENERATING_TYPE
+    return claim_on(runner, Terms(int(granted.total_seconds()), channel=False, last_class=last_class, passed_over=long_jobs))
 
 
 def _is_short_of_time(job: Job) -> bool:
-    """On the channel the pauses count towards the hard limit, which would cancel the job."""
+    """On the channel the pauses count towards the hard limit.
+
+    A job that meets it after a pause returns to the queue, and then gets all of its time.
+    """
     assert job.claimed_at is not None
-    return job.channel and database_now() - job.claimed_at >= timedelta(seconds=job.timeout / 2)
+    is_half_over = database_now() - job.claimed_at >= timedelta(seconds=job.timeout / 2)
+    return job.channel and (job.deliveries > 1 or is_half_over)
 
 
-def _waiting_alike(job: Job) -> tuple[UUID, ...]:
-    """Return the generating jobs that must not pass.
+def _waiting_to_generate() -> tuple[UUID, ...]:
+    """Return the jobs that must not pass: one long job never runs inside another.
 
-    A runner that began all of its class, one inside the other, would keep them from the other runners. On the channel, any of them
-    could outlast the paused job's hard limit.
+    The paused one could become urgent meanwhile, and no other runner could take it over.
     """
     generating = Job.objects.filter(lane__problem_type=GENERATING_TYPE, lane__active=True, state=JobState.QUEUED)
-    first_class = Priority.URGENT if job.channel else job.priority
-    return tuple(generating.filter(priority__gte=first_class).values_list("id", flat=True))
+    return tuple(generating.values_list("id", flat=True))

@@ -57,9 +57,8 @@ SELECT judge_forget_members(%(fleet)s, ARRAY(SELECT m.id FROM runners_runner m
 """
 _FORGET = "SELECT judge_forget_members(%s, %s::uuid[])"
 _FORGET_ONE = """
-SELECT m.fleet_id,
-    CASE WHEN m.paused_at IS NULL OR f.paused_at IS NOT NULL THEN judge_forget_members(m.fleet_id, ARRAY[m.id]) ELSE 0 END
-FROM runners_runner m LEFT JOIN runners_runner f ON f.id = m.fleet_id WHERE m.id = %s
+SELECT m.fleet_id, CASE WHEN m.paused_alone THEN 0 ELSE judge_forget_members(m.fleet_id, ARRAY[m.id]) END
+FROM runners_runner m WHERE m.id = %s
 """
 
 
@@ -203,7 +202,7 @@ def forget_gone() -> int:
     has_deadline = Q(member_due_at__isnull=False, last_seen_at__lt=F("member_due_at") - limits.member_gone)
     _set_deadlines(silent.filter(~has_deadline))
 
-    keeps_its_pause = Q(paused_at__isnull=False, fleet__paused_at=None, last_seen_at__gt=Clock() - PAUSED_KEPT)
+    keeps_its_pause = Q(paused_alone=True, last_seen_at__gt=Clock() - PAUSED_KEPT)
     gone = silent.filter(has_deadline, ~keeps_its_pause, member_due_at__lte=Clock())
     by_fleet: dict[UUID | None, list[UUID]] = {}
     with one_read():

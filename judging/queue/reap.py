@@ -13,14 +13,17 @@ from django.db import connection
 from config.shared.database import Clock
 from config.shared.registry import Every
 from judging.errors import Refusal, StorageUnavailable
-from judging.models import Installation, Job, Lane, Thread
+from judging.models import Delivery, Installation, Job, Lane, Thread
+from judging.queue.batches import note_failure
 from judging.queue.lock import LockedThread, lock_free_jobs, write_all
+from judging.queue.long_jobs import gives_way
 from judging.queue.maintenance import close_if_drained
 from judging.queue.pause_failing import pause_failing
 from judging.queue.periodic import run_periodic
 from judging.queue.process_outcome import left_over, process
 from judging.queue.run_rejudgings import work_off
 from judging.queue.run_verifications import verify
+from judging.rules.failures import OUT_OF_TIME
 from judging.rules.job import JobRow
 from judging.rules.limits import Overdue, overdue
 from judging.rules.states import Cause, JobState, RecordType
@@ -162,10 +165,21 @@ def end_overdue(locked: LockedThread, row: JobRow, *, actor: str) -> JobRow | No
 
 
 def cancel_over_limit(locked: LockedThread, row: JobRow, *, actor: str) -> JobRow:
-    """Cancel a held run with its hard limit as the reason."""
+    """Cancel a held run with its hard limit as the reason. One that gave way returns to the queue."""
+    if _gave_way(row):
+        # As when an operator returns it: that never fails the job.
+        locked.move(row.id, RecordType.REQUEUED, actor=actor, cause=Cause.OPERATOR, token=str(row.token), reason=OUT_OF_TIME)
+        return locked.returned(row.id, actor=actor)
     limit = settings.LIMITS.hard_limit(row.timeout)
     reason = f"the run exceeded its limit of {limit} seconds"
     return locked.move(row.id, RecordType.CANCELLED, actor=actor, reason=reason, limit=limit)
+
+
+def _gave_way(row: JobRow) -> bool:
+    """Return True if the holder has claimed another job during this one's first delivery."""
+    if row.deliveries > 1 or not gives_way(Lane.objects.get(id=row.lane).problem_type, row.priority):
+        return False
+    return Delivery.objects.filter(runner=row.runner, claimed_at__gt=row.claimed_at).exists()
 
 
 def sweep() -> Swept:
@@ -267,6 +281,7 @@ def _process(outcome: UUID) -> bool:
         return process(outcome)
     except Exception:
         log.exception("outcome_not_processed", outcome=str(outcome))
+        note_failure("results of the channel")
         return False
 
 

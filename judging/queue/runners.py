@@ -7,6 +7,7 @@ from collections.abc import Iterable
 from uuid import UUID
 
 from django.conf import settings
+from django.db.models import Q
 
 from config.shared.database import Clock
 from judging.errors import FleetDecides, NotFound, RunnerNotRevoked, RunnerRevoked
@@ -42,6 +43,7 @@ def pause_runner(runner: UUID, *, reason: str, by: str = "system") -> None:
         concerned = _lock_with_members(runner)
         running = Runner.objects.filter(id__in=concerned, paused_at=None)
         running.update(paused_at=Clock(), paused_reason=storable(reason)[:500], paused_by=by)
+        Runner.objects.filter(id=runner, fleet__isnull=False).update(paused_alone=True)
         # Its own waiting claims look again, and wait no longer for work that others must hear of.
         announce(*map(Concerns, concerned))
 
@@ -53,8 +55,17 @@ def resume_runner(runner: UUID) -> None:
         if Runner.objects.filter(id=runner, fleet__paused_at__isnull=False).exists():
             raise FleetDecides("Its whole fleet is paused. Resume the fleet instead.")
         paused = Runner.objects.filter(id__in=concerned).exclude(paused_at=None)
-        paused.update(paused_at=None, paused_reason="", paused_by="", resumed_at=Clock())
+        # A fleet's members that were paused alone keep their pause.
+        paused = paused.filter(Q(id=runner) | Q(paused_alone=False))
+        paused.update(paused_at=None, paused_reason="", paused_by="", paused_alone=False, resumed_at=Clock())
         announce(*map(Concerns, concerned))
+
+
+def describe_machine(runner: UUID, *, machine: str) -> None:
+    """Store a runner's new `machine`, which is compact JSON. Its next claim goes by that."""
+    with one_transaction():
+        if registration.describe(runner, machine):
+            announce(Concerns(runner))
 
 
 def _lock_with_members(runner: UUID) -> list[UUID]:

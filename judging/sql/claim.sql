@@ -2,7 +2,7 @@
 --
 -- Answers:
 --   unapproved  the runner is not approved now, or it is gone
---   paused      the runner is paused
+--   paused      the runner is paused, or unwell
 --   shut        maintenance is not open, or the runner is external and external judging is off
 --   held        a job was leased; the other columns describe it
 --   ready       `thread` is locked, but all deliveries of its next job are used: the caller must fail that job first
@@ -43,7 +43,7 @@ BEGIN
     -- FOR KEY SHARE orders this claim against a revocation, which takes FOR UPDATE. It is a statement of its own because it
     -- may have to wait: each later statement then sees everything that was committed meanwhile.
     SELECT u.state, u.paused_at, u.external, u.problem_types, CASE WHEN u.tags = '{}' THEN '{default}' ELSE u.tags END AS tags,
-            u.generation, u.features, u.languages, u.missing_languages,
+            u.generation, u.features, u.languages, u.missing_languages, u.fault, u.withdrawn,
             EXISTS (SELECT 1 FROM judging_delivery d
                 WHERE d.runner_id = p_runner AND d.failure <> '' AND d.ended_at > now() - interval '10 minutes') AS has_failed INTO who
         FROM runners_runner u WHERE u.id = p_runner FOR KEY SHARE;
@@ -52,7 +52,7 @@ BEGIN
         RETURN NEXT;
         RETURN;
     END IF;
-    IF who.paused_at IS NOT NULL THEN
+    IF who.paused_at IS NOT NULL OR who.fault <> '' THEN
         answer := 'paused';
         RETURN NEXT;
         RETURN;
@@ -71,7 +71,7 @@ BEGIN
                     AND n.pools && who.tags AND n.paused_at IS NULL OFFSET 0) l,
             LATERAL (SELECT f.id, f.n, f.tail, f.last_at, f.head, f.head_priority, f.head_needs FROM judging_thread f
                 WHERE judge_fits(f.head_needs, l.config, who.generation, who.features, who.languages, who.missing_languages)
-                        IN ('yes', 'unread')
+                        IN ('yes', 'unread') AND NOT judge_withdrawn(f.head_needs, who.withdrawn)
                     AND f.id = c.id AND f.lane_id = l.id AND f.claimable AND f.head <> ALL (others_first) FOR NO KEY UPDATE SKIP LOCKED) t
         LIMIT 1;
 
@@ -97,6 +97,7 @@ BEGIN
                 SELECT * FROM firsts) h
             WHERE l.active AND l.problem_type = ANY (who.problem_types) AND l.external = who.external
               AND l.pools && who.tags AND l.paused_at IS NULL
+              AND NOT judge_withdrawn(h.head_needs, who.withdrawn)
               AND judge_fits(h.head_needs, l.config, who.generation, who.features, who.languages, who.missing_languages) IN ('yes', 'unread')
             ORDER BY h.head_priority, h.head_place, h.head
         LOOP

@@ -1,12 +1,12 @@
 -- How many members of a fleet answer (answers.sql), counted up to p_most. NULL counts all.
 --
--- One that is paused alone does not count: the fleet must start another in its place.
+-- One that is unwell or paused alone does not count: the fleet must start another in its place.
 CREATE OR REPLACE FUNCTION judge_members(p_fleet uuid, p_silent interval, p_connected interval, p_most integer DEFAULT NULL)
 RETURNS integer LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN (SELECT count(*) FROM (
         SELECT FROM runners_runner m WHERE m.fleet_id = p_fleet AND m.state = 'approved'
-            AND (m.paused_at IS NULL OR EXISTS (SELECT FROM runners_runner f WHERE f.id = p_fleet AND f.paused_at IS NOT NULL))
+            AND NOT m.paused_alone AND m.fault = ''
             AND judge_answers(m.id, m.product, m.last_seen_at, p_silent, p_connected) LIMIT p_most) answering);
 END
 $$;

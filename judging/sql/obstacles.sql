@@ -29,7 +29,7 @@ BEGIN
     END IF;
 
     SELECT array_agg(m.fits) AS of_all, array_agg(m.fits) FILTER (WHERE m.answers AND NOT m.paused) AS of_working,
-            bool_and(m.paused) FILTER (WHERE m.fits IN ('yes', 'unread'))
+            bool_and(m.paused) FILTER (WHERE m.fits IN ('yes', 'unread', 'unwell'))
                 OR bool_or(m.paused AND m.answers) FILTER (WHERE m.fits IN ('yes', 'unread')) AS needs_resuming INTO fleet
         FROM (SELECT u.fits, u.paused, judge_answers(u.id, u.product, u.seen_at, p_silent, p_connected) AS answers
             FROM judge_runners_for(p_lane, p_needs) u WHERE u.approved OFFSET 0) m;
@@ -46,7 +46,8 @@ BEGIN
     -- The remedy is nearest with the runners that ask for work.
     asking := coalesce(fleet.of_working, fleet.of_all);
     RETURN causes || CASE
-        WHEN asking && '{yes,unread}' THEN CASE WHEN fleet.needs_resuming THEN 'all paused' ELSE 'none connected' END
+        WHEN 'unwell' = ANY (fleet.of_working) THEN 'unwell'
+        WHEN asking && '{yes,unread,unwell}' THEN CASE WHEN fleet.needs_resuming THEN 'all paused' ELSE 'none connected' END
         WHEN 'no limit' = ANY (asking) THEN 'no time limit'
         WHEN 'old' = ANY (asking) THEN 'no runner that is new enough'
         ELSE 'no runner with its language' END;

@@ -16,6 +16,7 @@ BEGIN
         JOIN judging_lane l ON l.id = j.lane_id
         WHERE EXISTS (SELECT 1 FROM runners_runner u
             WHERE u.state = 'approved' AND u.paused_at IS NULL AND u.last_seen_at > moment - p_seen AND u.id <> p_runner
+                AND u.fault = '' AND NOT judge_withdrawn(judge_needs(j.id), u.withdrawn)
                 AND l.problem_type = ANY (u.problem_types) AND l.external = u.external
                 AND l.pools && CASE WHEN u.tags = '{}' THEN '{default}' ELSE u.tags END
                 AND judge_fits(judge_needs(j.id), l.config, u.generation, u.features, u.languages, u.missing_languages) IN ('yes', 'unread')

@@ -1,5 +1,6 @@
 -- The runners that match a lane as a claim asks it (claim.sql), approved or not yet, and whether each has these needs (fits.sql).
 --
+-- `fits` is 'unwell' for a runner that will fit again when its machine or its compiler is mended.
 -- `can_start` is true for a fleet that is trusted to start a member when there is work. `Runner.can_start` repeats it.
 --
 -- One SELECT, so that PostgreSQL can put it into the query that calls it, and stop at the first runner that will do.
@@ -7,7 +8,10 @@ CREATE OR REPLACE FUNCTION judge_runners_for(p_lane uuid, p_needs text)
 RETURNS TABLE (id uuid, approved boolean, paused boolean, product text, seen_at timestamptz, fits text, can_start boolean)
 LANGUAGE sql STABLE AS $$
 SELECT u.id, u.state = 'approved', u.paused_at IS NOT NULL, u.product::text, u.last_seen_at,
-    judge_fits(p_needs, l.config, u.generation, u.features, u.languages, u.missing_languages),
+    CASE WHEN (u.fault <> '' OR judge_withdrawn(p_needs, u.withdrawn))
+            AND judge_fits(p_needs, l.config, u.generation, u.features, u.languages, u.missing_languages) IN ('yes', 'unread')
+        THEN 'unwell'
+        ELSE judge_fits(p_needs, l.config, u.generation, u.features, u.languages, u.missing_languages) END,
     u.max_members IS NOT NULL AND coalesce(u.member_due_at > (SELECT judge_now()), true)
 FROM judging_lane l JOIN runners_runner u ON u.state <> 'revoked'
     AND l.problem_type = ANY (u.problem_types) AND l.external = u.external

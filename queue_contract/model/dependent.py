@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from operator import attrgetter
 
-from queue_contract.interface import CONTEST, JURY, PRACTICE, REJUDGE, URGENT, Delivery, Id, Receipt, Swept
+from queue_contract.interface import CONTEST, JURY, PRACTICE, REJUDGE, Delivery, Id, Receipt, Swept
 from queue_contract.model.causes import cause_of, place_of
 from queue_contract.model.channel import Channel
 from queue_contract.model.holders import DEFAULT_LEASE
@@ -44,13 +44,13 @@ class ClientWithNeeds(Channel, Operators):
                 return None
             if held.priority != JURY and not is_generating(held):
                 return None
-            if held.lease.channel and store.clock - held.lease.since >= held.thread.lane.timeout / 2:
+            is_half_over = store.clock - held.lease.since >= held.thread.lane.timeout / 2
+            if held.lease.channel and (held.deliveries > 1 or is_half_over):
                 return None
             takes_turns = held.priority != JURY and paused_seconds < LONGEST_PAUSE
             last_class = max(held.priority, CONTEST) if takes_turns else held.priority - 1
-            first_class = URGENT if held.lease.channel else held.priority
-            alike = [other for other in self._queued() if is_generating(other) and other.priority >= first_class]
-            return self._claim(runner, DEFAULT_LEASE, last_class=last_class, passed_over=alike)
+            long_jobs = [other for other in self._queued() if is_generating(other)]
+            return self._claim(runner, DEFAULT_LEASE, last_class=last_class, passed_over=long_jobs)
 
     def publish(self, lane, *, tests=True, time_limit=True, features=()) -> int:
         versions = self.store.lanes[lane].versions

@@ -41,11 +41,6 @@ class NewFleet(PoolChoice, Sizing):
     )
     field_order = ("name", "max_members")
 
-    def __init__(self, *given: Any, **about: Any) -> None:
-        super().__init__(*given, **about)
-        # Adding a fleet leaves no work without a runner.
-        del self.fields["anyway"]
-
     def worn(self) -> list[str]:
         return []
 

@@ -1,17 +1,17 @@
 """The pools in a dialog: those known as boxes to tick, new ones to write, and a warning of what would wait for ever."""
 
 from collections import Counter
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Iterator
+from difflib import get_close_matches
 from typing import Any
 
 from django import forms
 from django.conf import settings
-from unfold.widgets import UnfoldAdminCheckboxSelectMultipleWidget, UnfoldAdminTextInputWidget, UnfoldBooleanSwitchWidget
+from unfold.widgets import UnfoldAdminCheckboxSelectMultipleWidget, UnfoldAdminTextInputWidget
 
-from config.shared.admin.actions import Dialog
 from judging.errors import Refusal
-from judging.health.why_waiting import Need
-from runners.models import Pool, Runner
+from runners.admin.asking_first import AsksFirst
+from runners.models import DEFAULT_POOL, Pool, Runner
 from runners.registration import clean_tags
 
 MOST_POOLS = 500
@@ -38,8 +38,8 @@ def pool_names(written: Iterable[str]) -> list[str]:
         raise forms.ValidationError(refusal.detail) from refusal
 
 
-class PoolChoice(Dialog):
-    """Choose pools. A subclass says which are `worn` now, and which work would be `stranded` with others."""
+class PoolChoice(AsksFirst):
+    """Choose pools. A subclass says which are `worn` now, and how to `retag` for a trial."""
 
     pools = forms.MultipleChoiceField(label="Pools", required=False, widget=UnfoldAdminCheckboxSelectMultipleWidget)
     more = forms.CharField(
@@ -47,9 +47,6 @@ class PoolChoice(Dialog):
         required=False,
         widget=UnfoldAdminTextInputWidget({"placeholder": "lab-1, lab-2"}),
         help_text="Separated by commas.",
-    )
-    anyway = forms.BooleanField(
-        label="Do it even if waiting work is left without a runner", required=False, widget=UnfoldBooleanSwitchWidget
     )
     shows_stored_values = True
 
@@ -59,6 +56,7 @@ class PoolChoice(Dialog):
         field: Any = self.fields["pools"]
         field.choices = pool_choices(self.all_worn())
         self.initial["pools"] = worn
+        self.fields["anyway"] = self.fields.pop("anyway")  # below the choices that it is about
 
     def worn(self) -> list[str]:
         return list(self.row.pools)
@@ -66,18 +64,27 @@ class PoolChoice(Dialog):
     def all_worn(self) -> list[str]:
         return self.worn()
 
-    def stranded(self, tags: list[str]) -> list[Need]:
-        """The waiting work that some runner may take now, and none could with these pools."""
-        return []
+    def retag(self, tags: list[str]) -> None:
+        """Give the row these pools. It is rolled back. A new runner leaves no work behind."""
 
     def clean(self) -> dict[str, Any]:
-        """The tags as they would be kept. Refuses what strands waiting work until it is confirmed."""
+        """The tags as they would be kept. A new name, or work without a runner, must be confirmed."""
         said: dict[str, Any] = super().clean() or {}
         tags = pool_names([*said.get("pools", []), *str(said.get("more", "")).split(",")])
-        if not said.get("anyway"):
-            for need in self.stranded(tags):
-                self.add_error("anyway", f"No runner would be left for waiting {need.problem_type} in {', '.join(sorted(need.pools))}.")
+        self.require_confirmation(lambda: [*self._new_names(tags), *self.stranded(lambda: self.retag(tags))])
         return said | {"tags": tags}
+
+    def _new_names(self, tags: list[str]) -> Iterator[str]:
+        """A mistyped name makes a pool without a runner, or without work."""
+        if not self.is_from_person:
+            return
+        known = [name for name, _ in pool_choices([DEFAULT_POOL, *self.all_worn()])]
+        for name in tags:
+            if name in known:
+                continue
+            similar = get_close_matches(name, known, n=1)
+            hint = f" Did you mean {similar[0]}?" if similar else ""
+            yield f"There is no pool {name} yet, so this makes a new one.{hint}"
 
 
 def runner_choices(runners: Collection[Runner]) -> list[tuple[str, str]]:

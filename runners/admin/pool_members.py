@@ -5,25 +5,24 @@ from uuid import UUID
 
 from django import forms
 from django.contrib import admin
-from unfold.widgets import UnfoldAdminCheckboxSelectMultipleWidget, UnfoldBooleanSwitchWidget
+from unfold.widgets import UnfoldAdminCheckboxSelectMultipleWidget
 
 from config.shared.admin.actions import Note
 from config.shared.admin.bulk_actions import mark_of
 from config.shared.admin.confirmation import Seen
+from judging import queue
+from runners.admin.asking_first import AsksFirst
 from runners.admin.pool_choice import pool_names, runner_choices
-from runners.admin.runner_dialogs import alone, newly_stranded
 from runners.models import DEFAULT_POOL, Pool, Runner, RunnerState
 
 MOST_RUNNERS = 500
 
 
-class Members(Seen, Note):
+class Members(AsksFirst, Seen, Note):
     """Tick the runners of a pool. `changes` in the cleaned data has each runner that joins or leaves, with its new tags."""
 
     runners = forms.TypedMultipleChoiceField(coerce=UUID, required=False, widget=UnfoldAdminCheckboxSelectMultipleWidget)
-    anyway = forms.BooleanField(
-        label="Do it even if waiting work is left without a runner", required=False, widget=UnfoldBooleanSwitchWidget
-    )
+    field_order = ("runners", "anyway")
 
     def __init__(self, *given: Any, **about: Any) -> None:
         self.pool: str = about["row"].name
@@ -51,17 +50,18 @@ class Members(Seen, Note):
         return pages.notes_on(self.pool)
 
     def clean(self) -> dict[str, Any]:
-        """Return the changes. Refuses those that strand waiting work until that is confirmed."""
+        """Return the changes. Refuses those that leave work without a runner until that is confirmed."""
         said = super().clean()
         if self.errors:
             return said
         moved = set(said["runners"]) ^ set(self.members)
         changes = [(runner, self._new_tags(runner)) for runner in self.offered if runner.id in moved]
-        if not said["anyway"]:
-            before = [alone(runner) for runner, _ in changes]
-            after = [alone(runner, pools=tags) for runner, tags in changes]
-            for need in newly_stranded(before, after):
-                self.add_error("anyway", f"No runner would be left for waiting {need.problem_type} in {', '.join(sorted(need.pools))}.")
+
+        def retag() -> None:
+            for runner, tags in changes:
+                queue.retag(runner.id, tags=tags)
+
+        self.require_confirmation(lambda: self.stranded(retag))
         return said | {"changes": changes}
 
     def _new_tags(self, runner: Runner) -> list[str]:

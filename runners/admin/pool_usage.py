@@ -1,13 +1,15 @@
 """Find the runners that serve a pool, and the work that waits in it."""
 
-from collections import Counter
+from collections import defaultdict
 from dataclasses import dataclass
 from datetime import datetime
 
 from django.db import connection
 from django.db.models import Q
 
-from runners.models import DEFAULT_POOL, Runner, RunnerState, pools_of
+from judging.health import queries
+from judging.health.runner_states import State
+from runners.models import DEFAULT_POOL, Runner, RunnerState
 
 _BACKLOGS = """
 SELECT p.pool, sum(w.jobs)::int, min(w.since)
@@ -23,10 +25,30 @@ def serves(pool: str) -> Q:
     return named | Q(tags=[]) if pool == DEFAULT_POOL else named
 
 
-def members() -> Counter[str]:
-    """Return how many runners serve each pool. A fleet counts as one."""
-    tagged = Runner.objects.filter(fleet=None).exclude(state=RunnerState.REVOKED).values_list("tags", flat=True)
-    return Counter(pool for tags in tagged for pool in pools_of(tags))
+@dataclass(slots=True)
+class Staff:
+    """The runners of a pool, of which a fleet is one. `working` ones take jobs, or start members that do."""
+
+    members: int = 0
+    working: int = 0
+
+    def state(self, *, is_needed: bool) -> State:
+        words = f"{self.working} of {self.members} working" if self.members else "no runner"
+        if self.working:
+            return State(words, "good" if self.working == self.members else "warn")
+        return State(words, "bad" if is_needed else "off")
+
+
+def staffs() -> dict[str, Staff]:
+    found: dict[str, Staff] = defaultdict(Staff)
+    for runner in queries.with_contact(Runner.objects.filter(fleet=None, state=RunnerState.APPROVED)):
+        if queries.has_gone(runner):
+            continue
+        is_present = queries.answers(runner) or runner.can_start(runner.now)
+        for pool in runner.pools:
+            found[pool].members += 1
+            found[pool].working += is_present and runner.paused_at is None and not runner.fault
+    return found
 
 
 @dataclass(frozen=True, slots=True)

@@ -6,8 +6,6 @@ from django import forms
 from django.contrib import admin
 from django.http import HttpRequest, HttpResponse
 from django.template.response import TemplateResponse
-from django.utils.safestring import SafeString
-from unfold.decorators import display
 
 from config.shared.admin import html
 from config.shared.admin.actions import Said, act
@@ -15,11 +13,14 @@ from config.shared.admin.base import Page, column
 from config.shared.database import database_now
 from judging import queue
 from judging.health import queries, waits
+from judging.health.coverage import expected_work
+from judging.health.runner_alerts import unequal_pools
 from judging.health.why_waiting import URGENT
-from judging.models import Job
+from judging.models import Job, Lane
 from judging.rules.states import JobState
 from judging.text import many
 from runners.admin import pool_usage
+from runners.admin.performance import add_standing
 from runners.admin.pool_choice import pool_name
 from runners.admin.pool_members import Members
 from runners.models import Pool, Runner, RunnerState, pools_of
@@ -55,13 +56,17 @@ class PoolPages(Page):
     actions_detail = ["retag_runners"]
 
     def complete(self, rows: list[Any]) -> None:
-        members = pool_usage.members()
+        staffs = pool_usage.staffs()
         backlogs = pool_usage.backlogs()
         now = database_now()
+        unequal = unequal_pools(now)
+        lanes = Lane.objects.filter(id__in=[work.lane for work in expected_work()])
+        needed = {pool for pools in lanes.values_list("pools", flat=True).distinct() for pool in pools}
         for row in rows:
-            row.members = members[row.name]
             row.backlog = backlogs.get(row.name, pool_usage.Backlog())
-            row.is_needed = row.backlog.jobs > 0
+            row.staff = staffs.get(row.name, pool_usage.Staff())
+            row.standing = row.staff.state(is_needed=row.backlog.jobs > 0 or row.name in needed)
+            row.unequal = unequal.get(row.name)
             row.oldest_wait = html.span(row.backlog.since, now)
 
     def get_readonly_fields(self, request: HttpRequest, obj: Any = None) -> Any:
@@ -69,13 +74,9 @@ class PoolPages(Page):
         return ["name"] if obj else []
 
     pool = column("Pool", lambda row: html.named(row.name))
+    runners = column("Runners", "runners/pool_runners_cell")
     waiting = column("Waiting jobs", lambda row: f"{row.backlog.jobs:,}")
     oldest = column("Oldest wait", lambda row: row.oldest_wait or html.NOTHING)
-
-    @display(description="Runners")
-    def runners(self, row: Any) -> SafeString:
-        """Return how many serve it, in red if there is work but no runner."""
-        return html.badge(row.members, "bad" if row.is_needed and not row.members else "off")
 
     def notes_on(self, pool: str) -> list[str]:
         """Return what an operator should know before choosing the runners of a pool."""
@@ -94,10 +95,8 @@ class PoolPages(Page):
     def shown(self, pool: Any) -> dict[str, Any]:
         self.complete([pool])
         members = Runner.objects.filter(pool_usage.serves(pool.name), fleet=None).exclude(state=RunnerState.REVOKED).order_by("name", "id")
-        runners = [
-            (runner, queries.answers(runner), queries.fleet_state(runner) if runner.is_fleet else None)
-            for runner in queries.with_contact(members)
-        ]
+        runners = list(queries.with_contact(members))
+        add_standing(runners)
         waiting = Job.objects.filter(state=JobState.QUEUED, lane__pools__contains=[pool.name])
         jobs = list(waiting.select_related("lane__problem", "submission", "thread").order_by("priority", "place")[:MOST_WAITING])
         why = waits.why(jobs)

@@ -1,10 +1,8 @@
 """The dialogs about runners with their warnings, and the text of a runner's history."""
 
 from collections.abc import Iterable
-from dataclasses import dataclass
 
 from django import forms
-from django.db import connection
 from django.db.models import Q, QuerySet
 from django.utils.html import format_html
 from unfold.widgets import UnfoldAdminTextInputWidget, UnfoldBooleanSwitchWidget
@@ -12,47 +10,20 @@ from unfold.widgets import UnfoldAdminTextInputWidget, UnfoldBooleanSwitchWidget
 from config.shared.admin import html
 from config.shared.admin.actions import Dialog, Note
 from config.shared.admin.confirmation import Sworn
-from config.shared.contests import contests
+from judging import queue
 from judging.files.images import IMAGE_TYPE
-from judging.health import queries, waits
-from judging.health.why_waiting import Need, Squad, stranded, strength, without
+from judging.health import waits
+from judging.health.why_waiting import Need, Squad
 from judging.markup import pieces
-from judging.models import Job, Lane
+from judging.models import Job
 from judging.rules.states import JobState
 from judging.text import many
+from runners import registration
+from runners.admin.asking_first import AsksAtOnce
 from runners.admin.pool_choice import PoolChoice
-from runners.models import ChannelKey, Runner, RunnerState, pools_of
+from runners.models import ChannelKey, Runner
 
 MOST_NAMED = 8
-RECENT = 200
-
-# Bounded by the index on (runner, claimed_at): a machine that judged a million jobs is read no further back.
-_RECORD = f"""
-SELECT count(DISTINCT job_id), count(DISTINCT job_id) FILTER (WHERE failure <> ''),
-       avg(extract(epoch FROM ended_at - claimed_at)) FILTER (WHERE ending = 'reported' AND failure = '')
-FROM (SELECT d.job_id, d.failure, d.ending, d.ended_at, d.claimed_at FROM judging_delivery d
-      WHERE d.runner_id = %s AND d.ended_at IS NOT NULL ORDER BY d.claimed_at DESC LIMIT {RECENT}) d
-"""
-
-
-@dataclass(frozen=True, slots=True)
-class Record:
-    """A runner's last deliveries that ended, by their jobs; `seconds` is the mean time to a report, None without one."""
-
-    jobs: int
-    failed: int
-    seconds: float | None
-
-    @property
-    def failing(self) -> float:
-        """The share of its jobs that it brought no verdict for, in percent. Whose fault that was judging/health/blame.py says."""
-        return 100 * self.failed / self.jobs if self.jobs else 0.0
-
-
-def record_of(runner: Runner) -> Record:
-    with connection.cursor() as cursor:
-        cursor.execute(_RECORD, [runner.id])
-        return Record(*cursor.fetchone())
 
 
 def held_by(runners: Iterable[Runner]) -> QuerySet[Job]:
@@ -61,21 +32,8 @@ def held_by(runners: Iterable[Runner]) -> QuerySet[Job]:
     return Job.objects.filter(Q(runner__in=ids) | Q(runner__fleet__in=ids), state=JobState.RUNNING)
 
 
-def alone(runner: Runner, *, pools: Iterable[str] | None = None) -> Squad:
-    """A runner or a fleet as a squad of its own, with the pools it has or would have."""
-    serves = frozenset(pools_of(runner.pools if pools is None else pools))
-    approved = int(runner.state == RunnerState.APPROVED and runner.paused_at is None)
-    if runner.is_fleet or runner.fleet_id:
-        rows = Runner.objects.filter(Q(id=runner.id) | Q(fleet=runner), state=RunnerState.APPROVED)
-        approved = sum("approved" in queries.counted_as(row) for row in queries.with_contact(rows))
-    return Squad(frozenset(runner.problem_types), runner.external, serves, approved=approved)
-
-
-def newly_stranded(leaving: list[Squad], joining: list[Squad]) -> list[Need]:
-    """Waiting work that some runner may take now, and none could after the change."""
-    fleet = queries.squads()
-    served = [kind.need for kind in waits.kinds() if strength(kind.need, fleet).approved]
-    return stranded(served, [*without(fleet, leaving), *joining])
+def _takes_any(runners: Iterable[Runner], need: Need) -> bool:
+    return any(Squad(frozenset(runner.problem_types), runner.external, runner.pools).takes(need) for runner in runners)
 
 
 class AboutRunners(Dialog):
@@ -105,7 +63,7 @@ class Approval(AboutRunners):
         for runner in self.runners:
             yield html.part("runners/name_cell", row=runner, whole_key=True)
         waiting = waits.kinds()
-        fitting = sum(any(alone(runner).takes(kind.need) for runner in self.runners) for kind in waiting)
+        fitting = sum(_takes_any(self.runners, kind.need) for kind in waiting)
         if waiting:
             yield f"May take {_share(fitting, len(waiting))} now."
 
@@ -117,30 +75,17 @@ def _share(fitting: int, kinds: int) -> str:
     return f"{fitting} of the {kinds} kinds of work that wait" if fitting else "none of the work that waits"
 
 
-def _left_without(runners: list[Runner]) -> Iterable[object]:
-    """Warn of each kind of waiting work that no runner is left for."""
-    for lost in newly_stranded([alone(runner) for runner in runners], []):
-        yield format_html(
-            '<span class="az-bad">No runner is left for waiting work:</span> {}',
-            _contests_with(lost) or html.need(lost.problem_type, external=lost.external, names=lost.pools),
-        )
-
-
-def _contests_with(need: Need) -> str:
-    """Return the names of the contests in which such work waits; empty if it belongs to none."""
-    lanes = [heap.lane for heap in waits.heaps() if heap.wait.need == need]
-    found = {contests().contest_of(lane) for lane in Lane.objects.filter(id__in=lanes)}
-    return ", ".join(sorted(contest.title for contest in found - {None}))
-
-
-class Pausing(Note, AboutRunners):
+class Pausing(AsksAtOnce, Note, AboutRunners):
     """Show the jobs that they still finish, and the work that no other runner could judge."""
 
     def effects(self) -> Iterable[object]:
         held = held_by(self.runners).count()
         if held:
             yield f"{many(held, 'job')} being judged now, to be finished first."
-        yield from _left_without(self.runners)
+
+    def change(self) -> None:
+        for runner in self.runners:
+            queue.pause_runner(runner.id, reason="")
 
 
 class Resuming(Note, AboutRunners):
@@ -152,7 +97,7 @@ class Resuming(Note, AboutRunners):
                 yield format_html("{} was paused: {}", runner.name, runner.paused_reason)
 
 
-class Revocation(Sworn, AboutRunners):
+class Revocation(AsksAtOnce, Sworn, AboutRunners):
     """Ask why the key is revoked. Show the jobs that go back, and the work that no other runner could judge."""
 
     def effects(self) -> Iterable[object]:
@@ -168,7 +113,10 @@ class Revocation(Sworn, AboutRunners):
             yield f"Goes back to the queue: {pieces.job_name(job)}"
         if len(jobs) > MOST_NAMED:
             yield "… and more."
-        yield from _left_without(self.runners)
+
+    def change(self) -> None:
+        members = self.row.members.values_list("id", flat=True)
+        registration.revoke(self.row.id, *members, reason="")
 
 
 class ChannelKeying(Note, AboutRunners):
@@ -214,7 +162,7 @@ class Retagging(PoolChoice, Note, AboutRunners):
         held = held_by(self.runners).count()
         yield f"{many(len(self.runners), 'runner')}; {many(held, 'job')} being judged now, to be finished first."
         waiting = waits.kinds()
-        fitting = sum(any(alone(runner).takes(kind.need) for runner in self.runners) for kind in waiting)
+        fitting = sum(_takes_any(self.runners, kind.need) for kind in waiting)
         if waiting:
             yield f"With their present pools they can take {_share(fitting, len(waiting))}."
 
@@ -225,6 +173,8 @@ class Retagging(PoolChoice, Note, AboutRunners):
     def all_worn(self) -> list[str]:
         return sorted({tag for runner in self.runners for tag in runner.pools})
 
-    def stranded(self, tags: list[str]) -> list[Need]:
-        """By the fleet without these runners as they are and with them as they would be."""
-        return newly_stranded([alone(runner) for runner in self.runners], [alone(runner, pools=tags) for runner in self.runners])
+    def retag(self, tags: list[str]) -> None:
+        for runner in self.runners:
+            # The act refuses a member of a fleet, and goes on with the others.
+            if runner.fleet_id is None:
+                queue.retag(runner.id, tags=tags)

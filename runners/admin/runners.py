@@ -5,8 +5,7 @@ from uuid import UUID
 
 from django.contrib import admin
 from django.core.exceptions import PermissionDenied
-from django.db.models import Case, Count, F, OuterRef, Q, QuerySet, Subquery, Sum, Value, When
-from django.db.models.functions import Coalesce
+from django.db.models import Case, F, Q, QuerySet, Sum, Value, When
 from django.http import FileResponse, Http404, HttpRequest, HttpResponse
 from django.template.response import TemplateResponse
 from unfold.contrib.filters.admin import BooleanRadioFilter, ChoicesCheckboxFilter, DropdownFilter
@@ -17,13 +16,13 @@ from config.shared.database import Clock
 from judging.admin.actors import actors
 from judging.files.file_responses import saved
 from judging.health import blame, fleets
-from judging.health.queries import answers, fleet_state, with_contact
+from judging.health.queries import answers, with_contact
 from judging.markup.json_preview import document
 from judging.models import Delivery, Job, RunnerAttachment
 from judging.rules.states import JobState
 from runners.admin.fleet_actions import Fleets
+from runners.admin.performance import add_standing
 from runners.admin.pool_usage import serves
-from runners.admin.runner_dialogs import held_by, record_of
 from runners.admin.setup import setup_for
 from runners.agent.judging.language_table import languages
 from runners.models import IS_FLEET, Pool, Runner, RunnerState
@@ -94,15 +93,18 @@ class InFleet(DropdownFilter):
             return queryset.filter(fleet__name=self.value())
         if request.GET.get("q", "").strip():
             return queryset
-        # An operator must be able to find the one member that was paused.
-        is_paused_alone = Q(paused_at__isnull=False, fleet__paused_at=None, state=RunnerState.APPROVED)
-        return queryset.filter(Q(fleet=None) | is_paused_alone)
+        # An operator must be able to find the one member that was paused, or is unwell.
+        stands_out = Q(paused_alone=True) | ~Q(fault="") | ~Q(broken_languages={})
+        return queryset.filter(Q(fleet=None) | (stands_out & Q(state=RunnerState.APPROVED)))
 
 
-def _connection(row: Any) -> object:
-    if row.is_fleet:
-        return html.badge(*fleet_state(row))
-    return html.part("runners/connection_cell", row=row, connected=answers(row))
+def _languages_of(runner: Runner) -> dict[str, list[str]]:
+    """Return the titles of a runner's languages, by their compiler's version."""
+    titles: dict[str, list[str]] = {}
+    for language in languages():
+        if language.id in (runner.languages or ()):
+            titles.setdefault(runner.versions.get(language.id, ""), []).append(language.title)
+    return titles
 
 
 @admin.register(Runner)
@@ -112,7 +114,7 @@ class RunnerPages(Fleets):
     change_form_template = "operators/runners/detail.html"
     change_list_template = "operators/runners/list.html"
     list_before_template = "operators/runners/intro.html"
-    list_display: Any = ["name_and_key", "standing", "judges", "pools", "seen", "holds", "done"]
+    list_display: Any = ["name_and_key", "standing", "pools", "speed", "failures", "done"]
     list_filter: Any = [("state", ChoicesCheckboxFilter), Connected, Paused, InPool, InFleet, ("external", BooleanRadioFilter)]
     list_filter_submit = True
     search_fields = ("name", "fingerprint")
@@ -144,11 +146,10 @@ class RunnerPages(Fleets):
         return TemplateResponse(request, "operators/runners/add.html", context)
 
     def get_queryset(self, request: HttpRequest) -> QuerySet[Runner]:
-        """Runners, the pending first, with what they hold and what tells whether they answer."""
-        held = Job.objects.filter(runner=OuterRef("id"), state=JobState.RUNNING).order_by().values("runner").annotate(n=Count("*"))
+        """Runners, the pending first, with what tells whether they answer."""
         place = Case(When(state=RunnerState.PENDING, then=0), When(state=RunnerState.APPROVED, then=1), default=2)
-        found: QuerySet[Any] = with_contact(super().get_queryset(request))
-        found = found.annotate(held=Coalesce(Subquery(held.values("n")), 0), may_approve=Value(request.user.has_perm(APPROVE)))
+        found: QuerySet[Any] = with_contact(super().get_queryset(request).select_related("fleet"))
+        found = found.annotate(may_approve=Value(request.user.has_perm(APPROVE)))
         return found.order_by(place, F("last_seen_at").desc(nulls_last=True), "name")
 
     def get_search_results(self, request: HttpRequest, queryset: QuerySet[Any], search_term: str) -> tuple[QuerySet[Any], bool]:
@@ -158,18 +159,17 @@ class RunnerPages(Fleets):
         return queryset.filter(Q(name__icontains=term) | Q(fingerprint__startswith=together)) if term else queryset, False
 
     def complete(self, rows: list[Any]) -> None:
-        """Add to each fleet what its members hold and have done."""
+        """Add each row's state and performance, and to a fleet what its members have done."""
+        add_standing(rows)
         for row in rows:
             if row.is_fleet:
-                row.held = held_by([row]).count()
                 row.jobs_done += row.members.aggregate(done=Sum("jobs_done", default=0))["done"]
 
     name_and_key = column("Runner", "runners/name_cell")
     standing = column("State", "runners/state_cell")
-    judges = column("Can judge", lambda row: html.pools(row.problem_types[:4], external=row.external))
-    pools = column("Pools", lambda row: html.pools(sorted(row.pools)))
-    seen = column("Connection", _connection)
-    holds = column("Leases", lambda row: str(row.held))
+    pools = column("Pools", lambda row: html.pools(sorted(row.pools), external=row.external))
+    speed = column("Speed", "runners/speed_cell")
+    failures = column("Failures", "runners/failures_cell")
     done = column("Jobs done", lambda row: f"{row.jobs_done:,}")
 
     def render_change_form(self, request: HttpRequest, context: dict[str, Any], *more: Any, **options: Any) -> HttpResponse:
@@ -181,6 +181,7 @@ class RunnerPages(Fleets):
 
     def shown(self, request: HttpRequest, row: Any) -> dict[str, Any]:
         """One runner: its key, what it declares and holds, what it did lately."""
+        self.complete([row])
         shown = {
             "title": row.name,
             "runner": row,
@@ -191,12 +192,11 @@ class RunnerPages(Fleets):
         return shown | (self._of_fleet(request, row) if row.is_fleet else self._of_runner(row))
 
     def _of_fleet(self, request: HttpRequest, row: Any) -> dict[str, Any]:
-        self.complete([row])
-        members = self.get_queryset(request).filter(fleet=row)[:MOST_MEMBERS]
+        members = list(self.get_queryset(request).filter(fleet=row)[:MOST_MEMBERS])
+        add_standing(members)
         return {
-            "connection": _connection(row),
             "load": next((load for load in fleets.loads() if load.fleet == row.id), None),
-            "members": [(member, answers(member)) for member in members],
+            "members": members,
         }
 
     def _of_runner(self, row: Any) -> dict[str, Any]:
@@ -204,10 +204,9 @@ class RunnerPages(Fleets):
         lately = Delivery.objects.filter(runner=row).select_related("job__lane__problem", "job__submission").order_by("-claimed_at")
         return {
             "connected": answers(row),
-            "languages": [language.title for language in languages() if language.id in (row.languages or ())],
+            "languages": _languages_of(row),
             "held": list(held.order_by("lease_until")[:100]),
             "deliveries": list(lately[:MOST_DELIVERIES]),
-            "record": record_of(row),
             "blamed": next((each for each in blame.lately().runners if each.id == row.id), None),
         }
 

@@ -12,7 +12,8 @@ images:
 
 # The names of Secrets that you create.
 secrets:
-  # Each key becomes a variable of the servers: DATABASE_URL, ASSIZE_SECRET_KEY, ASSIZE_S3_* and ASSIZE_METRICS_TOKEN.
+  # Each key becomes a variable of the servers: DATABASE_URL, ASSIZE_SECRET_KEY, ASSIZE_S3_*, ASSIZE_METRICS_TOKEN
+  # and ASSIZE_ALERT_URLS.
   site: assize-site
   # DATABASE_URL of the role that owns the tables. Only the migration gets it.
   owner: assize-owner

@@ -39,10 +39,12 @@ class Command(BaseCommand):
             raise CommandError(f"Not in order: {', '.join(failed)}.")
 
     def _show(self, tag: str, findings: list[checks.CheckMessage]) -> None:
-        if not findings:
+        if not any(finding.is_serious(checks.WARNING) for finding in findings):
             self.stdout.write(f"{self.style.SUCCESS('ok')}       {tag}")
         for finding in findings:
             level = self.style.ERROR("ERROR  ") if finding.is_serious() else self.style.WARNING("WARNING")
+            if not finding.is_serious(checks.WARNING):
+                level = "note   "
             self.stdout.write(f"{level}  {tag}: {' '.join(finding.msg.split())}")
             if finding.hint:
                 self.stdout.write(f"         Remedy: {finding.hint}")

@@ -34,6 +34,7 @@ from contests.site.viewer import Viewer
 from contests.standings.timetable import Timetable
 from contests.visibility import submissions_in
 from judging.health import queries
+from judging.health.runner_states import state_of
 from judging.models import Job
 from judging.rules.states import JobState
 from runners.models import Runner, RunnerState
@@ -179,8 +180,9 @@ def machines(viewer: Viewer) -> list[tuple[Runner, str, str]]:
     for runner in runners:
         job = held[runner.id]
         away = not queries.answers(runner)
-        if runner.is_fleet and not runner.paused_at:
-            words, tone = queries.fleet_state(runner)
+        is_unwell = runner.fault and not away
+        if (runner.is_fleet or is_unwell) and not runner.paused_at:
+            words, tone, _ = state_of(runner)
             state = (words, "alarm" if tone == "bad" else tone)
         elif job:
             state = ("silent", "alarm") if away else (_judges(judged.get(job.submission_id), by_name=is_class(viewer.contest)), "busy")

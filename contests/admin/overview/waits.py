@@ -10,10 +10,8 @@ from django.urls import reverse
 
 from contests.admin.submissions.verdicts import length
 from contests.admin.submissions.waiting import Cure, cause_of, cures_of
-from contests.matters import Matter, Trouble
+from contests.matters import Matter, troubles_of
 from contests.models import Activity, Assignment
-from contests.registry import TROUBLES
-from judging.health.alerts import Alarm
 from judging.health.waits import Heap, Work, explain
 from judging.health.why_waiting import STEPPED_OVER, URGENT, WAITS_FOR, Obstacle, Wait, WaitsFor
 from judging.models import Delivery, Job
@@ -85,16 +83,6 @@ def holding_matters(waiting: list[Heap], now: datetime) -> Iterator[Matter]:
 
 def side_matters(contest: Activity, now: datetime) -> Iterator[Matter]:
     """Yield what goes wrong with the features' own jobs."""
-    for trouble in _troubles(contest, now):
-        yield Matter(trouble.matter, trouble.bold, trouble.rest, f"Open {trouble.mend.page}", trouble.address, red=trouble.red)
-
-
-def alarms_of_contests(now: datetime) -> Iterator[tuple[Alarm, str]]:
-    """Yield the same of all contests, for Health."""
-    for trouble in _troubles(None, now):
-        where = f"{trouble.where}: " if trouble.where else ""
-        yield Alarm(f"{where}{trouble.bold} {trouble.rest}", trouble.mend, trouble.red), trouble.address
-
-
-def _troubles(contest: Activity | None, now: datetime) -> list[Trouble]:
-    return [trouble for find in TROUBLES for trouble in find(contest, now)]
+    for trouble in troubles_of(contest, now):
+        button = f"Open {trouble.mend.page}"
+        yield Matter(trouble.matter, trouble.bold, trouble.rest, button, str(trouble.address), red=trouble.red)

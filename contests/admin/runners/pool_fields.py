@@ -15,8 +15,9 @@ from config.shared.admin.actions import Note
 from config.shared.admin.base import Page
 from config.shared.limit import is_for_single_contests
 from contests.models import Activity, Round
+from contests.pools import routing
 from judging.health import queries
-from judging.health.why_waiting import Need, Squad, stranded, strength
+from judging.health.why_waiting import Squad, strength
 from judging.models import Lane
 from judging.text import many
 from runners.admin.pool_choice import PoolChoice, pool_names
@@ -55,12 +56,11 @@ class Routed(Note, PoolChoice):
         yield f"This moves {many(len(lanes), 'problem')} at once, waiting jobs included."
         yield format_html("Judged now by {}.", ability(lanes))
 
-    def stranded(self, tags: list[str]) -> list[Need]:
-        """Waiting work of these lanes that no runner could take in the new pools."""
-        fallback = self.row.activity.pools if isinstance(self.row, Round) else []
-        pools = frozenset(pools_of(tags or fallback))
-        waiting = self.lanes().filter(threads__claimable=True).values_list("problem_type", "external").distinct()
-        return stranded([Need(kind, external, pools) for kind, external in waiting], queries.squads())
+    def retag(self, tags: list[str]) -> None:
+        if isinstance(self.row, Round):
+            routing.retag_round(self.row.id, pools=tags)
+        else:
+            routing.retag_activity(self.row.id, pools=tags)
 
 
 def following(activity: Activity) -> QuerySet[Lane]:

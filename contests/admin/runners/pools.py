@@ -49,7 +49,6 @@ class PoolsOfContests(PoolPages):
         used = usage.use()
         for row in rows:
             row.use = used.get(row.name, usage.Use())
-            row.is_needed = row.is_needed or row.use.rounds or row.use.activities
 
     def shown(self, pool: Any) -> dict[str, Any]:
         return super().shown(pool) | {

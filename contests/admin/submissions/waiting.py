@@ -147,6 +147,7 @@ CAUSES = {
     Obstacle.NO_FLAG: "No runner can judge problem {letter}.",
     Obstacle.NO_POOL: "No runner of this contest's pools can judge problem {letter}.",
     Obstacle.NONE_CONNECTED: "No runner that can judge problem {letter} answers.",
+    Obstacle.UNWELL: "The runners for problem {letter} have a broken machine or compiler.",
     Obstacle.ALL_PAUSED: "{runners} that can judge problem {letter} {are} paused.",
     Obstacle.ALL_BUSY: "The only runner that can judge it is busy.",
     Obstacle.STARTING: "A fleet is starting a runner for it.",
@@ -162,6 +163,7 @@ CURES = {
     Obstacle.TOO_OLD: ("Open runners", RUNNERS, "runners.view_runner"),
     Obstacle.NO_LANGUAGE: ("Open runners", RUNNERS, "runners.view_runner"),
     Obstacle.NONE_CONNECTED: ("Open runners", RUNNERS, "runners.view_runner"),
+    Obstacle.UNWELL: ("Open runners", RUNNERS, "runners.view_runner"),
     Obstacle.ALL_PAUSED: ("Open runners", RUNNERS, "runners.view_runner"),
 }
 """Where each lasting cause can be removed. A paused problem has a page of its own."""

@@ -10,7 +10,9 @@ from config.shared.registry import Every
 from judging import queue
 from judging.errors import Refusal
 from judging.files import collect_unattached
-from judging.queue.periodic import run_periodic
+from judging.health.watch import watch
+from judging.queue.batches import collected_failures, note_failure
+from judging.queue.periodic import run_periodic, run_step
 from judging.queue.reap import note_reap_command
 from judging.text import many
 
@@ -26,15 +28,31 @@ class Command(BaseCommand):
     requires_system_checks = []
 
     def handle(self, *_: Any, **__: Any) -> None:
-        """One sweep, one line. Fails when the database cannot be asked, and when rows could not be swept."""
-        try:
-            swept = queue.sweep()
-            note_reap_command()
-            collected = collect_unattached(looking_back=COLLECTED_WITHIN)
+        """One sweep, one line. Every step runs, and the command fails if any of them did."""
+        done: list[str] = []
+        with collected_failures() as failed:
+            try:
+                self._sweep(done)
+            except (Refusal, DatabaseError, InterfaceError) as error:
+                raise CommandError(f"The reaper could not run: {error}") from error
+            run_step("removing unused uploads", lambda: _collect(done))
             run_periodic(Every.MINUTE)
-        except (Refusal, DatabaseError, InterfaceError) as error:
-            raise CommandError(f"The reaper could not run: {error}") from error
-        removed = f"{many(collected, 'unused upload')} removed" if collected else ""
-        self.stdout.write(", ".join(filter(None, [str(swept), removed])) or "Nothing to do")
+            # Last, because a receiver can take some seconds to fail.
+            run_step("alerts", watch)
+        if done or not failed:
+            self.stdout.write(", ".join(done) or "Nothing to do")
+        if failed:
+            raise CommandError(f"The reaper failed at {', '.join(failed)}; the log says why.")
+
+    def _sweep(self, done: list[str]) -> None:
+        swept = queue.sweep()
+        note_reap_command()
+        if str(swept):
+            done.append(str(swept))
         if swept.bad:
-            raise CommandError(f"The reaper failed at {many(swept.bad, 'row')}; the log says why.")
+            note_failure(many(swept.bad, "row"))
+
+
+def _collect(done: list[str]) -> None:
+    if collected := collect_unattached(looking_back=COLLECTED_WITHIN):
+        done.append(f"{many(collected, 'unused upload')} removed")

@@ -48,7 +48,7 @@ def test_following_the_remedies_ends_the_warnings(tmp_path):
     assert "No worker is running" in before
     Worker().step()
 
-    assert doctor().endswith("ok storage ok files ok proxy ok tasks ok reaper ok audit ok backup")
+    assert doctor().endswith("ok storage ok files ok proxy ok tasks ok reaper ok audit ok judging ok backup")
     with time_machine.travel(timezone.now() + timedelta(days=3, minutes=1)):
         later = doctor()
     assert "The last backup is 3 days old" in later

@@ -61,7 +61,7 @@ PAGES = {
     "otp_totp.TOTPDevice": ("A", "", ""),
 }
 ACTS = {
-    "judging.Job": {"rejudge": "ACJ", "give_back": "AC", "prioritise": "AC", "cancel": "AC", "void": "AC"},
+    "judging.Job": {"rejudge": "ACJ", "give_back": "AC", "prioritise": "AC", "cancel": "AC", "void": "AC", "judge_given_up": "ACJ"},
     "judging.Submission": {
         "rejudge": "ACJ",
         "set_verdict": "AC",
@@ -76,7 +76,15 @@ ACTS = {
     "judging.Problem": {"publish": "AC", "image_key": "AC", "remove": "AC"},
     "judging.ProblemVersion": {"verify": "ACJ"},
     "judging.Verification": {"cancel": "ACJ"},
-    "judging.Installation": {"drain": "A", "close": "A", "reopen": "A", "external_on": "A", "external_off": "A", "sweep_now": "A"},
+    "judging.Installation": {
+        "drain": "A",
+        "close": "A",
+        "reopen": "A",
+        "external_on": "A",
+        "external_off": "A",
+        "sweep_now": "A",
+        "test_alerts": "A",
+    },
     "runners.Runner": {
         "approve": "AC",
         "pause": "AC",
@@ -153,10 +161,10 @@ ON_MANY = {
 }
 # Nobody could dispute these, so they need no reason, and an empty POST does them.
 NO_QUESTION = {
-    "judging.Job": {"give_back"},
+    "judging.Job": {"give_back", "judge_given_up"},
     "judging.Lane": {"resume"},
     "judging.Problem": {"image_key"},
-    "judging.Installation": {"reopen", "external_on", "external_off", "sweep_now"},
+    "judging.Installation": {"reopen", "external_on", "external_off", "sweep_now", "test_alerts"},
     "runners.Runner": {"pause", "resume", "retag", "channel_key", "fleet_token", "forget", "pause_many", "resume_many", "retag_many"},
     "contests.Activity": {"retag", "give_back"},
     "contests.Assignment": {"set_limit", "hide_output"},

@@ -94,7 +94,7 @@ def test_who_else_would_wait_for_ever_is_told_first(client, finals, boxes):
 
     answer = reserve(client, finals, boxes)
 
-    assert "No runner would be left for standard-io@1 in gpu" in words(answer)
+    assert "No runner would be left for waiting standard-io@1 in gpu" in words(answer)
     assert not Reservation.objects.exists()
     reserve(client, finals, boxes, anyway="on")
     assert Reservation.objects.get().runners.count() == 3
@@ -115,7 +115,7 @@ def test_every_contest_that_would_have_no_machine_is_named_first(client, finals,
 def test_a_room_in_which_the_activity_cannot_be_judged_is_told_first(client, finals):
     other = factories.box(problem_types=("output-only@1",))
 
-    assert "No runner would be left for standard-io@1 in room-1" in words(reserve(client, finals, [other]))
+    assert "No runner would be left to judge Finals." in words(reserve(client, finals, [other]))
 
 
 def test_saying_it_again_after_a_crash_finishes_it(finals, boxes, monkeypatch):

@@ -10,8 +10,6 @@ from tests import factories
 from tests.support.reading import attributes, links, words
 
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
-NEVER = "The audit log was never checked: manage.py audit ."
-SINCE = "Something was judged since: manage.py audit --since-mark ."
 LATE = "The audit log was not checked since the last verdicts."
 
 
@@ -32,32 +30,29 @@ def judge(box):
     queue.report(held.row.id, queue.Report(verdict="Accepted", score=1.0), token=held.row.token, runner=box.id)
 
 
-def test_an_audit_older_than_the_last_judgement_is_told_with_its_command(client, judged):
-    never = dashboard(client)
+def test_an_audit_is_behind_from_the_next_verdict_on(judged):
+    never = shown().behind
     audit()
-    audited = dashboard(client)
+    audited = shown().behind
     judge(judged[0])
 
-    assert NEVER in never
-    assert SINCE not in audited
-    assert "equal." in audited
-    assert SINCE in dashboard(client)
+    assert (never, audited, shown().behind) == (True, False, True)
 
 
-def test_a_delivery_is_no_judgement(client, judged):
+def test_a_delivery_is_no_judgement(judged):
     audit()
     factories.submission()
     factories.claimed(judged[0])
 
-    assert SINCE not in dashboard(client)
+    assert not shown().behind
 
 
-def test_an_audit_of_one_lane_has_not_seen_the_others(client, judged):
+def test_an_audit_of_one_lane_has_not_seen_the_others(judged):
     audit()
     judge(judged[0])
     audit(Scope(AuditScope.LANES, lanes=(Lane.objects.earliest("id").id,)))
 
-    assert SINCE in dashboard(client)
+    assert shown().behind
 
 
 def test_two_missed_audits_are_an_alarm_and_one_is_none(client, judged, clock):

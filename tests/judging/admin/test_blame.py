@@ -65,11 +65,8 @@ def dusty(db):
 def test_a_runner_that_fails_where_others_do_not_is_named_with_the_way_to_it(client, dusty):
     page = client.get("/admin/live/")
 
-    assert "dusty brought no verdict for 10 jobs, and others do better: look at it, or pause it. The last reason it gave: no disk" in words(
-        page
-    )
+    assert "dusty brought no verdict for 10 jobs, and others do better. The last reason it gave: no disk Look at it" in words(page)
     assert f"/admin/runners/runner/{dusty.id}/change/" in page.content.decode()
-    assert "Within an hour 10 leases ended without a verdict, and 0 jobs were given up." in words(page)
     assert "It brought no verdict for 10 jobs within an hour" in words(client.get(f"/admin/runners/runner/{dusty.id}/change/"))
 
 
@@ -86,7 +83,7 @@ def test_one_bad_checker_blames_its_problem_and_no_runner(client, db):
 
     page = client.get("/admin/live/")
 
-    assert "Submissions to knapsack get no verdict, whichever runner tries: look at its package." in words(page)
+    assert "Submissions to knapsack get no verdict, whichever runner tries." in words(page)
     assert "The last reason: the checker ended with 139" in words(page)
     assert f"/admin/judging/problem/{bad.problem.id}/change/" in page.content.decode()
     assert "others do better" not in words(page)
@@ -122,5 +119,5 @@ def test_work_for_outside_judges_behind_the_switch_is_red(client):
 
     page = client.get("/admin/live/").content.decode()
 
-    assert "judging elsewhere is switched off" in page
+    assert "External judging is switched off" in page
     assert "az-red" in page

@@ -8,6 +8,7 @@ from judging import queue
 from judging.models import Installation, Job, Lane, Maintenance
 from runners.models import Runner
 from tests import factories
+from tests.support.protocol import Api
 from tests.support.reading import links, told, words
 
 pytestmark = [pytest.mark.django_db, pytest.mark.slow]
@@ -121,11 +122,12 @@ def test_a_lease_that_is_over_and_a_long_wait_are_told(client, clock):
     factories.submission()
     factories.claimed(box)
     clock.forward(minutes=11)
+    Api(box).post("runner/heartbeat")
 
     page = dashboard(client)
 
     assert "1 lease expired, and not yet ended by the reaper." in page
-    assert "Submissions have been waiting for more than ten minutes." in page
+    assert "Submissions in the pool default have been waiting for more than ten minutes." in page
 
 
 def test_the_numbers_are_those_of_the_queue(client, connected):
@@ -138,11 +140,10 @@ def test_the_numbers_are_those_of_the_queue(client, connected):
 
     assert "3 wait to be judged" in page
     assert "1 being judged" in page
-    assert "1 / 1 runners connected" in page
-    assert "0 / 1 free" in page
+    assert "1 of 1 runners work" in page
 
 
-def test_work_behind_a_running_sibling_is_counted_apart(client, judged):
+def test_work_behind_a_running_sibling_does_not_count_as_waiting(client, judged):
     box, claimed = judged
     queue.rejudge(claimed.row.submission, by="user:1", reason="a")
     factories.claimed(box)
@@ -151,14 +152,13 @@ def test_work_behind_a_running_sibling_is_counted_apart(client, judged):
     page = dashboard(client)
 
     assert "0 wait to be judged" in page
-    assert "1 behind an earlier try" in page
 
 
 def test_the_charts_count_the_last_hour(client, judged):
     page = words(client.get("/admin/live/tempo/"))
 
     assert "1 judged" in page
-    assert "0 given up" in page
+    assert "given up" not in page
 
 
 def test_the_messages_of_a_switch(client):

@@ -6,8 +6,8 @@ from uuid import uuid4
 
 import pytest
 
-from judging.health.alerts import Alarm, AuditFacts, Facts, Mend, PausedRunner, alarms
 from judging.health.blame import Blame, Blamed
+from judging.health.queue_alerts import AuditFacts, Facts, queue_alerts
 from judging.ledger.history import Told, tell
 from judging.rules.states import RecordType
 
@@ -96,56 +96,33 @@ def test_every_kind_of_record_has_words(kind):
 
 
 def facts(**other):
-    quiet: dict[str, Any] = {
-        "now": NOON,
-        "level": "open",
-        "last_sweep_at": NOON,
-        "pending": 0,
-        "paused_lanes": 0,
-        "stuck": (),
-        "oldest": None,
-        "overdue": 0,
-        "failed": 0,
-        "audit": AuditFacts(NOON, behind=False),
-    }
+    quiet: dict[str, Any] = {"now": NOON, "last_sweep_at": NOON, "audit": AuditFacts(NOON, behind=False)}
     return Facts(**(quiet | other))
 
 
 def test_a_quiet_installation_raises_nothing():
-    assert alarms(facts()) == []
+    assert queue_alerts(facts()) == []
 
 
 @pytest.mark.parametrize(
     ("other", "red"),
     [
-        ({"level": "closed"}, True),
-        ({"level": "draining"}, False),
         ({"last_sweep_at": None}, True),
         ({"last_sweep_at": NOON - timedelta(minutes=2, seconds=1)}, True),
         ({"audit": AuditFacts(NOON, behind=False, diverged="thread 1, record 2: table")}, True),
         ({"audit": AuditFacts(NOON - timedelta(hours=2, seconds=1), behind=True)}, False),
         ({"audit": AuditFacts(None, behind=True)}, False),
         ({"pending": 1}, False),
-        ({"paused_lanes": 2}, False),
-        ({"stuck": (Alarm("No approved runner can judge x.", Mend.RUNNERS),)}, True),
-        ({"oldest": NOON - timedelta(minutes=11)}, True),
-        ({"overdue": 1}, True),
+        ({"overdue": 1}, False),
         ({"overtime": 1}, False),
-        ({"external_waits": True}, True),
         ({"blame": Blame(runners=(Blamed(uuid4(), "dusty", 5, "no disk"),))}, False),
         ({"blame": Blame(problems=(Blamed(uuid4(), "sum", 5, "the checker crashed"),))}, True),
-        ({"paused": (PausedRunner(uuid4(), "dusty", "no disk"),)}, False),
-        ({"failed": 1}, True),
+        ({"given_up": ("sum",)}, True),
     ],
 )
 def test_each_fact_raises_its_alarm(other, red):
-    assert [alarm.red for alarm in alarms(facts(**other))] == [red]
+    assert [alarm.red for alarm in queue_alerts(facts(**other))] == [red]
 
 
-@pytest.mark.parametrize("other", [{"last_sweep_at": NOON - timedelta(minutes=2)}, {"oldest": NOON - timedelta(minutes=10)}])
-def test_at_the_limit_all_is_well(other):
-    assert alarms(facts(**other)) == []
-
-
-def test_what_needs_a_person_comes_first():
-    assert [alarm.red for alarm in alarms(facts(pending=1, failed=1, paused_lanes=1))] == [True, False, False]
+def test_at_the_limit_all_is_well():
+    assert queue_alerts(facts(last_sweep_at=NOON - timedelta(minutes=2))) == []

@@ -1,6 +1,8 @@
 """PURE: the words for why a job waits. tests/judging/queue/test_obstacles.py has which cause holds."""
 
-from judging.health.why_waiting import Need, Obstacle, Squad, Strength, Wait, sentence, stranded, strength, without
+from uuid import uuid4
+
+from judging.health.why_waiting import Candidate, Need, Obstacle, Squad, Strength, Wait, sentence, strength
 
 STANDARD = "standard-io@1"
 WORK = Need(STANDARD, external=False, pools=frozenset({"hall-a"}))
@@ -22,9 +24,11 @@ def test_runners_that_match_are_added_up():
     assert (found.approved, found.connected, found.idle) == (4, 3, 1)
 
 
-def test_the_sentence_names_the_work_and_the_numbers():
+def test_the_sentence_names_the_work_and_the_runners():
     assert sentence(Obstacle.NO_POOL, Wait((), WORK)) == "No approved runner for standard-io@1 serves the pool hall-a."
-    assert sentence(Obstacle.NONE_CONNECTED, Wait((), WORK, able=Strength(approved=2))) == "2 runners may judge it, but none is connected."
+    away = tuple(Candidate(uuid4(), name, "yes", frozenset({"approved"})) for name in ("hall-1", "hall-2"))
+    words = sentence(Obstacle.NONE_CONNECTED, Wait((), WORK, candidates=away))
+    assert words == "hall-1 and hall-2 are not connected, and the pool hall-a has no other runner for it."
 
 
 def test_the_sentence_tells_of_keys_that_only_wait_for_approval():
@@ -35,17 +39,3 @@ def test_the_sentence_tells_of_keys_that_only_wait_for_approval():
 
 def test_every_obstacle_has_words():
     assert all(sentence(obstacle, Wait((), WORK)) for obstacle in Obstacle)
-
-
-def test_work_is_stranded_when_no_approved_runner_may_take_it():
-    elsewhere = Need(STANDARD, external=False, pools=frozenset({"attic"}))
-
-    assert stranded([WORK, elsewhere], [squad(connected=0, idle=0)]) == [elsewhere]
-
-
-def test_a_runner_leaves_the_squad_it_is_of():
-    fleet = [squad(approved=2), squad(pools=("hall-b",))]
-
-    left = without(fleet, [squad(connected=0, idle=0)])
-
-    assert [each.approved for each in left] == [1, 1]

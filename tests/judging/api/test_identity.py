@@ -210,9 +210,9 @@ def test_a_machine_that_starts_again_is_connected_since_then(nobody, clock):
 def test_a_new_machine_is_connected_since_no_time_while_it_registers_again_and_again(nobody, admin_client):
     nobody.post(REGISTER, introduction())
 
-    page = admin_client.get("/admin/runners/runner/")
+    page = admin_client.get(f"/admin/runners/runner/{Runner.objects.get().id}/change/")
 
-    assert "connected" in texts(page, ".az-badge")
+    assert "waiting for approval" in texts(page, ".az-badge")
     assert "by REST since" not in words(page)
 
 

@@ -18,6 +18,8 @@ pytestmark = pytest.mark.slow
 OPERATIONS = {
     "GET /api/v1/health": "readHealth",
     "GET /api/v1/health/ready": "readReadiness",
+    "GET /api/v1/health/judging": "readJudgingHealth",
+    "POST /api/v1/runner/machine": "describeMachine",
     "POST /api/v1/runner/register": "registerRunner",
     "POST /api/v1/runner/auth/challenge": "requestChallenge",
     "POST /api/v1/runner/auth/token": "obtainToken",

@@ -20,6 +20,7 @@ tests:
       - {series: 'assize_recent_failed_tasks{job="assize", instance="a", queue="mail"}', values: 0+0x60 1+0x150}
       - {series: 'assize_fleet_demand{job="assize", instance="a", fleet="cloud"}', values: 0+0x60 3+0x150}
       - {series: 'assize_fleet_members{job="assize", instance="a", fleet="cloud"}', values: 0+0x211}
+      - {series: 'assize_contest_stopped{job="assize", instance="a"}', values: 0+0x60 1+0x150}
       # While a fleet starts, a pool without runners is no fault.
       - {series: 'assize_queue_length{job="assize", instance="a", pool="cloud"}', values: 3+0x211}
       - {series: 'assize_pool_runners{job="assize", instance="a", pool="cloud"}', values: 0+0x211}
@@ -27,6 +28,6 @@ tests:
       - {series: 'assize_maintenance{job="assize", instance="a"}', values: 0+0x180 1+0x30}
     promql_expr_test:
       - {eval_time: 1h, expr: ALERTS, exp_samples: []}
-      - {eval_time: 3h, expr: 'count(ALERTS{alertstate="firing"})', exp_samples: [{labels: "{}", value: 13}]}
+      - {eval_time: 3h, expr: 'count(ALERTS{alertstate="firing"})', exp_samples: [{labels: "{}", value: 14}]}
       - {eval_time: 3h, expr: 'count(ALERTS{pool="hall"})', exp_samples: [{labels: "{}", value: 2}]}
       - {eval_time: 200m, expr: 'ALERTS{pool="hall"}', exp_samples: []}

@@ -229,3 +229,44 @@ def test_carrying_a_rejudge_over_does_not_replace_the_first_judging_that_waits_a
     assert queue.carry_over() == 1
     assert waiting_attempt(sent.submission).version_id == version
     equal()
+
+
+@pytest.mark.parametrize("paused", ["generating", "jury"])
+def test_generating_never_runs_inside_another_long_job(hall, runner, paused):
+    first = other_problem(hall, priority=Priority.JURY)
+    if paused == "generating":
+        next_version(first, tests=False)
+        generating(first)
+    else:
+        first.submit()
+    long = claimed(runner)
+    next_version(hall, tests=False)
+    generating(hall)
+    hall.submit()
+    queue.lend_priority()
+
+    assert passing(long) is None
+    assert claimed(our_runner(hall)).row.priority == Priority.CONTEST
+
+
+@pytest.mark.parametrize("gives_way", [True, False])
+def test_on_the_channel_pauses_return_a_job_to_the_queue_and_do_not_cancel_it(hall, runner, clock, gives_way):
+    def run_out(held):
+        queue.start(held.id, token=held.token)
+        while queue.beat(held.id, token=held.token) is queue.Answer.ACK:
+            clock.forward(seconds=80)
+        return Job.objects.get(id=held.id).state
+
+    other_problem(hall, priority=Priority.JURY).submit()
+    long = queue.claim_on_channel(runner)
+    if gives_way:
+        hall.submit()
+        report(queue.give_way(long.row.id, token=long.row.token, runner=runner))
+
+    assert run_out(long.row) == ("queued" if gives_way else "cancelled")
+    if gives_way:
+        again = queue.claim_on_channel(runner)
+        hall.submit()
+        assert passing(again) is None
+        assert run_out(again.row) == "cancelled"
+    equal()

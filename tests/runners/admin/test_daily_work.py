@@ -100,7 +100,7 @@ def test_a_pools_page_shows_its_runners_and_its_waiting_work(client):
 
     page = client.get(pool_page("hall"))
 
-    assert texts(page, ".az-figure")[:2] == ["1 runner", "2 waiting jobs"]
+    assert texts(page, ".az-figure")[:2] == ["0 of 1 runners work", "2 waiting jobs"]
     assert texts(page, ".az-figure")[2].endswith(" s oldest wait")
     assert texts(page, "#pool-runners td:first-child") == ["inside"]
     assert texts(page, "#pool-waiting td:first-child") == [

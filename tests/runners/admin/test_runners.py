@@ -102,7 +102,7 @@ def test_revoking_the_last_runner_warns_of_the_work_it_leaves(client, held):
     box, _ = held
     factories.submission()
 
-    assert "No runner is left for waiting work: standard-io@1 default" in words(client.get(f"{RUNNERS}{box.id}/revoke/"))
+    assert "No runner would be left for waiting standard-io@1 in default." in words(client.get(f"{RUNNERS}{box.id}/revoke/"))
 
 
 def test_retagging_by_boxes_to_tick_and_new_names(client):
@@ -181,18 +181,19 @@ def test_a_runner_is_connected_while_it_was_seen_lately_by_the_database_s_clock(
 
     assert box.runner.name in fresh
     assert box.runner.name not in words(client.get(f"{RUNNERS}?connected=yes"))
-    assert "not connected" in words(client.get(reverse("admin:runners_runner_change", args=[box.id])))
+    assert "silent for 2 min" in words(client.get(reverse("admin:runners_runner_change", args=[box.id])))
 
 
 def is_connected(client, box):
     """Return what the list, its filter and the machine's own page say; they must agree."""
-    badges = texts(client.get(RUNNERS), f'tr:has(a[href*="{box.id}"]) .az-badge')
+    row = texts(client.get(RUNNERS), f'tr:has(a[href*="{box.id}"]) .az-state')
     said = {
-        "connected" in badges,
+        row[0] in {"idle", "judging", "waiting for approval Approve"},
         box.runner.name in words(client.get(f"{RUNNERS}?connected=yes")),
         box.runner.name not in words(client.get(f"{RUNNERS}?connected=no")),
-        "connected" in texts(client.get(reverse("admin:runners_runner_change", args=[box.id])), ".az-badge"),
     }
+    own_page = client.get(reverse("admin:runners_runner_change", args=[box.id]))
+    assert row[0].split()[0] == texts(own_page, "h2 .az-badge")[0].split()[0]
     assert len(said) == 1
     return said.pop()
 
@@ -285,7 +286,7 @@ def test_a_runner_whose_failures_stand_out_is_suggested_for_a_look(client):
     page = words(client.get(reverse("admin:runners_runner_change", args=[box.id])))
 
     assert "It brought no verdict for 10 jobs within an hour" in page
-    assert "100 % of its last 10 jobs without a verdict" in page
+    assert "10 of 10 last jobs without a verdict" in page
 
 
 def test_a_paused_runner_is_given_nothing_until_it_is_resumed(client, admin):
@@ -299,7 +300,7 @@ def test_a_paused_runner_is_given_nothing_until_it_is_resumed(client, admin):
     act(client, box, "resume", reason="It has one.")
 
     assert "Pause: dusty" in asked
-    assert "No runner is left for waiting work: standard-io@1 default" in asked
+    assert "No runner would be left for waiting standard-io@1 in default." in asked
     assert paused is queue.Nothing.PAUSED
     assert "dusty" in listed
     assert "dusty was paused: It needs a new disk." in asked_again
@@ -345,11 +346,11 @@ def test_who_may_not_make_keys_is_not_offered_to(staff, client):
     assert "Add a runner for the channel" not in words(staff("runners.view_runner", "runners.approve_runner").get(f"{RUNNERS}new/"))
 
 
-def test_the_list_says_by_which_transport_since_when(client, clock):
+def test_its_page_says_by_which_transport_since_when(client, clock):
     box = factories.box()
     authentication.seen(authentication.Bearer(box.runner, 60.0, None), address=None)
 
-    assert "by REST since" in words(client.get(RUNNERS))
+    assert "by REST since" in words(client.get(f"{RUNNERS}{box.id}/change/"))
 
 
 def test_revoking_names_the_contest_that_is_left_without_a_runner(client, cup):
@@ -358,4 +359,4 @@ def test_revoking_names_the_contest_that_is_left_without_a_runner(client, cup):
     Runner.objects.all().delete()
     box = factories.box(problem_types=(Job.objects.get().lane.problem_type,))
 
-    assert f"No runner is left for waiting work: {cup.activity.title}" in words(client.get(f"{RUNNERS}{box.id}/revoke/"))
+    assert f"No runner would be left to judge {cup.activity.title}." in words(client.get(f"{RUNNERS}{box.id}/revoke/"))

@@ -10,7 +10,7 @@ from contests.problems.offered import offered
 from contests.site.problem_set import problem_set_of
 from judging import queue
 from judging.health import waits
-from judging.health.queries import late_fleets
+from judging.health.current_alerts import current_alerts
 from judging.health.why_waiting import Obstacle
 from judging.models import Job, Maintenance
 from runners.models import Runner
@@ -157,7 +157,7 @@ def test_a_member_that_is_paused_alone_does_not_take_the_place_of_one_that_works
     clock.forward(seconds=301)
     paused.post("runner/heartbeat")
     assert why_it_waits() == [Obstacle.ALL_PAUSED]
-    assert late_fleets() == ((fleet.id, "cloud"),)
+    assert f"fleet {fleet.id}" in [alert.key for alert in current_alerts()]
 
     fleet.join().claim()
     assert demand() == 2

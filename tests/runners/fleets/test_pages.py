@@ -71,9 +71,9 @@ def test_the_dialogs_say_what_revoking_a_member_or_a_fleet_does(client, fleet):
     of_fleet = read(client, "admin:runners_runner_revoke", fleet.id)
 
     assert "keeps nobody out" in of_member
-    assert "No runner is left" not in of_member
+    assert "No runner would be left" not in of_member
     assert "Goes back to the queue" in of_fleet
-    assert "No runner is left" in of_fleet
+    assert "No runner would be left" in of_fleet
 
 
 @pytest.fixture
@@ -90,14 +90,14 @@ def test_a_fleet_at_zero_raises_no_alarm_until_it_fails_to_start(client, school,
     overview = read(client, "jury_overview", "school")
     assert "cloud starting" in overview
     assert "No runner that" not in overview
-    assert "no member has joined" not in read(client, "health")
+    assert "no sound one has joined" not in read(client, "health")
 
     factories.submission()
     clock.forward(seconds=301)
     queue.sweep()
 
-    assert "no member has joined" in read(client, "health")
-    assert "no member has joined" in read(client, "admin:runners_runner_change", fleet.id)
+    assert "no sound one has joined" in read(client, "health")
+    assert "no sound one has joined" in read(client, "admin:runners_runner_change", fleet.id)
     assert "No runner that can judge problem A answers" in read(client, "jury_overview", "school")
 
 

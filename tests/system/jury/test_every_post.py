@@ -6,6 +6,7 @@ from dataclasses import replace
 import pytest
 from django.contrib.auth.models import Group, User
 from django.core.files.uploadedfile import SimpleUploadedFile
+from django.test import override_settings
 from django.urls import resolve, reverse
 from django_otp.plugins.otp_totp.models import TOTPDevice
 
@@ -41,9 +42,11 @@ from runners.agent.packages.icpc.generating_plan import GENERATING_TYPE
 from runners.models import Pool, Runner
 from tests import factories
 from tests.contests.changes.scene import HOUR, echo_package, judged, typed
+from tests.support.alert_receiver import receiving
 from tests.support.dropping import archive, drop_from_page, problem
 from tests.support.foreign_problems import dmoj_tests
 from tests.support.open_forms import form_with, posted, values_in
+from tests.support.queue import report
 from tests.support.reading import words
 from tests.support.site import pdf
 from tests.support.standard_packages import standard
@@ -169,7 +172,7 @@ def _runners(jury: Operating) -> None:
         jury.tick("runners_runner", f"{act}_many", second, anyway="on")
     jury.send("runners_runner_channel_key", first)
     jury.send("runners_runner_add_for_channel", name="lab", problem_types="icpc@1")
-    jury.send("runners_runner_add_fleet", name="cloud", more="cloud")
+    jury.send("runners_runner_add_fleet", name="cloud", more="cloud", anyway="on")
     fleet = Runner.objects.get(name="cloud")
     jury.send("runners_runner_fleet_token", fleet)
     jury.send("runners_runner_resize_fleet", fleet, max_members="3")
@@ -178,7 +181,7 @@ def _runners(jury: Operating) -> None:
     jury.send("runners_pool_add", name="hall")
     pool = Pool.objects.get(name="hall")
     jury.send("runners_pool_change", pool, query="?edit")
-    jury.send("runners_pool_retag_runners", pool, runners=second.id)
+    jury.send("runners_pool_retag_runners", pool, runners=second.id, anyway="on")
     jury.send("contests_round_retag", jury.cup.later, pools="hall", anyway="on")
     jury.send("runners_pool_rename", pool, name="aula")
     jury.send("contests_activity_retag", jury.contest, anyway="on")
@@ -326,5 +329,11 @@ def _problems(jury: Operating) -> None:
 
 
 def _installation(jury: Operating) -> None:
+    with receiving() as receiver, override_settings(ALERT_URLS=[receiver.url]):
+        jury.send("judging_installation_test_alerts")
+    box = factories.box(problem_types=("given-up@1",))
+    factories.submission(factories.work(problem_type="given-up@1"))
+    report(factories.claimed(box), Report(infrastructure_failure=True, unjudgeable=True, failure_reason="no disk"))
+    jury.send("judging_job_judge_given_up")
     for act in ("sweep_now", "external_on", "external_off", "drain", "close", "reopen"):
         jury.send(f"judging_installation_{act}")

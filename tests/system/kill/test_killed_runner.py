@@ -14,6 +14,7 @@ from judging import queue
 from judging.models import Job, ProblemVersion, Result, present_version
 from runners.agent.packages.icpc.generating_plan import GENERATING_TYPE
 from runners.agent.running import RUN_TYPE
+from runners.agent.worker.spool import Finished, Spool
 from runners.models import Runner
 from tests import factories
 from tests.support.channel import OPERATOR, free_port, serving
@@ -143,3 +144,20 @@ def test_nothing_is_lost_stuck_or_judged_twice(lesson, gates, start, clock, monk
         assert all(one.ended_at <= other.claimed_at for one, other in pairwise(job.delivery_set.all()))
     assert_sound()
     equal()
+
+
+@pytest.mark.parametrize("transport", ["rest", "channel"])
+def test_a_kept_result_of_a_job_that_was_given_way_to_counts_after_a_restart(lesson, start, tmp_path, transport):
+    agent = start("first", transport)
+    agent.kill()
+    agent.wait()
+    submission = send(lesson.problem)
+    # A job to which another gave way is held over REST, whichever transport its runner has.
+    held = queue.claim(Runner.objects.get(name="first").id).row
+    kept = Finished(str(held.id), str(held.token), {"verdict": "Wrong answer"}, {})
+    Spool(tmp_path / "first" / "spool").open().put(kept)
+
+    start("first", transport)
+
+    until(lambda: verdicts(submission))
+    assert (verdicts(submission), Job.objects.get().deliveries) == (["Wrong answer"], 1)

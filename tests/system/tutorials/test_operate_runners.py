@@ -7,6 +7,7 @@ from playwright.sync_api import expect
 
 from runners.agent.errors import EXIT_REVOKED
 from tests.support import needs
+from tests.support.channel import free_port
 from tests.support.patience import until
 from tests.system.browser.asking import told
 from tests.system.tutorials.reader import Reader
@@ -60,7 +61,7 @@ def reserve_pool(reader, page):
     reader.field(dialog, "hall-1").check()
     reader.press(dialog, "Reserve them")
     told(dialog, "No runner would be left to judge Assize demo")
-    reader.field(dialog, "Do it even if waiting jobs are left without a runner").check()
+    reader.field(dialog, "Do it anyway").check()
     with page.expect_navigation():
         reader.press(dialog, "Reserve them")
 
@@ -68,7 +69,7 @@ def reserve_pool(reader, page):
 def find_waiting_work(reader, terminal, page):
     assert '"queued"' in terminal.run(reader.code("sh"))
     open_page(reader, page, "Pools")
-    expect(row_of(page, "default")).to_have_text(re.compile(r"default\s+0\s+1\s"), use_inner_text=True)
+    expect(row_of(page, "default")).to_have_text(re.compile(r"default\s+no runner\s+1\s"), use_inner_text=True)
     reader.picture("pools", page.locator("#result_list"))
 
 
@@ -100,7 +101,34 @@ def judge_again(reader, terminal, page):
     expect(row_of(page, "lease 1")).to_contain_text("expired", ignore_case=True)
     expect(row_of(page, "lease 2")).to_contain_text("reported")
     reader.picture("leases", page.locator("#result_list"))
+    assert terminal.run(reader.code("sh")) == "Nothing to do\n"
     return runner
+
+
+def shorten_home(terminal, part):
+    """A picture shows no folder of the test's. The part also stops refreshing itself."""
+    part.evaluate("(part, home) => { part.outerHTML = part.outerHTML.replaceAll(home, '~') }", str(terminal.home))
+
+
+def break_machine(reader, terminal, page, runner):
+    terminal.run(reader.code("sh"))
+    until(lambda: "cannot be written" in page.request.get("/admin/runners/runner/").text(), pause=0.5)
+    open_page(reader, page, "Runners")
+    expect(row_of(page, "hall-1")).to_contain_text("unwell")
+    shorten_home(terminal, page.locator("#result_list"))
+    reader.picture("unwell", page.locator("#result_list"))
+
+    heard = terminal.run(reader.code("sh").replace("9000", str(free_port())))
+    assert heard.count("cannot be judged") == 2
+    assert "hall-1 is unwell, and claims nothing. The folder" in heard
+    open_page(reader, page, "Health")
+    expect(page.locator("#mark-health")).to_have_text("3 alerts")
+    shorten_home(terminal, page.locator("#live"))
+    reader.picture("health", page.locator(".az-alarms"), page.locator(".az-figures"))
+
+    terminal.run(reader.code("sh"))
+    runner.wait_for("well again")
+    until(lambda: page.request.get("/api/v1/health/judging").ok, pause=0.5)
 
 
 def revoke_key(reader, page):
@@ -109,6 +137,7 @@ def revoke_key(reader, page):
     dialog = reader.open_dialog(page, "Revoke")
     reader.field(dialog, "Reason").fill("The machine is retired")
     reader.field(dialog, "Your password").fill(PASSWORD)
+    reader.field(dialog, "Do it anyway").check()
     reader.press(dialog, "Revoke this runner")
 
 
@@ -126,6 +155,7 @@ def test_a_new_operator_approves_retags_reaps_and_revokes(terminal, open_window,
     runner.process.kill()
     reap_job(reader, terminal, page)
     runner = judge_again(reader, terminal, page)
+    break_machine(reader, terminal, page, runner)
     revoke_key(reader, page)
 
     assert runner.process.wait(120) == EXIT_REVOKED

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from datetime import datetime
 
-from django.urls import reverse
+from django.urls import reverse_lazy
 
 from contests.access import is_over
 from contests.importing.generating.status import generating_of
@@ -34,5 +34,5 @@ def troubles(only: Activity | None, now: datetime) -> Iterator[Trouble]:
         holds_rejudging = unopened.filter(submission__lane=task.lane_id).exists()
         if holds_rejudging or not is_over(contest, at=now):
             rest = f"{state.text} A rejudging waits for them." if holds_rejudging else state.text
-            address = reverse("jury_problems", args=[contest.slug])
+            address = reverse_lazy("jury_problems", args=[contest.slug])
             yield Trouble(f"generating {task.id}", f"{task.slug} has no tests.", rest, Mend.CONTEST, address, contest, red=True)

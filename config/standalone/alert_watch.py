@@ -1,0 +1,28 @@
+"""Say in the terminal what the receivers of alerts are told."""
+
+import time
+from collections.abc import Mapping
+
+from config.standalone.parts import Say
+from judging.health.incidents import news_for
+
+EVERY_SECONDS = 5
+
+
+class AlertWatch:
+    def __init__(self, say: Say) -> None:
+        self._say = say
+        self._told: Mapping[str, str] = {}
+        # The incidents in the table are from before the start, until the site has looked again.
+        self._due_at = time.monotonic() + 6 * EVERY_SECONDS
+
+    def check(self) -> None:
+        if time.monotonic() < self._due_at:
+            return
+        self._due_at = time.monotonic() + EVERY_SECONDS
+        news = news_for(self._told)
+        for incident in news.begun:
+            self._say(f"ALERT: {incident.words} {incident.remedy}".strip())
+        for words in news.ended:
+            self._say(f"Over: {words}")
+        self._told = news.told

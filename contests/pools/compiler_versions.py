@@ -1,0 +1,30 @@
+"""The versions of the compilers that judge a contest, for its teams."""
+
+from collections import defaultdict
+from datetime import timedelta
+
+from django.db.models import Q
+
+from config.shared.database import Clock
+from contests.models import Activity
+from judging.models import Lane
+from runners.models import DEFAULT_POOL, IS_FLEET, Runner, RunnerState
+
+LATELY = timedelta(days=7)
+"""A hall's machines can be off between the practice and the contest."""
+
+
+def compiler_versions(contest: Activity) -> dict[str, list[str]]:
+    """Return the versions by the language's id. There are several if the runners differ."""
+    lanes = Lane.objects.filter(assignment__round__activity=contest)
+    pools = {pool for names in lanes.values_list("pools", flat=True) for pool in names}
+    serves = Q(tags__overlap=sorted(pools))
+    if DEFAULT_POOL in pools:
+        serves |= Q(tags=[])
+    is_in_use = IS_FLEET | Q(last_seen_at__gt=Clock() - LATELY)
+    runners = Runner.objects.filter(serves, is_in_use, state=RunnerState.APPROVED, paused_at=None)
+    found: dict[str, set[str]] = defaultdict(set)
+    for versions in runners.order_by().values_list("versions", flat=True).distinct():
+        for language, version in versions.items():
+            found[language].add(version)
+    return {language: sorted(versions) for language, versions in found.items()}

@@ -1,0 +1,38 @@
+"""The problems of the contests that run or soon begin, which must have a runner before any job waits."""
+
+from datetime import timedelta
+
+from django.db.models import Q
+
+from config.shared.database import Clock
+from contests.access import ended_now, started_now
+from contests.models import Assignment
+from judging.health.coverage import ExpectedWork
+
+CONTEST = "round__activity__"
+PART = "round__"
+
+
+def expected_work(within: timedelta) -> list[ExpectedWork]:
+    """A part with pools of its own needs them only around its own time."""
+    has_own_pools = ~Q(round__pools=[])
+    is_near = _is_near(CONTEST, within) & (~has_own_pools | _is_near(PART, within))
+    is_running = started_now(CONTEST) & (~has_own_pools | started_now(PART))
+    problems = Assignment.objects.filter(is_near).annotate(is_running=is_running)
+    rows = problems.order_by(f"{CONTEST}title", "slug").values_list(
+        "round__activity",
+        f"{CONTEST}title",
+        "is_running",
+        "slug",
+        "lane",
+        f"{CONTEST}options__languages",
+    )
+    return [
+        ExpectedWork(contest, title, running, letter, lane, tuple(languages or ()))
+        for contest, title, running, letter, lane, languages in rows
+    ]
+
+
+def _is_near(path: str, within: timedelta) -> Q:
+    begins_soon = Q(**{f"{path}opens_at__lte": Clock() + within})
+    return (started_now(path) | begins_soon) & ~ended_now(path)

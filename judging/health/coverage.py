@@ -1,0 +1,141 @@
+"""Whether runners are there for the work that contests are about to bring, by the claim's own rule."""
+
+from collections.abc import Callable, Collection, Iterable
+from dataclasses import dataclass
+from datetime import timedelta
+from typing import Any, NamedTuple
+from uuid import UUID
+
+from django.db import connection
+
+from config.shared.hooks import StartupHook
+from judging.health.waits import Work, silence_limits
+from judging.health.why_waiting import Obstacle
+from judging.models import Lane, VersionFacts
+from judging.models.present import present_version_id
+from runners.agent.errors import Unavailable
+from runners.agent.judging.language_table import languages
+from runners.agent.packages import icpc, standard_io
+from runners.models import Runner, RunnerState
+
+SOON = timedelta(hours=1)
+"""A contest that begins within this time needs its runners already."""
+
+WITH_LANGUAGES = frozenset({icpc.TYPE, standard_io.TYPE})
+
+_OBSTACLES = """
+SELECT w.lane, w.needs, judge_obstacles(w.lane, w.needs, %(silent)s, %(connected)s),
+    EXISTS (SELECT FROM judge_runners_for(w.lane, w.needs) u
+        WHERE u.approved AND u.fits IN ('yes', 'unread', 'unwell'))
+FROM unnest(%(lanes)s::uuid[], %(needs)s::text[]) w (lane, needs)
+"""
+
+
+@dataclass(frozen=True, slots=True)
+class ExpectedWork:
+    """A problem of a contest that runs or soon begins. Without `languages`, it allows all."""
+
+    contest: UUID
+    title: str
+    is_running: bool
+    problem: str
+    lane: UUID
+    languages: tuple[str, ...] = ()
+
+
+EXPECTED_WORK = StartupHook[Callable[[timedelta], Iterable[ExpectedWork]]]()
+"""Each returns the work of the contests that run, or begin within that time."""
+
+
+class Cover(NamedTuple):
+    """Why no runner would claim a `work` now; no `obstacles` if one would.
+
+    `is_offered`: an approved runner has what it needs, although it may be away, paused or unwell.
+    """
+
+    work: Work
+    obstacles: tuple[Obstacle, ...]
+    is_offered: bool
+
+
+Covers = dict[tuple[ExpectedWork, str], Cover]
+"""By problem and language. The empty language stands for the problem as a whole."""
+
+
+def expected_work(within: timedelta = SOON) -> list[ExpectedWork]:
+    return [work for find in EXPECTED_WORK for work in find(within)]
+
+
+def covers_of(expected: Collection[ExpectedWork]) -> Covers:
+    """Ask about each problem, and about each language of those that a runner would take."""
+    if not expected:
+        return {}
+    samples = _samples({work.lane for work in expected})
+    problems = [work for work in expected if work.lane in samples]
+    found = ask(samples[work.lane].work for work in problems)
+    covers: Covers = {(work, ""): found[samples[work.lane].work] for work in problems}
+
+    declared = _declared_languages()
+    asked = {}
+    for work in problems:
+        sample = samples[work.lane]
+        if sample.has_languages and not covers[work, ""].obstacles:
+            for language in work.languages or declared:
+                asked[work, language] = Work(sample.work.lane, sample.work.needs + language)
+    found = ask(asked.values())
+    return covers | {subject: found[work] for subject, work in asked.items()}
+
+
+def ask(works: Iterable[Work]) -> dict[Work, Cover]:
+    """Return the cover of each. One query for any number, and none for none."""
+    asked = set(works)
+    if not asked:
+        return {}
+    values: dict[str, Any] = {"lanes": [work.lane for work in asked], "needs": [work.needs for work in asked]}
+    with connection.cursor() as cursor:
+        cursor.execute(_OBSTACLES, {**values, **silence_limits()})
+        rows = cursor.fetchall()
+    covers = {}
+    for lane, needs, causes, is_offered in rows:
+        work = Work(lane, needs)
+        covers[work] = Cover(work, tuple(map(Obstacle, causes)), is_offered)
+    return covers
+
+
+class _Sample(NamedTuple):
+    """A job without a language that stands for all problems with the same demands."""
+
+    work: Work
+    has_languages: bool
+
+
+def _samples(lanes: Collection[UUID]) -> dict[UUID, _Sample]:
+    """Return a sample for each lane that has a version. A school's thousand problems need few."""
+    found = Lane.objects.filter(id__in=lanes).annotate(present=present_version_id())
+    columns = ("id", "present", "problem_type", "external", "pools", "paused_at", "config")
+    rows = list(found.exclude(present=None).order_by("id").values_list(*columns))
+    facts = VersionFacts.objects.filter(version__in=[row[1] for row in rows])
+    demands = {
+        version: (tuple(features or ()), needs_limit)
+        for version, features, needs_limit in facts.values_list("version", "features", "needs_time_limit")
+    }
+    alike: dict[tuple[object, ...], _Sample] = {}
+    samples = {}
+    for lane, version, problem_type, external, pools, paused_at, config in rows:
+        features, needs_limit = demands.get(version, ((), False))
+        lacks_limit = needs_limit and '"timeMs"' not in config
+        kind = (problem_type, external, tuple(pools), paused_at is None, features, lacks_limit)
+        sample = _Sample(Work(lane, f"{version} "), problem_type in WITH_LANGUAGES)
+        samples[lane] = alike.setdefault(kind, sample)
+    return samples
+
+
+def _declared_languages() -> list[str]:
+    """Return the ids of the languages that any approved runner has."""
+    approved = Runner.objects.filter(state=RunnerState.APPROVED).order_by()
+    lists = approved.values_list("languages", flat=True).distinct()
+    names = {name for listed in lists for name in listed or ()}
+    try:
+        return [language.id for language in languages() if language.id in names]
+    except Unavailable:
+        return []

@@ -1,0 +1,155 @@
+"""The alerts about runners and pools: unwell, silent, paused, late or unequal ones."""
+
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from datetime import datetime, timedelta
+from typing import NamedTuple
+
+from django.conf import settings
+from django.db.models import Q, QuerySet
+
+from judging.health import queries
+from judging.health.alerts import Alert, Mend, shortened
+from judging.health.why_waiting import language_title
+from judging.text import listed
+from runners.models import IS_FLEET, Runner, RunnerState, pools_of
+
+MOST_OF_A_KIND = 10
+LATELY = timedelta(minutes=30)
+"""A runner that has been silent for longer was probably switched off on purpose."""
+UNEQUAL_SPEED = 1.5
+"""The slowest runner of a pool may need less than this many times the time of the fastest."""
+
+
+class Machine(NamedTuple):
+    name: str
+    versions: dict[str, str]
+    speed_ms: float | None
+
+
+def runner_alerts(now: datetime) -> list[Alert]:
+    found = [*_broken(now), *_silent(now), *_late_fleets(now), *_paused()]
+    return [*found, *unequal_pools(now).values()]
+
+
+def _working() -> QuerySet[Runner]:
+    """Leave out those that an operator has paused or revoked, and so has dealt with."""
+    return Runner.objects.filter(state=RunnerState.APPROVED, paused_at=None).order_by("name", "id")
+
+
+def _present(now: datetime) -> QuerySet[Runner]:
+    return _working().filter(last_seen_at__gt=now - settings.LIMITS.connected_within)
+
+
+def _broken(now: datetime) -> Iterator[Alert]:
+    is_broken = ~Q(fault="") | ~Q(broken_languages={})
+    for runner in _present(now).filter(is_broken).order_by("-fault", "name", "id")[:MOST_OF_A_KIND]:
+        if runner.fault:
+            yield Alert(
+                f"unwell {runner.id}",
+                f"{runner.name} is unwell, and claims nothing. {runner.fault}",
+                "After the repair it goes on by itself.",
+                Mend.RUNNERS,
+                row=str(runner.id),
+            )
+            continue
+        titles = listed([language_title(language) for language in runner.broken_languages])
+        reason = shortened(next(iter(runner.broken_languages.values())))
+        yield Alert(
+            f"compiler {runner.id}",
+            f"{runner.name} cannot judge {titles}: {reason}",
+            "Install that compiler again. The runner notices it by itself.",
+            Mend.RUNNERS,
+            red=False,
+            row=str(runner.id),
+        )
+
+
+def _silent(now: datetime) -> Iterator[Alert]:
+    fell_silent = Q(last_seen_at__range=(now - LATELY, now - settings.LIMITS.silent_after))
+    # A fleet replaces its own members.
+    unheard = queries.with_contact(_working().filter(fell_silent, fleet=None))
+    for runner in unheard[:MOST_OF_A_KIND]:
+        if not queries.answers(runner) and not queries.has_gone(runner):
+            yield Alert(
+                f"silent {runner.id}",
+                f"{runner.name} does not answer.",
+                "Check its machine and network, or pause it.",
+                Mend.RUNNERS,
+                red=False,
+                since=runner.last_seen_at,
+                row=str(runner.id),
+            )
+
+
+def _late_fleets(now: datetime) -> Iterator[Alert]:
+    for fleet in Runner.objects.filter(IS_FLEET, member_due_at__lte=now).order_by("name"):
+        yield Alert(
+            f"fleet {fleet.id}",
+            f"The fleet {fleet.name} needs a runner, but no sound one has joined.",
+            "Check its autoscaler, and the log of a runner that tries to join.",
+            Mend.RUNNERS,
+            since=fleet.member_due_at,
+            row=str(fleet.id),
+        )
+
+
+def _paused() -> Iterator[Alert]:
+    """A paused fleet stands for its members."""
+    paused = Runner.objects.filter(state=RunnerState.APPROVED, paused_at__isnull=False, fleet__paused_at=None)
+    for runner in paused.order_by("-paused_at")[:MOST_OF_A_KIND]:
+        yield Alert(
+            f"paused {runner.id}",
+            f"{runner.name} is paused. {shortened(runner.paused_reason)}".strip(),
+            "Resume it when the cause is mended.",
+            Mend.RUNNERS,
+            # No person knows of a pause by the reaper yet.
+            red=runner.paused_by == "system",
+            since=runner.paused_at,
+            row=str(runner.id),
+        )
+
+
+def unequal_pools(now: datetime) -> dict[str, Alert]:
+    """Return, by the pool's name, how its runners differ in compilers or speed."""
+    declared = _present(now).exclude(versions={}, speed_ms=None)
+    pools: dict[str, list[Machine]] = defaultdict(list)
+    for name, tags, versions, speed_ms in declared.values_list("name", "tags", "versions", "speed_ms"):
+        for pool in pools_of(tags):
+            pools[pool].append(Machine(name, versions, speed_ms))
+    found = {}
+    for pool, machines in sorted(pools.items()):
+        differences = [*_unequal_versions(machines), *_unequal_speeds(machines)]
+        if differences:
+            found[pool] = Alert(
+                f"unequal {pool}",
+                f"The runners of the pool {pool} differ. {' '.join(differences)}",
+                "A verdict can depend on the runner. Make them alike, or retag one.",
+                Mend.POOLS,
+                red=False,
+            )
+    return found
+
+
+def _unequal_versions(machines: Sequence[Machine]) -> list[str]:
+    holders: dict[str, dict[str, str]] = defaultdict(dict)
+    for machine in machines:
+        for language, version in machine.versions.items():
+            holders[language].setdefault(version, machine.name)
+    sentences = []
+    for names in holders.values():
+        if len(names) > 1:
+            having = [f"{name} has {version}" for version, name in names.items()]
+            sentences.append(f"{listed(having)}.")
+    # The standards of C++ share one compiler.
+    return list(dict.fromkeys(sentences))
+
+
+def _unequal_speeds(machines: Sequence[Machine]) -> list[str]:
+    measured = sorted((machine.speed_ms, machine.name) for machine in machines if machine.speed_ms)
+    if not measured:
+        return []
+    (least_ms, fastest), (most_ms, slowest) = measured[0], measured[-1]
+    if most_ms < UNEQUAL_SPEED * least_ms:
+        return []
+    return [f"{slowest} needs {most_ms / least_ms:.1f} times as long as {fastest}."]

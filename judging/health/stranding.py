@@ -1,0 +1,98 @@
+"""Find by trial what a change to runners or pools would leave without a runner."""
+
+from collections import defaultdict
+from collections.abc import Callable, Iterable, Iterator
+from datetime import timedelta
+from uuid import UUID
+
+from django.db import transaction
+
+from judging.health.coverage import SOON, Cover, Covers, ExpectedWork, ask, covers_of, expected_work
+from judging.health.waits import waiting_work
+from judging.health.why_waiting import Obstacle, language_title
+from judging.models import Lane
+from judging.text import listed
+from judging.transactions import joint_transaction
+
+AWAY = frozenset({Obstacle.NONE_CONNECTED, Obstacle.UNWELL})
+"""A runner would take the work, and may come back by itself."""
+UNMATCHED = frozenset({Obstacle.NO_TYPE, Obstacle.NO_FLAG, Obstacle.NO_POOL, Obstacle.ALL_PAUSED})
+UNFIT = frozenset({Obstacle.NO_LANGUAGE, Obstacle.TOO_OLD})
+
+
+def stranded_by(
+    change: Callable[[], object],
+    *,
+    within: timedelta | None = SOON,
+    only_unmatched: bool = False,
+) -> list[str]:
+    """Return a sentence for each contest or waiting work that the change leaves worse off.
+
+    The change is rolled back. Contests count if they begin `within` that time, and with None
+    not at all. With `only_unmatched`, any approved runner of the right type and pool will do.
+    Raises what the change raises.
+    """
+    expected = [] if within is None else expected_work(within)
+    waiting = waiting_work()
+    ids = {work.lane for work in expected} | {work.lane for work in waiting}
+    involved = Lane.objects.filter(id__in=ids).only("problem_type", "pools")
+    before, waiting_before, lanes_before = covers_of(expected), ask(waiting), involved.in_bulk()
+    with joint_transaction():
+        change()
+        after, waiting_after, lanes = covers_of(expected), ask(waiting), involved.in_bulk()
+        transaction.set_rollback(True)
+
+    def is_worse(lane: UUID, earlier: Cover, later: Cover) -> bool:
+        # Work must not move to a pool without a runner, even if its present pool has none.
+        is_moved = lanes[lane].pools != lanes_before[lane].pools
+        if _is_among(later, UNMATCHED) and (is_moved or not _is_among(earlier, UNMATCHED)):
+            return True
+        return not only_unmatched and _hardship(later) > _hardship(earlier)
+
+    lost: Covers = {}
+    for (problem, language), later in after.items():
+        earlier = before.get((problem, language))
+        if earlier and is_worse(problem.lane, earlier, later):
+            lost[problem, language] = later
+    sentences = list(_of_contests(lost, expected))
+    named = {(work.lane, language) for work, language in lost}
+    for work in waiting:
+        is_named = (work.lane, "") in named or (work.lane, work.language) in named
+        if not is_named and is_worse(work.lane, waiting_before[work], waiting_after[work]):
+            sentences.append(_of_waiting(lanes[work.lane]))
+    return list(dict.fromkeys(sentences))
+
+
+def _is_among(cover: Cover, obstacles: frozenset[Obstacle]) -> bool:
+    return not obstacles.isdisjoint(cover.obstacles)
+
+
+def _hardship(cover: Cover) -> int:
+    """Return 0 if a runner would claim the work, 1 if one may come back, 2 if a person must act."""
+    if _is_among(cover, UNMATCHED | UNFIT):
+        return 2
+    return int(_is_among(cover, AWAY))
+
+
+def _of_contests(lost: Covers, expected: Iterable[ExpectedWork]) -> Iterator[str]:
+    by_contest: dict[object, list[ExpectedWork]] = defaultdict(list)
+    for work in expected:
+        by_contest[work.contest].append(work)
+    languages: dict[object, list[str]] = defaultdict(list)
+    for work, language in lost:
+        if language:
+            languages[work.contest].append(language_title(language))
+    for contest, works in by_contest.items():
+        title = works[0].title
+        problems = [work.problem for work in works if (work, "") in lost]
+        if len(problems) == len(works):
+            yield f"No runner would be left to judge {title}."
+        elif problems:
+            yield f"No runner would be left to judge {listed(problems)} of {title}."
+        if languages[contest]:
+            yield f"No runner would be left for {listed(languages[contest])} in {title}."
+
+
+def _of_waiting(lane: Lane) -> str:
+    pools = ", ".join(sorted(lane.pools))
+    return f"No runner would be left for waiting {lane.problem_type} in {pools}."

@@ -1,0 +1,83 @@
+"""What a runner says of its machine's condition: faults, compilers' versions, workers and speed.
+
+`machine` is an opaque document, so a member of another form counts as absent.
+"""
+
+from typing import Any
+from uuid import UUID
+
+from runners.agent.errors import Unavailable
+from runners.agent.judging.language_table import find_language
+from runners.agent.text import printable
+
+LONGEST_TEXT = 500
+LONGEST_NAME = 64
+MOST_ENTRIES = 100
+MOST_WORKERS = 1024
+
+
+def condition(machine: dict[str, Any]) -> dict[str, Any]:
+    """Return the runner's columns that follow from its `machine`."""
+    broken = _texts(machine.get("brokenLanguages"), longest=LONGEST_TEXT)
+    names = [name for language in broken for name in _names_of(language)]
+    return {
+        "fault": _text(machine.get("fault"), longest=LONGEST_TEXT),
+        "broken_languages": broken,
+        "withdrawn": sorted({*names, *_ids(machine.get("withheldVersions"))}),
+        "versions": _texts(machine.get("versions"), longest=LONGEST_NAME),
+        "workers": _workers(machine.get("workers")),
+        "speed_ms": _speed(machine.get("speedMs")),
+    }
+
+
+def _text(value: object, *, longest: int) -> str:
+    if not isinstance(value, str):
+        return ""
+    return " ".join(printable(value, longest).split())
+
+
+def _texts(value: object, *, longest: int) -> dict[str, str]:
+    """Return the texts of an object whose members are named after languages."""
+    if not isinstance(value, dict):
+        return {}
+    found = {}
+    for name, text in list(value.items())[:MOST_ENTRIES]:
+        language = _text(name, longest=LONGEST_NAME).lower()
+        if language and isinstance(text, str):
+            found[language] = _text(text, longest=longest)
+    return found
+
+
+def _names_of(name: str) -> tuple[str, ...]:
+    """Return every name by which a submission can ask for this language."""
+    try:
+        language = find_language(name)
+    except Unavailable:
+        language = None
+    if language is None:
+        return (name,)
+    return (language.id, *language.names)
+
+
+def _ids(value: object) -> list[str]:
+    listed = value if isinstance(value, list) else []
+    ids = []
+    for text in listed[:MOST_ENTRIES]:
+        try:
+            ids.append(str(UUID(str(text))))
+        except ValueError:
+            continue
+    return ids
+
+
+def _workers(value: object) -> int:
+    if type(value) is int and 1 <= value <= MOST_WORKERS:
+        return value
+    return 1
+
+
+def _speed(value: object) -> float | None:
+    if isinstance(value, bool) or not isinstance(value, int | float):
+        return None
+    # The comparison also keeps out NaN, and integers that no float can hold.
+    return float(value) if 0.001 <= value < 10**9 else None

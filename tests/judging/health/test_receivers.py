@@ -1,0 +1,191 @@
+"""One message when a fault begins, and one when it ends."""
+
+import threading
+from io import StringIO
+
+import pytest
+from django.core.management import call_command
+from django.db import connection
+
+from config.doctor.judging import check_judging
+from config.standalone import alert_watch
+from judging.health import receivers
+from judging.health.receivers import Address
+from judging.health.watch import tell_receivers
+from judging.models import Receiver
+from runners.models import Runner
+from tests.support.alert_receiver import receiving
+from tests.support.machines import FULL, alerts, describe, fall_silent
+from tests.support.open_forms import OpenForm
+from tests.support.patience import until
+from tests.support.reading import texts, words
+
+pytestmark = pytest.mark.slow
+
+
+@pytest.fixture
+def receiver(settings):
+    with receiving() as made:
+        settings.ALERT_URLS = [made.url]
+        yield made
+
+
+@pytest.fixture
+def minutes(clock):
+    """`minutes(2)`: cron runs twice. The runners that are named keep calling."""
+
+    def run(count, *alive):
+        for _ in range(count):
+            clock.forward(minutes=1)
+            Runner.objects.filter(id__in=[runner.box.id for runner in alive]).update(last_seen_at=clock.now())
+            call_command("reap", stdout=StringIO())
+
+    return run
+
+
+@pytest.mark.quick
+def test_cron_alone_tells_once_of_a_dead_runner_and_once_of_its_return(hall_1, receiver, minutes):
+    minutes(2)
+    [begun] = receiver.messages
+    assert begun.startswith("Programming 1 cannot be judged. hall-1 is not connected")
+
+    minutes(2)
+    minutes(2, hall_1)
+
+    assert [message.partition(".")[0] for message in receiver.messages[1:]] == ["Over: Programming 1 cannot be judged"]
+
+
+def test_a_fault_that_is_seen_only_once_is_not_told(hall_1, receiver, minutes):
+    minutes(1)
+    minutes(3, hall_1)
+
+    assert receiver.messages == []
+
+
+def test_all_alerts_of_one_fault_come_in_one_message(hall_1, receiver, minutes):
+    describe(hall_1, fault=FULL)
+
+    minutes(3, hall_1)
+
+    [message] = receiver.messages
+    assert "Programming 1 cannot be judged" in message
+    assert FULL in message
+
+
+def test_a_fault_that_gets_worse_is_not_called_over_first(hall_1, receiver, minutes):
+    describe(hall_1, brokenLanguages={"cpp": "gone"})
+    minutes(2, hall_1)
+
+    minutes(2)
+
+    assert len(receiver.messages) == 2
+    assert receiver.messages[1].startswith("Programming 1 cannot be judged. hall-1 is not connected")
+
+
+def test_of_two_servers_only_one_sends(hall_1, receiver, minutes, clock):
+    minutes(1)
+    clock.forward(seconds=40)
+    receiver.answering.clear()
+
+    def first_server():
+        tell_receivers()
+        connection.close()
+
+    sending = threading.Thread(target=first_server)
+    sending.start()
+    until(Receiver.objects.exclude(busy_until=None).exists)
+    tell_receivers()
+    receiver.answering.set()
+    sending.join()
+    tell_receivers()
+
+    assert len(receiver.messages) == 1
+
+
+def test_a_dead_receiver_shows_on_health_delays_no_other_and_hears_later(hall_1, receiver, minutes, settings, operator):
+    with receiving() as dead:
+        dead.status = 500
+        settings.ALERT_URLS = [dead.url, receiver.url]
+        minutes(2)
+
+        assert (len(dead.messages), len(receiver.messages)) == (0, 1)
+        assert "Alerts do not reach address 1 of ASSIZE_ALERT_URLS." in alerts(red=False)
+        assert texts(operator.get("/admin/health/"), "#receivers .az-badge") == ["not reached", "reached"]
+
+        dead.status = 200
+        minutes(1)
+
+        assert dead.messages == receiver.messages
+        assert texts(operator.get("/admin/health/"), "#receivers .az-badge") == ["reached", "reached"]
+
+
+def test_a_receiver_that_never_answers_is_given_up(hall_1, receiver, minutes, monkeypatch):
+    monkeypatch.setattr(receivers, "SEND_SECONDS", 0.2)
+    receiver.answering.clear()
+
+    minutes(2)
+
+    assert Receiver.objects.get().failing_since is not None
+
+
+def test_a_cron_without_the_addresses_loses_no_message_of_the_server(hall_1, receiver, minutes, settings):
+    settings.ALERT_URLS = []
+    minutes(3)
+    assert (receiver.messages, Receiver.objects.count()) == ([], 0)
+
+    settings.ALERT_URLS = [receiver.url]
+    tell_receivers()
+
+    assert len(receiver.messages) == 1
+
+
+def test_health_names_the_address_without_its_secret_and_sends_a_test(hall_1, receiver, operator):
+    page = operator.get("/admin/health/")
+    assert "1. JSON at 127.0.0.1" in words(page)
+    assert b"secret-path" not in page.content
+
+    dialog = OpenForm(operator, "/admin/judging/installation/test-alerts/")
+    receiver.status = 404
+    assert not dialog.send()
+    assert "The test did not reach address 1" in dialog.form.get_text()
+    receiver.status = 200
+    assert dialog.send()
+
+    assert receiver.messages == ["Alerts about judging will arrive here."]
+
+
+@pytest.mark.parametrize(
+    ("url", "name"),
+    [
+        ("slack://T1JJ3T3L2/A1BRTD4JD/TIiajkdnlazkcOXrIdevi7FQ/#judging", "Slack"),
+        (f"discord://{'1' * 18}/{'s' * 68}", "Discord"),
+        ("ntfy://my-secret-topic", "ntfy"),
+        ("ntfys://ntfy.example.org/my-secret-topic", "ntfy at ntfy.example.org"),
+        ("mailtos://jury:secret@example.org?smtp=mail.example.org", "E-Mail at example.org"),
+        ("matrixs://jury:secret@matrix.example.org/#judging", "Matrix at matrix.example.org"),
+        ("nothing://secret", ""),
+    ],
+)
+def test_an_address_is_named_by_its_service(url, name):
+    assert Address(1, url).name == name
+
+
+def test_doctor_names_an_address_that_cannot_be_read(hall_1, settings):
+    settings.ALERT_URLS = ["jsno://secret"]
+
+    assert "Address 1 of ASSIZE_ALERT_URLS is not one that Apprise knows." in [each.msg for each in check_judging()]
+
+
+def test_the_terminal_of_start_says_both(hall_1, minutes, monkeypatch):
+    monkeypatch.setattr(alert_watch, "EVERY_SECONDS", 0)
+    said = []
+    terminal = alert_watch.AlertWatch(said.append)
+    fall_silent(hall_1)
+
+    minutes(2)
+    terminal.check()
+    terminal.check()
+    minutes(1, hall_1)
+    terminal.check()
+
+    assert [line.partition(".")[0] for line in said] == ["ALERT: Programming 1 cannot be judged", "Over: Programming 1 cannot be judged"]

@@ -1,0 +1,254 @@
+"""Real runners whose machines break, against a real server: no verdict is lost or wrong, and the repair needs no click."""
+
+import os
+import shutil
+import subprocess
+import sys
+import tempfile
+from contextlib import ExitStack
+from pathlib import Path
+
+import pytest
+from django.db.models import Count
+
+from config import launch
+from judging import queue
+from judging.models import Delivery, Job, Result
+from runners.models import Runner
+from tests.support import needs
+from tests.support.alert_receiver import receiving
+from tests.support.channel import serving
+from tests.support.fleets import Fleet
+from tests.support.ledger import equal
+from tests.support.machines import send
+from tests.support.patience import until
+from tests.support.runs import ADD, SUM
+
+pytestmark = [pytest.mark.slow, pytest.mark.server, pytest.mark.languages("python3", "c")]
+ADD_IN_C = '#include <stdio.h>\nint main(void) { int a, b; scanf("%d %d", &a, &b); printf("%d\\n", a + b); }\n'
+VALIDATOR = "output_validator/check"
+
+
+class Machine:
+    """A runner's machine. Its folder is open to the sandbox's user."""
+
+    def __init__(self, stack, site, name):
+        self.name, self._stack, self._site = name, stack, site
+        self.folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="assize-machine-", dir="/var/tmp")))
+        self.folder.chmod(0o755)
+        self.cache = self.folder / "cache"
+        self.environment = {}
+        self.options = ["--unsafe"]
+        self.process = None
+
+    def start(self, *options):
+        command = [sys.executable, "-m", "runners.agent", "run", "--server", self._site.http(""), "--name", self.name]
+        command += ["--state", str(self.folder / "state"), "--cache", str(self.cache), *self.options, *options]
+        self.process = subprocess.Popen(command, cwd=launch.PROJECT, env=os.environ | self.environment)
+        self._stack.callback(self.stop)
+        until(Runner.objects.filter(name=self.name).exists)
+        queue.approve(self.row.id)
+        return self
+
+    def stop(self):
+        self.process.terminate()
+        self.process.wait(60)
+
+    @property
+    def row(self):
+        return Runner.objects.get(name=self.name)
+
+    def own_python(self):
+        """Give it a Python of two parts: the tool that the table names, and what that starts."""
+        tool, part = self.folder / "python3", self.folder / "part"
+        tool.write_text(f'#!/bin/sh\nexec {part} "$@"\n')
+        tool.chmod(0o755)
+        part.symlink_to(shutil.which("python3", path="/usr/local/bin:/usr/bin"))
+        table = self.folder / "languages.yaml"
+        commands = f"compile: '{tool} -m py_compile {{source}}', run: '{tool} {{program}}', sees: [{self.folder}]"
+        table.write_text(f"python: {{languages: {{python3: {{{commands}}}}}}}\n")
+        self.environment["ASSIZE_LANGUAGES"] = str(table)
+        return tool, part
+
+
+def moving(path):
+    away = path.with_name("away")
+    return lambda: path.rename(away), lambda: away.rename(path)
+
+
+def full_disk(machine):
+    machine.cache.mkdir()
+    if subprocess.run(["mount", "-t", "tmpfs", "-o", "size=8m", "tmpfs", machine.cache], check=False).returncode:
+        pytest.skip("needs root, to mount a small disk")
+    machine._stack.callback(subprocess.run, ["umount", "--lazy", machine.cache], check=False)
+    filler = machine.cache / "filler"
+
+    def fill():
+        with pytest.raises(OSError, match="No space left"):
+            filler.write_bytes(bytes(9 << 20))
+
+    return fill, filler.unlink
+
+
+def unwritable_cache(machine):
+    def replace_by_file():
+        shutil.rmtree(machine.cache)
+        machine.cache.touch()
+
+    return replace_by_file, machine.cache.unlink
+
+
+def deleted_compiler(machine):
+    return moving(machine.own_python()[0])
+
+
+def damaged_compiler(machine):
+    return moving(machine.own_python()[1])
+
+
+def broken_sandbox(machine):
+    needs.sandbox()
+    bwrap = Path(shutil.copy(shutil.which(os.environ.get("ASSIZE_BWRAP") or "bwrap"), machine.folder))
+    machine.environment["ASSIZE_BWRAP"] = str(bwrap)
+    machine.options = []
+    return lambda: bwrap.chmod(0), lambda: bwrap.chmod(0o755)
+
+
+@pytest.fixture
+def machine(lesson):
+    """`machine("hall-1")`: one that is not started yet."""
+    Runner.objects.all().delete()
+    with ExitStack() as stack:
+        site = stack.enter_context(serving())
+        yield lambda name: Machine(stack, site, name)
+
+
+def verdicts(*receipts):
+    until(lambda: not Job.objects.filter(id__in=[each.job for each in receipts], state__in=["queued", "running"]).exists(), 120)
+    return [Result.objects.filter(job=each.job).values_list("verdict", flat=True).first() for each in receipts]
+
+
+def has_told(machine):
+    return bool(machine.row.fault or "python3" in machine.row.broken_languages)
+
+
+def most_failures_of_a_job():
+    failures = Delivery.objects.exclude(failure="").values("job").annotate(times=Count("*"))
+    return max((each["times"] for each in failures), default=0)
+
+
+@pytest.mark.parametrize("fault", [full_disk, unwritable_cache, deleted_compiler, damaged_compiler, broken_sandbox])
+def test_a_broken_machine_costs_no_verdict_alone_or_beside_a_sound_one(lesson, machine, fault):
+    broken = machine("broken")
+    spoil, repair = fault(broken)
+    broken.start()
+    # Whatever it keeps from sound times must not hide the fault.
+    assert verdicts(send(lesson.problem), send(lesson.problem, source="def")) == ["Accepted", "Compilation error"]
+    fresh = lesson.add(SUM | {"statement/problem.en.txt": "Another package.\n"})
+
+    spoil()
+    alone = [send(fresh) for _ in range(3)]
+    until(lambda: has_told(broken))
+    assert not Result.objects.filter(job__in=[each.job for each in alone]).exists()
+    repair()
+    assert verdicts(*alone) == ["Accepted"] * 3
+
+    spoil()
+    fresh = lesson.add(SUM | {"statement/problem.en.txt": "A third package.\n"}, "C")
+    beside = [send(fresh) for _ in range(3)]
+    until(lambda: has_told(broken))
+    machine("sound").start()
+    assert verdicts(*beside) == ["Accepted"] * 3
+    assert most_failures_of_a_job() <= 1
+    equal()
+
+
+@pytest.mark.parametrize("fault", [unwritable_cache, broken_sandbox])
+def test_a_member_that_is_broken_from_its_start_says_why_and_claims_nothing(lesson, machine, fault):
+    member = machine("member")
+    spoil, repair = fault(member)
+    member.cache.mkdir()
+    (member.folder / "token").write_text(Fleet.add().token)
+    spoil()
+    waiting = send(lesson.problem)
+
+    member.start("--fleet-token", str(member.folder / "token"), "--transport", "channel")
+    assert member.row.fault
+    repair()
+
+    assert verdicts(waiting) == ["Accepted"]
+    assert Delivery.objects.count() == 1
+
+
+def test_a_broken_compiler_withdraws_its_language_and_the_problems_that_need_it(lesson, machine):
+    hall = machine("hall-1")
+    spoil, repair = damaged_compiler(hall)
+    checked = lesson.add(SUM | {f"{VALIDATOR}.py": "import sys\nsys.exit(42)\n"})
+    hall.start()
+    assert verdicts(send(checked, "c", ADD_IN_C, "main.c")) == ["Accepted"]
+
+    spoil()
+    waiting = [send(checked, "c", ADD_IN_C, "main.c"), send(lesson.problem, source=ADD)]
+    assert verdicts(send(lesson.problem, "c", ADD_IN_C, "main.c")) == ["Accepted"]
+    assert Job.objects.filter(state="queued").count() == 2
+
+    repair()
+    assert verdicts(*waiting) == ["Accepted", "Accepted"]
+    assert most_failures_of_a_job() == 1
+
+
+@pytest.mark.parametrize("validator", ["raise SystemExit(7)\n", "this does not compile\n"])
+def test_a_package_that_breaks_every_runner_ends_at_the_cap_and_stops_none(lesson, machine, validator):
+    hall = machine("hall-1").start()
+    doomed = send(lesson.add(SUM | {f"{VALIDATOR}.py": validator}))
+
+    verdicts(doomed)
+
+    assert Job.objects.values_list("state", "deliveries").get(id=doomed.job) == ("failed", 5)
+    assert verdicts(send(lesson.problem)) == ["Accepted"]
+    assert (hall.row.fault, hall.row.paused_at, "python3" in hall.row.withdrawn) == ("", None, False)
+
+
+def test_a_runner_declares_versions_workers_and_speed(lesson, machine):
+    hall = machine("hall-1").start()
+
+    until(lambda: hall.row.speed_ms and "python3" in hall.row.versions, 120, pause=0.2)
+
+    assert hall.row.versions["c17"].startswith("gcc ")
+    assert hall.row.workers == 1
+
+
+def test_an_idle_member_ends_by_itself_but_not_during_a_job(lesson, machine):
+    member, fleet = machine("member"), Fleet.add()
+    (member.folder / "token").write_text(fleet.token)
+    slow = send(lesson.add(SUM | {"problem.yaml": SUM["problem.yaml"].replace("1}", "9}")}), source=f"import time\ntime.sleep(2)\n{ADD}")
+
+    member.start("--fleet-token", str(member.folder / "token"), "--exit-when-idle", "4")
+
+    assert member.process.wait(120) == 0
+    assert verdicts(slow) == ["Accepted"]
+    assert (Delivery.objects.count(), fleet.row.members.count()) == (1, 0)
+
+
+@pytest.mark.exhaustive
+@pytest.mark.timeout(600)
+def test_two_servers_send_one_message_for_a_killed_runner_and_none_for_a_restart(lesson):
+    Runner.objects.all().delete()
+    with ExitStack() as stack:
+        receiver = stack.enter_context(receiving())
+        settings = {"ASSIZE_TICKER_SECONDS": "5", "ASSIZE_ALERT_URLS": receiver.url}
+        hall = Machine(stack, stack.enter_context(serving(**settings)), "hall-1").start()
+        stack.enter_context(serving(**settings))
+        hall.stop()
+        hall.start()
+        assert verdicts(send(lesson.problem)) == ["Accepted"]
+
+        hall.process.kill()
+        until(lambda: receiver.messages, 180, pause=0.2)
+        hall.start()
+        until(lambda: len(receiver.messages) > 1, 180, pause=0.2)
+
+    assert [message.partition(".")[0] for message in receiver.messages] == [
+        "Programming 1 cannot be judged",
+        "Over: Programming 1 cannot be judged",
+    ]
