@@ -54,6 +54,8 @@ def configure(*, level: str, machine_readable: bool) -> Mapping[str, Any]:
             "django.request": {"level": "ERROR"},
             # It reports its own setup and each deferred task, which cron would mail.
             "procrastinate": {"level": library_level},
+            # Its warnings quote topics and paths, which are secrets. We log `alert_not_sent` instead.
+            "apprise": {"level": "CRITICAL"},
         },
     }
 

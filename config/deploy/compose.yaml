@@ -14,6 +14,7 @@ x-server: &server
     ASSIZE_HOSTS: ${ASSIZE_HOST:?},server,server-for-runners
     ASSIZE_PUBLIC_URL: https://${ASSIZE_HOST:?}
     ASSIZE_PROXIES: "1"
+    ASSIZE_ALERT_URLS: ${ASSIZE_ALERT_URLS:-}
   networks: [default, database]
   volumes:
     - data:/var/lib/assize

@@ -19,6 +19,8 @@ logger = logging.getLogger(__name__)
 
 RUNNER_PREFIXES = ("/api/v1/runner/",)
 HEALTH_PREFIX = "/api/v1/health"
+JUDGING_HEALTH = "/api/v1/health/judging"
+"""It reads much more than the other two, and must not keep a load balancer's probe waiting."""
 HEALTH_THREADS = 2
 SHARED_THREADS = 4
 """For the shared pages, the answers that stay open, the streams of open pages, and finding their readers: each makes one call at a time."""
@@ -78,7 +80,7 @@ class Pools:
 
     def of(self, method: str, path: str) -> ThreadPoolExecutor:
         """Return where a request runs."""
-        if path.startswith(HEALTH_PREFIX):
+        if path.startswith(HEALTH_PREFIX) and path != JUDGING_HEALTH:
             return self.health
         if path.startswith(FILES_PREFIXES):
             return self.files

@@ -6,17 +6,23 @@ from django.db.models import Q
 
 from config.shared.database import Clock
 from contests.access import ended_now, started_now
-from contests.models import Assignment
+from contests.models import Activity, Assignment
+from contests.visibility import not_over
 from judging.health.coverage import ExpectedWork
 
 CONTEST = "round__activity__"
 PART = "round__"
+LONGEST_OVERTIME = timedelta(days=90)
+"""Of contests that ended before, extra time and late work are not looked up every few seconds."""
 
 
 def expected_work(within: timedelta) -> list[ExpectedWork]:
     """A part with pools of its own needs them only around its own time."""
     has_own_pools = ~Q(round__pools=[])
-    is_near = _is_near(CONTEST, within) & (~has_own_pools | _is_near(PART, within))
+    ended = Activity.objects.filter(ended_now(), closes_at__gt=Clock() - LONGEST_OVERTIME)
+    takes_late_work = Q(round__activity__in=not_over(ended))
+    is_near = _is_near(CONTEST, within) | takes_late_work
+    is_near &= ~has_own_pools | _is_near(PART, within)
     is_running = started_now(CONTEST) & (~has_own_pools | started_now(PART))
     problems = Assignment.objects.filter(is_near).annotate(is_running=is_running)
     rows = problems.order_by(f"{CONTEST}title", "slug").values_list(

@@ -1,7 +1,6 @@
 """The one button that judges all given-up jobs again."""
 
 from collections.abc import Iterable
-from datetime import timedelta
 from typing import Any
 from uuid import UUID
 
@@ -15,22 +14,20 @@ from judging.rules.states import Priority
 from judging.text import listed, many
 
 REJUDGE = "judging.rejudge_submission"
-WITHIN = timedelta(days=1)
-"""Older ones may belong to a contest whose results are published."""
 
 
 def _submissions() -> list[UUID]:
-    return list(queries.given_up(within=WITHIN).values_list("submission", flat=True)[: rejudging.MOST])
+    return list(queries.given_up().values_list("submission", flat=True)[: rejudging.MOST])
 
 
 class JudgingAgain(Note):
     """Say how many they are, and at which problems."""
 
     def refusal(self) -> str:
-        return "" if queries.given_up(within=WITHIN).exists() else "No job of the last 24 hours is still given up."
+        return "" if queries.given_up().exists() else "No job of the last 24 hours is still given up."
 
     def effects(self) -> Iterable[object]:
-        problems = list(queries.given_up(within=WITHIN).values_list("lane__problem__slug", flat=True))
+        problems = list(queries.given_up().values_list("lane__problem__slug", flat=True))
         yield f"{many(len(problems), 'submission')}, at {listed(problems)}."
 
 
@@ -45,7 +42,7 @@ class GivenUp(Watched):
 
     def changelist_view(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> HttpResponse:
         may_press = request.user.has_perm(REJUDGE) and self.limit(request) is None
-        offer = {"has_given_up": may_press and queries.given_up(within=WITHIN).exists()}
+        offer = {"has_given_up": may_press and queries.given_up().exists()}
         return super().changelist_view(request, offer | (extra_context or {}))
 
     @act(

@@ -158,7 +158,7 @@ class InstallationPages(Watched):
             raise AlertNotSent("There is no address. Set ASSIZE_ALERT_URLS, and restart the site.")
         if missed := receivers.send_test():
             numbers = listed(str(address.number) for address in missed)
-            raise AlertNotSent(f"The test did not reach address {numbers}. The site's log has the cause.")
+            raise AlertNotSent(f"The test did not reach address {numbers}. Try it with “apprise -vv -b test ADDRESS”.")
         return "Every address has taken the test."
 
     @act(

@@ -18,6 +18,8 @@ SWEEP_LATE = timedelta(minutes=2)
 AUDIT_LATE = timedelta(hours=2)
 """Long enough for a site whose cron audits only once an hour."""
 LONGEST_REASON = 300
+MAINTENANCE = "maintenance"
+"""The key of the alert that stands for all others about work."""
 
 
 class Mend(StrEnum):

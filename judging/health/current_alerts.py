@@ -6,18 +6,18 @@ from dataclasses import replace
 from datetime import datetime, timedelta
 
 from django.conf import settings
-from django.db.models import Min
+from django.db.models import Count, Max, Min
 
 from config.shared.database import database_now
 from judging.health import blame, queries, receivers, waits
 from judging.health.alerts import ALERTS, Alert, Mend
-from judging.health.queue_alerts import AuditFacts, Facts, queue_alerts
+from judging.health.queue_alerts import AuditFacts, Facts, GivenUp, queue_alerts
 from judging.health.runner_alerts import runner_alerts
 from judging.health.work_alerts import work_alerts
 from judging.ledger.audit import shown
 from judging.models import Incident, Installation, Job
 
-GIVEN_UP_WITHIN = timedelta(hours=1)
+MOST_PROBLEMS = 10
 _THREAD = re.compile(r"\bthread ([0-9a-f-]{36}), record")
 
 
@@ -48,7 +48,8 @@ def is_a_contest_stopped() -> bool:
 
 def _facts(installation: Installation, now: datetime) -> Facts:
     running = queries.running()
-    given_up = queries.given_up(within=GIVEN_UP_WITHIN).values_list("lane__problem__slug", flat=True)
+    by_problem = queries.given_up().order_by("lane__problem__slug").values_list("lane__problem__slug")
+    given_up = by_problem.annotate(jobs=Count("*"), first_at=Min("finished_at"), last_at=Max("finished_at"))
     return Facts(
         now=now,
         last_sweep_at=installation.last_sweep_at,
@@ -56,7 +57,7 @@ def _facts(installation: Installation, now: datetime) -> Facts:
         pending=queries.pending_runners(),
         overdue=sum(_is_overdue(job, now) for job in running),
         overtime=sum(_is_over_time(job, now) for job in running),
-        given_up=tuple(given_up[: queries.JUDGED_CAP]),
+        given_up=tuple(GivenUp(*row) for row in given_up[:MOST_PROBLEMS]),
         blame=blame.lately(),
     )
 

@@ -7,7 +7,7 @@ from datetime import timedelta
 from django.db.models import Q
 
 from config.shared.database import Clock, database_now
-from judging.health.alerts import SWEEP_LATE, Alert
+from judging.health.alerts import MAINTENANCE, SWEEP_LATE, Alert
 from judging.models import Incident, Installation
 from judging.transactions import one_transaction
 
@@ -53,13 +53,13 @@ def record(alerts: Sequence[Alert]) -> None:
 
 def news_for(told: Mapping[str, str]) -> News:
     """Return what has changed for a listener that knows these incidents, by key and words."""
-    red = Incident.objects.filter(red=True).annotate(is_due=Q(began_at__lte=Clock() - GRACE))
-    lasting = {incident.key: incident for incident in red}
-    untold = [incident for key, incident in lasting.items() if key not in told]
+    found = Incident.objects.annotate(is_due=Q(began_at__lte=Clock() - GRACE))
+    lasting = {incident.key: incident for incident in found}
+    untold = [incident for key, incident in lasting.items() if incident.red and key not in told]
     begun = [incident for incident in untold if incident.is_due]
     over = told.keys() - lasting.keys()
-    if len(begun) < len(untold):
-        # One fault may just have turned into another, so the good news waits for the bad.
+    # One fault may just have turned into another, and maintenance hides them all.
+    if len(begun) < len(untold) or MAINTENANCE in lasting:
         over = set()
     known = {key: words for key, words in told.items() if key not in over}
     known |= {incident.key: incident.words for incident in begun}

@@ -23,6 +23,8 @@ from runners.silence import is_silent
 DEPTH_CAP = 1000
 RUNNING_CAP = 50
 JUDGED_CAP = 20_000
+GIVEN_UP_WITHIN = timedelta(days=1)
+"""Older ones may belong to a contest whose results are published."""
 _PRIVATE_TYPES = ", ".join(f"'{name}'" for name in PRIVATE_WORK)
 PRIVATE_LANES = f"SELECT id FROM judging_lane WHERE problem_type IN ({_PRIVATE_TYPES})"
 
@@ -183,9 +185,9 @@ def pending_runners() -> int:
     return Runner.objects.filter(state=RunnerState.PENDING).count()
 
 
-def given_up(*, within: timedelta) -> QuerySet[Job]:
+def given_up() -> QuerySet[Job]:
     """Return the jobs that failed lately, and whose submissions have had no attempt since."""
-    failed = Job.objects.filter(state=JobState.FAILED, finished_at__gt=database_now() - within)
+    failed = Job.objects.filter(state=JobState.FAILED, finished_at__gt=database_now() - GIVEN_UP_WITHIN)
     last = failed.filter(attempt=F("submission__attempts"), submission__deleted_at=None)
     return last.exclude(lane__problem_type__in=[*PRIVATE_WORK, GENERATING_TYPE]).order_by("finished_at")
 

@@ -2,13 +2,16 @@
 
 from collections.abc import Iterator
 from dataclasses import dataclass
-from datetime import datetime
+from datetime import datetime, timedelta
+from typing import NamedTuple
 
 from django.conf import settings
 
 from judging.health.alerts import AUDIT_LATE, SWEEP_LATE, Alert, Mend, shortened
 from judging.health.blame import NOBODY, Blame
-from judging.text import listed, many
+from judging.text import many
+
+FRESH = timedelta(hours=1)
 
 
 @dataclass(frozen=True, slots=True)
@@ -24,9 +27,16 @@ class AuditFacts:
     thread: str = ""
 
 
+class GivenUp(NamedTuple):
+    problem: str
+    jobs: int
+    first_at: datetime
+    last_at: datetime
+
+
 @dataclass(frozen=True, slots=True)
 class Facts:
-    """`given_up` has the problem of each job that failed in the last hour, and was not tried again."""
+    """`given_up` are the problems with jobs that failed lately, and were not tried again."""
 
     now: datetime
     last_sweep_at: datetime | None
@@ -34,7 +44,7 @@ class Facts:
     pending: int = 0
     overdue: int = 0
     overtime: int = 0
-    given_up: tuple[str, ...] = ()
+    given_up: tuple[GivenUp, ...] = ()
     blame: Blame = NOBODY
 
 
@@ -103,12 +113,15 @@ def _of_failures(facts: Facts) -> Iterator[Alert]:
             Mend.PROBLEMS,
             row=str(each.id),
         )
-    if facts.given_up:
+    for failed in facts.given_up:
         yield Alert(
-            "given-up",
-            f"{many(len(facts.given_up), 'job')} given up in the last hour, at {listed(facts.given_up)}.",
+            f"given-up {failed.problem}",
+            f"{many(failed.jobs, 'job')} given up at {failed.problem}.",
             "Remove the cause, then choose Judge given-up jobs again.",
             Mend.JOBS,
+            # The jury may have settled them by hand.
+            red=facts.now - failed.last_at < FRESH,
+            since=failed.first_at,
             filter="state__exact=failed",
         )
 

@@ -103,9 +103,9 @@ class Watcher:
 
 def _note_if_due() -> timedelta:
     """Note the alerts, unless another process has just done so. Return how long that took."""
-    began = time.thread_time()
+    began = time.monotonic()
     with one_read():
         is_fresh = Installation.objects.filter(last_watch_at__gt=Clock() - EVERY * 0.9).exists()
     if not is_fresh:
         note_alerts()
-    return timedelta(seconds=time.thread_time() - began)
+    return timedelta(seconds=time.monotonic() - began)

@@ -6,7 +6,7 @@ from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 from uuid import UUID
 
-from judging.health.alerts import Alert, Mend
+from judging.health.alerts import MAINTENANCE, Alert, Mend
 from judging.health.coverage import Cover, ExpectedWork, covers_of, expected_work
 from judging.health.waits import Heap, explain
 from judging.health.why_waiting import WAITS_FOR, Obstacle, Wait, WaitsFor, language_title, sentence
@@ -52,16 +52,17 @@ def work_alerts(heaps: Sequence[Heap], *, level: str, now: datetime) -> list[Ale
 
 def _of_maintenance(level: str, expected: Sequence[ExpectedWork]) -> Alert:
     is_closed = level == Maintenance.CLOSED
+    stops_contest = any(work.is_running for work in expected)
     words = "Judging is stopping for maintenance: runners get no new submissions."
     if is_closed:
         words = "Judging is closed for maintenance."
     return Alert(
-        "maintenance",
+        MAINTENANCE,
         words,
         "Reopen it when the work is done.",
         Mend.MAINTENANCE,
-        red=is_closed,
-        stops_contest=any(work.is_running for work in expected),
+        red=is_closed or stops_contest,
+        stops_contest=stops_contest,
     )
 
 

@@ -76,6 +76,8 @@ class Bench:
     missed: Missed = field(default_factory=Counter)
     used: set[str] = field(default_factory=set)
     """The ids of the languages that were asked for. A failure may be the fault of any of them."""
+    entries: set[str] = field(default_factory=set)
+    """The cache's entries that were asked for. So it may be of any of these."""
 
     @property
     def compiler(self) -> Compiler:
@@ -98,7 +100,9 @@ class Bench:
     def made(self, recipe: Recipe, cancelled: Cancelled) -> Program:
         """The program of a recipe, from the cache when it was made before. Raises InfrastructureFailure as `program` does."""
         self.used.add(recipe.language.id)
-        with self.cache.entry(f"program-{self._key(recipe)}", lambda target: self._build(recipe, target, cancelled)) as kept:
+        name = f"program-{self._key(recipe)}"
+        self.entries.add(name)
+        with self.cache.entry(name, lambda target: self._build(recipe, target, cancelled)) as kept:
             return Program.load(kept, recipe.language)
 
     def prove(self, language: Language, cancelled: Cancelled) -> None:

@@ -4,6 +4,7 @@ While folders or sandbox fail, the runner is *unwell* and claims nothing. A brok
 withdraws only its language, and the problems whose own programs need it.
 """
 
+import contextlib
 import logging
 import threading
 import time
@@ -12,7 +13,7 @@ from pathlib import Path
 from typing import Any
 
 from runners.agent.errors import InfrastructureFailure, Interrupted, Unavailable
-from runners.agent.judging.language_table import find_language, languages
+from runners.agent.judging.language_table import find_language
 from runners.agent.machine.compilers import Compilers
 from runners.agent.machine.folders import fault_of_folders
 from runners.agent.machine.speed import Speed
@@ -36,11 +37,13 @@ class Checkup:
         box: ReopeningBox,
         *,
         folders: Sequence[Path],
+        well_file: Path,
         stop: threading.Event,
     ) -> None:
         self._workshop = workshop
         self._box = box
         self._folders = folders
+        self._well_file = well_file
         self._stop = stop
         self._compilers = Compilers(workshop.bench)
         self._speed = Speed()
@@ -78,6 +81,12 @@ class Checkup:
             elif self.fault and not fault:
                 log.info("this machine is well again")
             self.fault = fault
+            # A runner has no port, so a supervisor's readiness probe looks for this file.
+            with contextlib.suppress(OSError):
+                if fault:
+                    self._well_file.unlink()
+                elif not self._well_file.exists():
+                    self._well_file.touch()
 
     def is_to_blame(self, claim: Claim, used: Collection[str]) -> bool:
         """Check all that a failed job used. Return True if something of the machine is broken."""
@@ -85,7 +94,8 @@ class Checkup:
         if self.fault:
             return True
         try:
-            for language in languages():
+            # One that was never installed is no fault of this machine: the job ends at its cap.
+            for language in self._workshop.toolchains.languages.values():
                 if language.id in used:
                     self._compilers.try_language(language, self._stop.is_set)
         except (InfrastructureFailure, Interrupted, OSError) as error:

@@ -10,7 +10,7 @@ import errno
 import fcntl
 import os
 import secrets
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Self
@@ -41,6 +41,12 @@ class Cache:
     @property
     def folders(self) -> tuple[Path, ...]:
         return (self.root, self._entries, self._locks, self._making)
+
+    def remove(self, names: Iterable[str]) -> None:
+        """Remove these entries, unless they are in use. They may be damaged."""
+        for name in names:
+            with contextlib.suppress(OSError):
+                self._remove(name)
 
     def remove_unused(self) -> None:
         """Make room on a full disk."""

@@ -106,7 +106,7 @@ class Agent:
                 store.open()
         workshop = Workshop(box, find_toolchains(languages()), cache, Places(settings.parallel_tests))
         folders = (spool.root, settings.box().scratch, Path(tempfile.gettempdir()))
-        self._checkup = Checkup(workshop, box, folders=folders, stop=self._drain)
+        self._checkup = Checkup(workshop, box, folders=folders, well_file=settings.state / "well", stop=self._drain)
         self._checkup.check(with_sandbox=not is_open)
         self._declaration = Declaration(self._api, _facts(settings), self._checkup.condition)
         profile = _profile(settings, self._declaration.document)

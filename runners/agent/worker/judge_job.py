@@ -150,6 +150,10 @@ class Workshop:
             finished = failed(claim, f"the runner failed: {type(error).__name__}: {error}")
         finally:
             self.box.discard_prepared()
+        # A power cut can damage what is kept, and every further attempt would fail at it.
+        self.cache.remove(trial.bench.entries)
+        with contextlib.suppress(InfrastructureFailure):
+            self.cache.remove([_package_entry(claim.package.sha256)])
         return replace(finished, suspects=frozenset(trial.bench.used))
 
     def prepare(self, problem_type: str, file: File, fetch: Fetch, cancelled: Cancelled) -> None:
@@ -216,8 +220,7 @@ class Workshop:
             (folder / "notes.json").write_text(json.dumps(notes))
             zipped.unlink()
 
-        # An older runner may have unpacked it differently.
-        with self.cache.entry(f"package-{file.sha256.lower()}-{GENERATION}", make) as folder:
+        with self.cache.entry(_package_entry(file.sha256), make) as folder:
             yield kind.read(folder / "content", tuple(json.loads((folder / "notes.json").read_text())))
 
     @contextlib.contextmanager
@@ -243,6 +246,11 @@ class Workshop:
             path = Path(folder, "input")
             fetch(file, path)
             yield path
+
+
+def _package_entry(sha256: str) -> str:
+    # An older runner may have unpacked it differently.
+    return f"package-{sha256.lower()}-{GENERATION}"
 
 
 def _rule_out_the_machine(trial: Trial, judgement: Judgement) -> None:

@@ -7,7 +7,7 @@ from uuid import uuid4
 import pytest
 
 from judging.health.blame import Blame, Blamed
-from judging.health.queue_alerts import AuditFacts, Facts, queue_alerts
+from judging.health.queue_alerts import AuditFacts, Facts, GivenUp, queue_alerts
 from judging.ledger.history import Told, tell
 from judging.rules.states import RecordType
 
@@ -117,7 +117,8 @@ def test_a_quiet_installation_raises_nothing():
         ({"overtime": 1}, False),
         ({"blame": Blame(runners=(Blamed(uuid4(), "dusty", 5, "no disk"),))}, False),
         ({"blame": Blame(problems=(Blamed(uuid4(), "sum", 5, "the checker crashed"),))}, True),
-        ({"given_up": ("sum",)}, True),
+        ({"given_up": (GivenUp("sum", 1, NOON, NOON),)}, True),
+        ({"given_up": (GivenUp("sum", 1, NOON, NOON - timedelta(hours=1)),)}, False),
     ],
 )
 def test_each_fact_raises_its_alarm(other, red):

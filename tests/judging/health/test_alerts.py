@@ -11,7 +11,7 @@ from django.test import Client
 from config.doctor.judging import check_judging
 from config.shared.database import database_now
 from config.shared.registry import PERIODIC, Every, Periodic
-from contests.models import Activity, ContestOptions, Round
+from contests.models import Activity, ContestOptions, PersonalTime, Round
 from contests.pools.routing import retag_activity, retag_round
 from judging import queue
 from judging.health.current_alerts import current_alerts
@@ -114,6 +114,15 @@ def test_what_is_over_needs_no_runner(lesson, hall_1):
     fall_silent(hall_1)
     Activity.objects.update(**past)
     assert alerts() == []
+
+
+def test_extra_time_needs_a_runner_after_the_end(lesson, hall_1):
+    Activity.objects.update(opens_at=database_now() - timedelta(hours=2), closes_at=database_now() - timedelta(minutes=1))
+    PersonalTime.objects.create(activity=lesson.contest, team=lesson.ada, round=Round.objects.get(), extra_minutes=30)
+    fall_silent(hall_1)
+
+    assert alerts() == [NOT_CONNECTED]
+    assert uptime_check().status_code == 503
 
 
 def test_a_fleet_at_zero_is_no_fault_until_it_is_late(lesson, hall_1, clock):

@@ -9,10 +9,11 @@ from django.db import connection
 
 from config.doctor.judging import check_judging
 from config.standalone import alert_watch
+from judging import queue
 from judging.health import receivers
 from judging.health.receivers import Address
 from judging.health.watch import tell_receivers
-from judging.models import Receiver
+from judging.models import Maintenance, Receiver
 from runners.models import Runner
 from tests.support.alert_receiver import receiving
 from tests.support.machines import FULL, alerts, describe, fall_silent
@@ -80,6 +81,20 @@ def test_a_fault_that_gets_worse_is_not_called_over_first(hall_1, receiver, minu
 
     assert len(receiver.messages) == 2
     assert receiver.messages[1].startswith("Programming 1 cannot be judged. hall-1 is not connected")
+
+
+def test_maintenance_calls_no_fault_over(hall_1, receiver, minutes):
+    minutes(2)
+    queue.switch_maintenance(Maintenance.CLOSED, reason="upgrade")
+    minutes(2)
+    queue.switch_maintenance(Maintenance.OPEN, reason="done")
+    minutes(2)
+
+    assert [message.partition(".")[0] for message in receiver.messages] == [
+        "Programming 1 cannot be judged",
+        "Judging is closed for maintenance",
+        "Over: Judging is closed for maintenance",
+    ]
 
 
 def test_of_two_servers_only_one_sends(hall_1, receiver, minutes, clock):

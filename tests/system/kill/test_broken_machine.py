@@ -209,6 +209,20 @@ def test_a_package_that_breaks_every_runner_ends_at_the_cap_and_stops_none(lesso
     assert (hall.row.fault, hall.row.paused_at, "python3" in hall.row.withdrawn) == ("", None, False)
 
 
+def test_a_cache_that_a_power_cut_has_damaged_costs_one_lease(lesson, machine):
+    hall = machine("hall-1").start()
+    assert verdicts(send(lesson.problem, source="1 / 0")) == ["Runtime error"]
+    for path in hall.cache.glob("entries/program-*/program.json"):
+        path.write_text("")
+
+    assert verdicts(send(lesson.problem, source="2 / 0")) == ["Runtime error"]
+    for path in hall.cache.glob("entries/package-*/notes.json"):
+        path.write_text("")
+
+    assert verdicts(send(lesson.problem)) == ["Accepted"]
+    assert most_failures_of_a_job() == 1
+
+
 def test_a_runner_declares_versions_workers_and_speed(lesson, machine):
     hall = machine("hall-1").start()
 

@@ -18,7 +18,7 @@ spec:
   {{- if eq $fleet.autoscaler "none" }}
   replicas: {{ $fleet.minReplicas }}
   {{- end }}
-  # A runner has no port to probe. It tests its sandbox at its start, and exits if it cannot judge.
+  # A runner that the server refuses exits within this time.
   minReadySeconds: 15
   selector:
     matchLabels: {{- $labels | nindent 6 }}
@@ -49,6 +49,9 @@ spec:
           {{- with $fleet.settings }}
           env: {{- include "assize.variables" . | trim | nindent 12 }}
           {{- end }}
+          # An unwell runner stays and tells the server. A rollout must not put it in the place of a sound one.
+          readinessProbe:
+            exec: {command: [test, -e, /state/well]}
           # The sandbox makes namespaces and control groups.
           securityContext: {privileged: true}
           resources:
