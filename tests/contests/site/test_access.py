@@ -281,7 +281,8 @@ def to_learn(level, phase) -> set[str]:
     """Return the facts that a team learns of its own judgement."""
     is_withheld = level == Feedback.EXAM and phase in {"before", "running", "frozen"}
     facts = LEARNED_DURING_AN_EXAM if is_withheld else LEARNED[level]
-    return facts & {"score"} if phase == "before" else facts
+    # Before the start its problem is hidden, on the pages and in the API.
+    return set() if phase == "before" else facts
 
 
 def set_feedback(cup, level):
