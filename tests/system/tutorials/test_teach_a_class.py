@@ -133,7 +133,9 @@ def see_progress(reader, teacher):
     grid = panel(teacher, "Pupils and problems")
     cells = {"Heron": "50 1 try fails test 3", "Owl": "100 2 tries", "Raven": "100 1 try"}
     for name, cell in cells.items():
-        assert text_of(grid.get_by_role("row", name=name).get_by_role("link").last).removeprefix("A: ") == cell
+        spoken = text_of(grid.get_by_role("row", name=name).get_by_role("link").last)
+        assert spoken.startswith(f"Grade {name}, ")
+        assert spoken.rpartition(": ")[2] == cell
     stuck = panel(teacher, "Who is stuck")
     assert text_of(stuck) == "Who is stuck A Test 3 fails: Heron"
     reader.picture("class-progress", grid, stuck)

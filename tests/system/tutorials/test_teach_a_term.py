@@ -185,6 +185,8 @@ def grade(reader, teacher, owl):
 
     dialog = open_cell(teacher, "Grey Heron", "Coldest day")
     reader.field(dialog, "Excused").check()
+    reader.press(dialog, "Save")
+    told(dialog, "from 0 points to excused")
     with teacher.expect_navigation():
         reader.press(dialog, "Save")
 
