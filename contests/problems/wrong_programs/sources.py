@@ -27,6 +27,11 @@ from runners.agent.packages.icpc.package import Package
 PYTHON = "python"
 NOTHING = "\n"
 """A source must not be an empty file."""
+EMPTY_SOURCES = {
+    PYTHON: NOTHING,
+    "cpp": "int main() {}\n",
+    "java": "public class Main { public static void main(String[] words) {} }\n",
+}
 STARTER = "the unchanged starter code"
 MAX_VALUE_BYTES = 2000
 MAX_HEADING = 400
@@ -45,10 +50,12 @@ class Body(NamedTuple):
 
 
 def for_interactor(allowed: Collection[str]) -> Iterator[WrongProgram]:
-    """Yield an empty program, if the problem takes Python. No answer of a dialogue can be typed into a program."""
-    language = _first_of(PYTHON)
-    if language and (not allowed or language.is_listed(allowed)):
-        yield WrongProgram(EMPTY_PROGRAM, language.id, NOTHING)
+    """Yield an empty program in one of the problem's languages. No answer of a dialogue can be typed into a program."""
+    for family, source in EMPTY_SOURCES.items():
+        language = _first_of(family)
+        if language and (not allowed or language.is_listed(allowed)):
+            yield WrongProgram(EMPTY_PROGRAM, language.id, source)
+            return
 
 
 def for_calls(package: Package, model: Path | None) -> Iterator[WrongProgram]:

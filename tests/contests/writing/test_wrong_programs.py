@@ -9,6 +9,7 @@ from django.utils import timezone
 
 from contests.models import Assignment, ContestOptions
 from contests.problems.wrong_programs.finding import weaknesses_of
+from contests.problems.wrong_programs.sources import for_interactor
 from contests.schedule.kinds import KINDS
 from contests.writing import content
 from contests.writing.content import Comparison, ModelSolution, PointsRule, Written, WrittenTest, WrittenTests
@@ -293,3 +294,8 @@ def test_a_name_is_taken_only_if_its_other_value_would_be_read(leftover, taken):
 
 def test_statements_may_change_the_hidden_variables():
     assert taken_name("rows = [1]\n", before=READS_ROWS, after="print(rows)\n") is None
+
+
+@pytest.mark.parametrize(("allowed", "chosen"), [((), ["python3"]), (("java", "cpp"), ["cpp"]), (("rust",), [])])
+def test_an_interactor_meets_an_empty_program_in_a_language_that_it_takes(allowed, chosen):
+    assert [program.language for program in for_interactor(allowed)] == chosen
