@@ -85,7 +85,16 @@ class Row:
             return STATEMENT_WARNINGS[self.readability.state]
         if self.is_being_tried:
             return "being tried"
-        return f"{self.statement.own_program} not tried" if self.untried_program else ""
+        if self.untried_program:
+            return f"{self.statement.own_program} not tried"
+        return "wrong programs not tried" if self.lacks_wrong_programs else ""
+
+    @property
+    def lacks_wrong_programs(self) -> bool:
+        """Return True if an exercise was last tried without them, as earlier releases did."""
+        if not self.statement.wrong_programs or self.statement.own_program == "interactor":
+            return False
+        return bool(self.items) and not any(item.name.startswith(wrong_programs.PREFIX) for item in self.items)
 
     @property
     def is_being_tried(self) -> bool:

@@ -37,6 +37,9 @@ def weaknesses_of(package: Any, *, own_program: str, model: Path | None) -> Weak
         programs += sources.for_calls(package, model)
     elif is_icpc and package.hidden_code:
         programs += sources.for_hidden_code(package, model)
+        # Without a source to vary, the answers must tell whether a constant passes.
+        if sources.answers_with_value(package) and all(one.description != answers.SAME_VALUE for one in programs):
+            warnings += answers.weaknesses_of_outputs(package)
     elif not own_program:
         # A grader often prints only "OK", so its answers tell nothing.
         warnings += answers.weaknesses_of_outputs(package)

@@ -38,6 +38,7 @@ MAX_HEADING = 400
 
 HEADING = re.compile(r"\b(\w++)\s*+\((?:[^(){};]|\([^(){};]*\))*+\)[^(){};=]*+\Z")
 """What stands before the body of a function in C and its relatives."""
+VALUE = re.compile(r"-?[0-9]+(\.[0-9]+)?|[Tt]rue|[Ff]alse")
 STATEMENTS = frozenset({"if", "for", "while", "switch", "catch", "main"})
 
 
@@ -80,6 +81,11 @@ def for_hidden_code(package: Package, model: Path | None) -> Iterator[WrongProgr
     yield WrongProgram(EMPTY_PROGRAM, language.id, NOTHING)
     value = _as_literal(_first_answer(package))
     yield from _variants(package, language, model if of_model else None, callers=[hidden.around("")], value=value)
+
+
+def answers_with_value(package: Package) -> bool:
+    """Return True if the first answer looks like what a function returns, and not like the "OK" of hidden code that checks."""
+    return VALUE.fullmatch(_first_answer(package)) is not None
 
 
 def _variants(package: Package, language: Language, model: Path | None, *, callers: list[str], value: str) -> Iterator[WrongProgram]:
@@ -125,7 +131,7 @@ def _first_answer(package: Package) -> str:
 
 def _as_literal(output: str) -> str:
     """Return the value that hidden code would print as this output, in a spelling that most languages read."""
-    if not output or re.fullmatch(r"-?[0-9]+(\.[0-9]+)?|[Tt]rue|[Ff]alse", output):
+    if not output or VALUE.fullmatch(output):
         return output
     escaped = output.replace("\\", "\\\\").replace('"', '\\"').replace("\n", "\\n")
     return f'"{escaped}"'

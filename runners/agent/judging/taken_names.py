@@ -14,6 +14,9 @@ MAX_CHARACTERS = 64 << 10
 
 DEFINITIONS = (ast.FunctionDef, ast.AsyncFunctionDef, ast.ClassDef)
 OWN_SCOPES = (ast.Lambda, ast.ListComp, ast.SetComp, ast.DictComp, ast.GeneratorExp)
+ARITHMETIC = (ast.Constant, ast.BinOp, ast.UnaryOp, ast.operator, ast.unaryop)
+EMPTY_DICT = ast.dump(ast.parse("dict()", mode="eval").body), ast.dump(ast.parse("{}", mode="eval").body)
+EMPTY_LIST = ast.dump(ast.parse("list()", mode="eval").body), ast.dump(ast.parse("[]", mode="eval").body)
 
 
 class TakenName(NamedTuple):
@@ -43,6 +46,16 @@ class Binding(NamedTuple):
         return isinstance(self.value, ast.Attribute | ast.Lambda)
 
     @property
+    def is_constant(self) -> bool:
+        """Return True for a line such as `MOD = 10**9 + 7`."""
+        return self.value is not None and all(isinstance(node, ARITHMETIC) for node in ast.walk(self.value))
+
+    @property
+    def meaning(self) -> str:
+        """Return a text that two lines share if they do the same."""
+        return ast.dump(self.statement).replace(*EMPTY_DICT).replace(*EMPTY_LIST)
+
+    @property
     def is_update(self) -> bool:
         """Return True for a line such as `numbers = sorted(numbers)`, which needs the earlier value."""
         read = ast.walk(self.value) if self.value else ()
@@ -58,18 +71,19 @@ class Part(NamedTuple):
 
     @classmethod
     def of(cls, code: str) -> "Part":
-        bindings = list(_bindings(ast.parse(code)))
+        tree = ast.parse(code)
+        bindings = list(_bindings(tree))
         table = symtable.symtable(code, "main.py", "exec")
         read_by_functions = set(_read_by_functions(table))
         read = read_by_functions | {symbol.get_name() for symbol in table.get_symbols() if symbol.is_referenced()}
         set_anew = {binding.name for binding in bindings if not binding.is_update}
-        return cls(bindings, read_by_functions, read - set_anew)
+        return cls(bindings, read_by_functions, (read - set_anew) | (read & _read_first(tree)))
 
     @property
     def data(self) -> set[str]:
         """Return its variables, without those that only get a constant: a team may be meant to set these."""
         variables = [one for one in self.bindings if not one.is_definition and not one.may_be_function]
-        return {one.name for one in variables if not isinstance(one.value, ast.Constant)}
+        return {one.name for one in variables if not one.is_constant}
 
 
 def taken_name(code: str, *, before: str, after: str) -> TakenName | None:
@@ -84,19 +98,20 @@ def taken_name(code: str, *, before: str, after: str) -> TakenName | None:
 
 def _first_taken(own: Part, above: Part, below: Part) -> TakenName | None:
     used_later = below.needs | above.read_by_functions
-    if not any(binding.is_definition and binding.name in used_later for binding in own.bindings):
+    functions = {one.name for one in own.bindings if one.is_definition or isinstance(one.value, ast.Lambda)}
+    if not functions & used_later:
         return None
     earlier_data = above.data & (used_later | own.read_by_functions)
     later_data = below.data & own.read_by_functions
     helpers = used_later & ({binding.name for binding in above.bindings if binding.is_definition} | vars(builtins).keys())
-    copied = {ast.dump(binding.statement) for binding in above.bindings}
+    copied = {binding.meaning for binding in above.bindings + below.bindings}
 
     for binding in own.bindings:
         name, statement = binding
         replaces_helper = name in helpers and not binding.is_definition and not binding.may_be_function
         clashes = name in later_data or replaces_helper or (name in earlier_data and not binding.is_update)
         # A line that the hidden code has too changes nothing.
-        if clashes and ast.dump(statement) not in copied:
+        if clashes and binding.meaning not in copied:
             return TakenName(name, statement.lineno)
     return None
 
@@ -110,6 +125,17 @@ def _bindings(node: ast.AST, statement: ast.stmt | None = None) -> Iterator[Bind
             yield Binding(child.id, statement)
         elif not isinstance(child, OWN_SCOPES):
             yield from _bindings(child, child if isinstance(child, ast.stmt) else statement)
+
+
+def _read_first(module: ast.Module) -> set[str]:
+    """Return the names that a statement reads before any statement has set them."""
+    found: set[str] = set()
+    bound: set[str] = set()
+    for statement in module.body:
+        bound |= {binding.name for binding in _bindings(ast.Module([statement], []))}
+        if not isinstance(statement, DEFINITIONS):
+            found |= {node.id for node in ast.walk(statement) if isinstance(node, ast.Name)} - bound
+    return found
 
 
 def _read_by_functions(table: symtable.SymbolTable) -> Iterator[str]:

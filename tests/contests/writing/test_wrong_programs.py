@@ -94,6 +94,13 @@ IN_CPP = {"cpp": HiddenCode("#include <cstdio>\n", 'int main() { int n; scanf("%
 SIGN = ModelSolution("cpp", "int sign(int n) {\n  if (n < 0) { return -1; } // }\n  return 1;\n}\n")
 
 
+@pytest.mark.parametrize(("answers", "warned"), [(("1", "1"), True), (("1", "-1"), False), (("OK", "OK"), False)])
+def test_hidden_code_without_a_model_is_judged_by_its_answers(tmp_path, answers, warned):
+    package = package_of(tmp_path, list(zip(("5", "7"), answers, strict=True)), written=Written.PART, hidden_code=IN_CPP)
+
+    assert any("always prints" in warning for warning in weaknesses(package).warnings) is warned
+
+
 @pytest.mark.slow
 @pytest.mark.box
 @pytest.mark.parametrize(
@@ -288,6 +295,22 @@ def test_a_name_is_taken_only_if_its_other_value_would_be_read(leftover, taken):
     after = "for i, row in enumerate(rows):\n    result = total(row)\n    print(i, result, sum([result]))\n"
 
     found = taken_name(TOTAL + leftover, before=READS_ROWS, after=after)
+
+    assert (found and found.name) == taken
+
+
+@pytest.mark.parametrize(
+    ("code", "before", "after", "taken"),
+    [
+        ("MOD = 1000000007\ndef f(n): return n % MOD", "MOD = 10**9 + 7\n", "print(f(1))", None),
+        ("seen = dict()\ndef f(n): return seen.get(n)", "seen = {}\n", "print(f(1))", None),
+        ("seen = []\ndef f(n): return seen", "", "seen = []\nprint(f(1))", None),
+        ("rows = [1]\nf = lambda row: row", READS_ROWS, "print(f(rows))", "rows"),
+        ("rows = [1]\ndef f(row): return row", READS_ROWS, "print(f(rows))\nrows = None", "rows"),
+    ],
+)
+def test_shared_constants_are_free_and_a_later_value_does_not_hide_a_clash(code, before, after, taken):
+    found = taken_name(code, before=before, after=after)
 
     assert (found and found.name) == taken
 

@@ -7,6 +7,7 @@ import math
 import re
 import sys
 from collections.abc import Sequence
+from decimal import Decimal
 from fractions import Fraction
 from pathlib import Path
 from typing import Any
@@ -19,6 +20,8 @@ NAMED = {"inf": math.inf, "nan": math.nan}
 USUAL_DIGITS = 4300
 SMALL = Fraction(1, 1000)
 """Below this, the error is only relative: 0 is not 6.674e-11."""
+EXACT_FLOATS = 2**53
+"""Above this, a float cannot tell a whole number from the next."""
 ROUNDING = Fraction(1, 10**12)
 """The relative error that a long calculation with floats can gather."""
 
@@ -65,7 +68,7 @@ def are_close(expected: Any, returned: Any, tolerance: float) -> bool:
     kinds = {type(expected), type(returned)}
     if complex in kinds:
         return are_equal([expected.real, expected.imag], [returned.real, returned.imag], tolerance)
-    if kinds == {int}:
+    if isinstance(returned, int) and is_whole(expected):
         return bool(expected == returned)
     if any(isinstance(number, float) and not math.isfinite(number) for number in (expected, returned)):
         return repr(expected) == repr(returned)
@@ -76,8 +79,19 @@ def are_close(expected: Any, returned: Any, tolerance: float) -> bool:
         rounding = min(allowed, ROUNDING) * size
         return apart <= max(allowed, rounding) and apart * 2 < 1
     if 0 < size < SMALL:
-        return apart <= allowed * size
+        # A teacher may have rounded the expected value, as far as the allowed error permits.
+        rounded = min(allowed, last_digit_of(expected) / 2) if size >= allowed else 0
+        return apart <= max(allowed * size, rounded)
     return apart <= allowed * max(size, Fraction(1))
+
+
+def is_whole(number: Any) -> bool:
+    return isinstance(number, int) or (abs(number) < EXACT_FLOATS and number.is_integer())
+
+
+def last_digit_of(number: float) -> Fraction:
+    """Return what one unit of the last digit is worth: 1/1000 for 0.125."""
+    return Fraction(10) ** int(Decimal(repr(number)).as_tuple().exponent)
 
 
 def have_same_items(expected: dict[Any, Any], returned: dict[Any, Any], tolerance: float) -> bool:
