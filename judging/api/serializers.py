@@ -10,6 +10,7 @@ from django.conf import settings
 from django.core.validators import MaxValueValidator, MinValueValidator
 from drf_spectacular.utils import extend_schema_field, extend_schema_serializer
 from rest_framework import serializers
+from rest_framework.fields import empty
 
 from judging import json_documents, queue
 from judging.api.fields import Flag, Id, Instant, List, Number, Opaque, Sha256, StorableText, Text, Texts, WholeNumber, finite
@@ -37,6 +38,9 @@ class RequestSerializer(serializers.Serializer):
         """Compact the opaque documents last: a wrong member is a 400, which goes before their 422."""
         values = super().to_internal_value(data)
         for field in self.fields.values():
+            # Null is the same as a member that is left out.
+            if values.get(field.source) is None and field.default is not empty:
+                values[field.source] = field.get_default()
             if isinstance(field, Opaque):
                 written = values.get(field.source)
                 values[field.source] = json_documents.compact(written, most_bytes=field.most_bytes())

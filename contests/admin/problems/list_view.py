@@ -142,7 +142,7 @@ def accept_limits(request: HttpRequest, viewer: Viewer) -> HttpResponse:
                 _begin(request, row, trials.begin, complaints)
         elif seen:
             complaints.append(f"Problem {row.task.slug} has changed meanwhile. Look at its time limit again.")
-    return complain(request, complaints, then=back_to_list(request, viewer), level=messages.WARNING)
+    return complain(request, complaints, then=back_to_list(request, viewer))
 
 
 @require_POST

@@ -7,6 +7,7 @@ from uuid import UUID
 from django.db.models import Q
 from django.http import HttpRequest, HttpResponse
 
+from config.shared.pages.not_done import with_form_status
 from contests.access import EVERYTHING
 from contests.accounts.logins import Namesakes
 from contests.admin.shared.page import contest_page, shown
@@ -65,7 +66,7 @@ def listed(request: HttpRequest, viewer: Viewer) -> HttpResponse:
         "before": rows[-1].id if len(rows) == PAGE else None,
         "rejudge": f"Rejudge {chosen['problem']}" if set(chosen) == {"problem"} else "Rejudge these",
     }
-    return shown(request, "operators/submissions/list.html", viewer, "Submissions", **facts)
+    return with_form_status(request, shown(request, "operators/submissions/list.html", viewer, "Submissions", **facts))
 
 
 def filters(request: HttpRequest) -> dict[str, str]:

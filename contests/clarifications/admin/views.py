@@ -6,6 +6,7 @@ from django import forms
 from django.db.models import Q
 from django.http import HttpRequest, HttpResponse, QueryDict
 
+from config.shared.pages.not_done import with_form_status
 from contests.admin.shared.page import contest_page, shown
 from contests.admin.shared.taken import takers
 from contests.admin.shared.teams_field import TeamsField
@@ -53,4 +54,5 @@ def page(request: HttpRequest, viewer: Viewer) -> HttpResponse:
         "questions": [(one, matter_of(one), taken.get(matter_of(one))) for one in found.filter(answered_at=None).order_by("asked_at")],
         "told": [(one, names[one.answered_by].name) for one in told],
     }
-    return shown(request, "clarifications/operators/list.html", viewer, worded("$Clarifications", viewer.contest), **facts)
+    title = worded("$Clarifications", viewer.contest)
+    return with_form_status(request, shown(request, "clarifications/operators/list.html", viewer, title, **facts))
