@@ -15,5 +15,6 @@ FEATURES = [
     "contests.publishing",
     "contests.contest_api",
     "contests.shadow",
+    "contests.webhooks",
 ]
 """Panels at one place of a page stand in this order."""

@@ -35,7 +35,10 @@ HELPER = ("contests.view_clarification", "contests.deliver_balloon")
 """The permissions of which one is enough to see a contest as its teams do."""
 NO_ACCOUNT = 0
 """No user has this id."""
-NOT_FOR_COLLEAGUES = ("add_activity", "delete_activity", "retag_activity", "retag_round", "reserve_room", "_organization", "_operator")
+NOT_FOR_COLLEAGUES = (
+    *("add_activity", "delete_activity", "retag_activity", "retag_round", "reserve_room"),
+    *("_organization", "_operator", "_webhook", "_webhookmessage"),
+)
 """How those permissions of contests end that reach beyond a class."""
 JUDGING_FOR_COLLEAGUES = (
     *("view_submission", "view_submissionfile", "view_attachment", "view_runnerattachment", "exclude_submission", "delete_submission"),

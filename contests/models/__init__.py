@@ -24,6 +24,7 @@ from contests.models.shadow import Shadow, ShadowObject
 from contests.models.similarity import SimilarityReport
 from contests.models.submissions import AFTER_THE_END, ContestSubmission, SubmissionKind
 from contests.models.teams import Participant, TeamProfile
+from contests.models.webhooks import MessageState, Webhook, WebhookMessage
 from contests.models.writing import DraftFile, ProblemDraft
 
 __all__ = [
@@ -61,6 +62,7 @@ __all__ = [
     "LoginAddress",
     "ManualGrade",
     "ManualVerdict",
+    "MessageState",
     "Operator",
     "Organization",
     "Override",
@@ -89,6 +91,8 @@ __all__ = [
     "TakenMatter",
     "TeamProfile",
     "VersionOrigin",
+    "Webhook",
+    "WebhookMessage",
     "WindowLength",
     "countdown_pause_of",
     "disqualification_of",

@@ -35,6 +35,7 @@ class Mend(StrEnum):
     JOBS = "jobs"
     LEDGER = "ledger"
     HEALTH = "health"
+    WEBHOOKS = "webhooks"
 
     @property
     def page(self) -> str:

@@ -18,6 +18,7 @@ from tests.factories import OperatorFactory, PoolFactory
 from tests.support.doors import NAMES
 from tests.support.houses import OWNED, ROLES, said
 from tests.support.routes import jury_routes_of
+from tests.support.webhooks import some_message
 
 pytestmark = pytest.mark.django_db
 BODY = {"reason": "because", "mode": "ordinary", "password": "secret", "priority": "0", "post": "yes", "repeats": "1"}
@@ -57,6 +58,7 @@ def world(houses):
     Installation.objects.get_or_create(id=1)
     TOTPDevice.objects.create(user=theirs.participant.user, name="phone")
     OperatorFactory(user=theirs.participant.user, organization=theirs.organization)
+    some_message(theirs.participant)
     return ours, theirs
 
 

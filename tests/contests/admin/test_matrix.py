@@ -30,6 +30,7 @@ from tests.factories import (
 from tests.support.doors import NAMES
 from tests.support.reading import words
 from tests.support.routes import jury_routes, jury_routes_of
+from tests.support.webhooks import some_message
 
 pytestmark = pytest.mark.django_db
 ROLES = {"A": "administrator", "C": "contest operator", "J": "judge", "O": "observer"}
@@ -56,6 +57,8 @@ PAGES = {
     "contests.Publication": ("ACJO", "", ""),
     "contests.Clarification": ("ACJO", "", ""),
     "contests.Operator": ("A", "A", "A"),
+    "contests.Webhook": ("A", "", ""),
+    "contests.WebhookMessage": ("A", "", ""),
     "auth.User": ("A", "A", "A"),
     "auth.Group": ("A", "A", "A"),
     "otp_totp.TOTPDevice": ("A", "", ""),
@@ -150,6 +153,8 @@ ACTS = {
         "erase": "A",
     },
     "contests.Publication": {"withdraw": "AC"},
+    "contests.Webhook": {"register": "A", "send_again": "A", "new_secret": "A", "remove": "A"},
+    "contests.WebhookMessage": {"send_again": "A"},
     "otp_totp.TOTPDevice": {"remove": "A"},
     "auth.User": {"set_registration": "A"},
 }
@@ -169,6 +174,8 @@ NO_QUESTION = {
     "contests.Activity": {"retag", "give_back"},
     "contests.Assignment": {"set_limit", "hide_output"},
     "contests.Round": {"retag", "remove"},
+    "contests.Webhook": {"send_again", "new_secret", "remove"},
+    "contests.WebhookMessage": {"send_again"},
 }
 ON_ALL = {"judging_job_prioritise_listed": "AC", "judging_submission_rejudge_listed": "ACJ", "judging_submission_sources": "ACJ"}
 READS_SOURCES = "ACJ"
@@ -207,7 +214,7 @@ def scene(judged):
     routing.assign(RoundFactory(activity=activity), factories.work().problem, slug="A")
     source = factories.stored_file(b"x = 1")
     sent = factories.submission(factories.work(slug="sent"), source=source)
-    ParticipantFactory(activity=activity)
+    some_message(ParticipantFactory(activity=activity))
     published = {"at": activity.created_at, "by": "user:1", "reason": "over", "document": '{"standings":[]}'}
     Publication.objects.create(activity=activity, number=1, **published)
     factories.pending_box()

@@ -23,6 +23,7 @@ from tests.factories import UserFactory, logged_in
 from tests.support import houses
 from tests.support.contests import program
 from tests.support.houses import ROLES, House
+from tests.support.webhooks import some_message
 
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
 
@@ -112,6 +113,7 @@ DOORS = {
     "api/v1/runners/<uuid:runner>/approve": ["POST /api/v1/runners/{runner}/approve"],
     "api/v1/runners/<uuid:runner>/revoke": ["POST /api/v1/runners/{runner}/revoke"],
     "api/v1/runners/<uuid:runner>/tags": ["POST /api/v1/runners/{runner}/tags"],
+    "api/v1/webhooks/<uuid:webhook>": ["DELETE /api/v1/webhooks/{webhook}"],
     "v0/projects/<str:named>/jobs/<str:job>": ["GET /v0/projects/{library}/jobs/{job}"],
 }
 # Tested one by one below: a machine belongs to no organization.
@@ -176,7 +178,7 @@ def ask(client: Client, door: str, ids: dict[str, object]):
         elif method == "POST":
             answer = client.post(place, BODY, content_type="application/json")
         else:
-            answer = client.get(place)
+            answer = client.generic(method, place)
     return answer, len(asked)
 
 
@@ -191,6 +193,7 @@ def test_theirs_and_a_made_up_one_are_one_answer(both, kind):
         "job": theirs.job.id,
         "runner": factories.box().id,
         "library": theirs.problem.id,
+        "webhook": some_message(theirs.participant).webhook_id,
     }
     made_up = {name: "madeup-cup" if isinstance(value, str) else uuid4() for name, value in exists.items()}
     exists["number"], made_up["number"] = theirs.submission.number, 987_654

@@ -51,6 +51,7 @@ from tests.support.reading import words
 from tests.support.site import pdf
 from tests.support.standard_packages import standard
 from tests.support.tasks import run_tasks
+from tests.support.webhooks import some_message
 from tests.support.writing import Form
 from tests.support.written_problems import released_driver
 from tests.system.jury.posts import SIMULATED, post_routes
@@ -124,7 +125,7 @@ def test_every_post_is_simulated_or_harmless(exam, rf):
     request = rf.get("/")
     request.user = jury.user
 
-    for work in (_rejudging, _queue, _runners, _talking, _teams, _accounts, _contests, _library, _problems, _installation):
+    for work in (_rejudging, _queue, _runners, _talking, _teams, _accounts, _contests, _library, _problems, _webhooks, _installation):
         work(jury)
 
     assert jury.facts[0][0] == 100
@@ -326,6 +327,14 @@ def _problems(jury: Operating) -> None:
     jury.press("jury_drop_cancel", waiting.id)
     jury.press("jury_drop_hide", waiting.id)
     jury.press("jury_leave_out", file="late.zip")
+
+
+def _webhooks(jury: Operating) -> None:
+    jury.send("contests_webhook_register", url="https://course.invalid/other")
+    message = some_message(jury.cup.otters)
+    jury.send("contests_webhookmessage_send_again", message)
+    for act in ("send_again", "new_secret", "remove"):
+        jury.send(f"contests_webhook_{act}", message.webhook)
 
 
 def _installation(jury: Operating) -> None:

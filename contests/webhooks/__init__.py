@@ -1,0 +1,1 @@
+"""Webhooks: tell other programs of each verdict, as Standard Webhooks describes it."""

@@ -1,0 +1,110 @@
+"""Add, list and delete webhooks."""
+
+from http import HTTPStatus
+from uuid import UUID
+
+from django.contrib.admin.models import ADDITION, DELETION, LogEntry
+from drf_spectacular.utils import extend_schema, extend_schema_serializer
+from rest_framework import serializers
+from rest_framework.request import Request
+from rest_framework.response import Response
+
+from contests.models import Activity, Webhook
+from contests.models.webhooks import LONGEST_URL
+from contests.webhooks import managing
+from contests.webhooks.addresses import validate_url
+from judging.api.base import PeopleViewSet, account
+from judging.api.documents import Document
+from judging.api.fields import Instant
+from judging.api.permissions import IsOperatorOfSite
+
+
+class NewWebhookSerializer(serializers.Serializer):
+    """The receiver's address. Without the slug of an `activity`, it is told of all contests."""
+
+    url = serializers.CharField(max_length=LONGEST_URL, validators=[validate_url])
+    activity = serializers.CharField(required=False, allow_null=True, max_length=200)
+
+    def validate_activity(self, slug: str | None) -> Activity | None:
+        found = Activity.objects.filter(slug=slug).first()
+        if slug is not None and found is None:
+            raise serializers.ValidationError("No contest has this slug.")
+        return found
+
+    def to_internal_value(self, data: object) -> object:
+        # A mistyped `activity` would send the verdicts of all contests.
+        unknown = set(data) - set(self.fields) if isinstance(data, dict) else set()
+        if unknown:
+            raise serializers.ValidationError({min(unknown)[:100]: ["Unknown member. A webhook has url and activity."]})
+        return super().to_internal_value(data)
+
+
+class WebhookDocument(Document):
+    """An address that is told of verdicts. `failingSince` and `lastFailure` are present until an attempt succeeds again."""
+
+    id = serializers.UUIDField()
+    url = serializers.CharField()
+    activity = serializers.CharField(source="activity.slug", default=None)
+    createdAt = Instant(source="created_at")
+    failingSince = Instant(source="failing_since")
+    lastFailure = serializers.SerializerMethodField("get_last_failure")
+
+    def get_last_failure(self, webhook: Webhook) -> str | None:
+        """Why the last attempt failed."""
+        return webhook.last_failure or None
+
+
+class WebhookAdded(WebhookDocument):
+    """A new webhook."""
+
+    secret = serializers.SerializerMethodField()
+
+    def get_secret(self, webhook: Webhook) -> str:
+        """For the receiver's check of signatures. No other answer has it."""
+        return self.context["secret"]
+
+
+@extend_schema_serializer(many=False)
+class WebhookList(Document):
+    """All webhooks. There are too few for pages."""
+
+    webhooks = WebhookDocument(many=True)
+
+
+class WebhookViewSet(PeopleViewSet):
+    """The addresses that are told of verdicts."""
+
+    permission_classes = [IsOperatorOfSite]
+    serializer_class = NewWebhookSerializer
+    lookup_url_kwarg = "webhook"
+    lookup_value_converter = "uuid"
+    pagination_class = None
+    filter_backends = ()
+
+    def check_permissions(self, request: Request) -> None:
+        verb = {"create": "add", "destroy": "delete"}.get(self.action, "view")
+        self.required_permission = f"contests.{verb}_webhook"
+        super().check_permissions(request)
+
+    @extend_schema(operation_id="webhooks_list", responses=WebhookList)
+    def list(self, request: Request) -> Response:
+        """All of them, the newest first."""
+        return Response(WebhookList({"webhooks": Webhook.objects.select_related("activity")}).data)
+
+    @extend_schema(responses={201: WebhookAdded})
+    def create(self, request: Request) -> Response:
+        """Have an address told of every verdict from now on."""
+        said = self.validated(request.data)
+        webhook, secret = managing.add_webhook(said["url"], said.get("activity"))
+        self._note(request, webhook, ADDITION)
+        return Response(WebhookAdded(webhook, context={"secret": secret}).data, status=HTTPStatus.CREATED)
+
+    @extend_schema(responses={204: None})
+    def destroy(self, request: Request, webhook: UUID) -> Response:
+        """Send it nothing more, not even the messages that wait."""
+        self._note(request, managing.delete_webhook(webhook), DELETION)
+        return Response(status=HTTPStatus.NO_CONTENT)
+
+    def _note(self, request: Request, webhook: Webhook, flag: int) -> None:
+        """Keep who did it in the webhook's history, as its page does."""
+        LogEntry.objects.log_actions(account(request).pk, [webhook], flag, "Through the API.")  # type: ignore[arg-type]

@@ -1,0 +1,85 @@
+"""Ask the ledger which submissions may have another verdict than at the last look.
+
+Unlike `judging.ledger.feed`, this does not wait for an older transaction that is still open, such as an import.
+A position is stored in the database that it describes, so after a restore both are from the same moment.
+"""
+
+from collections import defaultdict
+from datetime import datetime
+from typing import NamedTuple
+from uuid import UUID
+
+from django.db import connection
+
+from judging.ledger.restarts import SERVER_RUN
+from judging.rules.states import RecordType
+
+WITHOUT_EFFECT = (
+    *(RecordType.SUBMITTED, RecordType.LEASED, RecordType.RENEWED, RecordType.STARTED, RecordType.HEARD, RecordType.ADMITTED),
+    *(RecordType.REFUSED, RecordType.PRIORITISED, RecordType.RECLAIMED, RecordType.RESTORED, RecordType.BASELINE),
+    *(RecordType.UPGRADED, RecordType.ERASED),
+)
+OF_A_SUBMISSION = (RecordType.EXCLUDED, RecordType.INCLUDED, RecordType.WITHDRAWN)
+LAST_TRANSACTION = 2**64 - 1
+
+_POSITION = f"SELECT pg_current_snapshot()::text, (SELECT coalesce(max(id), 0) FROM judging_ledgerrecord), {SERVER_RUN}"
+
+# Transactions commit in any order, so a record is new if its id is higher, or if the last snapshot could not see its transaction.
+# A dump keeps the records' transaction numbers, and later records get higher ids, so this holds across a restore too.
+#
+# A job or a verdict by hand names its submission in its first record. The second column is the job if the record only matters
+# while that job is the one that counts. A hold that begins or ends after its job has finished is an undone or applied rejudging.
+_TOUCHED = """
+WITH new AS MATERIALIZED (
+    SELECT r.job, r.type, r.at, r.data->>'table' AS name FROM judging_ledgerrecord r
+    WHERE (r.id > %(last_id)s AND r.id <= %(newest_id)s
+            OR r.xid >= %(since)s::xid8 AND r.xid < %(until)s::xid8 OR r.xid = ANY (%(running)s::xid8[]))
+        AND r.at >= %(not_before)s AND r.type <> ALL (%(without_effect)s))
+SELECT job, NULL::uuid FROM new WHERE type = ANY (%(of_a_submission)s)
+UNION
+SELECT (SELECT coalesce(f.data->'now'->>'submission_id', f.data->>'submission')::uuid
+        FROM judging_ledgerrecord f WHERE f.job = new.job ORDER BY f.id + 0 LIMIT 1),
+    CASE WHEN type = 'voided' OR name = 'manual_verdict' THEN NULL
+        WHEN name = 'hold' AND EXISTS (SELECT FROM judging_result x JOIN judging_job j ON j.id = x.job_id
+            WHERE x.job_id = new.job AND j.finished_at <= new.at) THEN NULL
+        ELSE job END
+FROM new WHERE type <> ALL (%(of_a_submission)s) AND (type <> 'changed' OR name IN ('hold', 'manual_verdict'))
+"""
+
+
+class Position(NamedTuple):
+    """What the database had committed at one look."""
+
+    snapshot: str
+    last_id: int
+    server: str
+
+
+def current_position() -> Position:
+    with connection.cursor() as cursor:
+        cursor.execute(_POSITION)
+        return Position(*cursor.fetchone())
+
+
+def touched_between(was: Position, now: Position, *, not_before: datetime) -> dict[UUID, set[UUID | None]]:
+    """Return the submissions with new records, and for each the jobs that those were about. None stands for a decision of the jury."""
+    _, since, running = was.snapshot.split(":")
+    _, until, _ = now.snapshot.split(":")
+    values = {
+        "last_id": was.last_id,
+        "newest_id": now.last_id,
+        "since": since,
+        # Another server's numbers cannot be compared with the old ones.
+        "until": until if now.server == was.server else str(LAST_TRANSACTION),
+        "running": f"{{{running}}}",
+        "not_before": not_before,
+        "without_effect": [kind.value for kind in WITHOUT_EFFECT],
+        "of_a_submission": [kind.value for kind in OF_A_SUBMISSION],
+    }
+    touched: dict[UUID, set[UUID | None]] = defaultdict(set)
+    with connection.cursor() as cursor:
+        cursor.execute(_TOUCHED, values)
+        for submission, job in cursor.fetchall():
+            if submission is not None:
+                touched[submission].add(job)
+    return touched

@@ -1,0 +1,129 @@
+"""Write a message for each submission whose verdict differs from what its webhook was last told.
+
+The ledger only says where to look, and `ContestSubmission` says what counts. So looking twice sends nothing twice.
+"""
+
+from collections.abc import Mapping
+from enum import StrEnum
+from typing import Any, NamedTuple
+from uuid import UUID
+
+from django.db.models import Exists, OuterRef
+
+from config.shared.database import database_now
+from contests.models import ContestSubmission, Participant, SubmissionKind, Webhook, WebhookMessage
+from contests.webhooks.following import Position, current_position, touched_between
+from judging.rules.states import JobState
+from judging.transactions import one_read, one_transaction
+
+AT_ONCE = 500
+_COLUMNS = (
+    *("id", "created_at", "team_id", "contest__slug", "assignment__slug"),
+    *("kind", "job_id", "state", "by_hand", "verdict", "score", "max_score"),
+)
+
+
+class NewsType(StrEnum):
+    """A payload's `type`."""
+
+    VERDICT = "verdict.set"
+    REMOVED = "verdict.removed"
+    GIVEN_UP = "submission.given_up"
+
+
+class News(NamedTuple):
+    """What there is to say about a submission."""
+
+    type: str
+    facts: dict[str, Any]
+
+    def was_told_by(self, message: WebhookMessage) -> bool:
+        return message.type == self.type and self.facts.items() <= message.data.items()
+
+
+def note_news(webhook: Webhook) -> None:
+    """Turn the ledger's new records into messages. Raises StorageBusy, StorageUnavailable."""
+    was = Position(*webhook.position)
+    with one_read():
+        now = current_position()
+        if now == was:
+            return
+        touched = touched_between(was, now, not_before=webhook.created_at)
+    submissions = sorted(touched)
+    for first in range(0, len(submissions), AT_ONCE):
+        _write_messages(webhook.id, {id_: touched[id_] for id_ in submissions[first : first + AT_ONCE]})
+    # This write changes the snapshot too, so an idle site would otherwise write for ever.
+    if touched or (now.last_id, now.server) != (was.last_id, was.server):
+        # Last, so that a killed process looks at the same records again.
+        with one_transaction():
+            Webhook.objects.filter(id=webhook.id).update(position=list(now))
+        webhook.position = list(now)
+
+
+def _write_messages(webhook_id: UUID, touched: Mapping[UUID, set[UUID | None]]) -> None:
+    with one_transaction():
+        # Verdicts are read under this lock, so a later message never has an earlier verdict.
+        webhook = Webhook.objects.select_for_update(no_key=True).filter(id=webhook_id).first()
+        if webhook is None:
+            return
+        latest = webhook.messages.filter(is_latest=True)
+        told = {message.submission: message for message in latest.filter(submission__in=touched).defer("attempts")}
+        now = database_now()
+        messages = []
+        for sent in _submissions(webhook, list(touched)):
+            news = _news_of(sent)
+            last = told.get(sent.id)
+            is_news = _is_change(news, last) if last else _is_first(news, sent, webhook, touched[sent.id])
+            if is_news:
+                about = {"submission": sent.id, "team_id": sent.team_id, "data": _ids_of(sent) | news.facts}
+                messages.append(WebhookMessage(webhook=webhook, type=news.type, created_at=now, due_at=now, **about))
+        outdated = [message.submission for message in messages if message.submission in told]
+        latest.filter(submission__in=outdated).update(is_latest=False)
+        WebhookMessage.objects.bulk_create(messages)
+
+
+def _submissions(webhook: Webhook, ids: list[UUID]) -> list[Any]:
+    """Return those that teams sent. Runs and the jury's programs have no team, and an erased team is gone."""
+    has_team = Exists(Participant.objects.filter(id=OuterRef("team_id")))
+    found = ContestSubmission.objects.filter(has_team, id__in=ids)
+    if webhook.activity_id:
+        found = found.filter(contest=webhook.activity_id)
+    return list(found.order_by("number").values_list(*_COLUMNS, named=True))
+
+
+def _news_of(sent: Any) -> News:
+    is_practice = sent.kind == SubmissionKind.PRACTICE
+    if sent.kind != SubmissionKind.COUNTING and not is_practice:
+        return News(NewsType.REMOVED, {})
+    if sent.verdict is not None:
+        result = {"verdict": sent.verdict, "score": sent.score, "maxScore": sent.max_score}
+        return News(NewsType.VERDICT, result | {"byHand": sent.by_hand, "practice": is_practice})
+    if sent.state in {JobState.FAILED, JobState.CANCELLED}:
+        # With the job, so that it is news if the next attempt is given up too.
+        return News(NewsType.GIVEN_UP, {"jobId": str(sent.job_id), "state": sent.state})
+    return News(NewsType.REMOVED, {})
+
+
+def _is_change(news: News, last: WebhookMessage) -> bool:
+    if news.type == NewsType.REMOVED:
+        return last.type == NewsType.VERDICT
+    return not news.was_told_by(last)
+
+
+def _is_first(news: News, sent: Any, webhook: Webhook, jobs: set[UUID | None]) -> bool:
+    """Return True if this is news about a submission of which the webhook was never told."""
+    if sent.created_at >= webhook.created_at:
+        return news.type != NewsType.REMOVED
+    # It may have had this verdict before the webhook was added. A result on hold, for example, changes nothing.
+    if None in jobs:
+        return True
+    return sent.job_id in jobs and not sent.by_hand and news.type != NewsType.REMOVED
+
+
+def _ids_of(sent: Any) -> dict[str, str]:
+    return {
+        "submissionId": str(sent.id),
+        "activity": sent.contest__slug,
+        "problem": sent.assignment__slug,
+        "teamId": str(sent.team_id),
+    }

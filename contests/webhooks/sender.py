@@ -1,0 +1,112 @@
+"""Run each webhook in a thread of its own in one server process, so that a receiver that hangs delays nothing else.
+
+The worker of background tasks would not do: it has few places, and forks a process for each task.
+"""
+
+import threading
+import time
+from datetime import timedelta
+from uuid import UUID, uuid4
+
+import structlog
+from django.conf import settings
+from django.db import connections
+from django.db.models import Exists, QuerySet
+
+from config.shared.database import Clock
+from contests.models import Webhook
+from contests.webhooks.news import note_news
+from contests.webhooks.sending import AT_ONCE, send_due
+from judging.models import Installation, Maintenance
+from judging.transactions import one_read, one_transaction
+
+log = structlog.get_logger()
+
+SEARCH_SECONDS = 2
+POLL_SECONDS = 0.4
+"""A little less than an open scoreboard waits between its looks."""
+LEASE = timedelta(seconds=25)
+"""Longer than an attempt. If two processes ever send at once, a message arrives twice, which receivers must expect."""
+RENEW_SECONDS = 5
+STOP_SECONDS = 1
+
+
+class Sender:
+    """Takes the webhooks that no process holds."""
+
+    def __init__(self) -> None:
+        self._stopped = threading.Event()
+        self._searcher: threading.Thread | None = None
+        self._threads: dict[UUID, threading.Thread] = {}
+
+    def start(self) -> None:
+        if settings.TICKER_SECONDS and self._searcher is None:
+            self._stopped = threading.Event()
+            self._searcher = threading.Thread(target=self._search, args=[self._stopped], name="webhooks", daemon=True)
+            self._searcher.start()
+
+    def stop(self) -> None:
+        """Give the threads a moment to hand their webhooks back, so that the next process need not wait for the leases."""
+        self._stopped.set()
+        self._searcher = None
+        until = time.monotonic() + STOP_SECONDS
+        for thread in list(self._threads.values()):
+            thread.join(max(0, until - time.monotonic()))
+
+    def _search(self, stopped: threading.Event) -> None:
+        while not stopped.wait(SEARCH_SECONDS):
+            try:
+                self._take_free(stopped)
+            except Exception as error:
+                log.warning("webhooks_not_read", error=repr(error))
+            finally:
+                connections.close_all()
+
+    def _take_free(self, stopped: threading.Event) -> None:
+        self._threads = {id_: thread for id_, thread in self._threads.items() if thread.is_alive()}
+        free = _while_open().filter(held_until__lte=Clock()).exclude(id__in=list(self._threads))
+        with one_read():
+            found = list(free.values_list("id", flat=True))
+        for webhook in found:
+            sender = uuid4()
+            with one_transaction():
+                is_taken = free.filter(id=webhook).update(sender=sender, held_until=Clock() + LEASE)
+            if is_taken:
+                thread = threading.Thread(target=_serve, args=[webhook, sender, stopped], name="webhook", daemon=True)
+                thread.start()
+                self._threads[webhook] = thread
+
+
+def _while_open() -> QuerySet[Webhook]:
+    """Return all webhooks, or none while the site is closed: a migration or a restore may be under way."""
+    return Webhook.objects.exclude(Exists(Installation.objects.filter(level=Maintenance.CLOSED)))
+
+
+def _serve(webhook_id: UUID, sender: UUID, stopped: threading.Event) -> None:
+    try:
+        _work_while_held(webhook_id, sender, stopped)
+        with one_transaction():
+            Webhook.objects.filter(id=webhook_id, sender=sender).update(sender=None, held_until=Clock())
+    except Exception as error:
+        # The lease runs out, and a process takes the webhook again.
+        log.warning("webhook_interrupted", webhook=str(webhook_id), error=repr(error))
+    finally:
+        connections.close_all()
+
+
+def _work_while_held(webhook_id: UUID, sender: UUID, stopped: threading.Event) -> None:
+    held = _while_open().filter(id=webhook_id, sender=sender)
+    renewed = time.monotonic()
+    while not stopped.is_set():
+        with one_read():
+            webhook = held.first()
+        if webhook is None:
+            return
+        note_news(webhook)
+        if time.monotonic() - renewed > RENEW_SECONDS:
+            renewed = time.monotonic()
+            with one_transaction():
+                held.update(held_until=Clock() + LEASE, followed_at=Clock())
+        if send_due(webhook) < AT_ONCE:
+            connections.close_all()
+            stopped.wait(POLL_SECONDS)

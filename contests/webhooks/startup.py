@@ -1,0 +1,8 @@
+"""The app's periodic work and alerts. Every command imports this, so keep it light."""
+
+from config.shared.registry import PERIODIC, Every, Periodic
+from contests.webhooks.upkeep import alerts_of_webhooks, delete_old_messages
+from judging.health.alerts import ALERTS
+
+ALERTS.add(alerts_of_webhooks)
+PERIODIC.add(Periodic(Every.DAY, delete_old_messages))

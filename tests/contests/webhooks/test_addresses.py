@@ -1,0 +1,72 @@
+"""Which addresses are refused. Resolver and transport are stubs: nothing here looks a name up or connects."""
+
+import socket
+
+import httpx
+import pytest
+from django.core.exceptions import ValidationError
+
+from contests.webhooks.addresses import NEVER, PRIVATE, validate_url
+from contests.webhooks.posting import Outcome, post_all
+
+PUBLIC = "93.184.216.34"
+PRIVATE_ONES = ["127.0.0.1", "10.1.2.3", "192.168.0.1", "100.64.0.1", "::1", "fd00::1", "fec0::1", "::ffff:10.0.0.1", "64:ff9b::a00:1"]
+SPECIAL_ONES = ["169.254.0.1", "fe80::1", "0.0.0.0", "::", "224.0.0.1", "255.255.255.255", "::ffff:169.254.0.1", "2002:a9fe:1::"]
+
+
+class Network:
+    def __init__(self):
+        self.addresses = []
+        self.requests = []
+
+    def post(self, *addresses):
+        self.addresses = addresses
+        [outcome] = post_all("https://course.invalid:8443/in?key=1", "whsec_c2VjcmV0", {"1": "{}"})
+        return outcome
+
+
+@pytest.fixture
+def network(monkeypatch):
+    network = Network()
+
+    async def answer(_transport, request):
+        network.requests.append(request)
+        return httpx.Response(204)
+
+    monkeypatch.setattr(socket, "getaddrinfo", lambda *_: [(0, 0, 0, "", (address, 0)) for address in network.addresses])
+    monkeypatch.setattr(httpx.AsyncHTTPTransport, "handle_async_request", answer)
+    return network
+
+
+def test_a_name_with_any_private_address_is_refused_at_each_attempt(network):
+    assert {network.post(PUBLIC, address) for address in PRIVATE_ONES} == {Outcome(failure=PRIVATE)}
+    assert network.requests == []
+
+
+def test_the_setting_allows_private_addresses_but_no_special_ones(network, settings):
+    settings.WEBHOOKS_ALLOW_PRIVATE = True
+
+    assert {network.post(address) for address in SPECIAL_ONES} == {Outcome(failure=NEVER)}
+    assert network.requests == []
+    assert {network.post(address) for address in PRIVATE_ONES} == {Outcome(204)}
+
+
+def test_the_request_goes_to_the_address_that_was_checked(network):
+    network.post(PUBLIC)
+
+    [request] = network.requests
+    assert request.url == f"https://{PUBLIC}:8443/in?key=1"
+    assert (request.headers["Host"], request.extensions["sni_hostname"]) == ("course.invalid:8443", "course.invalid")
+
+
+@pytest.mark.parametrize(
+    "url",
+    [
+        *("", "course.invalid", "ftp://course.invalid", "https://", "https://a b.invalid", "https://a.invalid/\n", "http://a[.invalid"),
+        *("https://a.invalid:99999", "https://me:word@a.invalid", "https://a.invalid/#part", "https://[::1", "https://xn--.invalid"),
+        *("http://localhost:9000", "http://LOCALHOST./", "http://127.0.0.1", "http://[::1]/", "http://10.0.0.1/"),
+    ],
+)
+def test_a_bad_address_is_refused_at_once(network, url):
+    with pytest.raises(ValidationError):
+        validate_url(url)
