@@ -80,6 +80,14 @@ def _contest_in(context: template.Context) -> Any:
     return context.get("contest") or getattr(context.get("viewer"), "contest", None)
 
 
+@register.inclusion_tag("operators/shared/columns.html", takes_context=True)
+def columns(context: template.RequestContext, row: Model) -> dict[str, Any]:
+    """Show each column of a row with its `help_text`. They name runners and queues, so an account with a limit gets none."""
+    site: Any = admin.site
+    fields = row._meta.concrete_fields if site.limit(context.request) is None else ()
+    return {"columns": [(field, field.value_from_object(row)) for field in fields]}
+
+
 @register.inclusion_tag("operators/shared/headings.html")
 def headings(*titles: str) -> dict[str, Any]:
     """Show the head of a table."""

@@ -19,51 +19,150 @@ _OPEN = Q(state__in=sorted(OPEN))
 class Job(models.Model):
     """One attempt at judging a submission. Written by `judging.ledger.append` alone, with its record.
 
-    `n` is the number of the thread's record that left this row; a trigger refuses a change without one.
-    `granted` is the lease's length in whole seconds. The other columns are described in `judging.rules.transitions`. What a row must
-    be is the table's constraint `job_holds`: one function for all of its rules, each with a name.
+    A trigger refuses a change without a record. What a row must be is the table's constraint `job_holds`: one function for all of
+    its rules, each with a name. `judging.rules.transitions` says how each record changes the columns.
     """
 
-    id = models.UUIDField(primary_key=True, default=new_id, editable=False)
-    thread = models.ForeignKey(Thread, on_delete=models.PROTECT, related_name="jobs")
+    id = models.UUIDField(
+        primary_key=True,
+        default=new_id,
+        editable=False,
+        help_text="Names the job in the runners' calls.",
+    )
+    thread = models.ForeignKey(
+        Thread,
+        on_delete=models.PROTECT,
+        related_name="jobs",
+        help_text="Its jobs run one at a time, and share a chain of records in the audit log.",
+    )
     # Every claim and every report writes each index again: keys that begin another index, or that only a deletion
     # would look up, have none of their own.
-    submission = models.ForeignKey(Submission, on_delete=models.PROTECT, related_name="jobs", db_index=False)
-    lane = models.ForeignKey(Lane, on_delete=models.PROTECT, related_name="jobs", db_index=False)
-    version = models.ForeignKey(ProblemVersion, on_delete=models.PROTECT, related_name="+", db_index=False)
-    n = models.BigIntegerField(editable=False)
-    attempt = models.IntegerField()
-    priority = models.SmallIntegerField(choices=PRIORITIES)
-    urgent = models.BooleanField(default=False)
-    cap = models.SmallIntegerField()
-    created_at = models.DateTimeField()
-    place = models.BigIntegerField()
-    state = models.CharField(max_length=10, choices=STATES, default=JobState.QUEUED)
-    fence = models.IntegerField(default=0)
-    deliveries = models.SmallIntegerField(default=0)
-    releases = models.IntegerField(default=0)
-    refunds = models.SmallIntegerField(default=0)
-    token = models.UUIDField(null=True)
-    runner = models.ForeignKey(
-        Runner, on_delete=models.DO_NOTHING, null=True, db_constraint=False, db_index=False, related_name="held_jobs"
+    submission = models.ForeignKey(
+        Submission,
+        on_delete=models.PROTECT,
+        related_name="jobs",
+        db_index=False,
+        help_text="What is judged.",
     )
-    claimed_at = models.DateTimeField(null=True)
-    lease_until = models.DateTimeField(null=True)
-    granted = models.IntegerField(null=True)
-    heard = models.BooleanField(default=False)
-    admitted = models.BooleanField(default=False)
-    outside_id = models.CharField(max_length=200, null=True)
-    finished_at = models.DateTimeField(null=True)
-    reason = models.TextField(null=True)
-    replaced_by = models.UUIDField(null=True)
-    voided_at = models.DateTimeField(null=True)
-    marked = models.BooleanField(default=False)
-    closed_at_seq = models.BigIntegerField(null=True)
-    timeout = models.IntegerField(default=DEFAULT_TIMEOUT_SECONDS)
-    channel = models.BooleanField(default=False)
-    started_at = models.DateTimeField(null=True)
-    outcome = models.UUIDField(null=True)
-    lost = models.UUIDField(null=True)
+    lane = models.ForeignKey(
+        Lane,
+        on_delete=models.PROTECT,
+        related_name="jobs",
+        db_index=False,
+        help_text="The queue that it waits in. That decides the problem type and the pools.",
+    )
+    version = models.ForeignKey(
+        ProblemVersion,
+        on_delete=models.PROTECT,
+        related_name="+",
+        db_index=False,
+        help_text="The version of the problem that judges it.",
+    )
+    n = models.BigIntegerField(
+        editable=False,
+        help_text="The number of the thread's record that wrote this row.",
+    )
+    attempt = models.IntegerField(help_text="1 for the submission's first job. Each rejudge adds one.")
+    priority = models.SmallIntegerField(
+        choices=PRIORITIES,
+        help_text="The class that orders jobs of different threads. The lowest goes first.",
+    )
+    urgent = models.BooleanField(
+        default=False,
+        help_text="Whether it goes before the other waiting jobs of its thread.",
+    )
+    cap = models.SmallIntegerField(help_text="How many leases may count before the job is given up.")
+    created_at = models.DateTimeField(help_text="When it was opened.")
+    place = models.BigIntegerField(
+        help_text="Its number in the queue. Within a class, the lowest goes first.",
+    )
+    state = models.CharField(
+        max_length=10,
+        choices=STATES,
+        default=JobState.QUEUED,
+        help_text="Only a queued job can be claimed, and only a running one has a lease.",
+    )
+    fence = models.IntegerField(default=0, help_text="How many leases it has ever had. It never decreases.")
+    deliveries = models.SmallIntegerField(
+        "counted leases",
+        default=0,
+        help_text="How many of its leases count towards the cap.",
+    )
+    releases = models.IntegerField(
+        default=0,
+        help_text="How often a runner gave it back. The first few times do not count.",
+    )
+    refunds = models.SmallIntegerField(
+        default=0,
+        help_text="How many leases did not count, because their runner never answered.",
+    )
+    token = models.UUIDField(
+        null=True,
+        help_text="The current lease token. Only a call with it can renew or finish the job.",
+    )
+    runner = models.ForeignKey(
+        Runner,
+        on_delete=models.DO_NOTHING,
+        null=True,
+        db_constraint=False,
+        db_index=False,
+        related_name="held_jobs",
+        help_text="The runner that holds it now.",
+    )
+    claimed_at = models.DateTimeField(null=True, help_text="When the current lease began.")
+    lease_until = models.DateTimeField(
+        null=True,
+        help_text="When the current lease expires, and the reaper may take the job back.",
+    )
+    granted = models.IntegerField(null=True, help_text="The length of the current lease, in seconds.")
+    heard = models.BooleanField(
+        default=False,
+        help_text="Whether the runner has answered under the current lease. From then on, the lease counts.",
+    )
+    admitted = models.BooleanField(
+        default=False,
+        help_text="Whether an outside judge has taken the job, or a verdict has come.",
+    )
+    outside_id = models.CharField(
+        max_length=200,
+        null=True,
+        help_text="The outside judge's id for it. The next runner resumes that, and does not submit again.",
+    )
+    finished_at = models.DateTimeField(null=True, help_text="When it ended.")
+    reason = models.TextField(
+        null=True,
+        help_text="Why it came back to the queue, or ended without a verdict.",
+    )
+    replaced_by = models.UUIDField(null=True, help_text="The newer job that superseded it.")
+    voided_at = models.DateTimeField(null=True, help_text="When an operator removed its verdict.")
+    marked = models.BooleanField(
+        default=False,
+        help_text="Whether it was cancelled because its submission was deleted.",
+    )
+    closed_at_seq = models.BigIntegerField(
+        null=True,
+        help_text="The number of the thread's record that ended it.",
+    )
+    timeout = models.IntegerField(
+        default=DEFAULT_TIMEOUT_SECONDS,
+        help_text="The longest that one run on the channel may take, in seconds.",
+    )
+    channel = models.BooleanField(
+        default=False,
+        help_text="Whether the current lease was claimed over the WebSocket.",
+    )
+    started_at = models.DateTimeField(
+        null=True,
+        help_text="When the runner said on the channel that it had begun.",
+    )
+    outcome = models.UUIDField(
+        null=True,
+        help_text="Output that came over the channel, and waits to become a result.",
+    )
+    lost = models.UUIDField(
+        null=True,
+        help_text="The last lease of a job that failed because contact was lost. Its output may still come.",
+    )
 
     class Meta:
         verbose_name = "job"
@@ -114,28 +213,59 @@ class Job(models.Model):
 
 
 class Delivery(models.Model):
-    """A job given to a runner once; its id is the lease token. Kept as evidence after it ended.
+    """A lease token: a job given to a runner once. Kept as evidence after it ended. `LeaseToken` is another name of this model.
 
     `runner` has no constraint in the database: a forgotten runner's history stays. Nor has `job`: it would cost every
-    claim a look, and the audit of everything compares each delivery with the ledger. `ending` is the type of the ledger
-    record that ended it. `failure` says why it brought no verdict (judging/rules/failures.py): the job goes to other runners
-    first, and a runner whose failures others judge is paused. `tests_done` of `tests` is for pages alone, and follows from no record.
+    claim a look, and the audit of everything compares each delivery with the ledger. judging/rules/failures.py decides `failure`.
+    `tests_done`, `tests` and `runs` follow from no record (judging/queue/tests_done.py).
     """
 
-    token = models.UUIDField(primary_key=True, editable=False)
-    job = models.ForeignKey(Job, on_delete=models.CASCADE, related_name="delivery_set", db_constraint=False, db_index=False)
-    fence = models.IntegerField()
-    runner = models.ForeignKey(
-        Runner, on_delete=models.DO_NOTHING, null=True, db_constraint=False, db_index=False, related_name="delivery_set"
+    token = models.UUIDField(
+        primary_key=True,
+        editable=False,
+        help_text="The runner shows this in every call about the job.",
     )
-    claimed_at = models.DateTimeField()
-    ended_at = models.DateTimeField(null=True)
-    ending = models.CharField(max_length=16, blank=True, default="")
-    failure = models.TextField(blank=True, default="", db_default="")
-    tests_done = models.IntegerField(null=True)
-    tests = models.IntegerField(null=True)
-    runs = models.JSONField(null=True)
-    """Results of tests that came before the report (judging/queue/tests_done.py). They follow from no record either."""
+    job = models.ForeignKey(
+        Job,
+        on_delete=models.CASCADE,
+        related_name="delivery_set",
+        db_constraint=False,
+        db_index=False,
+        help_text="The job that was claimed.",
+    )
+    fence = models.IntegerField(help_text="1 for the job's first lease, and one more for each further one.")
+    runner = models.ForeignKey(
+        Runner,
+        on_delete=models.DO_NOTHING,
+        null=True,
+        db_constraint=False,
+        db_index=False,
+        related_name="delivery_set",
+        help_text="The runner that claimed it.",
+    )
+    claimed_at = models.DateTimeField(help_text="When the lease began.")
+    ended_at = models.DateTimeField(null=True, help_text="When it ended. Empty while the runner holds it.")
+    ending = models.CharField(
+        max_length=16,
+        blank=True,
+        default="",
+        help_text="The type of the audit log's record that ended it.",
+    )
+    failure = models.TextField(
+        blank=True,
+        default="",
+        db_default="",
+        help_text="Why it brought no verdict. The job then goes to other runners first.",
+    )
+    tests_done = models.IntegerField(
+        null=True,
+        help_text="How many tests the runner has said to be done. Only pages use it.",
+    )
+    tests = models.IntegerField(null=True, help_text="How many tests the runner has said there are.")
+    runs = models.JSONField(
+        null=True,
+        help_text="Results of tests that came before the report. Only pages use them.",
+    )
 
     class Meta:
         ordering = ["job", "fence"]
@@ -152,6 +282,10 @@ class Delivery(models.Model):
 
     def __str__(self) -> str:
         return f"lease {self.fence} of {self.job_id}"
+
+
+LeaseToken = Delivery
+"""The model keeps its first name, because its table, permissions and admin addresses are named after that."""
 
 
 class Attachment(models.Model):

@@ -9,7 +9,7 @@ from django.urls import reverse
 from django.utils import timezone
 
 from judging import queue
-from judging.models import Job, LedgerRecord
+from judging.models import Delivery, Job, LeaseToken, LedgerRecord
 from tests import factories
 from tests.support.reading import elements, links, told, words
 
@@ -317,3 +317,14 @@ def words_of_text(answer):
 
 def test_a_job_that_nobody_touched_says_nothing_of_failures(client):
     assert "Why did it come back?" not in page_of(client, factories.submission().job)
+
+
+def test_the_pages_of_a_job_and_its_lease_explain_every_column(client):
+    factories.submission()
+    held = factories.claimed(factories.box()).row
+
+    pages = {Job: page_of(client, held.id), LeaseToken: words(client.get(f"/admin/judging/delivery/{held.token}/change/"))}
+
+    assert LeaseToken is Delivery
+    for model, page in pages.items():
+        assert [field.name for field in model._meta.concrete_fields if not field.help_text or field.help_text not in page] == []
