@@ -371,8 +371,8 @@ _handshakes = None if TESTING else f"{HANDSHAKES_A_MINUTE}/min"
 REST_FRAMEWORK: dict[str, Any] = {
     "DEFAULT_AUTHENTICATION_CLASSES": [],
     "DEFAULT_PERMISSION_CLASSES": ["rest_framework.permissions.IsAuthenticated"],
-    "DEFAULT_RENDERER_CLASSES": ["judging.api.parsers.Renderer"],
-    "DEFAULT_PARSER_CLASSES": ["judging.api.parsers.PeoplesParser"],
+    "DEFAULT_RENDERER_CLASSES": ["rest_framework.renderers.JSONRenderer"],
+    "DEFAULT_PARSER_CLASSES": ["rest_framework.parsers.JSONParser"],
     "DEFAULT_SCHEMA_CLASS": "judging.api.schema.Schema",
     "EXCEPTION_HANDLER": "judging.api.errors.answer",
     "DEFAULT_THROTTLE_RATES": dict.fromkeys(("register", "challenge", "token"), _handshakes),

@@ -12,7 +12,7 @@ from rest_framework.routers import SimpleRouter
 from rest_framework.viewsets import GenericViewSet
 
 from judging.api.authentication import RunnerBearer, SessionLogin, standing
-from judging.api.parsers import IgnoreAccept, IgnoreContentType, RunnersParser
+from judging.api.parsers import IgnoreAccept, IgnoreContentType, PeoplesParser, Renderer, RunnersParser
 from judging.api.permissions import IsApprovedRunner
 from judging.errors import NotFound, ServerMaintenance, Unauthenticated
 from judging.models import Installation, Maintenance
@@ -28,6 +28,9 @@ class Router(SimpleRouter):
 
 
 class ApiViewSet(GenericViewSet):
+    # Not in the settings: DRF would import these with its views, possibly before Django has loaded the models.
+    parser_classes: Any = [PeoplesParser]
+    renderer_classes = [Renderer]
     metadata_class = None
     content_negotiation_class = IgnoreAccept
     shut_at: frozenset[TextChoices] = frozenset({Maintenance.CLOSED})
