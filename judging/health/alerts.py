@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 from django.utils.text import Truncator
 
 from config.shared.hooks import StartupHook
+from judging.health.troubles_page import section_for
 
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
@@ -75,11 +76,19 @@ class Alert:
 
     @property
     def kind(self) -> str:
-        return self.key.partition(" ")[0]
+        return kind_of(self.key)
+
+    @property
+    def manual_section(self) -> str:
+        return section_for(self.kind)
 
 
 ALERTS = StartupHook[Callable[[datetime], Iterable[Alert]]]()
 """Each returns further alerts at a moment. `reap` asks too, so addresses must be lazy."""
+
+
+def kind_of(key: str) -> str:
+    return key.partition(" ")[0]
 
 
 def shortened(reason: str) -> str:

@@ -11,9 +11,11 @@ from django.db.models import Q
 
 from config.shared.database import Clock
 from judging.health import incidents, receivers
+from judging.health.alerts import kind_of
 from judging.health.current_alerts import current_alerts
 from judging.health.incidents import News
 from judging.health.receivers import Address, Message
+from judging.health.troubles_page import section_for
 from judging.models import Installation, Receiver
 from judging.transactions import one_read, one_transaction
 
@@ -68,6 +70,8 @@ def _message(news: News) -> Message:
     title = f"Assize: {first_sentence}"[:LONGEST_TITLE]
     if settings.PUBLIC_URL:
         lines.append(f"{settings.PUBLIC_URL}/admin/health/")
+        sections = dict.fromkeys(section_for(kind_of(incident.key)) for incident in news.begun)
+        lines += [f"Help: {settings.PUBLIC_URL}/manual/{section}" for section in sections]
     return Message(title, "\n\n".join(lines))
 
 

@@ -11,6 +11,7 @@ from tests.factories import UserFactory
 from tests.support.reading import attributes
 
 MANUAL_LINKS = 'a[href^="/manual/"]'
+ALERT_LINKS = f".az-alarms {MANUAL_LINKS}"
 
 
 def routes(patterns, prefix="", namespace=""):
@@ -82,7 +83,18 @@ def test_the_longest_pattern_decides():
 def test_a_page_links_to_its_topic(client, db, address, topic):
     client.force_login(UserFactory(superuser=True))
 
-    assert attributes(client.get(address), MANUAL_LINKS, "href") == [f"/manual/{topic}"]
+    page = client.get(address)
+
+    of_alerts = attributes(page, ALERT_LINKS, "href")
+    assert attributes(page, MANUAL_LINKS, "href") == [f"/manual/{topic}", *of_alerts]
+
+
+def test_an_alert_links_to_its_trouble(client, db):
+    client.force_login(UserFactory(superuser=True))
+
+    links = attributes(client.get("/admin/health/"), ALERT_LINKS, "href")
+
+    assert links == ["/manual/operate/troubles.html#the-reaper-has-stopped"]
 
 
 def test_the_login_links_to_its_topic(client, db):

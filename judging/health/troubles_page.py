@@ -1,0 +1,22 @@
+"""Which section of the manual's page of troubles, docs/operate/troubles.md, explains an alert."""
+
+PAGE = "operate/troubles.html"
+KINDS_BY_SECTION = {
+    "submissions-wait": ("contest", "languages", "stuck", "slow"),
+    "a-runner-takes-no-work": ("pending", "silent", "unwell", "compiler", "fleet"),
+    "judging-is-paused": ("paused", "maintenance", "external_off"),
+    "a-problem-cannot-be-judged-or-run": ("no_limit", "no_tests", "trouble"),
+    "jobs-fail": ("failing", "problem", "overtime", "given-up"),
+    "verdicts-are-wrong-or-vary": ("unequal",),
+    "the-reaper-has-stopped": ("reaper", "overdue"),
+    "the-audit-warns": ("audit",),
+    "alerts-do-not-arrive": ("receiver",),
+}
+
+
+def section_for(kind: str) -> str:
+    """Return an address relative to the manual. A feature's own kind gets the whole page."""
+    for section, kinds in KINDS_BY_SECTION.items():
+        if kind in kinds:
+            return f"{PAGE}#{section}"
+    return PAGE

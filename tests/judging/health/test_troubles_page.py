@@ -1,0 +1,32 @@
+"""Alerts link to the section of the manual that explains them."""
+
+from config.launch import PROJECT
+from judging.health.incidents import News
+from judging.health.troubles_page import KINDS_BY_SECTION, section_for
+from judging.health.watch import _message
+from judging.models import Incident
+
+
+def test_every_section_that_alerts_name_is_in_the_manual():
+    lines = (PROJECT / "docs/operate/troubles.md").read_text().lower().splitlines()
+    headings = {"## " + section.replace("-", " ") for section in KINDS_BY_SECTION}
+
+    assert headings - set(lines) == set()
+
+
+def test_an_unknown_kind_gets_the_whole_page():
+    assert section_for("notepad") == "operate/troubles.html"
+
+
+def test_a_message_links_to_each_section_once(settings):
+    settings.PUBLIC_URL = "https://judge.example.org"
+    keys = ["unwell 1", "unwell 2", "contest 3"]
+    begun = [Incident(key=key, words="It is broken.", remedy="Mend it.") for key in keys]
+
+    message = _message(News(begun, ended=[], told={}))
+
+    assert message.body.split("\n\n")[3:] == [
+        "https://judge.example.org/admin/health/",
+        "Help: https://judge.example.org/manual/operate/troubles.html#a-runner-takes-no-work",
+        "Help: https://judge.example.org/manual/operate/troubles.html#submissions-wait",
+    ]
