@@ -1,4 +1,4 @@
-"""Django's settings. Every knob is read from the environment here, once, beside its reason.
+"""Django's settings. Each variable is read once, beside its reason: here, or by the feature that owns it.
 
 A *development* machine is one that says so (ASSIZE_DEBUG, ASSIZE_DEMO, a test run) or runs on the embedded database;
 everything else is production, where nothing is guessed and everything is locked.

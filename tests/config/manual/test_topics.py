@@ -77,7 +77,7 @@ def test_the_longest_pattern_decides():
     [
         ("/admin/runners/pool/", "operate/pools.html"),
         ("/admin/reaper/", "operate/reaper.html"),
-        ("/admin/health/", "operate/maintain.html#monitor-the-site"),
+        ("/admin/health/", "operate/alerts.html"),
     ],
 )
 def test_a_page_links_to_its_topic(client, db, address, topic):

@@ -291,7 +291,7 @@ def test_a_class_lasts_three_weeks_and_survives_its_computer(terminal, open_wind
     teacher, colleague, owl, heron = open_window(), open_window(), open_window(), open_window(on_phone=True)
     owl.set_viewport_size(LAPTOP)
     console_errors = watch_consoles(teacher, colleague, owl, heron)
-    school = terminal.home / "school"
+    school = terminal.home / "term"
 
     site = start_site(reader, terminal, teacher, username="teacher")
     create_class(reader, teacher)
