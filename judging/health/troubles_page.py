@@ -1,4 +1,4 @@
-"""Which section of the manual's page of troubles, docs/operate/troubles.md, explains an alert."""
+"""Find the section of docs/operate/troubles.md that explains an alert."""
 
 PAGE = "operate/troubles.html"
 KINDS_BY_SECTION = {
