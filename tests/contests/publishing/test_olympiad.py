@@ -80,7 +80,7 @@ def test_a_verdict_has_its_colour_and_a_question_can_name_its_submission(olympia
     sent = olympiad.activity.submissions.get(team=olympiad.ravens)
     page = contestant.get(f"/contests/cup/submissions/{sent.id}")
     assert texts(page, "h1.verdict.half") == ["Partial"]
-    assert str(sent) in texts(page, ".facts span")
+    assert texts(page, ".facts data") == [str(sent)]
 
     [asking] = attributes(page, "a[href*='submission=']", "href")
     [opening] = texts(contestant.get(asking), "textarea")
