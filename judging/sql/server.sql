@@ -1,9 +1,9 @@
 -- Name this database cluster and its timeline: a restored dump and a promoted standby have another name. The name is empty
--- where the role may not call the control functions; then a restore cannot be noticed.
+-- where the role may not call the control functions, or a managed service such as Aurora refuses them.
 CREATE OR REPLACE FUNCTION judge_server() RETURNS text LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN (SELECT s.system_identifier || '/' || c.timeline_id FROM pg_control_system() s, pg_control_checkpoint() c);
-EXCEPTION WHEN insufficient_privilege THEN
+EXCEPTION WHEN insufficient_privilege OR object_not_in_prerequisite_state OR feature_not_supported THEN
     RETURN '';
 END
 $$;

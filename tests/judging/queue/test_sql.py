@@ -5,9 +5,10 @@ from pathlib import Path
 
 import pytest
 from django.core.management import call_command
-from django.db import connection
+from django.db import connection, transaction
 
 from judging import sql
+from judging.ledger.restarts import server_run
 
 FILES = sorted([*sql.FOLDER.glob("*.sql"), *(sql.FOLDER.parent.parent / "contests" / "sql").glob("*.sql")])
 BODIES = "SELECT proname, prosrc FROM pg_proc WHERE pronamespace = current_schema()::regnamespace AND proname ~ '^(judge|contest)_'"
@@ -56,3 +57,18 @@ def test_the_next_migrate_installs_a_changed_function_even_with_other_columns_an
     finally:
         with connection.cursor() as cursor:
             cursor.execute(clock)
+
+
+@pytest.mark.parametrize("refusal", ["insufficient_privilege", "object_not_in_prerequisite_state", "feature_not_supported"])
+def test_a_service_that_refuses_the_control_functions_has_a_run_without_a_name(refusal):
+    with transaction.atomic(), connection.cursor() as cursor:
+        cursor.execute(f"""
+            CREATE FUNCTION public.pg_control_checkpoint() RETURNS TABLE (timeline_id integer) LANGUAGE plpgsql
+            AS 'BEGIN RAISE {refusal}; END';
+            SET LOCAL search_path = public, pg_catalog
+        """)
+        name, _, started = server_run().partition("/")
+        transaction.set_rollback(True)
+
+    assert name == ""
+    assert float(started) > 0
