@@ -1,7 +1,8 @@
 "use strict";
 // For every page behind a login: the next person at this computer must not see it, by Back or in a window that was left open.
 (() => {
-  const channel = new BroadcastChannel("assize-logout");
+  // Before Safari 15.4, other windows cannot be told.
+  const channel = window.BroadcastChannel ? new BroadcastChannel("assize-logout") : null;
   let isLoggingOut = false;
 
   function hide() {
@@ -17,11 +18,11 @@
     // Some browsers keep a page in their back/forward cache in spite of `no-store`.
     if (persisted) hide();
     // Only now has the server ended the session.
-    if (isLoggingOut) channel.postMessage("done");
+    if (isLoggingOut) channel?.postMessage("done");
   });
   // The server decides what this address shows now.
   window.addEventListener("pageshow", ({ persisted }) => persisted && location.reload());
-  channel.addEventListener("message", () => {
+  channel?.addEventListener("message", () => {
     hide();
     // A reload would send a refused form again.
     location.replace(location.pathname + location.search);

@@ -28,10 +28,17 @@ const polls = (() => {
     }
   }
 
+  // Return a signal that ends a request after this time. Safari 15 has no AbortSignal.timeout.
+  function timeLimit(milliseconds) {
+    const controller = new AbortController();
+    setTimeout(() => controller.abort(), milliseconds);
+    return controller.signal;
+  }
+
   // Return the answer, or null if there is none. The browser gives a free connection to a person's request first.
   function get(address, headers = {}) {
     // The browser's cache would answer a 304 with the old page, and its clock would be wrong.
-    const how = { headers: { ...HEADERS, ...headers }, cache: "no-store", priority: "low", signal: AbortSignal.timeout(30000) };
+    const how = { headers: { ...HEADERS, ...headers }, cache: "no-store", priority: "low", signal: timeLimit(30000) };
     return fetch(address, how).catch(() => null);
   }
 
@@ -50,5 +57,5 @@ const polls = (() => {
     else ofParts.reset();
   });
 
-  return { BackOff, get };
+  return { BackOff, get, timeLimit };
 })();

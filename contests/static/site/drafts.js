@@ -16,7 +16,7 @@ window.Drafts = class {
 
   // Return the drafts of the team that the page was made for. Null if it is no longer logged in, or the server does not answer.
   static async open(address, team) {
-    const answer = await fetch(address, { redirect: "manual", signal: AbortSignal.timeout(15000) }).catch(() => null);
+    const answer = await fetch(address, { redirect: "manual", signal: polls.timeLimit(15000) }).catch(() => null);
     const given = answer?.ok ? await answer.json().catch(() => null) : null;
     if (given?.team !== team) return null;
     const drafts = new Drafts(given.key);

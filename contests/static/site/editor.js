@@ -105,6 +105,8 @@ window.codeEditor = (() => {
     }
 
     async showEditor() {
+      // Before Safari 16.4, CodeMirror needs a style element even in a shadow root. The plain field stays.
+      if (!document.adoptedStyleSheets) return;
       this.library ??= await import(LIBRARY).catch(() => null);
       if (!this.library || this.view) return;
       const { textarea, hasFocus } = this;

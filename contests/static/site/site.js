@@ -177,7 +177,7 @@
     for (const id of untold.keys()) if (!document.hidden && isInView(shownHere(id) ?? document.getElementById(id))) untold.delete(id);
     const messages = [...document.querySelectorAll("[data-messages] [data-id]")];
     const message = messages.find((node) => !closed.has(node.dataset.id) && !isInView(node));
-    const [id, words] = message ? [message.dataset.id, briefly(message)] : ([...untold].at(-1) ?? []);
+    const [id, words] = message ? [message.dataset.id, briefly(message)] : ([...untold].pop() ?? []);
     notice.hidden = !id;
     if (!id) return;
     const link = notice.querySelector("a");
@@ -209,7 +209,8 @@
   }
   const cells = new Map();
   function compare() {
-    for (const row of document.querySelectorAll("#live .board tbody tr:has(.name)")) {
+    for (const row of document.querySelectorAll("#live .board tbody tr")) {
+      if (!row.querySelector(".name")) continue;
       row.querySelectorAll(".problem").forEach((cell, place) => {
         const key = `${row.querySelector(".team").dataset.row} ${place}`;
         if (cells.has(key) && cells.get(key) !== cell.textContent) cell.firstElementChild?.classList.add("changed");
@@ -241,7 +242,7 @@
     const count = unread.length;
     remind();
     const all = count + fresh.length;
-    document.title = `${all ? `(${all}) ` : ""}${fresh.at(-1) ?? title}`;
+    document.title = `${all ? `(${all}) ` : ""}${fresh[fresh.length - 1] ?? title}`;
     for (const badge of document.querySelectorAll("[data-count]")) {
       badge.textContent = count;
       badge.hidden = !count;

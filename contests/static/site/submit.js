@@ -266,7 +266,8 @@ document.addEventListener("DOMContentLoaded", () => {
 
   function dropFromAddress(name) {
     query.delete(name);
-    history.replaceState(null, "", query.size ? `?${query}` : location.pathname);
+    const rest = query.toString();
+    history.replaceState(null, "", rest ? `?${rest}` : location.pathname);
   }
 
   // The person who comes back to this page may be the next one at this computer. The server says whose login it is.
@@ -306,7 +307,7 @@ document.addEventListener("DOMContentLoaded", () => {
   async function post(body) {
     const how = { method: "POST", body, headers: { "X-Requested-With": "fetch" }, redirect: "manual", priority: "high" };
     for (let repeats = 0; ; repeats += 1) {
-      const answer = await fetch(form.action, { ...how, signal: AbortSignal.timeout(60000) }).catch(() => null);
+      const answer = await fetch(form.action, { ...how, signal: polls.timeLimit(60000) }).catch(() => null);
       if (!BUSY.includes(answer?.status) || repeats === MOST_REPEATS) return answer;
       // Sooner than Retry-After says: the contest may be about to end.
       await new Promise((resume) => setTimeout(resume, REPEAT_MS * 2 ** repeats * (1 + Math.random())));
@@ -422,14 +423,18 @@ document.addEventListener("DOMContentLoaded", () => {
   for (const name of ["input", "change"]) form.addEventListener(name, () => (button.disabled = Boolean(form.dataset.sent)));
   form.addEventListener("keydown", (event) => {
     const isShortcut = event.key === "Enter" && (event.ctrlKey || event.metaKey);
-    if (isShortcut && !event.repeat) form.requestSubmit();
+    if (isShortcut && !event.repeat) button.click();
   });
   // The second half of a double click is no answer to a question.
   button.addEventListener("click", (event) => event.detail > 1 && event.preventDefault());
+  // Before Safari 15.4, the event `submit` does not name its button. The Enter key in a field clicks one too.
+  let pressed = null;
+  form.addEventListener("click", ({ target }) => (pressed = target.closest("button")));
   form.addEventListener("submit", (event) => {
-    if (event.submitter?.hasAttribute("formaction")) return;
+    if ((event.submitter ?? pressed)?.hasAttribute("formaction")) return;
     event.preventDefault();
-    if (!button.disabled) send({ mayRenew: true });
+    // Whatever else a browser lacks, it can still send the form by itself.
+    if (!button.disabled) send({ mayRenew: true }).catch(() => form.submit());
   });
   form.querySelector("[data-paste]").addEventListener("click", () => {
     returnToCode();

@@ -71,6 +71,8 @@ const windows = (() => {
   }
 
   function listen() {
+    // Before Safari 15.4, each window decides alone.
+    if (!window.BroadcastChannel) return;
     channel = new BroadcastChannel("assize-windows");
     channel.addEventListener("message", hear);
   }

@@ -38,7 +38,7 @@
   }
 
   // Shows the server's answer. Returns the address to ask next, or nothing when the run is over.
-  async function ask(address, { signal = AbortSignal.timeout(LONGEST_ANSWER_MS), ...options } = {}) {
+  async function ask(address, { signal = polls.timeLimit(LONGEST_ANSWER_MS), ...options } = {}) {
     const headers = { "X-Requested-With": "fetch" };
     const answer = await fetch(address, { ...options, headers, signal });
     const text = await answer.text();
