@@ -15,6 +15,7 @@ from contests.admin.results.tables import as_number, table_file
 from contests.admin.shared.csv_table import csv_table
 from contests.admin.shared.page import contest_page
 from contests.admin.teams.progress import pupils_of
+from contests.gradebook.admin import canvas
 from contests.models import Activity, Assignment, ManualGrade, Participant, Round
 from contests.models.options import is_class
 from contests.models.teams import profile_of
@@ -40,9 +41,19 @@ def download(request: HttpRequest, viewer: Viewer, ending: str) -> HttpResponse:
         raise PermissionDenied
     group = group_of(request, viewer.contest)
     part = _part_of(request, viewer.contest)
-    heading, rows = _table(viewer.contest, group, part, now=viewer.now)
+    layout = request.GET.get("layout")
+    if layout == "canvas":
+        heading, rows = _table_for_canvas(viewer.contest, group, part, now=viewer.now)
+    elif layout == "moodle":
+        # Moodle gives up the whole import at a word in a column of points. The notes still name the excuse.
+        heading, rows = _table(viewer.contest, group, part, now=viewer.now, excused=None)
+    elif layout is None:
+        heading, rows = _table(viewer.contest, group, part, now=viewer.now)
+    else:
+        raise Http404
     selection = f"{group or ''} {part.title}" if part else group
-    return table_file(viewer.contest, heading, rows, title="Grades", group=selection, ending=ending)
+    title = f"Grades-{layout}" if layout else "Grades"
+    return table_file(viewer.contest, heading, rows, title=title, group=selection, ending=ending)
 
 
 def _part_of(request: HttpRequest, contest: Activity) -> Round | None:
@@ -63,18 +74,42 @@ def files_of(contest: Activity) -> dict[str, bytes]:
     return {"grades.csv": csv_table(*_table(contest, None, None, now=database_now())).encode("utf-8-sig")}
 
 
-def _table(contest: Activity, group: str | None, part: Round | None, *, now: datetime) -> tuple[list[str], list[list[object]]]:
-    table = _Table(contest, part, now)
+def _table(
+    contest: Activity,
+    group: str | None,
+    part: Round | None,
+    *,
+    now: datetime,
+    excused: str | None = "excused",
+) -> tuple[list[str], list[list[object]]]:
+    table = _Table(contest, part, now, excused)
     columns = [_with_worth(title, table.possible(lane)) for lane, title in table.titles.items()]
     rows = [[*_who(pupil), *table.results_of(pupil)] for pupil in pupils_of(contest, group)]
     return [*WHO, *columns, "Total", "Possible", "Notes"], rows
 
 
-class _Table:
-    """The results of a class in all weeks or in one. Problems are known by their lanes."""
+def _table_for_canvas(
+    contest: Activity,
+    group: str | None,
+    part: Round | None,
+    *,
+    now: datetime,
+) -> tuple[list[str], list[list[object]]]:
+    """Canvas makes an assignment of every further column, so there are no totals and no notes."""
+    table = _Table(contest, part, now, canvas.EXCUSED)
+    worths = [table.possible(lane) for lane in table.titles]
+    rows = [canvas.points_possible(worths)]
+    for pupil in pupils_of(contest, group):
+        points = table.results_of(pupil)[: len(table.titles)]
+        rows.append([*canvas.who(pupil), *points])
+    return canvas.heading(table.titles.values()), rows
 
-    def __init__(self, contest: Activity, part: Round | None, now: datetime) -> None:
-        self.contest, self.now = contest, now
+
+class _Table:
+    """The results of a class in all weeks or in one. Problems are known by their lanes. `excused` stands in an excused cell."""
+
+    def __init__(self, contest: Activity, part: Round | None, now: datetime, excused: str | None) -> None:
+        self.contest, self.now, self.excused = contest, now, excused
         self.board = board_of(contest, EVERYTHING, now=now)
         self.timetable = contest.timetable(of_all=True)
         problems = assignments_of(contest).filter(lane__in=list(self.board.problems))
@@ -99,7 +134,7 @@ class _Table:
             return [*[None] * len(self.problems), None, None, "disqualified"]
         counted = [lane for lane in self.problems if lane in self.opened or row.cells[lane] != EMPTY]
         scores = {lane: score_of(row.cells[lane], board.problems[lane], board.rules) for lane in counted}
-        points = [_points(scores.get(lane)) for lane in self.problems]
+        points = [_points(scores.get(lane), self.excused) for lane in self.problems]
 
         remarks = []
         for lane, title in self.titles.items():
@@ -151,10 +186,10 @@ def _who(pupil: Participant) -> list[str]:
     return [profile.school_id, profile.email, *names, pupil.user.get_username(), ", ".join(pupil.groups)]
 
 
-def _points(score: Score | None) -> object:
+def _points(score: Score | None, excused: str | None) -> object:
     if score is None:
         return None
-    return "excused" if score.is_excused else as_number(score.points)
+    return excused if score.is_excused else as_number(score.points)
 
 
 def _totals(scores: Collection[Score]) -> list[float | None]:
