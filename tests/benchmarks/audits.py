@@ -17,7 +17,6 @@ from tests.benchmarks.measure import Figure, Spread
 from tests.benchmarks.scratch import direct
 from tests.benchmarks.size import Size
 
-A_SECOND = 20_000.0
 RECORDS_A_LEASE = 6
 """The records to load, for each lease that expires in the `reaper` scenario of this size."""
 SHAPES = {"3 records, one submission": (1, 0), "30 records, six submissions each renewed twice": (6, 2)}
@@ -48,6 +47,6 @@ def _measured(words: str, into: Library, *, rounds: int) -> Iterator[Figure]:
         clocks.append(found.records / took)
         processors.append(found.records / used)
         note = found.words
-    for case, rates, least in (("by processor time", processors, A_SECOND), ("by the clock", clocks, A_SECOND)):
+    for case, rates in (("by processor time", processors), ("by the clock", clocks)):
         spread = Spread.of(rates)
-        yield Figure("audit", f"threads of {words}, {case}", "records/s", spread, None, spread.median, least=least, note=note)
+        yield Figure("audit", f"threads of {words}, {case}", "records/s", spread, None, spread.median, note=note)

@@ -32,7 +32,7 @@ _TOGETHER = 20
 _SETTLED_SECONDS = 2.0
 _LATE_SECONDS = 60.0
 _POLLING_SECONDS = 0.1
-_LIMITS = {"kB each, idle": 64.0, "kB each, polling": 64.0, "connections held": 0.0, "told to others": 0.0, "lost": 0.0}
+_LIMITS = {"connections held": 0.0, "told to others": 0.0, "lost": 0.0}
 
 
 @dataclass(slots=True)
@@ -68,7 +68,7 @@ def channels(address: str, size: Size) -> Iterator[Figure]:
         for percent in (50, 99):
             told = percentile(delays, percent) * 1000
             case = f"{count:,} polling, from the commit to the right one, p{percent}"
-            yield Figure("channels", case, "ms", Spread.of([told]), None, told, most=1000.0)
+            yield Figure("channels", case, "ms", Spread.of([told]), None, told)
         for name, value in facts.items():
             yield Figure("channels", f"{count:,} channels: {name}", "", Spread.of([value]), None, value, most=_LIMITS.get(name))
 

@@ -92,7 +92,7 @@ def fleets(address: str, size: Size) -> Iterator[Figure]:
         left = Runner.objects.filter(fleet=fleet).count()
     for verb, (beside, seconds) in phases.items():
         yield Figure("fleets", f"a claim while {count} members {verb}", "ms", beside, alone, ratio(beside, alone), most=1.5)
-        yield Figure("fleets", f"{count} members {verb}", "s", Spread.of([seconds]), None, seconds, most=60)
+        yield Figure("fleets", f"{count} members {verb}", "s", Spread.of([seconds]), None, seconds)
     yield Figure("fleets", "members that are still listed", "rows", Spread.of([left]), None, left, most=0)
 
 

@@ -47,11 +47,11 @@ def hall(address: str, size: Size) -> Iterator[Figure]:
     people, seconds = HALLS[size.name]
     _contest(people)
     with tempfile.TemporaryDirectory() as data, serving(address, ASSIZE_DATA=data) as server:
-        for strangers, most in ((0, 5.0), (STRANGERS, 10.0)):
+        for strangers in (0, STRANGERS):
             beside = f"{people} beside {strangers} strangers a second"
             for act, waits in asyncio.run(_morning(server, people, seconds, strangers)).items():
                 answers = Spread.of(waits.seconds)
-                yield Figure("hall", f"{beside}: longest wait to {act}", "s", answers, None, answers.high, most=most)
+                yield Figure("hall", f"{beside}: longest wait to {act}", "s", answers, None, answers.high)
                 yield Figure("hall", f"{beside}: refused to {act}", "", Spread.of([waits.refused]), None, waits.refused, most=0)
 
 

@@ -155,7 +155,7 @@ def _large_contests(director: Director, amount: Load) -> Iterator[Figure]:
             path.unlink()
         sides = Spread.of(ours), Spread.of(floor)
         yield Figure("imports", case, "s", *sides, ratio(*sides), most=2)
-    yield Figure("imports", "from the last byte to the answer, at most", "s", Spread.of(answers), None, max(answers), most=1)
+    yield Figure("imports", "from the last byte to the answer, at most", "s", Spread.of(answers), None, max(answers))
 
 
 def _unzip_and_zip(path: Path) -> float:

@@ -38,6 +38,7 @@ class Figure:
 
     `ours` and `floor` are in `unit`; `ratio` compares them as the target does, and without a floor is what was
     measured itself. `most` or `least` is the target, None where there is none: then the figure is only told.
+    Only ratios and counts have targets, because a time depends on the machine.
     """
 
     scenario: str

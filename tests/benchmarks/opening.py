@@ -72,8 +72,8 @@ def opening(address: str, size: Size) -> Iterator[Figure]:
                 crowd, began, claimed = loop.run(_open(ours.port, sessions, boards, runner, machine))
     meanwhile = [took for at, took in claimed if began <= at <= began + max(crowd.statements)]
     case = f"{teams:,} teams, {boards:,} scoreboards"
-    for name, waits, most in (("the last statement", crowd.statements, 10.0), ("the slowest scoreboard", crowd.boards, None)):
-        yield Figure("opening", f"{case}: {name}", "s", Spread.of(waits), None, max(waits), most=most)
+    for name, waits in (("the last statement", crowd.statements), ("the slowest scoreboard", crowd.boards)):
+        yield Figure("opening", f"{case}: {name}", "s", Spread.of(waits), None, max(waits))
     yield Figure("opening", f"{case}: wrong answers", "", Spread.of([crowd.wrong]), None, crowd.wrong, most=0)
     sides = Spread.of(meanwhile), Spread.of(usual)
     yield Figure("opening", f"{case}: a claim until then", "ms", *sides, sides[0].median / sides[1].median, most=2.0)

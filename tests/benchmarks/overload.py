@@ -83,7 +83,7 @@ async def _play(server: Server, contest: LargeContest, holder: Executor, seconds
         figures = [_single("the server's share of a core", "", share), *_while_held(outcome, pages)]
         while not all(page.is_live for page in pages) and time.monotonic() < lifted_at + LONGEST_RECOVERY:
             await asyncio.sleep(0.1)
-        figures.append(_single(f"after the limit: until all {len(pages):,} pages are live", "s", time.monotonic() - lifted_at, most=60))
+        figures.append(_single(f"after the limit: until all {len(pages):,} pages are live", "s", time.monotonic() - lifted_at))
         for task in tasks:
             task.cancel()
         await asyncio.gather(*tasks, return_exceptions=True)

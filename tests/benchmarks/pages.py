@@ -20,7 +20,6 @@ from tests.benchmarks.population import populate
 from tests.benchmarks.scratch import direct
 from tests.benchmarks.size import Size
 
-MOST_SECONDS = 1.0
 ROUNDS = 3
 GIVE_UP_MS = 5000.0
 DEEP = 100
@@ -54,7 +53,7 @@ def _timed(client: Client, name: str, where: str, *, rounds: int) -> Figure:
     told = Spread.of(spent)
     answered = told.median / 1000 if status == HTTPStatus.OK else float("inf")
     note = "" if status == HTTPStatus.OK else f"answered {status}"
-    return Figure("pages", name, "ms", told, None, answered, most=MOST_SECONDS, note=note)
+    return Figure("pages", name, "ms", told, None, answered, note=note)
 
 
 def addresses(user: Any) -> Iterator[tuple[str, str]]:

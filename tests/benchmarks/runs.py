@@ -34,10 +34,6 @@ from tests.benchmarks.opening import stored_in, team_sessions
 from tests.benchmarks.server import serving
 from tests.benchmarks.size import SMALL, Size
 
-MOST_ALONE = 0.4
-MOST_TOGETHER = 0.2
-"""The seconds that a run may add to its bare work: alone, and when a class presses Run together."""
-
 PUPILS = 30
 START_SECONDS = 120
 WITHOUT_PROXY = {"NO_PROXY": "*", "no_proxy": "*"}
@@ -97,7 +93,7 @@ def _alone(pupil: Pupil, bare: Bare, *, own_input: bool, rounds: int, note: str)
     inputs = [OWN_INPUT] if own_input else list(SAMPLES)
     ours, floor = in_turn(lambda: pupil.run(bare.language.id, own_input=own_input), lambda: _bare(bare, inputs), rounds=rounds)
     case = f"{bare.language.title}, {'own input' if own_input else 'two samples'}: added"
-    return Figure("runs", case, "s", ours, floor, ours.median - floor.median, most=MOST_ALONE, note=note)
+    return Figure("runs", case, "s", ours, floor, ours.median - floor.median, note=note)
 
 
 def _whole_class(pupils: Sequence[Pupil], bare: Bare, *, rounds: int, note: str) -> Figure:
@@ -105,7 +101,7 @@ def _whole_class(pupils: Sequence[Pupil], bare: Bare, *, rounds: int, note: str)
     ours = Spread.of([_together(pupils, bare.language.id) / len(pupils) for _ in range(rounds)])
     floor = Spread.of([_bare(bare, list(SAMPLES)) for _ in range(2 * rounds + 1)])
     case = f"{bare.language.title}, {len(pupils)} pupils together: added to each"
-    return Figure("runs", case, "s", ours, floor, ours.median - floor.median, most=MOST_TOGETHER, note=note)
+    return Figure("runs", case, "s", ours, floor, ours.median - floor.median, note=note)
 
 
 def _together(pupils: Sequence[Pupil], language: str) -> float:

@@ -17,6 +17,12 @@ FETCH_SECONDS = 30
 RETRY_AFTER = re.compile(rb"retry-after: (\d+)")
 
 
+def stream_pause(failures: int, spread: float) -> float:
+    """Return the seconds until a page asks for its stream again."""
+    half: float = min(3**failures, LONGEST_STREAM_PAUSE) / 2
+    return half + random.random() * max(half, spread)
+
+
 class ScriptedPage:
     """`counts` is shared by all pages. A page `is_waiting` from its team's submission to the verdict."""
 
@@ -49,8 +55,7 @@ class ScriptedPage:
         await asyncio.gather(self._keep_streaming(), self._keep_fetching())
 
     def stream_pause(self) -> float:
-        half = min(3**self._stream_failures, LONGEST_STREAM_PAUSE) / 2
-        return half + random.random() * max(half, self._spread)
+        return stream_pause(self._stream_failures, self._spread)
 
     def first_silence(self) -> float:
         return SILENCE if self._stream_failures else FIRST_SILENCE

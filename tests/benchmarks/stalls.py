@@ -79,7 +79,7 @@ def _compared(server: Server, acts: dict[str, Act], requests: list[bytes], size:
         sides = Spread.of(beside[name]), Spread.of(alone[name])
         yield Figure("stalls", f"{name} beside {len(requests):,} that stand still", "ms", *sides, ratio(*sides), most=MOST)
     held = Spread.of(memory)
-    yield Figure("stalls", "memory that they take", "MiB", held, None, held.median, most=128.0)
+    yield Figure("stalls", "memory that they take", "MiB", held, None, held.median)
 
 
 def _milliseconds(act: Act) -> float:

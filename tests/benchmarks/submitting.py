@@ -23,7 +23,6 @@ from tests.benchmarks.server import serving
 from tests.benchmarks.size import SMALL, Size
 from tests.support.chromium import FLAGS
 
-MOST_ADDED = 0.3
 WARM = 2
 """The first submissions make the runner fetch the package, and the server's threads load their code."""
 PAGE = "/contests/class/problems/A"
@@ -74,7 +73,7 @@ def _figure(language: str, waits: list[float], *, note: str) -> Figure:
     judging = [(delivery.ended_at - delivery.claimed_at).total_seconds() for delivery in reversed(latest)]
     added = statistics.median(wait - judged for wait, judged in zip(waits, judging, strict=True))
     case = f"{language}: added to the judging"
-    return Figure("submitting", case, "s", Spread.of(waits), Spread.of(judging), added, most=MOST_ADDED, note=note)
+    return Figure("submitting", case, "s", Spread.of(waits), Spread.of(judging), added, note=note)
 
 
 def _submit_all(chromium: str, url: str, language: str, sessions: list[str]) -> list[float]:

@@ -88,7 +88,7 @@ def test_every_problem_of_the_measured_drops_is_imported(tmp_path):
 
     figures = json.loads((tmp_path / "figures.json").read_text())["figures"]
 
-    assert [figure["most"] for figure in figures] == [2, 2, 1, 12, 1.5]
+    assert [figure["most"] for figure in figures] == [2, 2, None, 12, 1.5]
 
 
 @pytest.mark.exhaustive

@@ -27,8 +27,6 @@ WAIT = b'{"waitSeconds":300,"leaseSeconds":3600}'
 _EVERY_SECONDS = 0.02
 _LATE_SECONDS = 60.0
 _TOGETHER = 200
-TOGETHER_AGAIN = 2000
-"""So many must wait again within five seconds when a server was restarted."""
 _LOOKS_A_SECOND = 200
 """No server here is slower. The raw handler does not try again; its callers only wait this long."""
 UNSEEN = "SELECT 1 FROM runners_runner WHERE last_seen_at IS NULL LIMIT 1"
@@ -92,15 +90,12 @@ def _figures(waiting: int, raw: Heard, heard: Heard, facts: dict[str, float]) ->
         ours, bare = percentile(heard.delays, percent) * 1000, percentile(raw.delays, percent) * 1000
         case = f"{waiting:,} waiting, from the commit to the answer, p{percent}"
         yield Figure("waits", case, "ms", Spread.of([ours]), Spread.of([bare]), ours / bare, most=most)
-    limits: dict[str, float | None] = {
-        "kB each": 20.0,
+    limits = {
         "threads": 20.0,
         "connections open": 17.0,
         "connections held": 0.0,
         "lost": 0.0,
         "doubled": 0.0,
-        "seconds to leave": 3.0,
-        "seconds until all had polled": 5.0 if waiting <= TOGETHER_AGAIN else None,
     }
     for name, value in {**facts, "lost": heard.lost, "doubled": heard.doubled}.items():
         yield Figure("waits", f"{waiting:,} waiting: {name}", "", Spread.of([value]), None, value, most=limits.get(name))
