@@ -81,7 +81,10 @@ def _refuse_unfit(database: Session, manifest: Manifest) -> None:
     if postgres.schema_of(database) != manifest.schema:
         raise CommandError(f"The backup is of the schema {manifest.schema}. Create it, and put it first in the role's search_path.")
     if not column(database, "SELECT has_schema_privilege(current_schema(), 'CREATE')")[0]:
-        raise CommandError(f"The role {database.info.user} may not create tables. Restore as the database's owner, as for `migrate`.")
+        remedy = "Restore as the database's owner, as for `migrate`."
+        if settings.DATABASE_LISTEN:
+            remedy += " This command connects to DATABASE_LISTEN_URL, so name the owner there too."
+        raise CommandError(f"The role {database.info.user} may not create tables. {remedy}")
 
 
 def _refuse_overwriting(database: Session, files: list[str]) -> None:
@@ -99,5 +102,8 @@ def _refuse_in_use(database: Session) -> None:
     until = time.monotonic() + DISCONNECT_SECONDS
     while column(database, _SERVERS):
         if time.monotonic() > until:
-            raise CommandError("Assize is running on this database. Stop its servers and periodic jobs first. Nothing was changed.")
+            remedy = "Stop its servers and periodic jobs first."
+            if settings.DATABASE_LISTEN:
+                remedy += " A pooler keeps the connections of stopped servers, so restart it too."
+            raise CommandError(f"Assize is running on this database. {remedy} Nothing was changed.")
         time.sleep(0.1)

@@ -128,6 +128,19 @@ def test_data_is_replaced_only_when_asked_and_not_under_a_running_site(file, els
         assert Submission.objects.count() == 1
 
 
+def test_behind_a_pooler_the_refusals_name_its_connections_and_the_variable_that_leads_past_it(file, settings, monkeypatch):
+    run("backup", file)
+    monkeypatch.setattr(restore, "DISCONNECT_SECONDS", 0)
+    settings.DATABASE_LISTEN = direct = connection.get_connection_params()
+    with psycopg.connect(**direct), pytest.raises(CommandError, match="A pooler keeps the connections"):
+        restored(file, "--replace")
+
+    with role_of_application() as role:
+        settings.DATABASE_LISTEN = direct | {"options": "-c role=" + role.strip('"').replace(" ", r"\ ")}
+        with pytest.raises(CommandError, match="connects to DATABASE_LISTEN_URL"):
+            restored(file, "--replace")
+
+
 def test_a_stray_file_in_the_storage_does_not_spoil_the_backup(file):
     job = Job.objects.get()
     output = run_outputs.name_of(job.lane.problem_id, job.id)
