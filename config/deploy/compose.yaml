@@ -8,7 +8,13 @@ x-server: &server
     target: server
   init: true
   restart: unless-stopped
+  # Compose itself uses .env only to fill the placeholders below. What `environment` sets takes precedence.
+  env_file:
+    - {path: .env, required: false}
   environment: &settings
+    # The site must not learn these two from that file.
+    ASSIZE_OWNER_PASSWORD: ""
+    POSTGRES_PASSWORD: ""
     DATABASE_URL: postgresql://assize:${ASSIZE_SITE_PASSWORD:?}@database/assize
     ASSIZE_SECRET_KEY: ${ASSIZE_SECRET_KEY:?}
     ASSIZE_HOSTS: ${ASSIZE_HOST:?},server,server-for-runners
@@ -43,7 +49,8 @@ services:
 
   migrate:
     <<: *server
-    command: [assize, migrate]
+    # The servers share their static files, and would disturb each other if each collected them.
+    command: [sh, -c, "assize migrate && assize collectstatic --noinput"]
     restart: "no"
     environment:
       <<: *settings
@@ -55,10 +62,12 @@ services:
 
   server:
     <<: *server
+    command: [assize, serve]
     stop_grace_period: 30s
 
   server-for-runners:
     <<: *server
+    command: [assize, serve]
     stop_grace_period: 30s
     environment:
       <<: *settings

@@ -31,6 +31,22 @@ def test_compose_opens_only_the_proxy_and_keeps_the_owners_password_from_the_sit
             assert f" AS {build['target']}\n" in Path(build["context"], build["dockerfile"]).read_text()
 
 
+def test_compose_hands_further_settings_on_without_the_passwords_and_collects_static_files_once(tmp_path):
+    shutil.copy(DEPLOY / "compose.yaml", tmp_path)
+    usual = "ASSIZE_HOST=judge.example\nASSIZE_SECRET_KEY=key\nASSIZE_SITE_PASSWORD=site\n"
+    (tmp_path / ".env").write_text(f"{usual}ASSIZE_OWNER_PASSWORD=hidden\nPOSTGRES_PASSWORD=hidden\nASSIZE_METRICS_TOKEN=token\n")
+    command = [from_conda_forge("docker-compose"), "config", "--format", "json"]
+    services = json.loads(subprocess.check_output(command, cwd=tmp_path, env={"HOME": str(tmp_path)}))["services"]
+
+    def having(text):
+        return {name for name, service in services.items() if text in str(service)}
+
+    assert having("ASSIZE_METRICS_TOKEN") == {"migrate", "server", "server-for-runners", "jobs"}
+    assert having("hidden") == {"database", "migrate"}
+    assert having("collectstatic") == {"migrate"}
+    assert services["server"]["command"] == services["server-for-runners"]["command"] == ["assize", "serve"]
+
+
 UNITS = [DEPLOY / "assize.service", DEPLOY / "assize-for-runners.service", PROJECT / "runners/agent/assize-runner.service"]
 
 
