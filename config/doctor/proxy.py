@@ -1,6 +1,7 @@
-"""Check the proxy's headers: call the site at its public address, and compare what arrives with what was sent."""
+"""Check the proxy: call the site at its public address, and compare what arrives with what was sent."""
 
 from collections.abc import Iterator
+from http import HTTPStatus
 
 import httpx
 import msgspec
@@ -15,6 +16,8 @@ from runners.agent.client import tls
 HEADER = "X-Assize-Doctor"
 CLAIMED_ADDRESS = "192.0.2.1"
 """Reserved for documentation, so no client has it. It is sent in X-Forwarded-For, and the site must not believe it."""
+UPLOAD_MEGABYTES = 2
+"""More than nginx allows by default."""
 
 
 class SeenRequest(msgspec.Struct, frozen=True):
@@ -58,6 +61,21 @@ def check_proxy() -> Iterator[checks.CheckMessage]:
             404: "Correct ASSIZE_PUBLIC_URL, or run `doctor` with the site's ASSIZE_SECRET_KEY.",
         }.get(answer.status_code, "Start the site, and check ASSIZE_PUBLIC_URL and where the proxy sends requests.")
         yield checks.Error(f"{url} gives an unexpected answer, with status {answer.status_code}.", remedy, id="assize.site")
+        return
+    if refuses_uploads(url):
+        remedy = "Lift its limit (nginx: client_max_body_size 0). The site limits each upload by who sends it."
+        yield checks.Error(f"The proxy refuses an upload of {UPLOAD_MEGABYTES} MB.", remedy, id="assize.upload_limit")
+
+
+def refuses_uploads(url: str) -> bool:
+    """The site itself reads no body at this address, so only a proxy can call one too large."""
+    body = bytes(UPLOAD_MEGABYTES * 1024 * 1024)
+    try:
+        answer = httpx.post(url + reverse("doctor"), content=body, verify=tls.context(), trust_env=False, timeout=15)
+    except httpx.HTTPError:
+        # The site may close the connection under a body that it does not want.
+        return False
+    return answer.status_code == HTTPStatus.REQUEST_ENTITY_TOO_LARGE
 
 
 def compare(url: httpx.URL, seen: SeenRequest) -> Iterator[checks.CheckMessage]:

@@ -14,8 +14,11 @@ import httpx
 import pytest
 from django.core.management import call_command
 
+from config.doctor.proxy import refuses_uploads
 from judging.models import Job, Submission
+from runners.agent.client import tls
 from tests import factories
+from tests.support import deployment
 from tests.support.contests import PASSWORD, PYTHON, account, participant
 from tests.support.deployment import ProductionServer, caddy, nginx
 from tests.support.patience import until
@@ -160,3 +163,17 @@ def largest_open_file(server, folder):
             if descriptor.readlink().is_relative_to(folder):
                 sizes.append(descriptor.stat().st_size)
     return max(sizes)
+
+
+@pytest.mark.parametrize(("limit", "is_found"), [("0", False), ("1m", True)])
+def test_doctor_finds_a_proxy_that_limits_uploads(start, tmp_path, monkeypatch, limit, is_found):
+    shipped = (deployment.DEPLOY / "nginx.conf").read_text()
+    (tmp_path / "changed").mkdir()
+    (tmp_path / "changed" / "nginx.conf").write_text(shipped.replace("client_max_body_size 0", f"client_max_body_size {limit}"))
+    site = start()
+    monkeypatch.setattr(deployment, "DEPLOY", tmp_path / "changed")
+
+    with nginx(tmp_path, [site.port]) as (url, _):
+        monkeypatch.setenv("SSL_CERT_FILE", str(tmp_path / "fullchain.pem"))
+        assert httpx.get(f"{url}/api/v1/health", verify=tls.context(), trust_env=False).is_success
+        assert refuses_uploads(url) == is_found
