@@ -421,6 +421,8 @@ JSON_BODY_BYTES = number("ASSIZE_JSON_BODY_BYTES", 4 * 1024 * 1024)
 STATEMENT_WAIT_SECONDS = 300 if TESTING else 2
 # A server starts its worker for background tasks after this time, or at its first task. Most servers of tests never need one.
 WORKER_DELAY_SECONDS = None if TESTING else 3
+# ASSIZE_OWN_WORKER: off where `assize work` runs in another container, so that no task can use up the server's memory.
+OWN_WORKER = switch("ASSIZE_OWN_WORKER", default=True)
 # ASSIZE_TICKER_SECONDS: how often each server process sweeps for lapsed leases; 0 leaves it to cron alone.
 TICKER_SECONDS = number("ASSIZE_TICKER_SECONDS", 5)
 # ASSIZE_FOR_RUNNERS: the proxy sends this server only the runners' calls, so it reads no scoreboards at its start.

@@ -29,6 +29,7 @@ VALUES = {
     "images": {"server": "localhost/assize-server:latest", "runner": "localhost/assize-runner:latest", "pullPolicy": "Never"},
     "site": {"replicas": 1, **SMALL},
     "runnerApi": SMALL,
+    "tasks": SMALL,
 }
 FLEET = {
     "tokenSecret": "assize-fleet-main",

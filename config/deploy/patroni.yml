@@ -26,6 +26,9 @@ bootstrap:
     postgresql:
       # Lets an old leader rejoin, without the commits that no standby confirmed.
       use_pg_rewind: true
+      parameters:
+        # Patroni takes this only from here. Its own 100 are too few for two servers: see docs/operate/scaling.md.
+        max_connections: 200
   initdb:
     - encoding: UTF8
     - locale: C.UTF-8

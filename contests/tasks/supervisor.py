@@ -35,7 +35,8 @@ class Supervisor:
         self._stopping = threading.Event()
         self._starting = threading.Lock()
         self._worker: subprocess.Popen[bytes] | None = None
-        threading.Thread(target=self._run, name="supervisor", daemon=True).start()
+        if settings.OWN_WORKER:
+            threading.Thread(target=self._run, name="supervisor", daemon=True).start()
 
     def stop(self) -> None:
         with self._starting:

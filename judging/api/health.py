@@ -1,6 +1,6 @@
 """Tell how the server is, at every level of maintenance and with any part broken."""
 
-from drf_spectacular.utils import extend_schema
+from drf_spectacular.utils import OpenApiParameter, extend_schema
 from rest_framework.decorators import action
 from rest_framework.request import Request
 from rest_framework.response import Response
@@ -18,6 +18,8 @@ DATABASE_SECONDS, STORAGE_SECONDS = 0.5, 0.25
 """The time limit of each check: together well below the second in which health answers."""
 
 PROOF_SECONDS = 1.5
+
+PURPOSE = OpenApiParameter("for", str, enum=["reading"], description="Also answer 200 while the database takes only reads.")
 
 
 @extend_schema(tags=["runner"])
@@ -39,11 +41,13 @@ class HealthViewSet(ApiViewSet):
             health["maintenance"] = {"level": site.level, "since": site.since, "reason": site.reason or None}
         return Response(HealthSerializer(health).data)
 
-    @extend_schema(operation_id="readReadiness", responses=ReadySerializer)
+    @extend_schema(operation_id="readReadiness", parameters=[PURPOSE], responses=ReadySerializer)
     @action(detail=False)
     def ready(self, request: Request) -> Response:
         """For load balancers: whether the database has just taken a write. Answers within two seconds, 503 when it has not."""
-        if trouble := availability.ask(within=PROOF_SECONDS):
+        trouble = availability.ask(within=PROOF_SECONDS)
+        are_reads_enough = request.query_params.get("for") == "reading"
+        if trouble and not (trouble.reading and are_reads_enough):
             raise StorageUnavailable(trouble.sentence)
         return Response(ReadySerializer({"status": "ok"}).data)
 

@@ -35,6 +35,14 @@ runnerApi:
     requests: {cpu: 500m, memory: 512Mi}
     limits: {cpu: 2, memory: 3Gi}
 
+# The workers for imports, statements, exports and mail. With no replicas, the site's pods do that work.
+tasks:
+  replicas: 1
+  # Two imports run at once, and each can take 2 GB.
+  resources:
+    requests: {cpu: 100m, memory: 512Mi}
+    limits: {cpu: 2, memory: 6Gi}
+
 # The migration, the reaper and the other periodic commands.
 commands:
   resources:
@@ -43,10 +51,19 @@ commands:
 
 ingress:
   enabled: true
+  # One of `kubectl get ingressclass`. Without it, only a cluster's default class serves the site.
   className: ""
   # The Secret with the certificate for `host`.
   tlsSecret: assize-tls
-  annotations: {}
+  # These are for ingress-nginx, and other controllers ignore them. Yours are added to them.
+  annotations:
+    # The site limits each upload by who sends it.
+    nginx.ingress.kubernetes.io/proxy-body-size: "0"
+    # A submission counts from its first byte.
+    nginx.ingress.kubernetes.io/proxy-request-buffering: "off"
+    nginx.ingress.kubernetes.io/proxy-buffering: "off"
+    # A runner may wait 900 seconds for work, and a large contest is checked within its upload.
+    nginx.ingress.kubernetes.io/proxy-read-timeout: "1800"
 
 # Lets runners reach only the runners' servers and the cluster's name servers.
 networkPolicy:
@@ -74,7 +91,7 @@ fleetDefaults:
   drainSeconds: 600
   # Jobs at a time in one pod. Each needs a core, and the memory limit of your largest problem.
   workers: 1
-  # Both the requests and the limits, so that a busy neighbour does not change a program's time.
+  # Both the requests and the limits. With whole cores, and the kubelet's `cpuManagerPolicy: static`, no other pod shares them.
   resources: {cpu: 2, memory: 4Gi}
   # Further options of `assize-runner run`, and its variables.
   arguments: []

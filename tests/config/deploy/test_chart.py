@@ -160,6 +160,31 @@ def test_runners_call_servers_of_their_own_and_may_reach_no_others(render):
 
 
 @pytest.mark.exhaustive
+def test_the_ingress_lets_uploads_and_waiting_runners_through_and_keeps_an_operators_annotations(render):
+    ingress = render({"ingress": {"annotations": {"own": "kept"}}})["Ingress/assize"]
+    annotations = {name.rpartition("/")[2]: value for name, value in ingress["metadata"]["annotations"].items()}
+
+    assert annotations == {
+        "own": "kept",
+        "proxy-body-size": "0",
+        "proxy-buffering": "off",
+        "proxy-read-timeout": "1800",
+        "proxy-request-buffering": "off",
+    }
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("replicas", [1, 0])
+def test_tasks_run_in_their_own_pod_or_else_in_the_sites(render, replicas):
+    pods = workloads(render({"tasks": {"replicas": replicas}}))
+    [site], [worker] = (pods[f"Deployment/assize-{part}"]["containers"] for part in ("site", "tasks"))
+
+    assert ({"name": "ASSIZE_OWN_WORKER", "value": "0"} in site["env"]) == bool(replicas)
+    assert worker["command"][-1].endswith("exec assize work")
+    assert site["readinessProbe"]["httpGet"]["path"] == "/api/v1/health/ready?for=reading"
+
+
+@pytest.mark.exhaustive
 def test_a_fleet_has_time_to_drain_and_leaves_its_size_to_its_autoscaler(render):
     objects = render({"fleets": FLEETS})
     pod = pod_of(objects["Deployment/assize-fleet-own"])

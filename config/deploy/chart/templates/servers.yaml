@@ -32,6 +32,8 @@ spec:
             {{- include "assize.database" $.Values.secrets.site | nindent 12 }}
             {{- if eq $part "runner-api" }}
             - {name: ASSIZE_FOR_RUNNERS, value: "1"}
+            {{- else if $.Values.tasks.replicas }}
+            - {name: ASSIZE_OWN_WORKER, value: "0"}
             {{- end }}
           ports:
             - {name: http, containerPort: 8000}
@@ -43,7 +45,8 @@ spec:
           readinessProbe:
             httpGet:
               port: http
-              path: /api/v1/health/ready
+              # All pods share the database. If they left while it only confirms no write, nobody could read either.
+              path: /api/v1/health/ready?for=reading
               httpHeaders:
                 - {name: Host, value: {{ $.Values.host | quote }}}
             periodSeconds: 3
