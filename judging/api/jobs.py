@@ -33,7 +33,7 @@ class JobViewSet(ProtocolViewSet):
     @action(detail=False, methods=["post"], serializer_class=serializers.ClaimSerializer)
     def claim(self, request: Request) -> Response:
         """Hand out the oldest job this runner may judge. The server lets the call wait when there is none."""
-        asked = self.validated(request.data)
+        asked = reused(serializers.ClaimSerializer).run_validation(request.data)
         runner = self.caller.runner
         poll = self._poll(asked["wait_seconds"])
         answer = queue.claim(runner.id, lease_seconds=asked["lease_seconds"])
@@ -101,7 +101,7 @@ class JobViewSet(ProtocolViewSet):
         else:
             token = said.pop("token")
             reported = queue.report(held, queue.Report(**said), token=token, runner=runner)
-        return Response(serializers.ReportedSerializer(reported).data)
+        return Response(reused(serializers.ReportedSerializer).to_representation(reported))
 
     @extend_schema(operation_id="renewLeases", responses={200: serializers.BatchAnswerSerializer, 422: None})
     @action(detail=False, methods=["post"], serializer_class=serializers.RenewalsSerializer)

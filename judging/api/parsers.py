@@ -54,6 +54,10 @@ class JsonObject(Mapping[str, Any]):
     def __getitem__(self, name: str) -> Any:
         return json_documents.value(self.written[name])
 
+    def get(self, name: str, default: Any = None) -> Any:
+        # Most members are absent, and Mapping would raise an exception for each.
+        return self[name] if name in self.written else default
+
     def __iter__(self) -> Iterator[str]:
         return iter(self.written)
 

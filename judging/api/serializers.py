@@ -49,7 +49,7 @@ class RequestSerializer(serializers.Serializer):
 
 class AnswerSerializer(serializers.Serializer):
     def to_representation(self, instance: Any) -> dict[str, Any]:
-        """Leave out the members that have no value. None is ever null."""
+        """Leave out the members that have no value: no member is ever null."""
         members = super().to_representation(instance)
         return {name: value for name, value in members.items() if value is not None}
 
@@ -58,7 +58,7 @@ class AnswerSerializer(serializers.Serializer):
 def reused(kind: type[serializers.Serializer]) -> serializers.Serializer:
     """Return one instance for all requests, as DRF uses one for all items of a list. It has no context.
 
-    Each new instance builds its fields again. For a claimed job and a report, that took a quarter of the time.
+    Each new instance builds its fields again. For a claim and its report, that took a third of the time.
     """
     return kind()
 
