@@ -103,6 +103,7 @@ CALLS = [
     ("GET", "runner/packages/{id}"),
     ("POST", "runner/heartbeat"),
     ("POST", "runner/leave"),
+    ("POST", "runner/machine"),
     ("POST", "runner/trials/claim"),
 ]
 AN_ID = "01939d5e-7a3c-7000-8000-000000000000"

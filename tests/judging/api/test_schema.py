@@ -82,7 +82,7 @@ def test_every_call_has_the_id_that_clients_generated_from(schema):
 
 def test_calls_say_whether_they_need_a_token(schema):
     for call, said in operations(schema).items():
-        needs = not call.endswith(("health", "ready", "register", "challenge", "/auth/token"))
+        needs = not call.endswith(("health", "ready", "health/judging", "register", "challenge", "/auth/token"))
         assert said.get("security", []) == ([{"runnerBearer": []}] if needs else []), call
 
 
@@ -237,7 +237,7 @@ def test_the_declared_answers_and_the_documents_agree(schema, api, nobody):
 def test_every_call_of_the_table_is_described(schema):
     described = {re.sub(r"\{\w+\}", "{id}", call.removeprefix("POST /api/v1/").removeprefix("GET /api/v1/")) for call in operations(schema)}
 
-    assert described == {path for _, path in CALLS} | {"health", "health/ready"}
+    assert described == {path for _, path in CALLS} | {"health", "health/ready", "health/judging"}
 
 
 def test_an_empty_body_is_an_object_without_members(api):

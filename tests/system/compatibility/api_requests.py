@@ -10,7 +10,7 @@ from django.test import Client
 from judging import queue
 from judging.models import Maintenance
 from tests import factories
-from tests.support.protocol import AN_ID, CALLS, Api
+from tests.support.protocol import AN_ID, Api
 
 ABSENT = None
 VALUES = [
@@ -53,6 +53,11 @@ MEMBERS = {
     "submissions/{submission}/rejudge": "reason urgent",
     "maintenance": "level reason",
 }
+OF_RUNNERS = [
+    *("register", "auth/challenge", "auth/token", "jobs/claim", "jobs/leases", "jobs/releases"),
+    *(f"jobs/{{id}}/{verb}" for verb in ("lease", "progress", "give-way", "release", "report", "files")),
+    *("files", "files/attach", "files/{id}", "packages", "packages/{id}", "heartbeat", "leave", "trials/claim"),
+]
 OF_PEOPLE = [
     *("identity/me", "runners", "runners/{other}/approve", "runners/{runner}/tags", "maintenance"),
     *("submissions/{submission}/rejudge", "submissions/{submission}/attempts/{job}/cancel"),
@@ -147,7 +152,7 @@ def of_callers(scene):
         "admin": (scene.admin, {}),
         "another site": (scene.admin, {"Origin": "https://elsewhere.example"}),
     }
-    paths = [*(path.format(id=AN_ID) for _, path in CALLS), "health", "health/ready", *OF_PEOPLE]
+    paths = [*(f"runner/{path}".format(id=AN_ID) for path in OF_RUNNERS), "health", "health/ready", *OF_PEOPLE]
     for path in paths:
         names = ("nobody", "runner") if path.startswith(("runner/", "health")) else ("nobody", "account", "admin", "another site")
         asked = [(method, *callers[name]) for name in names for method in METHODS]
