@@ -22,6 +22,7 @@ GROUPS: Mapping[str, Mapping[str, str]] = {
         "createsuperuser": "Make an operator's account with all permissions",
         "operator_otp": "Print an operator's new second factor and recovery codes",
         "changepassword": "Change an account's password",
+        "token": "Make, list or revoke an account's API tokens",
     },
     "Run a contest": {
         "reset_rehearsal": "Withdraw all submissions of a trial run",

@@ -16,9 +16,9 @@ from django.db import transaction
 from django.db.models import Prefetch, Q, QuerySet
 
 from config.shared.database import database_now
-from config.shared.limit import Limit, may, reaches
+from config.shared.limit import Limit, contest_of_token, may, reaches
 from config.shared.prepared import Parameter, prepared
-from config.shared.signing import sign
+from config.shared.signing import sign, signer
 from contests.access import Role, access_to, ended_now, has_ended, is_over
 from contests.errors import EnrolmentClosed
 from contests.models import Activity, ContestSubmission, Operator, Participant, SubmissionKind, options_of
@@ -35,6 +35,7 @@ HELPER = ("contests.view_clarification", "contests.deliver_balloon")
 """The permissions of which one is enough to see a contest as its teams do."""
 NO_ACCOUNT = 0
 """No user has this id."""
+NO_CONTEST = UUID(int=0)
 NOT_FOR_COLLEAGUES = (
     *("add_activity", "delete_activity", "retag_activity", "retag_round", "reserve_room"),
     *("_organization", "_operator", "_webhook", "_webhookmessage"),
@@ -48,7 +49,20 @@ JUDGING_FOR_COLLEAGUES = (
 
 
 def limit_of(user: Any) -> Limit | None:
-    """Return what this account is limited to as an operator; None when it may see all, or is not an operator."""
+    """Return what this account is limited to as an operator; None when it may see all, or is not an operator.
+
+    An API token for one contest narrows the account's own limit.
+    """
+    own = own_limit_of(user)
+    only = contest_of_token(user)
+    if only is None or not user.is_staff:
+        return own
+    is_reached = own is None or Activity.objects.filter(own.on_contest(), id=only).exists()
+    return Limit(contests=frozenset({only if is_reached else NO_CONTEST}))
+
+
+def own_limit_of(user: Any) -> Limit | None:
+    """Return the same, whichever token the request shows."""
     if not user.is_authenticated or user.is_superuser or not user.is_staff:
         return None
     if classes := _classes_of(user):
@@ -254,6 +268,8 @@ def visible_to(user: User, *, everything: bool, only: Limit | None = None) -> Qu
     `everything` is for operators, with their limit as `only`.
     """
     found = Activity.objects.all()
+    if contest := contest_of_token(user):
+        found = found.filter(id=contest)
     if everything and only is None:
         return found
     joined = Q(enrolment_open=True) | Q(public=True) | Q(id__in=Participant.objects.filter(user=user).values("activity"))
@@ -297,7 +313,7 @@ def enrol(user: User, slug: str, *, everything: bool, only: Limit | None = None)
     if hasattr(user, "registration") and activity.participants.filter(name__iexact=name).exclude(user=user).exists():
         raise EnrolmentClosed("Somebody takes part under your name already. Join on the contest's page, where you can choose another.")
     with transaction.atomic():
-        sign(f"user:{user.pk}")
+        sign(signer() or f"user:{user.pk}")
         return Participant.objects.get_or_create(activity=activity, user=user, defaults={"name": name})
 
 

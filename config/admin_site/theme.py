@@ -1,10 +1,12 @@
 """How the operators' site looks, in the terms of django-unfold."""
 
+from contextlib import suppress
 from functools import partial
 from typing import Any
 
 from django.http import HttpRequest
 from django.templatetags.static import static
+from django.urls import NoReverseMatch, reverse
 
 STYLE_SHEETS = (
     "base",
@@ -42,6 +44,14 @@ def icon(request: HttpRequest) -> str:
     return static("judging/assize.svg")
 
 
+def account_links(request: HttpRequest) -> list[dict[str, str]]:
+    """The menu below the account's name. A site without contests has no page for tokens."""
+    links = [{"title": "Change password", "link": reverse("admin:password_change")}]
+    with suppress(NoReverseMatch):
+        links.append({"title": "API tokens", "link": reverse("tokens")})
+    return links
+
+
 # A calm blue, in the steps of Unfold's own palette.
 PRIMARY = {
     "50": "oklch(97% .014 254.604)",
@@ -67,6 +77,7 @@ UNFOLD: dict[str, Any] = {
     "COLORS": {"primary": PRIMARY},
     "STYLES": [fonts, *(partial(style, name) for name in STYLE_SHEETS)],
     "SCRIPTS": [partial(script, name) for name in SCRIPTS],
+    "ACCOUNT": {"navigation": account_links},
     "LOGIN": {"form": "config.admin_site.login.OperatorLogin"},
     "DASHBOARD_CALLBACK": "judging.admin.dashboard.callback",
     "SIDEBAR": {"show_search": True, "show_all_applications": False, "navigation": "config.shared.admin.side_bar.navigation"},

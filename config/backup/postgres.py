@@ -76,12 +76,14 @@ def table_bytes(database: Session) -> int:
 
 
 def dump(database: Session) -> Iterator[bytes]:
-    """Yield SQL that rebuilds what the open transaction sees, except logins. Raises CommandError."""
+    """Yield SQL that rebuilds what the open transaction sees, except logins and API tokens. Raises CommandError."""
     [snapshot], sequences = column(database, "SELECT pg_export_snapshot()"), database.execute(_SEQUENCES).fetchall()
     options = [f"--snapshot={snapshot}", f"--schema={schema_of(database)}", "--encoding=UTF8", *_LOCAL_TO_A_SERVER]
     options += [f"--exclude-table-data={name}" for name, _, _ in sequences]
     # The key of such a row is the cookie that logs a browser in.
     options.append(f"--exclude-table-data={schema_of(database)}.django_session")
+    # A token that is revoked after this moment must not come back with the backup.
+    options.append(f"--exclude-table-data={schema_of(database)}.judging_apitoken")
     with _running(_program("pg_dump", database), options, stdout=subprocess.PIPE) as process:
         yield from (line for line in cast("IO[bytes]", process.stdout) if not _LEFT_OUT.fullmatch(line))
     for name, value, readable in sequences:

@@ -12,8 +12,9 @@ from config.server.wsgi_request import Environ
 from config.shared.accounts.login import unless_published
 from config.shared.registry import UPLOADERS
 from config.wsgi import Request
-from judging.api.authentication import bearer_text, standing
+from judging.api.authentication import api_token_of, bearer_text, shows_api_token, standing
 from judging.channel.tokens import pull_of, push_of
+from judging.errors import Unauthenticated
 from judging.files.multipart import FRAME_BYTES
 from judging.transactions import one_read
 from runners.agent.packages.sizes import max_package_bytes
@@ -56,13 +57,30 @@ def _runner(request: HttpRequest) -> Client | None:
 
 
 def _account(request: HttpRequest) -> Client | None:
-    """Return the account of the session's cookie. Operators upload packages and judge images, everybody else programs."""
+    """Return the account of a token or cookie. Operators upload packages and judge images, everybody else programs."""
+    is_of_api = request.path_info.startswith("/api/v1/") and shows_api_token(request.META)
+    user = _of_token(request) if is_of_api else _of_session(request)
+    if user is None:
+        return None
+    limits = settings.LIMITS
+    most = max(limits.image_bytes, max_package_bytes()) if user.is_staff else limits.submission_bytes
+    return Client(f"user:{user.pk}", most + FRAME_BYTES)
+
+
+def _of_token(request: HttpRequest) -> User | None:
+    """The view tells what is wrong with a token."""
+    try:
+        token = api_token_of(request)
+    except Unauthenticated:
+        return None
+    return None if token.is_read_only else token.user
+
+
+def _of_session(request: HttpRequest) -> User | None:
     if settings.SESSION_COOKIE_NAME not in request.COOKIES:
         return None
     sessions.process_request(request)
     user = get_user(request)
     if not isinstance(user, User) or not unless_published(user, request).is_active:
         return None
-    limits = settings.LIMITS
-    most = max(limits.image_bytes, max_package_bytes()) if user.is_staff else limits.submission_bytes
-    return Client(f"user:{user.pk}", most + FRAME_BYTES)
+    return user

@@ -78,6 +78,17 @@ class Contests:
         """Return the account that this login means, if there is one."""
         return get_user_model()._default_manager.filter(username=login.replace("\x00", "")).first()
 
+    def contest_ids(self) -> dict[str, UUID]:
+        """Return the id of every contest by its slug."""
+        return {}
+
+    def is_slug_of(self, contest: UUID, slug: str) -> bool:
+        return False
+
+    def change_for_program(self, user: Any, row: Any, change: Callable[[], T], *, confirmed: str) -> T:
+        """Make an act on a row as one change of its contests. Raises Unconfirmed."""
+        return change()
+
     def awaits_approval(self, account: Any) -> bool:
         return False
 

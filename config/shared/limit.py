@@ -36,6 +36,11 @@ def may(user: Any, permission: str) -> bool:
     return not settings.OPERATOR_2FA or bool(getattr(user, "is_verified", bool)())
 
 
+def contest_of_token(user: Any) -> UUID | None:
+    """Return the one contest to which the API token of this account's request is limited."""
+    return getattr(user, "contest_of_token", None)
+
+
 def reaches(limit: Limit | None, contest: Any) -> bool:
     """Return True if an operator with this limit, or without any, may work in a contest."""
     return limit is None or limit.covers(contest)

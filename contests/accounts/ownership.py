@@ -12,7 +12,7 @@ from uuid import UUID
 
 from django.contrib.auth.hashers import UNUSABLE_PASSWORD_PREFIX
 from django.contrib.auth.models import User
-from django.db.models import CharField, Exists, OuterRef, QuerySet, Value
+from django.db.models import CharField, Exists, OuterRef, Q, QuerySet, Value
 from django.db.models.functions import Cast, Concat
 
 from config.shared.limit import Limit
@@ -86,7 +86,8 @@ def _used_elsewhere(accounts: Collection[User], organization: UUID) -> set[int]:
     has_printed = Exists(Printout.objects.filter(team=OuterRef("id")))
     # The contest's thread of the ledger names the account if it has joined by itself, or started a window.
     actor = Concat(Value("user:"), Cast(OuterRef("user"), CharField()))
-    has_joined = Exists(LedgerRecord.objects.filter(thread=OuterRef("activity"), actor=actor))
+    by_account = Q(actor=actor) | Q(actor__startswith=Concat(actor, Value(":token:")))
+    has_joined = Exists(LedgerRecord.objects.filter(by_account, thread=OuterRef("activity")))
     return set(teams.filter(has_sent | has_asked | has_printed | has_joined).values_list("user", flat=True))
 
 

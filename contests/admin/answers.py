@@ -11,17 +11,19 @@ from django.http import HttpRequest
 from unfold.dataclasses import SearchResult
 
 from config.shared.contests import Contests, MenuGroup
+from config.shared.errors import Unconfirmed
 from config.shared.limit import Limit
 from contests.accounts import logins
 from contests.accounts.login_addresses import note_login
 from contests.accounts.registration import awaiting_approval
 from contests.admin import menu, search
 from contests.admin.shared import one_path, row_contest
-from contests.changes.path import find_effects
+from contests.changes.effects import sentences_of
+from contests.changes.path import EffectsUnconfirmed, find_effects, make_change
 from contests.models import Activity, Round
 from contests.models.options import is_class
 from contests.site.wording import worded
-from contests.visibility import limit_of, permissions_as_colleague
+from contests.visibility import JURY, limit_of, permissions_as_colleague
 from judging.models import Submission
 
 T = TypeVar("T")
@@ -86,6 +88,23 @@ class WithContests(Contests):
 
     def account_named(self, login: str) -> Any:
         return logins.account_named(login)
+
+    def contest_ids(self) -> dict[str, UUID]:
+        return dict(Activity.objects.values_list("slug", "id"))
+
+    def is_slug_of(self, contest: UUID, slug: str) -> bool:
+        return Activity.objects.filter(id=contest, slug=slug).exists()
+
+    def change_for_program(self, user: Any, row: Any, change: Callable[[], T], *, confirmed: str) -> T:
+        try:
+            return make_change(self.changed_by(row), change, confirmed=confirmed)
+        except EffectsUnconfirmed as question:
+            limit = limit_of(user)
+            with_points = user.has_perm(JURY)
+            sentences: list[str] = []
+            for effects in question.effects:
+                sentences += sentences_of(effects, limit=limit, with_points=with_points)
+            raise Unconfirmed(sentences, mark=question.mark) from None
 
     def awaits_approval(self, account: Any) -> bool:
         return awaiting_approval().filter(pk=account.pk).exists()

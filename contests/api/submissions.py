@@ -26,7 +26,7 @@ from contests.submissions import submit
 from contests.submissions.simplified import SIMPLIFIED
 from contests.submissions.sources import store_sources
 from contests.visibility import PAGE, activity_of, is_open, one_of, page_before, queued_job, submissions_in
-from judging.api.base import PeopleViewSet, account
+from judging.api.base import PeopleViewSet, account, actor
 from judging.errors import MalformedRequest, NotFound
 from judging.health.place_in_queue import waiting
 from judging.notify import Poll
@@ -58,7 +58,7 @@ class NewSubmissionViewSet(PeopleViewSet):
         program = self.validated({"parts": form_of(request)})
         submit.admit_language(participant, assignment, props=program["props"], key=key)
         stored = store_sources(program["sources"], team=participant.id)
-        receipt = submit.submit(participant, assignment, files=stored, props=program["props"], key=key, at=arrived)
+        receipt = submit.submit(participant, assignment, files=stored, props=program["props"], key=key, at=arrived, by=actor(request))
         own = OwnSubmissions.of(participant)
         [sent] = _for_team(own, [own.one(receipt.submission)])
         return Response(

@@ -10,7 +10,7 @@ from uuid import UUID
 from django.db.models import F, Max, Q
 
 from config.shared.database import database_now
-from config.shared.signing import signed
+from config.shared.signing import signed, signer
 from contests.access import withheld_parts
 from contests.changes.path import make_change
 from contests.errors import ExtraTimeRuns, WindowClosed
@@ -111,7 +111,7 @@ def start_window(team: Participant, *, position: int) -> None:
 
     It changes nothing for other teams, and thousands may start at once, so it locks only the team.
     """
-    with signed(f"user:{team.user_id}"), one_transaction():
+    with signed(signer() or f"user:{team.user_id}"), one_transaction():
         _lock_teams([team.id])
         times, now = Activity.objects.get(id=team.activity_id).timetable(team.id), database_now()
         part = next((part for part in times.parts if part.position == position), None)

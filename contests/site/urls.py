@@ -4,7 +4,7 @@ from django.urls import include, path
 
 from config.shared.pages import theme
 from contests.site import contest, contests, drafts, problem, scoreboard, submission
-from contests.site.accounts import joining, openid, passwords, registration
+from contests.site.accounts import joining, openid, passwords, registration, tokens
 from contests.site.live import subscription
 from contests.site.live.fingerprints import fingerprinted
 from contests.site.login import Login, Logout
@@ -43,6 +43,7 @@ urlpatterns = [
     path("login/openid", openid.start, name="openid"),
     path("login/openid/done", openid.finish, name="openid_done"),
     path("account/password", passwords.Change.as_view(), name="change_password"),
+    path("account/tokens", tokens.Tokens.as_view(), name="tokens"),
     path("account/reset", passwords.Forgotten.as_view(), name="forgotten_password"),
     path("account/reset/<uidb64>/<token>", passwords.Reset.as_view(), name="new_password"),
     path("team/submission/<int:number>", submission.by_number, name="submission_by_number"),

@@ -108,10 +108,12 @@ def submit(
     props: str,
     key: str | None,
     at: datetime | None = None,
+    by: str = "",
 ) -> Receipt:
     """Send one submission of a participant in. `props` is compact JSON or empty; `key` an idempotency key.
 
-    `at` is its `arrival`, None: now. Raises what `admit` and the queue's submit raise.
+    `at` is its `arrival`, None: now. `by` is the actor, if not the team's account.
+    Raises what `admit` and the queue's submit raise.
     """
     at = at or database_now()
     terms = _terms(participant, assignment, at)
@@ -133,7 +135,8 @@ def submit(
         arrived_at=at,
         late=terms.phase is Phase.OVER,
     )
-    return queue.submit(new, actor=f"user:{participant.user_id}", admit=lambda: _hold_place(participant))
+    actor = by or f"user:{participant.user_id}"
+    return queue.submit(new, actor=actor, admit=lambda: _hold_place(participant))
 
 
 def _hold_place(participant: Participant) -> None:

@@ -9,9 +9,11 @@ from django.contrib.auth import get_user_model
 from django.db.models import OuterRef, Subquery
 
 from judging.ledger.covered import FLEET_MEMBER
-from judging.models import LedgerRecord
+from judging.models import ApiToken, LedgerRecord
 from judging.rules.states import RecordType
 from runners.models import Runner
+
+TOKEN = ":token:"
 
 
 @dataclass(frozen=True, slots=True)
@@ -23,13 +25,24 @@ class Actor:
 
 
 def actors(words: Iterable[str]) -> dict[str, Actor]:
-    """The actors by how the ledger calls them; at most three queries for any number."""
-    known = [(word, *word.partition(":")[::2]) for word in set(words)]
+    """The actors by how the ledger calls them; at most four queries for any number."""
+    words = set(words)
+    # A token's name is that of its account, and its own id.
+    known = [(word, *word.partition(TOKEN)[0].partition(":")[::2]) for word in words]
     ids = {UUID(id_) for _, kind, id_ in known if kind == "runner" and is_uuid(id_)}
     runners = {id_: Actor(runner.name, runner) for id_, runner in Runner.objects.in_bulk(ids).items()}
     runners |= _former_members(ids - runners.keys())
     users = get_user_model()._default_manager.in_bulk([id_ for _, kind, id_ in known if kind == "user" and id_.isdecimal()])
-    return {word: _actor(word, kind, id_, runners, users) for word, kind, id_ in known}
+    found = {word: _actor(word, kind, id_, runners, users) for word, kind, id_ in known}
+    return found | _with_tokens(found)
+
+
+def _with_tokens(found: dict[str, Actor]) -> dict[str, Actor]:
+    """Return the actors that are tokens, with their names. After a restore, only their ids are known."""
+    texts = {word: word.partition(TOKEN)[2] for word in found}
+    ids = {word: UUID(text) for word, text in texts.items() if is_uuid(text)}
+    tokens = ApiToken.objects.in_bulk(ids.values())
+    return {word: Actor(f"{found[word].name} (token {tokens.get(id_, id_.hex[-12:])})") for word, id_ in ids.items()}
 
 
 def _former_members(ids: set[UUID]) -> dict[UUID, Actor]:

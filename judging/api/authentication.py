@@ -1,4 +1,4 @@
-"""Authenticate runners by their token, and people by their session. Neither opens the other's calls."""
+"""Authenticate runners by their token, and people by their session or an API token. Neither opens the other's calls."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass
@@ -7,13 +7,18 @@ from urllib.parse import urlsplit
 
 from django.conf import settings
 from django.contrib.auth.models import User
+from django.core.cache import cache
 from django.http import HttpRequest
 from rest_framework.authentication import BaseAuthentication
 from rest_framework.permissions import SAFE_METHODS
 from rest_framework.request import Request
 
+from config.shared.accounts.login import unless_published
+from config.shared.contests import contests
 from config.shared.database import prepared_cursor
-from judging.errors import CrossSite
+from judging.api import tokens
+from judging.errors import CrossSite, Unauthenticated
+from judging.models import ApiToken
 from runners import keys
 from runners.authentication import Bearer, seen
 from runners.models import Runner, RunnerState
@@ -24,6 +29,7 @@ FROM judge_authenticate(%s)
 """
 _RUNNER = ("id", "problem_types", "external", "tags", "state", "generation", "languages", "features", "withdrawn")
 """The columns that are read of the runner, in the order of the model's fields, as from_db needs them."""
+ADDRESS_NOTED_SECONDS = 600
 
 
 @dataclass(frozen=True, slots=True)
@@ -68,6 +74,50 @@ class RunnerBearer(BaseAuthentication):
 
     def authenticate_header(self, request: Request) -> str:
         return "Bearer"
+
+
+class TokenLogin(BaseAuthentication):
+    """The account of an API token. Only this API takes one, so it opens no page."""
+
+    def authenticate(self, request: Request) -> tuple[User, ApiToken] | None:
+        """Return None without a token. A bad one is refused even beside a good cookie."""
+        token = api_token_of(request._request)
+        if token is None:
+            return None
+        account = token.user
+        # `may` and `limit_of` read these two.
+        account.is_verified = lambda: token.has_second_factor
+        account.contest_of_token = token.contest
+        tokens.note_use(token, token.now)
+        _note_address(request._request, token)
+        return account, token
+
+    def authenticate_header(self, request: Request) -> str:
+        """Return what makes a refusal a 401. DRF asks only the first class."""
+        return "Bearer" if shows_api_token(request.META) else "Session"
+
+
+def shows_api_token(meta: Mapping[str, Any]) -> bool:
+    return bearer_text(meta).startswith(tokens.PREFIX)
+
+
+def api_token_of(request: HttpRequest) -> Any:
+    """Return the request's valid API token; None if it shows none. Raises Unauthenticated."""
+    if not shows_api_token(request.META):
+        return None
+    token = tokens.find_token(bearer_text(request.META))
+    if token is None or not unless_published(token.user, request).is_authenticated:
+        raise Unauthenticated("This token is not known here.")
+    if ended := tokens.why_ended(token, token.now):
+        raise Unauthenticated(f"This token no longer works: {ended}.")
+    return token
+
+
+def _note_address(request: HttpRequest, token: ApiToken) -> None:
+    """A token never logs in, but an exam's jury must still see from where a team works."""
+    key = f"noted:{token.id}:{request.META.get('REMOTE_ADDR')}"
+    if cache.add(key, True, ADDRESS_NOTED_SECONDS):
+        contests().note_login(request, token.user)
 
 
 class SessionLogin(BaseAuthentication):

@@ -1,21 +1,26 @@
 """The base classes of all viewsets: one for the calls of runners, and one for those of people."""
 
+from contextlib import ExitStack
+from http import HTTPStatus
 from typing import Any
 from uuid import UUID
 
 from django.contrib.auth.models import User
 from django.db.models import TextChoices
-from rest_framework.permissions import IsAuthenticated
+from rest_framework.permissions import SAFE_METHODS, IsAuthenticated
 from rest_framework.request import Request
 from rest_framework.response import Response
 from rest_framework.routers import SimpleRouter
 from rest_framework.viewsets import GenericViewSet
 
-from judging.api.authentication import RunnerBearer, SessionLogin, standing
+from config.shared.contests import contests
+from config.shared.signing import signed
+from judging.api.authentication import RunnerBearer, SessionLogin, TokenLogin, standing
 from judging.api.parsers import IgnoreAccept, IgnoreContentType, PeoplesParser, Renderer, RunnersParser
 from judging.api.permissions import IsApprovedRunner
-from judging.errors import NotFound, ServerMaintenance, Unauthenticated
-from judging.models import Installation, Maintenance
+from judging.api.throttling import TokenThrottle
+from judging.errors import NotFound, Refusal, ServerMaintenance, Unauthenticated
+from judging.models import ApiToken, Installation, Maintenance
 from judging.text import identifier
 from runners.authentication import Bearer
 
@@ -80,16 +85,42 @@ class ProtocolViewSet(ApiViewSet):
 
 
 class PeopleViewSet(ApiViewSet):
-    authentication_classes = [SessionLogin]
+    authentication_classes = [TokenLogin, SessionLogin]
     permission_classes = [IsAuthenticated]
+    throttle_classes = [TokenThrottle]
     shut_at = frozenset({Maintenance.DRAINING, Maintenance.CLOSED})
     required_permission = ""
     """For `IsOperator`. An action can name its own."""
+
+    def dispatch(self, request: Any, *args: Any, **kwargs: Any) -> Any:
+        with ExitStack() as self.until_answered:
+            return super().dispatch(request, *args, **kwargs)
+
+    def initial(self, request: Request, *args: Any, **kwargs: Any) -> None:
+        """Keep a token to its terms, and name who acts for the ledger's triggers."""
+        super().initial(request, *args, **kwargs)
+        token = request.auth
+        if isinstance(token, ApiToken):
+            _require_terms(token, request, slug=kwargs.get("slug"))
+        if token or self.required_permission:
+            self.until_answered.enter_context(signed(actor(request)))
 
     @property
     def default_response_headers(self) -> dict[str, str]:
         """Even a refusal is about one person, so no cache may keep it."""
         return super().default_response_headers | {"Cache-Control": "no-store"}
+
+
+class TokenReadOnly(Refusal, code="token.readOnly", status=HTTPStatus.FORBIDDEN):
+    """This token is read-only."""
+
+
+def _require_terms(token: ApiToken, request: Request, *, slug: str | None) -> None:
+    """Raises TokenReadOnly, NotFound. Addresses without a contest keep to `limit_of`."""
+    if token.is_read_only and request.method not in SAFE_METHODS:
+        raise TokenReadOnly
+    if token.contest and slug is not None and not contests().is_slug_of(token.contest, slug):
+        raise NotFound
 
 
 def path_id(text: str) -> UUID:
@@ -108,5 +139,7 @@ def account(request: Request) -> User:
 
 
 def actor(request: Request) -> str:
-    """Return the account as the ledger names it."""
+    """Return the account, or its token, as the ledger names it."""
+    if isinstance(request.auth, ApiToken):
+        return request.auth.actor
     return f"user:{account(request).pk}"

@@ -21,6 +21,8 @@ class ProblemSerializer(serializers.Serializer):
     detail = serializers.CharField()
     code = serializers.CharField()
     errors = serializers.DictField(child=serializers.ListField(child=serializers.CharField()), required=False)  # type: ignore[assignment]
+    consequences = serializers.ListField(child=serializers.CharField(), required=False)
+    confirm = serializers.CharField(required=False, help_text="Repeat the call with this, to accept the `consequences`.")
 
 
 class Schema(AutoSchema):
@@ -61,6 +63,14 @@ class RunnerBearerScheme(OpenApiAuthenticationExtension):
 
     def get_security_definition(self, auto_schema: Any) -> dict[str, str]:
         return {"type": "http", "scheme": "bearer", "description": "From POST /api/v1/runner/auth/token."}
+
+
+class TokenLoginScheme(OpenApiAuthenticationExtension):
+    target_class = "judging.api.authentication.TokenLogin"
+    name = "token"
+
+    def get_security_definition(self, auto_schema: Any) -> dict[str, str]:
+        return {"type": "http", "scheme": "bearer", "description": "From /account/tokens, or `assize token add`."}
 
 
 class SessionLoginScheme(OpenApiAuthenticationExtension):

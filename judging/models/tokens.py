@@ -1,0 +1,73 @@
+"""The tokens with which programs act for an account."""
+
+import hashlib
+from typing import Any
+
+from django.conf import settings
+from django.db import models
+from django.db.models.signals import post_delete, post_save
+from django.dispatch import receiver
+
+from config.shared.database import Clock
+from runners.keys import new_id
+
+NAME_LENGTH = 60
+
+
+class ApiToken(models.Model):
+    """One token. Its row stays after it has ended, so that the ledger's readers find its name."""
+
+    id = models.UUIDField(primary_key=True, default=new_id, editable=False)
+    user = models.ForeignKey(settings.AUTH_USER_MODEL, models.CASCADE, related_name="api_tokens")
+    name = models.CharField(max_length=NAME_LENGTH)
+    digest = models.BinaryField(unique=True, help_text="SHA-256 of the secret.")
+    password_mark = models.CharField(
+        max_length=64,
+        help_text="Of the account's password when it was made. Another password ends it.",
+    )
+    has_second_factor = models.BooleanField(help_text="Whether its maker showed one.")
+    is_read_only = models.BooleanField()
+    contest = models.UUIDField(
+        null=True,
+        help_text="The only contest that it opens. It opens nothing once that is deleted.",
+    )
+    created_at = models.DateTimeField()
+    expires_at = models.DateTimeField()
+    last_used_at = models.DateTimeField(null=True, help_text="Exact to a minute.")
+    revoked_at = models.DateTimeField(null=True)
+
+    class Meta:
+        default_permissions = ()
+        ordering = ("-id",)
+
+    def __str__(self) -> str:
+        return self.name
+
+    @property
+    def actor(self) -> str:
+        """Return the ledger's name for it."""
+        return f"user:{self.user_id}:token:{self.id}"
+
+
+def password_mark_of(account: Any) -> str:
+    """Return a text that differs whenever the password is set, even to an earlier one."""
+    return hashlib.sha256(account.password.encode()).hexdigest()
+
+
+def revoke_tokens(**condition: Any) -> int:
+    """End the tokens that meet the condition, and return how many were not revoked yet."""
+    return ApiToken.objects.filter(revoked_at=None, **condition).update(revoked_at=Clock())
+
+
+@receiver(post_save, sender=settings.AUTH_USER_MODEL)
+def _revoke_when_switched_off(instance: Any, created: bool, **_: Any) -> None:  # noqa: FBT001
+    """Switching the account on again must not bring its tokens back."""
+    if not created and not instance.is_active:
+        revoke_tokens(user=instance.pk)
+
+
+@receiver([post_save, post_delete], sender="otp_totp.TOTPDevice")
+def _revoke_with_second_factor(instance: Any, created: bool = True, **_: Any) -> None:  # noqa: FBT001, FBT002
+    """A second factor is added, replaced or removed when the earlier login is not trusted."""
+    if created:
+        revoke_tokens(user=instance.user_id)
