@@ -1,23 +1,34 @@
-"""List contests, and join one."""
+"""List contests, make one, and join one."""
 
 from http import HTTPStatus
+from typing import Any
 from uuid import UUID
 
+from django.conf import settings
 from drf_spectacular.utils import extend_schema
 from rest_framework.decorators import action
 from rest_framework.request import Request
 from rest_framework.response import Response
 
+from config.shared.limit import is_for_single_contests
+from config.shared.signing import signed
 from contests import visibility
 from contests.accounts.login_addresses import note_login
 from contests.api.base import is_operator, only_of
+from contests.api.new_contest import NewActivitySerializer
 from contests.api.responses import ActivityList, ActivityWithRounds, EnrolmentDocument
 from contests.pools import routing
+from contests.schedule import prepare
 from contests.schedule.parts import start_window
 from contests.submissions.submit import participant_of
-from judging.api.base import PeopleViewSet, account
+from judging.api.base import PeopleViewSet, account, actor
 from judging.api.documents import TagsSerializer
 from judging.api.permissions import IsOperatorOfSite
+from judging.api.strict import require_confirmed
+from judging.errors import NotAllowed
+from judging.health.stranding import stranded_by
+from runners.pool_names import new_pool_warnings
+from runners.registration import clean_tags
 
 VIEW = "contests.view_activity"
 
@@ -34,12 +45,24 @@ class ActivityViewSet(PeopleViewSet):
         found = visibility.visible_to(account(request), everything=is_operator(request, VIEW), only=only_of(request))
         return Response(ActivityList({"activities": found}, context=_enrolled(request)).data)
 
+    @extend_schema(request=NewActivitySerializer, responses={201: ActivityWithRounds})
+    def create(self, request: Request) -> Response:
+        """Make a contest. It needs an operator who is not limited to single contests."""
+        only = only_of(request)
+        if not is_operator(request, "contests.add_activity") or is_for_single_contests(only):
+            raise NotAllowed
+        said = self.validated(request.data, NewActivitySerializer)
+        with signed(actor(request)):
+            made = prepare.create(organization=only.organization if only else None, **said)
+        self.note(made, "Made.")
+        seen = visibility.look_into(account(request), made.slug, everything=True, only=only)
+        return Response(_document(request, seen), status=HTTPStatus.CREATED)
+
     @extend_schema(responses=ActivityWithRounds)
     def retrieve(self, request: Request, slug: str) -> Response:
         """One with its rounds; with the problems of the rounds that have begun, for those who take part."""
         seen = visibility.look_into(account(request), slug, everything=is_operator(request, VIEW), only=only_of(request))
-        own = {"shown": seen.shown, "timetable": seen.timetable, "team": seen.team}
-        return Response(ActivityWithRounds(seen.activity, context=_enrolled(request) | own).data)
+        return Response(_document(request, seen))
 
     @extend_schema(request=None, responses=ActivityWithRounds)
     @action(detail=True, methods=["post"], url_path="rounds/<int:number>/start")
@@ -68,10 +91,25 @@ class ActivityViewSet(PeopleViewSet):
         required_permission="contests.retag_activity",
     )
     def tags(self, request: Request, slug: str) -> Response:
-        """Say which pools judge it, where a round has none of its own; work that waits already is redirected."""
-        tags = self.validated(request.data)["tags"]
+        """Say which pools judge it, where a round has none of its own; work that waits already is redirected.
+
+        It asks first only with `confirm`.
+        """
+        said = self.validated(request.data)
         activity = visibility.activity_of(slug)
-        return Response({"tags": routing.retag_activity(activity.id, pools=tags)})
+
+        def change() -> object:
+            return routing.retag_activity(activity.id, pools=said["tags"])
+
+        if "confirm" in said:
+            tags = clean_tags(said["tags"], limits=settings.LIMITS)
+            require_confirmed([*new_pool_warnings(tags), *stranded_by(change)], said["confirm"])
+        return Response({"tags": change()})
+
+
+def _document(request: Request, seen: visibility.Seen) -> Any:
+    own = {"shown": seen.shown, "timetable": seen.timetable, "team": seen.team}
+    return ActivityWithRounds(seen.activity, context=_enrolled(request) | own).data
 
 
 def _enrol(request: Request, slug: str) -> Response:

@@ -1,5 +1,6 @@
 """Read a new submission: a program with a name, and the document about it."""
 
+import json
 import re
 from typing import Any
 
@@ -12,7 +13,9 @@ from rest_framework import serializers
 from rest_framework.request import Request
 
 from contests.api.multipart import Part, Unreadable, boundary_of, parts
-from contests.errors import FileName
+from contests.errors import FileName, LanguageRefused
+from contests.problems.languages import TYPES
+from contests.problems.offered import ANSWERS
 from contests.submissions.sources import MAX_FILES, Source, main_first
 from judging import json_documents
 from judging.errors import (
@@ -24,6 +27,7 @@ from judging.errors import (
     RequestMalformed,
 )
 from judging.files.uploads import NAME_LENGTH
+from runners.agent.judging.language_table import find_language, languages
 
 FRAMING_BYTES = 64 * 1024
 # Separators of any system, and what PostgreSQL, a terminal or a shell would trip over.
@@ -49,6 +53,7 @@ class Files(Parts):
 class ProgramSerializer(serializers.Serializer):
     """A program: files, or pasted code with its name."""
 
+    language = Parts(required=False, help_text="Such as `python3` or `cpp`. A language in `props` goes first.")
     props = Parts(required=False, help_text="A JSON object, for the problem's type to read.")
     file = Files(required=False, help_text="Up to ten times. `fileName` and `sha256` are about the first.")
     code = Parts(required=False, help_text="Pasted source, instead of a file.")
@@ -58,12 +63,26 @@ class ProgramSerializer(serializers.Serializer):
     def validate(self, attrs: dict[str, list[Part]]) -> dict[str, Any]:
         """Return `sources`, the main one first, and `props` as compact JSON."""
         first, *others = _sources(attrs["file"] + attrs["code"])
-        # The server reads nothing in the document about the program.
         props = json_documents.compact(_field(attrs["props"], "props") or None, most_bytes=settings.LIMITS.opaque_bytes)
+        language = text_of(attrs["language"], "language").strip()
+        if language and not json_documents.read_object(props).get("language"):
+            props = _with_language(props, language, problem_type=self.context["problem_type"])
         name = _name(first, text_of(attrs["fileName"], "fileName"))
         sources = [Source(name, first.content, _sha256(text_of(attrs["sha256"], "sha256")))]
         sources += [Source(_name(part), part.content) for part in others]
         return {"sources": checked_sources(sources), "props": props}
+
+
+def _with_language(props: str, language: str, *, problem_type: str) -> str:
+    """Return the props with this language. Raises LanguageRefused for one that no runner would know."""
+    if problem_type in TYPES and language != ANSWERS.id and find_language(language) is None:
+        known = f"One of: {', '.join(one.id for one in languages())}."
+        raise LanguageRefused(f"The language {language[:100]!r} is not known here.", errors={"language": [known]})
+    # As texts, so that the other members stay as they were sent.
+    members = {"type": json.dumps(problem_type), **(json_documents.members(props or "{}") or {})}
+    members["language"] = json.dumps(language)
+    written = ",".join(f"{json.dumps(name)}:{text}" for name, text in members.items())
+    return json_documents.compact(f"{{{written}}}", most_bytes=settings.LIMITS.opaque_bytes)
 
 
 def checked_sources(sources: list[Source]) -> list[Source]:

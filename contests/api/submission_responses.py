@@ -1,6 +1,9 @@
 """The documents of what was sent in and of the attempts at judging it."""
 
-from drf_spectacular.utils import extend_schema_serializer
+from typing import Any
+from uuid import UUID
+
+from drf_spectacular.utils import extend_schema_field, extend_schema_serializer
 from rest_framework import serializers
 
 from contests.models import ContestSubmission
@@ -11,6 +14,26 @@ from judging.api.documents import AttemptDocument, Document, Judged
 from judging.api.fields import Instant
 from judging.health.why_waiting import WAITS_FOR
 from judging.rules.states import JobState
+
+
+class SubtaskDocument(Document):
+    """A group of tests. Where points decide, its score is in the points that count."""
+
+    number = serializers.IntegerField(source="no")
+    verdict = serializers.CharField(source="status", help_text="Empty if the jury gave its points.")
+    score = serializers.FloatField()
+    maxScore = serializers.FloatField(source="max_score")
+
+
+class TestDocument(Document):
+    """One test that ran."""
+
+    number = serializers.IntegerField(source="no")
+    verdict = serializers.CharField(source="status")
+    sample = serializers.BooleanField(source="is_sample")
+    subtask = serializers.IntegerField()
+    timeMs = serializers.IntegerField(source="time_ms")
+    memoryMb = serializers.FloatField(source="megabytes")
 
 
 class SubmissionDocument(Judged):
@@ -34,7 +57,29 @@ class SubmissionDocument(Judged):
     queuePlace = serializers.SerializerMethodField()
     expectedSeconds = serializers.SerializerMethodField()
     waitsFor = serializers.SerializerMethodField()
+    teamId = serializers.SerializerMethodField()
+    compilerMessage = serializers.SerializerMethodField()
+    subtasks = serializers.SerializerMethodField()
+    tests = serializers.SerializerMethodField()
     attempts = AttemptDocument(many=True)
+
+    def get_teamId(self, sent: ContestSubmission) -> UUID | None:
+        """For operators: whose it is."""
+        return sent.team_id if self.context.get("evidence") else None
+
+    def get_compilerMessage(self, sent: ContestSubmission) -> str | None:
+        """Present if the compiler said anything. Lists do not tell."""
+        return getattr(self.context.get("feedback"), "compiler", "") or None
+
+    @extend_schema_field(SubtaskDocument(many=True))
+    def get_subtasks(self, sent: ContestSubmission) -> Any:
+        """Present if the level of feedback shows them. Lists do not tell."""
+        return SubtaskDocument(getattr(self.context.get("feedback"), "subtasks", ()), many=True).data or None
+
+    @extend_schema_field(TestDocument(many=True))
+    def get_tests(self, sent: ContestSubmission) -> Any:
+        """Those that the level of feedback shows. Lists do not tell."""
+        return TestDocument(getattr(self.context.get("feedback"), "tests", ()), many=True).data or None
 
     def get_withheld(self, sent: ContestSubmission) -> bool | None:
         """Present while an exam hides the result."""

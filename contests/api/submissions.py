@@ -1,5 +1,7 @@
 """Sending in, and looking at what became of it."""
 
+from collections.abc import Mapping
+from datetime import datetime
 from http import HTTPStatus
 from typing import Any
 from uuid import UUID
@@ -9,63 +11,107 @@ from drf_spectacular.utils import OpenApiParameter, extend_schema
 from rest_framework.request import Request
 from rest_framework.response import Response
 
-from contests.access import Phase, Role, clock_start, feedback_for
-from contests.api.base import asked_wait, is_operator, only_of
+from contests.access import EVERYTHING, Phase, Role, clock_start, feedback_for
+from contests.accounts.ownership import owned
+from contests.api.base import ContestViewSet, asked_wait, is_operator, only_of
 from contests.api.new_submission import ProgramSerializer, form_of
 from contests.api.submission_responses import SubmissionDocument, SubmissionList
 from contests.errors import NotEnrolled
-from contests.models import Activity, ContestSubmission, SubmissionKind, options_of
+from contests.models import Activity, ContestSubmission, Participant, SubmissionKind, options_of
 from contests.operator_sight import OperatorSight
 from contests.scoreboard.outside_time import outside_time
 from contests.scoreboard.stored import rules_of
 from contests.scoreboard.worth import problems_of
-from contests.secrecy import OwnSubmissions, keep_only_states
+from contests.secrecy import OwnSubmissions, Secrecy, keep_only_states
 from contests.standings.compute import POINTS
 from contests.standings.late import Lateness
+from contests.standings.points import Problem
 from contests.submissions import submit
+from contests.submissions.feedback import feedback_on
 from contests.submissions.simplified import SIMPLIFIED
 from contests.submissions.sources import store_sources
-from contests.visibility import PAGE, activity_of, is_open, one_of, page_before, queued_job, submissions_in
+from contests.visibility import PAGE, activity_of, is_open, one_of, own_limit_of, page_before, queued_job, submissions_in
 from judging.api.base import PeopleViewSet, account, actor
-from judging.errors import MalformedRequest, NotFound
+from judging.errors import MalformedRequest, NotAllowed, NotFound
 from judging.health.place_in_queue import waiting
+from judging.models import present_version
 from judging.notify import Poll
+from judging.queue import Receipt
 from judging.text import storable
 
 VIEW = "judging.view_submission"
+READ_REPORT = ("judging.view_attachment", "judging.view_submissionfile")
+"""The tests are in an attachment, and a compiler quotes the program."""
 KEY_LENGTH = 200
 KEY = OpenApiParameter("Idempotency-Key", str, OpenApiParameter.HEADER, description="The same one sends in only once.")
 WAIT = OpenApiParameter("waitSeconds", float, description="Answer when it is judged, or after this long at most.")
 BEFORE = OpenApiParameter("before", UUID, description="The last submission of the page before.")
 
 
+SENDING = extend_schema(
+    request={"multipart/form-data": ProgramSerializer},
+    responses={200: SubmissionDocument, 201: SubmissionDocument, 422: None, 429: None},
+    parameters=[KEY],
+)
+
+
 class NewSubmissionViewSet(PeopleViewSet):
     serializer_class = ProgramSerializer
 
-    @extend_schema(
-        request={"multipart/form-data": ProgramSerializer},
-        responses={200: SubmissionDocument, 201: SubmissionDocument, 422: None, 429: None},
-        parameters=[KEY],
-    )
+    @SENDING
     def create(self, request: Request, slug: str, problem: str) -> Response:
         """Send a program in. A repeat of the key answers what the first one made, with 200. After the end it is kept as late."""
         arrived = submit.arrival(request.META)
         participant = submit.participant_of(account(request).pk, slug)
-        assignment = submit.assignment_of(participant.activity, problem, at=arrived, team=participant.id)
-        key = _key(request)
-        # Before the body is read: what is refused stores nothing.
-        submit.admit(participant, assignment, key=key, at=arrived)
-        program = self.validated({"parts": form_of(request)})
-        submit.admit_language(participant, assignment, props=program["props"], key=key)
-        stored = store_sources(program["sources"], team=participant.id)
-        receipt = submit.submit(participant, assignment, files=stored, props=program["props"], key=key, at=arrived, by=actor(request))
+        receipt = _send(request, participant, problem, arrived=arrived)
         own = OwnSubmissions.of(participant)
         [sent] = _for_team(own, [own.one(receipt.submission)])
-        return Response(
-            _told(sent, evidence=False),
-            status=HTTPStatus.OK if receipt.existing else HTTPStatus.CREATED,
-            headers={"Location": reverse("submission-detail", kwargs={"slug": slug, "submission": receipt.submission})},
-        )
+        return _answer(receipt, _told(sent, evidence=False), slug=slug)
+
+
+class TeamsSubmissionViewSet(ContestViewSet):
+    serializer_class = ProgramSerializer
+    # Who has it can log in as the team anyway.
+    required_permission = "contests.reset_team_password"
+
+    @SENDING
+    def create(self, request: Request, slug: str, team: UUID, problem: str) -> Response:
+        """Send a program in for a team, under the rules and limits of the team's own submissions."""
+        arrived = submit.arrival(request.META)
+        if not is_operator(request, VIEW):
+            raise NotAllowed
+        teams = self.contest.participants.select_related("user", "disqualification")
+        participant = teams.filter(id=team).first()
+        if participant is None:
+            raise NotFound
+        # Any operator can add any login to a contest. That must not let her act in its name.
+        limit = own_limit_of(account(request))
+        if limit and not owned([participant.user], limit):
+            raise NotAllowed("This team's account is not yours to manage.")
+        receipt = _send(request, participant, problem, arrived=arrived)
+        [sent] = _for_operator(request, [one_of(submissions_in(self.contest), receipt.submission)])
+        return _answer(receipt, _told(sent, evidence=True), slug=slug)
+
+
+def _send(request: Request, team: Participant, problem: str, *, arrived: datetime) -> Receipt:
+    assignment = submit.assignment_of(team.activity, problem, at=arrived, team=team.id)
+    key = _key(request)
+    # Before the body is read: what is refused stores nothing.
+    submit.admit(team, assignment, key=key, at=arrived)
+    form = ProgramSerializer(data={"parts": form_of(request)}, context={"problem_type": assignment.lane.problem_type})
+    form.is_valid(raise_exception=True)
+    props = form.validated_data["props"]
+    submit.admit_language(team, assignment, props=props, key=key)
+    stored = store_sources(form.validated_data["sources"], team=team.id)
+    return submit.submit(team, assignment, files=stored, props=props, key=key, at=arrived, by=actor(request))
+
+
+def _answer(receipt: Receipt, document: Any, *, slug: str) -> Response:
+    return Response(
+        document,
+        status=HTTPStatus.OK if receipt.existing else HTTPStatus.CREATED,
+        headers={"Location": reverse("submission-detail", kwargs={"slug": slug, "submission": receipt.submission})},
+    )
 
 
 class SubmissionViewSet(PeopleViewSet):
@@ -94,14 +140,18 @@ class SubmissionViewSet(PeopleViewSet):
         evidence = _operates(request, slug)
         wait = asked_wait(request)
         if evidence:
-            [found] = _for_operator(request, [one_of(submissions_in(activity_of(slug)), submission)])
+            activity = activity_of(slug)
+            [found] = _for_operator(request, [one_of(submissions_in(activity), submission)])
+            may_read = all(is_operator(request, permission) for permission in READ_REPORT)
+            secrecy = Secrecy(activity, activity.timetable(), EVERYTHING, Role.JURY) if may_read else None
         else:
             own = _own(request, slug)
             [found] = _for_team(own, [own.one(submission)])
+            secrecy = own.secrecy
         if wait is not None and is_open(found):
             poll = Poll.of(request.META)
             poll.awaiting, poll.wait_seconds = submission, wait
-        return Response(_told(found, evidence=evidence))
+        return Response(_told(found, evidence=evidence, secrecy=secrecy))
 
 
 def _for_operator(request: Request, rows: list[ContestSubmission]) -> list[ContestSubmission]:
@@ -129,11 +179,25 @@ def _for_team(own: OwnSubmissions, rows: list[ContestSubmission]) -> list[Contes
     return rows
 
 
-def _told(sent: ContestSubmission, *, evidence: bool) -> Any:
-    """Return the document of one submission, with its place in the queue while an attempt waits that the reader may see."""
+def _told(sent: ContestSubmission, *, evidence: bool, secrecy: Secrecy | None = None) -> Any:
+    """Return the document of one submission, with its place in the queue while an attempt waits that the reader may see.
+
+    With the reader's `secrecy`, it has the feedback too.
+    """
     queued = queued_job(sent)
     context = _context(sent.contest, [sent], evidence=evidence)
-    return SubmissionDocument(sent, context=context | {"waiting": waiting(queued) if queued else None}).data
+    context["waiting"] = waiting(queued) if queued else None
+    if secrecy:
+        problem = _scored_problem(sent, context["problems"])
+        context["feedback"] = feedback_on(sent, secrecy, problem, version=lambda: present_version(sent.assignment))
+    return SubmissionDocument(sent, context=context).data
+
+
+def _scored_problem(sent: ContestSubmission, known: Mapping[UUID, Problem]) -> Problem | None:
+    """Return what the submission's problem is worth; None where points do not decide."""
+    if sent.contest.scoring not in POINTS:
+        return None
+    return known.get(sent.lane_id) or problems_of({sent.assignment})[sent.lane_id]
 
 
 def _context(activity: Activity, rows: list[ContestSubmission], *, evidence: bool) -> dict[str, Any]:

@@ -2,7 +2,7 @@
 
 from contests.api.activities import ActivityViewSet
 from contests.api.packages import PackageViewSet
-from contests.api.submissions import NewSubmissionViewSet, SubmissionViewSet
+from contests.api.submissions import NewSubmissionViewSet, SubmissionViewSet, TeamsSubmissionViewSet
 from judging.api.base import Router
 
 router = Router()
@@ -10,5 +10,10 @@ router.register("runner/packages", PackageViewSet, basename="runner-package")
 router.register("activities", ActivityViewSet, basename="activity")
 router.register("activities/<slug:slug>/submissions", SubmissionViewSet, basename="submission")
 router.register("activities/<slug:slug>/problems/<slug:problem>/submissions", NewSubmissionViewSet, basename="new-submission")
+router.register(
+    "activities/<slug:slug>/teams/<uuid:team>/problems/<slug:problem>/submissions",
+    TeamsSubmissionViewSet,
+    basename="teams-submission",
+)
 
 urlpatterns = router.urls

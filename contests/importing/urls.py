@@ -1,8 +1,15 @@
-"""The addresses of drops."""
+"""The addresses of drops, and the calls that add teams."""
 
 from django.urls import include, path
 
 from contests.importing.admin import dropping, example
+from contests.importing.api.drops import DropViewSet
+from contests.importing.api.teams import TeamViewSet
+from judging.api.base import Router
+
+router = Router()
+router.register("activities/<slug:slug>/drops", DropViewSet, basename="drop")
+router.register("activities/<slug:slug>/teams", TeamViewSet, basename="team")
 
 OF_THE_JURY = [
     path("<slug:slug>/problems/add", dropping.add, name="jury_add"),
@@ -16,4 +23,5 @@ OF_THE_JURY = [
 
 urlpatterns = [
     path("admin/contest/", include(OF_THE_JURY)),
+    path("api/v1/", include(router.urls)),
 ]

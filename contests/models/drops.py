@@ -74,6 +74,7 @@ class Drop(models.Model):
     id = models.UUIDField(primary_key=True, default=new_id, editable=False)
     contest = models.ForeignKey(Activity, on_delete=models.CASCADE, related_name="drops")
     user = models.ForeignKey(settings.AUTH_USER_MODEL, on_delete=models.SET_NULL, null=True, related_name="+")
+    actor = models.CharField(max_length=80, default="", db_default="", help_text="The ledger's name for a token of `user` that acts.")
     purpose = models.CharField(max_length=12, choices=DropPurpose)
     part_id = models.UUIDField(null=True)
     replaces_id = models.UUIDField(null=True)

@@ -1,6 +1,5 @@
 """Show a team what its program did with the samples and, at the level of feedback that allows it, with one secret test."""
 
-import re
 from dataclasses import dataclass
 from functools import cached_property
 
@@ -9,10 +8,10 @@ from contests.site.differences import Excerpt, explain
 from contests.site.returned import CallResult, call_result
 from contests.submissions.details import Test
 from contests.submissions.evidence import FailedTest, failed_tests
+from contests.submissions.short_messages import without_sandbox_folder
 from judging.models import Job, ProblemVersion
 from runners.agent.text import printable
 
-SANDBOX_FOLDER = re.compile(r"(?<![\w/.])/box/(?:\./)?")
 """The folder in which the reference runner starts a program. It means nothing to the program's author."""
 
 
@@ -106,11 +105,6 @@ class ReportedRuns:
             if found and found[1].output != _excerpt(reported, "expected").text:
                 return False
         return any(sample.output for _, sample in self._samples.values())
-
-
-def without_sandbox_folder(text: str) -> str:
-    """Return a compiler's or a program's messages with the plain names of the team's files."""
-    return SANDBOX_FOLDER.sub("", text)
 
 
 def _excerpt(reported: FailedTest, key: str) -> Excerpt:

@@ -5,12 +5,14 @@ from http import HTTPStatus
 from typing import Any
 from uuid import UUID
 
+from django.contrib.admin.models import CHANGE, LogEntry
 from django.contrib.auth.models import User
-from django.db.models import TextChoices
+from django.db.models import Model, TextChoices
 from rest_framework.permissions import SAFE_METHODS, IsAuthenticated
 from rest_framework.request import Request
 from rest_framework.response import Response
 from rest_framework.routers import SimpleRouter
+from rest_framework.serializers import BaseSerializer
 from rest_framework.viewsets import GenericViewSet
 
 from config.shared.contests import contests
@@ -54,9 +56,9 @@ class ApiViewSet(GenericViewSet):
         installation = Installation.read()
         return installation.level, installation.reason
 
-    def validated(self, data: Any) -> dict[str, Any]:
-        """Return what the action's `serializer_class` makes of a body, or refuse the request."""
-        serializer = self.get_serializer(data=data)
+    def validated(self, data: Any, kind: type[BaseSerializer] | None = None) -> dict[str, Any]:
+        """Return what this serializer, or the action's `serializer_class`, makes of a body, or refuse the request."""
+        serializer = kind(data=data) if kind else self.get_serializer(data=data)
         serializer.is_valid(raise_exception=True)
         return serializer.validated_data
 
@@ -104,6 +106,12 @@ class PeopleViewSet(ApiViewSet):
             _require_terms(token, request, slug=kwargs.get("slug"))
         if token or self.required_permission:
             self.until_answered.enter_context(signed(actor(request)))
+
+    def note(self, row: Model, words: str) -> None:
+        """Keep an act in the history of its row, as the pages do."""
+        token = self.request.auth
+        through = f"With the token {token}." if token else "Through the API."
+        LogEntry.objects.log_actions(account(self.request).pk, [row], CHANGE, f"{words.strip()} {through}")
 
     @property
     def default_response_headers(self) -> dict[str, str]:

@@ -10,6 +10,7 @@ from rest_framework import serializers
 from config.shared.signing import REASON_LENGTH
 from judging.api.fields import Instant
 from judging.api.serializers import AnswerSerializer
+from judging.api.strict import ConfirmMember
 from judging.models import Delivery, Job, Maintenance
 
 
@@ -69,6 +70,7 @@ class TagsSerializer(serializers.Serializer):
     """The tags of a runner, or the pools that judge an activity."""
 
     tags = serializers.ListField(child=serializers.CharField(allow_blank=True))
+    confirm = ConfirmMember()
 
 
 class LevelSerializer(WithReasonSerializer):

@@ -128,8 +128,15 @@ def _member_errors(detail: Any) -> dict[str, list[str]]:
     """DRF's nested validation errors as one list of sentences a member; they quote what came, so it must be text."""
     if not isinstance(detail, dict):
         return {"": [storable(str(sentence)) for sentence in detail]}
-    sentences = {name: said if isinstance(said, list) else [said] for name, said in detail.items()}
-    return {str(name): [storable(str(sentence)) for sentence in said] for name, said in sentences.items()}
+    errors = {}
+    for name, said in detail.items():
+        if isinstance(said, dict):
+            # An item of a list, or a member of an object: `teams.0.name`.
+            errors |= {f"{name}.{inner}": sentences for inner, sentences in _member_errors(said).items()}
+        else:
+            sentences = said if isinstance(said, list) else [said]
+            errors[str(name)] = [storable(str(sentence)) for sentence in sentences]
+    return errors
 
 
 @csrf_exempt

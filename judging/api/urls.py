@@ -6,6 +6,7 @@ from judging.api.health import HealthViewSet
 from judging.api.identity import IdentityViewSet
 from judging.api.jobs import JobViewSet
 from judging.api.operators import AttemptViewSet, MaintenanceViewSet
+from judging.api.queue import AlertViewSet, QueuedJobViewSet
 from judging.api.registration import HandshakeViewSet, PresenceViewSet
 
 router = Router()
@@ -18,6 +19,8 @@ router.register("health", HealthViewSet, basename="health")
 # For people.
 router.register("identity", IdentityViewSet, basename="identity")
 router.register("submissions", AttemptViewSet, basename="attempt")
+router.register("jobs", QueuedJobViewSet, basename="job")
+router.register("alerts", AlertViewSet, basename="alert")
 router.register("maintenance", MaintenanceViewSet, basename="maintenance")
 
 urlpatterns = router.urls

@@ -1,8 +1,7 @@
 """The pools in a dialog: those known as boxes to tick, new ones to write, and a warning of what would wait for ever."""
 
 from collections import Counter
-from collections.abc import Collection, Iterable, Iterator
-from difflib import get_close_matches
+from collections.abc import Collection, Iterable
 from typing import Any
 
 from django import forms
@@ -11,7 +10,8 @@ from unfold.widgets import UnfoldAdminCheckboxSelectMultipleWidget, UnfoldAdminT
 
 from judging.errors import Refusal
 from runners.admin.asking_first import AsksFirst
-from runners.models import DEFAULT_POOL, Pool, Runner
+from runners.models import Pool, Runner
+from runners.pool_names import new_pool_warnings
 from runners.registration import clean_tags
 
 MOST_POOLS = 500
@@ -74,17 +74,8 @@ class PoolChoice(AsksFirst):
         self.require_confirmation(lambda: [*self._new_names(tags), *self.stranded(lambda: self.retag(tags))])
         return said | {"tags": tags}
 
-    def _new_names(self, tags: list[str]) -> Iterator[str]:
-        """A mistyped name makes a pool without a runner, or without work."""
-        if not self.is_from_person:
-            return
-        known = [name for name, _ in pool_choices([DEFAULT_POOL, *self.all_worn()])]
-        for name in tags:
-            if name in known:
-                continue
-            similar = get_close_matches(name, known, n=1)
-            hint = f" Did you mean {similar[0]}?" if similar else ""
-            yield f"There is no pool {name} yet, so this makes a new one.{hint}"
+    def _new_names(self, tags: list[str]) -> Iterable[str]:
+        return new_pool_warnings(tags, worn=self.all_worn()) if self.is_from_person else ()
 
 
 def runner_choices(runners: Collection[Runner]) -> list[tuple[str, str]]:

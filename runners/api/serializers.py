@@ -3,9 +3,11 @@
 from drf_spectacular.utils import extend_schema_serializer
 from rest_framework import serializers
 
-from judging.api.documents import Document
+from judging.api.documents import Document, TagsSerializer, WithReasonSerializer
 from judging.api.fields import Instant
+from judging.api.strict import ConfirmMember, StrictSerializer
 from judging.health.queries import answers
+from judging.health.runner_states import state_of
 from runners.models import Runner
 
 
@@ -24,6 +26,9 @@ class RunnerDocument(Document):
     fleetId = serializers.UUIDField(source="fleet_id", allow_null=True, help_text="The fleet that it is a member of.")
     maxMembers = serializers.IntegerField(source="max_members", allow_null=True, help_text="Only a fleet has it.")
     connected = serializers.SerializerMethodField()
+    condition = serializers.SerializerMethodField()
+    conditionDetail = serializers.SerializerMethodField()
+    pausedAt = Instant(source="paused_at")
     jobsDone = serializers.IntegerField(source="jobs_done")
     registeredAt = Instant(source="registered_at")
     approvedAt = Instant(source="approved_at")
@@ -33,6 +38,14 @@ class RunnerDocument(Document):
     def get_connected(self, runner: Runner) -> bool:
         """Return whether it answers, as the operators' pages say."""
         return answers(runner)
+
+    def get_condition(self, runner: Runner) -> str:
+        """Its state in the words of the pages, such as `idle`, `unwell` or `silent for 3 min`. For people to read."""
+        return state_of(runner).words
+
+    def get_conditionDetail(self, runner: Runner) -> str | None:
+        """Such as why it is paused or unwell."""
+        return state_of(runner).detail or None
 
 
 @extend_schema_serializer(many=False)
@@ -47,3 +60,19 @@ class RunnerRevoked(Document):
 
     runner = RunnerDocument()
     returned = serializers.ListField(child=serializers.UUIDField())
+
+
+class RevocationSerializer(WithReasonSerializer):
+    """Why a key is revoked."""
+
+    confirm = ConfirmMember()
+
+
+class NewTagsSerializer(StrictSerializer, TagsSerializer):
+    """The pools that a fleet serves. Without any it serves `default`."""
+
+
+class TagsDocument(Document):
+    """The pools as they are kept."""
+
+    tags = serializers.ListField(child=serializers.CharField())

@@ -1,53 +1,173 @@
-"""Operators' decisions about runners, and about the pools that they serve."""
+"""Operators' decisions about runners and fleets."""
 
 from typing import Any
 from uuid import UUID
 
+from django.conf import settings
+from django.db.models import QuerySet
+from django_filters import rest_framework as filters
 from drf_spectacular.utils import extend_schema
 from rest_framework.decorators import action
+from rest_framework.mixins import ListModelMixin
 from rest_framework.request import Request
 from rest_framework.response import Response
 
 from judging import queue
 from judging.api.base import PeopleViewSet, actor
-from judging.api.documents import TagsSerializer, WithReasonSerializer
+from judging.api.documents import TagsSerializer
 from judging.api.permissions import IsOperatorOfSite
+from judging.api.strict import ActSerializer, Paged, require_confirmed
+from judging.errors import NotFound, Refusal
 from judging.health.queries import with_contact
-from runners.api.serializers import RunnerDocument, RunnerList, RunnerRevoked
-from runners.models import Runner
+from judging.health.stranding import stranded_by
+from runners import registration
+from runners.admin.pool_usage import serves
+from runners.api.serializers import (
+    NewTagsSerializer,
+    RevocationSerializer,
+    RunnerDocument,
+    RunnerList,
+    RunnerRevoked,
+    TagsDocument,
+)
+from runners.models import IS_FLEET, Runner, RunnerState, pools_of
+from runners.pool_names import new_pool_warnings
 
 
-class RunnerViewSet(PeopleViewSet):
-    """The keys that registered, waiting ones among them."""
+class NotApproved(Refusal, code="runner.state"):
+    """Only an approved runner can be paused or resumed."""
+
+
+class RunnerFilter(filters.FilterSet):
+    state = filters.ChoiceFilter(choices=RunnerState.choices)
+    fingerprint = filters.CharFilter()
+    name = filters.CharFilter()
+    fleet = filters.UUIDFilter(help_text="The members of this fleet.")
+    pool = filters.CharFilter(method="in_pool")
+
+    def in_pool(self, runners: QuerySet[Runner], _name: str, pool: str) -> QuerySet[Runner]:
+        return runners.filter(serves(pool))
+
+
+class ActsViewSet(Paged, PeopleViewSet):
+    """The acts that runners and fleets share."""
 
     permission_classes = [IsOperatorOfSite]
     required_permission = "runners.view_runner"
+    serializer_class = RunnerDocument
+    filterset_class = RunnerFilter
     lookup_url_kwarg = "runner"
     lookup_value_converter = "uuid"
 
     def get_queryset(self) -> Any:
-        return with_contact(Runner.objects.all()).order_by("-registered_at", "-id")
+        return with_contact(super().get_queryset())
 
-    @extend_schema(operation_id="runners_retrieve", responses=RunnerList)
+    @extend_schema(responses=RunnerDocument)
+    @action(detail=True, methods=["post"], serializer_class=ActSerializer, required_permission="runners.pause_runner")
+    def pause(self, request: Request, runner: UUID) -> Response:
+        """Give it no new jobs. It finishes what it holds."""
+        self._require_approved(runner)
+        said = self.validated(request.data)
+
+        def change() -> None:
+            queue.pause_runner(runner, reason=said["reason"], by=actor(request))
+
+        require_confirmed(stranded_by(change), said.get("confirm"))
+        change()
+        return self._done(runner, f"Paused. {said['reason']}")
+
+    @extend_schema(request=None, responses=RunnerDocument)
+    @action(detail=True, methods=["post"], required_permission="runners.pause_runner")
+    def resume(self, request: Request, runner: UUID) -> Response:
+        """Give it jobs again."""
+        self._require_approved(runner)
+        queue.resume_runner(runner)
+        return self._done(runner, "Resumed.")
+
+    def _revoke(self, runner: UUID, *, always_asks: bool) -> Response:
+        said = self.validated(self.request.data)
+        members = self._one(runner).members.values_list("id", flat=True)
+        if always_asks or "confirm" in said:
+            stranded = stranded_by(lambda: registration.revoke(runner, *members, reason=""))
+            require_confirmed(stranded, said.get("confirm"))
+        returned = queue.revoke(runner, by=actor(self.request), reason=said["reason"])
+        row = self._one(runner)
+        self.note(row, f"Revoked. {said['reason']}")
+        return Response(RunnerRevoked({"runner": row, "returned": returned}).data)
+
+    def _retag(self, runner: UUID, *, always_asks: bool) -> Response:
+        said = self.validated(self.request.data)
+        tags = registration.clean_tags(said["tags"], limits=settings.LIMITS)
+        row = self._one(runner)
+
+        def change() -> list[str]:
+            return queue.retag(runner, tags=tags)
+
+        if always_asks or "confirm" in said:
+            require_confirmed([*new_pool_warnings(tags), *stranded_by(change)], said.get("confirm"))
+        kept = change()
+        self.note(row, f"{row.name} serves {', '.join(pools_of(kept))} now.")
+        return Response({"tags": kept})
+
+    def _done(self, runner: UUID, words: str) -> Response:
+        row = self._one(runner)
+        self.note(row, words)
+        return Response(RunnerDocument(row).data)
+
+    def _one(self, runner: UUID) -> Any:
+        found = self.get_queryset().filter(id=runner).first()
+        if found is None:
+            raise NotFound
+        return found
+
+    def _require_approved(self, runner: UUID) -> None:
+        if self._one(runner).state != RunnerState.APPROVED:
+            raise NotApproved
+
+
+class RunnerViewSet(ActsViewSet):
+    """The keys that registered, waiting ones among them."""
+
+    queryset = Runner.objects.order_by("-registered_at", "-id")
+    pagination_class = None
+
+    @extend_schema(operation_id="runners_retrieve", responses=RunnerList, filters=True)
     def list(self, request: Request) -> Response:
         """All of them, the newest first."""
-        return Response(RunnerList({"runners": self.get_queryset()}).data)
+        return Response(RunnerList({"runners": self.filter_queryset(self.get_queryset())}).data)
 
     @extend_schema(request=None, responses=RunnerDocument)
     @action(detail=True, methods=["post"], required_permission="runners.approve_runner")
     def approve(self, request: Request, runner: UUID) -> Response:
         """Let a pending key judge."""
         queue.approve(runner)
-        return Response(RunnerDocument(self.get_queryset().get(id=runner)).data)
+        return self._done(runner, "Approved.")
 
     @extend_schema(responses=RunnerRevoked)
-    @action(detail=True, methods=["post"], serializer_class=WithReasonSerializer, required_permission="runners.revoke_runner")
+    @action(detail=True, methods=["post"], serializer_class=RevocationSerializer, required_permission="runners.revoke_runner")
     def revoke(self, request: Request, runner: UUID) -> Response:
-        """End a key for ever; what it holds goes back to the queue at once."""
-        returned = queue.revoke(runner, by=actor(request), **self.validated(request.data))
-        return Response(RunnerRevoked({"runner": self.get_queryset().get(id=runner), "returned": returned}).data)
+        """End a key for ever; what it holds goes back to the queue at once. It asks first only with `confirm`."""
+        return self._revoke(runner, always_asks=False)
 
     @action(detail=True, methods=["post"], serializer_class=TagsSerializer, required_permission="runners.retag_runner")
     def tags(self, request: Request, runner: UUID) -> Response:
-        """Give a runner other tags, from its next look on."""
-        return Response({"tags": queue.retag(runner, **self.validated(request.data))})
+        """Give a runner other tags, from its next look on. It asks first only with `confirm`."""
+        return self._retag(runner, always_asks=False)
+
+
+class FleetViewSet(ListModelMixin, ActsViewSet):
+    """Fleets, the newest first. An act on a fleet also applies to its members."""
+
+    queryset = Runner.objects.filter(IS_FLEET)
+
+    @extend_schema(responses=RunnerRevoked)
+    @action(detail=True, methods=["post"], serializer_class=ActSerializer, required_permission="runners.revoke_runner")
+    def revoke(self, request: Request, runner: UUID) -> Response:
+        """End its token and all its members for ever."""
+        return self._revoke(runner, always_asks=True)
+
+    @extend_schema(responses=TagsDocument)
+    @action(detail=True, methods=["post"], serializer_class=NewTagsSerializer, required_permission="runners.retag_runner")
+    def tags(self, request: Request, runner: UUID) -> Response:
+        """Let it serve exactly these pools."""
+        return self._retag(runner, always_asks=True)

@@ -11,6 +11,7 @@ from django.test import Client
 from contests.contest_api.queries import TYPES
 from contests.site.live.subscription import READER, PageKind, Subscription
 from contests.site.live.watch import ContestWatch
+from judging.api.base import PeopleViewSet
 from tests.support.routes import routes_below
 
 NAMES = {"slug": "cup", "letter": "A", "problem": "A", "number": 1, "comment": 1, "name": "a.png"}
@@ -22,6 +23,15 @@ def site_addresses(sent, **ids) -> list[str]:
     routes += [f"/api/v1/{route}" for route, found in routes_below("api/v1/").items() if _is_of_contests(found)]
     kinds = (*TYPES, "scoreboard", "event-feed?stream=false", "problems/A/A.pdf")
     return ["/", *_filled(routes, sent, ids), *(f"/api/ccs/contests/cup/{kind}" for kind in kinds)]
+
+
+def peoples_addresses(sent, method: str, **ids) -> list[str]:
+    """Return the addresses of the API for people that take this method."""
+    routes = []
+    for route, found in routes_below("api/v1/").items():
+        if issubclass(getattr(found.callback, "cls", object), PeopleViewSet) and method in found.callback.actions:
+            routes.append(f"/api/v1/{route}")
+    return _filled(routes, sent, ids)
 
 
 def jury_addresses(sent, **ids) -> list[str]:

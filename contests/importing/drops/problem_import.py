@@ -268,7 +268,7 @@ def _add(drop: Drop, candidate: DropCandidate, prepared: PreparedPackage) -> Non
     if state is not State.UNCHANGED:
         note = f"Problem {problem.slug} from {candidate.name}"
         LogEntry.objects.log_actions(user.pk, [drop.contest], CHANGE, note)
-    sign(f"user:{user.pk}")
+    sign(drop.actor or f"user:{user.pk}")
 
 
 def _follow_usual_limit(problem: Assignment) -> None:
@@ -314,6 +314,6 @@ def _prove(candidate: DropCandidate, *, for_program: bool) -> None:
     is_needed = trials.can_be_tried(statement) or candidate.state == CandidateState.REPLACED
     if not is_needed or (for_program and not (statement.needs_limit and statement.solutions)):
         return
-    user = User.objects.filter(id__in=Drop.objects.filter(id=candidate.drop_id).values("user")).first()
-    if user and user.has_perm("judging.verify_problemversion"):
-        trials.prove(problem, by=f"user:{user.pk}")
+    drop = Drop.objects.select_related("user").filter(id=candidate.drop_id).first()
+    if drop and drop.user and drop.user.has_perm("judging.verify_problemversion"):
+        trials.prove(problem, by=drop.actor or f"user:{drop.user_id}")

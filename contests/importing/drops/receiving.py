@@ -57,7 +57,7 @@ def receive_files(uploads: Sequence[Upload], *, like: Drop, in_background: bool)
 
 
 def _named(like: Drop, name: str) -> Drop:
-    return Drop(contest=like.contest, user=like.user, purpose=like.purpose, part_id=like.part_id, name=name)
+    return Drop(contest=like.contest, user=like.user, actor=like.actor, purpose=like.purpose, part_id=like.part_id, name=name)
 
 
 def receive(drop: Drop, uploads: Sequence[Upload], *, in_background: bool) -> Drop:

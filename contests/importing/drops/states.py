@@ -61,7 +61,7 @@ def mark_of_questions(guesses: Iterable[DropCandidate]) -> str:
     return hashlib.sha256(repr(asked).encode()).hexdigest()[:16]
 
 
-def confirm(drop: Drop, keys: Collection[str], *, by: User) -> None:
+def confirm(drop: Drop, keys: Collection[str], *, by: User, actor: str = "") -> None:
     """Mark these guesses for the import and leave the others out, in the caller's transaction. Raises DropDecided, PackageRefused."""
     row = Drop.objects.select_for_update().filter(id=drop.id, state__in=NOT_ENDED).first()
     guesses = drop.candidates.filter(state=CandidateState.UNCONFIRMED)
@@ -80,7 +80,7 @@ def confirm(drop: Drop, keys: Collection[str], *, by: User) -> None:
     guesses.filter(id__in=[guess.id for guess in chosen]).update(state=CandidateState.WAITING)
     guesses.update(state=CandidateState.LEFT_OUT)
     state = DropState.WAITING if row.state == DropState.ASKING else row.state
-    Drop.objects.filter(id=drop.id).update(state=state, user=by, total=F("total") + len(chosen))
+    Drop.objects.filter(id=drop.id).update(state=state, user=by, actor=actor, total=F("total") + len(chosen))
 
 
 def cancel(drop: Drop) -> None:

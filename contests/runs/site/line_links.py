@@ -6,8 +6,7 @@ from itertools import islice
 from django.utils.html import escape, format_html
 from django.utils.safestring import SafeString, mark_safe
 
-from contests.site.sample_runs import without_sandbox_folder
-from contests.site.short_messages import BEFORE_NAME
+from contests.submissions.short_messages import BEFORE_NAME, without_sandbox_folder
 from runners.agent.judging.hidden_code import BEFORE_LINE
 
 MOST_LINKS = 200

@@ -14,7 +14,7 @@ from contests.runs.site.line_links import with_line_links
 from contests.runs.transcript import Execution, Stream, Transcript, transcript_of
 from contests.site.differences import RUNNERS_REASON, TOKEN, Excerpt, explain
 from contests.site.returned import CallResult, call_result
-from contests.site.short_messages import in_readers_language, shortened
+from contests.submissions.short_messages import in_readers_language, shortened
 from judging.models import Job, ProblemVersion
 from judging.rules.states import JobState
 from runners.agent.judging.verdicts import Verdict

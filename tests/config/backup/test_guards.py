@@ -83,13 +83,15 @@ def backup_stating(*, dump, file):
     return content.getvalue()
 
 
-def test_the_dump_has_the_table_of_sessions_without_its_rows(db):
+def test_the_dump_has_the_tables_of_sessions_and_tokens_without_their_rows(db):
     with postgres.session() as database, database.transaction():
         dump = b"".join(postgres.dump(database))
 
     assert b"COPY public.auth_user " in dump
     assert b"CREATE TABLE public.django_session " in dump
     assert b"COPY public.django_session " not in dump
+    assert b"CREATE TABLE public.judging_apitoken " in dump
+    assert b"COPY public.judging_apitoken " not in dump
 
 
 def test_the_upgrade_ends_only_operators_sessions_even_with_another_key(administrator, settings):

@@ -25,6 +25,9 @@ def test_no_body_is_an_error_of_ours(contest, admin, name):
     paths = [
         "identity/login",
         "maintenance",
+        "activities",
+        "activities/SPRING/teams",
+        "activities/SPRING/drops",
         "activities/SPRING/tags",
         "activities/SPRING/problems/A/submissions",
         "runners/0199b1b2-0000-7000-8000-000000000000/revoke",

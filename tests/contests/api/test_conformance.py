@@ -17,7 +17,7 @@ from tests.support.contests import account, send
 
 pytest_plugins = ["schemathesis.pytest.plugin"]
 pytestmark = [pytest.mark.slow, ids_of_their_own]
-OURS = re.compile(r"^/api/v1/(identity|activities|submissions|runners|maintenance)")
+OURS = re.compile(r"^/api/v1/(identity|activities|submissions|runners|fleets|pools|jobs|alerts|maintenance)")
 CHECKS = [not_a_server_error, response_schema_conformance]
 
 described = schemathesis.openapi.from_dict(SchemaGenerator().get_schema(request=None, public=True))

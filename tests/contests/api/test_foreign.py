@@ -15,6 +15,7 @@ from django.test import Client
 from django.test.utils import CaptureQueriesContext
 from django.urls import URLResolver, get_resolver
 
+from contests.models import Drop
 from judging import queue
 from judging.channel import tokens
 from judging.notify import Poll
@@ -114,6 +115,21 @@ DOORS = {
     "api/v1/runners/<uuid:runner>/revoke": ["POST /api/v1/runners/{runner}/revoke"],
     "api/v1/runners/<uuid:runner>/tags": ["POST /api/v1/runners/{runner}/tags"],
     "api/v1/webhooks/<uuid:webhook>": ["DELETE /api/v1/webhooks/{webhook}"],
+    **{f"api/v1/runners/<uuid:runner>/{act}": [f"POST /api/v1/runners/{{runner}}/{act}"] for act in ("pause", "resume")},
+    **{f"api/v1/fleets/<uuid:runner>/{act}": [f"POST /api/v1/fleets/{{runner}}/{act}"] for act in ("pause", "resume", "revoke", "tags")},
+    "api/v1/pools/<uuid:pool>/runners": ["POST /api/v1/pools/{runner}/runners"],
+    "api/v1/jobs/<uuid:job>": ["GET /api/v1/jobs/{job}"],
+    "api/v1/jobs/<uuid:job>/return": ["POST /api/v1/jobs/{job}/return"],
+    "api/v1/jobs/<uuid:job>/cancel": ["POST /api/v1/jobs/{job}/cancel"],
+    "api/v1/activities/<slug:slug>/teams": ["GET {slug}/teams", "POST {slug}/teams"],
+    "api/v1/activities/<slug:slug>/teams/<uuid:team>/problems/<slug:problem>/submissions": [
+        "POST {slug}/teams/{team}/problems/A/submissions",
+        "POST ours-cup/teams/{team}/problems/A/submissions",
+    ],
+    "api/v1/activities/<slug:slug>/drops": ["GET {slug}/drops", "POST {slug}/drops"],
+    "api/v1/activities/<slug:slug>/drops/<uuid:drop>": ["GET {slug}/drops/{drop}", "GET ours-cup/drops/{drop}"],
+    "api/v1/activities/<slug:slug>/drops/<uuid:drop>/confirm": ["POST {slug}/drops/{drop}/confirm", "POST ours-cup/drops/{drop}/confirm"],
+    "api/v1/activities/<slug:slug>/drops/<uuid:drop>/cancel": ["POST {slug}/drops/{drop}/cancel", "POST ours-cup/drops/{drop}/cancel"],
     "v0/projects/<str:named>/jobs/<str:job>": ["GET /v0/projects/{library}/jobs/{job}"],
 }
 # Tested one by one below: a machine belongs to no organization.
@@ -194,6 +210,8 @@ def test_theirs_and_a_made_up_one_are_one_answer(both, kind):
         "runner": factories.box().id,
         "library": theirs.problem.id,
         "webhook": some_message(theirs.participant).webhook_id,
+        "team": theirs.participant.id,
+        "drop": Drop.objects.create(contest=theirs.activity, purpose="problems", state="asking", created_at=theirs.activity.created_at).id,
     }
     made_up = {name: "madeup-cup" if isinstance(value, str) else uuid4() for name, value in exists.items()}
     exists["number"], made_up["number"] = theirs.submission.number, 987_654

@@ -6,21 +6,26 @@ import re
 from datetime import timedelta
 
 import pytest
+from django.contrib.auth.models import User
+from django.test import Client
 
 from config.shared.database import database_now
 from contests.access import Feedback, Role, access_to, has_ended
 from contests.clarifications import questions as clarifications
-from contests.models import ContestOptions
+from contests.models import Activity, ContestOptions
 from contests.scoreboard import live
+from judging.models.tokens import ApiToken, revoke_tokens
+from runners.models import Runner
 from tests import factories
-from tests.factories import StaffFactory, logged_in
+from tests.factories import ActivityFactory, StaffFactory, UserFactory, logged_in
 from tests.support.checker import publish
 from tests.support.contest_api import Tool
-from tests.support.doors import first_events, jury_addresses, site_addresses
+from tests.support.doors import first_events, jury_addresses, peoples_addresses, site_addresses
 from tests.support.ledger import damage
 from tests.support.reading import texts, words
 from tests.support.routes import jury_routes
 from tests.support.site import PHASES, judged_with
+from tests.support.tokens import program_of
 
 pytestmark = pytest.mark.slow
 
@@ -127,6 +132,58 @@ def test_no_address_names_a_problem_that_has_not_opened(cup, role, closed):
     told |= {stream for stream, text in first_events(client).items() if "Zebra" in text}
 
     assert bool(told) is (role is Role.HELPER and closed == "window"), told
+
+
+def statuses_and_answers(client, addresses) -> dict[str, tuple[int, str]]:
+    """Return the API's answers to a GET, without the times that differ at each call."""
+    answers = {address: client.get(address) for address in addresses}
+    return {address: (answer.status_code, re.sub(r'"since":"[^"]*"', "", answer.text)) for address, answer in answers.items()}
+
+
+@pytest.mark.parametrize("role", [Role.TEAM, Role.JURY, Role.HELPER, "stranger"])
+def test_a_token_gets_from_every_address_at_most_what_its_account_gets(cup, role):
+    cup.at("running")
+    sent = cup.judged(cup.ravens, "Accepted")
+    browser = logged_in(UserFactory()) if role == "stranger" else cup.browser(role)
+    user = User.objects.get(id=browser.session["_auth_user_id"])
+    kinds = {"full": {}, "read-only": {"is_read_only": True}, "revoked": {}, "expired": {}}
+    kinds |= {"this contest": {"contest": cup.activity.id}, "another contest": {"contest": ActivityFactory().id}}
+    scripts = {kind: program_of(user, name=kind, **terms) for kind, terms in kinds.items()}
+    revoke_tokens(name="revoked")
+    ApiToken.objects.filter(name="expired").update(expires_at=database_now())
+    ids = {"team": cup.ravens.id, "job": sent.jobs.get().id, "runner": Runner.objects.get().id}
+    readable, writable = (peoples_addresses(sent, method, **ids) for method in ("get", "post"))
+    of_cup = [address for address in readable if "/cup" in address]
+    of_site = [address for address in readable if not re.search("/activities|/identity", address)]
+
+    for phase in PHASES:
+        cup.at(phase)
+        own = statuses_and_answers(browser, readable)
+        told = {kind: statuses_and_answers(script, readable) for kind, script in scripts.items()}
+
+        assert told["full"] == told["read-only"] == own, phase
+        assert {status for kind in ("revoked", "expired") for status, _ in told[kind].values()} == {401}
+        assert [told["this contest"][address][0] for address in of_cup] == [own[address][0] for address in of_cup]
+        assert {told["another contest"][address][0] for address in of_cup} <= {403, 404}
+        assert {told[kind][address][0] for kind in ("this contest", "another contest") for address in of_site} == {403}
+        assert "Spring cup" not in str(told["another contest"])
+
+    refusals = {"read-only": {403}, "revoked": {401}, "expired": {401}, "another contest": {403, 404}}
+    for kind, expected in refusals.items():
+        # Logging in and out needs no rights.
+        acts = [address for address in writable if "/identity/" not in address]
+        assert {scripts[kind].post(address).status_code for address in acts} <= expected, kind
+
+
+def test_a_token_opens_no_page(cup):
+    sent = cup.judged(cup.ravens, "Accepted")
+    Activity.objects.update(public=False)
+    script = program_of(UserFactory(superuser=True))
+    pages = [address for address in [*site_addresses(sent), *jury_addresses(sent)] if not address.startswith("/api/v1/")]
+
+    opened = {page for page in pages if script.get(page).status_code == 200}
+
+    assert opened == {page for page in opened if Client().get(page).status_code == 200}
 
 
 @pytest.mark.parametrize("phase", ["before", "running"])
@@ -304,6 +361,10 @@ def learned(client, doors, sent) -> set[str]:
     """Return the facts about a judgement that these pages and the API tell."""
     pages = "".join(text for _, text in fetched(client, [*doors, f"/submissions/{sent.id}"]).values())
     documents = "".join(client.get(f"/api/v1/activities/cup/submissions{one}").content.decode() for one in ("", f"/{sent.id}"))
+    document = client.get(f"/api/v1/activities/cup/submissions/{sent.id}").json()
+    if "teamId" not in document:
+        assert ('"timeMs":1002' in documents, '"timeMs":1001' in documents) == ("1002 ms" in pages, "1001 ms" in pages)
+        assert ("subtasks" in document) is ("Subtask" in pages or "1002 ms" in pages)
     return {fact for fact, text in FACTS.items() if text in pages} | ({"score"} if '"score":37.5' in documents else set())
 
 

@@ -12,7 +12,7 @@ from contests.importing.problems import drop
 from contests.models import Assignment, ContestOptions
 from contests.pools.routing import assign
 from contests.problems import hidden_output
-from contests.site.short_messages import shortened
+from contests.submissions.short_messages import shortened
 from judging.models import present_version
 from tests import factories
 from tests.support import dropping

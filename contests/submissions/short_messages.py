@@ -9,13 +9,18 @@ from pathlib import PurePosixPath
 from django.utils.translation import gettext as _
 
 from contests.problems.statements import statement_of
-from contests.site.sample_runs import without_sandbox_folder
 from judging.models import ProblemVersion
 from runners.agent.judging.hidden_code import BEFORE_LINE, ERROR_ELSEWHERE, NAME_TAKEN
 
+SANDBOX_FOLDER = re.compile(r"(?<![\w/.])/box/(?:\./)?")
 # A file of the same name in another folder is a library's. A runner without a sandbox names its own folder before "./".
 BEFORE_NAME = r"(?:(?<![\w./-])\"?(?:\./)?|(?<=/\./))"
 PLACE = re.compile(rf"{BEFORE_NAME}(?P<file>[\w+-]{{1,100}}\.\w{{1,10}}){BEFORE_LINE}(?P<line>[1-9][0-9]{{0,4}})\b")
+
+
+def without_sandbox_folder(text: str) -> str:
+    """Return a compiler's or a program's messages with the plain names of the team's files."""
+    return SANDBOX_FOLDER.sub("", text)
 
 
 def in_readers_language(log: str) -> str:

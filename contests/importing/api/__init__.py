@@ -1,0 +1,1 @@
+"""The operators' calls that add teams and problems to a contest."""

@@ -1,0 +1,235 @@
+"""Upload problems as drops, follow their import, and answer its questions."""
+
+from http import HTTPStatus
+from typing import Any
+from uuid import UUID
+
+from django.db.models import QuerySet
+from django_filters import rest_framework as filters
+from drf_spectacular.utils import extend_schema, extend_schema_serializer
+from rest_framework import serializers
+from rest_framework.decorators import action
+from rest_framework.mixins import ListModelMixin
+from rest_framework.parsers import MultiPartParser
+from rest_framework.request import Request
+from rest_framework.response import Response
+
+from config.shared.errors import Unconfirmed
+from contests.admin.problems.rows import rows_of
+from contests.api.base import ContestViewSet
+from contests.errors import DropDecided
+from contests.importing.drops import states
+from contests.importing.drops.receiving import Upload, receive_files
+from contests.importing.drops.running import confirm_and_import
+from contests.models import CandidateState, Drop, DropCandidate, DropPurpose, DropState
+from contests.models.drops import IN_PROGRESS
+from judging.api.base import account, actor
+from judging.api.documents import Document
+from judging.api.fields import Instant
+from judging.api.parsers import PeoplesParser
+from judging.api.strict import ConfirmMember, Paged, StrictSerializer
+from judging.errors import MalformedRequest, NotAllowed, NotFound
+from judging.transactions import joint_transaction
+
+VIEW, ADD = "contests.view_assignment", "contests.add_assignment"
+MOST_FILES = 100
+MOST_CHOSEN = 10_000
+
+
+class NewDropsSerializer(StrictSerializer):
+    """Each ZIP becomes a drop, and all other files together one more."""
+
+    package = serializers.ListField(
+        child=serializers.FileField(allow_empty_file=True),
+        min_length=1,
+        max_length=MOST_FILES,
+    )
+    round = serializers.IntegerField(required=False, help_text="The `position` of the round, if there are several.")
+
+
+class DropAnswerSerializer(StrictSerializer):
+    """The candidates to import. The other unconfirmed ones are left out."""
+
+    candidates = serializers.ListField(child=serializers.IntegerField(), max_length=MOST_CHOSEN)
+    confirm = ConfirmMember()
+
+
+def _texts(**more: Any) -> serializers.ListField:
+    return serializers.ListField(child=serializers.CharField(), **more)
+
+
+class CandidateDocument(Document):
+    """A folder or ZIP in a drop that may be a problem."""
+
+    candidate = serializers.IntegerField(source="position")
+    path = serializers.CharField(source="key")
+    name = serializers.CharField()
+    state = serializers.CharField()
+    problem = serializers.CharField(source="assignment.slug", default=None, help_text="Its letter, once it is imported.")
+    reason = serializers.SerializerMethodField()
+    questions = serializers.SerializerMethodField()
+    recommended = serializers.SerializerMethodField()
+    excludes = _texts(help_text="The paths that cannot be imported with it.")
+    passedOver = _texts(source="passed_over")
+    warnings = _texts(required=False, help_text="Of the problem as it is now. Only when one drop is read that is not in progress.")
+    fault = serializers.CharField(required=False, help_text="Beside `warnings`: why it cannot be judged yet.")
+    attention = serializers.CharField(required=False, help_text="Beside `warnings`: why the pages do not call it ready.")
+    notes = _texts(required=False, help_text="Beside `warnings`: what else was dropped, cut or guessed.")
+
+    def get_reason(self, candidate: DropCandidate) -> str | None:
+        """Why it is refused, or would be."""
+        return candidate.reason or None
+
+    def get_questions(self, candidate: DropCandidate) -> list[str] | None:
+        """While it is `unconfirmed`: what is in doubt, and what its import would change."""
+        return _questions(candidate) if candidate.state == CandidateState.UNCONFIRMED else None
+
+    def get_recommended(self, candidate: DropCandidate) -> bool | None:
+        """Beside `questions`: whether the page would have it ticked."""
+        return candidate.is_ticked if candidate.state == CandidateState.UNCONFIRMED else None
+
+
+def _questions(candidate: DropCandidate) -> list[str]:
+    return [text for text in (candidate.doubt, *candidate.effects) if text]
+
+
+class DropDocument(Document):
+    """One uploaded file. It is over when it has `endedAt`, and waits for an answer while it is `asking`."""
+
+    id = serializers.UUIDField()
+    name = serializers.CharField()
+    state = serializers.CharField()
+    done = serializers.IntegerField(help_text="The problems that were imported or refused.")
+    total = serializers.IntegerField()
+    skipped = _texts(help_text="Paths that were not taken for a problem.")
+    contestFiles = _texts(source="contest_files", help_text="Files about a whole contest, which are not imported.")
+    createdAt = Instant(source="created_at")
+    endedAt = Instant(source="ended_at")
+    candidates = CandidateDocument(many=True)
+
+
+@extend_schema_serializer(many=False)
+class DropsMade(Document):
+    """The drops of one upload."""
+
+    drops = DropDocument(many=True)
+
+
+class DropFilter(filters.FilterSet):
+    state = filters.MultipleChoiceFilter(choices=DropState.choices, distinct=False)
+    name = filters.CharFilter()
+
+
+class DropViewSet(Paged, ListModelMixin, ContestViewSet):
+    """The uploads of problems in the last 30 days, the newest first."""
+
+    required_permission = VIEW
+    serializer_class = DropDocument
+    filterset_class = DropFilter
+    parser_classes = [MultiPartParser]
+    queryset = Drop.objects.none()
+    lookup_url_kwarg = "drop"
+    lookup_value_converter = "uuid"
+
+    def get_queryset(self) -> QuerySet[Drop]:
+        return self.contest.drops.exclude(purpose=DropPurpose.CONTEST).prefetch_related("candidates__assignment")
+
+    @extend_schema(request=NewDropsSerializer, responses={202: DropsMade, 415: None})
+    def create(self, request: Request, slug: str) -> Response:
+        """Store files, and import their problems in the background. A file of the same name replaces its problem."""
+        contest = self.contest
+        self._require(ADD)
+        said = self.validated(request.data, NewDropsSerializer)
+        like = Drop(
+            contest=contest,
+            user=account(request),
+            actor=actor(request),
+            purpose=DropPurpose.PROBLEMS,
+            part_id=self._part(said.get("round")),
+        )
+        uploads = [Upload(file.name, file.file) for file in said["package"]]
+        drops = receive_files(uploads, like=like, in_background=True)
+        stored = self.get_queryset().filter(id__in=[drop.id for drop in drops])
+        return Response(DropsMade({"drops": stored}).data, status=HTTPStatus.ACCEPTED)
+
+    def retrieve(self, request: Request, slug: str, drop: UUID) -> Response:
+        """One drop, with the warnings about the problems that it has imported."""
+        row = self._one(drop)
+        _add_reviews(row)
+        return Response(DropDocument(row).data)
+
+    @extend_schema(responses=DropDocument)
+    @action(detail=True, methods=["post"], serializer_class=DropAnswerSerializer, parser_classes=[PeoplesParser])
+    def confirm(self, request: Request, slug: str, drop: UUID) -> Response:
+        """Answer the questions of a drop that is `asking`."""
+        row = self._one(drop)
+        self._require(row.permission)
+        said = self.validated(request.data)
+        with joint_transaction():
+            # Under the lock, the questions stay those that were confirmed.
+            if Drop.objects.select_for_update().filter(id=drop, state=DropState.ASKING).first() is None:
+                raise DropDecided("This drop asks nothing now.")
+            keys = _confirmed_keys(row, said["candidates"], said.get("confirm"))
+            confirm_and_import(row, keys, by=account(request), actor=actor(request))
+            self.note(self.contest, f"Reading of {row.name} confirmed.")
+        return self.retrieve(request, slug, drop)
+
+    @extend_schema(request=None, responses=DropDocument)
+    @action(detail=True, methods=["post"])
+    def cancel(self, request: Request, slug: str, drop: UUID) -> Response:
+        """Import nothing more of it. The problems that it has added stay."""
+        row = self._one(drop)
+        self._require(row.permission)
+        states.cancel(row)
+        self.note(self.contest, f"Import of {row.name} cancelled.")
+        return self.retrieve(request, slug, drop)
+
+    def _one(self, drop: UUID) -> Drop:
+        found = self.get_queryset().filter(id=drop).first()
+        if found is None:
+            raise NotFound
+        return found
+
+    def _require(self, permission: str) -> None:
+        if not self.request.user.has_perm(permission):
+            raise NotAllowed
+
+    def _part(self, position: int | None) -> UUID | None:
+        parts = dict(self.contest.rounds.values_list("position", "id"))
+        if position is None and len(parts) <= 1:
+            return next(iter(parts.values()), None)
+        if position not in parts:
+            raise MalformedRequest(errors={"round": [f"One of: {', '.join(map(str, sorted(parts)))}."]})
+        return parts[position]
+
+
+def _confirmed_keys(drop: Drop, positions: list[int], confirmed: str | None) -> list[str]:
+    """Return the paths of the chosen candidates. Raises MalformedRequest, Unconfirmed."""
+    unconfirmed = DropCandidate.objects.filter(drop=drop, state=CandidateState.UNCONFIRMED)
+    asked = {candidate.position: candidate for candidate in unconfirmed}
+    if not asked.keys() >= set(positions):
+        raise MalformedRequest(errors={"candidates": [f"Choose among: {', '.join(map(str, asked))}."]})
+    chosen = [asked[position] for position in sorted(set(positions))]
+    consequences = []
+    for candidate in chosen:
+        if not candidate.is_guess:
+            consequences += [f"{candidate.name}: {text}" for text in _questions(candidate)]
+    mark = states.mark_of_questions(chosen)
+    if consequences and confirmed != mark:
+        raise Unconfirmed(consequences, mark=mark)
+    return [candidate.key for candidate in chosen]
+
+
+def _add_reviews(drop: Drop) -> None:
+    """Give each imported candidate what the list of problems says of it."""
+    imported: list[Any] = [candidate for candidate in drop.candidates.all() if candidate.assignment]
+    # A script polls while problems come in, and the list is costly.
+    if not imported or drop.state in IN_PROGRESS:
+        return
+    rows = {row.task.id: row for row in rows_of(drop.contest)}
+    for candidate in imported:
+        if row := rows.get(candidate.assignment_id):
+            candidate.fault = row.fault or None
+            candidate.attention = row.warning or None
+            candidate.warnings = row.urgent_notes
+            candidate.notes = row.plain_notes

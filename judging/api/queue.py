@@ -1,0 +1,168 @@
+"""What operators read of the queue and do to it: jobs, and what is wrong now."""
+
+from collections.abc import Callable
+from typing import Any
+from uuid import UUID
+
+from django.db.models import Prefetch, QuerySet
+from django_filters import rest_framework as filters
+from drf_spectacular.utils import extend_schema, extend_schema_field, extend_schema_serializer
+from rest_framework import serializers
+from rest_framework.decorators import action
+from rest_framework.mixins import ListModelMixin
+from rest_framework.request import Request
+from rest_framework.response import Response
+
+from config.shared.contests import contests
+from config.shared.limit import is_for_single_contests
+from judging import queue
+from judging.api.base import PeopleViewSet, actor
+from judging.api.documents import AttemptDocument, Document
+from judging.api.fields import Instant
+from judging.api.permissions import IsOperator, IsOperatorOfSite
+from judging.api.strict import ActSerializer, Paged
+from judging.errors import NotAllowed, NotFound
+from judging.health import waits
+from judging.health.current_alerts import current_alerts
+from judging.models import Delivery, Job
+from judging.models.counting import on_hold
+from judging.models.submissions import is_private
+from judging.rules.states import JobState
+
+VIEW = "judging.view_job"
+
+
+class JobDocument(AttemptDocument):
+    """An attempt at judging a submission. `history` has its leases."""
+
+    submissionId = serializers.UUIDField(source="submission_id")
+    problem = serializers.CharField(source="lane.problem.slug", help_text="Its name in the library.")
+    runnerId = serializers.UUIDField(source="runner_id", help_text="The runner that holds it.")
+    leaseExpiresAt = Instant(source="lease_until")
+    pools = serializers.SerializerMethodField()
+    why = serializers.SerializerMethodField()
+
+    def get_pools(self, job: Job) -> list[str] | None:
+        """While it waits: the pools whose runners may take it."""
+        return list(job.lane.pools) if job.state == JobState.QUEUED else None
+
+    @extend_schema_field(serializers.ListField(child=serializers.CharField()))
+    def get_why(self, job: Any) -> list[str] | None:
+        """While it waits: the reasons, in sentences."""
+        return [reason.words for reason in job.why] or None
+
+
+class JobFilter(filters.FilterSet):
+    state = filters.MultipleChoiceFilter(choices=[(state.value, state.value) for state in JobState], distinct=False)
+    runner = filters.UUIDFilter(help_text="The runner that holds it.")
+    submission = filters.UUIDFilter()
+    problem = filters.CharFilter("lane__problem__slug")
+    pool = filters.CharFilter(method="in_pool", help_text="A pool that judges its problem now.")
+
+    def in_pool(self, jobs: QuerySet[Job], _name: str, pool: str) -> QuerySet[Job]:
+        return jobs.filter(lane__pools__contains=[pool])
+
+
+class QueuedJobViewSet(Paged, ListModelMixin, PeopleViewSet):
+    """Every attempt at judging a submission, the newest first. Teams' runs are left out."""
+
+    permission_classes = [IsOperator]
+    required_permission = VIEW
+    serializer_class = JobDocument
+    filterset_class = JobFilter
+    queryset = Job.objects.none()
+    lookup_url_kwarg = "job"
+    lookup_value_converter = "uuid"
+    # An operator watches the queue drain.
+    shut_at = frozenset()
+
+    def get_queryset(self) -> QuerySet[Job]:
+        """Return the jobs that the account's pages list."""
+        limit = contests().limit_of(self.request.user)
+        if is_for_single_contests(limit) or not self.request.user.has_perm(VIEW):
+            raise NotAllowed
+        jobs = Job.objects.exclude(is_private("lane"))
+        if limit:
+            jobs = jobs.filter(thread__organization=limit.organization)
+        leases = Prefetch("delivery_set", Delivery.objects.select_related("runner").order_by("fence"))
+        jobs = jobs.select_related("lane__problem", "thread", "result")
+        return jobs.annotate(aside=on_hold()).prefetch_related(leases)
+
+    def paginate_queryset(self, queryset: Any) -> Any:
+        return _with_reasons(super().paginate_queryset(queryset))
+
+    def retrieve(self, request: Request, job: UUID) -> Response:
+        """One job, with why it waits, and its leases."""
+        [found] = _with_reasons([self._one(job)])
+        return Response(JobDocument(found).data)
+
+    @extend_schema(responses=JobDocument)
+    @action(
+        detail=True,
+        methods=["post"],
+        url_path="return",
+        serializer_class=ActSerializer,
+        required_permission="judging.give_back_job",
+    )
+    def give_back(self, request: Request, job: UUID) -> Response:
+        """End its lease, and let it wait for a runner again."""
+        return self._act(queue.give_back, job)
+
+    @extend_schema(responses=JobDocument)
+    @action(detail=True, methods=["post"], serializer_class=ActSerializer, required_permission="judging.cancel_job")
+    def cancel(self, request: Request, job: UUID) -> Response:
+        """End it without a verdict."""
+        return self._act(queue.cancel, job)
+
+    def _act(self, verb: Callable[..., object], job: UUID) -> Response:
+        row = self._one(job)
+        said = self.validated(self.request.data)
+
+        def change() -> None:
+            verb(job, by=actor(self.request), reason=said["reason"])
+
+        contests().change_for_program(self.request.user, row, change, confirmed=said.get("confirm", ""))
+        return self.retrieve(self.request, job)
+
+    def _one(self, job: UUID) -> Job:
+        found = self.get_queryset().filter(id=job).first()
+        if found is None:
+            raise NotFound
+        return found
+
+
+def _with_reasons(jobs: Any) -> Any:
+    reasons = waits.why(jobs)
+    for job in jobs:
+        job.why = reasons.get(job.id, [])
+    return jobs
+
+
+class AlertDocument(Document):
+    """One thing that is wrong."""
+
+    key = serializers.CharField(help_text="The same for as long as the fault lasts.")
+    kind = serializers.CharField()
+    message = serializers.CharField(source="words")
+    remedy = serializers.CharField()
+    urgent = serializers.BooleanField(source="red", help_text="It needs a person now.")
+    stopsContest = serializers.BooleanField(source="stops_contest")
+    since = Instant()
+
+
+@extend_schema_serializer(many=False)
+class AlertList(Document):
+    """All alerts, the gravest first."""
+
+    alerts = AlertDocument(many=True)
+
+
+class AlertViewSet(PeopleViewSet):
+    permission_classes = [IsOperatorOfSite]
+    required_permission = VIEW
+    shut_at = frozenset()
+
+    @extend_schema(responses=AlertList)
+    def list(self, request: Request) -> Response:
+        """What is wrong now, as the page Health shows it."""
+        return Response(AlertList({"alerts": current_alerts()}).data)

@@ -1,0 +1,94 @@
+"""What the operators' calls share: no member is ignored, lists have cursors, and consequences are confirmed.
+
+Calls of earlier releases ignore unknown members and ask nothing, so they use only `ConfirmMember`.
+"""
+
+import hashlib
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from django.core.exceptions import ValidationError
+from django_filters.rest_framework import DjangoFilterBackend
+from rest_framework import exceptions, serializers
+from rest_framework.pagination import CursorPagination
+from rest_framework.request import Request
+
+from config.shared.errors import Unconfirmed
+from config.shared.signing import REASON_LENGTH
+from judging.errors import MalformedRequest
+from judging.text import storable
+
+MOST_NAMED = 20
+
+
+class StrictSerializer(serializers.Serializer):
+    """Refuses a member that it does not know: that is a typing mistake."""
+
+    def to_internal_value(self, data: Any) -> Any:
+        if isinstance(data, Mapping) and (unknown := _unknown(data, known=list(self.fields))):
+            raise serializers.ValidationError(unknown)
+        return super().to_internal_value(data)
+
+
+def _unknown(given: Mapping[str, Any], *, known: Sequence[str]) -> dict[str, list[str]]:
+    names = [storable(name[:100]) for name in given if name not in known]
+    return {name: [f"Unknown. This call takes: {', '.join(known)}."] for name in names[:MOST_NAMED]}
+
+
+class ConfirmMember(serializers.CharField):
+    def __init__(self, **kwargs: Any) -> None:
+        super().__init__(
+            required=False,
+            allow_blank=True,
+            max_length=100,
+            help_text="The `confirm` of the answer that named this call's consequences.",
+            **kwargs,
+        )
+
+
+class ActSerializer(StrictSerializer):
+    """An act whose reason is kept with it."""
+
+    reason = serializers.CharField(default="", allow_blank=True, max_length=REASON_LENGTH)
+    confirm = ConfirmMember()
+
+
+def require_confirmed(consequences: Sequence[str], confirmed: str | None) -> None:
+    """Raise Unconfirmed, unless there are no consequences or exactly these were confirmed."""
+    mark = hashlib.sha256(repr(list(consequences)).encode()).hexdigest()[:16]
+    if consequences and confirmed != mark:
+        raise Unconfirmed(consequences, mark=mark)
+
+
+class Cursors(CursorPagination):
+    """The newest first. Ids sort by their time."""
+
+    ordering = "-id"
+    page_size = 100
+    page_size_query_param = "pageSize"
+    max_page_size = 1000
+
+    def get_page_size(self, request: Request) -> int:
+        """DRF would take another size in silence."""
+        size = serializers.IntegerField(min_value=1, max_value=self.max_page_size)
+        try:
+            return size.run_validation(request.query_params.get("pageSize", self.page_size))
+        except serializers.ValidationError as error:
+            raise serializers.ValidationError({"pageSize": error.detail}) from None
+
+    def paginate_queryset(self, queryset: Any, request: Request, view: Any = None) -> Any:
+        filters = view.filterset_class.base_filters if view.filterset_class else ()
+        if unknown := _unknown(request.query_params, known=[*filters, "cursor", "pageSize"]):
+            raise MalformedRequest(errors=unknown)
+        try:
+            return super().paginate_queryset(queryset, request, view)
+        except (exceptions.NotFound, ValidationError, ValueError):
+            raise MalformedRequest(errors={"cursor": ["Take it from `next` or `previous`."]}) from None
+
+
+class Paged:
+    """For a viewset with DRF's `ListModelMixin`. It must stand before the viewset among the bases."""
+
+    pagination_class: Any = Cursors
+    filter_backends: Any = [DjangoFilterBackend]
+    filterset_class: Any = None

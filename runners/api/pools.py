@@ -1,0 +1,115 @@
+"""List pools, and choose the runners that serve one."""
+
+from typing import Any
+from uuid import UUID
+
+from django_filters import rest_framework as filters
+from drf_spectacular.utils import extend_schema
+from rest_framework import serializers
+from rest_framework.decorators import action
+from rest_framework.mixins import ListModelMixin
+from rest_framework.request import Request
+from rest_framework.response import Response
+
+from judging import queue
+from judging.api.base import PeopleViewSet
+from judging.api.documents import Document
+from judging.api.fields import Instant
+from judging.api.permissions import IsOperatorOfSite
+from judging.api.strict import ConfirmMember, Paged, StrictSerializer, require_confirmed
+from judging.errors import MalformedRequest, NotFound
+from judging.health.stranding import stranded_by
+from judging.transactions import joint_transaction
+from runners.admin import pool_usage
+from runners.admin.pool_members import MOST_RUNNERS
+from runners.models import DEFAULT_POOL, Pool, Runner, RunnerState
+
+
+class PoolDocument(Document):
+    """A pool. A fleet counts as one of its runners."""
+
+    id = serializers.UUIDField(source="uuid")
+    name = serializers.CharField()
+    description = serializers.CharField()
+    runners = serializers.IntegerField(source="staff.members")
+    working = serializers.IntegerField(source="staff.working", help_text="The runners that take jobs now.")
+    waitingJobs = serializers.IntegerField(source="backlog.jobs")
+    waitingSince = Instant(source="backlog.since")
+
+
+class PoolMembersSerializer(StrictSerializer):
+    """The runners and fleets that join a pool, and those that leave it. Each keeps its other pools."""
+
+    add = serializers.ListField(child=serializers.UUIDField(), default=list, max_length=MOST_RUNNERS)
+    remove = serializers.ListField(child=serializers.UUIDField(), default=list, max_length=MOST_RUNNERS)
+    confirm = ConfirmMember()
+
+    def validate(self, attrs: dict[str, Any]) -> dict[str, Any]:
+        if set(attrs["add"]) & set(attrs["remove"]):
+            raise serializers.ValidationError({"remove": "A runner cannot both join and leave."})
+        return attrs
+
+
+class PoolFilter(filters.FilterSet):
+    name = filters.CharFilter()
+
+
+class PoolViewSet(Paged, ListModelMixin, PeopleViewSet):
+    """Every pool that a runner, a round or an activity has named, the newest first."""
+
+    permission_classes = [IsOperatorOfSite]
+    required_permission = "runners.view_pool"
+    serializer_class = PoolDocument
+    filterset_class = PoolFilter
+    queryset = Pool.objects.all()
+    lookup_url_kwarg = "pool"
+    lookup_value_converter = "uuid"
+
+    def paginate_queryset(self, queryset: Any) -> Any:
+        return _with_usage(super().paginate_queryset(queryset))
+
+    @extend_schema(responses=PoolDocument)
+    @action(detail=True, methods=["post"], serializer_class=PoolMembersSerializer, required_permission="runners.retag_runner")
+    def runners(self, request: Request, pool: UUID) -> Response:
+        """Retag runners into this pool or out of it, all or none."""
+        row = Pool.objects.filter(uuid=pool).first()
+        if row is None:
+            raise NotFound
+        said = self.validated(request.data)
+
+        def change() -> None:
+            with joint_transaction():
+                for runner, pools in _new_pools(row.name, said):
+                    queue.retag(runner, tags=sorted(pools))
+
+        require_confirmed(stranded_by(change), said.get("confirm"))
+        change()
+        self.note(row, f"Runners retagged: {len(said['add'])} joined, {len(said['remove'])} left.")
+        _with_usage([row])
+        return Response(PoolDocument(row).data)
+
+
+def _new_pools(pool: str, said: dict[str, Any]) -> list[tuple[UUID, frozenset[str]]]:
+    """Lock the named runners, and return the pools of each afterwards. Raises MalformedRequest."""
+    offered = Runner.objects.filter(fleet=None).exclude(state=RunnerState.REVOKED)
+    named = offered.filter(id__in=[*said["add"], *said["remove"]]).order_by("id")
+    runners = {runner.id: runner for runner in named.select_for_update(no_key=True)}
+    changes = []
+    for member in ("add", "remove"):
+        for id_ in said[member]:
+            if id_ not in runners:
+                raise MalformedRequest(errors={member: [f"{id_} is unknown, revoked, or a member of a fleet."]})
+            present = frozenset(runners[id_].pools)
+            pools = present | {pool} if member == "add" else present - {pool}
+            if not pools and pool == DEFAULT_POOL:
+                raise MalformedRequest(errors={member: [f"{id_} has no other pool. Give it another pool first."]})
+            changes.append((id_, pools))
+    return changes
+
+
+def _with_usage(pools: Any) -> Any:
+    staffs, backlogs = pool_usage.staffs(), pool_usage.backlogs()
+    for pool in pools:
+        pool.staff = staffs.get(pool.name, pool_usage.Staff())
+        pool.backlog = backlogs.get(pool.name, pool_usage.Backlog())
+    return pools
