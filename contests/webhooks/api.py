@@ -107,4 +107,4 @@ class WebhookViewSet(PeopleViewSet):
 
     def _note(self, request: Request, webhook: Webhook, flag: int) -> None:
         """Keep who did it in the webhook's history, as its page does."""
-        LogEntry.objects.log_actions(account(request).pk, [webhook], flag, "Through the API.")  # type: ignore[arg-type]
+        LogEntry.objects.log_actions(account(request).pk, [webhook], flag, "Through the API.")

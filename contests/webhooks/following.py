@@ -6,7 +6,7 @@ A position is stored in the database that it describes, so after a restore both 
 
 from collections import defaultdict
 from datetime import datetime
-from typing import NamedTuple
+from typing import Any, NamedTuple
 from uuid import UUID
 
 from django.db import connection
@@ -21,6 +21,8 @@ WITHOUT_EFFECT = (
 )
 OF_A_SUBMISSION = (RecordType.EXCLUDED, RecordType.INCLUDED, RecordType.WITHDRAWN)
 LAST_TRANSACTION = 2**64 - 1
+MOST_RECORDS = 20_000
+"""For one look, so that catching up after a long stop never runs into a statement's time limit."""
 
 _POSITION = f"SELECT pg_current_snapshot()::text, (SELECT coalesce(max(id), 0) FROM judging_ledgerrecord), {SERVER_RUN}"
 
@@ -33,7 +35,7 @@ _TOUCHED = """
 WITH new AS MATERIALIZED (
     SELECT r.job, r.type, r.at, r.data->>'table' AS name FROM judging_ledgerrecord r
     WHERE (r.id > %(last_id)s AND r.id <= %(newest_id)s
-            OR r.xid >= %(since)s::xid8 AND r.xid < %(until)s::xid8 OR r.xid = ANY (%(running)s::xid8[]))
+            OR r.id <= %(last_id)s AND (r.xid >= %(since)s::xid8 AND r.xid < %(until)s::xid8 OR r.xid = ANY (%(running)s::xid8[])))
         AND r.at >= %(not_before)s AND r.type <> ALL (%(without_effect)s))
 SELECT job, NULL::uuid FROM new WHERE type = ANY (%(of_a_submission)s)
 UNION
@@ -48,7 +50,7 @@ FROM new WHERE type <> ALL (%(of_a_submission)s) AND (type <> 'changed' OR name 
 
 
 class Position(NamedTuple):
-    """What the database had committed at one look."""
+    """The records up to `last_id` that this snapshot could see."""
 
     snapshot: str
     last_id: int
@@ -61,11 +63,17 @@ def current_position() -> Position:
         return Position(*cursor.fetchone())
 
 
+def position_after(was: Position) -> Position:
+    """Return how far the next look goes."""
+    now = current_position()
+    return now._replace(last_id=min(now.last_id, was.last_id + MOST_RECORDS))
+
+
 def touched_between(was: Position, now: Position, *, not_before: datetime) -> dict[UUID, set[UUID | None]]:
     """Return the submissions with new records, and for each the jobs that those were about. None stands for a decision of the jury."""
     _, since, running = was.snapshot.split(":")
     _, until, _ = now.snapshot.split(":")
-    values = {
+    values: dict[str, Any] = {
         "last_id": was.last_id,
         "newest_id": now.last_id,
         "since": since,

@@ -12,7 +12,7 @@ from django.db.models import Exists, OuterRef
 
 from config.shared.database import database_now
 from contests.models import ContestSubmission, Participant, SubmissionKind, Webhook, WebhookMessage
-from contests.webhooks.following import Position, current_position, touched_between
+from contests.webhooks.following import Position, position_after, touched_between
 from judging.rules.states import JobState
 from judging.transactions import one_read, one_transaction
 
@@ -45,7 +45,7 @@ def note_news(webhook: Webhook) -> None:
     """Turn the ledger's new records into messages. Raises StorageBusy, StorageUnavailable."""
     was = Position(*webhook.position)
     with one_read():
-        now = current_position()
+        now = position_after(was)
         if now == was:
             return
         touched = touched_between(was, now, not_before=webhook.created_at)

@@ -12,6 +12,7 @@ from django.core.exceptions import ValidationError
 
 from contests.webhooks.addresses import allowed_addresses
 from contests.webhooks.signing import signed_headers
+from runners.agent.client import tls
 
 ANSWER_SECONDS = 15.0
 """For a whole attempt, however slowly the receiver sends its answer."""
@@ -81,7 +82,7 @@ async def _post_to(address: str, url: httpx.URL, headers: dict[str, str], body: 
 
 @cache
 def _certificates() -> ssl.SSLContext:
-    return httpx.create_ssl_context()
+    return tls.context()
 
 
 def _failure_of(error: BaseException) -> str:

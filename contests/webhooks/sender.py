@@ -5,6 +5,7 @@ The worker of background tasks would not do: it has few places, and forks a proc
 
 import threading
 import time
+from contextlib import suppress
 from datetime import timedelta
 from uuid import UUID, uuid4
 
@@ -14,6 +15,7 @@ from django.db import connections
 from django.db.models import Exists, QuerySet
 
 from config.shared.database import Clock
+from config.shared.errors import Refusal
 from contests.models import Webhook
 from contests.webhooks.news import note_news
 from contests.webhooks.sending import AT_ONCE, send_due
@@ -85,12 +87,12 @@ def _while_open() -> QuerySet[Webhook]:
 def _serve(webhook_id: UUID, sender: UUID, stopped: threading.Event) -> None:
     try:
         _work_while_held(webhook_id, sender, stopped)
-        with one_transaction():
-            Webhook.objects.filter(id=webhook_id, sender=sender).update(sender=None, held_until=Clock())
     except Exception as error:
-        # The lease runs out, and a process takes the webhook again.
         log.warning("webhook_interrupted", webhook=str(webhook_id), error=repr(error))
     finally:
+        # The next search takes the webhook again. Without the database, it waits for the end of the lease.
+        with suppress(Refusal), one_transaction():
+            Webhook.objects.filter(id=webhook_id, sender=sender).update(sender=None, held_until=Clock())
         connections.close_all()
 
 

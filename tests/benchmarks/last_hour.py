@@ -117,7 +117,7 @@ def last_hour(address: str, size: Size, *, processes: int = 1) -> Iterator[Figur
     teams, _, _, seconds = CROWDS[size.name]
     name = "last-hour" if processes == 1 else f"last-hour-{processes}"
     contest = large_contest(address, teams=teams, each=10)
-    work = _unsolved(contest, seconds // 5 + 1 + seconds)
+    work = unsolved(contest, seconds // 5 + 1 + seconds)
     usual_work, work = work[seconds * VERDICTS_A_SECOND :], work[: seconds * VERDICTS_A_SECOND]
     connections.close_all()
     with (
@@ -128,7 +128,7 @@ def last_hour(address: str, size: Size, *, processes: int = 1) -> Iterator[Figur
         crowd = Crowd(server.port)
         uvloop.run(crowd.load("first", f"{PAGE}/scoreboard"))
         (first,) = crowd.waits["first"]
-        judge = partial(runner.submit, _judge, for_runners.port, contest)
+        judge = partial(runner.submit, judge_all, for_runners.port, contest)
         usual = judge(usual_work).result()
         connecting, judged, busy = uvloop.run(_play(crowd, server, contest, size, judge=partial(judge, work)))
         megabytes = server.kilobytes / 1000
@@ -216,14 +216,14 @@ async def _spread(acts: list[Callable[[], Awaitable[None]]], seconds: float) -> 
     await asyncio.gather(*map(later, acts))
 
 
-def _unsolved(contest: LargeContest, seconds: int) -> list[tuple[UUID, UUID]]:
+def unsolved(contest: LargeContest, seconds: int) -> list[tuple[UUID, UUID]]:
     """Return enough teams and problems for so many seconds. An accepted verdict for any of them changes the scoreboard."""
     solved = set(Result.objects.filter(verdict="Accepted").values_list("submission__author", "submission__lane"))
     pairs = [(team, lane) for team in contest.teams for lane in contest.lanes if (team, lane) not in solved]
     return random.sample(pairs, seconds * VERDICTS_A_SECOND)
 
 
-def _judge(port: int, contest: LargeContest, work: list[tuple[UUID, UUID]]) -> Judged:
+def judge_all(port: int, contest: LargeContest, work: list[tuple[UUID, UUID]]) -> Judged:
     """In a process of its own: put each submission into the queue, then claim and report it over HTTP. Every other one is accepted."""
     line, judged, began = HTTPConnection("127.0.0.1", port, timeout=60), Judged([], []), time.monotonic()
 

@@ -31,6 +31,7 @@ from tests.benchmarks.submitting import submitting
 from tests.benchmarks.threads import past, threads
 from tests.benchmarks.verdicts import compiling, judging, rarer_judging
 from tests.benchmarks.waits import waits
+from tests.benchmarks.webhooks import webhooks
 
 
 @dataclass(frozen=True, slots=True)
@@ -53,6 +54,7 @@ SCENARIOS = {
     "channels": Scenario("channels that poll, and work that fits one of them", channels),
     "stalls": Scenario("a claim, a submission and a page beside connections that stand still, against the same alone", stalls),
     "feeds": Scenario("a claim beside a hundred open event feeds of its contest, against the same alone", feeds),
+    "webhooks": Scenario("a verdict's way to its webhook, against an open scoreboard; and a claim meanwhile", webhooks),
     "fleets": Scenario("a claim while a thousand members join a fleet and leave again, against the same alone", fleets),
     "hall": Scenario("five hundred contestants who log in and submit, alone and beside strangers who log in and hang up", hall),
     "scoreboard": Scenario("the scoreboard and a team's page after a verdict, against a tenth of the teams", scoreboard),

@@ -50,7 +50,7 @@ NEW_OR_LEFT_BEHIND = {
     *("practice_for_id", "Activity", "Reservation", "ApiKey", "EventFeed", "Shadow", "CountdownPause", "Interruption"),
     *("Participant", "GroupProfile", "PersonalTime", "ContestSubmission", "Clarification", "TakenMatter", "DeliveredBalloon"),
     *("Publication", "ManualVerdict", "PointsCorrection", "SimilarityReport", "Drop", "DropCandidate", "ProblemDraft", "RunLane"),
-    *("CheckedWarnings", "ManualGrade", "ReadSolution", "PracticeCopy", "PracticeProblem", "Colleague", "Invitation"),
+    *("CheckedWarnings", "ManualGrade", "ReadSolution", "PracticeCopy", "PracticeProblem", "Colleague", "Invitation", "Webhook"),
 }
 
 

@@ -1,4 +1,4 @@
-"""Which addresses are refused. Resolver and transport are stubs: nothing here looks a name up or connects."""
+"""Which addresses are refused. The resolver is a stub, and so is the transport unless it leads to our own listener."""
 
 import socket
 
@@ -6,9 +6,15 @@ import httpx
 import pytest
 from django.core.exceptions import ValidationError
 
+from contests.webhooks import posting
 from contests.webhooks.addresses import NEVER, PRIVATE, validate_url
 from contests.webhooks.posting import Outcome, post_all
+from runners.agent.client import tls
+from tests.runners.agent.test_tls import site
+from tests.support.webhooks import receiving
 
+__all__ = ["site"]
+SECRET = "whsec_c2VjcmV0"
 PUBLIC = "93.184.216.34"
 PRIVATE_ONES = ["127.0.0.1", "10.1.2.3", "192.168.0.1", "100.64.0.1", "::1", "fd00::1", "fec0::1", "::ffff:10.0.0.1", "64:ff9b::a00:1"]
 SPECIAL_ONES = ["169.254.0.1", "fe80::1", "0.0.0.0", "::", "224.0.0.1", "255.255.255.255", "::ffff:169.254.0.1", "2002:a9fe:1::"]
@@ -21,7 +27,7 @@ class Network:
 
     def post(self, *addresses):
         self.addresses = addresses
-        [outcome] = post_all("https://course.invalid:8443/in?key=1", "whsec_c2VjcmV0", {"1": "{}"})
+        [outcome] = post_all("https://course.invalid:8443/in?key=1", SECRET, {"1": "{}"})
         return outcome
 
 
@@ -57,6 +63,18 @@ def test_the_request_goes_to_the_address_that_was_checked(network):
     [request] = network.requests
     assert request.url == f"https://{PUBLIC}:8443/in?key=1"
     assert (request.headers["Host"], request.extensions["sni_hostname"]) == ("course.invalid:8443", "course.invalid")
+
+
+def test_the_certificate_must_be_that_of_the_name(site, settings, monkeypatch):
+    settings.WEBHOOKS_ALLOW_PRIVATE = True
+    monkeypatch.setattr(socket, "getaddrinfo", lambda *_: [(0, 0, 0, "", ("127.0.0.1", 0))])
+    monkeypatch.setattr(posting, "_certificates", tls.context)
+    with receiving(site) as receiver:
+        receiver.secret = SECRET
+        [right], [wrong] = (post_all(f"https://{name}.example:{receiver.server_port}/", SECRET, {"1": "{}"}) for name in ("judge", "other"))
+
+    assert right == Outcome(204)
+    assert "certificate" in wrong.failure
 
 
 @pytest.mark.parametrize(

@@ -6,7 +6,7 @@ from django.db import connections
 from contests.models import Assignment, Webhook, WebhookMessage
 from contests.submissions import rulings
 from contests.submissions.erase import erase_participant
-from contests.webhooks import managing
+from contests.webhooks import following, managing
 from contests.webhooks.following import Position
 from judging import queue, rejudging
 from judging.models import Job, present_version
@@ -177,6 +177,16 @@ def test_a_position_from_a_server_with_higher_numbers_misses_nothing(cup, receiv
     cup.judged(cup.otters, "Accepted")
 
     assert told(receiver) == [(SET, "Accepted")]
+
+
+def test_a_long_way_behind_is_caught_up_in_steps(cup, receiver, monkeypatch):
+    monkeypatch.setattr(following, "MOST_RECORDS", 2)
+    for team in (cup.otters, cup.ravens):
+        cup.judged(team, "Accepted")
+
+    steps = [len(receiver.news()) for _ in range(5)]
+
+    assert (max(steps), sum(steps)) == (1, 2)
 
 
 def test_records_that_are_read_twice_give_one_message(cup, receiver):
