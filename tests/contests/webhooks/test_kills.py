@@ -1,5 +1,6 @@
 """No verdict is lost while receiver, worker and server are killed in turn."""
 
+import shutil
 import signal
 import socket
 import subprocess
@@ -8,6 +9,7 @@ from functools import partial
 from itertools import cycle
 
 import pytest
+from django.core.files.storage import default_storage
 
 from contests.models import Assignment, WebhookMessage
 from contests.tasks.status import live_workers
@@ -140,7 +142,9 @@ def test_each_of_a_thousand_verdicts_arrives_signed(cup, server, worker, tmp_pat
 
 
 def test_a_receiver_that_hangs_delays_no_other_receiver_and_no_import(cup, worker, settings, tmp_path):
-    files = {"BACKEND": "django.core.files.storage.FileSystemStorage", "OPTIONS": {"location": tmp_path / "data" / "files"}}
+    # The worker must find the files that this process stores.
+    shared = shutil.copytree(default_storage.location, tmp_path / "data" / "files", dirs_exist_ok=True)
+    files = {"BACKEND": "django.core.files.storage.FileSystemStorage", "OPTIONS": {"location": shared}}
     settings.STORAGES = settings.STORAGES | {"default": files}
     until(live_workers)
     with receiving() as hanging, receiving() as other:
