@@ -24,5 +24,5 @@ class AlertWatch:
         for incident in news.begun:
             self._say(f"ALERT: {incident.words} {incident.remedy}".strip())
         for words in news.ended:
-            self._say(f"Over: {words}")
+            self._say(f"Resolved: {words}")
         self._told = news.told

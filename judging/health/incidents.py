@@ -29,7 +29,7 @@ class News:
     @property
     def lines(self) -> list[str]:
         begun = [f"{incident.words} {incident.remedy}".strip() for incident in self.begun]
-        return [*begun, *(f"Over: {words}" for words in self.ended)]
+        return [*begun, *(f"Resolved: {words}" for words in self.ended)]
 
 
 def record(alerts: Sequence[Alert]) -> None:

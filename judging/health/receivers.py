@@ -4,7 +4,7 @@ import threading
 import time
 from collections.abc import Mapping
 from dataclasses import dataclass, field
-from typing import Any, NamedTuple
+from typing import Any, Literal, NamedTuple
 
 import structlog
 from django.conf import settings
@@ -21,8 +21,11 @@ SEND_SECONDS = 15
 
 
 class Message(NamedTuple):
+    """`kind` is one of Apprise's, by which services choose a colour."""
+
     title: str
     body: str
+    kind: Literal["info", "success", "failure"] = "info"
 
 
 @dataclass(frozen=True, slots=True)
@@ -58,7 +61,8 @@ class Address:
         if service is None:
             return False
         sender = apprise.Apprise(service)
-        return bool(sender.notify(message.body, message.title, body_format=apprise.NotifyFormat.TEXT))
+        kind = apprise.NotifyType(message.kind)
+        return bool(sender.notify(message.body, message.title, kind, body_format=apprise.NotifyFormat.TEXT))
 
     def _service(self) -> Any:
         import apprise  # noqa: PLC0415 - as above

@@ -98,9 +98,12 @@ def _paused() -> Iterator[Alert]:
     """A paused fleet stands for its members."""
     paused = Runner.objects.filter(state=RunnerState.APPROVED, paused_at__isnull=False, fleet__paused_at=None)
     for runner in paused.order_by("-paused_at")[:MOST_OF_A_KIND]:
+        reason = shortened(runner.paused_reason)
+        # The remedy follows, and an operator's note may have no full stop.
+        stop = "." if reason[-1:].isalnum() else ""
         yield Alert(
             f"paused {runner.id}",
-            f"{runner.name} is paused. {shortened(runner.paused_reason)}".strip(),
+            f"{runner.name} is paused. {reason}{stop}".strip(),
             "Resume it when the cause is mended.",
             Mend.RUNNERS,
             # No person knows of a pause by the reaper yet.

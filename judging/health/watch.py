@@ -72,7 +72,7 @@ def _message(news: News) -> Message:
         lines.append(f"{settings.PUBLIC_URL}/admin/health/")
         sections = dict.fromkeys(section_for(kind_of(incident.key)) for incident in news.begun)
         lines += [f"Help: {settings.PUBLIC_URL}/manual/{section}" for section in sections]
-    return Message(title, "\n\n".join(lines))
+    return Message(title, "\n\n".join(lines), "failure" if news.begun else "success")
 
 
 class Watcher:

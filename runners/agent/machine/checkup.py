@@ -51,6 +51,7 @@ class Checkup:
         self.fault = ""
         """Why the machine cannot judge at all, with the remedy. Empty if it can."""
 
+        self._next_trial_at = 0.0
         self._doubts_sandbox = False
         self._needs: dict[str, frozenset[str]] = {}
         """The broken languages that the jury's programs need, by the id of a problem's version."""
@@ -110,29 +111,32 @@ class Checkup:
         """Until the agent stops."""
         rest_s = 0.0
         while not self._stop.wait(rest_s):
-            began = time.monotonic()
             rest_s = EVERY_S
             try:
-                if self._look():
-                    rest_s = TRIAL_REST * (time.monotonic() - began)
+                self._look()
+                if (until_trial_s := self._next_trial_at - time.monotonic()) > 0:
+                    rest_s = min(rest_s, until_trial_s)
             except Interrupted:
                 pass
             except Exception as error:
                 log.warning("the compilers could not be tried: %s", error)
                 self.check(with_sandbox=True)
 
-    def _look(self) -> bool:
-        """Do what is due. Return True if a compiler had its first trial."""
+    def _look(self) -> None:
+        """Do what is due."""
         self.check()
         if self.fault:
-            return False
+            return
         self._compilers.notice_changes(self._stop.is_set)
         self._compilers.retry_broken(self._stop.is_set)
         # The rest takes seconds. No verdict depends on it: each failure is checked before its report.
-        if self._is_needed():
-            return False
+        began = time.monotonic()
+        if self._is_needed() or began < self._next_trial_at:
+            return
         self._speed.measure_if_due()
-        return self._compilers.try_next_untried(self._is_needed)
+        if self._compilers.try_next_untried(self._is_needed):
+            ended = time.monotonic()
+            self._next_trial_at = ended + TRIAL_REST * (ended - began)
 
     def _is_needed(self) -> bool:
         return self._stop.is_set() or not self._workshop.places.are_free()

@@ -53,7 +53,7 @@ def test_cron_alone_tells_once_of_a_dead_runner_and_once_of_its_return(hall_1, r
     minutes(2)
     minutes(2, hall_1)
 
-    assert [message.partition(".")[0] for message in receiver.messages[1:]] == ["Over: Programming 1 cannot be judged"]
+    assert [message.partition(".")[0] for message in receiver.messages[1:]] == ["Resolved: Programming 1 cannot be judged"]
 
 
 def test_a_fault_that_is_seen_only_once_is_not_told(hall_1, receiver, minutes):
@@ -93,7 +93,7 @@ def test_maintenance_calls_no_fault_over(hall_1, receiver, minutes):
     assert [message.partition(".")[0] for message in receiver.messages] == [
         "Programming 1 cannot be judged",
         "Judging is closed for maintenance",
-        "Over: Judging is closed for maintenance",
+        "Resolved: Judging is closed for maintenance",
     ]
 
 
@@ -203,4 +203,7 @@ def test_the_terminal_of_start_says_both(hall_1, minutes, monkeypatch):
     minutes(1, hall_1)
     terminal.check()
 
-    assert [line.partition(".")[0] for line in said] == ["ALERT: Programming 1 cannot be judged", "Over: Programming 1 cannot be judged"]
+    assert [line.partition(".")[0] for line in said] == [
+        "ALERT: Programming 1 cannot be judged",
+        "Resolved: Programming 1 cannot be judged",
+    ]
