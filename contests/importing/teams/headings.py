@@ -329,6 +329,8 @@ BY_LANGUAGE: Mapping[str, Mapping[str, str]] = {
         "seat": "座位, 座位号, 机位, 座位號",
         "group": "组别, 分组, 类别, 組別, 分組, 班级, 班級",
         "country": "国家, 國家",
+        "school_id": "学号, 学生编号, 学籍号, 學號",
+        "email": "邮箱, 电子邮箱, 电子邮件, 邮件, 郵箱, 電子郵件, 電子信箱",
     },
     "Japanese": {
         "name": "チーム, チーム名",
@@ -342,6 +344,8 @@ BY_LANGUAGE: Mapping[str, Mapping[str, str]] = {
         "seat": "座席, 席",
         "group": "グループ, 部門, クラス",
         "country": "国, 国名",
+        "school_id": "学籍番号, 学生番号",
+        "email": "メール, メールアドレス",
     },
     "Korean": {
         "name": "팀, 팀명, 팀 이름",
@@ -355,6 +359,8 @@ BY_LANGUAGE: Mapping[str, Mapping[str, str]] = {
         "seat": "좌석, 자리",
         "group": "그룹, 부문, 학급",
         "country": "국가",
+        "school_id": "학번",
+        "email": "이메일",
     },
 }
 

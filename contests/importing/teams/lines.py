@@ -24,8 +24,8 @@ from judging.text import FORMULA, has_control_character
 MAX_LENGTHS = {"name": 200, "affiliation": 200, "group": 200, "seat": 64, "label": 64, "icpc_id": 64, "country": 64}
 MAX_LENGTHS |= {"external_id": 200, "affiliation_id": 200, "short_affiliation": 200}
 MAX_LENGTHS |= {"school_id": 64, "email": 254}
-TEXT_FORMULA = re.compile(r"""="([0-9]+)"|'([0-9]+)""")
-"""How people and programs keep a spreadsheet from dropping the zeros of 007."""
+WRAPPED_NUMBER = re.compile(r"""="([0-9]+)"|'([0-9]+)|([0-9]+)[.,]0""")
+"""How people and programs keep a spreadsheet from dropping the zeros of 007, and how some programs export a whole number."""
 ROUNDED = re.compile(r"[0-9][.,][0-9]+E\+[0-9]+", re.IGNORECASE)
 NUMBER = re.compile(r"#?0*([1-9][0-9]{0,4})(?:[.,]0{0,2})?")
 YES, NO = {"yes", "y", "true", "x", "1"}, {"no", "n", "false", "0", ""}
@@ -165,8 +165,8 @@ def _warnings(pairs: list[tuple[str, str]]) -> Iterator[str]:
 def _text(cell: str, column: str) -> str:
     if column == "password":
         return cell if cell.strip() else ""
-    if column == "school_id" and (kept := TEXT_FORMULA.fullmatch(cell)):
-        return kept[1] or kept[2]
+    if column == "school_id" and (kept := WRAPPED_NUMBER.fullmatch(cell)):
+        return kept[1] or kept[2] or kept[3]
     return unicodedata.normalize("NFC", cell.removeprefix("'") if FORMULA.match(cell) else cell).strip()
 
 

@@ -89,6 +89,12 @@ def test_a_colleagues_pupils_get_logins_that_tell_her_nothing_of_other_accounts(
     assert TeamProfile.objects.get(school_id="007").team.user.username == "ada.zorn.cup"
 
 
+def test_an_id_that_was_exported_as_a_decimal_is_a_whole_number(course, teacher):
+    take_in(course, teacher, f"{HEADINGS}Ada,Zorn,1107.0,\n")
+
+    assert TeamProfile.objects.filter(school_id="1107").exists()
+
+
 def test_a_list_whose_ids_lost_their_zeros_makes_no_second_pupil(course, teacher):
     take_in(course, teacher, f"{HEADINGS}Ada,Zorn,007,\n")
 

@@ -46,6 +46,10 @@ def test_headings_are_known_in_many_languages():
     assert found == {first: [("Aironi", "Liceo Po", "")] for first in TEAM_AND_SCHOOL}
 
 
+def test_a_class_has_its_ids_and_addresses_under_chinese_headings():
+    assert columns.columns_of_class(["学号", "姓名", "邮箱"]) == ["school_id", "name", "email"]
+
+
 def test_no_heading_has_two_meanings():
     for by_kind in headings.BY_LANGUAGE.values():
         for kind, listed in by_kind.items():
