@@ -217,6 +217,19 @@ def test_latex_with_harmless_commands_and_doubled_returns_is_whole(drop, pandoc)
     assert len(elements(page, ".text br")) == 2
 
 
+def test_the_layout_of_latexs_pages_is_no_loss(drop, pandoc):
+    preamble = [
+        r"\documentclass{article}",
+        r"\fancyhf{}\lhead{Cup}\cfoot{\thepage}",
+        r"\titleformat{\section}{\large}{}{0em}{}",
+        r"\ownstyle{a}",
+    ]
+    page = drop({TEX: "\n".join([*preamble, r"\begin{document}", r"\rhead{Day 1}Add.", r"\end{document}"])}).get(PAGE)
+
+    assert status() == ("readable", "")
+    assert "Add." in words(page)
+
+
 def test_latex_conditions_know_what_was_defined_in_any_file(drop, pandoc):
     words_file = r"\ifx\problemname\undefined\documentclass{own}spoiler\fi\newcommand{\heading}{Given}"
     text = r"\ifx\heading\undefined\input{words}\fi \heading. \ifdefined\heading Known.\else spoiler\fi \ifx\undefined\heading spoiler\fi"

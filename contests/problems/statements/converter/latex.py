@@ -32,7 +32,8 @@ LAYOUT = re.compile(
     r"\s*(?:\[\d\]|\{\})?\s*$"
     r"|(?:begin|end)\{[^{}]*\}$|(?:hspace|[hv]skip|kern|(?:addto|new)length|(?:this)?pagestyle|usepackage|documentclass|label"
     r"|usetikzlibrary|tikzset|captionsetup|lstset|definecolor|colorlet|[hv]?phantom|enlargethispage|itemsep|parskip"
-    r"|parindent|tabcolsep|fontsize|needspace|setcounter|hyphenation)(?![A-Za-z])|[-/@!])"
+    r"|parindent|tabcolsep|fontsize|needspace|setcounter|hyphenation"
+    r"|fancy(?:hf|head|foot|pagestyle)|[lcr](?:head|foot)|title(?:format|spacing)|(?:new)?geometry|hypersetup|pagenumbering)(?![A-Za-z])|[-/@!])"
 )
 """Commands that pandoc skips without losing a word."""
 GROUP = r"(?:[^{}]|\{(?:[^{}]|\{[^{}]*\})*\})*"
@@ -105,8 +106,12 @@ def _run(pandoc: str, text: str, source: Source) -> str:
             raise Unconvertible(f"Its conversion needs more than {MAX_SECONDS} s or {MAX_MEMORY_MB // 2} MB. Does a macro call itself?")
         if done.returncode:
             raise Unconvertible(f"Its LaTeX cannot be read. {_cause(done.stderr):.300}")
+        # LaTeX prints nothing of what stands before the document, so only a missing file matters there.
+        before, found, _ = text.partition("\\begin{document}")
+        first_line = before.count("\n") + 1 if found and "\\documentclass" in before else 0
         for message in json.loads(Path(log.name).read_bytes()):
-            _record(message, source)
+            if message["type"] != "SkippedContent" or message.get("line", first_line) >= first_line:
+                _record(message, source)
     return done.stdout
 
 
