@@ -28,7 +28,7 @@ from contests.writing.content import (
 from contests.writing.functions import checks, package_files
 from runners.agent.judging.language_table import find_language
 from runners.agent.judging.languages import Language
-from runners.agent.packages.features import TESTS_TO_GENERATE
+from runners.agent.packages.features import EVAL_MACRO, TESTS_TO_GENERATE
 from runners.agent.packages.icpc.generating_plan import FOLDER, PLAN_FILE, Plan, PlannedProgram, PlannedTest
 from runners.agent.packages.icpc.limits import OUTPUT_MIB
 from runners.agent.packages.icpc.own_file import OWN_FILE
@@ -63,6 +63,7 @@ def write_tests(root: Path, tests: WrittenTests, *, was_written: Written, title:
     given, written = scratch / "given", scratch / "written"
     given.mkdir()
     problem = _problem(tests, title, _test_files(tests, files, given))
+    problem.features |= _lasting_features(root)
     write(problem, Source(given, scratch), written)
 
     for folder in ("data", FOLDER):
@@ -79,6 +80,13 @@ def write_tests(root: Path, tests: WrittenTests, *, was_written: Written, title:
         package_files.write_files(root, tests)
     _write_solution(root, tests.solution)
     _plan_answers(root, tests)
+
+
+def _lasting_features(root: Path) -> set[str]:
+    """A task of an olympiad is compiled as before, whatever its tests are."""
+    path = root / OWN_FILE
+    declared = (parse_yaml(path.read_bytes(), OWN_FILE) if path.is_file() else None) or {}
+    return {EVAL_MACRO}.intersection(declared.get("features", []))
 
 
 def _test_files(tests: WrittenTests, files: Files, folder: Path) -> list[Test]:
@@ -245,6 +253,6 @@ def _write_computing_program(root: Path, tests: WrittenTests) -> PlannedProgram:
     (root / FOLDER).mkdir()
     (root / source).write_bytes(code.encode())
     if tests.written is not Written.FUNCTION:
-        return PlannedProgram(source, [language.id], graders=[])
+        return PlannedProgram(source, [language.id], graders=[], features=sorted(_lasting_features(root)))
     driver = Path(shutil.copy(root / DRIVER, root / FOLDER))
     return PlannedProgram(f"{FOLDER}/{driver.name}", [language.id], graders=[source])

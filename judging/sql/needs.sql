@@ -13,7 +13,7 @@ BEGIN
     -- so the needs say what the job does, in capitals, which no language has.
     IF job.problem_type = 'generate-tests@1' THEN
         IF EXISTS (SELECT 1 FROM judging_versionfacts f WHERE f.version_id = job.version_id
-                AND f.features && '{recipes,function-calls,hidden-code}') THEN
+                AND f.features && '{recipes,function-calls,hidden-code,eval-macro}') THEN
             RETURN job.version_id || ' GENERATING';
         END IF;
         RETURN '';

@@ -1,6 +1,6 @@
 """The one account of what a problem's folder has and its package lacks. It knows no format.
 
-Each file and each key of the settings is used, is known to be harmless, or gets a warning. So a format that is read
+Each file and each key of the settings is used, is shown to be harmless, or gets a warning. So a format that is read
 incompletely, or a folder that only looks like its format, cannot change verdicts in silence.
 """
 
@@ -11,6 +11,7 @@ from enum import Enum
 from pathlib import Path
 
 from contests.importing.formats import pairs
+from contests.importing.formats.evidence import is_executable, may_judge, only_calls_diff
 from contests.importing.formats.programs import HEADERS, family_of, mentions
 from contests.importing.formats.source import Source, files_below, listed, natural
 from runners.agent.packages.harmless_settings import HARMLESS_KEY
@@ -27,10 +28,10 @@ JUDGING_CODE = rb"\bregister(?:TestlibCmd|Interaction|Checker|Manager)\s*\(|(?:o
 
 PREPARING_WORD = re.compile(
     r"(?<![a-z])(?:(?:in|out|test|data|case)?gen(?:er[a-z]*|s)?|(?:input[-_]?)?val(?:id[a-z]*)?|verif[a-z]*|vis(?:uali[sz]er)?s?"
-    r"|make[a-z]*|mk[a-z]*|build|doall|wipe|stress|plot|testlib|templates?|skeleton|starter|constraints|limiti)(?![a-z])|inwer|ingen",
+    r"|make[a-z]*|mk[a-z]*|build|doall|wipe|stress|plot|testlib|constraints|limiti)(?![a-z])|inwer|ingen",
     re.IGNORECASE,
 )
-"""In the name of a file that makes, validates or shows tests, or of its folder. The tests themselves say all that it could."""
+"""In the name of a file that makes, validates or shows tests, or of its folder. It is harmless only if its text agrees."""
 
 TEXT_FOLDER = re.compile(
     r"(?:problem_)?statements?(?:-sections)?|testo|description|docs?|editorials?|tutorials?|images?|img|pictures?|figures?|assets",
@@ -38,6 +39,8 @@ TEXT_FOLDER = re.compile(
 )
 """Its programs draw pictures, and its tests are printed in the statement."""
 
+OPTION = re.compile(r"(?:diff )?--?[a-z][\w-]*(?: -[\w-]+)*", re.IGNORECASE)
+FILE_NAME = re.compile(r"[\w./-]{1,200}")
 OTHER_SOURCES = frozenset({*HEADERS, ".sh", ".bash", ".bat", ".cmd", ".ps1", ".pl", ".php", ".lua", ".scala", ".swift", ".nim", ".jl"})
 BINARIES = frozenset({".exe", ".dll", ".jar", ".so", ".o", ".class"})
 HARMLESS_ENDINGS = """
@@ -109,11 +112,21 @@ def account_for_rest(source: Source) -> None:
 
 def _account_for_keys(source: Source) -> None:
     for name, keys in source.ignored.items():
-        harmless = sorted(filter(HARMLESS_KEY.fullmatch, keys))
+        values = source.values.get(name, {})
+        harmless = sorted(key for key in keys if _is_harmless_key(key, values.get(key, key)))
         if others := sorted(keys.difference(harmless)):
             source.notes.append(f"warning: These settings of {name} could matter for judging, but have no effect here: {listed(others)}.")
         if harmless:
             source.notes.append(f"These settings of {name} have no effect here: {listed(harmless)}.")
+
+
+def _is_harmless_key(key: str, value: object) -> bool:
+    """An empty value sets nothing. Under any key, a program's name or a command's option can be meant for judging."""
+    if value in (None, "", [], {}):
+        return True
+    text = value if isinstance(value, str) else ""
+    is_command = OPTION.fullmatch(text) or (FILE_NAME.fullmatch(text) and is_program(Path(text)))
+    return bool(HARMLESS_KEY.fullmatch(key)) and not is_command
 
 
 def _by_kind(unused: list[Path], source: Source) -> defaultdict[Kind, list[Path]]:
@@ -142,20 +155,21 @@ def _by_kind(unused: list[Path], source: Source) -> defaultdict[Kind, list[Path]
         elif path in source.carried or path in source.spare:
             kind = Kind.HARMLESS
         else:
-            kind = _kind_by_name(name, is_input=path in inputs)
+            kind = _kind_of(path, name, is_input=path in inputs)
         by_kind[Kind.HARMLESS if kind is Kind.HARMLESS or originals.has_copy(path) else kind].append(path)
     return by_kind
 
 
-def _kind_by_name(name: Path, *, is_input: bool) -> Kind:
+def _kind_of(path: Path, name: Path, *, is_input: bool) -> Kind:
     if is_input:
         # Tests are often named after their generator, so only their folder counts.
         is_helper = any(TEXT_FOLDER.fullmatch(part) for part in name.parts[:-1]) or name.parts[0] in {"gen", "generators"}
         return Kind.HARMLESS if is_helper else Kind.TEST
+    if is_program(name) or is_executable(path):
+        is_harmless = only_calls_diff(path) or (is_for_preparing(name) and not may_judge(path))
+        return Kind.HARMLESS if is_harmless else Kind.PROGRAM
     if is_for_preparing(name):
         return Kind.HARMLESS
-    if is_program(name):
-        return Kind.PROGRAM
     return Kind.HARMLESS if HARMLESS_NAME.fullmatch(name.name) else Kind.UNKNOWN
 
 

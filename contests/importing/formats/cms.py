@@ -15,9 +15,13 @@ from contests.importing.formats.programs import HEADERS, family_of
 from contests.importing.formats.recipes import Recipe
 from contests.importing.formats.source import Source, Unconvertible, limit, listed, number, sequence
 from contests.importing.formats.statements import language_code, named_statements
+from runners.agent.packages.features import EVAL_MACRO
 
-SETTINGS_FILES = ("task.yaml", "task.yaml.orig", "task.yml")
-"""task-maker writes task.yaml from task.yaml.orig, so repositories keep only the latter."""
+OF_TASK_MAKER = "task.yaml.orig"
+"""task-maker writes task.yaml from it, so repositories keep only this file."""
+
+SETTINGS_FILES = ("task.yaml", OF_TASK_MAKER, "task.yml")
+TASK_MAKERS_DEFAULTS = {"infile": "", "outfile": "", "user_io": "std_io", "score_mode": "max_subtask"}
 
 OLD_KEYS = {"nome_breve": "name", "nome": "title", "timeout": "time_limit", "memlimit": "memory_limit"}
 OTHER_SPELLINGS = {"input_file": "infile", "output_file": "outfile"}
@@ -42,24 +46,29 @@ def read(source: Source) -> Problem:
     for spelling, key in OTHER_SPELLINGS.items():
         if spelling in task and key not in task:
             task[key] = task.pop(spelling)
+    of_task_maker = settings == OF_TASK_MAKER
+    if of_task_maker:
+        task = TASK_MAKERS_DEFAULTS | task
+    if controller := _program(source, "check/controller", "cor/controller"):
+        raise Unconvertible(f"Tasks in which {source.name(controller)} starts the team's programs are not supported.")
     for key in ("output_only_testcases", "output_optional_testcases"):
         if task.get(key) not in (None, ""):
             raise Unconvertible(f"Tasks that take both a program and answers ({key}) are not supported.")
-    source.note_ignored(settings, task.keys() - KEYS)
     checker = _program(source, "check/checker", "cor/correttore", "managers/checker")
     partner = _program(source, "check/manager", "cor/manager", "managers/manager")
-    recipe = Recipe(source, NOT_GENERATED, needs_answers=not partner)
+    recipe = Recipe(source, NOT_GENERATED, needs_answers=not partner, starts_at_top=True)
     language = language_code(str(task.get("primary_language")))
     statements = named_statements(source.files("statement"), source, language)
     problem = Problem(
         name=str(task.get("title") or task.get("name") or source.root.name),
-        groups=_groups(task, recipe, has_shares=bool(checker or partner)),
+        groups=_groups(task, recipe, has_shares=bool(checker or partner), of_task_maker=of_task_maker),
         seconds=limit(task.get("time_limit"), "time_limit"),
         memory_mib=limit(task.get("memory_limit"), "memory_limit"),
         output_only=bool(task.get("output_only")),
         statements=statements or named_statements(source.files("testo"), source, language or "it"),
         attachments=source.tree("attachments") | source.tree("att"),
     )
+    source.note_ignored(settings, task.keys() - KEYS - _keys_without_news(task, problem, source))
     if partner and not problem.output_only:
         use_communication(problem, partner, source, processes=task.get("num_processes", 1))
     else:
@@ -74,6 +83,27 @@ def read(source: Source) -> Problem:
     score_mode = task["score_mode"] if str(task.get("score_mode")) in SCORE_MODES else DEFAULT_SCORE_MODE
     note_scoring(problem, source, score_mode=score_mode, precision=task.get("score_precision") or 0)
     return problem
+
+
+def _keys_without_news(task: dict[str, Any], problem: Problem, source: Source) -> set[str]:
+    """Return the keys of other loaders whose values say only what was found anyway."""
+    keys = set()
+    if len(sequence(task.get("submission_format"))) == 1 and not problem.output_only:
+        keys.add("submission_format")
+    tests = list(dict.fromkeys(problem.tests))
+    said = task.get("testcases")
+    is_whole_list = isinstance(said, list) and len(said) == len(tests)
+    if said == len(tests) or (is_whole_list and all(_names_test(*pair, source) for pair in zip(sequence(said), tests, strict=True))):
+        keys.add("testcases")
+    return keys
+
+
+def _names_test(entry: Any, test: Test, source: Source) -> bool:
+    files = [path for path in (test.input, test.answer) if path]
+    names = {_codename(test), *(name for path in files for name in (source.name(path), path.name, path.stem))}
+    values = entry.values() if isinstance(entry, dict) else sequence(entry)
+    # Such a list can also say whether teams see a test's result.
+    return all(isinstance(value, bool) or (isinstance(value, str) and value.removeprefix("./") in names) for value in values)
 
 
 def _program(source: Source, *names: str) -> Path | None:
@@ -91,30 +121,28 @@ def _add_sources(problem: Problem, task: dict[str, Any], source: Source, *, comm
         streams = connect_stubs(problem, graders, source, user_io=task.get("user_io"))
     else:
         streams = Streams(str(task.get("infile", "input.txt") or ""), str(task.get("outfile", "output.txt") or ""))
-    include(problem, source, {path.name: path for path in graders}, module=str(task.get("name")), streams=streams)
+    module = str(task.get("name") or source.root.name)
+    include(problem, source, {path.name: path for path in graders}, module=module, streams=streams)
+    problem.features.add(EVAL_MACRO)
+    # Teams begin with these. Whatever they are, CMS does not compile them.
+    source.explained.update(source.files("sol", "template*"))
     problem.solutions = guessed_solutions([path for path in source.files("sol") if not path.stem.startswith(NO_SOLUTIONS)], source)
 
 
-def _groups(task: dict[str, Any], recipe: Recipe, *, has_shares: bool) -> list[Group]:
+def _groups(task: dict[str, Any], recipe: Recipe, *, has_shares: bool, of_task_maker: bool) -> list[Group]:
     source = recipe.source
     output_only = bool(task.get("output_only"))
     inputs = source.files("input")
-    listing = read_listing(source, has_tests=bool(inputs))
+    listing = read_listing(source, has_tests=bool(inputs), of_task_maker=of_task_maker)
     count = len(listing.lines)
     said = int(number(task.get("n_input", count or len(source.files("input", "input*.txt"))), "n_input"))
     # Without n_input, CMS's own loader prefers the subtasks of gen/GEN to a score type.
     if task.keys() >= {"score_type", "score_type_parameters"} and ("n_input" in task or not listing.subtasks):
-        kind, parameters = task["score_type"], task["score_type_parameters"]
         tests = _tests(task, said, listing, recipe)
-        if kind == "Sum":
-            return summed_tests(tests, number(parameters, "score_type_parameters"), source, output_only=output_only)
-        # Without a checker's shares, a product is the same as a minimum.
-        if kind == "GroupMin" or (kind == "GroupMul" and not has_shares):
-            return _subtasks(sequence(parameters), tests, source)
-        if kind == "GroupMul":
-            raise Unconvertible("The score type GroupMul is not supported with a checker or a manager. Sum and GroupMin are.")
-        raise Unconvertible(f"The score type {kind!s:.50} is not supported. Sum and GroupMin are.")
-    source.note_ignored("task.yaml", task.keys() & {"score_type", "score_type_parameters"})
+        return _groups_of_score_type(task, tests, source, has_shares=has_shares)
+    adds_up = of_task_maker and _adds_up(task.get("score_type"), listing)
+    if not of_task_maker:
+        source.note_ignored("task.yaml", task.keys() & {"score_type", "score_type_parameters"})
     if listing.subtasks and said != count:
         raise Unconvertible(f"n_input is {said}, but gen/GEN lists {count} tests.")
     tests = _tests(task, count or said, listing, recipe)
@@ -122,10 +150,44 @@ def _groups(task: dict[str, Any], recipe: Recipe, *, has_shares: bool) -> list[G
         if listing.lines and not listing.lines[0].subtask:
             raise Unconvertible(f"The first test of {GEN} comes before its first subtask.")
         names = [[_codename(tests[at]) for at in listing.tests_of(subtask)] for subtask in listing.subtasks]
-        return _subtasks([[subtask.points, own] for subtask, own in zip(listing.subtasks, names, strict=True)], tests, source)
+        groups = _subtasks([[subtask.points, own] for subtask, own in zip(listing.subtasks, names, strict=True)], tests, source)
+        return _added_up(groups, source, output_only=output_only) if adds_up else groups
+    if of_task_maker and not adds_up:
+        return [Group("1", tests, 100)]
     source.notes.append("No subtasks were found in gen/GEN, so all tests weigh the same.")
     points = number(task.get("total_value", 100), "total_value") / len(tests)
     return summed_tests(tests, points, source, output_only=output_only)
+
+
+def _groups_of_score_type(task: dict[str, Any], tests: list[Test], source: Source, *, has_shares: bool) -> list[Group]:
+    kind, parameters = task["score_type"], task["score_type_parameters"]
+    output_only = bool(task.get("output_only"))
+    if kind == "Sum" and isinstance(parameters, list):  # as task-maker writes it
+        return _added_up(_subtasks(parameters, tests, source), source, output_only=output_only)
+    if kind == "Sum":
+        return summed_tests(tests, number(parameters, "score_type_parameters"), source, output_only=output_only)
+    # Without a checker's shares, a product is the same as a minimum.
+    if kind == "GroupMin" or (kind == "GroupMul" and not has_shares):
+        return _subtasks(sequence(parameters), tests, source)
+    if kind == "GroupMul":
+        raise Unconvertible("The score type GroupMul is not supported with a checker or a manager. Sum and GroupMin are.")
+    raise Unconvertible(f"The score type {kind!s:.50} is not supported. Sum and GroupMin are.")
+
+
+def _adds_up(score_type: object, listing: Listing) -> bool:
+    """Return True if task-maker gives each test its share of a subtask's points."""
+    if score_type is None:
+        return len(listing.subtasks) <= 1
+    kind = str(score_type).lower().removeprefix("group")
+    if kind not in {"sum", "min"}:
+        raise Unconvertible(f"The score type {score_type!s:.50} is not supported. Sum and GroupMin are.")
+    return kind == "sum"
+
+
+def _added_up(groups: list[Group], source: Source, *, output_only: bool) -> list[Group]:
+    if len(groups) == 1 and groups[0].tests:
+        return summed_tests(groups[0].tests, groups[0].total / len(groups[0].tests), source, output_only=output_only)
+    return [Group(group.name, [replace(test, points=group.total / len(group.tests)) for test in group.tests]) for group in groups]
 
 
 def _tests(task: dict[str, Any], count: int, listing: Listing, recipe: Recipe) -> list[Test]:

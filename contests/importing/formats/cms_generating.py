@@ -1,5 +1,7 @@
 """Read how a task of CMS lists its tests: in cmsMake's `gen/GEN`, or in task-maker's `gen/cases.gen`."""
 
+import hashlib
+import re
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -7,13 +9,15 @@ from pathlib import Path
 from contests.importing.formats.problem import Test
 from contests.importing.formats.programs import HEADERS, family_of
 from contests.importing.formats.recipes import Recipe
-from contests.importing.formats.source import Source, Unconvertible
+from contests.importing.formats.source import Source, Unconvertible, beginning
 from runners.agent.packages.icpc.generating_plan import INPUT_ARGUMENT
 from runners.agent.packages.icpc.generating_script import words_of_command
 
 GEN, CASES = "gen/GEN", "gen/cases.gen"
 GENERATORS, VALIDATORS = ("generator", "generatore"), ("validator", "valida")
-DEFAULT = "default"
+DEFAULT, ALL_SUBTASKS = "default", "*"
+ECHO_SCRIPT = re.compile(r"""(?:\s*+#.*\n)*+\s*echo ("?)\$[@*]\1\s*""")
+"""With such a generator, a line's arguments are the input."""
 
 
 @dataclass(slots=True)
@@ -34,7 +38,8 @@ class Line:
     copied: str = ""
     arguments: tuple[str, ...] = ()
     generator: str | None = None
-    validator: str | None = None
+    check: tuple[str, ...] | None = None
+    """The validator's path and arguments. Empty if there is no validator."""
 
 
 @dataclass(slots=True)
@@ -42,10 +47,12 @@ class Listing:
     subtasks: list[Subtask] = field(default_factory=list)
     lines: list[Line] = field(default_factory=list)
 
-    def add(self, *, copied: str = "", arguments: Iterable[str] = (), generator: str | None = None, validator: str | None = None) -> None:
+    def add(
+        self, *, copied: str = "", arguments: Iterable[str] = (), generator: str | None = None, check: tuple[str, ...] | None = None
+    ) -> None:
         if self.subtasks:
             self.subtasks[-1].tests.append(len(self.lines))
-        self.lines.append(Line(len(self.subtasks), copied, tuple(arguments), generator, validator))
+        self.lines.append(Line(len(self.subtasks), copied, tuple(arguments), generator, check))
 
     def tests_of(self, subtask: Subtask) -> list[int]:
         """Return the positions of a subtask's tests, with those of all subtasks that it depends on."""
@@ -53,6 +60,8 @@ class Listing:
         tests, seen, waiting = set(subtask.tests), set(), list(subtask.needs)
         while waiting:
             name = waiting.pop()
+            if name == ALL_SUBTASKS:
+                return sorted(at for one in self.subtasks for at in one.tests)
             if name not in by_name:
                 raise Unconvertible(f"A subtask depends on {name:.50}, which is not the name of a subtask.")
             if name not in seen:
@@ -62,18 +71,23 @@ class Listing:
         return sorted(tests)
 
 
-def read_listing(source: Source, *, has_tests: bool) -> Listing:
+def read_listing(source: Source, *, has_tests: bool, of_task_maker: bool) -> Listing:
     """task-maker writes a GEN with the subtasks, but without the generators, when it builds the tests of a `cases.gen`."""
     gen, cases = source.find(GEN), source.find(CASES)
-    if cases and not (gen and has_tests):
+    if cases and (of_task_maker or not (gen and has_tests)):
+        source.explained.update(filter(None, [gen]))
         return _read_cases(source.text(cases))
-    return _read_gen(source.text(gen)) if gen else Listing()
+    return _read_gen(source.text(gen), of_task_maker=of_task_maker) if gen else Listing()
 
 
-def _read_gen(text: str) -> Listing:
+def _read_gen(text: str, *, of_task_maker: bool) -> Listing:
     listing = Listing()
     for line in text.splitlines():
-        arguments, _, comment = (part.strip() for part in line.partition("#"))
+        arguments, comment = [*line.split("#"), ""][:2]
+        # To task-maker, `# ST: 30` is a comment. cmsMake follows it.
+        if of_task_maker and comment[:1].isspace():
+            comment = ""
+        arguments, comment = arguments.strip(), comment.strip()
         command, _, value = (part.strip() for part in comment.partition(":"))
         if comment.startswith("ST:"):
             listing.subtasks.append(Subtask(value))
@@ -93,21 +107,42 @@ class _Cases:
     """The state while `cases.gen` is read: the programs that it has defined, and those that apply now. Both are by GEN and VAL."""
 
     listing: Listing = field(default_factory=Listing)
-    defined: dict[tuple[str, str], str] = field(default_factory=dict)
+    defined: dict[tuple[str, str], list[str]] = field(default_factory=dict)
+    """The path of each program, and the names of its arguments."""
+
+    defaults: dict[str, str] = field(default_factory=dict)
     chosen: dict[str, str] = field(default_factory=dict)
 
-    def add(self, generator: str, arguments: list[str]) -> None:
-        if generator != DEFAULT and ("GEN", generator) not in self.defined:
-            raise Unconvertible(f"{CASES} uses the generator {generator:.50}, which it does not define.")
-        validator = self.defined.get(("VAL", self.chosen.get("VAL", DEFAULT)))
-        self.listing.add(arguments=arguments, generator=self.defined.get(("GEN", generator)), validator=validator)
+    def program(self, kind: str, name: str = "") -> list[str]:
+        """Return the definition of the named program, or of the one that applies now. It is empty if none was defined."""
+        name = name or self.chosen.get(kind) or self.defaults.get(kind, "")
+        if name and (kind, name) not in self.defined:
+            role = "generator" if kind == "GEN" else "validator"
+            raise Unconvertible(f"{CASES} uses the {role} {name:.50}, which it does not define.")
+        return self.defined.get((kind, name), [])
+
+    def add(self, arguments: list[str], generator: str = "") -> None:
+        path = next(iter(self.program("GEN", generator)), None)
+        self.listing.add(arguments=arguments, generator=path, check=self._check())
+
+    def _check(self) -> tuple[str, ...]:
+        validator = self.program("VAL")
+        if not validator:
+            return ()
+        subtasks = self.listing.subtasks
+        # Unlike for GEN, task-maker counts the subtasks from 0 here.
+        values = {"INPUT": INPUT_ARGUMENT, "ST_NUM": str(len(subtasks) - 1), "ST_NAME": subtasks[-1].name if subtasks else ""}
+        path, *declared = validator
+        return (path, *(values.get(word.removeprefix("$"), word) for word in declared or ["INPUT", "ST_NUM"]))
 
     def follow(self, command: list[str]) -> None:
         match command:
             case ["GEN" | "VAL" as kind, name]:
                 self.chosen[kind] = name
-            case ["GEN" | "VAL" as kind, name, path, *_]:
-                self.defined[kind, name] = path
+            case ["GEN" | "VAL" as kind, name, *definition]:
+                self.defined[kind, name] = definition
+                if name == DEFAULT or kind not in self.defaults:
+                    self.defaults[kind] = name
             case ["SUBTASK", points, *words]:
                 self.listing.subtasks.append(Subtask(points, "".join(words)))
                 self.chosen.clear()
@@ -116,7 +151,7 @@ class _Cases:
             case ["COPY", path]:
                 self.listing.add(copied=path)
             case ["RUN", generator, *arguments]:
-                self.add(generator, arguments)
+                self.add(arguments, generator)
             case ["CONSTRAINT", *_]:
                 pass  # They check the arguments, which the jury's own run has done.
             case _:
@@ -130,7 +165,7 @@ def _read_cases(text: str) -> Listing:
         if line.startswith(":"):
             cases.follow(words_of_command(line[1:]))
         elif line:
-            cases.add(cases.chosen.get("GEN", DEFAULT), words_of_command(line))
+            cases.add(words_of_command(line))
     return cases.listing
 
 
@@ -150,12 +185,31 @@ def planned_tests(listing: Listing, recipe: Recipe) -> list[Test]:
         generator = source.find(line.generator) if line.generator else usual_generator
         if generator is None:
             raise recipe.refusal(f"{line.generator or 'gen/generator'} is missing, or is a link that leads out of the dropped files")
-        validator = source.find(line.validator) if line.validator else usual_validator
+        if not family_of(generator) and ECHO_SCRIPT.fullmatch(beginning(generator)):
+            source.used.add(generator)
+            tests.append(recipe.given(_echoed(line.arguments, source)))
+            continue
+        command = [recipe.generator(generator, name=source.name(generator)), *line.arguments]
+        tests.append(recipe.generated(command, checks=_checks(line, usual_validator, recipe)))
+    return tests
+
+
+def _echoed(arguments: Iterable[str], source: Source) -> Path:
+    text = f"{' '.join(arguments)}\n".encode(errors="replace")
+    path = source.scratch / f"echoed-{hashlib.sha256(text).hexdigest()}.in"
+    path.write_bytes(text)
+    return path
+
+
+def _checks(line: Line, usual_validator: Path | None, recipe: Recipe) -> list[list[str]]:
+    if line.check is None:
         # Both tools give the validator the input's file, and the subtask's number if there are subtasks.
         subtask = [str(line.subtask)] if line.subtask else []
-        checks = recipe.check(validator, INPUT_ARGUMENT, *subtask)
-        tests.append(recipe.generated([recipe.generator(generator, name=source.name(generator)), *line.arguments], checks=checks))
-    return tests
+        return recipe.check(usual_validator, INPUT_ARGUMENT, *subtask)
+    if not line.check:
+        return []
+    path, *arguments = line.check
+    return recipe.check(recipe.source.find(path), *arguments)
 
 
 def _named(source: Source, *names: str) -> Path | None:

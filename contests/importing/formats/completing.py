@@ -6,6 +6,7 @@ from pathlib import Path
 
 from contests.importing.formats import plain
 from contests.importing.formats.account import JURY_WORD, has_judging_code, is_for_preparing, is_like_jury_program
+from contests.importing.formats.evidence import speaks_of_subtasks
 from contests.importing.formats.includes import with_headers
 from contests.importing.formats.problem import Problem, Solution
 from contests.importing.formats.programs import COMPILERS, family_of
@@ -17,9 +18,14 @@ SOLUTION_WORD = re.compile(
     r"sol|(?<![a-z])(?:main|std|model|ac|wa|tle|mle|accepted|correct|wrong|brute|bf|naive|slow|answers?|submissions?|code)(?![a-z])",
     re.IGNORECASE,
 )
+STARTING_CODE = re.compile(r"template|skeleton|starter", re.IGNORECASE)
+"""It can be a driver that the teams' code needs, which a trial would not show."""
+
 MAX_GUESSED_SOLUTIONS = 20
 HEADING = re.compile(r"\s*# +([^\n#]{1,100}?)[ #]*(?:\n|\Z)")
 STATEMENT_FOLDERS = ("statement", "statements", "testo")
+TEXTS = frozenset({".md", ".tex", ".html", ".typ", ".rst", ".txt"})
+MAX_DOCUMENTS = 200
 GRADER_NAMES = frozenset({"grader", "stub"})
 
 
@@ -29,9 +35,21 @@ def complete(problem: Problem, source: Source) -> None:
     if not problem.statements:
         problem.statements = plain.guessed_statements(_documents(problem, source), source)
     _take_title(problem, source)
+    _warn_of_lost_subtasks(problem, source)
     offered = [name for name, path in problem.attachments.items() if path.stem in GRADER_NAMES and family_of(path)]
     if offered and not problem.included:
         source.notes.append(f"warning: Teams can download {listed(offered)}, but no grader is compiled with their programs.")
+
+
+def _warn_of_lost_subtasks(problem: Problem, source: Source) -> None:
+    """Some juries type their subtasks into their judge's pages, so only the documents have them."""
+    if sum(group.total > 0 for group in problem.groups) > 1:
+        return
+    tests = {path for test in (*problem.tests, *problem.samples) for path in (test.input, test.answer)}
+    documents = [path for path in source.files_by_ending(lambda path: path.suffix.lower() in TEXTS) if path not in tests]
+    if telling := [source.name(path) for path in documents[:MAX_DOCUMENTS] if speaks_of_subtasks(path)]:
+        counting = "each test earns its own points" if problem.total and problem.groups[-1].points is None else "all tests count as one"
+        source.notes.append(f"warning: No subtasks were found, so {counting}. But these documents speak of subtasks: {listed(telling)}.")
 
 
 def _add_solutions(problem: Problem, source: Source) -> None:
@@ -43,7 +61,7 @@ def _add_solutions(problem: Problem, source: Source) -> None:
     if isinstance(problem.name, str):
         names.add(problem.name.casefold())
     programs = [path for path in source.files_by_ending(family_of) if path not in taken and not has_judging_code(path)]
-    guessed = [path for path in programs if _is_like_solution(path.relative_to(source.root), names)]
+    guessed = [path for path in programs if is_like_solution(path.relative_to(source.root), names)]
     kept += [Solution(path, "other") for path in guessed[:MAX_GUESSED_SOLUTIONS]]
     if guessed[MAX_GUESSED_SOLUTIONS:]:
         source.spare.update(guessed[MAX_GUESSED_SOLUTIONS:])
@@ -58,8 +76,9 @@ def _is_like_checker(path: Path, source: Source) -> bool:
     return is_named_so or has_judging_code(path)
 
 
-def _is_like_solution(name: Path, problem_names: set[str]) -> bool:
-    if is_like_jury_program(name) or is_for_preparing(name):
+def is_like_solution(name: Path, problem_names: set[str]) -> bool:
+    """Return True if a source is worth a trial. `name` is below the problem, and `problem_names` are in lower case."""
+    if is_like_jury_program(name) or is_for_preparing(name) or STARTING_CODE.search(str(name)):
         return False
     stem = name.stem.casefold()
     return bool(SOLUTION_WORD.search(str(name.with_suffix("")))) or not problem_names.isdisjoint([stem, *plain.words_of(stem)])

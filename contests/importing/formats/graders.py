@@ -2,7 +2,7 @@
 
 import json
 import re
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -10,7 +10,7 @@ from contests.importing.formats.mistakes import Mistake
 from contests.importing.formats.problem import Files, Problem
 from contests.importing.formats.programs import COMPILERS, HEADERS, family_of, mentions, shipped
 from contests.importing.formats.source import MAX_TEXT_MB, Source, Unconvertible
-from runners.agent.packages.features import JAVA_STARTER
+from runners.agent.packages.features import JAVA_STARTER, OUTPUT_FILE, OWN_HEADERS
 
 GRADER_LANGUAGES = {"c": "C", "cpp": "C++", "java": "Java", "python": "Python"}
 JAVA_ENTRY = "Main.java"
@@ -82,8 +82,10 @@ def include(
     if not families:
         raise Unconvertible("Graders must be in C, C++, Python or, if they use the standard streams, Java.")
     if has_files:
-        _check_files(streams, source)
+        _use_files(problem, streams, source)
     headers = {name: path for name, path in graders.items() if path.suffix in HEADERS}
+    if headers and _are_in_angle_brackets(headers, source):
+        problem.features.add(OWN_HEADERS)
     for family in sorted(families):
         own = {name: path for name, path in graders.items() if family_of(Path(name)) == family}
         if family in COMPILERS:
@@ -100,12 +102,23 @@ def include(
     source.notes.append(f"Teams can use only {allowed}, because of the problem's {'graders' if graders else 'input and output files'}.")
 
 
-def _check_files(streams: Streams, source: Source) -> None:
+def _are_in_angle_brackets(headers: Iterable[str], source: Source) -> bool:
+    """Return True if one of the jury's sources includes a header in that way. Teams will then do so too."""
+    names = "|".join(map(re.escape, headers))
+    pattern = rf"#\s*include\s*<(?:{names})>".encode(errors="replace")
+    sources = source.files_by_ending(lambda path: family_of(path) in COMPILERS or path.suffix in HEADERS)
+    return any(mentions(path, pattern) for path in sources)
+
+
+def _use_files(problem: Problem, streams: Streams, source: Source) -> None:
     for name in streams.links:
         if not re.fullmatch(r"\w[\w.-]{0,99}", name, re.ASCII) or streams.input == streams.output:
             raise Unconvertible(f"Programs cannot use {name!r:.100} as their input or output file.")
     names = " and ".join(filter(None, (streams.input, streams.output)))
-    source.notes.append(f"Programs can use {names} or the standard streams. All that they print counts as output.")
+    source.notes.append(f"Programs can use {names} or the standard streams.")
+    is_dialogue = problem.checking is not None and problem.checking.interactor is not None
+    if streams.output and not is_dialogue:
+        problem.features.add(OUTPUT_FILE)
 
 
 def _stream_links(family: str, streams: Streams) -> Files:

@@ -1,10 +1,14 @@
 """The account for a package that runners read as it is. Nothing is converted, but a file can lie where its format does not look."""
 
+import shutil
 from contextlib import suppress
 from pathlib import Path
 
-from contests.importing.formats.account import account_for_rest
-from contests.importing.formats.source import Source, beginning, files_below
+from contests.importing.formats.account import account_for_rest, has_judging_code
+from contests.importing.formats.completing import MAX_GUESSED_SOLUTIONS, is_like_solution
+from contests.importing.formats.programs import HEADERS, family_of
+from contests.importing.formats.recipes import is_python_2
+from contests.importing.formats.source import Source, beginning, files_below, listed
 from runners.agent.errors import Invalid
 from runners.agent.packages import icpc
 from runners.agent.packages.formats import type_of
@@ -14,6 +18,21 @@ OF_TESTS = frozenset({".in", ".ans", ".yaml", ".interaction", ".args", ".stateme
 FOR_PEOPLE = frozenset({"solution", "solutions"})
 READ_AT_TOP = frozenset({"config.yml", "submissions", "attachments", "statement", "problem_statement"})
 """In a package of Assize's own format. Its settings name all other files that count."""
+
+
+def add_loose_solutions(root: Path) -> list[str]:
+    """Copy the solutions at the top of an ICPC package to where they are tried, with nothing expected of them. Return notes."""
+    folder = root / "submissions" / "other"
+    sources = [path for path in Source(root, root).files(".") if family_of(path) and path.suffix not in HEADERS]
+    sources = [path for path in sources if not is_python_2(path) and not has_judging_code(path) and not (folder / path.name).exists()]
+    solutions = [path for path in sources if is_like_solution(Path(path.name), {root.name.casefold()})][:MAX_GUESSED_SOLUTIONS]
+    with suppress(Invalid, FileExistsError, NotADirectoryError):
+        if solutions and type_of(root) == icpc.TYPE:
+            folder.mkdir(parents=True, exist_ok=True)
+            for path in solutions:
+                shutil.copyfile(path, folder / path.name)
+            return [f"Tried as solutions, although they lie outside submissions/: {listed([path.name for path in solutions])}."]
+    return []
 
 
 def account_for_package(root: Path) -> list[str]:

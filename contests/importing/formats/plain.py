@@ -3,6 +3,8 @@
 import re
 from pathlib import Path
 
+from contests.importing.formats.evidence import modules_driven_by
+from contests.importing.formats.graders import include
 from contests.importing.formats.pairs import by_test, pairs_among, say_the_same
 from contests.importing.formats.problem import Checking, Files, Group, Problem, Solution, Test
 from contests.importing.formats.programs import family_of, headers_beside, mentions
@@ -30,6 +32,9 @@ ONLY_SAMPLES = "warning: All tests are named as samples. Check that the real tes
 SECRET_TEXT = re.compile(rf"{EDITORIAL}|(?<![a-z])sol(?![a-z])|analys|answer|答案", re.IGNORECASE)
 SECRET_HEADING = re.compile(rf"(?mi)^(?:#|\\\w*section|<h[1-6]).{{0,40}}?(?:{EDITORIAL})")
 MODEL_SOLUTION = re.compile(r"sol|solution|soluzione|model|std|ac|accepted|correct", re.IGNORECASE)
+DECIMAL = re.compile(r"(?<!\S)-?[0-9]+\.[0-9]+(?:[eE][-+]?[0-9]+)?(?!\S)")
+LONG_DECIMAL = re.compile(r"(?<!\S)-?[0-9]+\.[0-9]{4,}(?:[eE][-+]?[0-9]+)?(?!\S)")
+ALLOWED_ERROR = re.compile(r"[0-9]e-[0-9]|10\s*(?:\^|\*\*|<sup>)[\s{(]*-|10⁻|(?:absolute|relative) error|toleran", re.IGNORECASE)
 JURY_PROGRAM = re.compile(r"check(?:er)?|chk|spj|interactor|grader|manager", re.IGNORECASE)
 
 
@@ -135,7 +140,7 @@ def read(source: Source) -> Problem:
         if samples
         else "No test is shown to teams. To show some, put them into a folder called samples."
     )
-    return Problem(
+    problem = Problem(
         name=source.root.name,
         groups=[Group("", list(tests.values()))],
         samples=[tests[name] for name in samples],
@@ -145,6 +150,46 @@ def read(source: Source) -> Problem:
         attachments=attachments,
         solutions=named_solutions(files, source),
     )
+    _use_driver(problem, files, source)
+    if problem.checking is None:
+        _warn_of_decimals(problem, source)
+    return problem
+
+
+def _use_driver(problem: Problem, files: list[Path], source: Source) -> None:
+    """In many courses pupils write a module, and the teacher's program imports it, reads the input and prints."""
+    programs = [path for path in files if family_of(path) == "python" and path.parent == source.root]
+    drivers = [(path, module) for path in programs for module in modules_driven_by(path, programs)]
+    # A solution can import its own helpers too. The pupils' file is named after the problem, or its driver after it.
+    drivers = [(path, module) for path, module in drivers if _is_exercise(module, path, source.root.name)]
+    if len(drivers) != 1:
+        return
+    driver, module = drivers[0]
+    include(problem, source, {driver.name: driver}, module=module.stem)
+    others = [one for one in problem.solutions if one.path not in (driver, module)]
+    problem.solutions = [*guessed_solutions([module], source), *others]
+    source.notes.append(
+        "warning: A program that imports another is taken as the grader, and teams send only that other file: "
+        f"{driver.name} imports {module.name}."
+    )
+
+
+def _is_exercise(module: Path, driver: Path, problem: str) -> bool:
+    name = module.stem.casefold()
+    return bool(MODEL_SOLUTION.fullmatch(name)) or name in problem.casefold() or name in driver.stem.casefold()
+
+
+def _warn_of_decimals(problem: Problem, source: Source) -> None:
+    """Nothing says how a plain folder is compared. A short decimal is often demanded as it is, unless the statement allows an error."""
+    allows_error = any(isinstance(text, str) and ALLOWED_ERROR.search(text) for text in problem.statements.values())
+    decimal = DECIMAL if allows_error else LONG_DECIMAL
+    for answer in filter(None, (test.answer for test in problem.tests)):
+        if found := decimal.search(beginning(answer)):
+            source.notes.append(
+                "warning: Programs must print exactly the digits of the answers. If they may differ, edit the tests and set an "
+                f"Allowed error, or add a checker: {source.name(answer)} has {found[0]:.30}."
+            )
+            return
 
 
 def find_pairs(files: list[Path], source: Source) -> list[tuple[Path, Path]]:

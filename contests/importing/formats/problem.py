@@ -119,6 +119,9 @@ class Checking:
     flags: tuple[str, ...] = ()
     """For the compiler."""
 
+    order: tuple[str, ...] = ()
+    """The checker's arguments `input`, `answer` and `output`, if they stand otherwise than its protocol says."""
+
 
 @dataclass(slots=True)
 class Problem:

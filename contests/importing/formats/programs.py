@@ -76,6 +76,8 @@ def output_validator(checking: Checking, source: Source) -> Files:
         "token": checking.token,
         "rejects_by_failing": checking.rejects_by_failing,
     }
+    if checking.order:
+        settings["order"] = checking.order
     macros = ["-DCMS"] if checking.protocol == "cms" else []  # CMS's testlib prints shares only with this macro.
     flags = shlex.join(["-O2", "-I.", *macros, *checking.flags])
     for role, path in (("checker", checking.checker), ("interactor", checking.interactor)):

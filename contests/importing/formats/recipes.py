@@ -5,6 +5,7 @@ import hashlib
 import re
 import warnings
 from collections.abc import Iterable, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
@@ -13,7 +14,7 @@ from contests.importing.formats.problem import Files, Problem, Test
 from contests.importing.formats.programs import COMPILERS, HEADERS, family_of
 from contests.importing.formats.source import Source, Unconvertible, beginning
 from runners.agent.judging.language_table import find_language, language_of
-from runners.agent.packages.features import RECIPES, TESTS_TO_GENERATE
+from runners.agent.packages.features import RECIPES, SHARED_FOLDER, TESTS_TO_GENERATE
 from runners.agent.packages.icpc.generating_plan import (
     FOLDER,
     PLAN_NAME,
@@ -34,6 +35,7 @@ MAX_FILES_BESIDE = 300
 
 STARTS_PYTHON_2 = re.compile(r"#!.*\b(?:python2[.0-9]*|pypy2?)\s")
 MAX_SOLUTIONS = 12
+QUOTED_FILE = re.compile(r"""["']([\w./-]{1,100}\.\w{1,5})["']""")
 
 Command = Sequence[str]
 """A program's name in the plan, and its arguments."""
@@ -105,6 +107,12 @@ class Recipe:
     needs_answers: bool = True
     """False if the jury's program that judges reads no answer."""
 
+    starts_at_top: bool = False
+    """True if generators name files from the top of the problem's folder, as in `gen/words.txt`."""
+
+    shares_folder: bool = False
+    """True if the writers find the handwritten tests, and those of the writers before them."""
+
     header: str = ""
     footer: str = ""
     writers: list[str] = field(default_factory=list)
@@ -123,8 +131,25 @@ class Recipe:
         name = name or path.name
         if name not in self._programs:
             planned = self._program(path, "generator", macros=macros, ending=ending)
-            self._programs[name] = replace(planned, folder=self._folder_of(path))
+            features = [SHARED_FOLDER] if self.shares_folder else []
+            self._programs[name] = replace(planned, folder=self._folder_of(path), features=features)
+            self._carry_named(name, QUOTED_FILE.findall(beginning(path)))
         return name
+
+    def _carry_named(self, program: str, words: Iterable[str]) -> None:
+        """Give a program that starts at the top the files that its source or its arguments name."""
+        if not self.starts_at_top:
+            return
+        folder = self._programs[program].folder.removeprefix(f"{FOLDER}/")
+        for word in words:
+            with suppress(Unconvertible):
+                if "." in word and (path := self.source.find(word)):
+                    self._carry(f"{folder}/{self.source.name(path)}", path)
+
+    def _carry(self, name: str, path: Path) -> None:
+        self._add(name, path)
+        if path not in self.source.used:
+            self.source.carried.add(path)
 
     def check(self, path: Path | None, *arguments: str, macros: Iterable[str] = ()) -> list[list[str]]:
         """Return the command of a validator, in a list. It is only a precaution, so the list is empty if it cannot run."""
@@ -142,6 +167,7 @@ class Recipe:
         line = " ".join(command)
         if len(line) > MAX_COMMAND_CHARACTERS or "\0" in line:
             raise self.refusal(f"a command of {command[0]:.100} has a NUL or more than {MAX_COMMAND_CHARACTERS} characters")
+        self._carry_named(command[0], command[1:])
         given = placeholder(self.source, f"{len(self._steps)}.in", line)
         return self._step(Test(given, None, name=name), list(command), list(checks))
 
@@ -179,6 +205,8 @@ class Recipe:
         usable = self._usable_solutions(problem, solutions) if self.needs_answers else []
         planned = [self._solution(problem, path) for path in usable]
         problem.features |= {TESTS_TO_GENERATE, RECIPES}
+        if self.shares_folder:
+            problem.features.add(SHARED_FOLDER)
         problem.generators = lambda package: self._with_plan(package, planned)
         self.source.notes.append("The folder lacks tests or answers. A runner generates them once.")
 
@@ -194,7 +222,7 @@ class Recipe:
     def _solution(self, problem: Problem, chosen: Path) -> PlannedProgram:
         """The solution is built as a submission is: with the graders, and with the files that stand for its streams."""
         included = problem.included.get(family_of(chosen), {})
-        planned = self._program(chosen, "solution", provided=included)
+        planned = replace(self._program(chosen, "solution", provided=included), features=sorted(problem.features))
         files = {name: self._add(f"included/{name}", content) for name, content in included.items()}
         starter = next((files.pop(name) for name in STARTERS if name in files), None)
         if starter:
@@ -228,18 +256,19 @@ class Recipe:
             if len(wanted) > MAX_FILES_BESIDE:
                 raise self.refusal(f"{self.source.name(folder)}/ has more than {MAX_FILES_BESIDE} files that its programs may need")
             for inside, path in wanted.items():
-                self._add(f"{name}/{inside}", path)
-                if path not in self.source.used:
-                    self.source.carried.add(path)
+                self._carry(f"{name}/{inside}", path)
+                # Python looks for a module beside the program, but for data from the working directory.
+                if self.starts_at_top and not family_of(path):
+                    self._carry(f"{name}/{self.source.name(path)}", path)
             self._folders[folder] = f"{FOLDER}/{name}"
         return self._folders[folder]
 
     def _may_be_read(self, name: str, path: Path) -> bool:
-        """Sources in C and C++ are in their programs already. Only a lister names the inputs that were written by hand."""
+        """Sources in C and C++ are in their programs already. Most programs do not read the tests that were written by hand."""
         if family_of(path) in COMPILERS or path.suffix in {*HEADERS, ".exe"}:
             return False
         is_test = path.suffix in {".in", ".diff"} or name.startswith("manual/")
-        return not is_test or bool(self.lister)
+        return not is_test or bool(self.lister) or self.shares_folder
 
     def _add(self, name: str, content: Path | str) -> str:
         self._files[name] = content

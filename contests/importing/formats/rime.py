@@ -1,27 +1,25 @@
-"""Read a problem of Rime. Its settings are Python, which is parsed and never run."""
+"""Read a problem of Rime."""
 
 import ast
 import re
 import shutil
-import warnings
-from dataclasses import dataclass
 from fnmatch import fnmatch
 from pathlib import Path
-from typing import Any
 
 from contests.importing.formats import plain
+from contests.importing.formats.evidence import reads_files
 from contests.importing.formats.includes import with_headers
 from contests.importing.formats.pairs import pairs_among
 from contests.importing.formats.problem import Checking, Group, Problem, Solution, Test
 from contests.importing.formats.programs import COMPILERS, LINES_IGNORED, family_of, headers_beside
-from contests.importing.formats.recipes import Recipe
+from contests.importing.formats.recipes import MAX_FILES_BESIDE, Recipe
+from contests.importing.formats.rime_calls import Call, calls_in
 from contests.importing.formats.source import Source, Unconvertible, beginning, number, sequence
 from contests.importing.formats.writer import safe_name
 
 BUILT = "rime-out"
 """Rime builds the tests of the folder `tests` in `rime-out/tests`."""
 
-MAX_SETTINGS_BYTES = 1 << 16
 PROBLEM_CALL = re.compile(r"(?m)^\s*problem\s*\(")
 PROBLEM_ID = re.compile(r"""(?m)^[^#\n]{0,200}?\b(?:id|pid)\s*=\s*["']([^"'\n]{1,50})""")
 JUDGE = re.compile(r"(?!scoring_)\w+_judge|testlib_checker")
@@ -36,32 +34,8 @@ NOT_BUILT = (
     f"Run `rime build`, and make the ZIP from your own folder with each problem's {BUILT}/. A ZIP from GitHub usually lacks that folder."
 )
 PROBLEM_KEYS = frozenset({"time_limit", "title", "reference_solution", "need_custom_judge"})
-KNOWN_CALL = re.compile(r"\w+_(?:generator|validator|judge|solution)|testlib_checker|problem|subtask_testset|expected_\w+|\w+_config")
-"""Those that end with `_config` are for exports to other sites."""
-
 ENDINGS = {"c": ".c", "cxx": ".cc"}
 """The call says the language of such a source, whatever its own ending is."""
-
-
-@dataclass(frozen=True, slots=True)
-class Call:
-    """A call in a file of settings, such as `cxx_judge(src='judge.cc')`."""
-
-    function: str
-    arguments: dict[str | int, ast.expr]
-    """By keyword or by position."""
-
-    variables: dict[str, ast.expr]
-
-    def value(self, key: str | int, position: int = -1) -> Any:
-        """Return an argument, or None if it is not given or is computed."""
-        node = self.arguments.get(key) or self.arguments.get(position)
-        if isinstance(node, ast.Name):
-            node = self.variables.get(node.id)
-        try:
-            return ast.literal_eval(node) if node else None
-        except (ValueError, TypeError, RecursionError):
-            return None
 
 
 def is_problem(folder: Path) -> bool:
@@ -80,12 +54,12 @@ def testset_of(folder: Path) -> Path:
 
 
 def read(source: Source) -> Problem:
-    described = next((call for call in _calls(source.file("PROBLEM"), source) if call.function == "problem"), None)
+    described = next((call for call in calls_in(source.file("PROBLEM"), source) if call.function == "problem"), None)
     if described is None:
         raise Unconvertible("PROBLEM does not call problem().")
     testset = testset_of(source.root)
     settings = source.find(testset / "TESTSET")
-    calls = _calls(settings, source) if settings else []
+    calls = calls_in(settings, source) if settings else []
     for call in calls:
         if reason := UNSUPPORTED.get(call.function) or UNSUPPORTED.get(call.function.rpartition("_")[2]):
             raise Unconvertible(reason)
@@ -115,31 +89,6 @@ def read(source: Source) -> Problem:
     return problem
 
 
-def _calls(path: Path, source: Source) -> list[Call]:
-    name = source.name(path)
-    if path.stat().st_size > MAX_SETTINGS_BYTES:
-        raise Unconvertible(f"{name} is larger than {MAX_SETTINGS_BYTES >> 10} KB.")
-    try:
-        with warnings.catch_warnings(action="ignore"):
-            tree = ast.parse(source.text(path, "cp932"))
-    except (SyntaxError, ValueError, RecursionError, MemoryError) as error:
-        raise Unconvertible(f"{name} is not readable Python: {error}") from error
-    variables = {}
-    for statement in tree.body:
-        if isinstance(statement, ast.Assign) and isinstance(statement.targets[0], ast.Name):
-            variables[statement.targets[0].id] = statement.value
-    calls = []
-    for node in ast.walk(tree):
-        if isinstance(node, ast.Call) and isinstance(node.func, ast.Name):
-            arguments: dict[str | int, ast.expr] = dict(enumerate(node.args))
-            arguments.update({keyword.arg or "": keyword.value for keyword in node.keywords})
-            calls.append(Call(node.func.id, arguments, variables))
-    statements = [node.value for node in tree.body if isinstance(node, ast.Expr)]
-    called = [ast.unparse(node.func) for node in statements if isinstance(node, ast.Call)]
-    source.note_ignored(name, (function for function in called if not KNOWN_CALL.fullmatch(function)))
-    return calls
-
-
 def _built_tests(testset: Path, calls: list[Call], source: Source) -> list[Test]:
     """Return no tests unless all are there. Those written by hand do only if nothing is generated and each has its answer."""
     by_hand = source.files(testset, "*.in")
@@ -158,6 +107,7 @@ def _generators(calls: list[Call]) -> list[Call]:
 def _planned_tests(testset: Path, calls: list[Call], recipe: Recipe) -> list[Test]:
     """Return the tests that were written by hand, and add the generators, which write any further ones."""
     source = recipe.source
+    generators = []
     for call in _generators(calls):
         name = call.value("src", 0)
         if name is None:
@@ -165,7 +115,10 @@ def _planned_tests(testset: Path, calls: list[Call], recipe: Recipe) -> list[Tes
         path = source.find(testset / str(name))
         if path is None:
             raise recipe.refusal(f"the generator {name!s:.100} is missing")
-        recipe.writers.append(recipe.generator(path, macros=_macros(call), ending=_ending(call)))
+        generators.append((path, call))
+    has_room = len(source.files(testset, "**/*")) <= MAX_FILES_BESIDE
+    recipe.shares_folder = has_room and any(reads_files(path) for path, _ in generators)
+    recipe.writers += [recipe.generator(path, macros=_macros(call), ending=_ending(call)) for path, call in generators]
     by_hand = source.files(testset, "*.in")
     if not by_hand and not recipe.writers:
         raise Unconvertible("It has no tests: TESTSET names no generator, and no file beside it ends with .in.")
@@ -233,7 +186,7 @@ def _solutions(source: Source) -> dict[str, Solution]:
     """Return the solutions under their folders' names, since most are called `main.cc`."""
     solutions: dict[str, Solution] = {}
     for settings in source.files(".", "*/SOLUTION"):
-        calls = _calls(settings, source)
+        calls = calls_in(settings, source)
         declared = [call for call in calls if call.function.endswith("_solution")]
         source.spare.update(source.files(settings.parent, "**/*"))
         programs = [path for path in source.files(settings.parent) if family_of(path)]
@@ -258,4 +211,5 @@ def _expected(calls: list[Call]) -> str:
     """Return a solution's folder below `submissions/`. In Rime, one with `challenge_cases` must fail, also if that list is empty."""
     if any(call.function in {"expected_verdicts", "expected_score"} for call in calls):
         return "other"
-    return "rejected" if any(call.value("challenge_cases") is not None for call in calls) else "accepted"
+    cases = [call.arguments["challenge_cases"] for call in calls if "challenge_cases" in call.arguments]
+    return "rejected" if any(ast.unparse(node) != "None" for node in cases) else "accepted"

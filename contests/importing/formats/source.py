@@ -58,6 +58,9 @@ class Source:
     ignored: dict[str, set[str]] = field(default_factory=dict)
     """The keys that have no effect, by the name of their file."""
 
+    values: dict[str, dict[str, Any]] = field(default_factory=dict)
+    """The settings that were read, by the name of their file."""
+
     tests_taken: list[tuple[Path, Path]] = field(default_factory=list)
     code_page: str = ""
     """That of the format's home, for a text that is not Unicode. Without one it is guessed."""
@@ -133,16 +136,21 @@ class Source:
         """Return the keys and values of a JSON or YAML file."""
         # YAML allows a tab after a key, but PyYAML does not.
         text = re.sub(r"(?m)^( *[\w-]+:) *\t[ \t]*", r"\1 ", self.text(self.file(name)))
-        if not name.endswith(".json"):
-            return _yaml_settings(text.encode(), name)
-        try:
-            return mapping(json.loads(text), name)
-        except (ValueError, RecursionError) as error:
-            raise Unconvertible(f"{name} is not readable JSON: {error}") from error
+        read = _json_settings if name.endswith(".json") else _yaml_settings
+        settings = read(text.encode(), name)
+        self.values[name] = dict(settings)
+        return settings
 
     def note_ignored(self, name: str, keys: Iterable[str]) -> None:
         """Hand the keys of a file that an importer has not read to the account, which decides whether they can matter."""
         self.ignored.setdefault(name, set()).update(keys)
+
+
+def _json_settings(raw: bytes, name: str) -> dict[str, Any]:
+    try:
+        return mapping(json.loads(raw), name)
+    except (ValueError, RecursionError) as error:
+        raise Unconvertible(f"{name} is not readable JSON: {error}") from error
 
 
 def _yaml_settings(raw: bytes, name: str) -> dict[str, Any]:

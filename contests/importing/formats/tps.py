@@ -2,21 +2,23 @@
 
 import filecmp
 import json
+import re
 from collections.abc import Iterator
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
 from contests.importing.formats.cms_rules import connect_stubs, note_scoring, summed_tests, use_checker, use_communication
 from contests.importing.formats.graders import Streams, include
 from contests.importing.formats.mistakes import Mistake
-from contests.importing.formats.problem import Group, Problem, Solution, Test
+from contests.importing.formats.problem import Files, Group, Problem, Solution, Test
 from contests.importing.formats.programs import HEADERS, family_of, mentions
 from contests.importing.formats.recipes import Recipe
 from contests.importing.formats.source import Source, Unconvertible, limit, mapping, number, sequence
-from contests.importing.formats.statements import named_statements
+from contests.importing.formats.statements import named_statements, statement
 from contests.importing.formats.tps_generating import LISTER, SCRIPT, planned_tests
 from contests.importing.formats.writer import MIB, safe_name
-from runners.agent.packages.features import CMS_ANSWER_NAMES
+from runners.agent.packages.features import CMS_ANSWER_NAMES, EVAL_MACRO
 
 NOT_GENERATED = "Run `tps gen`, and drop the task with its folder tests."
 KEYS = frozenset(
@@ -27,6 +29,12 @@ KEYS = frozenset(
 OF_THE_TOOL = ("scripts/**/*", "logs/**/*", "sandbox/**/*", "solutions-check.txt")
 """TPS keeps a copy of its own programs in each task, and leaves what they have built and found."""
 
+CHECKING_SCRIPT = "scripts/templates/check_test.sh"
+CHECKED_FILES = {"input": "input", "judge_answer": "answer", "sol_stdout": "output"}
+"""By that script's variables, in the order of CMS."""
+
+CHECKED_FILE = re.compile(rf"\$\{{?({'|'.join(CHECKED_FILES)})\b")
+STATEMENT_PARTS = ("description", "legend", "input", "output", "interaction", "constraints", "subtasks", "scoring", "note", "notes")
 SUBTASK_KEYS = frozenset({"index", "score", "validators", "testcases"})
 LISTS_OF_SUBTASKS_FILE = frozenset({"subtasks", "global_validators", "subtask_sensitive_validators"})
 EXPECTED = {
@@ -67,7 +75,7 @@ def read(source: Source) -> Problem:
         seconds=limit(task.get("time_limit"), "time_limit"),
         memory_mib=_memory_mib(task),
         output_only=output_only,
-        statements=named_statements(source.files("statement") + source.files("statements"), source),
+        statements=_statements(source),
         attachments=_attachments(source),
         solutions=list(_solutions(source)),
     )
@@ -80,6 +88,22 @@ def read(source: Source) -> Problem:
         _ask_for_answers(problem, source)
     note_scoring(problem, source, score_mode=task.get("score_mode", "max_subtask"), precision=task.get("score_precision", 2))
     return problem
+
+
+def _statements(source: Source) -> Files:
+    """Some juries keep a statement's parts in Markdown, and build the files that their LaTeX includes from those."""
+    whole = named_statements(source.files("statement") + source.files("statements"), source)
+    parts = [path for name in STATEMENT_PARTS if (path := source.find(f"statement/{name}.md"))]
+    if len(parts) < 2 or any(name.startswith("problem.") and name.endswith(".md") for name in whole):
+        return whole
+    texts = []
+    for path in parts:
+        text = source.text(path).strip()
+        has_heading = text.startswith("#") or path == parts[0]
+        texts.append(text if has_heading else f"## {path.stem.capitalize()}\n\n{text}")
+    source.notes.append(f"The statement is joined from {', '.join(path.name for path in parts)}.")
+    pdfs = {name: path for name, path in whole.items() if name.startswith("problem.") and name.endswith(".pdf")}
+    return pdfs | statement(parts[0], None, source, "\n\n".join(texts) + "\n")
 
 
 def _memory_mib(task: dict[str, Any]) -> float | None:
@@ -147,8 +171,10 @@ def _add_programs(problem: Problem, task: dict[str, Any], checker: Path | None, 
         use_communication(problem, manager, source, processes=task.get("num_processes", 1), checker=checker)
     else:
         use_checker(problem, checker, source)
+    _follow_checking_script(problem, source)
     if problem.output_only:
         return
+    problem.features.add(EVAL_MACRO)
     has_grader = task.get("has_grader", task.get("compilation") != "alone")
     if not has_grader and not communicates:
         _switch_off("grader", source)
@@ -162,6 +188,23 @@ def _add_programs(problem: Problem, task: dict[str, Any], checker: Path | None, 
     else:
         streams = Streams(str(task.get("io_0_inputfile") or ""), str(task.get("io_1_outputfile") or ""))
     include(problem, source, {path.name: path for path in graders}, module=module, streams=streams)
+
+
+def _follow_checking_script(problem: Problem, source: Source) -> None:
+    """A task can change how TPS calls its checker."""
+    script = source.find(CHECKING_SCRIPT)
+    if script is None or problem.checking is None or problem.checking.checker is None:
+        return
+    calls = [line for line in source.text(script).splitlines() if "check" in line.lower() and not line.lstrip().startswith("#")]
+    orders = {tuple(CHECKED_FILES[name] for name in CHECKED_FILE.findall(line)) for line in calls}
+    orders = {order for order in orders if sorted(order) == sorted(CHECKED_FILES.values())}
+    if len(orders) != 1:
+        source.notes.append(f"warning: Assize cannot tell how {CHECKING_SCRIPT} calls the checker, and calls it as CMS does.")
+        return
+    (order,) = orders
+    if order != tuple(CHECKED_FILES.values()):
+        problem.checking = replace(problem.checking, order=order)
+        source.notes.append(f"As in {CHECKING_SCRIPT}, the checker's arguments are: {', '.join(order)}.")
 
 
 def _groups(recipe: Recipe, *, output_only: bool) -> list[Group]:

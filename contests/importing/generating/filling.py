@@ -13,7 +13,7 @@ from contests.importing.formats.source import listed
 from contests.importing.formats.writer import MAX_OUTPUT_MIB, MIB, safe_name
 from runners.agent.errors import Invalid
 from runners.agent.packages.archive import MAX_ENTRIES, refusing
-from runners.agent.packages.features import RECIPES, TESTS_TO_GENERATE
+from runners.agent.packages.features import RECIPES, SHARED_FOLDER, TESTS_TO_GENERATE
 from runners.agent.packages.icpc.generating_plan import FOLDER, MAX_PLAN_BYTES, REPORT_NAME, Plan, PlannedTest, read_plan
 from runners.agent.packages.icpc.own_file import OWN_FILE
 from runners.agent.packages.icpc.package import NEW_FOLDER
@@ -130,7 +130,7 @@ def _remove_plan(root: Path) -> None:
     shutil.rmtree(root / FOLDER)
     path = root / OWN_FILE
     document = parse_yaml(path.read_bytes(), OWN_FILE)
-    document["features"] = [feature for feature in document["features"] if feature not in {TESTS_TO_GENERATE, RECIPES}]
+    document["features"] = [feature for feature in document["features"] if feature not in {TESTS_TO_GENERATE, RECIPES, SHARED_FOLDER}]
     left = {key: value for key, value in document.items() if value}
     if left:
         path.write_text(yaml.safe_dump(left, allow_unicode=True, sort_keys=False), encoding="utf-8")

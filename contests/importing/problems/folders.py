@@ -11,7 +11,7 @@ from itertools import islice
 from pathlib import Path
 
 from contests.errors import PackageRefused
-from contests.importing.problems.unpacking import Usage, is_ignored, target_within
+from contests.importing.problems.unpacking import ECHO_SCRIPT, Usage, is_ignored, leads_to_echo, target_within
 from runners.agent.packages.archive import MAX_ENTRIES, NEEDED, name_fault
 from runners.agent.packages.sizes import MB, size_fault
 from runners.agent.packages.zip_reader import MAX_DEPTH
@@ -28,12 +28,17 @@ def copy_without_links(folder: Path, target: Path, *, root: Path, usage: Usage) 
     # Any number of problems can link to the same files.
     usage.add([path.stat().st_size for path in files.values() if not path.is_relative_to(folder)])
     lost = {name: f"{name} is a link that leads to nothing among the dropped files." for name, path in entries.items() if path is None}
+    echoes = [name for name in lost if leads_to_echo(folder / name)]
     for name, note in lost.items():
         if NEEDED.fullmatch(name) or NEEDED.fullmatch(f"{name}/") or (name.partition("/")[0] == "data" and "." not in name):
             raise PackageRefused(f"{note} A ZIP from GitHub lacks the repository's submodules.")
     target.mkdir(parents=True)
     for name, path in files.items():
         _copy(path, target / name)
+    for name in echoes:
+        (target / name).parent.mkdir(parents=True, exist_ok=True)
+        (target / name).write_text(ECHO_SCRIPT)
+        del lost[name]
     return list(lost.values())
 
 

@@ -58,7 +58,7 @@ def readings_of_pairs(folder: Path, path: PurePosixPath, files: list[Path], unkn
 
     first = assembled(unknown.pairs)
     place = Place(folder.name, path, first, first, Format.PLAIN, doubt=doubt(*unknown.pairs[0]), ticked=unknown.has_hint)
-    place.has_unknown_names = True
+    place.has_unknown_names = unknown.pairs[0][0].suffix.lower() != ".in"
     _other_reading(place, assembled(unknown.swapped)).add_doubt(doubt(*unknown.swapped[0]))
     return place
 

@@ -9,7 +9,7 @@ from typing import IO
 
 from contests.errors import PackageRefused
 from contests.importing.formats import Format, convert, format_of
-from contests.importing.formats.own_packages import account_for_package
+from contests.importing.formats.own_packages import account_for_package, add_loose_solutions
 from contests.importing.problems.finding import Found, Search
 from contests.importing.problems.folders import copy_without_links, digest_of_files, digests, pack
 from contests.importing.problems.listing import Entry
@@ -49,7 +49,9 @@ def prepare(found: Found) -> tuple[Package, StoredFile]:
         _check_settings(given)
         if format_of(given) is Format.NATIVE:
             folder = given
-            notes += account_for_package(given)
+            if on_solutions := add_loose_solutions(given):
+                found = replace(found, archive=None)
+            notes += on_solutions + account_for_package(given)
         else:
             folder = _converted(given, scratch / "converted", notes)
         notes += _add_time_limit(folder, found.entry)

@@ -22,6 +22,8 @@ KEPT_HIDDEN = {*WANTED, ".html", ".pdf"}
 """Polygon keeps its statements in hidden folders."""
 ENCRYPTED, UTF_8 = 0x1, 0x800
 
+ECHO_SCRIPT = '#!/bin/sh\necho "$@"\n'
+
 
 @dataclass
 class Usage:
@@ -41,6 +43,11 @@ class Usage:
 
 def is_ignored(name: str) -> bool:
     return name in {"__MACOSX", "__pycache__"} or (name.startswith(".") and name not in KEPT_HIDDEN)
+
+
+def leads_to_echo(path: Path) -> bool:
+    """Some tasks of CMS link their generator to this program of the system. `ECHO_SCRIPT` stands for it."""
+    return path.is_symlink() and str(path.readlink()) in {"/bin/echo", "/usr/bin/echo"}
 
 
 def target_within(path: Path, root: Path) -> Path | None:
@@ -126,8 +133,12 @@ def _write(archive: Archive, entries: dict[Path, zipfile.ZipInfo], root: Path) -
         except BadArchive as error:
             raise PackageRefused(f"{_name(entry)[:200]!r} cannot be read from the ZIP file: {error}.") from error
     for link in [path for path in entries if path.is_symlink() and not target_within(path, root)]:
+        is_echo = leads_to_echo(link)
         link.unlink()
-        link.symlink_to(".missing")
+        if is_echo:
+            link.write_text(ECHO_SCRIPT)
+        else:
+            link.symlink_to(".missing")
 
 
 def _write_file(archive: Archive, entry: zipfile.ZipInfo, path: Path) -> None:

@@ -8,6 +8,7 @@ from pathlib import Path, PurePosixPath
 from runners.agent.errors import InfrastructureFailure, Unjudgeable
 from runners.agent.judging.base import Trial
 from runners.agent.judging.compilation import Program
+from runners.agent.judging.compiler_flags import flags_for
 from runners.agent.judging.judgement import Submission
 from runners.agent.judging.languages import Language
 from runners.agent.packages.icpc.generating_plan import Plan, PlannedProgram
@@ -156,7 +157,8 @@ class Programs:
         for language in languages:
             others = {**self._resources_for(language), **graders}
             others.pop(name, None)
-            built = self._trial.compile(language, Submission(source, name, language.id, others))
+            flags = flags_for(planned.features, language.family)
+            built = self._trial.compile(language, Submission(source, name, language.id, others, flags=flags))
             if built.program:
                 return built.program
             logs.append(built.log)

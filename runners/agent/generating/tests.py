@@ -13,8 +13,10 @@ from runners.agent.generating.programs import Programs
 from runners.agent.judging.base import Trial
 from runners.agent.judging.checkers import ACCEPT, PART
 from runners.agent.packages.archive import MAX_ENTRIES
+from runners.agent.packages.features import OUTPUT_FILE, SHARED_FOLDER
 from runners.agent.packages.icpc.generating_plan import INPUT_ARGUMENT, REPORT_NAME, STARTERS, Plan, PlannedProgram, PlannedTest, read_plan
 from runners.agent.packages.icpc.generating_script import ListedTest, read_script
+from runners.agent.packages.icpc.output_file import with_output_folder
 from runners.agent.sandbox.memfd import Blob, holding
 
 Store = Callable[[str, Blob], None]
@@ -80,7 +82,7 @@ def generate_tests(root: Path, trial: Trial, store: Store, pause: Callable[[], N
         inputs = stack.enter_context(contextlib.closing(_inputs(root, plan, programs, report)))
         for done, one in enumerate(inputs, start=1):
             with holding(one.content):
-                _complete(one, plan, programs, report, store)
+                plan = _complete(one, plan, programs, report, store)
             trial.progress(done, len(plan.tests) + len(report.found))
     if plan.open_folders or report.warnings:
         told = Blob.of(json.dumps({"found": report.found, "warnings": list(report.warnings.values())}).encode())
@@ -107,7 +109,8 @@ def _own_name(solution: PlannedProgram) -> str:
     return PurePosixPath(source).name
 
 
-def _complete(one: Input, plan: Plan, programs: Programs, report: Report, store: Store) -> None:
+def _complete(one: Input, plan: Plan, programs: Programs, report: Report, store: Store) -> Plan:
+    """Store a test's files. Return the plan for the next tests, which has another solution if this one has failed."""
     test = one.test
     if one.is_new:
         _validate(test, one.content, plan, programs)
@@ -116,8 +119,27 @@ def _complete(one: Input, plan: Plan, programs: Programs, report: Report, store:
     if one.answer:
         store(test.answer_name, one.answer)
     elif test.answers:
-        with contextlib.closing(_answer(test, one.content, plan, programs)) as answer:
+        answer, plan = _answer_of_any_solution(test, one.content, plan, programs, report)
+        with contextlib.closing(answer):
             store(test.answer_name, answer)
+    return plan
+
+
+def _answer_of_any_solution(test: PlannedTest, given: Blob, plan: Plan, programs: Programs, report: Report) -> tuple[Blob, Plan]:
+    """If all solutions fail, the fault of the first is the one to tell."""
+    try:
+        return _answer(test, given, plan, programs), plan
+    except Unjudgeable as fault:
+        for other in plan.other_solutions:
+            if other == plan.solution or not programs.can_build(other):
+                continue
+            replaced = replace(plan, solution=other)
+            with contextlib.suppress(Unjudgeable):
+                answer = _answer(test, given, replaced, programs)
+                failure = str(fault).splitlines()[0]
+                report.warnings.setdefault(other.source, f"{failure} From that test on, {_own_name(other)} has computed the answers.")
+                return answer, replaced
+        raise
 
 
 def _inputs(root: Path, plan: Plan, programs: Programs, report: Report) -> Generator[Input, None, None]:
@@ -135,23 +157,39 @@ def _inputs(root: Path, plan: Plan, programs: Programs, report: Report) -> Gener
         with contextlib.closing(programs.run(command, name=_generator_name(tests[0]))) as outcome:
             for test in tests:
                 yield Input(test, _cleaned(_written(test, outcome.kept), plan))
-    for writer in plan.writers:
-        yield from _inputs_of_writer(writer, plan, programs, report)
+    yield from _inputs_of_writers(plan, programs, report)
     if plan.lister:
         yield from _listed_inputs(root, plan, programs, report)
 
 
-def _inputs_of_writer(writer: str, plan: Plan, programs: Programs, report: Report) -> Generator[Input, None, None]:
-    command = programs.command_in(WRITTEN, plan.generators[writer])
-    with contextlib.closing(programs.run(command, name=f"The generator {writer}")) as outcome:
-        files = {name.removeprefix(f"{WRITTEN}/"): blob for name, blob in outcome.kept.items()}
-        names = [name for name in files if name.endswith(".in") and "/" not in name]
-        if not names:
-            report.warnings[writer] = f"The generator {writer} wrote no file that ends with .in."
-        tests = {name: report.add_test(name.removesuffix(".in"), [name], [writer]) for name in names}
-        for name, test in tests.items():
-            if test:
-                yield Input(test, _cleaned(files[name], plan), answer=files.get(f"{name.removesuffix('.in')}.diff"))
+def _inputs_of_writers(plan: Plan, programs: Programs, report: Report) -> Generator[Input, None, None]:
+    left: Mapping[str, Blob] = {}
+    with contextlib.ExitStack() as last_run:
+        for writer in plan.writers:
+            command = programs.command_in(WRITTEN, plan.generators[writer])
+            if SHARED_FOLDER in plan.generators[writer].features:
+                command = replace(command, copies={**command.copies, **left})
+            outcome = programs.run(command, name=f"The generator {writer}")
+            with last_run.pop_all():
+                last_run.callback(outcome.close)
+                written = {name: blob for name, blob in outcome.kept.items() if not _is_same(blob, command.copies.get(name))}
+            left = outcome.kept
+            yield from _written_inputs(writer, written, plan, report)
+
+
+def _is_same(file: Blob, earlier: Blob | None) -> bool:
+    return earlier is not None and file.size == earlier.size and file.read() == earlier.read()
+
+
+def _written_inputs(writer: str, written: Mapping[str, Blob], plan: Plan, report: Report) -> Generator[Input, None, None]:
+    files = {name.removeprefix(f"{WRITTEN}/"): blob for name, blob in written.items()}
+    names = [name for name in files if name.endswith(".in") and "/" not in name]
+    if not names:
+        report.warnings[writer] = f"The generator {writer} wrote no file that ends with .in."
+    tests = {name: report.add_test(name.removesuffix(".in"), [name], [writer]) for name in names}
+    for name, test in tests.items():
+        if test:
+            yield Input(test, _cleaned(files[name], plan), answer=files.get(f"{name.removesuffix('.in')}.diff"))
 
 
 def _listed_inputs(root: Path, plan: Plan, programs: Programs, report: Report) -> Generator[Input, None, None]:
@@ -274,7 +312,10 @@ def _answer(test: PlannedTest, given: Blob, plan: Plan, programs: Programs) -> B
             outcome = programs.converse(solution, interactor, names=(name, _name(test, "interactor", plan.interactor)))
     else:
         data = {plan.input_file: given} if plan.input_file else {}
-        outcome = programs.run(replace(solution, stdin=given, data=data, keep=plan.output_file or None), name=name)
+        solution = replace(solution, stdin=given, data=data, keep=plan.output_file or None)
+        if OUTPUT_FILE in plan.solution.features:
+            solution = with_output_folder(solution)
+        outcome = programs.run(solution, name=name)
     with contextlib.closing(outcome):
         written = next(iter(outcome.kept.values()), outcome.stdout)
         return Blob.of(_with_unix_line_ends(written.read()))

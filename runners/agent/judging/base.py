@@ -47,7 +47,7 @@ class Trial:
             return Built(None, f"{language.id} takes {', '.join(language.extensions)}, not {extension or 'a name without extension'!r}")
         name = str(PurePosixPath(submission.folder, name))
         with _readable({name: submission.source, **submission.others}, language) as (files, guesses):
-            source = replace(_named(name, files, language), asked=asked)
+            source = replace(_named(name, files, language), asked=asked, flags=submission.flags)
             if submission.hidden_code:
                 built = self._build_within(submission.hidden_code, language, source)
             else:
@@ -60,7 +60,7 @@ class Trial:
         """Compile a single file with the hidden code around it."""
         code = source.files[source.name].read().decode(errors="surrogateescape")
         with contextlib.closing(Blob.of(hidden.around(code, language.family).encode(errors="surrogateescape"))) as joined:
-            whole = replace(_named(source.name, {source.name: joined}, language), asked=source.asked)
+            whole = replace(_named(source.name, {source.name: joined}, language), asked=source.asked, flags=source.flags)
             built = self.bench.compiler.build_once(language, whole, self.cancelled)
         own = OwnCode(hidden, code, name=source.name, compiled_name=whole.name, family=language.family)
         program = built.program

@@ -110,6 +110,9 @@ class Source:
     asked: RunLimits | None = None
     """A package's limits for its compiler. The time holds as it is; the memory only if it is more than usual."""
 
+    flags: tuple[str, ...] = ()
+    """For the compiler, beside those of the table."""
+
     @property
     def limits(self) -> Limits:
         asked = self.asked or RunLimits(0, 0)
@@ -147,7 +150,11 @@ def _compile(box: Box, toolchains: Toolchains, language: Language, source: Sourc
 
 def compiler_command(toolchains: Toolchains, language: Language, source: Source) -> Command:
     """Return the table's command for these sources."""
-    argv = toolchains.command(_with_all(language.compile, source) if language.compiles_all else language.compile, source=f"./{source.name}")
+    words = _with_all(language.compile, source) if language.compiles_all else language.compile
+    if source.flags and "{source}" in words:
+        at = words.index("{source}")
+        words = (*words[:at], *source.flags, *words[at:])
+    argv = toolchains.command(words, source=f"./{source.name}")
     return Command(
         argv,
         source.limits,

@@ -64,7 +64,7 @@ class Compiler:
             return self._build_submission(language, source, cancelled)
         programs = ProgramCache(self.cache.root / "submissions", self.cache.capacity // PROGRAMS_SHARE)
         files = [(name, hashlib.sha256(blob.read()).digest()) for name, blob in source.files.items()]
-        key = self._key(language, source.name, source.others, source.limits, files)
+        key = self._key(language, source.name, source.others, source.limits, source.flags, files)
         if kept := programs.get(key, language):
             return kept
         built = self._build_submission(language, source, cancelled)

@@ -38,6 +38,9 @@ class Submission:
     hidden_code: HiddenCode | None = None
     """What the package puts around `source`."""
 
+    flags: tuple[str, ...] = ()
+    """What the package adds to the compiler's command."""
+
 
 @dataclass(frozen=True, slots=True)
 class RunLimits:

@@ -29,8 +29,21 @@ FUNCTION_CALLS = "function-calls"
 HIDDEN_CODE = "hidden-code"
 """The code in `hidden_code/` is put before and after a submission, and is taken out of the messages."""
 
+EVAL_MACRO = "eval-macro"
+"""Submissions are compiled with the macro `EVAL`, as by CMS, TPS and task-maker."""
+
+OWN_HEADERS = "own-headers"
+"""An included header of C or C++ is also found in angle brackets."""
+
+OUTPUT_FILE = "output-file"
+"""If a program writes the problem's output file, only that is judged, and not what it prints."""
+
+SHARED_FOLDER = "shared-folder"
+"""Generators that write tests find the handwritten ones, and the files of the generators before them."""
+
 FEATURES = frozenset(
     {*BY_GENERATION.values(), CMS_ANSWER_NAMES, FUNCTION_CALLS, HIDDEN_CODE, JAVA_STARTER, LIMIT_FACTORS, RECIPES, YAML_AS_WRITTEN}
+    | {EVAL_MACRO, OUTPUT_FILE, OWN_HEADERS, SHARED_FOLDER}
 )
 """The features of this runner."""
 

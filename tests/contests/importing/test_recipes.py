@@ -6,7 +6,7 @@ import pytest
 
 from contests.importing.generating.filling import fill_in_tests
 from runners.agent.errors import Invalid
-from runners.agent.packages.features import RECIPES, TESTS_TO_GENERATE
+from runners.agent.packages.features import EVAL_MACRO, OUTPUT_FILE, RECIPES, TESTS_TO_GENERATE
 from runners.agent.packages.icpc.generating_plan import read_plan
 from runners.agent.packages.icpc.package import read_package
 from tests.support.converted_problems import generate, result
@@ -23,7 +23,7 @@ def inputs_of(root):
 def test_a_recipe_becomes_a_plan_that_older_runners_do_not_get(tmp_path, files):
     package, notes = converted(tmp_path, files)
 
-    assert package.declared.features == {TESTS_TO_GENERATE, RECIPES}
+    assert package.declared.features - {EVAL_MACRO, OUTPUT_FILE} == {TESTS_TO_GENERATE, RECIPES}
     assert package.max_score == 100
     assert read_plan(package.root).solution is not None
     assert "warning" not in notes
@@ -37,7 +37,7 @@ def test_the_generated_problem_gives_the_expected_points(runner, tmp_path, files
     package = read_package(root)
 
     assert inputs_of(root) == {"1 2\n", "20 30\n", "400 500\n"}
-    assert not package.declared.features
+    assert package.declared.features <= {EVAL_MACRO, OUTPUT_FILE}
     assert "warning" not in notes
     assert result(runner.judge(package, ADD)) == "Accepted, 100 of 100"
     assert runner.judge(package, SMALL_ONLY).score == 30
@@ -108,7 +108,7 @@ def test_a_solution_of_rime_keeps_the_macros_of_its_flags(tmp_path):
     [
         (CMS | {"gen/generator.py": "print 1, 2"}, "the generator gen/generator.py is in Python 2"),
         (CMS | {"gen/generator.py": "#!/usr/bin/env python2\nprint(1 / 2)"}, "is in Python 2"),
-        (CMS | {"gen/generator.py": None, "gen/generator.sh": "echo $@"}, "gen/generator.sh is in a language that runners lack"),
+        (CMS | {"gen/generator.py": None, "gen/generator.sh": "seq $@"}, "gen/generator.sh is in a language that runners lack"),
         (CMS | {"sol/solution.py": None, "sol/fast.py": ADD}, "no solution is marked as the one that computes the answers"),
         (CMS | {"testo/a.txt": None}, "testo/a.txt is missing"),
         (CMS | {"gen/GEN": "#COPY: ../../secret\n1\n2\n"}, "leads out of the problem's folder"),

@@ -2,6 +2,8 @@
 
 import gzip
 import io
+import stat
+import zipfile
 
 import pytest
 
@@ -15,7 +17,7 @@ from runners.agent.packages.zip_reader import BadArchive
 from tests.support.dropping import archive, problem, tar, under
 from tests.support.foreign_problems import ADD, PDF, TESTS, cms, pairs, write_files
 from tests.support.other_systems import sinol
-from tests.support.recipes import RIME
+from tests.support.recipes import CMS, RIME
 
 pytestmark = pytest.mark.slow
 
@@ -64,6 +66,23 @@ def test_pairs_under_unknown_names_get_a_question_with_both_readings(tmp_path, g
     assert skipped == []
     assert "name: lab5\n" in (first[1] / "problem.yaml").read_text()
     assert (first[1] / "statement/problem.en.html").is_file()
+
+
+def test_pairs_with_a_known_input_are_proposed_beside_other_problems_too(tmp_path):
+    results, _ = read(tmp_path, under("a", OTHER) | under("b", pairs("t0{}.in", "t0{}.res")))
+
+    assert [found.name for found, _, _ in results if found.ticked] == ["a", "b"]
+
+
+def test_a_generator_that_links_to_echo_is_followed(tmp_path):
+    link = zipfile.ZipInfo("gen/generator.sh")
+    link.external_attr = (stat.S_IFLNK | 0o777) << 16
+    content = io.BytesIO(archive({name: text for name, text in CMS.items() if text and name != "gen/generator.py"}))
+    with zipfile.ZipFile(content, "a") as packed:
+        packed.writestr(link, "/bin/echo")
+    [(_, package, _)], _ = read(tmp_path, content.getvalue())
+
+    assert [given for given, _ in pairs_in(package)] == [given for given, _ in TESTS]
 
 
 @pytest.mark.parametrize("ending", ["res", "ans"])

@@ -103,6 +103,9 @@ class Validation:
             "syzoj": (),
             "rime": ("--infile", self.given, "--difffile", self.answer, "--outfile", OUTPUT),
         }.get(self.protocol, (self.given, OUTPUT, self.answer))
+        if order := self.settings.get("order"):
+            files = {"input": self.given, "answer": self.answer, "output": OUTPUT}
+            arguments = tuple(files[role] for role in order)
         return self.call("checker", *arguments, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE)
 
     def link_files(self) -> None:
@@ -201,7 +204,9 @@ class Validation:
         if self.protocol == "sinol":
             return self.by_sinol(done)
         if self.protocol == "cms":
-            return float(done.stdout.strip().partition(b"\n")[0])
+            with contextlib.suppress(ValueError):
+                return float(done.stdout.strip().partition(b"\n")[0])
+            raise ValueError("the jury's program does not behave as CMS expects: its first line must be a share from 0 to 1")
         return self.by_plain_program(done)
 
     def by_plain_program(self, done: subprocess.CompletedProcess[bytes]) -> float:

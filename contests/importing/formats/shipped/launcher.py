@@ -5,10 +5,16 @@ import os
 import sys
 from pathlib import Path
 
+WRITTEN = Path("assize-written-output")
+"""A runner that has made this folder takes the output file from there, apart from what is printed."""
+
 
 def main() -> None:
     settings = json.loads(Path("assize.json").read_bytes())
     for name, descriptor in settings["links"].items():
+        if descriptor == 1 and WRITTEN.is_dir():
+            Path(name).symlink_to(WRITTEN / "output")
+            continue
         duplicate = os.dup(descriptor)
         os.set_inheritable(duplicate, True)
         Path(name).symlink_to(f"/proc/self/fd/{duplicate}")

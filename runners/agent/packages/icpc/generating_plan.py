@@ -51,6 +51,9 @@ class PlannedProgram:
     folder: str = ""
     """The files below this folder lie in its working directory."""
 
+    features: list[str] = field(default_factory=list)
+    """Those of the package's features that apply to it."""
+
 
 @dataclass(frozen=True, slots=True)
 class PlannedTest:
@@ -126,7 +129,7 @@ class Plan:
     """The texts before and after each generated input."""
 
     other_solutions: list[PlannedProgram] = field(default_factory=list)
-    """Correct ones too. The first that compiles replaces a solution that does not, as for want of a library."""
+    """Correct ones too. The first that compiles replaces a solution that does not compile, or that fails on a test."""
 
     @property
     def places(self) -> dict[str, list[str]]:
@@ -180,7 +183,8 @@ def _open_folder(document: Any) -> OpenFolder:
 
 def _program(document: Any) -> PlannedProgram:
     folder = str(document.get("folder", ""))
-    return PlannedProgram(str(document["source"]), _texts(document["languages"]), _texts(document["graders"]), folder)
+    features = _texts(document.get("features", []))
+    return PlannedProgram(str(document["source"]), _texts(document["languages"]), _texts(document["graders"]), folder, features)
 
 
 def _test(document: Any) -> PlannedTest:

@@ -13,6 +13,7 @@ from runners.agent.errors import Interrupted, Invalid, Unjudgeable
 from runners.agent.judging.base import Trial, known_language
 from runners.agent.judging.checker_trial import Findings, try_checker
 from runners.agent.judging.compilation import Built, Program
+from runners.agent.judging.compiler_flags import flags_for
 from runners.agent.judging.file_names import demanded_name, source_name
 from runners.agent.judging.judgement import Judged, Judgement, RunLimits, Submission
 from runners.agent.judging.languages import Language
@@ -81,7 +82,8 @@ class Judge(Trial):
             if checked.program is None:
                 return checked
             checked.program.close()
-        whole = replace(source.submission, hidden_code=package.hidden_code.get(language.family))
+        flags = flags_for(package.declared.features, language.family)
+        whole = replace(source.submission, hidden_code=package.hidden_code.get(language.family), flags=flags)
         return self.compile(language, whole, package.limits.compilation)
 
     def prepare(self, package: Package) -> None:

@@ -17,13 +17,16 @@ from runners.agent.judging.file_names import source_name
 from runners.agent.judging.hidden_code import OwnCode
 from runners.agent.judging.judgement import Judged, RunLimits, Submission
 from runners.agent.judging.verdicts import Verdict
+from runners.agent.packages.features import OUTPUT_FILE
 from runners.agent.packages.icpc.answers import Answers, answer_to
 from runners.agent.packages.icpc.compare import validate
 from runners.agent.packages.icpc.data import SAMPLE, Case
+from runners.agent.packages.icpc.output_file import with_file_as_output, with_output_folder
 from runners.agent.packages.icpc.package import Package, default_flags
 from runners.agent.packages.icpc.verdicts import FEEDBACK, NEXT, REFUSED, Word, all_of, blamed, carried, gave_word, word_of
 from runners.agent.packages.output_only.answers import TooLarge, Unreadable
 from runners.agent.sandbox import Command, Ended, Outcome
+from runners.agent.sandbox.artefacts import BadArtefact
 from runners.agent.sandbox.memfd import Blob, holding
 
 FORMATS_NAMES = {"python": "python3"}
@@ -31,6 +34,7 @@ FORMATS_NAMES = {"python": "python3"}
 
 VALIDATOR = "validator"
 REFUSED_SOURCES: Bad = (Verdict.WRONG_ANSWER, "refused by the static validator")
+NO_OUTPUT_FILE: Bad = (Verdict.WRONG_ANSWER, "the output file is too large, or is not a plain file")
 ANY_CODE = frozenset(range(256))
 """Also a validator that failed may have said why."""
 
@@ -174,7 +178,13 @@ class Bout:
         return None
 
     def _run(self, case: Case, turn: Pass, command: Command, answer: Blob) -> dict[str, Blob]:
-        outcome = self.trial.box.run(replace(command, stdin=turn.given), self.trial.cancelled)
+        if OUTPUT_FILE in self.package.declared.features:
+            command = with_output_folder(command)
+        try:
+            outcome = with_file_as_output(self.trial.box.run(replace(command, stdin=turn.given), self.trial.cancelled))
+        except BadArtefact:
+            turn.bad = NO_OUTPUT_FILE
+            return {}
         with contextlib.closing(outcome):
             turn.heard(outcome)
             turn.bad = misbehaved(outcome, self.limits)

@@ -1,0 +1,97 @@
+"""What the text of a file shows about its purpose. Its name can only suggest one. Nothing is run here."""
+
+import re
+from collections.abc import Iterable
+from pathlib import Path
+
+from contests.importing.formats.source import beginning
+
+OPENING_CALL = (
+    r"\b(?:f|fre)?[oO]pen|\bi?fstream(?:\s+\w+)?|\bFile(?:Reader|InputStream)?|\b[rR]ead(?:File(?:Sync)?|AllLines|String|_to_string)"
+    r"|\bfile_get_contents|\bloadtxt|(?<![.\w>])[rR]eset"
+)
+ARGUMENTS = r"(?:[^()\n;]|\([^()\n]{0,100}\)){0,200}"
+OPENS = re.compile(
+    rf"(?:{OPENING_CALL})\s*[({{](?=(?P<arguments>{ARGUMENTS}))"
+    # These do not show which file they open. The last is a second stream in one declaration of C++.
+    r"|\.read_(?:text|bytes)\s*\(|\bFileType\b|\bfileinput\b|\bmap\s*\(\s*open\b|\)\s*,\s*(?!ato|sto|int|float)\w+\s*\(\s*argv\b"
+)
+FOR_WRITING = re.compile(r""",\s*(?:mode\s*=\s*)?["'][wax][bt+]{0,2}["']|\b(?:ios|ios_base)::out\b""")
+FIRST_ARGUMENT = re.compile(r"\s*(?:sys\.)?argv\s*\[\s*1\s*\]")
+TAKES_ARGUMENTS = re.compile(r"\barg[sv]\b|\bargparse\b|\bparamstr\b", re.IGNORECASE)
+READS_STANDARD_INPUT = re.compile(r"\binput\s*\(|\bstdin\b|\bcin\b|\bscanf\s*\(|\bSystem\.in\b|\bopen\s*\(\s*0\b")
+SHELL = re.compile(r"\A#!.*\b(?:ba|z|da)?sh\b")
+SHELL_ENDINGS = frozenset({".sh", ".bash"})
+SHELL_COMMENT = re.compile(r"(?m)(?:^|\s)#.*")
+PLAIN_COMPARISON = re.compile(r"\b(?:diff|cmp)\b")
+FILTER = re.compile(r"\b(?:awk|bc|sed|sort|tr|cut|grep|head|tail|uniq|perl|numdiff)\b|\bpython\S* +(?:-c|- |<<)")
+LENIENT_DIFF = re.compile(r"\bdiff\b[^\n|;]*\s(?:-[a-zA-Z]*[iI]|--ignore-(?:case|matching))")
+LATER_ARGUMENT = re.compile(r"\$\{?[2-9]")
+
+SUBTASKS = re.compile(
+    r"sub-?task|GroupMin|sottoproblem|подзадач|підзадач|子任务|子任務|小課題|부분 ?문제|podzadan|subtar[ef]+a|sous-tâche|teilaufgabe",
+    re.IGNORECASE,
+)
+UNSEEN_TEXT = re.compile(r"(?m)(?<!\\)%.*|<!--.*?-->|^.*\\(?:re)?new(?:command|environment|counter).*")
+"""Comments and definitions, which a template of statements has for every problem."""
+
+
+def is_executable(path: Path) -> bool:
+    """Return True for a script or a binary without an ending."""
+    return not path.suffix and beginning(path).startswith(("#!", "\x7fELF"))
+
+
+def _files_read(text: str) -> list[str]:
+    """Return what follows each call that opens a file for reading."""
+    arguments = [found["arguments"] or "" for found in OPENS.finditer(text)]
+    return [one for one in arguments if not FOR_WRITING.search(one)]
+
+
+def reads_files(program: Path) -> bool:
+    return bool(_files_read(beginning(program)))
+
+
+def _is_shell_script(path: Path, text: str) -> bool:
+    return path.suffix.lower() in SHELL_ENDINGS or bool(SHELL.match(text))
+
+
+def may_judge(program: Path) -> bool:
+    """Return False if a program reads too little to compare an output with anything: a generator reads no file, a validator one."""
+    text = beginning(program)
+    if "\0" in text:
+        return True
+    if _is_shell_script(program, text):
+        compares = PLAIN_COMPARISON.search(text) or FILTER.search(text)
+        return bool(compares and LATER_ARGUMENT.search(text))
+    read = _files_read(text)
+    if not TAKES_ARGUMENTS.search(text):
+        return len(read) > 1
+    # One call can open several arguments, in a loop or in a function.
+    is_one_file = all(map(FIRST_ARGUMENT.match, read))
+    return bool(read) and (not is_one_file or bool(READS_STANDARD_INPUT.search(text)))
+
+
+def only_calls_diff(program: Path) -> bool:
+    """Return True for a shell script that compares outputs no more leniently than Assize does."""
+    text = beginning(program)
+    if not _is_shell_script(program, text):
+        return False
+    commands = SHELL_COMMENT.sub("", text)
+    return bool(PLAIN_COMPARISON.search(commands)) and not FILTER.search(commands) and not LENIENT_DIFF.search(commands)
+
+
+def modules_driven_by(program: Path, others: Iterable[Path]) -> list[Path]:
+    """Return the modules of Python that a program imports, if it reads the input and they do not."""
+    text = beginning(program)
+    if not READS_STANDARD_INPUT.search(text):
+        return []
+    imported = set(re.findall(r"(?m)^[ \t]*(?:from|import)[ \t]+(\w+)", text))
+    modules = [path for path in others if path != program and path.stem in imported]
+    return [path for path in modules if not READS_STANDARD_INPUT.search(beginning(path))]
+
+
+def speaks_of_subtasks(document: Path) -> bool:
+    text = beginning(document)
+    if document.suffix.lower() in {".tex", ".html"}:
+        text = UNSEEN_TEXT.sub("", text)
+    return bool(SUBTASKS.search(text))

@@ -1,0 +1,128 @@
+"""What a file or a key holds decides about its warning. Its name does not."""
+
+import pytest
+
+from contests.importing.formats.own_packages import account_for_package, add_loose_solutions
+from contests.importing.problems.folders import copy_without_links
+from contests.importing.problems.unpacking import ECHO_SCRIPT, Usage
+from tests.support.converted_problems import result
+from tests.support.foreign_problems import ADD, cms, converted, pairs, write_files
+
+SUM = pairs("{}.in", "{}.out")
+COMPARES = "import sys\ngiven, output = (open(name).read() for name in sys.argv[1:3])\n"
+WITHOUT_SUBTASKS = cms() | {"gen/GEN": None}
+DRIVER = {"sum_main.py": "from sum import add\nprint(add(*map(int, input().split())))", "sum.py": "def add(a, b):\n    return a + b"}
+
+
+def warnings(tmp_path, files):
+    return [note for note in converted(tmp_path, files)[1].splitlines() if note.startswith("warning: ")]
+
+
+@pytest.mark.parametrize(
+    ("name", "text"),
+    [
+        *((name, COMPARES) for name in ("validate_output.py", "verify.py", "verificador.py", "check/verifier.py", "docs/a.py")),
+        ("verify", f"#!/usr/bin/python3\n{COMPARES}"),
+        ("verify.py", "import sys\nassert input() == open(sys.argv[1]).read()"),
+        ("verify.cpp", 'int main() { std::ifstream given("input.txt"); std::ifstream output("output.txt"); }'),
+        ("verify.cpp", "int main(int, char **argv) { std::ifstream given(argv[1]), output(argv[2]); }"),
+        ("verify.py", "import sys\ngiven, output = map(open, sys.argv[1:])"),
+        ("verify.sh", "sort $1 | diff - $2"),
+        ("run_tests.sh", "diff -i out.txt 1.out"),
+        ("template/main.c", "int add(int, int);\nint main() { return add(1, 2); }"),
+    ],
+)
+@pytest.mark.parametrize("problem", [SUM, cms()], ids=["plain", "CMS"])
+def test_a_program_that_could_judge_gets_a_warning_under_any_name(tmp_path, problem, name, text):
+    [warning] = warnings(tmp_path, problem | {name: text})
+
+    assert name in warning
+
+
+@pytest.mark.parametrize(
+    ("name", "text"),
+    [
+        ("gen.py", "import sys\nprint(1, file=open(sys.argv[1], 'w'))"),
+        ("validator.py", "import sys\nassert len(open(sys.argv[1]).read()) < int(sys.argv[2])"),
+        ("verify.py", "assert int(input()) < 9"),
+        ("run_tests.sh", "for t in *.in; do ./a.out < $t | diff -w - ${t%.in}.out; done"),
+    ],
+)
+def test_a_program_that_cannot_judge_otherwise_gets_no_warning(tmp_path, name, text):
+    assert warnings(tmp_path, SUM | {name: text}) == []
+
+
+@pytest.mark.parametrize(
+    ("setting", "warns"),
+    [
+        ("release_time: 2020-01-01", False),
+        ("anything:", False),
+        ("submission_format: [total.%l]", False),
+        ("submission_format: [encoder.%l, decoder.%l]", True),
+        ("testcases: [{input: input/input0.txt}, {input: input/input1.txt}, {input: input/input2.txt}]", False),
+        ("testcases: [{input: input/input0.txt, score: 9}, {input: input/input1.txt}, {input: input/input2.txt}]", True),
+        ("testcases: [input/input0.txt]", True),
+        ("diff: 3", False),
+        ("diff: -i", True),
+        ("source: compare.py", True),
+    ],
+)
+def test_the_value_of_a_key_decides(tmp_path, setting, warns):
+    assert bool(warnings(tmp_path, cms(setting))) is warns
+
+
+@pytest.mark.parametrize(
+    ("files", "warns"),
+    [
+        (WITHOUT_SUBTASKS | {"scoring.md": "GroupMin [[30, 2], [70, 1]]"}, True),
+        (WITHOUT_SUBTASKS | {"statement/statement.tex": r"\section{Subtasks}"}, True),
+        (SUM | {"statement.md": "Subtask 1: 30 points"}, True),
+        (WITHOUT_SUBTASKS | {"statement/statement.tex": r"% \section{Subtasks}"}, False),
+        (cms() | {"scoring.md": "Two subtasks"}, False),
+    ],
+)
+def test_subtasks_that_only_a_document_has_get_a_warning(tmp_path, files, warns):
+    assert any("speak of subtasks" in warning for warning in warnings(tmp_path, files)) is warns
+
+
+@pytest.mark.parametrize(
+    ("answer", "statement", "warns"),
+    [("0.333333333", "Divide.", True), ("0.5", "The error can be 1e-6.", True), ("0.50", "Print cents.", False), ("1.2.3456", "", False)],
+)
+def test_decimals_without_a_checker_get_a_warning(tmp_path, answer, statement, warns):
+    found = warnings(tmp_path, SUM | {"2.out": f"{answer}\n", "statement.md": statement})
+
+    assert any("Allowed error" in warning for warning in found) is warns
+
+
+def test_a_solution_that_imports_its_helpers_is_no_driver(tmp_path):
+    package, _ = converted(tmp_path, SUM | {"main.py": f"import helpers\n{ADD}", "helpers.py": ""})
+
+    assert not (package.root / "include").exists()
+
+
+@pytest.mark.slow
+@pytest.mark.box
+def test_the_driver_of_a_course_becomes_the_grader(runner, tmp_path):
+    package, notes = converted(tmp_path, SUM | DRIVER)
+
+    assert "teams send only that other file: sum_main.py imports sum.py." in notes
+    assert [path.name for path in package.root.glob("submissions/other/*")] == ["sum.py"]
+    assert result(runner.judge(package, DRIVER["sum.py"])) == "Accepted, 1 of 1"
+
+
+def test_a_solution_at_the_top_of_an_icpc_package_is_tried(tmp_path):
+    files = {"problem.yaml": "name: Sum\n", "solve.py": ADD, "gen.py": ""} | pairs("data/secret/{}.in", "data/secret/{}.ans")
+    root = write_files(tmp_path / "sum", files)
+
+    assert "solve.py" in add_loose_solutions(root)[0]
+    assert [path.name for path in root.glob("submissions/other/*")] == ["solve.py"]
+    assert account_for_package(root) == []
+
+
+def test_a_link_to_echo_becomes_a_script(tmp_path):
+    folder = write_files(tmp_path / "sum", {"gen/GEN": ""})
+    (folder / "gen/generator.sh").symlink_to("/bin/echo")
+
+    assert copy_without_links(folder, tmp_path / "copy", root=folder, usage=Usage()) == []
+    assert (tmp_path / "copy/gen/generator.sh").read_text() == ECHO_SCRIPT
