@@ -14,6 +14,7 @@ from django.views.decorators.http import require_POST
 
 from config.shared.admin.actions import actor
 from config.shared.pages.not_done import complain
+from contests.admin.problems.open_warnings import open_warnings
 from contests.admin.problems.rows import Row, incoming_of, rows_of, unused_points
 from contests.admin.shared.page import contest_page, note, shown
 from contests.models import Round
@@ -60,6 +61,7 @@ def facts(request: HttpRequest, viewer: Viewer) -> dict[str, Any]:
         "incoming": incoming.checks,
         "poll_seconds": _poll_seconds(rows, is_busy=incoming.is_busy),
         "problems": rows,
+        "open_warnings": open_warnings(rows),
         "parts": parts,
         "has_weeks": has_weeks,
         "sections": _by_week(rows, parts) if has_weeks else [(None, rows)],
@@ -148,7 +150,7 @@ def accept_limits(request: HttpRequest, viewer: Viewer) -> HttpResponse:
 @require_POST
 @contest_page("contests.view_assignment")
 def check_warnings(request: HttpRequest, viewer: Viewer) -> HttpResponse:
-    """Close the warnings that the page showed of one problem."""
+    """Close the warnings that the page showed of some problems."""
     require(request, ORDER)
     complaints: list[str] = []
     for row in rows_of(viewer.contest):

@@ -4,6 +4,7 @@ from django.http import FileResponse, Http404, HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404
 from django.views.decorators.clickjacking import xframe_options_sameorigin
 
+from contests.admin.problems.open_warnings import OpenWarnings
 from contests.admin.problems.rows import rows_of
 from contests.admin.shared.page import contest_page, shown
 from contests.models import VersionOrigin
@@ -20,7 +21,8 @@ def page(request: HttpRequest, viewer: Viewer, letter: str) -> HttpResponse:
     row = next((row for row in rows_of(viewer.contest) if row.balloon.letter == letter), None)
     if row is None:
         raise Http404
-    return shown(request, "operators/problems/preview.html", viewer, f"{letter} {row.balloon.title}", row=row)
+    title = f"{letter} {row.balloon.title}"
+    return shown(request, "operators/problems/preview.html", viewer, title, row=row, warnings=OpenWarnings([row]))
 
 
 @xframe_options_sameorigin

@@ -3,13 +3,16 @@
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass, replace
+from datetime import timedelta
 from functools import cached_property
 from uuid import UUID
 
+from django.db.models import Exists
+from django.db.models.functions import Now
 from django.http import HttpRequest
 
 from contests.models import Activity, Assignment
-from contests.models.problems import CheckedWarnings
+from contests.models.problems import CheckedWarnings, GeneratorRun, GeneratorState
 from contests.problems import trials
 from contests.problems.generating import Generating
 from contests.problems.offered import leaves_no_language, offered
@@ -24,10 +27,12 @@ from judging import verification
 from judging.models import ProblemVersion, PromiseState, Result, Verification, VerificationItem, VerificationState, present_versions
 from judging.text import many
 from judging.verification import Tally, checker_trial, wrong_programs
+from judging.verification.expected import has_demands
 from runners.agent.judging.verdicts import Verdict
 from runners.agent.packages.formats import KINDS
 
 STATEMENT_WARNINGS = {State.MISSING: "no statement", State.CONVERTING: "converting the statement", State.INCOMPLETE: "incomplete statement"}
+TRIAL_BEGINS_WITHIN = timedelta(minutes=1)
 LIMIT_AT = 60
 """Where the chart draws the time limit, in percent of its width."""
 
@@ -98,7 +103,24 @@ class Row:
 
     @property
     def is_being_tried(self) -> bool:
-        return any(item.state in (PromiseState.WAITING, PromiseState.SENT) for item in self.items)
+        return self.awaits_trial or any(item.state in (PromiseState.WAITING, PromiseState.SENT) for item in self.items)
+
+    @cached_property
+    def awaits_trial(self) -> bool:
+        """Return True in the moment between the storing of generated tests and the start of their trial."""
+        if self.version is None or self.trial or self.measurement or self.generating or not self.statement.solutions:
+            return False
+        is_new = ProblemVersion.objects.filter(id=self.version.id, created_at__gt=Now() - TRIAL_BEGINS_WITHIN)
+        runs = GeneratorRun.objects.filter(version__problem=self.version.problem_id, version__number=self.version.number - 1)
+        return runs.filter(Exists(is_new), state=GeneratorState.DONE).exists() and not self.version.verifications.exists()
+
+    @property
+    def accepted_guesses(self) -> int | None:
+        """Return how many solutions were accepted, if nothing is expected of any. Each verdict would be as expected."""
+        solutions = [item for item in self.items if item.name != checker_trial.NAME and not item.name.startswith(wrong_programs.PREFIX)]
+        if not solutions or any(has_demands(item.promise) for item in solutions):
+            return None
+        return sum(item.found == Verdict.ACCEPTED for item in solutions)
 
     @property
     def checker_trial(self) -> VerificationItem | None:

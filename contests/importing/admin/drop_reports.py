@@ -72,6 +72,10 @@ class DropReport:
         return any(guess.is_guess for guess in self.guesses)
 
     @property
+    def has_ticked(self) -> bool:
+        return any(guess.is_ticked for guess in self.guesses)
+
+    @property
     def preview_address(self) -> str:
         """Return the dialog of a contest package that has been read; empty for any other drop."""
         if self.drop.purpose != DropPurpose.CONTEST or self.drop.state != DropState.ASKING:

@@ -83,6 +83,22 @@ def test_a_problem_is_ready_only_after_its_warnings_were_checked(client, contest
     assert "have changed meanwhile" in words(stale)
 
 
+def test_equal_warnings_stand_once_with_one_button(client, contest):
+    files = under("a", problem("A") | {"helper.py": ""}) | under("b", problem("B") | {"helper.py": ""})
+    page = dropped(client, contest, files | under("c", problem("C") | {"tool.py": ""}))
+
+    assert texts(page, ".az-warnings b") == ["A, B:", "C:"]
+    assert texts(page, ".az-warnings button") == ["Mark as checked"]
+    assert not texts(mark_as_checked(client, page), ".az-warnings")
+
+
+def test_a_solution_at_the_top_of_a_package_is_tried(client, contest):
+    page = dropped(client, contest, problem("Sum") | {"solve.py": ADD})
+
+    assert "solve.py" not in warnings_on(page)
+    assert Verification.objects.get().items.filter(name="other/solve.py").exists()
+
+
 def test_programs_that_use_files_need_no_trial_of_a_grader(client, contest):
     assert state(dropped(client, contest, TASK | {"task.yaml": cms("")["task.yaml"]})) == "ready"
 
@@ -108,6 +124,7 @@ def test_a_solution_without_a_promise_is_tried_and_one_must_be_accepted(client, 
     page = judged(client, verdict)
 
     assert state(page) == after
+    assert f"{int(verdict == 'Accepted')} of 1 accepted" in words(page)
     assert ("None of its solutions was accepted" in words(page)) is (after != "ready")
 
 
