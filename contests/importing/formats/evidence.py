@@ -24,15 +24,15 @@ SHELL = re.compile(r"\A#!.*\b(?:ba|z|da)?sh\b")
 SHELL_ENDINGS = frozenset({".sh", ".bash"})
 SHELL_COMMENT = re.compile(r"(?m)(?:^|\s)#.*")
 PLAIN_COMPARISON = re.compile(r"\b(?:diff|cmp)\b")
-FILTER = re.compile(r"\b(?:awk|bc|sed|sort|tr|cut|grep|head|tail|uniq|perl|numdiff)\b|\bpython\S* +(?:-c|- |<<)")
-LENIENT_DIFF = re.compile(r"\bdiff\b[^\n|;]*\s(?:-[a-zA-Z]*[iI]|--ignore-(?:case|matching))")
+FILTER = re.compile(r"\b(?:awk|bc|sed|sort|tr|cut|grep|head|tail|uniq|perl|numdiff)\b|\bpython\S{0,9} +(?:-c|- |<<)")
+LENIENT_DIFF = re.compile(r"\bdiff\b[^\n|;]{0,200}\s(?:-[a-zA-Z]*[iI]|--ignore-(?:case|matching))")
 LATER_ARGUMENT = re.compile(r"\$\{?[2-9]")
 
 SUBTASKS = re.compile(
     r"sub-?task|GroupMin|sottoproblem|подзадач|підзадач|子任务|子任務|小課題|부분 ?문제|podzadan|subtar[ef]+a|sous-tâche|teilaufgabe",
     re.IGNORECASE,
 )
-UNSEEN_TEXT = re.compile(r"(?m)(?<!\\)%.*|<!--.*?-->|^.*\\(?:re)?new(?:command|environment|counter).*")
+UNSEEN_TEXT = re.compile(r"(?m)(?<!\\)%.*|<!--.{0,500}?-->|^.*\\(?:re)?new(?:command|environment|counter).*")
 """Comments and definitions, which a template of statements has for every problem."""
 
 

@@ -32,6 +32,7 @@ ONLY_SAMPLES = "warning: All tests are named as samples. Check that the real tes
 SECRET_TEXT = re.compile(rf"{EDITORIAL}|(?<![a-z])sol(?![a-z])|analys|answer|答案", re.IGNORECASE)
 SECRET_HEADING = re.compile(rf"(?mi)^(?:#|\\\w*section|<h[1-6]).{{0,40}}?(?:{EDITORIAL})")
 MODEL_SOLUTION = re.compile(r"sol|solution|soluzione|model|std|ac|accepted|correct", re.IGNORECASE)
+MAX_ANSWERS_READ = 200
 DECIMAL = re.compile(r"(?<!\S)-?[0-9]+\.[0-9]+(?:[eE][-+]?[0-9]+)?(?!\S)")
 LONG_DECIMAL = re.compile(r"(?<!\S)-?[0-9]+\.[0-9]{4,}(?:[eE][-+]?[0-9]+)?(?!\S)")
 ALLOWED_ERROR = re.compile(r"[0-9]e-[0-9]|10\s*(?:\^|\*\*|<sup>)[\s{(]*-|10⁻|(?:absolute|relative) error|toleran", re.IGNORECASE)
@@ -183,7 +184,7 @@ def _warn_of_decimals(problem: Problem, source: Source) -> None:
     """Nothing says how a plain folder is compared. A short decimal is often demanded as it is, unless the statement allows an error."""
     allows_error = any(isinstance(text, str) and ALLOWED_ERROR.search(text) for text in problem.statements.values())
     decimal = DECIMAL if allows_error else LONG_DECIMAL
-    for answer in filter(None, (test.answer for test in problem.tests)):
+    for answer in filter(None, (test.answer for test in problem.tests[:MAX_ANSWERS_READ])):
         if found := decimal.search(beginning(answer)):
             source.notes.append(
                 "warning: Programs must print exactly the digits of the answers. If they may differ, edit the tests and set an "
