@@ -255,13 +255,19 @@ class Recipe:
             wanted = {inside: path for inside, path in beside.items() if self._may_be_read(inside, path)}
             if len(wanted) > MAX_FILES_BESIDE:
                 raise self.refusal(f"{self.source.name(folder)}/ has more than {MAX_FILES_BESIDE} files that its programs may need")
+            if self.starts_at_top:
+                wanted = self._with_names_from_top(wanted, self.source.name(folder))
             for inside, path in wanted.items():
                 self._carry(f"{name}/{inside}", path)
-                # Python looks for a module beside the program, but for data from the working directory.
-                if self.starts_at_top and not family_of(path):
-                    self._carry(f"{name}/{self.source.name(path)}", path)
             self._folders[folder] = f"{FOLDER}/{name}"
         return self._folders[folder]
+
+    def _with_names_from_top(self, files: dict[str, Path], folder: str) -> dict[str, Path]:
+        """Python looks for a module beside the program, but for data from the working directory. So data gets both names."""
+        data = {self.source.name(path): path for path in files.values() if not family_of(path)}
+        # A package cannot have both the file GEN and the folder gen.
+        beside = {name: path for name, path in files.items() if name.casefold() != folder.casefold()}
+        return beside | data if len(beside) + len(data) <= MAX_FILES_BESIDE else files
 
     def _may_be_read(self, name: str, path: Path) -> bool:
         """Sources in C and C++ are in their programs already. Most programs do not read the tests that were written by hand."""

@@ -87,7 +87,8 @@ def test_equal_warnings_stand_once_with_one_button(client, contest):
     files = under("a", problem("A") | {"helper.py": ""}) | under("b", problem("B") | {"helper.py": ""})
     page = dropped(client, contest, files | under("c", problem("C") | {"tool.py": ""}))
 
-    assert texts(page, ".az-warnings b") == ["A, B:", "C:"]
+    unused = [line for line in texts(page, ".az-warnings p") if "programs are not used" in line]
+    assert [line.partition(":")[0] for line in unused] == ["A, B", "C"]
     assert texts(page, ".az-warnings button") == ["Mark as checked"]
     assert not texts(mark_as_checked(client, page), ".az-warnings")
 
