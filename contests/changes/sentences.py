@@ -160,7 +160,10 @@ def leaks_in_words(setup: Setup, lane: str, leaks: Collection[Leak], neighbours:
         what = f"{teams_word(setup.contest)} {_leaked(leak.secret, is_later=leak.is_later)}"
         when = " before their time here is over" if leak.is_later else ""
         if there := neighbours.get(leak.place.contest):
-            text, discreet = (f"{what} in {name}{when}." for name in (there.contest.title, "another contest"))
+            place, twin = there.contest.title, there.problems.get(leak.place.lane)
+            if twin and twin.slug != letter:
+                place += f" (there it is {twin.slug})"
+            text, discreet = (f"{what} in {name}{when}." for name in (place, "another contest"))
             yield Effect(text, letter, discreet_text=discreet, other_contest=there.contest)
         else:
             yield Effect(f"{what}{when}: it is the same problem as {setup.problems[leak.place.lane].slug}.", letter)

@@ -106,5 +106,5 @@ def _harm(part: PartTimes, contest: Schedule) -> str:
     if part.opens_at and contest.opens_at and part.opens_at < contest.opens_at:
         return "It starts before the contest, so its problems open with the contest."
     if part.opens_at and has_ended(contest, at=part.opens_at):
-        return "The contest ends before it begins, so its problems never open."
+        return "It starts after the end, so its problems never open."
     return "Its deadline lies after the end, so it ends with the contest."

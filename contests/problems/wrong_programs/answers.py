@@ -21,8 +21,8 @@ MAX_PARSED_BYTES = 200_000
 MAX_NAMED = 8
 
 EMPTY_PROGRAM = "an empty program"
-SAME_OUTPUT = "a program that always prints the first test's answer"
-SAME_VALUE = "a function that always returns the first test's value"
+SAME_OUTPUT = "a program that always prints the same answer"
+SAME_VALUE = "a function that always returns the same value"
 
 
 def with_empty(function: str) -> str:
@@ -42,16 +42,30 @@ def answer_of(test: Test) -> bytes | None:
     return test.answer.read_bytes() if test.answer.stat().st_size <= MAX_BYTES else None
 
 
-def _gets_full_points(package: Any, passes: Callable[[Test], bool]) -> bool:
+def _deciding_tests(package: Any) -> Sequence[Test]:
     with_points = [test for subtask in package.subtasks if subtask.points for test in subtask.tests]
-    deciding = all_tests(package) if is_pass_fail(package) else with_points
+    return all_tests(package) if is_pass_fail(package) else with_points
+
+
+def _gets_full_points(package: Any, passes: Callable[[Test], bool]) -> bool:
+    deciding = _deciding_tests(package)
     return bool(deciding) and all(map(passes, deciding))
+
+
+def likeliest_answer(package: Any) -> bytes | None:
+    """Return the constant that is most likely to get full points.
+
+    A sample without points can differ from all other tests. But nobody can guess a lone secret answer.
+    """
+    deciding = _deciding_tests(package)
+    tests = deciding if len({test.input for test in deciding}) > 1 else all_tests(package)
+    return answer_of(tests[0]) if tests else None
 
 
 def weaknesses_of_outputs(package: Any) -> Iterator[str]:
     """Yield a warning for a package that compares outputs itself."""
     tests = all_tests(package)
-    first = answer_of(tests[0]) if tests else None
+    first = likeliest_answer(package)
     # Without any input, as for "Hello, world", the right program always prints the same.
     has_input = any(test.input.stat().st_size > len("\r\n") or test.input.read_bytes().strip() for test in tests)
     if _gets_full_points(package, lambda test: _is_accepted(b"", test)):
@@ -113,7 +127,7 @@ def weaknesses_of_calls(package: Package, calls: dict[int, ast.Call]) -> Iterato
     untested = [function for function in dict.fromkeys(called.values()) if is_untested(function)]
     for function in untested[:MAX_NAMED]:
         yield full_points_for(with_empty(function))
-    first = answer_of(package.cases[0])
+    first = likeliest_answer(package)
     has_arguments = any(call.args or call.keywords for call in calls.values())
     if first and has_arguments and not untested and _gets_full_points(package, lambda test: _is_value(first, test)):
         yield full_points_for(SAME_VALUE)

@@ -33,6 +33,7 @@ def weaknesses_of(package: Any, *, own_program: str, model: Path | None) -> Weak
     programs: list[WrongProgram] = []
     if of_calls and (calls := answers.plain_calls(package)):
         warnings += answers.weaknesses_of_calls(package, calls)
+        programs += sources.for_plain_calls(package)
     elif of_calls:
         programs += sources.for_calls(package, model)
     elif is_icpc and package.hidden_code:

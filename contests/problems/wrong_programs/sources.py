@@ -15,7 +15,7 @@ from contests.problems.wrong_programs.answers import (
     MAX_NAMED,
     MAX_PARSED_BYTES,
     SAME_VALUE,
-    answer_of,
+    likeliest_answer,
     with_empty,
 )
 from judging.verification.wrong_programs import WrongProgram
@@ -33,6 +33,7 @@ EMPTY_SOURCES = {
     "java": "public class Main { public static void main(String[] words) {} }\n",
 }
 STARTER = "the unchanged starter code"
+ZERO = "a function that always returns 0"
 MAX_VALUE_BYTES = 2000
 MAX_HEADING = 400
 
@@ -68,6 +69,17 @@ def for_calls(package: Package, model: Path | None) -> Iterator[WrongProgram]:
     calls = [_text(case.input, MAX_PARSED_BYTES // len(package.cases)) for case in package.cases]
     value = _first_answer(package)
     yield from _variants(package, language, model, callers=calls, value=value)
+
+
+def for_plain_calls(package: Package) -> Iterator[WrongProgram]:
+    """Yield the starter code if it returns anything. The answers decide about the other wrong programs."""
+    language = _first_of(PYTHON)
+    if language is None:
+        return
+    starter = _starter_code(package.root, language)
+    returned = [node.value for node in ast.walk(_python_tree(starter)) if isinstance(node, ast.Return)]
+    if any(value and not isinstance(value, ast.Constant) for value in returned):
+        yield WrongProgram(STARTER, language.id, starter)
 
 
 def for_hidden_code(package: Package, model: Path | None) -> Iterator[WrongProgram]:
@@ -106,6 +118,9 @@ def _variants(package: Package, language: Language, model: Path | None, *, calle
         yield WrongProgram(with_empty(name), language.id, with_body(source, [name], "pass" if is_python else ""))
     if tested and value and value != "None":
         yield WrongProgram(SAME_VALUE, language.id, with_body(source, tested, f"return {value};"))
+    # A test such as `f(2) < 1` does not have the function's own value as its answer.
+    if tested and is_python and value in {"True", "False"}:
+        yield WrongProgram(ZERO, language.id, with_body(source, tested, "return 0"))
 
 
 def _first_of(family: str) -> Language | None:
@@ -123,8 +138,8 @@ def _starter_code(root: Path, language: Language) -> str:
 
 
 def _first_answer(package: Package) -> str:
-    """Return the first test's answer, if it is short and the tests differ in their input at all."""
-    answer = answer_of(package.cases[0]) or b""
+    """Return the likeliest answer, if it is short and the tests differ in their input at all."""
+    answer = likeliest_answer(package) or b""
     has_input = any(case.input.stat().st_size for case in package.cases)
     return answer.decode("utf-8-sig", errors="replace").strip() if has_input and len(answer) <= MAX_VALUE_BYTES else ""
 

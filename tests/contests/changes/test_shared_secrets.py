@@ -52,10 +52,10 @@ def test_copying_a_problem_that_anybody_practises_into_an_exam_is_asked_and_need
     form = OpenForm(teacher, dialog(exam.activity, "copy-problems"))
 
     assert not form.send(source=old.id)
-    assert form.effects == [f"Pupils {VERDICTS} B in Old cup."]
+    assert form.effects == [f"Pupils {VERDICTS} B in Old cup (there it is A)."]
     assert form.send()
 
-    assert f"Pupils {VERDICTS} B in Old cup." in words(teacher.get("/admin/contest/cup/"))
+    assert f"Pupils {VERDICTS} B in Old cup (there it is A)." in words(teacher.get("/admin/contest/cup/"))
     ContestOptions.objects.filter(activity=old).update(practice_for_all=False)
     assert "is not secret" not in words(teacher.get("/admin/contest/cup/"))
 
@@ -87,7 +87,7 @@ def test_another_class_is_a_leak_only_with_a_pupil_of_both_and_a_colleague_reads
     assert OpenForm(teacher, SETTINGS).send(feedback="everything")
     factories.ParticipantFactory(activity=other, user=lesson.otters.user)
 
-    for reader, name in ((teacher, "Old cup"), (factories.logged_in(account), "another contest")):
+    for reader, name in ((teacher, "Old cup (there it is X)"), (factories.logged_in(account), "another contest")):
         form = OpenForm(reader, SETTINGS)
         assert not form.send(feedback="exam")
         assert form.effects == [f"Pupils {VERDICTS} A in {name}."]
@@ -101,7 +101,7 @@ def test_what_the_clock_will_open_during_the_exam_is_named_now(lesson, teacher):
     form = OpenForm(teacher, SETTINGS)
 
     assert not form.send(feedback="exam")
-    assert form.effects == [f"Pupils {VERDICTS} A in Old cup before their time here is over."]
+    assert form.effects == [f"Pupils {VERDICTS} A in Old cup (there it is X) before their time here is over."]
     Round.objects.filter(activity=lesson.activity).update(closes_at=database_now() + HOUR / 2)
     assert OpenForm(teacher, SETTINGS).send(feedback="exam")
 

@@ -55,7 +55,7 @@ def weaknesses(package):
     [
         ([("1", "1"), ("2", "2")], {}, []),
         ([("", "Hello")], {}, []),
-        ([("1", "Yes"), ("2", "Yes")], {}, ["always prints the first test's answer"]),
+        ([("1", "Yes"), ("2", "Yes")], {}, ["always prints the same answer"]),
         ([("1", "Yes"), ("2", "yes")], {}, []),
         ([("1", "Yes"), ("2", "yes")], {"comparison": Comparison.ANY_CASE}, ["always prints"]),
         ([("1", ""), ("2", "")], {}, ["an empty program"]),
@@ -69,7 +69,10 @@ def weaknesses(package):
         ([("cosine(0)", "1.0"), ("cosine(90)", "6.123233995736766e-17")], CALLS, ["If that is a rounding error"]),
         ([("sort_days([3, 1])", "None"), ("sort_days([5, 4])", "None")], CALLS, ["in which sort_days does nothing"]),
         ([("twice(1)", "2"), ("twice(2)", "4"), ("show(2)", "None")], CALLS, ["in which show does nothing"]),
-        ([("is_odd(1)", "True"), ("is_odd(3)", "True")], CALLS, ["always returns the first test's value"]),
+        ([("is_odd(1)", "True"), ("is_odd(3)", "True")], CALLS, ["always returns the same value"]),
+        ([("f(1)", "5"), ("f(2)", "0"), ("f(3)", "0")], CALLS | {"points_rule": PointsRule.TESTS}, ["always returns"]),
+        ([("1", "5"), ("2", "0"), ("3", "0")], {"points_rule": PointsRule.TESTS}, ["always prints"]),
+        ([("1", "5"), ("2", "7")], {"points_rule": PointsRule.TESTS}, []),
         ([("is_odd(1)", "True"), ("is_odd(2)", "False")], CALLS, []),
         ([("greet()", "'Hello'")], CALLS, []),
     ],
@@ -80,6 +83,22 @@ def test_the_answers_alone_show_what_passes(tmp_path, pairs, how, expected):
     assert found.programs == (), "No runner is needed."
     assert len(found.warnings) == len(expected), found.warnings
     assert all(part in warning for part, warning in zip(expected, found.warnings, strict=True)), found.warnings
+
+
+@pytest.mark.parametrize(("body", "is_tried"), [("return x", True), ("return 0", False), ("pass", False)])
+def test_starter_code_that_computes_something_is_tried(tmp_path, body, is_tried):
+    package = package_of(tmp_path, [("f(1)", "1"), ("f(2)", "2")], **CALLS)
+    folder = package.root / "attachments/template/python3"
+    folder.mkdir(parents=True)
+    (folder / "main.py").write_text(f"def f(x):\n    {body}\n")
+
+    assert [one.description for one in weaknesses(package).programs] == ["the unchanged starter code"] * is_tried
+
+
+def test_zero_is_tried_where_the_tests_only_compare(tmp_path):
+    package = package_of(tmp_path, [("f(2) < 1", "True"), ("f(3) > 5", "False")], **CALLS)
+
+    assert "a function that always returns 0" in [one.description for one in weaknesses(package).programs]
 
 
 @pytest.fixture(scope="module")
