@@ -12,7 +12,7 @@ from rest_framework.request import Request
 from rest_framework.response import Response
 
 from contests.access import EVERYTHING, Phase, Role, clock_start, feedback_for
-from contests.accounts.ownership import owned
+from contests.accounts.ownership import protected
 from contests.api.base import ContestViewSet, asked_wait, is_operator, only_of
 from contests.api.new_submission import ProgramSerializer, form_of
 from contests.api.submission_responses import SubmissionDocument, SubmissionList
@@ -85,8 +85,8 @@ class TeamsSubmissionViewSet(ContestViewSet):
         if participant is None:
             raise NotFound
         # Any operator can add any login to a contest. That must not let her act in its name.
-        limit = own_limit_of(account(request))
-        if limit and not owned([participant.user], limit):
+        operator = account(request)
+        if not operator.is_superuser and protected([participant.user], only=own_limit_of(operator)):
             raise NotAllowed("This team's account is not yours to manage.")
         receipt = _send(request, participant, problem, arrived=arrived)
         [sent] = _for_operator(request, [one_of(submissions_in(self.contest), receipt.submission)])

@@ -37,6 +37,7 @@ MOST_PASSWORDS = 1000
 HASHED_AT_ONCE = 4
 
 NEEDS_PASSWORD = "new account, gets a generated password"
+REGISTERED = "uses an account that somebody registered: check that it is this team's"
 UNTOLD = "joins; gets an account if there is none of this name, else keeps its own password"
 FOUND_LATE = "the account existed already and keeps its password"
 
@@ -146,7 +147,7 @@ def _mark_registered(lines: list[Line], namesakes: Namesakes) -> None:
     for line in lines:
         if namesakes.meant_by(line.login) not in registered:
             continue
-        line.note = "uses an account that somebody registered: check that it is this team's"
+        line.note = REGISTERED
         if line.password:
             line.faults.append("somebody registered this login: choose another, or leave out the password if the account is this team's")
 

@@ -3,7 +3,7 @@
 from http import HTTPStatus
 from uuid import UUID
 
-from django.contrib.admin.models import ADDITION, DELETION, LogEntry
+from django.contrib.admin.models import ADDITION, DELETION
 from drf_spectacular.utils import extend_schema, extend_schema_serializer
 from rest_framework import serializers
 from rest_framework.request import Request
@@ -13,7 +13,7 @@ from contests.models import Activity, Webhook
 from contests.models.webhooks import LONGEST_URL
 from contests.webhooks import managing
 from contests.webhooks.addresses import validate_url
-from judging.api.base import PeopleViewSet, account
+from judging.api.base import PeopleViewSet
 from judging.api.documents import Document
 from judging.api.fields import Instant
 from judging.api.permissions import IsOperatorOfSite
@@ -96,15 +96,11 @@ class WebhookViewSet(PeopleViewSet):
         """Have an address told of every verdict from now on."""
         said = self.validated(request.data)
         webhook, secret = managing.add_webhook(said["url"], said.get("activity"))
-        self._note(request, webhook, ADDITION)
+        self.note(webhook, "Added.", ADDITION)
         return Response(WebhookAdded(webhook, context={"secret": secret}).data, status=HTTPStatus.CREATED)
 
     @extend_schema(responses={204: None})
     def destroy(self, request: Request, webhook: UUID) -> Response:
         """Send it nothing more, not even the messages that wait."""
-        self._note(request, managing.delete_webhook(webhook), DELETION)
+        self.note(managing.delete_webhook(webhook), "Deleted.", DELETION)
         return Response(status=HTTPStatus.NO_CONTENT)
-
-    def _note(self, request: Request, webhook: Webhook, flag: int) -> None:
-        """Keep who did it in the webhook's history, as its page does."""
-        LogEntry.objects.log_actions(account(request).pk, [webhook], flag, "Through the API.")

@@ -107,11 +107,11 @@ class PeopleViewSet(ApiViewSet):
         if token or self.required_permission:
             self.until_answered.enter_context(signed(actor(request)))
 
-    def note(self, row: Model, words: str) -> None:
+    def note(self, row: Model, words: str, flag: int = CHANGE) -> None:
         """Keep an act in the history of its row, as the pages do."""
         token = self.request.auth
         through = f"With the token {token}." if token else "Through the API."
-        LogEntry.objects.log_actions(account(self.request).pk, [row], CHANGE, f"{words.strip()} {through}")
+        LogEntry.objects.log_actions(account(self.request).pk, [row], flag, f"{words.strip()} {through}")
 
     @property
     def default_response_headers(self) -> dict[str, str]:

@@ -20,7 +20,7 @@ from judging.api.base import PeopleViewSet, actor
 from judging.api.documents import AttemptDocument, Document
 from judging.api.fields import Instant
 from judging.api.permissions import IsOperator, IsOperatorOfSite
-from judging.api.strict import ActSerializer, Paged
+from judging.api.strict import ActSerializer, FinalActSerializer, Paged
 from judging.errors import NotAllowed, NotFound
 from judging.health import waits
 from judging.health.current_alerts import current_alerts
@@ -109,7 +109,7 @@ class QueuedJobViewSet(Paged, ListModelMixin, PeopleViewSet):
         return self._act(queue.give_back, job)
 
     @extend_schema(responses=JobDocument)
-    @action(detail=True, methods=["post"], serializer_class=ActSerializer, required_permission="judging.cancel_job")
+    @action(detail=True, methods=["post"], serializer_class=FinalActSerializer, required_permission="judging.cancel_job")
     def cancel(self, request: Request, job: UUID) -> Response:
         """End it without a verdict."""
         return self._act(queue.cancel, job)

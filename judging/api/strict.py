@@ -19,6 +19,7 @@ from judging.errors import MalformedRequest
 from judging.text import storable
 
 MOST_NAMED = 20
+CURSOR_PARAMETERS = ("cursor", "pageSize")
 
 
 class StrictSerializer(serializers.Serializer):
@@ -53,6 +54,12 @@ class ActSerializer(StrictSerializer):
     confirm = ConfirmMember()
 
 
+class FinalActSerializer(ActSerializer):
+    """An act that cannot be undone, and so needs its reason."""
+
+    reason = serializers.CharField(max_length=REASON_LENGTH)
+
+
 def require_confirmed(consequences: Sequence[str], confirmed: str | None) -> None:
     """Raise Unconfirmed, unless there are no consequences or exactly these were confirmed."""
     mark = hashlib.sha256(repr(list(consequences)).encode()).hexdigest()[:16]
@@ -77,18 +84,31 @@ class Cursors(CursorPagination):
             raise serializers.ValidationError({"pageSize": error.detail}) from None
 
     def paginate_queryset(self, queryset: Any, request: Request, view: Any = None) -> Any:
-        filters = view.filterset_class.base_filters if view.filterset_class else ()
-        if unknown := _unknown(request.query_params, known=[*filters, "cursor", "pageSize"]):
-            raise MalformedRequest(errors=unknown)
         try:
             return super().paginate_queryset(queryset, request, view)
         except (exceptions.NotFound, ValidationError, ValueError):
             raise MalformedRequest(errors={"cursor": ["Take it from `next` or `previous`."]}) from None
 
 
+class StrictFilters(DjangoFilterBackend):
+    """An empty or mistyped filter would list everything, and a script might act on the first row."""
+
+    def filter_queryset(self, request: Request, queryset: Any, view: Any) -> Any:
+        given = request.query_params
+        filters = list(view.filterset_class.base_filters) if view.filterset_class else []
+        empty = [name for name in filters if not all(value.strip() for value in given.getlist(name))]
+        errors = {name: ["This filter is empty."] for name in empty}
+        # A released list has no cursors, and its released requests have no filters.
+        if view.paginator or any(name in given for name in filters):
+            errors |= _unknown(given, known=[*filters, *(CURSOR_PARAMETERS if view.paginator else ())])
+        if errors:
+            raise MalformedRequest(errors=errors)
+        return super().filter_queryset(request, queryset, view)
+
+
 class Paged:
     """For a viewset with DRF's `ListModelMixin`. It must stand before the viewset among the bases."""
 
     pagination_class: Any = Cursors
-    filter_backends: Any = [DjangoFilterBackend]
+    filter_backends: Any = [StrictFilters]
     filterset_class: Any = None

@@ -48,8 +48,8 @@ def is_a_contest_stopped() -> bool:
 
 def _facts(installation: Installation, now: datetime) -> Facts:
     running = queries.running()
-    # A submission that no runner can ever judge, as one without a language, is its team's to mend.
-    faults = queries.given_up().exclude(result__infrastructure_failure=False)
+    # A submission with a wrong language or none is its team's to mend. A broken package is not.
+    faults = queries.given_up().exclude(result__infrastructure_failure=False, result__failure_reason__contains="language")
     by_problem = faults.order_by("lane__problem__slug").values_list("lane__problem__slug")
     given_up = by_problem.annotate(jobs=Count("*"), first_at=Min("finished_at"), last_at=Max("finished_at"))
     return Facts(

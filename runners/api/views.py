@@ -16,7 +16,7 @@ from judging import queue
 from judging.api.base import PeopleViewSet, actor
 from judging.api.documents import TagsSerializer
 from judging.api.permissions import IsOperatorOfSite
-from judging.api.strict import ActSerializer, Paged, require_confirmed
+from judging.api.strict import ActSerializer, FinalActSerializer, Paged, require_confirmed
 from judging.errors import NotFound, Refusal
 from judging.health.queries import with_contact
 from judging.health.stranding import stranded_by
@@ -161,7 +161,7 @@ class FleetViewSet(ListModelMixin, ActsViewSet):
     queryset = Runner.objects.filter(IS_FLEET)
 
     @extend_schema(responses=RunnerRevoked)
-    @action(detail=True, methods=["post"], serializer_class=ActSerializer, required_permission="runners.revoke_runner")
+    @action(detail=True, methods=["post"], serializer_class=FinalActSerializer, required_permission="runners.revoke_runner")
     def revoke(self, request: Request, runner: UUID) -> Response:
         """End its token and all its members for ever."""
         return self._revoke(runner, always_asks=True)

@@ -34,6 +34,7 @@ from judging.transactions import joint_transaction
 VIEW, ADD = "contests.view_assignment", "contests.add_assignment"
 MOST_FILES = 100
 MOST_CHOSEN = 10_000
+EFFECTS_UNTOLD = "It changes points, or shows secret tests or a model solution."
 
 
 class NewDropsSerializer(StrictSerializer):
@@ -82,15 +83,20 @@ class CandidateDocument(Document):
 
     def get_questions(self, candidate: DropCandidate) -> list[str] | None:
         """While it is `unconfirmed`: what is in doubt, and what its import would change."""
-        return _questions(candidate) if candidate.state == CandidateState.UNCONFIRMED else None
+        is_asked = candidate.state == CandidateState.UNCONFIRMED
+        return _questions(candidate, self.context["request"]) if is_asked else None
 
     def get_recommended(self, candidate: DropCandidate) -> bool | None:
         """Beside `questions`: whether the page would have it ticked."""
         return candidate.is_ticked if candidate.state == CandidateState.UNCONFIRMED else None
 
 
-def _questions(candidate: DropCandidate) -> list[str]:
-    return [text for text in (candidate.doubt, *candidate.effects) if text]
+def _questions(candidate: DropCandidate, request: Request) -> list[str]:
+    effects = candidate.effects
+    # They name teams and their results.
+    if effects and not request.user.has_perm("judging.view_submission"):
+        effects = [EFFECTS_UNTOLD]
+    return [text for text in (candidate.doubt, *effects) if text]
 
 
 class DropDocument(Document):
@@ -150,13 +156,14 @@ class DropViewSet(Paged, ListModelMixin, ContestViewSet):
         uploads = [Upload(file.name, file.file) for file in said["package"]]
         drops = receive_files(uploads, like=like, in_background=True)
         stored = self.get_queryset().filter(id__in=[drop.id for drop in drops])
-        return Response(DropsMade({"drops": stored}).data, status=HTTPStatus.ACCEPTED)
+        made = DropsMade({"drops": stored}, context=self.get_serializer_context())
+        return Response(made.data, status=HTTPStatus.ACCEPTED)
 
     def retrieve(self, request: Request, slug: str, drop: UUID) -> Response:
         """One drop, with the warnings about the problems that it has imported."""
         row = self._one(drop)
         _add_reviews(row)
-        return Response(DropDocument(row).data)
+        return Response(DropDocument(row, context=self.get_serializer_context()).data)
 
     @extend_schema(responses=DropDocument)
     @action(detail=True, methods=["post"], serializer_class=DropAnswerSerializer, parser_classes=[PeoplesParser])
@@ -169,7 +176,7 @@ class DropViewSet(Paged, ListModelMixin, ContestViewSet):
             # Under the lock, the questions stay those that were confirmed.
             if Drop.objects.select_for_update().filter(id=drop, state=DropState.ASKING).first() is None:
                 raise DropDecided("This drop asks nothing now.")
-            keys = _confirmed_keys(row, said["candidates"], said.get("confirm"))
+            keys = _confirmed_keys(row, said["candidates"], said.get("confirm"), request)
             confirm_and_import(row, keys, by=account(request), actor=actor(request))
             self.note(self.contest, f"Reading of {row.name} confirmed.")
         return self.retrieve(request, slug, drop)
@@ -203,7 +210,7 @@ class DropViewSet(Paged, ListModelMixin, ContestViewSet):
         return parts[position]
 
 
-def _confirmed_keys(drop: Drop, positions: list[int], confirmed: str | None) -> list[str]:
+def _confirmed_keys(drop: Drop, positions: list[int], confirmed: str | None, request: Request) -> list[str]:
     """Return the paths of the chosen candidates. Raises MalformedRequest, Unconfirmed."""
     unconfirmed = DropCandidate.objects.filter(drop=drop, state=CandidateState.UNCONFIRMED)
     asked = {candidate.position: candidate for candidate in unconfirmed}
@@ -213,7 +220,7 @@ def _confirmed_keys(drop: Drop, positions: list[int], confirmed: str | None) -> 
     consequences = []
     for candidate in chosen:
         if not candidate.is_guess:
-            consequences += [f"{candidate.name}: {text}" for text in _questions(candidate)]
+            consequences += [f"{candidate.name}: {text}" for text in _questions(candidate, request)]
     mark = states.mark_of_questions(chosen)
     if consequences and confirmed != mark:
         raise Unconfirmed(consequences, mark=mark)

@@ -129,7 +129,7 @@ def _doubts(lines: list[Line]) -> list[str]:
     """Return what the dialog marks before it saves."""
     doubts = []
     for line in lines:
-        if line.joins:
+        if line.joins or line.note == participant_import.REGISTERED:
             doubts.append(f"{line.name} {line.note}.")
         doubts += [f"{line.name}: {warning}." for warning in line.warnings]
     return doubts

@@ -69,8 +69,9 @@ def test_a_fleet_is_listed_retagged_and_revoked(script, contest):
 
     assert [one["name"] for one in script.get("/api/v1/fleets").json()["results"]] == ["cloud"]
     assert confirmed(script, f"fleets/{fleet}/tags", tags=["Burst"])[1].json() == {"tags": ["burst"]}
-    assert post(script, f"fleets/{box.id}/revoke").status_code == 404
-    assert post(script, f"fleets/{fleet}/revoke").json()["runner"]["state"] == "revoked"
+    assert post(script, f"fleets/{box.id}/revoke", reason="Sold").status_code == 404
+    assert post(script, f"fleets/{fleet}/revoke").json()["errors"].keys() == {"reason"}
+    assert post(script, f"fleets/{fleet}/revoke", reason="Sold").json()["runner"]["state"] == "revoked"
 
 
 def test_runners_join_and_leave_a_pool_all_or_none(script, contest, student):
@@ -113,11 +114,23 @@ def test_an_organizers_operator_reaches_only_its_own_jobs(contest, student):
     assert script.get("/api/v1/alerts").status_code == 403
 
 
-@pytest.mark.parametrize("is_teams_mistake", [True, False])
-def test_only_a_fault_of_the_site_is_an_alert(script, contest, student, is_teams_mistake):
+@pytest.mark.parametrize(
+    ("query", "member"),
+    [("runners?fingerprint=", "fingerprint"), ("runners?state=approved&fingerprnt=1", "fingerprnt"), ("fleets?name=%20", "name")],
+)
+def test_an_empty_or_mistyped_filter_does_not_list_everything(script, query, member):
+    assert script.get(f"/api/v1/{query}").json()["errors"].keys() == {member}
+    assert script.get("/api/v1/runners?ignored=1").status_code == 200, "As in the first release."
+
+
+@pytest.mark.parametrize(
+    ("reason", "unjudgeable", "is_teams_mistake"),
+    [("No language.", True, True), ("No language.", False, False), ("The problem's package is not valid.", True, False)],
+)
+def test_only_a_fault_of_the_site_is_an_alert(script, contest, student, *, reason, unjudgeable, is_teams_mistake):
     student.post(contest.sending, **program(props=json.dumps({})))
     box = factories.box()
-    failure = Report(infrastructure_failure=True, unjudgeable=is_teams_mistake, failure_reason="No language.")
+    failure = Report(infrastructure_failure=True, unjudgeable=unjudgeable, failure_reason=reason)
     while Job.objects.get().state != "failed":
         Runner.objects.update(paused_at=None)
         job = factories.claimed(box).row
