@@ -5,6 +5,7 @@ A file imports a fixture only to give a name another meaning, or to switch on an
 
 from tests.support.box import isolated_box, toolchains
 from tests.support.ceremony import winning
+from tests.support.certificates import certified
 from tests.support.chromium import chromium
 from tests.support.classroom import classroom
 from tests.support.contests import contest

@@ -10,10 +10,8 @@ from contests.webhooks import posting
 from contests.webhooks.addresses import NEVER, PRIVATE, validate_url
 from contests.webhooks.posting import Outcome, post_all
 from runners.agent.client import tls
-from tests.runners.agent.test_tls import site
 from tests.support.webhooks import receiving
 
-__all__ = ["site"]
 SECRET = "whsec_c2VjcmV0"
 PUBLIC = "93.184.216.34"
 PRIVATE_ONES = ["127.0.0.1", "10.1.2.3", "192.168.0.1", "100.64.0.1", "::1", "fd00::1", "fec0::1", "::ffff:10.0.0.1", "64:ff9b::a00:1"]
@@ -65,11 +63,11 @@ def test_the_request_goes_to_the_address_that_was_checked(network):
     assert (request.headers["Host"], request.extensions["sni_hostname"]) == ("course.invalid:8443", "course.invalid")
 
 
-def test_the_certificate_must_be_that_of_the_name(site, settings, monkeypatch):
+def test_the_certificate_must_be_that_of_the_name(certified, settings, monkeypatch):
     settings.WEBHOOKS_ALLOW_PRIVATE = True
     monkeypatch.setattr(socket, "getaddrinfo", lambda *_: [(0, 0, 0, "", ("127.0.0.1", 0))])
     monkeypatch.setattr(posting, "_certificates", tls.context)
-    with receiving(site) as receiver:
+    with receiving(certified) as receiver:
         receiver.secret = SECRET
         [right], [wrong] = (post_all(f"https://{name}.example:{receiver.server_port}/", SECRET, {"1": "{}"}) for name in ("judge", "other"))
 
