@@ -61,7 +61,12 @@ class SubmissionDocument(Judged):
     compilerMessage = serializers.SerializerMethodField()
     subtasks = serializers.SerializerMethodField()
     tests = serializers.SerializerMethodField()
+    feedbackUnavailable = serializers.SerializerMethodField()
     attempts = AttemptDocument(many=True)
+
+    def get_feedbackUnavailable(self, sent: ContestSubmission) -> bool | None:
+        """Present in place of the message, subtasks and tests while their file cannot be read."""
+        return self.context.get("lacks_feedback")
 
     def get_teamId(self, sent: ContestSubmission) -> UUID | None:
         """For operators: whose it is."""

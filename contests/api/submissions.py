@@ -32,7 +32,7 @@ from contests.submissions.simplified import SIMPLIFIED
 from contests.submissions.sources import store_sources
 from contests.visibility import PAGE, activity_of, is_open, one_of, own_limit_of, page_before, queued_job, submissions_in
 from judging.api.base import PeopleViewSet, account, actor
-from judging.errors import MalformedRequest, NotAllowed, NotFound
+from judging.errors import MalformedRequest, NotAllowed, NotFound, StorageUnavailable
 from judging.health.place_in_queue import waiting
 from judging.models import present_version
 from judging.notify import Poll
@@ -189,7 +189,11 @@ def _told(sent: ContestSubmission, *, evidence: bool, secrecy: Secrecy | None = 
     context["waiting"] = waiting(queued) if queued else None
     if secrecy:
         problem = _scored_problem(sent, context["problems"])
-        context["feedback"] = feedback_on(sent, secrecy, problem, version=lambda: present_version(sent.assignment))
+        try:
+            context["feedback"] = feedback_on(sent, secrecy, problem, version=lambda: present_version(sent.assignment))
+        except StorageUnavailable:
+            # The verdict does not depend on the storage of files.
+            context["lacks_feedback"] = True
     return SubmissionDocument(sent, context=context).data
 
 

@@ -128,14 +128,18 @@ def _member_errors(detail: Any) -> dict[str, list[str]]:
     """DRF's nested validation errors as one list of sentences a member; they quote what came, so it must be text."""
     if not isinstance(detail, dict):
         return {"": [storable(str(sentence)) for sentence in detail]}
-    errors = {}
+    errors: dict[str, list[str]] = {}
     for name, said in detail.items():
-        if isinstance(said, dict):
-            # An item of a list, or a member of an object: `teams.0.name`.
-            errors |= {f"{name}.{inner}": sentences for inner, sentences in _member_errors(said).items()}
-        else:
+        if not isinstance(said, dict):
             sentences = said if isinstance(said, list) else [said]
             errors[str(name)] = [storable(str(sentence)) for sentence in sentences]
+            continue
+        for inner, sentences in _member_errors(said).items():
+            if inner.isdecimal():
+                # A plain item of a list is told under the list's name.
+                errors.setdefault(str(name), []).extend(f"Item {inner}: {sentence}" for sentence in sentences)
+            else:
+                errors[f"{name}.{inner}"] = sentences
     return errors
 
 

@@ -5,10 +5,35 @@ import runners.keys
 from django.conf import settings
 from django.db import migrations, models
 
+# Triggers, so that it holds for every page, command and script. Undoing the change brings no token back.
+REVOKING = """
+CREATE FUNCTION token_revoke_all() RETURNS trigger LANGUAGE plpgsql AS $$
+DECLARE
+    account integer;
+BEGIN
+    IF TG_TABLE_NAME = 'auth_user' THEN
+        account := NEW.id;
+    ELSIF TG_OP = 'INSERT' THEN
+        account := NEW.user_id;
+    ELSE
+        account := OLD.user_id;
+    END IF;
+    UPDATE judging_apitoken SET revoked_at = now() WHERE user_id = account AND revoked_at IS NULL;
+    RETURN NULL;
+END
+$$;
+CREATE TRIGGER token_ends_with_account AFTER UPDATE OF is_active ON auth_user
+    FOR EACH ROW WHEN (OLD.is_active AND NOT NEW.is_active) EXECUTE FUNCTION token_revoke_all();
+CREATE TRIGGER token_ends_with_second_factor AFTER INSERT OR DELETE ON otp_totp_totpdevice
+    FOR EACH ROW EXECUTE FUNCTION token_revoke_all();
+"""
+
 
 class Migration(migrations.Migration):
     dependencies = [
         ("judging", "0014_column_help"),
+        ("auth", "0012_alter_user_first_name_max_length"),
+        ("otp_totp", "0001_initial"),
         migrations.swappable_dependency(settings.AUTH_USER_MODEL),
     ]
 
@@ -43,4 +68,5 @@ class Migration(migrations.Migration):
                 "default_permissions": (),
             },
         ),
+        migrations.RunSQL([REVOKING], "DROP FUNCTION token_revoke_all CASCADE"),
     ]

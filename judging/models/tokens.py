@@ -5,8 +5,6 @@ from typing import Any
 
 from django.conf import settings
 from django.db import models
-from django.db.models.signals import post_delete, post_save
-from django.dispatch import receiver
 
 from config.shared.database import Clock
 from runners.keys import new_id
@@ -15,7 +13,10 @@ NAME_LENGTH = 60
 
 
 class ApiToken(models.Model):
-    """One token. Its row stays after it has ended, so that the ledger's readers find its name."""
+    """One token. Its row stays after it has ended, so that the ledger's readers find its name.
+
+    Triggers revoke an account's tokens when it is switched off, and when it gains or loses a second factor.
+    """
 
     id = models.UUIDField(primary_key=True, default=new_id, editable=False)
     user = models.ForeignKey(settings.AUTH_USER_MODEL, models.CASCADE, related_name="api_tokens")
@@ -57,17 +58,3 @@ def password_mark_of(account: Any) -> str:
 def revoke_tokens(**condition: Any) -> int:
     """End the tokens that meet the condition, and return how many were not revoked yet."""
     return ApiToken.objects.filter(revoked_at=None, **condition).update(revoked_at=Clock())
-
-
-@receiver(post_save, sender=settings.AUTH_USER_MODEL)
-def _revoke_when_switched_off(instance: Any, created: bool, **_: Any) -> None:  # noqa: FBT001
-    """Switching the account on again must not bring its tokens back."""
-    if not created and not instance.is_active:
-        revoke_tokens(user=instance.pk)
-
-
-@receiver([post_save, post_delete], sender="otp_totp.TOTPDevice")
-def _revoke_with_second_factor(instance: Any, created: bool = True, **_: Any) -> None:  # noqa: FBT001, FBT002
-    """A second factor is added, replaced or removed when the earlier login is not trusted."""
-    if created:
-        revoke_tokens(user=instance.user_id)

@@ -32,6 +32,7 @@ class TokenForm(forms.Form):
         min_value=1,
         max_value=tokens.MOST_DAYS,
         initial=tokens.USUAL_DAYS,
+        widget=forms.TextInput({"inputmode": "numeric"}),
     )
     rights = forms.ChoiceField(choices=[("read", "Read only"), ("write", "Read and change")])
     contest = forms.ModelChoiceField(
@@ -111,13 +112,13 @@ class Tokens(AccountPage):
         listed = tokens.listed_tokens_of(account)
         known = Activity.objects.filter(known_to(account), id__in=[token.contest for token, _ in listed])
         titles = dict(known.values_list("id", "title"))
-        rows = [(token, ended, titles.get(token.contest)) for token, ended in listed]
+        rows = [(token, ended, token.contest and titles.get(token.contest)) for token, ended in listed]
         return super().get_context_data(rows=rows, **kwargs)
 
     def form_valid(self, form: TokenForm) -> HttpResponse:
         said = form.cleaned_data
         try:
-            token, secret = tokens.add_token(
+            _, secret = tokens.add_token(
                 form.account,
                 name=said["name"],
                 days=said["days"],
@@ -129,5 +130,5 @@ class Tokens(AccountPage):
             form.add_error(None, refusal.detail)
             return self.form_invalid(form)
         self.request.user = form.account
-        facts = self.get_context_data(form=None, made=token, secret=secret)
+        facts = self.get_context_data(form=None, secret=secret)
         return self.render_to_response(facts, is_done=True)

@@ -6,6 +6,7 @@ from datetime import timedelta
 from uuid import UUID, uuid4
 
 import pytest
+from django.core.files.storage import default_storage
 from django.test import Client
 from django.utils import timezone
 
@@ -13,6 +14,7 @@ from config.server.transfers import NotAccepted
 from contests.models import Activity, Assignment, Round
 from contests.pools.routing import assign
 from judging import files, queue
+from judging.files import blob_name
 from judging.models import Job, Lane, StoredFile, Submission, SubmissionFile
 from judging.notify import Judged, Poll
 from judging.queue import Report, exclude
@@ -21,6 +23,7 @@ from runners.keys import new_id
 from tests import factories
 from tests.factories import ActivityFactory, ProblemVersionFactory, RoundFactory, UserFactory, logged_in
 from tests.support.contests import API, PYTHON, account, at_once, multipart, operator_with, participant, program, send
+from tests.support.site import judged_with
 
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
 
@@ -609,3 +612,23 @@ def test_an_excluded_submission_has_no_verdict_that_counts(contest, student):
     assert "score" not in seen
     [attempt] = seen["attempts"]
     assert (attempt["state"], attempt.keys() & {"verdict", "score"}) == ("completed", set())
+
+
+def test_the_verdict_is_told_while_the_file_of_its_tests_cannot_be_read(cup):
+    cup.at("running")
+    details = b'{"tests": []}'
+    sent = judged_with(cup, {"details": details})
+    default_storage.delete(blob_name(hashlib.sha256(details).hexdigest()))
+
+    told = logged_in(cup.ravens.user).get(f"/api/v1/activities/cup/submissions/{sent.id}").json()
+
+    assert (told["verdict"], told["feedbackUnavailable"]) == ("Wrong answer", True)
+
+
+def test_a_language_beside_props_fills_a_gap_and_changes_nothing_else(contest, student):
+    def stored(props):
+        form = multipart(("language", "python3", None), ("props", props, None), ("file", "print(3)", "ok.py"))
+        return Submission.objects.get(id=student.post(contest.sending, **form).json()["id"]).props
+
+    assert stored('{"n": 1.50}') == '{"type":"standard-io@1","n":1.50,"language":"python3"}'
+    assert stored('{"language": "cpp"}') == '{"language":"cpp"}'

@@ -91,15 +91,15 @@ def _change_password(user):
 
 
 def _switch_off_and_on(user):
-    for user.is_active in (False, True):
-        user.save()
+    for is_active in (False, True):
+        User.objects.update(is_active=is_active)
 
 
 ENDINGS = {
     "expiry": _expire,
     "new password": _change_password,
     "switched off and on": _switch_off_and_on,
-    "switched off in the database": lambda user: User.objects.update(is_active=False),
+    "switched off": lambda user: User.objects.update(is_active=False),
     "erased": lambda user: user.delete(),
     "second factor added": lambda user: TOTPDevice.objects.create(user=user, name="other"),
     "second factor removed": lambda user: TOTPDevice.objects.all().delete(),

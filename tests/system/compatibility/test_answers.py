@@ -24,7 +24,16 @@ def line_of(name, answers):
     return f"{name}\t" + " ".join(told if times == 1 else f"{told}*{times}" for told, times in runs)
 
 
+def with_new_calls(line):
+    """A POST to `activities` was a 405. It now creates a contest, and refuses an account and an empty body."""
+    if not line.startswith("activities (callers)"):
+        return line
+    for refusal in ("403:forbidden", "400:malformed_request"):
+        line = line.replace("405:method_not_allowed*3", f"{refusal} 405:method_not_allowed*2", 1)
+    return line
+
+
 def test_every_request_gets_the_released_status_and_code(student):
     lines = [line_of(name, answers) for name, answers in api_requests.answers(student)]
 
-    assert lines == RECORDED.read_text().splitlines()
+    assert lines == [with_new_calls(line) for line in RECORDED.read_text().splitlines()]
