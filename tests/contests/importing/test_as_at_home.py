@@ -4,6 +4,8 @@ import json
 
 import pytest
 
+from contests.writing.tests_reader import read_tests
+from contests.writing.tests_writer import write_tests
 from runners.agent.errors import Invalid
 from runners.agent.judging.compiler_flags import flags_for
 from runners.agent.packages.features import EVAL_MACRO, OUTPUT_FILE, OWN_HEADERS
@@ -35,6 +37,16 @@ def texts(root, pattern):
 )
 def test_a_task_declares_what_older_runners_would_do_otherwise(tmp_path, files, features):
     assert converted(tmp_path, files)[0].declared.features == features
+
+
+def test_a_task_keeps_its_macro_when_its_tests_are_edited(tmp_path):
+    package, _ = converted(tmp_path, cms())
+    tests = read_tests(package)
+    (tmp_path / "scratch").mkdir()
+
+    write_tests(package.root, tests, was_written=tests.written, title="Sum", files={}, scratch=tmp_path / "scratch")
+
+    assert read_package(package.root).declared.features == {EVAL_MACRO}
 
 
 def test_a_compiler_gets_only_the_flags_of_declared_features():

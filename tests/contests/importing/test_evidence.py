@@ -21,7 +21,7 @@ def warnings(tmp_path, files):
 @pytest.mark.parametrize(
     ("name", "text"),
     [
-        *((name, COMPARES) for name in ("validate_output.py", "verify.py", "verificador.py", "check/verifier.py", "docs/a.py")),
+        *((name, COMPARES) for name in ("validate_output.py", "verify.py", "verificador.py", "check/verifier.py", "figures/a.py")),
         ("verify", f"#!/usr/bin/python3\n{COMPARES}"),
         ("verify.py", "import sys\nassert input() == open(sys.argv[1]).read()"),
         ("verify.cpp", 'int main() { std::ifstream given("input.txt"); std::ifstream output("output.txt"); }'),

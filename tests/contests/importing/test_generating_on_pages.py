@@ -119,6 +119,15 @@ def test_the_director_sees_each_step_and_the_tests_are_generated_once(client, co
     equal()
 
 
+def test_a_problem_is_not_ready_between_its_tests_and_their_trial(client, problem, monkeypatch):
+    monkeypatch.setattr("contests.problems.trials.prove", lambda *_, **__: None)
+    generate()
+    assert "1, being tried" in shown(client)
+
+    monkeypatch.setattr("contests.admin.problems.rows.TRIAL_BEGINS_WITHIN", timedelta(0))
+    assert "1, not tried" in shown(client)
+
+
 def test_submissions_wait_for_the_tests_and_keep_their_order(contest, problem):
     Activity.objects.update(opens_at=timezone.now() - timedelta(hours=1))
     first, second, runner = send(problem), send(problem), judge()
