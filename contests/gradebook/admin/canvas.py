@@ -34,10 +34,18 @@ def points_possible(worths: Iterable[float | None]) -> list[object]:
     return ["Points Possible", *[None] * (len(WHO) - 1), *points]
 
 
-def who(pupil: Participant) -> list[object]:
+def name_of(pupil: Participant) -> str:
+    profile = profile_of(pupil)
+    if profile.last_name and profile.first_name:
+        return f"{profile.last_name}, {profile.first_name}"
+    return pupil.name
+
+
+def who(pupil: Participant, *, has_namesake: bool) -> list[object]:
     """Canvas tries the school's id, then the address as a login, then the name. Its own id is not known here."""
     profile = profile_of(pupil)
-    name = pupil.name
-    if profile.last_name and profile.first_name:
-        name = f"{profile.last_name}, {profile.first_name}"
+    name = name_of(pupil)
+    # By name alone, both rows would go to one student. Canvas asks about a name that it does not know.
+    if has_namesake:
+        name += f" ({pupil.user.get_username()})"
     return [name, None, profile.school_id, profile.email, ", ".join(pupil.groups)]

@@ -99,10 +99,14 @@ def _table_for_canvas(
     table = _Table(contest, part, now, canvas.EXCUSED)
     worths = [table.possible(lane) for lane in table.titles]
     rows = [canvas.points_possible(worths)]
+    names = Counter(canvas.name_of(pupil) for pupil in pupils_of(contest, None))
     for pupil in pupils_of(contest, group):
-        points = table.results_of(pupil)[: len(table.titles)]
-        rows.append([*canvas.who(pupil), *points])
-    return canvas.heading(table.titles.values()), rows
+        who = canvas.who(pupil, has_namesake=names[canvas.name_of(pupil)] > 1)
+        rows.append([*who, *table.settled_points_of(pupil)])
+    # Canvas finds an assignment by its title, so a problem must have the same one in each week's file.
+    titles = _titles(list(assignments_of(contest)))
+    headings = dict(zip(titles, canvas.heading(titles.values())[len(canvas.WHO) :], strict=True))
+    return [*canvas.WHO, *(headings[lane] for lane in table.titles)], rows
 
 
 class _Table:
@@ -143,6 +147,14 @@ class _Table:
             if lane in scores:
                 remarks.append(f"{self.titles[lane]}: not excused, and no submission counts")
         return [*points, *_totals(scores.values()), "; ".join(remarks)]
+
+    def settled_points_of(self, pupil: Participant) -> list[object]:
+        """Return a pupil's points for a table without notes. A 0 that waits for a verdict is left out."""
+        row = self.board.row_of(pupil.id)
+        cells = row.cells if row else {}
+        waiting = {lane for lane, cell in cells.items() if cell.pending and not cell.is_graded}
+        found = zip(self.problems, self.results_of(pupil), strict=False)
+        return [None if lane in waiting and not points else points for lane, points in found]
 
     def _remarks(self, row: Row, lane: str) -> Iterator[str]:
         """Yield a grade by hand, why the points can still change, or what late work has cost."""

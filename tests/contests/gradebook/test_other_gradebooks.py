@@ -48,6 +48,14 @@ def test_canvas_gets_its_own_headings_the_possible_points_and_its_word_for_an_ex
     ]
 
 
+def test_canvas_cannot_take_two_pupils_of_one_name_for_each_other(course, teacher, title):
+    TeamProfile.objects.update_or_create(team=course.otters, defaults={"first_name": "Ada", "last_name": "Zorn"})
+
+    names = {row[0] for row in table_behind(teacher, "Canvas")[2:]}
+
+    assert names == {f"Zorn, Ada ({pupil.user.username})" for pupil in (course.otters, course.ravens)}
+
+
 def test_no_title_is_taken_for_an_id_a_total_or_another_column_of_canvas():
     titles = ["Sum (2)", "Sum [2]", "f(2)", "The Final Grade", "Student"]
 
