@@ -168,6 +168,7 @@ ON_MANY = {
 NO_QUESTION = {
     "judging.Job": {"give_back", "judge_given_up"},
     "judging.Lane": {"resume"},
+    "judging.Rejudging": {"begin_again"},
     "judging.Problem": {"image_key"},
     "judging.Installation": {"reopen", "external_on", "external_off", "sweep_now", "test_alerts"},
     "runners.Runner": {"pause", "resume", "retag", "channel_key", "fleet_token", "forget", "pause_many", "resume_many", "retag_many"},
