@@ -53,7 +53,7 @@ def any_change(dice, schedule, now):
 
 def readable(schedule, now):
     """Return the letters that the pages show to a team that has started no window."""
-    contest = SimpleNamespace(**vars(schedule), public=True, scoreboard_hidden=False)
+    contest = SimpleNamespace(**vars(schedule), public=True, scoreboard_hidden=False, original=None)
     access = access_to(contest, Role.TEAM, at=now, timetable=schedule.timetable())
     return {problem.letter for problem in schedule.problems if access.shows(schedule.part(problem.part), at=now)}
 
