@@ -36,12 +36,24 @@ def act_names(page):
 ACTS = {name for _, page in pages() for name in act_names(page)}
 
 
+def without_trials(statements):
+    """A dialog may try its change to name the consequences, if it rolls that back."""
+    kept = []
+    for statement in statements:
+        if statement.startswith("ROLLBACK"):
+            beginning = statement.partition(" TO ")[2] or "BEGIN"
+            while kept.pop() != beginning:
+                pass
+        kept.append(statement)
+    return kept
+
+
 def writes_of(client, method, address, data=None):
     """The statements by which a request changed something."""
     with CaptureQueriesContext(connection) as asked:
         answer = getattr(client, method)(address, data or {})
         b"".join(answer.streaming_content) if answer.streaming else answer.content
-    sql = [query["sql"] for query in asked.captured_queries]
+    sql = without_trials(query["sql"] for query in asked.captured_queries)
     return answer, [each for each in sql if WRITES.match(each) and not any(table in each for table in NOT_OURS)]
 
 

@@ -15,6 +15,7 @@ from config import bootstrap
 from config.launch import PROJECT
 from config.pins import generated_files
 
+ONLY_FOR_MYPY = ("_typeshed", "django_stubs_ext")
 SERVER = ("config", "contests", "judging", "runners")
 
 
@@ -82,7 +83,7 @@ def test_a_package_declares_what_it_imports(folder, sources):
     direct = pins([*declared(folder), *(Requirement(line) for lines in extras.values() for line in lines)])
     offered = {name for name, owners in metadata.packages_distributions().items() if direct.keys() & map(canonicalize_name, owners)}
 
-    assert modules - offered - sys.stdlib_module_names - {*SERVER, "_typeshed"} == set()
+    assert modules - offered - sys.stdlib_module_names - {*SERVER, *ONLY_FOR_MYPY} == set()
 
 
 @pytest.mark.slow

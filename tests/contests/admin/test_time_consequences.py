@@ -184,7 +184,7 @@ def test_parts_that_a_release_left_behind_are_named_and_cured(cup, start, client
     overview = client.get("/admin/contest/cup/")
     assert "Day 2 lies outside the contest." in words(overview)
     assert dialog("adjust", day_2) in links(overview)
-    send(client, dialog("adjust", day_1), closes_at=typed(start + WEEK + 5 * HOUR))
+    confirmed(client, dialog("adjust", day_1), closes_at=typed(start + WEEK + 5 * HOUR))
     assert "Problem B is hidden again." in confirmed(client, dialog("adjust", day_2), opens_at=typed(start + WEEK + 24 * HOUR))
 
     assert (readable(cup), places()) == ("A", TWO_DAYS)

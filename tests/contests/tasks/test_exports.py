@@ -5,6 +5,7 @@ import zipfile
 from datetime import timedelta
 
 import pytest
+from django.core.management import CommandError, call_command
 
 from contests.access import Role
 from contests.admin.results import everything
@@ -78,7 +79,11 @@ def test_a_failure_shows_on_the_page_and_in_doctor_until_a_new_export_works(jury
         run_tasks(failing=True)
 
     assert "could not be made. The server's disk is full." in words(jury.get(f"{EVERYTHING}?background=download"))
-    assert "1 task of the queue exports failed in the last day. The server's disk is full." in " ".join(run("doctor").split())
+    told = io.StringIO()
+    # The contest runs without a runner.
+    with pytest.raises(CommandError, match=r"Not in order: judging\.$"):
+        call_command("doctor", stdout=told)
+    assert "1 task of the queue exports failed in the last day. The server's disk is full." in " ".join(told.getvalue().split())
 
     jury.get(f"{EVERYTHING}?background=start")
     run_tasks()
