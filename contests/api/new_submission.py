@@ -65,8 +65,12 @@ class ProgramSerializer(serializers.Serializer):
         first, *others = _sources(attrs["file"] + attrs["code"])
         props = json_documents.compact(_field(attrs["props"], "props") or None, most_bytes=settings.LIMITS.opaque_bytes)
         language = text_of(attrs["language"], "language").strip()
-        if language and not json_documents.read_object(props).get("language"):
-            props = _with_language(props, language, problem_type=self.context["problem_type"])
+        problem_type = self.context["problem_type"]
+        if not json_documents.read_object(props).get("language"):
+            if language:
+                props = _with_language(props, language, problem_type=problem_type)
+            elif problem_type in TYPES and self.context.get("needs_language"):
+                raise LanguageRefused("Name the program's language.", errors={"language": ["This member is required."]})
         name = _name(first, text_of(attrs["fileName"], "fileName"))
         sources = [Source(name, first.content, _sha256(text_of(attrs["sha256"], "sha256")))]
         sources += [Source(_name(part), part.content) for part in others]

@@ -88,17 +88,19 @@ class TeamsSubmissionViewSet(ContestViewSet):
         operator = account(request)
         if not operator.is_superuser and protected([participant.user], only=own_limit_of(operator)):
             raise NotAllowed("This team's account is not yours to manage.")
-        receipt = _send(request, participant, problem, arrived=arrived)
+        receipt = _send(request, participant, problem, arrived=arrived, needs_language=True)
         [sent] = _for_operator(request, [one_of(submissions_in(self.contest), receipt.submission)])
         return _answer(receipt, _told(sent, evidence=True), slug=slug)
 
 
-def _send(request: Request, team: Participant, problem: str, *, arrived: datetime) -> Receipt:
+def _send(request: Request, team: Participant, problem: str, *, arrived: datetime, needs_language: bool = False) -> Receipt:
+    """The released call takes a program without a language, which then fails."""
     assignment = submit.assignment_of(team.activity, problem, at=arrived, team=team.id)
     key = _key(request)
     # Before the body is read: what is refused stores nothing.
     submit.admit(team, assignment, key=key, at=arrived)
-    form = ProgramSerializer(data={"parts": form_of(request)}, context={"problem_type": assignment.lane.problem_type})
+    context = {"problem_type": assignment.lane.problem_type, "needs_language": needs_language}
+    form = ProgramSerializer(data={"parts": form_of(request)}, context=context)
     form.is_valid(raise_exception=True)
     props = form.validated_data["props"]
     submit.admit_language(team, assignment, props=props, key=key)

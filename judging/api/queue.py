@@ -56,7 +56,7 @@ class JobFilter(filters.FilterSet):
     state = filters.MultipleChoiceFilter(choices=[(state.value, state.value) for state in JobState], distinct=False)
     runner = filters.UUIDFilter(help_text="The runner that holds it.")
     submission = filters.UUIDFilter()
-    problem = filters.CharFilter("lane__problem__slug")
+    problem = filters.CharFilter("lane__problem__slug", help_text="Its name in the library, not its letter.")
     pool = filters.CharFilter(method="in_pool", help_text="A pool that judges its problem now.")
 
     def in_pool(self, jobs: QuerySet[Job], _name: str, pool: str) -> QuerySet[Job]:

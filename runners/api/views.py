@@ -40,10 +40,13 @@ class NotApproved(Refusal, code="runner.state"):
 
 class RunnerFilter(filters.FilterSet):
     state = filters.ChoiceFilter(choices=RunnerState.choices)
-    fingerprint = filters.CharFilter()
+    fingerprint = filters.CharFilter(method="with_fingerprint", help_text="With or without spaces.")
     name = filters.CharFilter()
     fleet = filters.UUIDFilter(help_text="The members of this fleet.")
     pool = filters.CharFilter(method="in_pool")
+
+    def with_fingerprint(self, runners: QuerySet[Runner], _name: str, typed: str) -> QuerySet[Runner]:
+        return runners.filter(fingerprint="".join(typed.lower().split()))
 
     def in_pool(self, runners: QuerySet[Runner], _name: str, pool: str) -> QuerySet[Runner]:
         return runners.filter(serves(pool))

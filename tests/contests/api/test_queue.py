@@ -201,3 +201,12 @@ def test_lists_make_as_many_queries_for_many_rows_as_for_ten(script, contest, ro
     add(range(10, rows))
 
     assert {path: queries(path, rows) for path in lists} == few
+
+
+def test_a_fingerprint_is_found_as_the_runner_prints_it(script):
+    runner = Runner.objects.get(id=factories.box().id)
+    printed = f"{runner.fingerprint[:4]} {runner.fingerprint[4:]}"
+
+    found = script.get("/api/v1/runners", {"fingerprint": printed}).json()["runners"]
+
+    assert [one["id"] for one in found] == [str(runner.id)]

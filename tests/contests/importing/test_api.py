@@ -55,6 +55,7 @@ def test_a_script_goes_from_a_new_contest_to_a_compilers_message(script):
     assert (first.status_code, repeat.status_code, repeat.json()["id"]) == (201, 200, first.json()["id"])
     assert Submission.objects.get(author=team["id"]).props == '{"type":"icpc@1","language":"python3"}'
     assert list(submit_for(script, team["id"], language="pyton", key="second").json()["errors"]) == ["language"]
+    assert list(submit_for(script, team["id"], language="", key="second").json()["errors"]) == ["language"]
 
     box = factories.box(problem_types=("icpc@1",))
     job = factories.claimed(box).row
