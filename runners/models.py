@@ -154,7 +154,7 @@ class Runner(models.Model):
         default="",
         db_default="",
         editable=False,
-        help_text="Why its machine cannot judge. While there is one, the runner is unwell and gets no job.",
+        help_text="Why its computer cannot judge. While there is one, the runner is unwell and gets no job.",
     )
     broken_languages = models.JSONField(
         default=dict,

@@ -74,7 +74,7 @@ def _silent(now: datetime) -> Iterator[Alert]:
             yield Alert(
                 f"silent {runner.id}",
                 f"{runner.name} does not answer.",
-                "Check its machine and network, or pause it.",
+                "Check its computer and network, or pause it.",
                 Mend.RUNNERS,
                 red=False,
                 since=runner.last_seen_at,

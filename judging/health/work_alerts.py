@@ -17,8 +17,8 @@ from judging.text import listed
 LONG_WAIT = timedelta(minutes=10)
 ABOUT_RUNNERS = frozenset(obstacle for obstacle, what in WAITS_FOR.items() if what in {WaitsFor.RUNNER, WaitsFor.LANGUAGE})
 REMEDIES = {
-    Obstacle.NONE_CONNECTED: "Start a runner, or check its machine and network.",
-    Obstacle.UNWELL: "Repair the machine, or start another runner. Judging then goes on by itself.",
+    Obstacle.NONE_CONNECTED: "Start a runner, or check its computer and network.",
+    Obstacle.UNWELL: "Repair its computer, or start another runner. Judging then goes on by itself.",
     Obstacle.ALL_PAUSED: "Resume a runner.",
     Obstacle.NO_POOL: "Retag a runner into that pool, or the contest out of it.",
     Obstacle.NO_TYPE: "Start a runner, and approve it.",

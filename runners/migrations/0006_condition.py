@@ -26,7 +26,7 @@ class Migration(migrations.Migration):
         migrations.AddField(
             model_name='runner',
             name='fault',
-            field=models.TextField(db_default='', default='', editable=False, help_text='Why its machine cannot judge. While there is one, the runner is unwell and gets no job.'),
+            field=models.TextField(db_default='', default='', editable=False, help_text='Why its computer cannot judge. While there is one, the runner is unwell and gets no job.'),
         ),
         migrations.AddField(
             model_name='runner',

@@ -147,7 +147,7 @@ CAUSES = {
     Obstacle.NO_FLAG: "No runner can judge problem {letter}.",
     Obstacle.NO_POOL: "No runner of this contest's pools can judge problem {letter}.",
     Obstacle.NONE_CONNECTED: "No runner that can judge problem {letter} answers.",
-    Obstacle.UNWELL: "The runners for problem {letter} have a broken machine or compiler.",
+    Obstacle.UNWELL: "The runners for problem {letter} have a broken computer or compiler.",
     Obstacle.ALL_PAUSED: "{runners} that can judge problem {letter} {are} paused.",
     Obstacle.ALL_BUSY: "The only runner that can judge it is busy.",
     Obstacle.STARTING: "A fleet is starting a runner for it.",

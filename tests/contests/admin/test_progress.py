@@ -25,6 +25,11 @@ CELLS = ".az-progress-cell a:not(.az-progress-empty)"
 pytestmark = pytest.mark.slow
 
 
+def cells_of(page):
+    """What the cells show. For a screen reader, each begins with the name of its link."""
+    return [text.partition(": ")[2] for text in texts(page, CELLS)]
+
+
 @pytest.fixture
 def course(cup):
     return as_class(cup)
@@ -45,7 +50,7 @@ def test_a_cell_has_points_tries_and_the_failed_test_and_leads_to_the_latest_pro
 
     page = client.get(PAGE)
 
-    assert texts(page, CELLS) == ["A: 100 2 tries", "A: 0 2 tries fails test 3"]
+    assert cells_of(page) == ["A: 100 2 tries", "A: 0 2 tries fails test 3"]
     assert attributes(page, CELLS, "href") == [f"/admin/contest/cup/submissions/{sent.id}/" for sent in (right, wrong)]
     assert texts(page, ".az-progress-total") == ["100", "0", "0"]
     assert texts(page, ".az-progress-last")[2] == "nothing yet"
@@ -76,7 +81,7 @@ def test_a_right_program_that_came_late_has_fewer_points_and_is_not_stuck(course
 
     page = client.get(PAGE)
 
-    assert texts(page, CELLS) == ["A: 80 2 tries last try 2 days late"]
+    assert cells_of(page) == ["A: 80 2 tries last try 2 days late"]
     assert texts(page, "#stuck p") == ["Nobody is stuck."]
     assert "2 days late: 20% is deducted" in words(client.get("/admin/contest/cup/submissions/"))
 
@@ -98,7 +103,7 @@ def test_practice_gives_no_points_and_a_waiting_program_is_not_stuck(course, cli
 
     page = client.get(PAGE)
 
-    assert texts(page, CELLS) == ["A: 0 1 not counted", "A: 0 1 not counted no verdict yet"]
+    assert cells_of(page) == ["A: 0 1 not counted", "A: 0 1 not counted no verdict yet"]
     assert texts(page, "#stuck p") == ["Nobody is stuck."]
 
 

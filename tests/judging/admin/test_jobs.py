@@ -280,7 +280,7 @@ def test_what_every_machine_says_of_a_job_is_the_job_s_own_fault(client):
     assert "Why was it given up? 4 of 4 leases count" in page
     assert f"one: {NO_LANGUAGE}" in page
     assert "2 runners gave the same reason, so that it lies with the submission or its problem" in page
-    assert "it has to be sent in again" in page
+    assert "it must be sent again" in page
     assert f"failed {NO_LANGUAGE}" in listed
 
 

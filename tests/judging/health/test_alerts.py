@@ -52,7 +52,7 @@ def test_every_reader_hears_of_a_dead_last_runner_although_no_job_waits(hall_1, 
     watch()
     health, other_page = operator.get("/admin/health/"), operator.get("/admin/runners/pool/")
     assert NOT_CONNECTED in words(health)
-    assert "Start a runner, or check its machine and network." in words(health)
+    assert "Start a runner, or check its computer and network." in words(health)
     assert texts(other_page, "#mark-health") == ["1 alert"]
     assert texts(other_page, "title")[0].startswith("(1 alert) ")
     assert [finding.msg for finding in check_judging() if finding.level == checks.ERROR] == [NOT_CONNECTED]
@@ -159,7 +159,7 @@ def test_an_unwell_runner_gets_no_job_until_it_is_well(lesson, hall_1, operator)
         f"hall-1 is unwell, and claims nothing. {FULL}",
     ]
     assert f"unwell {FULL}" in words(operator.get("/admin/runners/runner/"))
-    assert "have a broken machine or compiler" in words(operator.get("/admin/contest/school/"))
+    assert "have a broken computer or compiler" in words(operator.get("/admin/contest/school/"))
     assert (metric('assize_runners{state="unwell"}'), metric('assize_pool_runners{pool="default"}')) == (1, 0)
 
     describe(hall_1)
