@@ -18,6 +18,7 @@ from config.db_backend.base import lives
 from config.db_backend.call import Call, begin
 from config.launch import OBJECTS_BETWEEN_COLLECTIONS
 from config.shared.apps import load_pages_and_hooks
+from config.shared.registry import COMPANIONS
 from tests.support import needs, own_site
 from tests.support.emptying import empty_tables
 from tests.support.once import Once
@@ -53,11 +54,13 @@ def _set_up() -> None:
 
     PasswordHasher.memory_cost = 16
     # This process runs its tasks itself. A worker of its own would not know the test's database.
-    from contests.tasks import limits, supervisor
+    from contests.tasks import limits
     from tests.support.tasks import run_here
 
     limits._run_apart = run_here
-    supervisor.start = lambda: None
+    # A thread that one test's request started would write into the database of later tests.
+    for companion in COMPANIONS:
+        companion.start = lambda: None
     # The processes of pytest-xdist inherit the environment, and must choose their own database before settings are read.
     del os.environ["DJANGO_SETTINGS_MODULE"]
 

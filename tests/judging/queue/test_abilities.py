@@ -157,7 +157,7 @@ def test_jobs_in_a_missing_language_keep_their_place_and_hold_nobody_up():
 
     assert [factories.claimed(small).row.id for _ in others] == others
     assert queue.claim(small.id) is NOTHING
-    assert unfit_lanes() == [(into.lane.id, "No runner has Java. Install it on judge-1, and restart the runner.")]
+    assert unfit_lanes() == [(into.lane.id, "No runner has Java. Install it on judge-1.")]
     assert factories.claimed(runner(languages=["java"])).row.id == java[0]
 
 
