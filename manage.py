@@ -22,7 +22,8 @@ def main() -> None:
     # A choice of markers replaces that of the quick tests.
     long_tests = testing and any(word.startswith(("--all", "-m", "--random-order")) for word in arguments)
     try:
-        bootstrap.enter(PROJECT, testing=testing, long_tests=long_tests, demo=command == ["demo"])
+        # The benchmark is built from the tests' helpers.
+        bootstrap.enter(PROJECT, testing=testing or command == ["bench"], long_tests=long_tests, demo=command == ["demo"])
     except SystemExit as failure:
         if command != ["audit"]:
             raise
