@@ -32,7 +32,9 @@ class CellChange(NamedTuple):
 
     @property
     def is_only_minutes(self) -> bool:
-        return self.before._replace(minutes=self.after.minutes) == self.after and None not in (self.before.minutes, self.after.minutes)
+        if self.before.minutes is None or self.after.minutes is None:
+            return False
+        return self.before._replace(minutes=self.after.minutes) == self.after
 
     @property
     def has_other_share(self) -> bool:
@@ -162,7 +164,8 @@ def _scores(row: Row, problems: Iterable[Problem], rules: Rules) -> dict[str, Sc
         cell = row.cells.get(problem.id, EMPTY)
         if cell.score or cell.solved or cell.is_excused:
             score = score_of(cell, problem, rules)
-            scores[problem.id] = score._replace(points=round(score.points, rules.digits))
+            shown = round(score.points, rules.digits)
+            scores[problem.id] = score if shown == score.points else score._replace(points=shown)
     return scores
 
 
