@@ -18,6 +18,8 @@ from judging import queue
 from judging.files import run_outputs, uploads
 from judging.files.blobs import blob_name, local_path
 from judging.files.garbage import remove_unattached
+from judging.health import incidents
+from judging.health.alerts import Alert, Mend
 from judging.models import Job, StoredFile, Submission
 from runners.models import Runner
 from tests import factories
@@ -108,6 +110,15 @@ def test_files_that_come_and_go_during_a_backup_leave_it_consistent(file, elsewh
         assert "Every file matches" in restored(file)
         assert Submission.objects.count() == StoredFile.objects.count() == 2
         assert not default_storage.exists(blob_name(unused.sha256))
+
+
+def test_a_new_site_that_has_raised_an_alert_is_still_empty(file, elsewhere):
+    run("backup", file)
+    with elsewhere():
+        run("migrate")
+        incidents.record([Alert("reaper", "The reaper has stopped.", "Start it.", Mend.RUNNERS)])
+
+        assert "Every file matches" in restored(file)
 
 
 def test_data_is_replaced_only_when_asked_and_not_under_a_running_site(file, elsewhere, monkeypatch):
