@@ -16,7 +16,7 @@ from runners.agent.packages.icpc.generating_script import words_of_command
 GEN, CASES = "gen/GEN", "gen/cases.gen"
 GENERATORS, VALIDATORS = ("generator", "generatore"), ("validator", "valida")
 DEFAULT, ALL_SUBTASKS = "default", "*"
-ECHO_SCRIPT = re.compile(r"""(?:\s*+#.*\n)*+\s*echo ("?)\$[@*]\1\s*""")
+ECHO_SCRIPT = re.compile(r"""(?>(?:\s*+#.*\n)*)\s*echo ("?)\$[@*]\1\s*""")
 """With such a generator, a line's arguments are the input."""
 
 

@@ -37,7 +37,7 @@ ZERO = "a function that always returns 0"
 MAX_VALUE_BYTES = 2000
 MAX_HEADING = 400
 
-HEADING = re.compile(r"\b(\w++)\s*+\((?:[^(){};]|\([^(){};]*\))*+\)[^(){};=]*+\Z")
+HEADING = re.compile(r"\b(\w++)\s*+\((?>(?:[^(){};]|\([^(){};]*\))*)\)[^(){};=]*+\Z")
 """What stands before the body of a function in C and its relatives."""
 VALUE = re.compile(r"-?[0-9]+(\.[0-9]+)?|[Tt]rue|[Ff]alse")
 STATEMENTS = frozenset({"if", "for", "while", "switch", "catch", "main"})

@@ -2,23 +2,24 @@
 
 import re
 
+# Groups repeat within (?>…), because Python before 3.11.5 gets `(…)*+` wrong.
 # No comment may have a backslash: Java and C can end or continue one by that, and so make a comment of the hidden code.
-_COMMENT = r"(?://[^\n\\]*+|/\*(?:[^*\\]|\*(?!/))*+\*/)"
-_BLANK = rf"(?:\s|{_COMMENT})*+"
+_COMMENT = r"(?://[^\n\\]*+|/\*(?>(?:[^*\\]|\*(?!/))*)\*/)"
+_BLANK = rf"(?>(?:\s|{_COMMENT})*)"
 _END = rf"[ \t]*+(?:{_COMMENT}[ \t]*+)?\n"
 
-_PYTHON_BLANK = r"(?:[ \t]*+(?:#[^\n]*+)?\n)*+"
-_DOCSTRING = r"""(?:"{3}(?:[^"\\]|\\[\s\S]|"(?!""))*+"{3}|'{3}(?:[^'\\]|\\[\s\S]|'(?!''))*+'{3})"""
+_PYTHON_BLANK = r"(?>(?:[ \t]*+(?:#[^\n]*+)?\n)*)"
+_DOCSTRING = r"""(?:"{3}(?>(?:[^"\\]|\\[\s\S]|"(?!""))*)"{3}|'{3}(?>(?:[^'\\]|\\[\s\S]|'(?!''))*)'{3})"""
 _FUTURE = r"from[ \t]+__future__[ \t]+import[ \t]*+(?:\([\w\s,]*+\)|[\w \t,]++)[ \t]*+(?:#[^\n]*+)?\n"
 
 
 def _lines_of(statement: str) -> re.Pattern[str]:
-    return re.compile(rf"(?:{_BLANK}(?:{statement}[ \t]*+)++{_END})++")
+    return re.compile(rf"(?>(?:{_BLANK}(?>(?:{statement}[ \t]*+)+){_END})+)")
 
 
 _INCLUDES = _lines_of(r"(?:#[ \t]*+include[ \t]*+<[\w./+]++>|using[ \t]+namespace[ \t]+std[ \t]*+;)")
 FIRST_LINES = {
-    "python": re.compile(rf"{_PYTHON_BLANK}(?:{_DOCSTRING})?(?:{_PYTHON_BLANK}{_FUTURE})++"),
+    "python": re.compile(rf"{_PYTHON_BLANK}(?:{_DOCSTRING})?(?>(?:{_PYTHON_BLANK}{_FUTURE})+)"),
     "java": _lines_of(r"(?:import|package)[ \t][\w \t.*$]++;"),
     "kotlin": _lines_of(r"(?:import|package)[ \t][\w \t.*]++;?"),
     "csharp": _lines_of(r"using[ \t]+(?:static[ \t]+)?[\w.]++[ \t]*+;"),
