@@ -27,6 +27,7 @@ from tests.support.runs import ADD, SUM
 pytestmark = [pytest.mark.slow, pytest.mark.server, pytest.mark.languages("python3", "c")]
 ADD_IN_C = '#include <stdio.h>\nint main(void) { int a, b; scanf("%d %d", &a, &b); printf("%d\\n", a + b); }\n'
 VALIDATOR = "output_validator/check"
+BALLAST = {"attachments/large.txt": "A tiny package can fit on a full disk.\n" * 10_000}
 
 
 class Machine:
@@ -144,7 +145,7 @@ def test_a_broken_machine_costs_no_verdict_alone_or_beside_a_sound_one(lesson, m
     broken.start()
     # Whatever it keeps from sound times must not hide the fault.
     assert verdicts(send(lesson.problem), send(lesson.problem, source="def")) == ["Accepted", "Compilation error"]
-    fresh = lesson.add(SUM | {"statement/problem.en.txt": "Another package.\n"})
+    fresh = lesson.add(SUM | BALLAST | {"statement/problem.en.txt": "Another package.\n"})
 
     spoil()
     alone = [send(fresh) for _ in range(3)]
@@ -154,7 +155,7 @@ def test_a_broken_machine_costs_no_verdict_alone_or_beside_a_sound_one(lesson, m
     assert verdicts(*alone) == ["Accepted"] * 3
 
     spoil()
-    fresh = lesson.add(SUM | {"statement/problem.en.txt": "A third package.\n"}, "C")
+    fresh = lesson.add(SUM | BALLAST | {"statement/problem.en.txt": "A third package.\n"}, "C")
     beside = [send(fresh) for _ in range(3)]
     until(lambda: has_told(broken))
     machine("sound").start()
