@@ -131,7 +131,8 @@ def contested_parts(times: Timetable, *, at: datetime) -> set[str]:
     """Return the parts in which one team's time can be over while that of another goes on."""
     if not (times.starts or times.extras):
         return set()
-    return {part.id for part in times.parts if (end := times.whole(part).end) and end > at}
+    ends = {part.id: times.whole(part).end for part in times.parts}
+    return {part for part, end in ends.items() if end and end > at}
 
 
 def is_contested(contest: Activity, problem: Assignment, parts: Collection[str]) -> bool:

@@ -71,7 +71,7 @@ class NewSubmissionViewSet(PeopleViewSet):
 
 class TeamsSubmissionViewSet(ContestViewSet):
     serializer_class = ProgramSerializer
-    # Who has it can log in as the team anyway.
+    # An operator with this permission can already log in as the team.
     required_permission = "contests.reset_team_password"
 
     @SENDING

@@ -33,9 +33,9 @@ class Effect(NamedTuple):
     text: str
     letter: str = ""
     key: object = None
-    """What is confirmed in place of the text, if that has a moment which differs in each trial."""
+    """Identifies the effect when the text names a time that differs in each trial."""
     discreet_text: str = ""
-    """Is said instead to an operator who may not see the `other_contest`, or else to one who may not read submissions."""
+    """Replaces the text for an operator who cannot see `other_contest`, or, without one, submissions."""
     other_contest: Activity | None = None
 
 

@@ -44,7 +44,11 @@ def _with_other_version(before: Setup, after: Setup) -> list[str]:
 def new_samples(before: Setup, packages: dict[str, StoredFile], after: State) -> Iterator[Effect]:
     """Compare these packages with the stored ones, where any team can read the problem."""
     readers = [TEAMS, *(Reader(Role.TEAM, part) for part in after.setup.started_parts)]
-    readable = [lane for lane in packages if any(after.situation(reader, lane).readable for reader in readers)]
+
+    def is_readable(lane: str) -> bool:
+        return any(after.situation(reader, lane).readable for reader in readers)
+
+    readable = [lane for lane in packages if is_readable(lane)]
     for lane, old in _packages(before, readable).items():
         old_inputs, new_inputs = _inputs(old), _inputs(packages[lane])
         secret = _in_folder("secret", old_inputs) - _in_folder("sample", old_inputs)

@@ -85,7 +85,12 @@ def day_titles(publication: Publication) -> list[str]:
 def medals_of(publication: Publication) -> dict[str, str]:
     """Return "gold", "silver" or "bronze" by the id of each team that has a medal."""
     lines = ranking_of(publication.id).lines
-    return {line.team: kind.removesuffix("-medal") for line in lines for kind in MEDALS if kind in line.awards}
+    medals = {}
+    for line in lines:
+        for kind in MEDALS:
+            if kind in line.awards:
+                medals[line.team] = kind.removesuffix("-medal")
+    return medals
 
 
 def _days(document: Document) -> tuple[str, ...]:

@@ -90,13 +90,17 @@ class Cursors(CursorPagination):
             raise MalformedRequest(errors={"cursor": ["Take it from `next` or `previous`."]}) from None
 
 
+def _has_blank(values: Sequence[str]) -> bool:
+    return any(not value.strip() for value in values)
+
+
 class StrictFilters(DjangoFilterBackend):
     """An empty or mistyped filter would list everything, and a script might act on the first row."""
 
     def filter_queryset(self, request: Request, queryset: Any, view: Any) -> Any:
         given = request.query_params
         filters = list(view.filterset_class.base_filters) if view.filterset_class else []
-        empty = [name for name in filters if not all(value.strip() for value in given.getlist(name))]
+        empty = [name for name in filters if _has_blank(given.getlist(name))]
         errors = {name: ["This filter is empty."] for name in empty}
         # A released list has no cursors, and its released requests have no filters.
         if view.paginator or any(name in given for name in filters):

@@ -23,7 +23,7 @@ def form_status(request: HttpRequest) -> HTTPStatus:
     """Return the status of a page that shows its form, at first or again."""
     if request.method != "POST":
         return HTTPStatus.OK
-    # A question is no error to a person, and the browser would log one.
+    # A question is not an error, but the browser would log a 422 as one.
     if getattr(request, "is_asked", False) and SHOWS_QUESTIONS in request.POST:
         return HTTPStatus.OK
     return NOT_DONE

@@ -171,7 +171,8 @@ def _without_language(contest: Activity, versions: Versions) -> Iterator[Matter]
         return
     restricted = {letter: one for letter, one in limits.items() if one.languages}
     usable = offered(contest) if restricted else []
-    if letters := ", ".join(letter for letter, one in restricted.items() if leaves_no_language(one, usable)):
+    closed = [letter for letter, one in restricted.items() if leaves_no_language(one, usable)]
+    if letters := ", ".join(closed):
         rest = "Nobody can submit a program until the settings allow one that it takes, and a runner has it."
         address = reverse("jury_settings", args=[contest.slug])
         yield Matter("no language", f"No language is left for {letters}.", rest, "Open settings", address)

@@ -53,7 +53,8 @@ def before_start(viewer: Viewer, rows: Sequence[Row]) -> list[Check]:
 def _times(contest: Activity) -> Iterator[Check]:
     schedule = schedule_of(contest)
     change = ("Change the parts", reverse("jury_problems", args=[contest.slug], fragment="parts"))
-    if outside := ", ".join(part.title for part in parts_outside(schedule)):
+    outside = ", ".join(part.title for part in parts_outside(schedule))
+    if outside:
         yield Check(WRONG, f"Outside the contest's times: {outside}", *change)
     else:
         yield Check(DONE, "Name and time")

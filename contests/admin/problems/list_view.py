@@ -112,7 +112,11 @@ def try_all(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     require(request, TRY)
     rows = [row for row in rows_of(viewer.contest) if not _is_tried(row)]
     complaints: list[str] = []
-    begun = [row for row in rows if _begin(request, row, trials.measure if row.needs_limit else trials.begin, complaints)]
+    begun = []
+    for row in rows:
+        verb = trials.measure if row.needs_limit else trials.begin
+        if _begin(request, row, verb, complaints):
+            begun.append(row)
     note(request, viewer.contest, f"Jury solutions of {many(len(begun), 'problem')} are tried")
     return complain(request, complaints, then=back_to_list(request, viewer))
 

@@ -46,8 +46,10 @@ def _warn_of_lost_subtasks(problem: Problem, source: Source) -> None:
     if sum(group.total > 0 for group in problem.groups) > 1:
         return
     tests = {path for test in (*problem.tests, *problem.samples) for path in (test.input, test.answer)}
-    documents = [path for path in source.files_by_ending(lambda path: path.suffix.lower() in TEXTS) if path not in tests]
-    if telling := [source.name(path) for path in documents[:MAX_DOCUMENTS] if speaks_of_subtasks(path)]:
+    texts = source.files_by_ending(lambda path: path.suffix.lower() in TEXTS)
+    documents = [path for path in texts if path not in tests]
+    telling = [source.name(path) for path in documents[:MAX_DOCUMENTS] if speaks_of_subtasks(path)]
+    if telling:
         counting = "each test earns its own points" if problem.total and problem.groups[-1].points is None else "all tests count as one"
         source.notes.append(f"warning: No subtasks were found, so {counting}. But these documents speak of subtasks: {listed(telling)}.")
 

@@ -1,4 +1,4 @@
-"""What the text of a file shows about its purpose. Its name can only suggest one. Nothing is run here."""
+"""Infer a file's purpose from its text, without running it. Its name is only a hint."""
 
 import re
 from collections.abc import Iterable

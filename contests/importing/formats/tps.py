@@ -93,7 +93,8 @@ def read(source: Source) -> Problem:
 def _statements(source: Source) -> Files:
     """Some juries keep a statement's parts in Markdown, and build the files that their LaTeX includes from those."""
     whole = named_statements(source.files("statement") + source.files("statements"), source)
-    parts = [path for name in STATEMENT_PARTS if (path := source.find(f"statement/{name}.md"))]
+    candidates = [source.find(f"statement/{name}.md") for name in STATEMENT_PARTS]
+    parts = [path for path in candidates if path]
     if len(parts) < 2 or any(name.startswith("problem.") and name.endswith(".md") for name in whole):
         return whole
     texts = []

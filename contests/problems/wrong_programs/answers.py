@@ -43,7 +43,8 @@ def answer_of(test: Test) -> bytes | None:
 
 
 def _deciding_tests(package: Any) -> Sequence[Test]:
-    with_points = [test for subtask in package.subtasks if subtask.points for test in subtask.tests]
+    scored = [subtask for subtask in package.subtasks if subtask.points]
+    with_points = [test for subtask in scored for test in subtask.tests]
     return all_tests(package) if is_pass_fail(package) else with_points
 
 
@@ -92,7 +93,8 @@ def _is_same(said: bytes, wanted: bytes, flags: Flags) -> bool:
 
 def plain_calls(package: Package) -> dict[int, ast.Call] | None:
     """Return the call of each test by its number, if each is one function with plain arguments. Only a runner can tell of others."""
-    files = [path for case in package.cases for path in (case.input, case.answer) if path]
+    files = [case.input for case in package.cases]
+    files += [case.answer for case in package.cases if case.answer]
     if sum(path.stat().st_size for path in files) > MAX_PARSED_BYTES:
         return None
     calls = {}
@@ -112,7 +114,8 @@ def _plain_call(typed: bytes) -> ast.Call | None:
     match lines:
         case [ast.Expr(value=ast.Call(func=ast.Name() as function) as call)]:
             names = [node for node in ast.walk(call) if isinstance(node, ast.Name)]
-            if [name for name in names if name.id not in vars(builtins)] == [function]:
+            own_names = [name for name in names if name.id not in vars(builtins)]
+            if own_names == [function]:
                 return call
     return None
 

@@ -38,7 +38,7 @@ MAX_VALUE_BYTES = 2000
 MAX_HEADING = 400
 
 HEADING = re.compile(r"\b(\w++)\s*+\((?>(?:[^(){};]|\([^(){};]*\))*)\)[^(){};=]*+\Z")
-"""What stands before the body of a function in C and its relatives."""
+"""Matches a function's signature in C and its relatives."""
 VALUE = re.compile(r"-?[0-9]+(\.[0-9]+)?|[Tt]rue|[Ff]alse")
 STATEMENTS = frozenset({"if", "for", "while", "switch", "catch", "main"})
 
@@ -84,7 +84,8 @@ def for_plain_calls(package: Package) -> Iterator[WrongProgram]:
 
 def for_hidden_code(package: Package, model: Path | None) -> Iterator[WrongProgram]:
     """Yield the programs in the language of the model solution, or else in one that has hidden code."""
-    usable = [language for family in package.hidden_code if (language := _first_of(family))]
+    candidates = [_first_of(family) for family in package.hidden_code]
+    usable = [language for language in candidates if language]
     of_model = [language for language in usable if model and language.takes(model.name)]
     if not usable:
         return
@@ -201,6 +202,7 @@ def _bodies(source: str) -> Iterator[Body]:
 
 
 def _braces_with_body(source: str, names: Collection[str], body: str) -> str:
-    for function in reversed([one for one in _bodies(source) if one.name in names]):
+    functions = [one for one in _bodies(source) if one.name in names]
+    for function in reversed(functions):
         source = source[: function.start] + body + source[function.end :]
     return source

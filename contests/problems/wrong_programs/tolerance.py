@@ -18,14 +18,15 @@ RARE = 10
 
 WHOLE = re.compile(rb"[+-]?[0-9]+")
 NOISE, NOISE_DIGITS = (1e-19, 1e-12), 14
-"""What is left of a 0 after rounding errors, such as 6.123233995736766e-17 for cos(pi / 2)."""
+"""Rounding errors turn a 0 into a number of this size, such as 6.123233995736766e-17 for cos(pi / 2)."""
 
 
 def weaknesses_of_tolerance(package: Package, *, of_calls: bool) -> Iterator[str]:
     """Yield a warning if a plainly wrong number passes: half of the expected one, or the next whole number."""
     cases = [case for case in package.cases[:MAX_TESTS] if case.answer and (of_calls or default_flags(case).floats)]
     numbers = {case.number: _numbers_in_value(case) if of_calls else _numbers_in_output(case) for case in cases}
-    passing = [found for case in cases if (found := _wrong_that_passes(case, numbers[case.number], of_calls=of_calls))]
+    tried = [_wrong_that_passes(case, numbers[case.number], of_calls=of_calls) for case in cases]
+    passing = [found for found in tried if found]
     if passing and len(passing) * RARE >= len(cases):
         yield f"The allowed error lets wrong numbers pass: {passing[0]}. Make the allowed error smaller."
     if of_calls:
@@ -36,7 +37,7 @@ def _wrong_that_passes(case: Case, numbers: list[float], *, of_calls: bool) -> s
     try:
         flags = default_flags(case)
     except BadFlags:
-        return ""  # They are meant for a validator that somebody has changed.
+        return ""  # These flags belong to a changed validator.
     for expected in numbers:
         wrong_ones = [0, expected / 2] if expected else []
         if isinstance(expected, int):
@@ -49,7 +50,8 @@ def _wrong_that_passes(case: Case, numbers: list[float], *, of_calls: bool) -> s
 
 def _rounding_errors(numbers: dict[int, list[float]]) -> Iterator[str]:
     """A small value allows only a relative error, so a right function with other rounding errors would fail."""
-    if not any(abs(number) >= SMALL for of_test in numbers.values() for number in of_test):
+    sizes = [abs(number) for of_test in numbers.values() for number in of_test]
+    if max(sizes, default=0) < SMALL:
         return
     for test, of_test in numbers.items():
         for number in of_test:
@@ -70,7 +72,8 @@ def _numbers_in_output(case: Case) -> list[float]:
     words = text.split()
     if len(text) == MAX_BYTES:
         words = words[:-1]  # It may be cut.
-    numbers = [int(word) if WHOLE.fullmatch(word) else float(word) for word in words if FLOAT.fullmatch(word)]
+    numerals = [word for word in words if FLOAT.fullmatch(word)]
+    numbers = [int(word) if WHOLE.fullmatch(word) else float(word) for word in numerals]
     return [number for number in numbers if _is_usual(number)]
 
 
