@@ -152,6 +152,8 @@ def _outcome(row: VerificationItem, job: Job | None, result: Result | None) -> t
         return state, found, checker_trial.without_verdict(note) if row.name == checker_trial.NAME else note
     if row.name == checker_trial.NAME:
         return checker_trial.outcome(result.verdict, result.props)
+    if wrong_programs.is_beside_grader(row.name):
+        return wrong_programs.outcome(row.name, result, _left(result.token).get("log", b""))
     if row.name.startswith(wrong_programs.PREFIX):
         return wrong_programs.outcome(row.name, result)
     left = _left(result.token)

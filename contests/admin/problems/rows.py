@@ -97,7 +97,9 @@ class Row:
     @property
     def lacks_wrong_programs(self) -> bool:
         """Return True if an exercise was last tried without them, as earlier releases did."""
-        if not self.statement.wrong_programs or self.statement.own_program == "interactor":
+        descriptions = [program.description for program in self.statement.wrong_programs]
+        only_graders = all(one.startswith(wrong_programs.BESIDE_GRADER) for one in descriptions)
+        if only_graders or self.statement.own_program == "interactor":
             return False
         return bool(self.items) and not any(item.name.startswith(wrong_programs.PREFIX) for item in self.items)
 

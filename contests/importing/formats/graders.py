@@ -1,7 +1,9 @@
 """Add the jury's graders to submissions, with the files from `shipped/` that start them and give them their input and output."""
 
+import ast
 import json
 import re
+import warnings
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from pathlib import Path
@@ -97,9 +99,25 @@ def include(
                 # Older runners would overwrite a submission that has the starter's file name.
                 problem.features.add(JAVA_STARTER)
         else:
+            _warn_of_syntax_errors(own.values(), source)
             problem.included[family] = _with_launcher(own, module, streams)
     allowed = ", ".join(GRADER_LANGUAGES[family] for family in sorted(families))
     source.notes.append(f"Teams can use only {allowed}, because of the problem's {'graders' if graders else 'input and output files'}.")
+
+
+def _warn_of_syntax_errors(graders: Iterable[Path], source: Source) -> None:
+    """Python reads a grader only when it runs, so a trial would blame the solution."""
+    for path in graders:
+        try:
+            with path.open("rb") as file, warnings.catch_warnings(action="ignore"):
+                ast.parse(file.read(MAX_TEXT_MB << 20))
+        except SyntaxError as error:
+            source.notes.append(
+                f"warning: The grader {source.name(path)} does not compile as Python 3, "
+                f"so no program in Python can pass: line {error.lineno}: {error.msg:.200}"
+            )
+        except (ValueError, RecursionError, MemoryError):
+            continue
 
 
 def _are_in_angle_brackets(headers: Iterable[str], source: Source) -> bool:

@@ -23,14 +23,16 @@ def weaknesses_of(package: Any, *, own_program: str, model: Path | None) -> Weak
     is_icpc = isinstance(package, Package)
     features = package.declared.features if is_icpc else frozenset()
     limits = limits_of_package(package)
-    if TESTS_TO_GENERATE in features or limits.wants_answers or own_program == "checker":
+    if TESTS_TO_GENERATE in features or limits.wants_answers:
         return Weaknesses()
+    programs = list(sources.for_graders(package, limits.languages)) if is_icpc else []
     if own_program == "interactor":
-        return Weaknesses(programs=tuple(sources.for_interactor(limits.languages)))
+        programs += sources.for_interactor(limits.languages)
+    if own_program in {"checker", "interactor"}:
+        return Weaknesses(programs=tuple(programs))
 
     of_calls = FUNCTION_CALLS in features
     warnings = list(weaknesses_of_tolerance(package, of_calls=of_calls)) if is_icpc else []
-    programs: list[WrongProgram] = []
     if of_calls and (calls := answers.plain_calls(package)):
         warnings += answers.weaknesses_of_calls(package, calls)
         programs += sources.for_plain_calls(package)

@@ -18,7 +18,7 @@ from contests.problems.wrong_programs.answers import (
     likeliest_answer,
     with_empty,
 )
-from judging.verification.wrong_programs import WrongProgram
+from judging.verification.wrong_programs import BESIDE_GRADER, WrongProgram
 from runners.agent.judging.file_names import APART
 from runners.agent.judging.language_table import languages
 from runners.agent.judging.languages import Language
@@ -32,6 +32,9 @@ EMPTY_SOURCES = {
     "cpp": "int main() {}\n",
     "java": "public class Main { public static void main(String[] words) {} }\n",
 }
+COMPILED_GRADERS = {"c": "C", "cpp": "C++", "java": "Java"}
+STREAMS = "assize_streams"
+"""Begins the names of the sources that a conversion adds so that programs can use files."""
 STARTER = "the unchanged starter code"
 ZERO = "a function that always returns 0"
 MAX_VALUE_BYTES = 2000
@@ -58,6 +61,19 @@ def for_interactor(allowed: Collection[str]) -> Iterator[WrongProgram]:
         if language and (not allowed or language.is_listed(allowed)):
             yield WrongProgram(EMPTY_PROGRAM, language.id, source)
             return
+
+
+def for_graders(package: Package, allowed: Collection[str]) -> Iterator[WrongProgram]:
+    """Yield an empty program for each grader. The compiler then shows the grader's own errors."""
+    for family, title in COMPILED_GRADERS.items():
+        usable = [one for one in languages() if one.family == family]
+        usable = [one for one in usable if not allowed or one.is_listed(allowed)]
+        if not usable or family in package.hidden_code:
+            continue
+        language = usable[0]
+        names = [name for name in package.included(language) if not name.startswith(STREAMS)]
+        if any(map(language.takes, names)):
+            yield WrongProgram(BESIDE_GRADER + title, language.id, NOTHING)
 
 
 def for_calls(package: Package, model: Path | None) -> Iterator[WrongProgram]:

@@ -50,7 +50,7 @@ def test_a_program_that_never_ran_is_not_ready(cup, client, name):
 
     assert f"{name} not tried" in last_row(client)
     assert f"Its {name} has accepted nothing yet" in words(page)
-    assert ("Try all" in words(page)) is (name != "grader"), "A checker is given the answers, and an interactor an empty program."
+    assert "Try all" in words(page), "A checker is given the answers, the others an empty program."
 
 
 def test_trying_all_from_the_list_makes_it_ready(cup, client):
