@@ -275,3 +275,14 @@ def test_single_dollars_in_html_are_formulas_only_where_the_page_means_that(drop
     page = drop({"statement/problem.en.html": text}).get(PAGE)
 
     assert len(elements(page, ".text math")) == formulas
+
+
+@pytest.mark.parametrize(
+    ("line", "is_whole"),
+    [(r"\clearpage", True), ("    \\subtasks", True), (r"\subtasks", False)],
+)
+def test_a_command_of_latex_in_markdown_is_a_loss_unless_it_is_layout(drop, line, is_whole):
+    team = drop({MD: f"Add two numbers.\n\n{line}\n"})
+
+    assert "clearpage" not in words(team.get(PAGE))
+    assert ("is LaTeX" not in status()[1]) is is_whole
