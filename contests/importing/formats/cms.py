@@ -8,13 +8,14 @@ from typing import Any
 
 from contests.importing.formats.cms_generating import CASES, GEN, Listing, has_generator, planned_tests, read_listing
 from contests.importing.formats.cms_rules import SCORE_MODES, connect_stubs, note_scoring, summed_tests, use_checker, use_communication
+from contests.importing.formats.cms_statements import read_statements
 from contests.importing.formats.graders import Streams, include
 from contests.importing.formats.plain import find_pairs, guessed_solutions
 from contests.importing.formats.problem import Group, Problem, Test
 from contests.importing.formats.programs import HEADERS, family_of
 from contests.importing.formats.recipes import Recipe
 from contests.importing.formats.source import Source, Unconvertible, limit, listed, number, sequence
-from contests.importing.formats.statements import language_code, named_statements
+from contests.importing.formats.statements import language_code
 from runners.agent.packages.features import EVAL_MACRO
 
 OF_TASK_MAKER = "task.yaml.orig"
@@ -58,14 +59,14 @@ def read(source: Source) -> Problem:
     partner = _program(source, "check/manager", "cor/manager", "managers/manager")
     recipe = Recipe(source, NOT_GENERATED, needs_answers=not partner, starts_at_top=True)
     language = language_code(str(task.get("primary_language")))
-    statements = named_statements(source.files("statement"), source, language)
+    groups = _groups(task, recipe, has_shares=bool(checker or partner), settings=settings)
     problem = Problem(
         name=str(task.get("title") or task.get("name") or source.root.name),
-        groups=_groups(task, recipe, has_shares=bool(checker or partner), of_task_maker=of_task_maker),
+        groups=groups,
         seconds=limit(task.get("time_limit"), "time_limit"),
         memory_mib=limit(task.get("memory_limit"), "memory_limit"),
         output_only=bool(task.get("output_only")),
-        statements=statements or named_statements(source.files("testo"), source, language or "it"),
+        statements=read_statements(source, language, groups),
         attachments=source.tree("attachments") | source.tree("att"),
     )
     source.note_ignored(settings, task.keys() - KEYS - _keys_without_news(task, problem, source))
@@ -88,7 +89,9 @@ def read(source: Source) -> Problem:
 def _keys_without_news(task: dict[str, Any], problem: Problem, source: Source) -> set[str]:
     """Return the keys of other loaders whose values say only what was found anyway."""
     keys = set()
-    if len(sequence(task.get("submission_format"))) == 1 and not problem.output_only:
+    files = sequence(task.get("submission_format"))
+    # Another ending than CMS's placeholder allows only one language.
+    if len(files) == 1 and str(files[0]).endswith(".%l") and not problem.output_only:
         keys.add("submission_format")
     tests = list(dict.fromkeys(problem.tests))
     said = task.get("testcases")
@@ -126,11 +129,20 @@ def _add_sources(problem: Problem, task: dict[str, Any], source: Source, *, comm
     problem.features.add(EVAL_MACRO)
     # Teams begin with these. Whatever they are, CMS does not compile them.
     source.explained.update(source.files("sol", "template*"))
+    # Of the rest, CMS takes nothing. A solution in a language that runners lack is no loss.
+    source.spare.update(source.files("sol"))
     problem.solutions = guessed_solutions([path for path in source.files("sol") if not path.stem.startswith(NO_SOLUTIONS)], source)
 
 
-def _groups(task: dict[str, Any], recipe: Recipe, *, has_shares: bool, of_task_maker: bool) -> list[Group]:
+def _groups(
+    task: dict[str, Any],
+    recipe: Recipe,
+    *,
+    has_shares: bool,
+    settings: str,
+) -> list[Group]:
     source = recipe.source
+    of_task_maker = settings == OF_TASK_MAKER
     output_only = bool(task.get("output_only"))
     inputs = source.files("input")
     listing = read_listing(source, has_tests=bool(inputs), of_task_maker=of_task_maker)
@@ -141,10 +153,15 @@ def _groups(task: dict[str, Any], recipe: Recipe, *, has_shares: bool, of_task_m
         tests = _tests(task, said, listing, recipe)
         return _groups_of_score_type(task, tests, source, has_shares=has_shares)
     adds_up = of_task_maker and _adds_up(task.get("score_type"), listing)
+    unread = {"score_type_parameters"}
     if not of_task_maker:
-        source.note_ignored("task.yaml", task.keys() & {"score_type", "score_type_parameters"})
+        unread.add("score_type")
+    source.note_ignored(settings, task.keys() & unread)
     if listing.subtasks and said != count:
-        raise Unconvertible(f"n_input is {said}, but gen/GEN lists {count} tests.")
+        # cmsMake and task-maker build what the list says, so n_input is often out of date.
+        if len(inputs) not in {0, count}:
+            raise Unconvertible(f"n_input is {said}, but gen/GEN lists {count} tests.")
+        source.notes.append(f"n_input is {said}, but all {count} tests of {GEN} are taken.")
     tests = _tests(task, count or said, listing, recipe)
     if listing.subtasks:
         if listing.lines and not listing.lines[0].subtask:

@@ -43,7 +43,7 @@ def complete(problem: Problem, source: Source) -> None:
 
 def _warn_of_lost_subtasks(problem: Problem, source: Source) -> None:
     """Some juries type their subtasks into their judge's pages, so only the documents have them."""
-    if sum(group.total > 0 for group in problem.groups) > 1:
+    if problem.states_subtasks or sum(group.total > 0 for group in problem.groups) > 1:
         return
     tests = {path for test in (*problem.tests, *problem.samples) for path in (test.input, test.answer)}
     texts = source.files_by_ending(lambda path: path.suffix.lower() in TEXTS)

@@ -62,8 +62,12 @@ def _plain_tex(text: str, language: str) -> str:
             return f"\\{FONTS[token['command']]}{{"
         return {"<<": "«", ">>": "»"}.get(token[0], token[0])
 
-    text = TOKEN.sub(lambda token: "%" if token[0].startswith("%") else token[0], text)
+    text = without_comments(text)
     return TOKEN.sub(replaced, DROPPED.sub("", OPENING.sub(r"\\problemname\1", text, count=1)))
+
+
+def without_comments(text: str) -> str:
+    return TOKEN.sub(lambda token: "%" if token[0].startswith("%") else token[0], text)
 
 
 def _plain_html(text: str) -> str:

@@ -133,6 +133,9 @@ class Problem:
     seconds: float | None = None
     memory_mib: float | None = None
     output_only: bool = False
+    states_subtasks: bool = False
+    """True if its system takes the subtasks only from a file that was read, so none is lost."""
+
     features: set[str] = field(default_factory=set)
     """What a runner must declare to judge it, where the package's files do not show that."""
 

@@ -151,12 +151,19 @@ class Recipe:
         if path not in self.source.used:
             self.source.carried.add(path)
 
-    def check(self, path: Path | None, *arguments: str, macros: Iterable[str] = ()) -> list[list[str]]:
+    def check(
+        self,
+        path: Path | None,
+        *arguments: str,
+        macros: Iterable[str] = (),
+        ending: str = "",
+    ) -> list[list[str]]:
         """Return the command of a validator, in a list. It is only a precaution, so the list is empty if it cannot run."""
         if path is None:
             return []
+        name = f"the validator {self.source.name(path)}"
         try:
-            return [[self.generator(path, name=f"the validator {self.source.name(path)}", macros=macros), *arguments]]
+            return [[self.generator(path, name=name, macros=macros, ending=ending), *arguments]]
         except Unconvertible:
             self.source.used.add(path)
             self.source.notes.append(f"The validator {self.source.name(path)} cannot run here, so it does not check the generated inputs.")

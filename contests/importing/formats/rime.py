@@ -10,7 +10,7 @@ from contests.importing.formats import plain
 from contests.importing.formats.evidence import reads_files
 from contests.importing.formats.includes import with_headers
 from contests.importing.formats.pairs import pairs_among
-from contests.importing.formats.problem import Checking, Group, Problem, Solution, Test
+from contests.importing.formats.problem import Checking, Group, Problem, Protocol, Solution, Test
 from contests.importing.formats.programs import COMPILERS, LINES_IGNORED, family_of, headers_beside
 from contests.importing.formats.recipes import MAX_FILES_BESIDE, Recipe
 from contests.importing.formats.rime_calls import Call, calls_in
@@ -136,8 +136,10 @@ def _groups(tests: list[Test], calls: list[Call], testset: Path, recipe: Recipe)
         if not recipe.writers:
             return []
         validators = [call for call in calls if call.function.endswith("_validator")]
-        paths = [(source.find(testset / str(call.value("src", 0))), call) for call in validators]
-        checks = [check for path, call in paths for check in recipe.check(path, macros=_macros(call))]
+        checks = []
+        for call in validators:
+            path = source.find(testset / str(call.value("src", 0)))
+            checks += recipe.check(path, macros=_macros(call), ending=_ending(call))
         return [recipe.open_tests(patterns, checks=checks)]
 
     groups = []
@@ -175,7 +177,16 @@ def _checking(calls: list[Call], testset: Path, source: Source) -> Checking | No
     variant = judge.arguments.get("variant")
     is_testlib = judge.function == "testlib_checker" or (isinstance(variant, ast.Name) and variant.id == "testlib_judge_runner")
     flags = tuple(f"-D{macro}" for macro in _macros(judge))
-    return Checking("testlib" if is_testlib else "rime", program, resources=headers_beside(program, source), flags=flags)
+    headers = headers_beside(program, source)
+    renamed = program.with_suffix(_ending(judge) or program.suffix)
+    if family_of(renamed) != family_of(program):
+        copy = source.scratch / "judge" / renamed.name
+        copy.parent.mkdir()
+        source.used.add(program)
+        provided = {header.name for header in headers}
+        program = shutil.copyfile(with_headers(program, source, provided=provided), copy)
+    protocol: Protocol = "testlib" if is_testlib else "rime"
+    return Checking(protocol, program, resources=headers, flags=flags)
 
 
 def _macros(call: Call) -> list[str]:

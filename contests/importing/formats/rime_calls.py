@@ -59,33 +59,36 @@ def calls_in(path: Path, source: Source) -> list[Call]:
             tree = ast.parse(source.text(path, "cp932"))
     except (SyntaxError, ValueError, RecursionError, MemoryError) as error:
         raise Unconvertible(f"{name} is not readable Python: {error}") from error
-    variables = _variables(tree)
+    variables: dict[str, Any] = {}
     calls = []
-    for node in ast.walk(tree):
-        if isinstance(node, ast.Call) and isinstance(node.func, ast.Name):
-            arguments: dict[str | int, ast.expr] = dict(enumerate(node.args))
-            arguments.update({keyword.arg or "": keyword.value for keyword in node.keywords})
-            calls.append(Call(node.func.id, arguments, variables, name, source))
+    for statement in tree.body:
+        before, variables = variables, _after(statement, variables)
+        # Within a branch or a loop, nothing is known of the variables that it sets.
+        known = before if isinstance(statement, ast.Assign) else variables
+        for node in ast.walk(statement):
+            if isinstance(node, ast.Call) and isinstance(node.func, ast.Name):
+                arguments: dict[str | int, ast.expr] = dict(enumerate(node.args))
+                arguments.update({keyword.arg or "": keyword.value for keyword in node.keywords})
+                calls.append(Call(node.func.id, arguments, known, name, source))
     statements = [node.value for node in tree.body if isinstance(node, ast.Expr)]
     called = [ast.unparse(node.func) for node in statements if isinstance(node, ast.Call)]
     source.note_ignored(name, (function for function in called if not KNOWN_CALL.fullmatch(function)))
     return calls
 
 
-def _variables(tree: ast.Module) -> dict[str, Any]:
-    variables: dict[str, Any] = {}
-    for statement in tree.body:
+def _after(statement: ast.stmt, before: dict[str, Any]) -> dict[str, Any]:
+    """Return the variables whose values are known after a statement."""
+    names = (node for node in ast.walk(statement) if isinstance(node, ast.Name))
+    changed = {node.id for node in names if not isinstance(node.ctx, ast.Load)}
+    if not changed:
+        return before
+    variables = {name: value for name, value in before.items() if name not in changed}
+    with suppress(*NOT_COMPUTED):
         match statement:
             case ast.Assign(targets=[ast.Name(id=name), *_], value=value):
-                pass
+                variables[name] = _computed(value, before)
             case ast.AugAssign(target=ast.Name(id=name), op=sign, value=right):
-                value = ast.BinOp(ast.Name(name), sign, right)
-            case _:
-                continue
-        before = dict(variables)
-        variables.pop(name, None)
-        with suppress(*NOT_COMPUTED):
-            variables[name] = _computed(value, before)
+                variables[name] = _computed(ast.BinOp(ast.Name(name), sign, right), before)
     return variables
 
 

@@ -14,7 +14,7 @@ from contests.importing.formats.mistakes import Mistake
 from contests.importing.formats.problem import Files, Group, Problem, Solution, Test
 from contests.importing.formats.programs import HEADERS, family_of, mentions
 from contests.importing.formats.recipes import Recipe
-from contests.importing.formats.source import Source, Unconvertible, limit, mapping, number, sequence
+from contests.importing.formats.source import Source, Unconvertible, beginning, limit, listed, mapping, number, sequence
 from contests.importing.formats.statements import named_statements, statement
 from contests.importing.formats.tps_generating import LISTER, SCRIPT, planned_tests
 from contests.importing.formats.writer import MIB, safe_name
@@ -29,12 +29,16 @@ KEYS = frozenset(
 OF_THE_TOOL = ("scripts/**/*", "logs/**/*", "sandbox/**/*", "solutions-check.txt")
 """TPS keeps a copy of its own programs in each task, and leaves what they have built and found."""
 
+FOR_PREPARING = ("gen/**/*", "validator/**/*")
+"""TPS runs these only to make the tests, and does not export them."""
+
 CHECKING_SCRIPT = "scripts/templates/check_test.sh"
 CHECKED_FILES = {"input": "input", "judge_answer": "answer", "sol_stdout": "output"}
 """By that script's variables, in the order of CMS."""
 
 CHECKED_FILE = re.compile(rf"\$\{{?({'|'.join(CHECKED_FILES)})\b")
 STATEMENT_PARTS = ("description", "legend", "input", "output", "interaction", "constraints", "subtasks", "scoring", "note", "notes")
+INCLUDED_PART = re.compile(r"(?m)^[^%\n]{0,99}?\\\w{0,20}(?:[iI]nput|include)\{([^{}\n]{1,99})\}")
 SUBTASK_KEYS = frozenset({"index", "score", "validators", "testcases"})
 LISTS_OF_SUBTASKS_FILE = frozenset({"subtasks", "global_validators", "subtask_sensitive_validators"})
 EXPECTED = {
@@ -66,6 +70,7 @@ def read(source: Source) -> Problem:
         raise Unconvertible(f"A manager (has_manager) is supported only in the task type Communication, not in {kind}.")
     source.note_ignored("problem.json", (key for key in task.keys() - KEYS if (key, task[key]) != ("score_type", "GroupMin")))
     source.explained.update(path for pattern in OF_THE_TOOL for path in source.files(".", pattern))
+    source.spare.update(path for pattern in FOR_PREPARING for path in source.files(".", pattern))
     settings = task | _export_parameters(task, kind.lower())
     checker = _checker(settings, source, communicates=communicates)
     recipe = Recipe(source, NOT_GENERATED, needs_answers=not communicates)
@@ -75,6 +80,7 @@ def read(source: Source) -> Problem:
         seconds=limit(task.get("time_limit"), "time_limit"),
         memory_mib=_memory_mib(task),
         output_only=output_only,
+        states_subtasks=bool(source.find("subtasks.json") or source.files("subtasks", "*.json")),
         statements=_statements(source),
         attachments=_attachments(source),
         solutions=list(_solutions(source)),
@@ -93,8 +99,11 @@ def read(source: Source) -> Problem:
 def _statements(source: Source) -> Files:
     """Some juries keep a statement's parts in Markdown, and build the files that their LaTeX includes from those."""
     whole = named_statements(source.files("statement") + source.files("statements"), source)
-    candidates = [source.find(f"statement/{name}.md") for name in STATEMENT_PARTS]
-    parts = [path for path in candidates if path]
+    pieces = {path.stem: path for path in source.files("statement", "*.md")}
+    frames = [beginning(path) for path in source.files("statement", "*.tex")]
+    included = [Path(name).stem for text in frames for name in INCLUDED_PART.findall(text)]
+    order = [name for name in dict.fromkeys(included) if name in pieces]
+    parts = [pieces[name] for name in order or STATEMENT_PARTS if name in pieces]
     if len(parts) < 2 or any(name.startswith("problem.") and name.endswith(".md") for name in whole):
         return whole
     texts = []
@@ -103,6 +112,8 @@ def _statements(source: Source) -> Files:
         has_heading = text.startswith("#") or path == parts[0]
         texts.append(text if has_heading else f"## {path.stem.capitalize()}\n\n{text}")
     source.notes.append(f"The statement is joined from {', '.join(path.name for path in parts)}.")
+    if not order and (rest := [path.name for path in pieces.values() if path not in parts]):
+        source.notes.append(f"warning: Check that the statement does not need {listed(rest)}.")
     pdfs = {name: path for name, path in whole.items() if name.startswith("problem.") and name.endswith(".pdf")}
     return pdfs | statement(parts[0], None, source, "\n\n".join(texts) + "\n")
 
@@ -153,7 +164,8 @@ def _listed_parameters(values: list[Any], names: tuple[str, ...]) -> dict[str, A
 def _checker(task: dict[str, Any], source: Source, *, communicates: bool) -> Path | None:
     # An export has the folder only if the checker is used. A communication task's own folder can have a leftover.
     may_have_checker = "task_type" in task or not communicates
-    if task.get("has_checker", may_have_checker and bool(source.files("checker"))):
+    has_checker = task.get("has_checker", may_have_checker and bool(source.files("checker")))
+    if has_checker and not task.get("ignore_checker"):
         return source.find("checker/checker.cpp", "checker/checker.py") or source.file("checker/checker.cpp")
     _switch_off("checker", source)
     return None
@@ -196,7 +208,8 @@ def _follow_checking_script(problem: Problem, source: Source) -> None:
     script = source.find(CHECKING_SCRIPT)
     if script is None or problem.checking is None or problem.checking.checker is None:
         return
-    calls = [line for line in source.text(script).splitlines() if "check" in line.lower() and not line.lstrip().startswith("#")]
+    lines = [line.lstrip() for line in beginning(script).splitlines()]
+    calls = [line for line in lines if "check" in line.lower() and not line.startswith("#")]
     orders = {tuple(CHECKED_FILES[name] for name in CHECKED_FILE.findall(line)) for line in calls}
     orders = {order for order in orders if sorted(order) == sorted(CHECKED_FILES.values())}
     if len(orders) != 1:
@@ -272,6 +285,11 @@ def _mapping(subtasks: dict[str, Any], source: Source) -> dict[str, list[Any]]:
         if name not in subtasks:
             raise Unconvertible(f"tests/mapping names the subtask {name:.50}, which subtasks.json lacks.")
         members[name] += tests
+    mapped = {test for tests in members.values() for test in tests}
+    if rest := [path for path in source.files("tests", "*.in") if path.stem not in mapped]:
+        source.explained.update(rest)
+        names = listed([path.stem for path in rest])
+        source.notes.append(f"The tests that tests/mapping lacks do not count: {names}.")
     return members
 
 

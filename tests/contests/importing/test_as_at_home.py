@@ -1,6 +1,7 @@
 """CMS, task-maker, TPS and Rime compile, generate, compare and score in their own ways. A converted problem keeps them."""
 
 import json
+import re
 
 import pytest
 
@@ -200,3 +201,104 @@ def test_rime_warns_of_an_expression_that_was_not_read(tmp_path, before):
     _, notes = converted(tmp_path, FIXED | {"PROBLEM": f"{before}problem(time_limit=1, title=name)"})
 
     assert "warning: PROBLEM computes title in a way that Assize cannot follow" in notes
+
+
+@pytest.mark.parametrize(
+    ("lines", "is_read"),
+    [
+        ("problem(time_limit=1, title=name)\nname = 'Other'", True),
+        ("if pid:\n    name = 'Other'\nproblem(time_limit=1, title=name)", False),
+    ],
+)
+def test_rime_takes_the_value_that_a_variable_has_at_the_call(tmp_path, lines, is_read):
+    package, notes = converted(tmp_path, FIXED | {"PROBLEM": f"name = 'Ropes'\n{lines}"})
+
+    assert ("Ropes" in (package.root / "problem.yaml").read_text()) is is_read
+    assert ("cannot follow" in notes) is not is_read
+
+
+def test_the_pieces_of_a_statement_follow_its_frame_or_the_rest_is_named(tmp_path):
+    pieces = {f"statement/{name}.md": f"# {name}" for name in ("description", "input", "calls")}
+    frame = {"statement/statement.tex": "\\input{built/calls.tex}\n\\input{description}"}
+
+    package, notes = converted(tmp_path / "framed", tps() | pieces | frame)
+    assert texts(package.root, "statement/*") == {"# calls\n\n# description\n"}
+    assert "warning" not in notes
+
+    _, notes = converted(tmp_path / "bare", tps() | pieces)
+    assert "warning: Check that the statement does not need calls.md." in notes
+
+
+def test_what_tps_itself_leaves_out_needs_no_warning(tmp_path):
+    files = {
+        "subtasks.json": json.dumps({"subtasks": {"full": {"score": 100}}}),
+        "tests/mapping": "full 0-01\nfull 1-01\n",
+        "statement/index.md": "## Subtasks",
+        "validator/bounds.py": "import sys\nprint(open(sys.argv[2]).read())",
+    }
+    _, notes = converted(tmp_path, tps() | files)
+
+    assert "warning" not in notes
+    assert "The tests that tests/mapping lacks do not count: 2-01." in notes
+
+
+def test_a_script_that_hides_how_it_calls_the_checker_gets_a_warning(tmp_path):
+    files = {"scripts/templates/check_test.sh": 'checker "$4" "$2" "$3"', "checker/checker.py": ""}
+    _, notes = converted(tmp_path, tps() | files)
+
+    assert "warning: Assize cannot tell how scripts/templates/check_test.sh calls" in notes
+
+
+def test_the_list_of_tests_wins_over_an_old_count(tmp_path):
+    files = {"gen/GEN": "#ST: 30\n1 2\n#ST: 70\n3 4\n", "sol/solution.php": ""}
+    package, notes = converted(tmp_path, CMS | files)
+
+    assert [len(subtask.tests) for subtask in package.subtasks] == [1, 1]
+    assert "n_input is 3, but all 2 tests of gen/GEN are taken." in notes
+    assert "solution.php" not in "".join(line for line in notes.splitlines() if "warning" in line)
+
+
+@pytest.mark.parametrize("line", ["score_type_parameters: 5", "submission_format: [total.py]"])
+def test_task_maker_warns_of_a_setting_that_is_not_followed(tmp_path, line):
+    settings = TASK_MAKER["task.yaml.orig"] + line
+    _, notes = converted(tmp_path, TASK_MAKER | {"task.yaml.orig": settings})
+
+    assert f"could matter for judging, but have no effect here: {line.split(':')[0]}." in notes
+
+
+def test_tps_compares_if_the_task_ignores_its_checker(tmp_path):
+    package, notes = converted(tmp_path, tps(ignore_checker=True) | {"checker/checker.py": ""})
+
+    assert not package.validators
+    assert "warning" not in notes
+
+
+def test_a_call_of_rime_says_the_language_of_a_validator_and_a_judge(tmp_path):
+    calls = "cxx_validator(src='v.c')\ncxx_judge(src='j.c')\n"
+    files = {"tests/TESTSET": RIME["tests/TESTSET"] + calls, "tests/v.c": "", "tests/j.c": ""}
+    package, notes = converted(tmp_path, RIME | files)
+
+    assert "cpp17" in read_plan(package.root).generators["the validator tests/v.c"].languages
+    assert "g++" in texts(package.root, "output_validator*/**/build").pop()
+    assert "warning" not in notes
+
+
+def test_a_statement_in_the_style_of_task_maker_becomes_plain_and_hides_its_solution(tmp_path):
+    lines = [
+        r"\createsection{\Grader}{Il grader}",
+        r"\Grader \Constraints \begin{warning}Attenzione.\end{warning}",
+        r"\subtask Pochi. \OISubtask{70}{2}{Tutti.}",
+        r"\exmpfile{a.txt}{b.txt} \exmp{x\_y}{7} \exmpfile{a.txt}{gone.txt}",
+        r"% \begin{solution}",
+        r"Fine. \begin{solution}Sommare.\end{solution}",
+    ]
+    files = {"testo/italian.tex": "\n".join(lines), "testo/a.txt": "1 2\n", "testo/b.txt": "3\n"}
+    package, _ = converted(tmp_path, cms() | files | {"statement/statement.pdf": None})
+    (text,) = texts(package.root, "statement/problem.it.tex")
+
+    assert r"\section*{Il grader} \section*{Assunzioni} \begin{quote}Attenzione." in text
+    assert "Subtask 1 [30 punti]" in text
+    assert "Subtask 2 [70 punti]" in text
+    assert re.findall(r"\\begin\{verbatim\}\n(.*)", text) == ["1 2", "3", "x_y", "7"]
+    assert r"\exmpfile{a.txt}{gone.txt}" in text
+    assert text.endswith("Fine. ")
