@@ -14,6 +14,7 @@ from contests.importing.formats.problem import Checking, Group, Problem, Protoco
 from contests.importing.formats.programs import COMPILERS, LINES_IGNORED, family_of, headers_beside
 from contests.importing.formats.recipes import MAX_FILES_BESIDE, Recipe
 from contests.importing.formats.rime_calls import Call, calls_in
+from contests.importing.formats.rime_statements import read_statements
 from contests.importing.formats.source import Source, Unconvertible, beginning, number, sequence
 from contests.importing.formats.writer import safe_name
 
@@ -81,6 +82,7 @@ def read(source: Source) -> Problem:
         seconds=None if seconds is None else number(seconds, "time_limit in PROBLEM"),
         checking=_checking(calls, testset, source),
         text_tests=True,
+        statements=read_statements(source),
         solutions=list(solutions.values()),
     )
     reference = str(described.value("reference_solution", 1))

@@ -302,3 +302,15 @@ def test_a_statement_in_the_style_of_task_maker_becomes_plain_and_hides_its_solu
     assert re.findall(r"\\begin\{verbatim\}\n(.*)", text) == ["1 2", "3", "x_y", "7"]
     assert r"\exmpfile{a.txt}{gone.txt}" in text
     assert text.endswith("Fine. ")
+
+
+def test_a_template_of_a_statement_gets_its_constraints(tmp_path):
+    settings = 'id = "A"\n[[statements]]\npath = "./text/a.md"\nlang = "ja"\n[constraints]\nN = 50'
+    files = {"PROBLEM": "problem(time_limit=1)", "problem.toml": settings}
+    text = "$N < {@constraints.N}$ {@constraints.M}\n\n{@samples.all}"
+    package, notes = converted(tmp_path, FIXED | files | {"text/a.md": text})
+    (shown,) = texts(package.root, "statement/problem.ja.md")
+
+    assert shown == "$N < 50$ {@constraints.M}\n\n{{remainingsamples}}"
+    assert notes.count("warning") == 1
+    assert "warning: The statement has no value for {@constraints.M}." in notes
