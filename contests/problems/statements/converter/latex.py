@@ -46,7 +46,7 @@ REWRITES = {
     r"(?<=[\w)}])\s*\\operatorname\{(?P<name>mod|div|xor|and|or|XOR|AND|OR)\}(?!\s*(?:[_^]|\\(?:no)?limits))": r"\\;\\mathrm{\g<name>}\\;",
     r"(?:\\\[|\$\$)[\s%]*(?P<picture>\\includegraphics\{[^{}]*\})[\s%]*(?:\\\]|\$\$)": r"\\centerline{\g<picture>}",
     r"\\(?P<side>begin|end)\{description\}": r"\\\g<side>{itemize}",
-    r"\\item\s*\[(?P<label>(?:\$[^$]*\$|\{[^{}]*\}|[^\]$])*+)\]": r"\\item \\textbf{\g<label>} ",
+    r"\\item\s*\[(?P<label>(?>(?:\$[^$]*\$|\{[^{}]*\}|[^\]$])*))\]": r"\\item \\textbf{\g<label>} ",
     r"(?<=[\s&(])\{\\color(?P<color>\{\w+\})": r"\\textcolor\g<color>{",
     rf"\\caption\{{(?P<text>{GROUP})\}}(?=[\s%]*\\label(?P<label>\{{[^{{}}]*\}}))": r"\\caption{(\\ref\g<label>) \g<text>}",
     r"(?P<stays>\\begin\{(?P<float>\w*(?:figure|table)\*?)\}.*?\\end\{(?P=float)\})|\\caption(?=\{)": r"\\captionof{figure}",
