@@ -266,7 +266,10 @@ class ActivityPages(Settled):
     @act(
         "End now",
         permission="contests.change_activity",
-        text="What $teams send from now on does not count. A $team with extra time still gets it.",
+        text=(
+            "What $teams send from now on does not count. "
+            "A $team with extra time can go on for that long."
+        ),
         submit="End now",
         form=Ending,
         icon="stop",
