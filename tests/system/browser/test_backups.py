@@ -14,7 +14,7 @@ def test_the_page_tells_of_a_download_without_a_reload(scene, visit, log_in, set
     default_storage.delete(stored.LAST_BACKUP)
     page = visit(PHONE)
     log_in(page, "/admin/health/")
-    page.get_by_text("The audit log was never checked").wait_for()
+    page.get_by_text("No backup has been made").wait_for()
     assert page.evaluate("document.documentElement.scrollWidth") <= PHONE["width"]
 
     page.get_by_role("link", name="Open Backups").click()

@@ -262,7 +262,9 @@ def download_backup(reader, teacher, folder):
 def restore(reader, terminal, teacher, backup):
     site = terminal.serve(reader.code("sh"))
     site.wait_for("Running until Ctrl-C")
-    teacher.goto(re.search(r"Create the administrator.*\n(\S+)", site.output)[1])
+    link = re.search(r"Create the administrator.*\n(\S+)", site.output)[1]
+    answer = teacher.goto(link)
+    assert answer.ok, answer.text()
     reader.press(teacher, "Restore a backup")
     reader.field(teacher, "ZIP file").set_input_files(backup)
     reader.press(teacher, "Restore")
