@@ -25,6 +25,9 @@ PROBLEM_CALL = re.compile(r"(?m)^\s*problem\s*\(")
 PROBLEM_ID = re.compile(r"""(?m)^[^#\n]{0,200}?\b(?:id|pid)\s*=\s*["']([^"'\n]{1,50})""")
 JUDGE = re.compile(r"(?!scoring_)\w+_judge|testlib_checker")
 MACRO = re.compile(r"-D[\w=.-]+")
+OLD_STANDARD = re.compile(r"-std=(?:c|gnu)\+\+(11|14|17)")
+"""Later standards have taken names, such as `data`, that older solutions use."""
+
 UNSUPPORTED = {
     "reactive": "It is a reactive problem, whose judge starts the team's program itself. That cannot be converted.",
     "scoring_judge": "Its judge gives points (scoring_judge). That cannot be converted.",
@@ -216,8 +219,14 @@ def _solutions(source: Source) -> dict[str, Solution]:
             content = with_headers(content, source, macros=_macros(declared[0]) if declared else ())
         shutil.copyfile(content, copy)
         source.used.add(programs[0])
-        solutions[settings.parent.name] = Solution(copy, _expected(calls))
+        language = _language(declared[0]) if declared and family_of(copy) == "cpp" else None
+        solutions[settings.parent.name] = Solution(copy, _expected(calls), language)
     return solutions
+
+
+def _language(call: Call) -> str | None:
+    standards = (OLD_STANDARD.fullmatch(str(flag)) for flag in sequence(call.value("flags")))
+    return next((f"cpp{found[1]}" for found in standards if found), None)
 
 
 def _expected(calls: list[Call]) -> str:

@@ -9,6 +9,7 @@ from contests.writing.tests_reader import read_tests
 from contests.writing.tests_writer import write_tests
 from runners.agent.errors import Invalid
 from runners.agent.judging.compiler_flags import flags_for
+from runners.agent.packages.examples import promised_by
 from runners.agent.packages.features import EVAL_MACRO, OUTPUT_FILE, OWN_HEADERS
 from runners.agent.packages.icpc.generating_plan import read_plan
 from runners.agent.packages.icpc.package import read_package
@@ -314,3 +315,11 @@ def test_a_template_of_a_statement_gets_its_constraints(tmp_path):
     assert shown == "$N < 50$ {@constraints.M}\n\n{{remainingsamples}}"
     assert notes.count("warning") == 1
     assert "warning: The statement has no value for {@constraints.M}." in notes
+
+
+def test_a_solution_of_rime_is_tried_in_the_standard_that_it_names(tmp_path):
+    call = "cxx_solution(src='main.cc', flags=['-O2', '-std=c++11'])"
+    files = {"PROBLEM": "problem(time_limit=1)", "old/SOLUTION": call, "old/main.cc": "int data;"}
+    package, _ = converted(tmp_path, FIXED | files)
+
+    assert [solution.language for solution in promised_by(package)] == ["cpp11"]
