@@ -10,7 +10,7 @@ from contests.problems.functions.shipped.validator import UNREADABLE, is_right, 
 from judging.verification.wrong_programs import full_points_for
 from runners.agent.judging.judgement import Test
 from runners.agent.packages.facts import is_pass_fail
-from runners.agent.packages.icpc.data import Case
+from runners.agent.packages.icpc.data import SAMPLE, Case
 from runners.agent.packages.icpc.flags import FLOAT, Flags
 from runners.agent.packages.icpc.package import Package, default_flags
 
@@ -19,6 +19,7 @@ MAX_BYTES = 64 << 10
 MAX_PARSED_BYTES = 200_000
 """Of all calls and values together. A request parses them."""
 MAX_NAMED = 8
+MIN_LINES_OF_BATCH = 5
 
 EMPTY_PROGRAM = "an empty program"
 SAME_OUTPUT = "a program that always prints the same answer"
@@ -60,7 +61,18 @@ def likeliest_answer(package: Any) -> bytes | None:
     """
     deciding = _deciding_tests(package)
     tests = deciding if len({test.input for test in deciding}) > 1 else all_tests(package)
-    return answer_of(tests[0]) if tests else None
+    if not tests or (len(tests) == 1 and _is_secret_batch(tests[0])):
+        return None
+    return answer_of(tests[0])
+
+
+def _is_secret_batch(test: Test) -> bool:
+    """Many contests put all their cases into one secret test."""
+    if not isinstance(test, Case) or test.group == SAMPLE:
+        return False
+    with test.input.open("rb") as file:
+        texts = [file.read(MAX_BYTES), answer_of(test) or b""]
+    return all(len(text.splitlines()) >= MIN_LINES_OF_BATCH for text in texts)
 
 
 def weaknesses_of_outputs(package: Any) -> Iterator[str]:
