@@ -77,9 +77,11 @@ def warnings_of_trial(items: Iterable[VerificationItem]) -> list[str]:
             judged.append(item)
     without_promise = [item for item in judged if not has_demands(item.promise)]
     has_accepted = any(item.found == Verdict.ACCEPTED for item in judged)
-    if without_promise and not has_accepted:
+    uncompiled = [item.name for item in without_promise if item.found == Verdict.COMPILATION_ERROR]
+    # A solution that did not compile says nothing about the tests, and has its own warning.
+    if without_promise and len(uncompiled) < len(judged) and not has_accepted:
         warnings.append(NONE_ACCEPTED)
-    if uncompiled := [item.name for item in without_promise if item.found == Verdict.COMPILATION_ERROR]:
+    if uncompiled:
         warnings.append(f"These were tried as solutions, and do not compile: {', '.join(uncompiled[:10])}. Check that none is a grader.")
     if checker and checker.state == PromiseState.BROKEN:
         warnings.append(f"{checker.note.rstrip('.')}.")

@@ -5,6 +5,9 @@ import json
 import re
 import zipfile
 
+from pypdf import PdfWriter
+from pypdf.generic import DecodedStreamObject, DictionaryObject, NameObject
+
 from contests.importing.formats import convert
 from runners.agent.packages.icpc.package import read_package
 
@@ -19,6 +22,22 @@ ADD = "print(sum(map(int, input().split())))\n"
 SMALL_ONLY = "print(sum(map(int, input().split())) % 100)\n"
 NEAR = "import sys\nteam, jury = (int(open(name).read()) for name in sys.argv[2:])\nsys.exit(abs(team - jury) > 1)\n"
 PDF = b"%PDF-1.4\n"
+
+
+def pdf_saying(*lines):
+    """Return a PDF whose only page has these lines."""
+    writer, content = PdfWriter(), io.BytesIO()
+    page = writer.add_blank_page(400, 400)
+    font = {"/Type": "/Font", "/Subtype": "/Type1", "/BaseFont": "/Helvetica"}
+    font = DictionaryObject({NameObject(key): NameObject(value) for key, value in font.items()})
+    fonts = DictionaryObject({NameObject("/F"): font})
+    page[NameObject("/Resources")] = DictionaryObject({NameObject("/Font"): fonts})
+    drawing = DecodedStreamObject()
+    shown = " ".join(f"({line}) Tj 0 -20 Td" for line in lines)
+    drawing.set_data(f"BT /F 10 Tf 20 380 Td {shown} ET".encode())
+    page.replace_contents(drawing)
+    writer.write(content)
+    return content.getvalue()
 
 
 def write_files(folder, files):

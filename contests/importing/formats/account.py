@@ -11,9 +11,15 @@ from enum import Enum
 from pathlib import Path
 
 from contests.importing.formats import pairs
-from contests.importing.formats.evidence import is_executable, may_judge, only_calls_diff
+from contests.importing.formats.evidence import (
+    is_compilers_output,
+    is_executable,
+    makes_tests,
+    may_judge,
+    only_runs_programs,
+)
 from contests.importing.formats.programs import HEADERS, family_of, mentions
-from contests.importing.formats.source import Source, files_below, listed, natural
+from contests.importing.formats.source import Source, beginning, files_below, listed, natural
 from runners.agent.packages.harmless_settings import HARMLESS_KEY
 
 JURY_WORD = re.compile(
@@ -142,8 +148,11 @@ def _by_kind(unused: list[Path], source: Source) -> defaultdict[Kind, list[Path]
         name = path.relative_to(source.root)
         # Java calls the file of an inner class Grader$1.class.
         built_from = path.with_name(path.stem.partition("$")[0] or path.stem)
-        is_built = (not path.suffix or path.suffix.lower() in BINARIES) and built_from in sources
+        is_built = built_from in sources and _may_be_built(path)
         if str(name) in warned or path in answers:
+            continue
+        if is_compilers_output(path):
+            by_kind[Kind.HARMLESS].append(path)
             continue
         if path in rivals:
             by_kind[Kind.HARMLESS if pairs.say_the_same(path, rivals[path]) else Kind.RIVAL_ANSWER].append(path)
@@ -160,13 +169,23 @@ def _by_kind(unused: list[Path], source: Source) -> defaultdict[Kind, list[Path]
     return by_kind
 
 
+def _may_be_built(path: Path) -> bool:
+    if not path.suffix or path.suffix.lower() in BINARIES:
+        return True
+    # Java and Kotlin build ZIP files, which Polygon keeps under endings of its own.
+    return path.suffix.lower() != ".zip" and beginning(path).startswith("PK\x03\x04")
+
+
 def _kind_of(path: Path, name: Path, *, is_input: bool) -> Kind:
     if is_input:
         # Tests are often named after their generator, so only their folder counts.
         is_helper = any(TEXT_FOLDER.fullmatch(part) for part in name.parts[:-1]) or name.parts[0] in {"gen", "generators"}
         return Kind.HARMLESS if is_helper else Kind.TEST
     if is_program(name) or is_executable(path):
-        is_harmless = only_calls_diff(path) or (is_for_preparing(name) and not may_judge(path))
+        # A library judges nothing by itself. A checker that includes it gets its own warning.
+        is_library = name.name == "testlib.h"
+        only_prepares = makes_tests(path) or (is_for_preparing(name) and not may_judge(path))
+        is_harmless = is_library or only_prepares or only_runs_programs(path)
         return Kind.HARMLESS if is_harmless else Kind.PROGRAM
     if is_for_preparing(name):
         return Kind.HARMLESS

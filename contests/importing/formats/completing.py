@@ -1,4 +1,4 @@
-"""Give a problem what its format has no place for, but its folder has: solutions to try, a statement and a title."""
+"""Give a problem what only its folder has: solutions to try, a statement, a title and limits."""
 
 import re
 from dataclasses import replace
@@ -6,10 +6,11 @@ from pathlib import Path
 
 from contests.importing.formats import plain
 from contests.importing.formats.account import JURY_WORD, has_judging_code, is_for_preparing, is_like_jury_program
-from contests.importing.formats.evidence import speaks_of_subtasks
+from contests.importing.formats.documents import stated_megabytes, stated_seconds, statements_text
+from contests.importing.formats.evidence import makes_tests, may_solve, speaks_of_subtasks
 from contests.importing.formats.includes import with_headers
 from contests.importing.formats.problem import Problem, Solution
-from contests.importing.formats.programs import COMPILERS, family_of
+from contests.importing.formats.programs import COMPILERS, HEADERS, family_of
 from contests.importing.formats.recipes import is_python_2
 from contests.importing.formats.source import Source, listed
 from contests.importing.formats.statements import STATEMENT_WORD
@@ -19,13 +20,17 @@ SOLUTION_WORD = re.compile(
     re.IGNORECASE,
 )
 STARTING_CODE = re.compile(r"template|skeleton|starter", re.IGNORECASE)
-"""It can be a driver that the teams' code needs, which a trial would not show."""
+"""It can be a driver that the teams' code needs, so it is tried only if its text stands alone."""
 
 MAX_GUESSED_SOLUTIONS = 20
 HEADING = re.compile(r"\s*# +([^\n#]{1,100}?)[ #]*(?:\n|\Z)")
 STATEMENT_FOLDERS = ("statement", "statements", "testo")
-TEXTS = frozenset({".md", ".tex", ".html", ".typ", ".rst", ".txt"})
+TEXTS = frozenset({".md", ".tex", ".html", ".typ", ".rst", ".txt", ".pdf"})
 MAX_DOCUMENTS = 200
+MAX_STATED_SECONDS = 60
+STATED_MEGABYTES = range(32, 2049)
+"""Less would not start a program in many languages, and more would not fit on many runners."""
+
 GRADER_NAMES = frozenset({"grader", "stub"})
 
 
@@ -35,10 +40,25 @@ def complete(problem: Problem, source: Source) -> None:
     if not problem.statements:
         problem.statements = plain.guessed_statements(_documents(problem, source), source)
     _take_title(problem, source)
+    _take_limits(problem, source)
     _warn_of_lost_subtasks(problem, source)
     offered = [name for name, path in problem.attachments.items() if path.stem in GRADER_NAMES and family_of(path)]
     if offered and not problem.included:
         source.notes.append(f"warning: Teams can download {listed(offered)}, but no grader is compiled with their programs.")
+
+
+def _take_limits(problem: Problem, source: Source) -> None:
+    """Where no settings give a time limit, teams rely on the limits of the statement."""
+    if problem.seconds is not None or problem.output_only:
+        return
+    text = statements_text(problem)
+    seconds, megabytes = stated_seconds(text), stated_megabytes(text)
+    if len(seconds) == 1 and seconds[0] <= MAX_STATED_SECONDS:
+        problem.seconds = seconds[0]
+        source.notes.append(f"The time limit of {seconds[0]:g} s is from the statement.")
+    if problem.memory_mib is None and len(megabytes) == 1 and megabytes[0] in STATED_MEGABYTES:
+        problem.memory_mib = megabytes[0]
+        source.notes.append(f"The memory limit of {megabytes[0]:g} MB is from the statement.")
 
 
 def _warn_of_lost_subtasks(problem: Problem, source: Source) -> None:
@@ -55,7 +75,7 @@ def _warn_of_lost_subtasks(problem: Problem, source: Source) -> None:
 
 
 def _add_solutions(problem: Problem, source: Source) -> None:
-    """Try every source whose name suggests a solution, and expect nothing of it."""
+    """Try every source whose name or text suggests a solution, and expect nothing of it."""
     # A checker among the solutions must get its warning, and not a trial that proves nothing.
     kept = [one for one in problem.solutions if one.expected != "other" or not _is_like_checker(one.path, source)]
     taken = problem.files | source.used | source.explained | source.carried
@@ -63,7 +83,7 @@ def _add_solutions(problem: Problem, source: Source) -> None:
     if isinstance(problem.name, str):
         names.add(problem.name.casefold())
     programs = [path for path in source.files_by_ending(family_of) if path not in taken and not has_judging_code(path)]
-    guessed = [path for path in programs if is_like_solution(path.relative_to(source.root), names)]
+    guessed = [path for path in programs if is_like_solution(path, source.root, names)]
     kept += [Solution(path, "other") for path in guessed[:MAX_GUESSED_SOLUTIONS]]
     if guessed[MAX_GUESSED_SOLUTIONS:]:
         source.spare.update(guessed[MAX_GUESSED_SOLUTIONS:])
@@ -78,12 +98,17 @@ def _is_like_checker(path: Path, source: Source) -> bool:
     return is_named_so or has_judging_code(path)
 
 
-def is_like_solution(name: Path, problem_names: set[str]) -> bool:
-    """Return True if a source is worth a trial. `name` is below the problem, and `problem_names` are in lower case."""
-    if is_like_jury_program(name) or is_for_preparing(name) or STARTING_CODE.search(str(name)):
+def is_like_solution(path: Path, root: Path, problem_names: set[str]) -> bool:
+    """Return True if a source below `root` is worth a trial. `problem_names` are in lower case."""
+    name = path.relative_to(root)
+    if is_like_jury_program(name) or is_for_preparing(name) or makes_tests(path):
         return False
     stem = name.stem.casefold()
-    return bool(SOLUTION_WORD.search(str(name.with_suffix("")))) or not problem_names.isdisjoint([stem, *plain.words_of(stem)])
+    has_problems_name = not problem_names.isdisjoint([stem, *plain.words_of(stem)])
+    is_named_so = has_problems_name or SOLUTION_WORD.search(str(name.with_suffix("")))
+    if is_named_so and not STARTING_CODE.search(str(name)):
+        return True
+    return path.suffix not in HEADERS and may_solve(path)
 
 
 def _is_left_out(solution: Solution, source: Source) -> bool:

@@ -1,9 +1,11 @@
 """Infer a file's purpose from its text, without running it. Its name is only a hint."""
 
 import re
+import sys
 from collections.abc import Iterable
 from pathlib import Path
 
+from contests.importing.formats.documents import text_of
 from contests.importing.formats.source import beginning
 
 OPENING_CALL = (
@@ -19,13 +21,25 @@ OPENS = re.compile(
 FOR_WRITING = re.compile(r""",\s*(?:mode\s*=\s*)?["'][wax][bt+]{0,2}["']|\b(?:ios|ios_base)::out\b""")
 FIRST_ARGUMENT = re.compile(r"\s*(?:sys\.)?argv\s*\[\s*1\s*\]")
 TAKES_ARGUMENTS = re.compile(r"\barg[sv]\b|\bargparse\b|\bparamstr\b", re.IGNORECASE)
-READS_STANDARD_INPUT = re.compile(r"\binput\s*\(|\bstdin\b|\bcin\b|\bscanf\s*\(|\bSystem\.in\b|\bopen\s*\(\s*0\b")
+READS_STANDARD_INPUT = re.compile(
+    r"\b(?:input|scanf|getchar|read[lL](?:ine|n))\s*\(|\bopen\s*\(\s*0\b"  # calls
+    r"|\b(?:[sS]tdin|STDIN|cin|System\.in)\b"  # streams
+)
+PRINTS = re.compile(r"print|\b(?:cout|puts|putchar|stdout|console\.log|write)", re.IGNORECASE)
+IMPORT = re.compile(r"(?m)^[ \t]*(?:from[ \t]+([\w.]+)|import[ \t]+([\w., \t]+))")
+OWN_INCLUDE = re.compile(r'#\s*include\s*"(?!bits/)')
+DRAWS_LOTS = re.compile(r"\b(?:[rR]andom|s?rand|mt19937\w*|registerGen)\b")
+NAMES_AN_INPUT = re.compile(r"(?<![a-z])in(?:put|file)?(?![a-z])", re.IGNORECASE)
+COMPILED = (b"\x7fELF", b"\xcf\xfa\xed\xfe", b"\xca\xfe\xba\xbe", b"MZ\x90\x00")
+"""The first bytes of a program for Linux, macOS (two kinds) and Windows."""
+
 SHELL = re.compile(r"\A#!.*\b(?:ba|z|da)?sh\b")
 SHELL_ENDINGS = frozenset({".sh", ".bash"})
 SHELL_COMMENT = re.compile(r"(?m)(?:^|\s)#.*")
 PLAIN_COMPARISON = re.compile(r"\b(?:diff|cmp)\b")
 FILTER = re.compile(r"\b(?:awk|bc|sed|sort|tr|cut|grep|head|tail|uniq|perl|numdiff)\b|\bpython\S{0,9} +(?:-c|- |<<)")
 LENIENT_DIFF = re.compile(r"\bdiff\b[^\n|;]{0,200}\s(?:-[a-zA-Z]*[iI]|--ignore-(?:case|matching))")
+ELSEWHERE = re.compile(r"\.\./|(?<![\w.}])/(?!dev/|tmp/)|~/")
 LATER_ARGUMENT = re.compile(r"\$\{?[2-9]")
 
 SUBTASKS = re.compile(
@@ -41,10 +55,19 @@ def is_executable(path: Path) -> bool:
     return not path.suffix and beginning(path).startswith(("#!", "\x7fELF"))
 
 
+def is_compilers_output(path: Path) -> bool:
+    """Return True for a program that was compiled without a name, and so looks like an answer."""
+    if path.name not in {"a.out", "a.exe"}:
+        return False
+    with path.open("rb") as file:
+        return file.read(4) in COMPILED
+
+
 def _files_read(text: str) -> list[str]:
     """Return what follows each call that opens a file for reading."""
     arguments = [found["arguments"] or "" for found in OPENS.finditer(text)]
-    return [one for one in arguments if not FOR_WRITING.search(one)]
+    # In Python, the file 0 is the standard input.
+    return [one for one in arguments if not FOR_WRITING.search(one) and one != "0"]
 
 
 def reads_files(program: Path) -> bool:
@@ -71,13 +94,48 @@ def may_judge(program: Path) -> bool:
     return bool(read) and (not is_one_file or bool(READS_STANDARD_INPUT.search(text)))
 
 
-def only_calls_diff(program: Path) -> bool:
-    """Return True for a shell script that compares outputs no more leniently than Assize does."""
+def _imported(text: str) -> set[str]:
+    """Return the modules that a program in Python imports. A relative one has an empty name."""
+    parts = ",".join(alone or several for alone, several in IMPORT.findall(text)).split(",")
+    return {part.split()[0].partition(".")[0] for part in parts if part.strip()}
+
+
+def may_solve(program: Path) -> bool:
+    """Return True for a source that needs no other, and reads nothing but the input."""
+    text = beginning(program)
+    if OWN_INCLUDE.search(text) or may_judge(program):
+        return False
+    if program.suffix == ".py" and not sys.stdlib_module_names.issuperset(_imported(text)):
+        return False
+    # Many solutions read the input from a file on their author's computer.
+    opens_only_input = all(map(NAMES_AN_INPUT.search, _files_read(text)))
+    return opens_only_input and bool(READS_STANDARD_INPUT.search(text))
+
+
+def makes_tests(program: Path) -> bool:
+    """Return True for a program that makes random inputs, and reads nothing that it could judge."""
+    text = beginning(program)
+    if not DRAWS_LOTS.search(text) or may_judge(program):
+        return False
+    opened = [found["arguments"] or "" for found in OPENS.finditer(text)]
+    if any(FOR_WRITING.search(one) and NAMES_AN_INPUT.search(one) for one in opened):
+        return True
+    # A driver can draw lots too, but it calls the team's code, which it must import or declare.
+    is_alone = program.suffix == ".py" and sys.stdlib_module_names.issuperset(_imported(text))
+    return is_alone and bool(PRINTS.search(text)) and not READS_STANDARD_INPUT.search(text)
+
+
+def only_runs_programs(program: Path) -> bool:
+    """Return True for a shell script that compares nothing more leniently than Assize does."""
     text = beginning(program)
     if not _is_shell_script(program, text):
         return False
     commands = SHELL_COMMENT.sub("", text)
-    return bool(PLAIN_COMPARISON.search(commands)) and not FILTER.search(commands) and not LENIENT_DIFF.search(commands)
+    if FILTER.search(commands) or LENIENT_DIFF.search(commands):
+        return False
+    # A program in the problem's folder gets its own warning. One elsewhere could be a checker.
+    may_call_checker = LATER_ARGUMENT.search(commands) or ELSEWHERE.search(commands)
+    return bool(PLAIN_COMPARISON.search(commands)) or not may_call_checker
 
 
 def modules_driven_by(program: Path, others: Iterable[Path]) -> list[Path]:
@@ -85,13 +143,13 @@ def modules_driven_by(program: Path, others: Iterable[Path]) -> list[Path]:
     text = beginning(program)
     if not READS_STANDARD_INPUT.search(text):
         return []
-    imported = set(re.findall(r"(?m)^[ \t]*(?:from|import)[ \t]+(\w+)", text))
+    imported = _imported(text)
     modules = [path for path in others if path != program and path.stem in imported]
     return [path for path in modules if not READS_STANDARD_INPUT.search(beginning(path))]
 
 
 def speaks_of_subtasks(document: Path) -> bool:
-    text = beginning(document)
+    text = text_of(document)
     if document.suffix.lower() in {".tex", ".html"}:
         text = UNSEEN_TEXT.sub("", text)
     return bool(SUBTASKS.search(text))

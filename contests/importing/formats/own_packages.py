@@ -1,11 +1,14 @@
 """The account for a package that runners read as it is. Nothing is converted, but a file can lie where its format does not look."""
 
 import shutil
+from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path
 
-from contests.importing.formats.account import account_for_rest, has_judging_code
+from contests.importing.formats.account import account_for_rest, has_judging_code, is_program
 from contests.importing.formats.completing import MAX_GUESSED_SOLUTIONS, is_like_solution
+from contests.importing.formats.evidence import is_executable, may_judge
+from contests.importing.formats.pairs import pairs_among
 from contests.importing.formats.programs import HEADERS, family_of
 from contests.importing.formats.recipes import is_python_2
 from contests.importing.formats.source import Source, beginning, files_below, listed
@@ -21,18 +24,37 @@ READ_AT_TOP = frozenset({"config.yml", "submissions", "attachments", "statement"
 
 
 def add_loose_solutions(root: Path) -> list[str]:
-    """Copy the solutions at the top of an ICPC package to where they are tried, with nothing expected of them. Return notes."""
+    """Have an ICPC package's stray solutions tried, with nothing expected of them. Return notes."""
     folder = root / "submissions" / "other"
-    sources = [path for path in Source(root, root).files(".") if family_of(path) and path.suffix not in HEADERS]
-    sources = [path for path in sources if not is_python_2(path) and not has_judging_code(path) and not (folder / path.name).exists()]
-    solutions = [path for path in sources if is_like_solution(Path(path.name), {root.name.casefold()})][:MAX_GUESSED_SOLUTIONS]
     with suppress(Invalid, FileExistsError, NotADirectoryError):
-        if solutions and type_of(root) == icpc.TYPE:
+        if type_of(root) != icpc.TYPE:
+            return []
+        new = [path for path in _loose_solutions(root) if not (folder / path.name).exists()]
+        by_name = {path.name: path for path in new}
+        solutions = list(by_name.values())[:MAX_GUESSED_SOLUTIONS]
+        for path in solutions:
             folder.mkdir(parents=True, exist_ok=True)
-            for path in solutions:
-                shutil.copyfile(path, folder / path.name)
-            return [f"Tried as solutions, although they lie outside submissions/: {listed([path.name for path in solutions])}."]
+            shutil.copyfile(path, folder / path.name)
+        if names := [str(path.relative_to(root)) for path in solutions]:
+            return [f"Tried as solutions, although they lie outside submissions/: {listed(names)}."]
     return []
+
+
+def _loose_solutions(root: Path) -> Iterator[Path]:
+    """A package without accepted solutions is searched at any depth, any other at its top."""
+    has_solutions = _has_solutions(root)
+    for path in filter(family_of, files_below(root)):
+        top, *below = path.relative_to(root).parts
+        if below and (has_solutions or top in KNOWN_AT_TOP - FOR_PEOPLE):
+            continue
+        if path.suffix in HEADERS or is_python_2(path) or has_judging_code(path):
+            continue
+        if is_like_solution(path, root, {root.name.casefold()}):
+            yield path
+
+
+def _has_solutions(root: Path) -> bool:
+    return bool(files_below(root / "submissions" / "accepted"))
 
 
 def account_for_package(root: Path) -> list[str]:
@@ -49,6 +71,10 @@ def account_for_package(root: Path) -> list[str]:
 
 
 def _mark_icpc(files: list[Path], source: Source) -> None:
+    # Such a package says how it is judged, and a trial shows whether that needs any other file.
+    is_proven = (source.root / "problem.yaml").is_file() and _has_solutions(source.root)
+    pairs = pairs_among(files, source.root) if is_proven else []
+    tests = {path for pair in pairs for path in pair}
     for path in files:
         top, *below = path.relative_to(source.root).parts
         if top != "data":
@@ -58,6 +84,8 @@ def _mark_icpc(files: list[Path], source: Source) -> None:
                 source.spare.add(path)
             elif top in KNOWN_AT_TOP or is_named:
                 source.used.add(path)
+            elif is_proven and path not in tests and not _may_compare(path):
+                source.spare.add(path)
             continue
         # Only a sample can have an output to show beside its answer.
         is_shown = path.suffix == ".out" and below[0] == "sample"
@@ -68,6 +96,11 @@ def _mark_icpc(files: list[Path], source: Source) -> None:
             source.spare.add(path)
         if path.suffix == ".ans" and is_judged:
             source.tests_taken.append((path.with_suffix(".in"), path))
+
+
+def _may_compare(path: Path) -> bool:
+    """No trial misses a checker, since the jury's solutions print the jury's answers."""
+    return (is_program(path) or is_executable(path)) and may_judge(path)
 
 
 def _mark_own(files: list[Path], source: Source) -> None:

@@ -1,9 +1,17 @@
 """Read a folder of inputs and answers, in which only the names say what the files are."""
 
 import re
+from collections import Counter
 from pathlib import Path
 
-from contests.importing.formats.evidence import modules_driven_by
+from contests.importing.formats.documents import (
+    ALLOWED_ERROR,
+    ANY_ANSWER,
+    is_only_statement,
+    statements_text,
+    text_of,
+)
+from contests.importing.formats.evidence import is_compilers_output, modules_driven_by
 from contests.importing.formats.graders import include
 from contests.importing.formats.pairs import by_test, pairs_among, say_the_same
 from contests.importing.formats.problem import Checking, Files, Group, Problem, Solution, Test
@@ -35,7 +43,9 @@ MODEL_SOLUTION = re.compile(r"sol|solution|soluzione|model|std|ac|accepted|corre
 MAX_ANSWERS_READ = 200
 DECIMAL = re.compile(r"(?<!\S)-?[0-9]+\.[0-9]+(?:[eE][-+]?[0-9]+)?(?!\S)")
 LONG_DECIMAL = re.compile(r"(?<!\S)-?[0-9]+\.[0-9]{4,}(?:[eE][-+]?[0-9]+)?(?!\S)")
-ALLOWED_ERROR = re.compile(r"[0-9]e-[0-9]|10\s*(?:\^|\*\*|<sup>)[\s{(]*-|10⁻|(?:absolute|relative) error|toleran", re.IGNORECASE)
+EXACT_DIGITS = "Programs must print exactly the digits of the answers. If they may differ, set an Allowed error or add a checker"
+UNKNOWN_DOCUMENT = "The only document is taken as the statement. Check that teams may see it"
+NO_OTHER_ANSWER = "Without a checker, only one answer is accepted. But the statement says"
 JURY_PROGRAM = re.compile(r"check(?:er)?|chk|spj|interactor|grader|manager", re.IGNORECASE)
 
 
@@ -124,7 +134,7 @@ def current_files(files: list[Path], root: Path) -> list[Path]:
 
 def read(source: Source) -> Problem:
     attachments = source.tree("attachments")
-    everything = source.files(".", "**/*")
+    everything = [path for path in source.files(".", "**/*") if not is_compilers_output(path)]
     files = current_files(everything, source.root)
     left_out = set(everything) - set(files) - set(attachments.values())
     source.explained |= left_out & {path for pair in pairs_among(left_out, source.root) for path in pair}
@@ -153,7 +163,10 @@ def read(source: Source) -> Problem:
     )
     _use_driver(problem, files, source)
     if problem.checking is None:
-        _warn_of_decimals(problem, source)
+        text = statements_text(problem)
+        _warn_of_decimals(problem, source, allows_error=bool(ALLOWED_ERROR.search(text)))
+        if found := ANY_ANSWER.search(" ".join(text.split())):
+            source.notes.append(f'warning: {NO_OTHER_ANSWER}: "{found[0]:.60}".')
     return problem
 
 
@@ -180,31 +193,39 @@ def _is_exercise(module: Path, driver: Path, problem: str) -> bool:
     return bool(MODEL_SOLUTION.fullmatch(name)) or name in problem.casefold() or name in driver.stem.casefold()
 
 
-def _warn_of_decimals(problem: Problem, source: Source) -> None:
+def _warn_of_decimals(problem: Problem, source: Source, *, allows_error: bool) -> None:
     """Nothing says how a plain folder is compared. A short decimal is often demanded as it is, unless the statement allows an error."""
-    allows_error = any(isinstance(text, str) and ALLOWED_ERROR.search(text) for text in problem.statements.values())
     decimal = DECIMAL if allows_error else LONG_DECIMAL
     for answer in filter(None, (test.answer for test in problem.tests[:MAX_ANSWERS_READ])):
         if found := decimal.search(beginning(answer)):
-            source.notes.append(
-                "warning: Programs must print exactly the digits of the answers. If they may differ, edit the tests and set an "
-                f"Allowed error, or add a checker: {source.name(answer)} has {found[0]:.30}."
-            )
+            source.notes.append(f"warning: {EXACT_DIGITS}: {source.name(answer)} has {found[0]:.30}.")
             return
 
 
 def find_pairs(files: list[Path], source: Source) -> list[tuple[Path, Path]]:
     """Return the inputs with their answers, in the order of their numbers. Note the files that have no partner."""
     inputs, answers = by_test(files, source.root)
-    alone = [source.name(path) for key in inputs.keys() ^ answers.keys() for path in inputs.get(key) or answers[key]]
-    if alone:
-        source.explained.update(source.root / name for name in alone if (source.root / name).is_file())
-        source.notes.append(f"warning: Left out, because the matching input or answer is missing: {listed(sorted(alone, key=natural))}.")
     keys = sorted(inputs.keys() & answers.keys(), key=natural)
+    alone = [path for key in inputs.keys() ^ answers.keys() for path in inputs.get(key) or answers[key]]
+    source.explained.update(alone)
+    paired = [side[key][0] for key in keys for side in (inputs, answers)]
+    if lost := _lost_tests(alone, paired, source):
+        source.notes.append(f"warning: Left out, because the matching input or answer is missing: {listed(lost)}.")
     for rivals in (side[key] for key in keys for side in (inputs, answers)):
         if not all(say_the_same(rivals[0], other) for other in rivals[1:]):
             raise Unconvertible(f"{' and '.join(map(source.name, rivals))} have the same role in one test. Remove all but one.")
     return [(inputs[key][0], answers[key][0]) for key in keys]
+
+
+def _lost_tests(alone: list[Path], paired: list[Path], source: Source) -> list[str]:
+    """Return the names of the files without a partner, but not of samples or of copies."""
+    others = [path for path in alone if not SAMPLE.search(source.name(path))]
+    # Two tests often have the same answer, so a copy must also have a name that no other test has.
+    counts = Counter(path.name for path in paired)
+    originals = {path.name: path for path in paired if counts[path.name] == 1}
+    namesakes = [path for path in others if path.name in originals]
+    copies = {path for path in namesakes if say_the_same(path, originals[path.name])}
+    return sorted((source.name(path) for path in others if path not in copies), key=natural)
 
 
 def _checking(files: list[Path], source: Source) -> Checking | None:
@@ -232,11 +253,12 @@ def guessed_statements(files: list[Path], source: Source) -> Files:
         source.notes.append(f"There are several documents, so none is shown. Call the statement statement{documents[0].suffix}.")
     if len(documents) != 1:
         return {}
-    note = f"{source.name(documents[0])} is taken as the statement."
-    if not _is_named_for_teams(documents[0], source.root.name):
-        kind = "PDF" if documents[0].suffix.lower() == ".pdf" else "document"
-        note = f"warning: {note} It is the only {kind}, but its name does not say what it is. Check that teams may see it."
-    source.notes.append(note)
+    name = source.name(documents[0])
+    is_named_so = _is_named_for_teams(documents[0], source.root.name)
+    if is_named_so or is_only_statement(text_of(documents[0])):
+        source.notes.append(f"{name} is taken as the statement.")
+    else:
+        source.notes.append(f"warning: {UNKNOWN_DOCUMENT}: {name}.")
     return statement(documents[0], None, source)
 
 

@@ -5,6 +5,7 @@ from pathlib import Path, PurePosixPath
 
 from contests.importing.formats import Format, plain, rime
 from contests.importing.formats.account import is_for_preparing, is_like_jury_program
+from contests.importing.formats.documents import is_only_statement, text_of
 from contests.importing.formats.source import beginning, listed
 from contests.importing.formats.statements import PICTURES, REFERENCE
 from contests.importing.problems.copies import is_public
@@ -14,7 +15,8 @@ from contests.importing.problems.unpacking import target_within
 Documents = list[tuple[PurePosixPath, Path]]
 """Files that could be statements, with their paths in the drop."""
 
-SHARED_PDF = "lies beside the problems, so each shows it whole as its statement. Check that teams may see it."
+SHARED_PDF = "lies beside the problems, so each shows it whole as its statement."
+MAX_CONTEST_PAGES = 60
 MAX_SOLUTIONS = 10
 """For one problem. A folder can hold the programs of a whole class."""
 
@@ -120,9 +122,12 @@ def join_contest_pdf(places: list[Place], documents: Documents) -> None:
         if len(problems) < 2 or any(map(_has_document, problems)):
             continue
         path, file = pdfs[folder][0]
+        note = f"{path} {SHARED_PDF}"
+        if not is_only_statement(text_of(file, max_pages=MAX_CONTEST_PAGES)):
+            note = f"warning: {note} Check that teams may see it."
         for place in problems:
             place.beside["statement.pdf"] = file
-            place.notes.append(f"warning: {path} {SHARED_PDF}")
+            place.notes.append(note)
 
 
 def _has_document(place: Place) -> bool:

@@ -9,6 +9,7 @@ from tests.support.converted_problems import result
 from tests.support.foreign_problems import ADD, cms, converted, pairs, write_files
 
 SUM = pairs("{}.in", "{}.out")
+ICPC = {"problem.yaml": "name: Sum\n"} | pairs("data/secret/{}.in", "data/secret/{}.ans")
 COMPARES = "import sys\ngiven, output = (open(name).read() for name in sys.argv[1:3])\n"
 WITHOUT_SUBTASKS = cms() | {"gen/GEN": None}
 DRIVER = {"sum_main.py": "from sum import add\nprint(add(*map(int, input().split())))", "sum.py": "def add(a, b):\n    return a + b"}
@@ -29,6 +30,11 @@ def warnings(tmp_path, files):
         ("verify.py", "import sys\ngiven, output = map(open, sys.argv[1:])"),
         ("verify.sh", "sort $1 | diff - $2"),
         ("run_tests.sh", "diff -i out.txt 1.out"),
+        ("run.sh", "./a.out < 1.in > out.txt && ../tools/near out.txt 1.out"),
+        ("near.py", "assert abs(float(input()) - float(open('right.txt').read())) < 1"),
+        ("drive.py", "import pupil\nprint(pupil.add(input()))"),
+        ("drive.py", "import random, pupil\nprint(pupil.add(random.random()))"),
+        ("drive.c", '#include "pupil.c"\nint main() { int n; scanf("%d", &n); printf("%d", add(n)); }'),
         ("template/main.c", "int add(int, int);\nint main() { return add(1, 2); }"),
     ],
 )
@@ -45,6 +51,10 @@ def test_a_program_that_could_judge_gets_a_warning_under_any_name(tmp_path, prob
         ("gen.py", "import sys\nprint(1, file=open(sys.argv[1], 'w'))"),
         ("validator.py", "import sys\nassert len(open(sys.argv[1]).read()) < int(sys.argv[2])"),
         ("verify.py", "assert int(input()) < 9"),
+        ("lots.py", "import random\nprint(random.randint(1, 9))"),
+        ("lots.cpp", 'int main() { freopen("1.in", "w", stdout); printf("%d", rand()); }'),
+        ("run.sh", "#!/bin/sh\ng++ *.cpp && ./a.out < 1.in 2> /dev/null"),
+        ("testlib.h", 'FILE *given = fopen(argv[1], "r"), *output = fopen(argv[2], "r");'),
         ("run_tests.sh", "for t in *.in; do ./a.out < $t | diff -w - ${t%.in}.out; done"),
     ],
 )
@@ -112,8 +122,7 @@ def test_the_driver_of_a_course_becomes_the_grader(runner, tmp_path):
 
 
 def test_a_solution_at_the_top_of_an_icpc_package_is_tried(tmp_path):
-    files = {"problem.yaml": "name: Sum\n", "solve.py": ADD, "gen.py": ""} | pairs("data/secret/{}.in", "data/secret/{}.ans")
-    root = write_files(tmp_path / "sum", files)
+    root = write_files(tmp_path / "sum", ICPC | {"solve.py": ADD, "gen.py": ""})
 
     assert "solve.py" in add_loose_solutions(root)[0]
     assert [path.name for path in root.glob("submissions/other/*")] == ["solve.py"]
@@ -126,3 +135,52 @@ def test_a_link_to_echo_becomes_a_script(tmp_path):
 
     assert copy_without_links(folder, tmp_path / "copy", root=folder, usage=Usage()) == []
     assert (tmp_path / "copy/gen/generator.sh").read_text() == ECHO_SCRIPT
+
+
+@pytest.mark.parametrize("name", ["p1.py", "alice/try2.py", "starter/main.py"])
+def test_a_program_that_reads_the_input_is_tried_under_any_name(tmp_path, name):
+    package, notes = converted(tmp_path, SUM | {name: "import sys\nprint(sys.stdin.read())"})
+
+    assert len(list(package.root.glob("submissions/other/**/*.py"))) == 1
+    assert "warning" not in notes
+
+
+def test_what_a_compiler_has_built_is_neither_an_answer_nor_a_warning(tmp_path):
+    built = {"a.out": b"\x7fELF\0", "solution.kt": "", "solution.jarkt": b"PK\x03\x04"}
+
+    assert warnings(tmp_path / "alone", SUM | built) == []
+    [warning] = warnings(tmp_path / "with input", SUM | built | {"a.in": "1 2\n"})
+    assert warning.endswith("is missing: a.in.")
+
+
+@pytest.mark.parametrize(
+    ("files", "warns"),
+    [
+        ({"sample-input.txt": "1 2\n"}, False),
+        ({"mine/2.out": SUM["2.out"]}, False),
+        ({"9.out": SUM["2.out"]}, True),
+    ],
+)
+def test_a_file_without_a_partner_gets_a_warning_if_a_test_may_be_lost(tmp_path, files, warns):
+    assert bool(warnings(tmp_path, SUM | files)) is warns
+
+
+@pytest.mark.parametrize(
+    ("files", "warns"),
+    [
+        ({"flake.nix": "{}", "other/Week2.java": "class Week2 {}"}, False),
+        ({"near.py": COMPARES}, True),
+        ({"more/1.in": "7 7\n", "more/1.ans": "14\n"}, True),
+        ({"data/secret/more.zip": "PK"}, True),
+    ],
+)
+def test_a_package_with_solutions_can_lack_only_tests_and_checkers(tmp_path, files, warns):
+    root = write_files(tmp_path / "sum", ICPC | {"submissions/accepted/a.py": ADD} | files)
+
+    assert bool(account_for_package(root)) is warns
+
+
+def test_an_icpc_package_without_solutions_is_searched_for_some(tmp_path):
+    root = write_files(tmp_path / "sum", ICPC | {"solutions/bob.py": "print(input())"})
+
+    assert "solutions/bob.py" in add_loose_solutions(root)[0]

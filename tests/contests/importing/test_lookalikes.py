@@ -36,7 +36,7 @@ def test_the_only_pdf_gets_a_warning_unless_its_name_fits(tmp_path, name, is_dou
     package, notes = converted(tmp_path, PLAIN | {f"{name}.pdf": PDF})
 
     assert statements(package) == [PDF]
-    assert (f"warning: {name}.pdf is taken as the statement" in notes) == is_doubtful
+    assert (f"Check that teams may see it: {name}.pdf" in notes) == is_doubtful
 
 
 def test_a_statement_wins_over_its_namesake_in_a_subfolder(tmp_path):

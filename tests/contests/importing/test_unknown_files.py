@@ -15,7 +15,7 @@ from runners.agent.packages import tar_reader
 from runners.agent.packages.line_ends import saved_on_windows
 from runners.agent.packages.zip_reader import BadArchive
 from tests.support.dropping import archive, problem, tar, under
-from tests.support.foreign_problems import ADD, PDF, TESTS, cms, pairs, write_files
+from tests.support.foreign_problems import ADD, PDF, TESTS, cms, pairs, pdf_saying, write_files
 from tests.support.other_systems import sinol
 from tests.support.recipes import CMS, RIME
 
@@ -155,6 +155,14 @@ def test_a_contests_only_pdf_is_every_problems_statement_with_a_warning(tmp_path
     for _, package, notes in results:
         assert [path.read_bytes() for path in package.glob("**/*.pdf")] == [PDF]
         assert "warning: cup.pdf lies beside the problems" in notes
+
+
+@pytest.mark.parametrize(("last", "warns"), [("Their sum.", False), ("Solution", True)])
+def test_a_contests_pdf_needs_no_warning_if_it_has_only_statements(tmp_path, last, warns):
+    booklet = {"cup.pdf": pdf_saying("Input", "Two numbers.", "Output", last)}
+    results, _ = read(tmp_path, under("A", SUM) | under("B", problem("B")) | booklet)
+
+    assert ["warning: cup.pdf" in notes for _, _, notes in results] == [warns, warns]
 
 
 def test_solutions_and_headers_come_from_elsewhere_in_the_repository(tmp_path):

@@ -1,0 +1,121 @@
+"""Find out what a document says: whether it is a statement, and what it demands of the judging."""
+
+import io
+import logging
+import re
+from collections.abc import Mapping
+from functools import lru_cache
+from pathlib import Path
+
+from contests.importing.formats.problem import Problem
+from contests.importing.formats.source import beginning
+from contests.importing.formats.statements import EDITORIAL
+
+MAX_PDF_BYTES = 16 << 20
+MAX_PAGE_BYTES = 1 << 19
+MAX_PAGES = 6
+"""A longer PDF has several problems, so what it says need not hold for this one."""
+
+HEADING = r"(?mi)^(?:\\\w*section|<h[1-6]>|[^\w\n]){{0,12}}(?:{})[^\n.,]{{0,25}}$"
+INPUT_WORDS = "(?:sample |example |the )?input|entrada|entrée|eingabe|вход|输入|輸入|入力|입력"
+OUTPUT_WORDS = "(?:sample |example |the )?output|sa[ií]da|salida|sortie|ausgabe|выход|输出|輸出|出力|출력"
+INPUT_HEADING = re.compile(HEADING.format(INPUT_WORDS))
+OUTPUT_HEADING = re.compile(HEADING.format(OUTPUT_WORDS))
+SOLUTION_HEADING = re.compile(HEADING.format(rf"(?:\w{{1,12}} )?(?:{EDITORIAL})"))
+CODE_OR_COMPLEXITY = re.compile(
+    r"#\s*include|\bdef \w+\(|\bmain\s*\(|```(?:c|py|java)|\bO\s*\(\s*[a-zA-Z1\\]",
+)
+
+TIME_WORDS = (
+    r"\btime ?limit|limite de te?mpo?s?|límite de tiempo|tiempo límite|zeitlimit|limit czasu"
+    r"|ограничение (?:по )?времени|时间限制|時間限制|時間制限|시간 ?제한"
+)
+MEMORY_WORDS = (
+    r"\bmemory ?limit|l[ií]mite de m[eé]m\w{3,4}|speicherlimit|limit pamięci"
+    r"|ограничение (?:по )?памяти|内存限制|空间限制|記憶體限制|メモリ制限|메모리 ?제한"
+)
+AMOUNT = (
+    r"(?:\W|per test(?: case)?|на тест|is|of){0,12}?"  # what stands before the number
+    r"([0-9]{1,5}(?:[.,][0-9]{1,2})?)[ $~*]{0,4}([^\W\d]+)"  # the number and its unit
+    r"(?=(.{0,40}))"  # the rest of the line
+)
+SECONDS = {r"ms|millisec\w*|мс|毫秒": 0.001, r"s|se[cgk]\w*|\u0441|сек\w*|秒|초": 1}
+MEGABYTES = {r"mi?b|mo|me[gb][ai]bytes?|мб|мегабайт\w*": 1, r"gi?b|gi[gb][ai]bytes?": 1024}
+ALLOWED_ERROR = re.compile(
+    r"[0-9]e-[0-9]|10\s*(?:\^|\*\*|<sup>)[\s{(]*-|10[⁻\u2212]|(?:absolute|relative) error|toleran",
+    re.IGNORECASE,
+)
+ANY_ANSWER = re.compile(
+    r"(?<!not )(?<!n't )\b(?:print|output) any(?: (?:one|two|of|valid|such|correct)\b|\.)"
+    r"|\bany (?:\w+ ){1,3}(?:will be|is) accepted",
+    re.IGNORECASE,
+)
+
+
+def text_of(document: Path, *, max_pages: int = MAX_PAGES) -> str:
+    """Return the beginning of a text, or all text of a PDF that is short and can be read."""
+    if document.suffix.lower() != ".pdf":
+        return beginning(document)
+    if document.stat().st_size > MAX_PDF_BYTES:
+        return ""
+    content = document.read_bytes()
+    return _text_of_pdf(content, max_pages) if b"startxref" in content else ""
+
+
+@lru_cache(maxsize=1)
+def _text_of_pdf(content: bytes, max_pages: int) -> str:
+    """Several questions are asked of one statement in a row, so the last text is kept."""
+    from pypdf import PdfReader  # noqa: PLC0415 - slow to import, and few commands read a PDF
+
+    # The library logs each oddity of each font.
+    logging.getLogger("pypdf").setLevel(logging.ERROR)
+    try:
+        pages = PdfReader(io.BytesIO(content)).pages
+        if len(pages) > max_pages:
+            return ""
+        # A page with a large drawing takes minutes.
+        contents = filter(None, (page.get_contents() for page in pages))
+        if any(len(one.get_data()) > MAX_PAGE_BYTES for one in contents):
+            return ""
+        return "\n".join(page.extract_text() for page in pages)
+    except Exception:  # the library can raise anything for a damaged file
+        return ""
+
+
+def statements_text(problem: Problem) -> str:
+    """Return what teams read, in all languages."""
+    own = [content for name, content in problem.statements.items() if name.startswith("problem.")]
+    return "\n".join(one if isinstance(one, str) else text_of(one) for one in own)
+
+
+def is_only_statement(text: str) -> bool:
+    """Return True if a text describes an input and an output, and has no sign of a solution."""
+    describes = INPUT_HEADING.search(text) and OUTPUT_HEADING.search(text)
+    solves = SOLUTION_HEADING.search(text) or CODE_OR_COMPLEXITY.search(text)
+    return bool(describes) and not solves
+
+
+def stated_seconds(text: str) -> list[float]:
+    """Return the different time limits that a text names."""
+    return _stated(text, TIME_WORDS, SECONDS)
+
+
+def stated_megabytes(text: str) -> list[float]:
+    """Return the different memory limits that a text names."""
+    return _stated(text, MEMORY_WORDS, MEGABYTES)
+
+
+def _stated(text: str, words: str, units: Mapping[str, float]) -> list[float]:
+    amounts = []
+    for amount, unit, rest in re.findall(f"(?:{words}){AMOUNT}", text, re.IGNORECASE):
+        if not any(re.fullmatch(spelling, unit, re.IGNORECASE) for spelling in units):
+            continue
+        # The line can go on, as in "1 s for C++, 5 s for Python".
+        amounts += [(amount, unit), *re.findall(r"([0-9]{1,5}(?:\.[0-9]{1,2})?) ?([^\W\d]+)", rest)]
+    limits = {
+        round(float(amount.replace(",", ".")) * factor, 3)
+        for amount, unit in amounts
+        for spelling, factor in units.items()
+        if re.fullmatch(spelling, unit, re.IGNORECASE)
+    }
+    return sorted(limits - {0})

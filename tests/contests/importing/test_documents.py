@@ -1,0 +1,63 @@
+"""What a statement says is held against the way in which its problem is judged."""
+
+import pytest
+
+from contests.importing.formats.documents import stated_megabytes, stated_seconds
+from contests.problems.wrong_programs.answers import weaknesses_of_outputs
+from tests.support.foreign_problems import converted, pairs, pdf_saying
+
+SUM = pairs("{}.in", "{}.out")
+STATEMENT = "Add.\n\n## Input\n\nTwo numbers.\n\n## Output\n\nTheir sum.\n"
+
+
+@pytest.mark.parametrize(
+    ("text", "seconds", "megabytes"),
+    [
+        ("**Time limit:** 2 seconds, **Memory limit:** 256 MB", [2], [256]),
+        ("time limit per test\n1.5 s\nmemory limit per test\n1 GB", [1.5], [1024]),
+        ("时间限制: 1000ms 内存限制: 128MB", [1], [128]),
+        ("Time limit: 1 s for C++, 5 s for Python", [1, 5], []),
+        ("Time limit: 1,000 ms", [], []),
+        ("The race has a time limit of 3 hours. It takes 5 seconds.", [], []),
+    ],
+)
+def test_limits_are_read_with_their_units(text, seconds, megabytes):
+    assert (stated_seconds(text), stated_megabytes(text)) == (seconds, megabytes)
+
+
+@pytest.mark.parametrize(
+    ("statement", "time_ms"),
+    [
+        ({"statement.md": "Time limit: 3 s"}, 3000),
+        ({"statement.pdf": pdf_saying("Time limit: 3 s")}, 3000),
+        ({"statement.md": "Time limit: 1 s, or 5 s for Java"}, None),
+    ],
+)
+def test_a_folder_gets_the_time_limit_that_its_statement_names(tmp_path, statement, time_ms):
+    package, _ = converted(tmp_path, SUM | statement)
+
+    assert package.limits.time_ms == time_ms
+
+
+@pytest.mark.parametrize(
+    ("statement", "warning"),
+    [
+        ({"statement.md": "If there are several, print any\nof them."}, "Without a checker"),
+        ({"statement.md": "Do not print any of the prompts."}, ""),
+        ({"statement.pdf": pdf_saying("Subtask 1: 30 points")}, "speak of subtasks"),
+        ({"README.md": STATEMENT}, ""),
+        ({"README.md": f"{STATEMENT}\nSorting takes O(n log n)."}, "Check that teams may see it"),
+    ],
+)
+def test_the_text_of_a_statement_decides_about_warnings(tmp_path, statement, warning):
+    _, notes = converted(tmp_path, SUM | statement)
+
+    assert warning in notes
+    assert ("warning: " in notes) is bool(warning)
+
+
+@pytest.mark.parametrize(("lines", "is_weak"), [(1, True), (9, False)])
+def test_one_secret_test_with_many_cases_is_no_weakness(tmp_path, lines, is_weak):
+    package, _ = converted(tmp_path, {"all.in": "1 2\n" * lines, "all.out": "3\n" * lines})
+
+    assert bool(list(weaknesses_of_outputs(package))) is is_weak
