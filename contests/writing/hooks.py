@@ -5,6 +5,7 @@ from typing import Any
 from django.template import Context
 
 from config.shared.registry import PANELS, Panel
+from contests.importing.formats.plain import EXACT_DIGITS
 from contests.registry import MATTERS
 from contests.writing.admin.renewing import renewal_matters
 from contests.writing.opening import can_edit
@@ -14,6 +15,12 @@ def _editing(page: Context) -> dict[str, Any]:
     return {"can_edit": can_edit(page["row"].version)}
 
 
+def _decimals(page: Context) -> dict[str, Any]:
+    warning = page["warning"]
+    return {"rows_with_decimals": warning.rows if warning.sentence == EXACT_DIGITS else []}
+
+
+PANELS.add(Panel("operators/below a warning", "writing/allowed_error_links.html", _decimals))
 PANELS.add(Panel("operators/add problems buttons", "writing/write_button.html"))
 PANELS.add(Panel("operators/week buttons", "writing/week_button.html"))
 PANELS.add(Panel("operators/problem links", "writing/edit_link.html", _editing))

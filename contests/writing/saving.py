@@ -9,13 +9,14 @@ from django.utils.text import slugify
 
 from contests.changes.path import make_change
 from contests.errors import PackageRefused
+from contests.importing.formats.plain import EXACT_DIGITS
 from contests.importing.generating.filling import EMPTY_ANSWER
 from contests.importing.problems.adding import adding_transaction
 from contests.importing.problems.folders import digest_of_files, digests, pack
 from contests.models import Activity, Assignment, Round, VersionOrigin
 from contests.problems import packages
 from contests.problems.sharing import SLUG_LENGTH, unshare
-from contests.writing.content import TestFile, WrittenProblem, combine
+from contests.writing.content import Comparison, TestFile, WrittenProblem, combine
 from contests.writing.drafts import Draft
 from contests.writing.opening import OpenedProblem, can_edit, open_problem
 from contests.writing.package_writer import unpack_whole, write_changes, write_pictures
@@ -110,7 +111,7 @@ def save_edit(draft: Draft, edit: Edit, *, confirmed: str | None = None) -> Save
                 unshare(assignment)
                 Problem.objects.filter(id=assignment.problem_id).update(title=content.title)
             else:
-                _inherit_origin(assignment, present, changes_judging=changes_judging)
+                _inherit_origin(assignment, present, content, changes_judging=changes_judging)
             if has_new_limit:
                 packages.set_time_limit(assignment, None)
 
@@ -123,7 +124,13 @@ def save_edit(draft: Draft, edit: Edit, *, confirmed: str | None = None) -> Save
     return SavedEdit(True, changes_judging, was_combined=content != edit.content)
 
 
-def _inherit_origin(assignment: Assignment, earlier: ProblemVersion, *, changes_judging: bool) -> None:
+def _inherit_origin(
+    assignment: Assignment,
+    earlier: ProblemVersion,
+    content: WrittenProblem,
+    *,
+    changes_judging: bool,
+) -> None:
     """Keep what is known of the conversion, and note if earlier verdicts still hold."""
     assert earlier.package is not None
     origin = VersionOrigin.objects.filter(version=earlier).values("original", "notes", "revision", "mistakes", "refusal", "judges_like")
@@ -133,6 +140,8 @@ def _inherit_origin(assignment: Assignment, earlier: ProblemVersion, *, changes_
         inherited["notes"] = [note for note in inherited["notes"] if not note.startswith(EMPTY_ANSWER)]
     else:
         inherited["judges_like"] = inherited["judges_like"] or earlier.package.sha256
+    if content.tests and content.tests.comparison is Comparison.NUMBERS:
+        inherited["notes"] = [note for note in inherited["notes"] if EXACT_DIGITS not in note]
     VersionOrigin.objects.filter(version=present_version(assignment)).update(**inherited)
 
 

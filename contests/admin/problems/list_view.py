@@ -21,7 +21,7 @@ from contests.models import Round
 from contests.models.options import is_class
 from contests.problems import packages as problem_packages
 from contests.problems import trials
-from contests.problems.review import mark_checked
+from contests.problems.review import digest_of, mark_checked
 from contests.schedule.prepare import ONLY_PART
 from contests.site.viewer import Viewer
 from judging.errors import Refusal
@@ -154,13 +154,16 @@ def accept_limits(request: HttpRequest, viewer: Viewer) -> HttpResponse:
 @require_POST
 @contest_page("contests.view_assignment")
 def check_warnings(request: HttpRequest, viewer: Viewer) -> HttpResponse:
-    """Close the warnings that the page showed of some problems."""
+    """Close the warnings of some problems: those that the form names, or else all."""
     require(request, ORDER)
+    meant = set(" ".join(request.POST.getlist("warnings")).split())
     complaints: list[str] = []
     for row in rows_of(viewer.contest):
         seen = request.POST.get(str(row.task.id))
         if seen == row.warnings_mark:
-            mark_checked(row.task, row.warnings)
+            digests = meant.union(row.checked)
+            closed = [one for one in row.warnings if not meant or digest_of(one) in digests]
+            mark_checked(row.task, closed)
             note(request, viewer.contest, f"Warnings of problem {row.task.slug} checked")
         elif seen:
             complaints.append(f"The warnings of problem {row.task.slug} have changed meanwhile. Look at them again.")

@@ -2,39 +2,71 @@
 
 from collections import defaultdict
 from collections.abc import Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 from contests.admin.problems.rows import Row
+from contests.problems.review import digest_of
 
 
-@dataclass(frozen=True, slots=True)
-class OpenWarnings:
-    """Problems with the same kinds of open warnings. One button marks them all as checked."""
+@dataclass(slots=True)
+class SharedWarning:
+    """The open warnings that begin with one sentence. After its colon, each names its files."""
 
-    rows: list[Row]
+    sentence: str
+    rows: list[Row] = field(default_factory=list)
+    rows_by_text: defaultdict[str, list[Row]] = field(default_factory=lambda: defaultdict(list))
 
     @property
     def letters(self) -> str:
         return _letters(self.rows)
 
     @property
-    def lines(self) -> list[tuple[str, str]]:
-        """Return each different warning, after the letters of its problems."""
-        having: defaultdict[str, list[Row]] = defaultdict(list)
-        for row in self.rows:
-            for warning in row.urgent_notes:
-                having[warning].append(row)
-        return [(_letters(rows), warning) for warning, rows in having.items()]
+    def text(self) -> str:
+        """Return as much as holds for all its problems."""
+        return f"{self.sentence}:" if self.details else next(iter(self.rows_by_text))
+
+    @property
+    def details(self) -> list[tuple[str, str]]:
+        """Return the letters of problems with the rest of their warning, if that differs."""
+        if len(self.rows_by_text) == 1:
+            return []
+        texts = self.rows_by_text.items()
+        return [(_letters(rows), text.partition(": ")[2]) for text, rows in texts]
+
+
+@dataclass(frozen=True, slots=True)
+class OpenWarnings:
+    """The warnings that the same problems have. One button marks them as checked."""
+
+    shared: list[SharedWarning]
+
+    @property
+    def rows(self) -> list[Row]:
+        return self.shared[0].rows
+
+    @property
+    def letters(self) -> str:
+        return _letters(self.rows)
+
+    @property
+    def digests(self) -> str:
+        """Return what tells the form's view which of the problems' warnings are meant."""
+        return " ".join(digest_of(text) for warning in self.shared for text in warning.rows_by_text)
 
 
 def open_warnings(rows: Iterable[Row]) -> list[OpenWarnings]:
-    alike: defaultdict[frozenset[str], list[Row]] = defaultdict(list)
+    by_sentence: dict[str, SharedWarning] = {}
     for row in rows:
-        # After its colon, a warning names the files or the keys.
-        kinds = frozenset(warning.partition(": ")[0] for warning in row.urgent_notes)
-        if kinds:
-            alike[kinds].append(row)
-    return [OpenWarnings(own) for own in alike.values()]
+        for text in row.urgent_notes:
+            sentence = text.partition(": ")[0]
+            warning = by_sentence.setdefault(sentence, SharedWarning(sentence))
+            warning.rows_by_text[text].append(row)
+            if not warning.rows or warning.rows[-1] is not row:
+                warning.rows.append(row)
+    by_letters: defaultdict[str, list[SharedWarning]] = defaultdict(list)
+    for warning in by_sentence.values():
+        by_letters[warning.letters].append(warning)
+    return [OpenWarnings(shared) for shared in by_letters.values()]
 
 
 def _letters(rows: list[Row]) -> str:

@@ -4,7 +4,7 @@ from django.http import FileResponse, Http404, HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404
 from django.views.decorators.clickjacking import xframe_options_sameorigin
 
-from contests.admin.problems.open_warnings import OpenWarnings
+from contests.admin.problems.open_warnings import open_warnings
 from contests.admin.problems.rows import rows_of
 from contests.admin.shared.page import contest_page, shown
 from contests.models import VersionOrigin
@@ -22,7 +22,8 @@ def page(request: HttpRequest, viewer: Viewer, letter: str) -> HttpResponse:
     if row is None:
         raise Http404
     title = f"{letter} {row.balloon.title}"
-    return shown(request, "operators/problems/preview.html", viewer, title, row=row, warnings=OpenWarnings([row]))
+    facts = {"row": row, "open_warnings": open_warnings([row])}
+    return shown(request, "operators/problems/preview.html", viewer, title, **facts)
 
 
 @xframe_options_sameorigin

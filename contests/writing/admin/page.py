@@ -28,7 +28,7 @@ from contests.site.viewer import Viewer
 from contests.writing.admin.form import ProblemForm, data_of
 from contests.writing.admin.rows import TestRow
 from contests.writing.admin.subject import EDIT, WRITE, Subject, subject_of
-from contests.writing.content import MAX_TESTS, EditedMeanwhile, WrittenProblem
+from contests.writing.content import MAX_TESTS, Comparison, EditedMeanwhile, WrittenProblem
 from contests.writing.drafts import KeptForm
 from contests.writing.saving import Edit, save_edit, save_new
 from judging.errors import Refusal
@@ -86,6 +86,9 @@ def _open(request: HttpRequest, viewer: Viewer, subject: Subject) -> HttpRespons
     # The button of a week names it. A draft that the address names has its own.
     if "part" in request.GET and not (drafted and drafted.form == request.GET.get("draft")):
         data["part"] = request.GET["part"]
+    # The warning about decimals links to the allowed error, which only this choice shows.
+    if request.GET.get("comparison") == Comparison.NUMBERS and "comparison" in data:
+        data["comparison"] = Comparison.NUMBERS
     data["form"] = secrets.token_hex(8)
     data["continues"] = drafted.digest if drafted else ""
     base, start = subject.starting_point(data)

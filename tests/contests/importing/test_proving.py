@@ -20,11 +20,12 @@ from runners.agent.packages.icpc.generating_plan import GENERATING_TYPE
 from runners.models import Runner
 from tests import factories
 from tests.support.dropping import archive, drop_from_page, problem, under
-from tests.support.foreign_problems import ADD, cms, polygon
+from tests.support.foreign_problems import ADD, cms, pairs, polygon
 from tests.support.other_systems import hydro, hydro_subtasks, sinol
 from tests.support.queue import report
 from tests.support.reading import attributes, texts, words
 from tests.support.tasks import run_tasks
+from tests.support.writing import fields_of
 
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
 PAGE = "/admin/contest/cup/problems/"
@@ -63,8 +64,8 @@ def judged(client, verdict, **props):
     return client.get(PAGE)
 
 
-def mark_as_checked(client, page):
-    form = "form[action$='/checked'] input"
+def mark_as_checked(client, page, within=""):
+    form = f"{within} form[action$='/checked'] input"
     fields = dict(zip(attributes(page, form, "name"), attributes(page, form, "value"), strict=True))
     return client.post(f"{PAGE}checked", fields, follow=True)
 
@@ -87,10 +88,36 @@ def test_equal_warnings_stand_once_with_one_button(client, contest):
     files = under("a", problem("A") | {"helper.py": ""}) | under("b", problem("B") | {"helper.py": ""})
     page = dropped(client, contest, files | under("c", problem("C") | {"tool.py": ""}))
 
-    unused = [line for line in texts(page, ".az-warnings p") if "programs are not used" in line]
-    assert [line.partition(":")[0] for line in unused] == ["A, B", "C"]
+    sentence, details = texts(page, ".az-warnings p")[0], texts(page, ".az-warnings .az-detail")
+    assert sentence.startswith("A, B, C: These programs are not used.")
+    assert details == ["A, B: helper.py.", "C: tool.py."]
     assert texts(page, ".az-warnings button") == ["Mark as checked"]
     assert not texts(mark_as_checked(client, page), ".az-warnings")
+
+
+def test_a_button_closes_only_the_warnings_beside_it(client, contest):
+    helped = problem("A") | {"helper.py": ""}
+    judging = helped | problem("B") | {"judge.py": ""}
+    page = dropped(client, contest, under("a", helped) | under("b", judging))
+    assert words(page).count("These programs are not used") == 1
+
+    page = mark_as_checked(client, page, within=".az-urgent li:has(button[aria-label$='A, B'])")
+
+    [left] = texts(page, ".az-warnings p")
+    assert left.startswith("B: These look like checkers")
+    assert not texts(mark_as_checked(client, page), ".az-warnings")
+
+
+def test_the_warning_about_decimals_leads_to_the_allowed_error_which_ends_it(client, contest):
+    thirds = {"2.out": "0.333333333\n", "statement.md": "Time limit: 1 s"}
+    page = dropped(client, contest, pairs("{}.in", "{}.out") | thirds)
+    [address] = attributes(page, ".az-warnings a", "href")
+
+    form = client.get(address)
+    assert attributes(form, "[name=comparison] [selected]", "value") == ["numbers"]
+    client.post(address, fields_of(form))
+
+    assert state(client.get(PAGE)) == "ready"
 
 
 def test_a_solution_at_the_top_of_a_package_is_tried(client, contest):
