@@ -2,6 +2,7 @@
 
 import pytest
 from bs4 import BeautifulSoup
+from django.urls import reverse
 from playwright.sync_api import expect
 
 from config.manual import on_demand, topics
@@ -20,11 +21,11 @@ def rendering(tmp_path, monkeypatch, caplog):
 
 def test_an_operator_opens_a_topic_and_searches_on_a_phone(visit, log_in, shoot, rendering, caplog):
     page = visit(PHONE)
-    log_in(page)
+    log_in(page, reverse("admin:runners_runner_new"))
 
     page.goto(page.get_by_role("link", name="This page in the manual").get_attribute("href"))
 
-    topic = page.get_by_role("heading", name="Monitor the site")
+    topic = page.get_by_role("heading", name="Add a runner")
     topic.wait_for(timeout=200_000)
     expect(topic).to_be_in_viewport(timeout=60_000)
     assert page.evaluate("document.documentElement.scrollWidth <= innerWidth")
