@@ -266,7 +266,7 @@ class ActivityPages(Settled):
     @act(
         "End now",
         permission="contests.change_activity",
-        text=("What $teams send from now on does not count. A $team with extra time can go on for that long."),
+        text="What $teams send from now on does not count. Extra time runs from now.",
         submit="End now",
         form=Ending,
         icon="stop",
