@@ -8,6 +8,7 @@ from contests import audited
 from contests.accounts.login_addresses import delete_old_logins
 from contests.matters import alerts_of_contests
 from contests.pools.expected import expected_work
+from contests.problems.measured_limits import set_measured_limits
 from contests.problems.statements.upkeep import prepare_statements, remove_unused_statements
 from contests.submissions import retention
 from contests.submissions.erase import finish_erasing
@@ -39,6 +40,7 @@ def _restore_pruned() -> str:
 
 
 PERIODIC.add(Periodic(Every.SWEEP, delete_old_logins))
+PERIODIC.add(Periodic(Every.SWEEP, set_measured_limits))
 PERIODIC.add(Periodic(Every.MINUTE, prepare_statements))
 PERIODIC.add(Periodic(Every.MINUTE, remove_old_exports))
 PERIODIC.add(Periodic(Every.DAY, _finish_erasing))

@@ -50,6 +50,8 @@ class Proposal:
 
     seconds: float | None
     reason: str
+    is_certain: bool = False
+    """True if every correct solution was timed, and none that should be too slow would pass."""
 
 
 USUAL_SECONDS = 2
@@ -193,4 +195,7 @@ def propose(found: list[Timing], statement: Statement) -> Proposal:
         reason += f" Only {len(times)} of {len(correct)} correct solutions were accepted and timed."
     if passing := [one.name for one in found if one.must_time_out and one.seconds is not None and one.seconds <= seconds]:
         reason += f" Meant to be too slow, but may pass: {', '.join(passing)}."
-    return Proposal(seconds, reason)
+    # Among several unmarked solutions, a slow one may be meant to fail.
+    are_known_correct = bool(marked) or len(correct) == 1
+    is_certain = are_known_correct and len(times) == len(correct) and not passing
+    return Proposal(seconds, reason, is_certain)

@@ -32,6 +32,7 @@ from runners.agent.judging.verdicts import Verdict
 from runners.agent.packages.formats import KINDS
 
 STATEMENT_WARNINGS = {State.MISSING: "no statement", State.CONVERTING: "converting the statement", State.INCOMPLETE: "incomplete statement"}
+MEASURED_LIMIT = "The package names no time limit, so the jury's solutions were timed for it."
 TRIAL_BEGINS_WITHIN = timedelta(minutes=1)
 LIMIT_AT = 60
 """Where the chart draws the time limit, in percent of its width."""
@@ -180,7 +181,16 @@ class Row:
     def plain_notes(self) -> list[str]:
         """Return the checked warnings, and all else that was dropped, cut or guessed."""
         checked = [f"Checked: {warning}" for warning in self.warnings if warning not in self.urgent_notes]
-        return [*checked, *self.readability.notes, *(note for note in self._notes if not note.startswith(WARNING))]
+        others = [note for note in self._notes if not note.startswith(WARNING)]
+        measured = [MEASURED_LIMIT] if self._has_measured_limit else []
+        return [*checked, *measured, *self.readability.notes, *others]
+
+    @cached_property
+    def _has_measured_limit(self) -> bool:
+        if self.measurement is None or self.needs_limit:
+            return False
+        proposal = trials.propose(trials.timings(self.measurement), self.statement)
+        return proposal.seconds == self.limit
 
     @property
     def notes(self) -> list[str]:

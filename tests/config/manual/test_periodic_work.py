@@ -14,6 +14,7 @@ WORDS = {
     "prepare_statements": "Convert lost or outdated statements",
     "prune_some_runs": "that are over 25 hours old",
     "remove_old_exports": "remove old exports",
+    "set_measured_limits": "set measured time limits",
     "time_starts": "how long it takes to start",
 }
 

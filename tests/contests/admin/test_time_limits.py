@@ -6,6 +6,7 @@ from datetime import timedelta
 import pytest
 from django.utils import timezone
 
+from contests.admin.problems.rows import MEASURED_LIMIT, rows_of
 from contests.models import Activity, Assignment
 from contests.problems.packages import set_time_limit
 from contests.scoreboard.board import assignments_of
@@ -55,16 +56,36 @@ def running_limits():
     return sorted(json.loads(one.lane.config)["limits"]["timeMs"] for one in Verification.objects.filter(state="working"))
 
 
+def test_a_limit_beyond_doubt_is_set_and_tried_without_a_click(client, judge):
+    page = judge(fast=20, fair=700, slow=10_000)
+
+    assert "A Oak 4 s" in words(page)
+    assert "B Elm 2 s" in words(page)
+    assert "Missing time limits" not in words(page)
+    assert running_limits() == [2000, 4000]
+    assert [MEASURED_LIMIT in row.notes for row in rows_of(Activity.objects.get())] == [True, True]
+
+
+def test_a_limit_that_was_typed_during_the_measurement_stays(client, judge):
+    queue.sweep()
+    set_time_limit(Assignment.objects.get(slug="A"), 3)
+
+    page = judge(fast=20, fair=700, slow=10_000)
+
+    assert "A Oak 3 s" in words(page)
+    assert [MEASURED_LIMIT in row.notes for row in rows_of(Activity.objects.get())] == [False, True]
+
+
 def test_one_click_accepts_all_proposals_and_tries_the_solutions_with_them(client, judge):
     assert "0 of 3 done" in words(client.get(PAGE))
-    page = judge(fast=20, fair=700, slow=3000)
+    page = judge(fast=20, fair=700, slow=1500)
     refused = factories.logged_in(factories.StaffFactory(role="judge")).post(f"{PAGE}accept-limits", fields(page))
 
     after = words(client.post(f"{PAGE}accept-limits", fields(page), follow=True))
 
     assert refused.status_code == 403
-    assert words(page).count("may pass: time_limit_exceeded/slow.py") == 1
-    assert [bar["width"] for bar in elements(page, "rect.slow")] == ["45%", "90%"]
+    assert words(page).count("may pass: time_limit_exceeded/slow.py") == 2
+    assert [bar["width"] for bar in elements(page, "rect.slow")] == ["22%", "45%"]
     assert "A Oak 4 s" in after
     assert "B Elm 2 s" in after
     assert running_limits() == [2000, 4000]
@@ -90,9 +111,9 @@ def test_a_typed_limit_is_tried_without_waiting_for_the_measurement(client, judg
 
 
 def test_a_proposal_that_was_not_seen_is_not_accepted(client, judge):
-    seen = fields(judge(fast=20, fair=700, slow=3000))
+    seen = fields(judge(fast=20, fair=700, slow=1500))
     client.post(f"{PAGE}measure")
-    judge(fast=20, fair=2000, slow=9000)
+    judge(fast=20, fair=2000, slow=3000)
 
     after = words(client.post(f"{PAGE}accept-limits", seen, follow=True, headers={"Accept": "text/html"}))
 
@@ -111,9 +132,9 @@ def test_accepted_solutions_count_if_none_is_marked_as_correct(client, judge):
     files = {f"submissions/other/{name}.py": "print(3)" for name in ("fair", "slow")}
     drop(client, Activity.objects.get(), C=problem("Ash", "") | files)
 
-    page = words(judge(fast=20, fair=700, slow=10_000))
+    page = words(judge(fast=20, fair=700, slow=900))
 
-    assert "0.7 s times 5, rounded up. No solution is marked as correct" in page
+    assert "0.9 s times 5, rounded up. No solution is marked as correct" in page
 
 
 def test_a_trial_that_was_cancelled_before_any_verdict_changes_nothing(client):
@@ -190,7 +211,7 @@ def test_a_grader_that_always_accepts_lets_a_correct_solution_lose_points(client
     report_all(box, verdict=Verdict.PARTIAL, score=70, max_score=100)
 
     page = words(client.get(PAGE))
-    assert ("Proposed: 4 s" in page) is is_expected
+    assert ("A Oak 4 s" in page) is is_expected
     assert ("accepted/a.py: the grader accepts it with only 70 of 100 points" in page) is is_expected
 
 
