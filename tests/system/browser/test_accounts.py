@@ -3,7 +3,8 @@
 import pytest
 
 from contests.demo.packages import package
-from contests.models import Activity
+from contests.models import Activity, ContestOptions
+from contests.models.options import ContestKind
 from contests.pools.routing import assign
 from tests import factories
 from tests.support.browser import PHONE
@@ -32,8 +33,11 @@ def test_a_pupil_joins_a_new_class_and_is_offered_each_problem_s_languages(visit
     shoot(pupil, "join")
     pupil.get_by_role("button", name="Create an account").click()
     pupil.wait_for_url("**/contests/course")
-    pupil.wait_for_load_state()
+    pupil.get_by_text("Open a problem to write and submit").wait_for()
 
+    # Only a contest's first page has one form for all problems.
+    ContestOptions.objects.update(kind=ContestKind.UNSTATED)
+    pupil.reload()
     for letter, count in (("C", 0), ("A", 1)):
         pupil.select_option("[name=problem]", letter)
         assert pupil.locator("option[value=python3]").count() == count
