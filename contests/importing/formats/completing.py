@@ -6,7 +6,13 @@ from pathlib import Path
 
 from contests.importing.formats import plain
 from contests.importing.formats.account import JURY_WORD, has_judging_code, is_for_preparing, is_like_jury_program
-from contests.importing.formats.documents import stated_megabytes, stated_seconds, statements_text
+from contests.importing.formats.documents import (
+    MAX_CONTEST_PAGES,
+    USUAL_MEMORY,
+    stated_megabytes,
+    stated_seconds,
+    statements_text,
+)
 from contests.importing.formats.evidence import makes_tests, may_solve, speaks_of_subtasks
 from contests.importing.formats.includes import with_headers
 from contests.importing.formats.problem import Problem, Solution
@@ -31,6 +37,8 @@ MAX_STATED_SECONDS = 60
 STATED_MEGABYTES = range(32, 2049)
 """Less would not start a program in many languages, and more would not fit on many runners."""
 
+UNCLEAR_TIME = "Choose its time limit. None of those in its statement was taken"
+UNCLEAR_MEMORY = "It has the default memory limit, but its statement seems to name another"
 GRADER_NAMES = frozenset({"grader", "stub"})
 
 
@@ -51,14 +59,21 @@ def _take_limits(problem: Problem, source: Source) -> None:
     """Where no settings give a time limit, teams rely on the limits of the statement."""
     if problem.seconds is not None or problem.output_only:
         return
-    text = statements_text(problem)
+    # In a whole contest's PDF, a limit counts if all its problems agree on it.
+    text = statements_text(problem, max_pages=MAX_CONTEST_PAGES)
     seconds, megabytes = stated_seconds(text), stated_megabytes(text)
     if len(seconds) == 1 and seconds[0] <= MAX_STATED_SECONDS:
         problem.seconds = seconds[0]
         source.notes.append(f"The time limit of {seconds[0]:g} s is from the statement.")
+    elif seconds:
+        amounts = listed([f"{amount:g} s" for amount in seconds])
+        source.notes.append(f"warning: {UNCLEAR_TIME}: {amounts}.")
     if problem.memory_mib is None and len(megabytes) == 1 and megabytes[0] in STATED_MEGABYTES:
         problem.memory_mib = megabytes[0]
         source.notes.append(f"The memory limit of {megabytes[0]:g} MB is from the statement.")
+    if problem.memory_mib is None and (named := set(USUAL_MEMORY.findall(text))):
+        amounts = listed([f"{amount} MB" for amount in sorted(named, key=int)])
+        source.notes.append(f"warning: {UNCLEAR_MEMORY}: {amounts}.")
 
 
 def _warn_of_lost_subtasks(problem: Problem, source: Source) -> None:

@@ -15,6 +15,7 @@ MAX_PDF_BYTES = 16 << 20
 MAX_PAGE_BYTES = 1 << 19
 MAX_PAGES = 6
 """A longer PDF has several problems, so what it says need not hold for this one."""
+MAX_CONTEST_PAGES = 60
 
 HEADING = r"(?mi)^(?:\\\w*section|<h[1-6]>|[^\w\n]){{0,12}}(?:{})[^\n.,]{{0,25}}$"
 INPUT_WORDS = "(?:sample |example |the )?input|entrada|entrée|eingabe|вход|输入|輸入|入力|입력"
@@ -29,18 +30,23 @@ CODE_OR_COMPLEXITY = re.compile(
 TIME_WORDS = (
     r"\btime ?limit|limite de te?mpo?s?|límite de tiempo|tiempo límite|zeitlimit|limit czasu"
     r"|ограничение (?:по )?времени|时间限制|時間限制|時間制限|시간 ?제한"
+    r"|giới hạn thời gian|thời gian chạy"
 )
 MEMORY_WORDS = (
     r"\bmemory ?limit|l[ií]mite de m[eé]m\w{3,4}|speicherlimit|limit pamięci"
     r"|ограничение (?:по )?памяти|内存限制|空间限制|記憶體限制|メモリ制限|메모리 ?제한"
+    r"|giới hạn bộ nhớ"
 )
 AMOUNT = (
     r"(?:\W|per test(?: case)?|на тест|is|of){0,12}?"  # what stands before the number
     r"([0-9]{1,5}(?:[.,][0-9]{1,2})?)[ $~*]{0,4}([^\W\d]+)"  # the number and its unit
     r"(?=(.{0,40}))"  # the rest of the line
 )
-SECONDS = {r"ms|millisec\w*|мс|毫秒": 0.001, r"s|se[cgk]\w*|\u0441|сек\w*|秒|초": 1}
+SECONDS = {r"ms|millisec\w*|мс|毫秒": 0.001, r"s|se[cgk]\w*|\u0441|сек\w*|秒|초|giây": 1}
 MEGABYTES = {r"mi?b|mo|me[gb][ai]bytes?|мб|мегабайт\w*": 1, r"gi?b|gi[gb][ai]bytes?": 1024}
+USUAL_MEMORY = re.compile(r"(?<![0-9.,])(32|64|128|256|512|1024)[ $~]{0,2}Mi?B\b", re.IGNORECASE)
+"""In any language, such an amount is most likely a memory limit."""
+
 ALLOWED_ERROR = re.compile(
     r"[0-9]e-[0-9]|10\s*(?:\^|\*\*|<sup>)[\s{(]*-|10[⁻\u2212]|(?:absolute|relative) error|toleran",
     re.IGNORECASE,
@@ -62,9 +68,9 @@ def text_of(document: Path, *, max_pages: int = MAX_PAGES) -> str:
     return _text_of_pdf(content, max_pages) if b"startxref" in content else ""
 
 
-@lru_cache(maxsize=1)
+@lru_cache(maxsize=2)
 def _text_of_pdf(content: bytes, max_pages: int) -> str:
-    """Several questions are asked of one statement in a row, so the last text is kept."""
+    """Several questions are asked of one statement in a row, so the last texts are kept."""
     from pypdf import PdfReader  # noqa: PLC0415 - slow to import, and few commands read a PDF
 
     # The library logs each oddity of each font.
@@ -82,10 +88,11 @@ def _text_of_pdf(content: bytes, max_pages: int) -> str:
         return ""
 
 
-def statements_text(problem: Problem) -> str:
+def statements_text(problem: Problem, *, max_pages: int = MAX_PAGES) -> str:
     """Return what teams read, in all languages."""
     own = [content for name, content in problem.statements.items() if name.startswith("problem.")]
-    return "\n".join(one if isinstance(one, str) else text_of(one) for one in own)
+    texts = [one if isinstance(one, str) else text_of(one, max_pages=max_pages) for one in own]
+    return "\n".join(texts)
 
 
 def is_only_statement(text: str) -> bool:

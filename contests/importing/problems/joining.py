@@ -5,7 +5,7 @@ from pathlib import Path, PurePosixPath
 
 from contests.importing.formats import Format, plain, rime
 from contests.importing.formats.account import is_for_preparing, is_like_jury_program
-from contests.importing.formats.documents import is_only_statement, text_of
+from contests.importing.formats.documents import MAX_CONTEST_PAGES, is_only_statement, text_of
 from contests.importing.formats.source import beginning, listed
 from contests.importing.formats.statements import PICTURES, REFERENCE
 from contests.importing.problems.copies import is_public
@@ -16,7 +16,6 @@ Documents = list[tuple[PurePosixPath, Path]]
 """Files that could be statements, with their paths in the drop."""
 
 SHARED_PDF = "lies beside the problems, so each shows it whole as its statement."
-MAX_CONTEST_PAGES = 60
 MAX_SOLUTIONS = 10
 """For one problem. A folder can hold the programs of a whole class."""
 
@@ -82,7 +81,11 @@ def join_statements(places: list[Place], documents: Documents, workspace: Worksp
             path, file = found[0]
             files = by_name(place.files, place.folder) | _pictures(file) | {f"statement{file.suffix.lower()}": file}
             place.move_to(workspace.assemble(place.folder.name, files))
-            place.add_doubt(f"{path} is taken as its statement.")
+            note = f"{path} is taken as its statement."
+            if is_only_statement(text_of(file)):
+                place.notes.append(note)
+            else:
+                place.add_doubt(note)
 
 
 def _lacks_statement(place: Place) -> bool:

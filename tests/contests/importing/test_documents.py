@@ -1,6 +1,9 @@
 """What a statement says is held against the way in which its problem is judged."""
 
+import io
+
 import pytest
+from pypdf import PdfWriter
 
 from contests.importing.formats.documents import stated_megabytes, stated_seconds
 from contests.problems.wrong_programs.answers import weaknesses_of_outputs
@@ -10,6 +13,15 @@ SUM = pairs("{}.in", "{}.out")
 STATEMENT = "Add.\n\n## Input\n\nTwo numbers.\n\n## Output\n\nTheir sum.\n"
 
 
+def booklet(*lines):
+    """Return a whole contest's PDF, with four pages for each line."""
+    writer, content = PdfWriter(), io.BytesIO()
+    for line in lines * 4:
+        writer.append(io.BytesIO(pdf_saying(line)))
+    writer.write(content)
+    return content.getvalue()
+
+
 @pytest.mark.parametrize(
     ("text", "seconds", "megabytes"),
     [
@@ -17,6 +29,7 @@ STATEMENT = "Add.\n\n## Input\n\nTwo numbers.\n\n## Output\n\nTheir sum.\n"
         ("time limit per test\n1.5 s\nmemory limit per test\n1 GB", [1.5], [1024]),
         ("时间限制: 1000ms 内存限制: 128MB", [1], [128]),
         ("Time limit: 1 s for C++, 5 s for Python", [1, 5], []),
+        ("Thời gian chạy: 1 giây\nGiới hạn bộ nhớ: 256 MB", [1], [256]),
         ("Time limit: 1,000 ms", [], []),
         ("The race has a time limit of 3 hours. It takes 5 seconds.", [], []),
     ],
@@ -30,6 +43,8 @@ def test_limits_are_read_with_their_units(text, seconds, megabytes):
     [
         ({"statement.md": "Time limit: 3 s"}, 3000),
         ({"statement.pdf": pdf_saying("Time limit: 3 s")}, 3000),
+        ({"statement.pdf": booklet("Time limit: 3 s", "Time limit: 3 s")}, 3000),
+        ({"statement.pdf": booklet("Time limit: 3 s", "Time limit: 1 s")}, None),
         ({"statement.md": "Time limit: 1 s, or 5 s for Java"}, None),
     ],
 )
@@ -45,6 +60,10 @@ def test_a_folder_gets_the_time_limit_that_its_statement_names(tmp_path, stateme
         ({"statement.md": "If there are several, print any\nof them."}, "Without a checker"),
         ({"statement.md": "Do not print any of the prompts."}, ""),
         ({"statement.pdf": pdf_saying("Subtask 1: 30 points")}, "speak of subtasks"),
+        ({"statement.md": "Time limit: 1 s, or 5 s for Java"}, "was taken: 1 s, 5 s"),
+        ({"statement.md": "Muistiraja: 512 MB"}, "seems to name another: 512 MB"),
+        ({"statement.md": "Memory limit: 512 MB"}, ""),
+        ({"statement.md": "A file has 100 MB."}, ""),
         ({"README.md": STATEMENT}, ""),
         ({"README.md": f"{STATEMENT}\nSorting takes O(n log n)."}, "Check that teams may see it"),
     ],

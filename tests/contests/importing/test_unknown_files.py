@@ -183,6 +183,16 @@ def test_a_problem_with_a_statement_from_elsewhere_keeps_the_repositorys_headers
     assert "int rnd;" in next(package.glob("generators/**/gen.cc")).read_text()
 
 
+def test_a_statement_from_elsewhere_is_taken_without_asking_if_it_reads_as_one(tmp_path):
+    page = "<h3>Input</h3>\nTwo numbers.\n<h3>Output</h3>\nTheir sum."
+    tests = {"tests/1.in": "1 2", "tests/1.diff": "3"}
+
+    [(found, _, notes)], _ = read(tmp_path, under("A", RIME | tests) | {"html/A.html": page})
+
+    assert found.doubt == ""
+    assert "html/A.html is taken as its statement" in notes
+
+
 def test_a_template_and_archives_of_solutions_are_named_and_are_not_faults(tmp_path):
     files = under("sum", problem("Sum")) | under("template", problem("Title")) | {"contest.yaml": "problems: [sum]"}
     results, skipped = read(tmp_path, files | {"cpp.zip": archive({"a.cpp": ""})})
