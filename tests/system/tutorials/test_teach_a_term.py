@@ -323,6 +323,9 @@ def test_a_class_lasts_three_weeks_and_survives_its_computer(terminal, open_wind
     backup = download_backup(reader, teacher, terminal.home)
     assert console_errors == []
     assert site.stop() == 0
+    # An open page would find itself logged out by the new site, and leave in the middle of a step.
+    for window in (teacher, colleague, owl, heron):
+        window.goto("about:blank")
 
     new_site = restore(reader, terminal, teacher, backup)
     go_to_day(terminal.home / "new-school", 24)
