@@ -14,6 +14,7 @@ from contests.importing.formats.source import beginning, files_below, listed
 from contests.importing.problems.finished_zips import OTHER_ARCHIVES, finished_zips, unreadable_archives, zip_beside
 from contests.importing.problems.listing import Entry, entries_in
 from contests.importing.problems.other_readings import ask_for_answers, readings_of_pairs
+from contests.importing.problems.own_tests import describes_tests
 from contests.importing.problems.places import Place, Workspace, by_name
 from contests.importing.problems.splitting import Part, foreign_folders, split
 from contests.importing.problems.unpacking import is_ignored, target_within
@@ -251,8 +252,9 @@ class Walk:
         if not folders:
             return
         own_tests = sum(folders.isdisjoint(given.parents) for given, _ in place.tests)
-        # These formats can have tests without any file that is named like one.
-        lacks_tests = not own_tests and place.format not in (Format.POLYGON, Format.DMOJ, Format.FPS)
+        are_most_tests_below = 2 * own_tests < len(place.tests)
+        has_too_few = not own_tests or (len(folders) > 1 and is_top and are_most_tests_below)
+        lacks_tests = has_too_few and not describes_tests(place, self.workspace)
         if len(folders) == 1 and not lacks_tests:
             self._skip(*folders)
             return
@@ -260,8 +262,7 @@ class Walk:
         for folder in sorted(folders, key=lambda path: natural_order(str(path))):
             inner += self._problem(folder)
         question = f"{_shown(place)} has the settings of one problem, but also holds {listed([one.name for one in inner], 5)}."
-        are_most_tests_below = 2 * own_tests < len(place.tests)
-        _ask(place, inner, question, prefers_rivals=lacks_tests or len(packages) > 1 or (is_top and are_most_tests_below))
+        _ask(place, inner, question, prefers_rivals=lacks_tests or len(packages) > 1)
 
     def _problem_folders(self, folder: Path) -> list[Path]:
         """Return the highest folders at or below a folder that have a format."""
