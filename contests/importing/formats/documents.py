@@ -17,7 +17,7 @@ MAX_PAGES = 6
 """A longer PDF has several problems, so what it says need not hold for this one."""
 MAX_CONTEST_PAGES = 60
 
-HEADING = r"(?mi)^(?:\\\w*section|<h[1-6]>|[^\w\n]){{0,12}}(?:{})[^\n.,]{{0,25}}$"
+HEADING = r"(?mi)^(?:\\\w*section|\\textbf|<h[1-6]>|[^\w\n]){{0,12}}(?:{})[^\n.,]{{0,25}}$"
 INPUT_WORDS = "(?:sample |example |the )?input|entrada|entrée|eingabe|вход|输入|輸入|入力|입력"
 OUTPUT_WORDS = "(?:sample |example |the )?output|sa[ií]da|salida|sortie|ausgabe|выход|输出|輸出|出力|출력"
 INPUT_HEADING = re.compile(HEADING.format(INPUT_WORDS))

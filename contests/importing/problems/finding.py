@@ -92,12 +92,12 @@ class Search:
             if place.rival_of and not _is_open(place.rival_of):
                 place.ticked = False
         places = join_built_tests(places, workspace)
-        join_statements(places, self._documents, workspace)
         exports = set(mark_copies([place for place in places if place.ticked and not place.fault]))
         self.skipped += [place.key for place in places if place in exports]
         self.skipped[:] = sorted(set(self.skipped), key=natural_order)
         make_unique(places)
         places = [place for place in places if place not in exports]
+        join_statements(places, self._documents, workspace)
         join_solutions(places, self._programs)
         join_contest_pdf(places, self._documents)
         is_folder = isinstance(source, Path) and source.is_dir()

@@ -3,11 +3,12 @@
 from collections import Counter, defaultdict
 from pathlib import Path, PurePosixPath
 
-from contests.importing.formats import Format, plain, rime
+from contests.importing.formats import IMPORTERS, Format, plain, rime
 from contests.importing.formats.account import is_for_preparing, is_like_jury_program
 from contests.importing.formats.documents import MAX_CONTEST_PAGES, is_only_statement, text_of
 from contests.importing.formats.source import beginning, listed
 from contests.importing.formats.statements import PICTURES, REFERENCE
+from contests.importing.problems.booklets import with_booklets_commands
 from contests.importing.problems.copies import is_public
 from contests.importing.problems.places import Place, Workspace, by_name
 from contests.importing.problems.unpacking import target_within
@@ -66,30 +67,46 @@ def _join(problem: Place, tests: Place, workspace: Workspace) -> None:
 
 
 def join_statements(places: list[Place], documents: Documents, workspace: Workspace) -> None:
-    """Give a problem of Rime or Themis, which have no place for a statement, the only document that has its name."""
+    """Give a problem without a document the only one that has its name, such as `tex/sum.tex`."""
     named: defaultdict[str, Documents] = defaultdict(list)
     for path, file in documents:
         if not any(map(plain.SECRET_TEXT.search, path.parts)):
             named[path.stem.casefold()].append((path, file))
-    lacking = list(filter(_lacks_statement, places))
-    names = {place: rime.names_of(place.folder) for place in lacking}
-    claims = Counter(name for own in names.values() for name in own)
-    for place in lacking:
-        own_names = [name for name in names[place] if claims[name] == 1]
-        found = [document for name in own_names for document in named[name]]
-        if len(found) == 1:
-            path, file = found[0]
-            files = by_name(place.files, place.folder) | _pictures(file) | {f"statement{file.suffix.lower()}": file}
-            place.move_to(workspace.assemble(place.folder.name, files))
-            note = f"{path} is taken as its statement."
-            if is_only_statement(text_of(file)):
-                place.notes.append(note)
-            else:
-                place.add_doubt(note)
+    files = [file for _, file in documents]
+    # For other formats than Rime, this is just the folder's name.
+    names = {place: rime.names_of(place.folder) for place in places if place.format in IMPORTERS}
+    claims: defaultdict[str, list[Place]] = defaultdict(list)
+    for place, own in names.items():
+        for name in own if place.ticked else ():
+            claims[name].append(place)
+    for place, own in names.items():
+        free = [name for name in sorted(own) if _has_best_claim(place, claims[name])]
+        found = [document for name in free for document in named[name]]
+        # A source and the PDF that was built from it are one document.
+        if len({path.with_suffix("") for path, _ in found}) == 1 and not _has_document(place):
+            _take_statement(place, found, files, workspace)
 
 
-def _lacks_statement(place: Place) -> bool:
-    return place.format in (Format.RIME, Format.THEMIS) and not any(map(plain.is_document, place.files))
+def _has_best_claim(place: Place, namesakes: list[Place]) -> bool:
+    """Beside a package, a mere folder of tests with its name is most likely an export."""
+    others = [other for other in namesakes if other is not place]
+    return all(place.is_package and not other.is_package for other in others)
+
+
+def _take_statement(
+    place: Place,
+    found: Documents,
+    others: list[Path],
+    workspace: Workspace,
+) -> None:
+    for _, file in found:
+        whole = with_booklets_commands(file, others, workspace)
+        files = _pictures(file) | {f"statement{file.suffix.lower()}": whole}
+        place.beside |= {f"statement/{name}": path for name, path in files.items()}
+    note = f"{listed([str(path) for path, _ in found])} is taken as its statement."
+    if not all(is_only_statement(text_of(file)) for _, file in found):
+        note = f"warning: {note} Check that teams may see it."
+    place.notes.append(note)
 
 
 def join_solutions(places: list[Place], programs: Documents) -> None:
@@ -134,7 +151,8 @@ def join_contest_pdf(places: list[Place], documents: Documents) -> None:
 
 
 def _has_document(place: Place) -> bool:
-    return place.format is Format.FPS or any(map(plain.is_document, place.files))
+    files = [*place.files, *place.beside.values()]
+    return place.format is Format.FPS or any(map(plain.is_document, files))
 
 
 def _pictures(statement: Path) -> dict[str, Path]:

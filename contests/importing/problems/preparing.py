@@ -76,9 +76,10 @@ def copy_of(found: Found, scratch: Path, *, usage: Usage) -> tuple[Path, list[st
     notes = [*found.notes, *copy_without_links(found.folder, given, root=found.root, usage=usage)]
     usage.add([path.stat().st_size for path in found.beside.values()])
     for name, path in found.beside.items():
-        if not (given / name).exists() and not (given / name).parent.is_file():
-            (given / name).parent.mkdir(exist_ok=True)
-            shutil.copyfile(path, given / name)
+        target = given / name
+        if not target.exists() and not any(above.is_file() for above in target.parents):
+            target.parent.mkdir(parents=True, exist_ok=True)
+            shutil.copyfile(path, target)
     home, root = found.home or (found.folder, found.root)
     on_headers = [] if format_of(given) is Format.NATIVE else add_shared_headers(given, folder=home, root=root)
     return given, notes + on_headers, bool(found.beside or on_headers)

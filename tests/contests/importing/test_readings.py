@@ -71,6 +71,10 @@ CERTAIN = {
     "old tests": (under("cases", SUM) | under("io_old", MAX), "cup"),
     "themis": (under("Week 3/test/SUM", themis("SUM")) | under("Week 3/test/MAX", themis("MAX")), "MAX SUM"),
     "themis without a folder of tests": (under("SUM", themis("SUM")) | under("MAX", themis("MAX")), "MAX SUM"),
+    "themis with a statement": (
+        under("test/SUM", themis("SUM")) | under("test/MAX", themis("MAX")) | {"SUM.pdf": PDF},
+        "MAX SUM",
+    ),
     "one name on two days": (under("day1/A", SUM) | under("day2/A", MAX), "day1-A day2-A"),
     "neighbours with equal tests": (under("easy", SUM) | under("hard", SUM), "easy hard"),
     "packages with equal tests": (under("a/oak", package("Oak", SUM)) | under("b/elm", package("Elm", SUM)), "oak elm"),
@@ -123,7 +127,6 @@ GUESSED = {
     "other samples of a package": (under("a/sum", SAMPLES) | under("b/sum", package("Sum", MAX)), "[a-sum?] b-sum?"),
     "few other tests": (under("a/sum", SAMPLES) | under("b/sum", MAX), "a-sum? b-sum"),
     "old answers": (under("a/sum", SUM) | under("a/runs/sum", SUM | {"1.out": "0", "2.out": "0"}), "[runs-sum?] a-sum?"),
-    "themis with a statement": (under("test/SUM", themis("SUM")) | under("test/MAX", themis("MAX")) | {"SUM.pdf": PDF}, "MAX SUM?"),
     "three times": (
         under("7/cases", SUM) | {"7/gen.py": "", "export/7.zip": archive(SUM)} | under("all/Ferry", SUM),
         "cup-7? [Ferry?] [export-7?]",

@@ -6,6 +6,8 @@ import pytest
 
 from contests.importing.formats import convert
 from contests.importing.problems.finding import Search
+from contests.importing.problems.preparing import copy_of
+from contests.importing.problems.unpacking import Usage
 from runners.agent.errors import Invalid
 from runners.agent.packages.icpc.package import read_package
 from tests.support.converted_problems import Runner, result
@@ -85,10 +87,13 @@ def test_rime_is_joined_with_its_built_tests_and_its_statement(tmp_path):
     files = under("B_second", rime()) | under("Data/B", numbered("sum")) | under("old/B", numbered("another problem")) | statement
 
     with Search().readings_of(io.BytesIO(archive(files))) as readings:
-        convert(readings.best()[0].folder, tmp_path)
+        given, _, _ = copy_of(readings.best()[0], tmp_path, usage=Usage())
+    package = tmp_path / "package"
+    convert(given, package)
 
-    assert [case.input.read_text() for case in read_package(tmp_path).cases] == ["sum 1\n", "sum 2\n", "sum 3\n"]
-    assert names(tmp_path / "statement") == ["en-html-1.png", "problem.en.html"]
+    inputs = [case.input.read_text() for case in read_package(package).cases]
+    assert inputs == ["sum 1\n", "sum 2\n", "sum 3\n"]
+    assert names(package / "statement") == ["en-html-1.png", "problem.en.html"]
 
 
 def test_a_text_file_named_as_the_task_is_the_statement(tmp_path):
