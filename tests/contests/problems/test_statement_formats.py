@@ -277,6 +277,13 @@ def test_single_dollars_in_html_are_formulas_only_where_the_page_means_that(drop
     assert len(elements(page, ".text math")) == formulas
 
 
+def test_the_directive_of_a_server_page_is_not_shown(drop):
+    text = '<%@ page pageEncoding="UTF-8"%>\n<p>Add.</p>'
+    page = drop({"statement/problem.en.html": text}).get(PAGE)
+
+    assert texts(page, ".text") == ["Add."]
+
+
 @pytest.mark.parametrize(
     ("line", "is_whole"),
     [(r"\clearpage", True), ("    \\subtasks", True), (r"\subtasks", False)],

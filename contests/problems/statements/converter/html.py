@@ -19,6 +19,8 @@ WITH_DOLLARS = re.compile(rf"{FORMULA.pattern}|(?<!\\)\$(?P<dollar>(?:[^<$]|<(?!
 DOLLARS_DECLARED = re.compile(r"""inlineMath.{0,100}?["']\$["']|left["']?\s*:\s*["']\$["']""", re.DOTALL)
 """How a page asks MathJax or KaTeX for formulas between single dollar signs."""
 SIGN_OF_TEX = re.compile(r"\\[A-Za-z]{2}|[\w}][_^][\w{]")
+SERVERS_DIRECTIVE = re.compile(r"<%@\s*page\b[^<>]{0,200}%>")
+"""It tells a Java server the page's encoding, and a browser would show it as text."""
 
 
 def to_html(source: Source) -> str:
@@ -27,7 +29,7 @@ def to_html(source: Source) -> str:
         block = bool(found["block"]) or found["fence"] in ("$$", "$$$$$$")
         return to_mathml(unescape(tex), source, block=block) if tex else found[0]
 
-    text = source.read(source.path)
+    text = SERVERS_DIRECTIVE.sub("", source.read(source.path))
     pattern = WITH_DOLLARS if _has_dollar_formulas(text) else FORMULA
     return pattern.sub(drawn, text)
 
