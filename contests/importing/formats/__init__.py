@@ -73,6 +73,7 @@ def run_conversion(folder: Path, target: Path) -> Conversion:
     try:
         with tempfile.TemporaryDirectory(dir=target) as scratch:
             source = Source(folder.resolve(), Path(scratch).resolve())
+            source.is_described = found not in {Format.PLAIN, Format.THEMIS}
             if found is Format.DOMJUDGE:
                 domjudge.rewrite(source, target)
                 source.notes += account_for_package(target)

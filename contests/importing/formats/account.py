@@ -15,7 +15,10 @@ from contests.importing.formats.evidence import (
     is_compilers_output,
     is_executable,
     makes_tests,
+    may_hold_tests,
     may_judge,
+    may_set_rules,
+    only_helps,
     only_runs_programs,
 )
 from contests.importing.formats.programs import HEADERS, family_of, mentions
@@ -143,6 +146,8 @@ def _by_kind(unused: list[Path], source: Source) -> defaultdict[Kind, list[Path]
     warnings = [note for note in source.notes if note.startswith("warning: ")]
     warned = {word.rstrip(",.") for note in warnings for word in note.split()}
     originals = _Originals(source)
+    test_folders = {given.parent for given, _ in source.tests_taken} - {source.root}
+    exports = _exports(inputs, source, originals)
     by_kind: defaultdict[Kind, list[Path]] = defaultdict(list)
     for path in sorted(unused, key=lambda path: natural(str(path))):
         name = path.relative_to(source.root)
@@ -161,12 +166,52 @@ def _by_kind(unused: list[Path], source: Source) -> defaultdict[Kind, list[Path]
             kind = Kind.HARMLESS
         elif is_like_jury_program(name) or has_judging_code(path):
             kind = Kind.JURY_PROGRAM
-        elif path in source.carried or path in source.spare:
+        elif path in source.carried or path in source.spare or _is_exported(path, exports):
             kind = Kind.HARMLESS
         else:
             kind = _kind_of(path, name, is_input=path in inputs)
+        if kind in {Kind.PROGRAM, Kind.UNKNOWN} and not _could_matter(path, source, test_folders):
+            kind = Kind.HARMLESS
         by_kind[Kind.HARMLESS if kind is Kind.HARMLESS or originals.has_copy(path) else kind].append(path)
     return by_kind
+
+
+def _is_code(path: Path) -> bool:
+    return is_program(path) or is_executable(path)
+
+
+def _could_matter(path: Path, source: Source, test_folders: set[Path]) -> bool:
+    """Beside settings, return True only for a file that the jury may have meant to count."""
+    if not source.is_described or not test_folders.isdisjoint(path.parents):
+        return True
+    if _is_code(path):
+        # No trial misses a checker, since the jury's solutions print the jury's answers.
+        return may_judge(path) or (not source.is_proven and not only_helps(path))
+    return may_set_rules(path) or (not source.is_proven and may_hold_tests(path))
+
+
+def _is_exported(path: Path, exports: set[Path]) -> bool:
+    return path.parent in exports and not _is_code(path) and not may_set_rules(path)
+
+
+def _exports(inputs: set[Path], source: Source, originals: "_Originals") -> set[Path]:
+    """Return the folders into which the jury has exported the problem's tests.
+
+    Such a folder has a copy of each input that is there. It has others only if some are generated.
+    """
+    given = {path for path, _ in source.tests_taken}
+    present = {path for path in given if not path.is_relative_to(source.scratch)}
+    copied = set(filter(originals.has_copy, inputs))
+    if not present or not copied:
+        return set()
+    digests: defaultdict[Path, set[bytes]] = defaultdict(set)
+    for path in copied:
+        digests[path.parent].add(_digest(path))
+    wanted = set(map(_digest, present))
+    whole = {folder for folder, found in digests.items() if found >= wanted}
+    if present == given:
+        whole -= {path.parent for path in inputs - copied}
+    return whole - {above for path in present for above in path.parents}
 
 
 def _may_be_built(path: Path) -> bool:
@@ -181,7 +226,7 @@ def _kind_of(path: Path, name: Path, *, is_input: bool) -> Kind:
         # Tests are often named after their generator, so only their folder counts.
         is_helper = any(TEXT_FOLDER.fullmatch(part) for part in name.parts[:-1]) or name.parts[0] in {"gen", "generators"}
         return Kind.HARMLESS if is_helper else Kind.TEST
-    if is_program(name) or is_executable(path):
+    if _is_code(path):
         # A library judges nothing by itself. A checker that includes it gets its own warning.
         is_library = name.name == "testlib.h"
         only_prepares = makes_tests(path) or (is_for_preparing(name) and not may_judge(path))

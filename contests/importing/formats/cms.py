@@ -104,6 +104,9 @@ def _keys_without_news(task: dict[str, Any], problem: Problem, source: Source) -
 def _names_test(entry: Any, test: Test, source: Source) -> bool:
     files = [path for path in (test.input, test.answer) if path]
     names = {_codename(test), *(name for path in files for name in (source.name(path), path.name, path.stem))}
+    if isinstance(entry, dict) and len(entry) > 1:
+        # Beside its files, a test's own name says nothing.
+        entry = {key: value for key, value in entry.items() if key != "codename"}
     values = entry.values() if isinstance(entry, dict) else sequence(entry)
     # Such a list can also say whether teams see a test's result.
     return all(isinstance(value, bool) or (isinstance(value, str) and value.removeprefix("./") in names) for value in values)

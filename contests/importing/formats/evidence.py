@@ -20,6 +20,8 @@ OPENS = re.compile(
 )
 FOR_WRITING = re.compile(r""",\s*(?:mode\s*=\s*)?["'][wax][bt+]{0,2}["']|\b(?:ios|ios_base)::out\b""")
 FIRST_ARGUMENT = re.compile(r"\s*(?:sys\.)?argv\s*\[\s*1\s*\]")
+FIXED_NAME = re.compile(r"""\s*["'][\w./-]{1,200}["']\s*(?:,|\Z)""")
+FOR_BROWSER = re.compile(r"\b(?:document|window)\.\w")
 TAKES_ARGUMENTS = re.compile(r"\barg[sv]\b|\bargparse\b|\bparamstr\b", re.IGNORECASE)
 READS_STANDARD_INPUT = re.compile(
     r"\b(?:input|scanf|getchar|read[lL](?:ine|n))\s*\(|\bopen\s*\(\s*0\b"  # calls
@@ -41,6 +43,21 @@ FILTER = re.compile(r"\b(?:awk|bc|sed|sort|tr|cut|grep|head|tail|uniq|perl|numdi
 LENIENT_DIFF = re.compile(r"\bdiff\b[^\n|;]{0,200}\s(?:-[a-zA-Z]*[iI]|--ignore-(?:case|matching))")
 ELSEWHERE = re.compile(r"\.\./|(?<![\w.}])/(?!dev/|tmp/)|~/")
 LATER_ARGUMENT = re.compile(r"\$\{?[2-9]")
+SHELL_FUNCTION = re.compile(r"(?ms)^(?:function )?[\w-]{1,99} ?\(\)\s{0,9}\{[ \t]*$.{0,5000}?^\}")
+ANY_ARGUMENT = re.compile(r"\$\{?[1-9@*]")
+NAMES_AN_ANSWER = re.compile(
+    r"(?<!\ba)\.(?:out|ans|a|diff|ok|res|sol)\b|output|answer",
+    re.IGNORECASE,
+)
+LOADS_CODE = re.compile(r"\b(?:exec|eval|__import__|importlib|runpy)\b")
+
+RULE_WORDS = "limit|timeout|memory|scor|point|subtask|weight|toleran|epsilon"
+NAMED_FOR_RULES = re.compile(rf"{RULE_WORDS}|time|config|setting|grad|mark", re.IGNORECASE)
+RULE = re.compile(
+    rf"(?:{RULE_WORDS}|time)\w{{0,20}}[\"']?(?: ?[:=>][ \t\"'\[]{{0,9}}| )[0-9]|GroupMin",
+    re.IGNORECASE,
+)
+"""Such a word with a number for its value, as in `time_limit: 2`."""
 
 SUBTASKS = re.compile(
     r"sub-?task|GroupMin|sottoproblem|подзадач|підзадач|子任务|子任務|小課題|부분 ?문제|podzadan|subtar[ef]+a|sous-tâche|teilaufgabe",
@@ -78,6 +95,11 @@ def _is_shell_script(path: Path, text: str) -> bool:
     return path.suffix.lower() in SHELL_ENDINGS or bool(SHELL.match(text))
 
 
+def _takes_arguments(script: str) -> bool:
+    """Inside a function of the shell, `$1` is an argument of that function."""
+    return bool(ANY_ARGUMENT.search(SHELL_FUNCTION.sub("", script)))
+
+
 def may_judge(program: Path) -> bool:
     """Return False if a program reads too little to compare an output with anything: a generator reads no file, a validator one."""
     text = beginning(program)
@@ -85,12 +107,15 @@ def may_judge(program: Path) -> bool:
         return True
     if _is_shell_script(program, text):
         compares = PLAIN_COMPARISON.search(text) or FILTER.search(text)
-        return bool(compares and LATER_ARGUMENT.search(text))
+        return bool(compares and LATER_ARGUMENT.search(text) and _takes_arguments(text))
+    if program.suffix == ".js" and FOR_BROWSER.search(text):
+        return False
     read = _files_read(text)
     if not TAKES_ARGUMENTS.search(text):
         return len(read) > 1
     # One call can open several arguments, in a loop or in a function.
-    is_one_file = all(map(FIRST_ARGUMENT.match, read))
+    is_one_name = len(read) == 1 and FIXED_NAME.match(read[0])
+    is_one_file = is_one_name or all(map(FIRST_ARGUMENT.match, read))
     return bool(read) and (not is_one_file or bool(READS_STANDARD_INPUT.search(text)))
 
 
@@ -136,6 +161,31 @@ def only_runs_programs(program: Path) -> bool:
     # A program in the problem's folder gets its own warning. One elsewhere could be a checker.
     may_call_checker = LATER_ARGUMENT.search(commands) or ELSEWHERE.search(commands)
     return bool(PLAIN_COMPARISON.search(commands)) or not may_call_checker
+
+
+def only_helps(program: Path) -> bool:
+    """Return True for a script that neither calls the team's code nor looks at an answer."""
+    text = beginning(program)
+    if _is_shell_script(program, text):
+        commands = SHELL_COMMENT.sub("", text)
+        return not PLAIN_COMPARISON.search(commands) and not NAMES_AN_ANSWER.search(commands)
+    is_alone = program.suffix == ".py" and sys.stdlib_module_names.issuperset(_imported(text))
+    return is_alone and not LOADS_CODE.search(text) and not READS_STANDARD_INPUT.search(text)
+
+
+def may_set_rules(path: Path) -> bool:
+    """Return True for a file that looks as if it sets points or limits."""
+    return bool(NAMED_FOR_RULES.search(path.name) or RULE.search(beginning(path)))
+
+
+def may_hold_tests(path: Path) -> bool:
+    """Return False only for an empty file, and for words in a file not named like a test."""
+    text = beginning(path)
+    if not text:
+        return False
+    if "\0" in text or NAMES_AN_INPUT.search(path.name) or NAMES_AN_ANSWER.search(path.name):
+        return True
+    return sum(map(str.isdigit, text)) >= sum(map(str.isalpha, text))
 
 
 def modules_driven_by(program: Path, others: Iterable[Path]) -> list[Path]:

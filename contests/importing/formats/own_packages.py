@@ -5,10 +5,8 @@ from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path
 
-from contests.importing.formats.account import account_for_rest, has_judging_code, is_program
+from contests.importing.formats.account import account_for_rest, has_judging_code
 from contests.importing.formats.completing import MAX_GUESSED_SOLUTIONS, is_like_solution
-from contests.importing.formats.evidence import is_executable, may_judge
-from contests.importing.formats.pairs import pairs_among
 from contests.importing.formats.programs import HEADERS, family_of
 from contests.importing.formats.recipes import is_python_2
 from contests.importing.formats.source import Source, beginning, files_below, listed
@@ -71,10 +69,8 @@ def account_for_package(root: Path) -> list[str]:
 
 
 def _mark_icpc(files: list[Path], source: Source) -> None:
-    # Such a package says how it is judged, and a trial shows whether that needs any other file.
-    is_proven = (source.root / "problem.yaml").is_file() and _has_solutions(source.root)
-    pairs = pairs_among(files, source.root) if is_proven else []
-    tests = {path for pair in pairs for path in pair}
+    has_settings = (source.root / "problem.yaml").is_file()
+    source.is_described = source.is_proven = has_settings and _has_solutions(source.root)
     for path in files:
         top, *below = path.relative_to(source.root).parts
         if top != "data":
@@ -84,8 +80,6 @@ def _mark_icpc(files: list[Path], source: Source) -> None:
                 source.spare.add(path)
             elif top in KNOWN_AT_TOP or is_named:
                 source.used.add(path)
-            elif is_proven and path not in tests and not _may_compare(path):
-                source.spare.add(path)
             continue
         # Only a sample can have an output to show beside its answer.
         is_shown = path.suffix == ".out" and below[0] == "sample"
@@ -96,11 +90,6 @@ def _mark_icpc(files: list[Path], source: Source) -> None:
             source.spare.add(path)
         if path.suffix == ".ans" and is_judged:
             source.tests_taken.append((path.with_suffix(".in"), path))
-
-
-def _may_compare(path: Path) -> bool:
-    """No trial misses a checker, since the jury's solutions print the jury's answers."""
-    return (is_program(path) or is_executable(path)) and may_judge(path)
 
 
 def _mark_own(files: list[Path], source: Source) -> None:

@@ -49,6 +49,12 @@ class Source:
     spare: set[Path] = field(default_factory=set)
     """Files that lie where the format keeps nothing that judges. Only the name of a checker or a grader still gets a warning."""
 
+    is_described: bool = False
+    """True if settings say how it is judged. Its home system then ignores all other files too."""
+
+    is_proven: bool = False
+    """True if it is judged as it is, so that a trial shows whether it lacks a driver."""
+
     carried: set[Path] = field(default_factory=set)
     """Files that are in the package only because a generator may read them."""
 

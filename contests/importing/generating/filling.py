@@ -9,6 +9,7 @@ from typing import Any
 
 import yaml
 
+from contests.importing.formats.plain import SAMPLE
 from contests.importing.formats.source import listed
 from contests.importing.formats.writer import MAX_OUTPUT_MIB, MIB, safe_name
 from runners.agent.errors import Invalid
@@ -24,6 +25,7 @@ from runners.agent.text import printable
 
 EMPTY_ANSWER = "warning: The solution printed nothing for"
 REPLACED = "As in Rime, a generator has replaced earlier tests of the same name:"
+SECRET_SAMPLES = "These generated tests are named like samples, but teams do not see them:"
 MAX_WARNINGS = 20
 WARNING_CHARACTERS = 600
 
@@ -35,6 +37,7 @@ def fill_in_tests(root: Path, result: Path) -> list[str]:
         found, warnings = _read_report(archive, plan)
         plan = replace(plan, tests=[*plan.tests, *found])
         warnings += _open_folders(root, plan, found)
+        warnings += _notes_on_secret_samples(found)
         _write_tests(root, archive, plan.places)
     _allow_largest_answer(root, plan)
     _remove_plan(root)
@@ -92,6 +95,13 @@ def _open_folders(root: Path, plan: Plan, found: list[PlannedTest]) -> list[str]
         if folder.name != "sample" and not any(folder.glob("*.in")):
             raise Invalid("tests", [f"No test was generated for {folder.relative_to(root)}"])
     return [f"{REPLACED} {listed(sorted(replaced))}."] if replaced else []
+
+
+def _notes_on_secret_samples(found: list[PlannedTest]) -> list[str]:
+    shown = {test.number for test in found for name in test.inputs if "data/sample/" in name}
+    secret = [test.command[0] for test in found if test.number not in shown]
+    names = list(filter(SAMPLE.search, secret))
+    return [f"{SECRET_SAMPLES} {listed(names)}."] if names else []
 
 
 def _write_tests(root: Path, archive: Archive, places: dict[str, list[str]]) -> None:

@@ -16,6 +16,9 @@ LOOKALIKES = {
     "a minus sign that is not the keyboard's": re.compile(r"\u2212|(?<!\w)[\u2010-\u2013][0-9]"),
     "letters that are not in UTF-8": re.compile("[\udc80-\udcff]"),
 }
+CR_LF = "Windows line ends (CR LF)"
+SETTINGS = ("*.yaml", "*.yml", "*.ini", "data/**/*.yaml")
+OTHER_COMPARISON = re.compile(rb"space_change_sensitive|checker|interactor|special_")
 CUT_BYTES = 3
 """So many can be a part of a character, where only a part of a file is read."""
 
@@ -23,17 +26,27 @@ CUT_BYTES = 3
 def saved_on_windows(root: Path) -> Iterator[str]:
     """Yield a note for each sign that tests of the package at `root` show, with their names."""
     found: dict[str, list[str]] = {}
+    space_counts = _space_may_count(root)
     for path in sorted(path for pattern in TESTS for path in root.glob(pattern)):
         if path.suffix in {".in", ".ans", ".out"} and path.is_file():
             for sign in _signs_in(*_both_ends(path)):
-                found.setdefault(sign, []).append(str(path.relative_to(root)))
+                if sign != CR_LF or path.suffix == ".in" or space_counts:
+                    found.setdefault(sign, []).append(str(path.relative_to(root)))
     for sign, names in found.items():
         yield f"warning: right programs may fail on tests with {sign}: {first_names(names)}"
 
 
+def _space_may_count(root: Path) -> bool:
+    """Return False if answers are only compared word by word, whatever their line ends are."""
+    if any(root.glob("output_validator*/*")):
+        return True
+    settings = (path for pattern in SETTINGS for path in root.glob(pattern) if path.is_file())
+    return any(OTHER_COMPARISON.search(b"".join(_both_ends(path))) for path in settings)
+
+
 def _signs_in(head: bytes, tail: bytes) -> Iterator[str]:
     if b"\r\n" in head or b"\r\n" in tail:
-        yield "Windows line ends (CR LF)"
+        yield CR_LF
     if head.startswith(MARKS):
         yield "a byte order mark"
     elif UNMARKED_UTF_16.match(head):

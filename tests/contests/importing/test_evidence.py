@@ -5,8 +5,11 @@ import pytest
 from contests.importing.formats.own_packages import account_for_package, add_loose_solutions
 from contests.importing.problems.folders import copy_without_links
 from contests.importing.problems.unpacking import ECHO_SCRIPT, Usage
+from runners.agent.packages.icpc.package import read_package
 from tests.support.converted_problems import result
-from tests.support.foreign_problems import ADD, cms, converted, pairs, write_files
+from tests.support.dropping import under
+from tests.support.foreign_problems import ADD, cms, converted, pairs, polygon, tps, write_files
+from tests.support.recipes import RIME
 
 SUM = pairs("{}.in", "{}.out")
 ICPC = {"problem.yaml": "name: Sum\n"} | pairs("data/secret/{}.in", "data/secret/{}.ans")
@@ -28,6 +31,7 @@ def warnings(tmp_path, files):
         ("verify.cpp", 'int main() { std::ifstream given("input.txt"); std::ifstream output("output.txt"); }'),
         ("verify.cpp", "int main(int, char **argv) { std::ifstream given(argv[1]), output(argv[2]); }"),
         ("verify.py", "import sys\ngiven, output = map(open, sys.argv[1:])"),
+        ("verify.py", "import sys\nassert input() == open('right.txt').read() + sys.argv[1]"),
         ("verify.sh", "sort $1 | diff - $2"),
         ("run_tests.sh", "diff -i out.txt 1.out"),
         ("run.sh", "./a.out < 1.in > out.txt && ../tools/near out.txt 1.out"),
@@ -51,6 +55,8 @@ def test_a_program_that_could_judge_gets_a_warning_under_any_name(tmp_path, prob
         ("gen.py", "import sys\nprint(1, file=open(sys.argv[1], 'w'))"),
         ("validator.py", "import sys\nassert len(open(sys.argv[1]).read()) < int(sys.argv[2])"),
         ("verify.py", "assert int(input()) < 9"),
+        ("gen/all.py", "import os, sys\nos.system(sys.argv[1] + open('GEN').read())"),
+        ("statement/page.js", "window.load = (args) => request.open('GET', args.file);"),
         ("lots.py", "import random\nprint(random.randint(1, 9))"),
         ("lots.cpp", 'int main() { freopen("1.in", "w", stdout); printf("%d", rand()); }'),
         ("run.sh", "#!/bin/sh\ng++ *.cpp && ./a.out < 1.in 2> /dev/null"),
@@ -71,6 +77,7 @@ def test_a_program_that_cannot_judge_otherwise_gets_no_warning(tmp_path, name, t
         ("submission_format: [encoder.%l, decoder.%l]", True),
         ("testcases: [{input: input/input0.txt}, {input: input/input1.txt}, {input: input/input2.txt}]", False),
         ("testcases: [{input: input/input0.txt, score: 9}, {input: input/input1.txt}, {input: input/input2.txt}]", True),
+        ("testcases: [{codename: a, input: input/input0.txt}, '001', '002']", False),
         ("testcases: [input/input0.txt]", True),
         ("diff: 3", False),
         ("diff: -i", True),
@@ -184,3 +191,51 @@ def test_an_icpc_package_without_solutions_is_searched_for_some(tmp_path):
     root = write_files(tmp_path / "sum", ICPC | {"solutions/bob.py": "print(input())"})
 
     assert "solutions/bob.py" in add_loose_solutions(root)[0]
+
+
+REPORTING = 'cell() {\n    grep "$2" "$1"\n}\nfor name in a b; do cell logs/$name small; done\n'
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("name", "text", "warns"),
+    [
+        ("table.sh", REPORTING, False),
+        ("table.sh", f'{REPORTING}cell "$@"', True),
+        ("all.sh", "cd /home/jury && tps invoke a.cpp | tail -5", False),
+        ("all.sh", "./a.out < 1.in | sort | cmp - 1.ans", True),
+        ("table.py", "print(open('log').read().upper())", False),
+        ("table.py", "exec(open('team.py').read())", True),
+        ("table.txt", "Solution | group1\nslow.cpp | Time Limit, 10/30", False),
+        ("extra.txt", "time limit: 3", True),
+        ("punti.txt", "30 70", True),
+        ("scores.txt", "thirty, seventy", True),
+        ("extra.in", "abc", True),
+        ("output.txt", "", False),
+        ("more.7z", b"7z\0abc", True),
+    ],
+)
+@pytest.mark.parametrize("problem", [cms(), tps(), polygon(), RIME], ids=list("ctpr"))
+def test_beside_settings_a_helper_gets_no_warning(tmp_path, problem, name, text, warns):
+    found = warnings(tmp_path, problem | {name: text})
+
+    assert [name in warning for warning in found] == [True] * warns
+
+
+@pytest.mark.parametrize(
+    ("changed", "named"),
+    [({}, None), ({"in1.txt": "7 7\n"}, "in2.txt"), ({"scores.txt": "30 70"}, "scores.txt")],
+)
+def test_an_export_of_the_generated_tests_gets_no_warning(tmp_path, changed, named):
+    export = pairs("in{}.txt", "out{}.txt") | {"case.txt": "3\n"} | changed
+    found = warnings(tmp_path, RIME | under("aoj", export))
+
+    assert f"aoj/{named}" in str(found) if named else found == []
+
+
+def test_a_stray_solution_that_is_tried_is_not_called_ignored(tmp_path):
+    root = write_files(tmp_path / "sum", ICPC | {"solve.py": ADD, "gen.py": ""})
+    add_loose_solutions(root)
+
+    ignored = [note for note in read_package(root).notes if "ignored" in note]
+    assert ignored == ["gen.py: not part of icpc@1, ignored"]

@@ -95,6 +95,15 @@ def test_as_in_rime_a_generator_overwrites_an_earlier_test_of_the_same_name(runn
     assert "a generator has replaced earlier tests of the same name: large_1, small_1." in notes
 
 
+@pytest.mark.slow
+@pytest.mark.box
+def test_a_generated_sample_of_rime_is_named_as_secret(runner, tmp_path):
+    generator = f"{RIME['tests/gen.py3']}\nopen('01_sample.in', 'w').write('5 6\\n')"
+    _, notes = generate(runner, tmp_path, RIME | {"tests/gen.py3": generator})
+
+    assert "but teams do not see them: 01_sample." in notes
+
+
 def test_a_solution_of_rime_keeps_the_macros_of_its_flags(tmp_path):
     solution = {"right/SOLUTION": "cxx_solution(src='main.cc', flags=['-O2', '-DMOD=7', '-DFAST'])", "right/main.cc": "int main() {}"}
     package, _ = converted(tmp_path, RIME | {"right/main.py": None} | solution)

@@ -17,11 +17,15 @@ from runners.agent.packages.zip_reader import BadArchive
 from tests.support.dropping import archive, problem, tar, under
 from tests.support.foreign_problems import ADD, PDF, TESTS, cms, pairs, pdf_saying, write_files
 from tests.support.other_systems import sinol
-from tests.support.recipes import CMS, RIME
+from tests.support.recipes import CMS, RIME, TPS
 
 pytestmark = pytest.mark.slow
 
 SUM = pairs("{}.in", "{}.out")
+BARE_CMS = {name: text for name, text in CMS.items() if text and not name.endswith(".pdf")}
+BARE_TPS = {name: text for name, text in TPS.items() if text and not name.endswith(".pdf")}
+"""Without a statement, and with a recipe in place of their tests."""
+
 OTHER = {"1.in": "7\n", "1.out": "8\n"}
 
 
@@ -177,9 +181,10 @@ def test_solutions_and_headers_come_from_elsewhere_in_the_repository(tmp_path):
 
 def test_a_problem_with_a_statement_from_elsewhere_keeps_the_repositorys_headers(tmp_path):
     generator = {"tests/TESTSET": "cxx_generator(src='gen.cc')", "tests/gen.cc": '#include "testlib.h"'}
-    [(found, package, _)], _ = read(tmp_path, under("A", RIME | generator) | {"html/A.html": "Add.", "common/testlib.h": "int rnd;"})
+    elsewhere = {"html/A.html": "Add.", "common/testlib.h": "int rnd;"}
+    [(_, package, notes)], _ = read(tmp_path, under("A", RIME | generator) | elsewhere)
 
-    assert "html/A.html is taken as its statement" in found.doubt
+    assert "warning: html/A.html is taken as its statement" in notes
     assert "int rnd;" in next(package.glob("generators/**/gen.cc")).read_text()
 
 
@@ -191,6 +196,69 @@ def test_a_statement_from_elsewhere_is_taken_without_asking_if_it_reads_as_one(t
 
     assert found.doubt == ""
     assert "html/A.html is taken as its statement" in notes
+
+
+@pytest.mark.parametrize(("last", "warns"), [("Their sum.", False), ("\\section{Solution}", True)])
+@pytest.mark.parametrize("task", [BARE_CMS, BARE_TPS, SUM], ids=["CMS", "TPS", "plain"])
+def test_a_statement_comes_from_a_shared_folder_in_any_format(tmp_path, task, last, warns):
+    text = f"\\textbf{{Input:}}\nTwo numbers.\n\\textbf{{Output:}}\n{last}"
+
+    [(found, package, notes)], _ = read(tmp_path, under("sum", task) | {"tex/sum.tex": text})
+
+    assert found.doubt == ""
+    assert (package / "statement/problem.en.tex").read_text() == text
+    assert ("warning: tex/sum.tex is taken" in notes) is warns
+
+
+def test_a_shared_statement_gets_the_commands_of_its_booklet(tmp_path):
+    booklet = {
+        "tex/main.tex": "\\documentclass{book}\n\\include{parts/sum}",
+        "tex/main.sty": "\\newcommand{\\gap}{\\vskip 3mm}\n\\newcommand{\\hint}{Use a plus.}\n",
+        "tex/parts/sum.tex": "Add.\\gap",
+    }
+
+    [(_, package, _)], _ = read(tmp_path, under("sum", BARE_CMS) | booklet)
+
+    text = (package / "statement/problem.en.tex").read_text()
+    assert text == "\\newcommand{\\gap}{\\vskip 3mm}Add.\\gap"
+
+
+def test_a_statement_is_not_taken_if_two_problems_have_its_name(tmp_path):
+    first = under("day1/sum", SUM | {"statement.md": "Add."})
+
+    results, _ = read(tmp_path, first | under("day2/sum", OTHER) | {"day1/tex/sum.tex": "Add."})
+
+    assert not list(results[1][1].glob("statement/*"))
+
+
+@pytest.mark.parametrize("task", [BARE_CMS, BARE_TPS, RIME], ids=["CMS", "TPS", "Rime"])
+def test_a_problem_with_a_recipe_is_preferred_to_its_export(tmp_path, task):
+    [(found, package, _)], skipped = read(tmp_path, under("sum", task | under("aoj", SUM)))
+
+    assert (found.ticked, found.doubt, skipped) == (True, "", ["sum/aoj"])
+    assert (package / "generators").is_dir()
+
+
+def test_the_export_is_proposed_if_the_recipe_cannot_be_followed(tmp_path):
+    files = under("sum", RIME | {"tests/gen.py3": "print 1"} | under("aoj", SUM))
+
+    with Search().readings_of(io.BytesIO(archive(files)), name="cup.zip") as readings:
+        assert [(found.key, bool(found.doubt)) for found in readings.best()] == [("sum/aoj", True)]
+
+
+@pytest.mark.parametrize(
+    ("files", "warns"),
+    [
+        ({"problem.yaml": "name: Sum"}, False),
+        ({"problem.yaml": "validator_flags: space_change_sensitive"}, True),
+        ({"output_validators/own/check.py": ""}, True),
+        ({"config.yml": "checker: {source: check.py}"}, True),
+    ],
+)
+def test_the_line_ends_of_answers_matter_only_if_space_can_count(tmp_path, files, warns):
+    root = write_files(tmp_path, files | {"data/secret/1.ans": b"3\r\n"})
+
+    assert bool(list(saved_on_windows(root))) is warns
 
 
 def test_a_template_and_archives_of_solutions_are_named_and_are_not_faults(tmp_path):

@@ -137,9 +137,10 @@ def test_a_test_may_repeat_one_letter(read):
 
 def test_tests_saved_on_windows_are_named(read):
     files = {"data/secret/1.in": "a" * 200_000 + "\r\n", "data/secret/1.ans": "3\r\n", "data/secret/2.in": "\ufeff1\n"}
+    line_ends = "Windows line ends (CR LF)"
 
     assert read(new() | files, needs_new_runner=False).notes == (
-        "warning: right programs may fail on tests with Windows line ends (CR LF): data/secret/1.ans, data/secret/1.in",
+        f"warning: right programs may fail on tests with {line_ends}: data/secret/1.in",
         "warning: right programs may fail on tests with a byte order mark: data/secret/2.in",
     )
 

@@ -280,7 +280,11 @@ def _look_around(root: Path, limits: PackageLimits, reading: Reading) -> None:
         reading.note(f"{INPUT_FOLDERS[0]}/", "there is no input validator")
     if not _filled(root / "submissions" / "accepted"):
         reading.note("submissions/accepted/", "there is no accepted submission")
+    # A stray solution is tried through its copy there.
+    tried = {path.name for path in root.glob("submissions/other/*")}
     for path in sorted(root.iterdir()):
+        if tried and any(one.name in tried for one in (path, *path.rglob("*"))):
+            continue
         if path.name not in KNOWN_AT_TOP and not path.name.startswith(".") and not path.name.upper().startswith(("README", "LICENSE")):
             reading.note(path.name, f"not part of {TYPE}, ignored")
 
