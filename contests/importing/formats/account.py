@@ -146,7 +146,7 @@ def _by_kind(unused: list[Path], source: Source) -> defaultdict[Kind, list[Path]
     warnings = [note for note in source.notes if note.startswith("warning: ")]
     warned = {word.rstrip(",.") for note in warnings for word in note.split()}
     originals = _Originals(source)
-    test_folders = {given.parent for given, _ in source.tests_taken} - {source.root}
+    test_folders = {path.parent for test in source.tests_taken for path in test} - {source.root}
     exports = _exports(inputs, source, originals)
     by_kind: defaultdict[Kind, list[Path]] = defaultdict(list)
     for path in sorted(unused, key=lambda path: natural(str(path))):

@@ -5,7 +5,12 @@ from pathlib import Path, PurePosixPath
 
 from contests.importing.formats import IMPORTERS, Format, plain, rime
 from contests.importing.formats.account import is_for_preparing, is_like_jury_program
-from contests.importing.formats.documents import MAX_CONTEST_PAGES, is_only_statement, text_of
+from contests.importing.formats.documents import (
+    MAX_CONTEST_PAGES,
+    SOLUTION_HEADING,
+    is_only_statement,
+    text_of,
+)
 from contests.importing.formats.source import beginning, listed
 from contests.importing.formats.statements import PICTURES, REFERENCE
 from contests.importing.problems.booklets import with_booklets_commands
@@ -99,12 +104,17 @@ def _take_statement(
     others: list[Path],
     workspace: Workspace,
 ) -> None:
+    names = listed([str(path) for path, _ in found])
+    texts = [text_of(file) for _, file in found]
+    if any(map(SOLUTION_HEADING.search, texts)):
+        place.notes.append(f"{names} is not taken as its statement, since it explains a solution.")
+        return
     for _, file in found:
         whole = with_booklets_commands(file, others, workspace)
         files = _pictures(file) | {f"statement{file.suffix.lower()}": whole}
         place.beside |= {f"statement/{name}": path for name, path in files.items()}
-    note = f"{listed([str(path) for path, _ in found])} is taken as its statement."
-    if not all(is_only_statement(text_of(file)) for _, file in found):
+    note = f"{names} is taken as its statement."
+    if not all(map(is_only_statement, texts)):
         note = f"warning: {note} Check that teams may see it."
     place.notes.append(note)
 

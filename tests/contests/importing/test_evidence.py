@@ -233,6 +233,12 @@ def test_an_export_of_the_generated_tests_gets_no_warning(tmp_path, changed, nam
     assert f"aoj/{named}" in str(found) if named else found == []
 
 
+def test_an_empty_answer_without_its_input_gets_a_warning(tmp_path):
+    [warning] = warnings(tmp_path, cms() | {"output/output3.txt": ""})
+
+    assert "output/output3.txt" in warning
+
+
 def test_a_stray_solution_that_is_tried_is_not_called_ignored(tmp_path):
     root = write_files(tmp_path / "sum", ICPC | {"solve.py": ADD, "gen.py": ""})
     add_loose_solutions(root)

@@ -198,7 +198,7 @@ def test_a_statement_from_elsewhere_is_taken_without_asking_if_it_reads_as_one(t
     assert "html/A.html is taken as its statement" in notes
 
 
-@pytest.mark.parametrize(("last", "warns"), [("Their sum.", False), ("\\section{Solution}", True)])
+@pytest.mark.parametrize(("last", "warns"), [("Their sum.", False), ("It takes O(n).", True)])
 @pytest.mark.parametrize("task", [BARE_CMS, BARE_TPS, SUM], ids=["CMS", "TPS", "plain"])
 def test_a_statement_comes_from_a_shared_folder_in_any_format(tmp_path, task, last, warns):
     text = f"\\textbf{{Input:}}\nTwo numbers.\n\\textbf{{Output:}}\n{last}"
@@ -221,6 +221,15 @@ def test_a_shared_statement_gets_the_commands_of_its_booklet(tmp_path):
 
     text = (package / "statement/problem.en.tex").read_text()
     assert text == "\\newcommand{\\gap}{\\vskip 3mm}Add.\\gap"
+
+
+def test_a_shared_document_with_a_solution_is_not_shown(tmp_path):
+    text = "Add.\n\\section{Solution}\nUse a plus."
+
+    [(_, package, notes)], _ = read(tmp_path, under("sum", BARE_CMS) | {"tex/sum.tex": text})
+
+    assert not list(package.glob("statement/*"))
+    assert "tex/sum.tex is not taken as its statement" in notes
 
 
 def test_a_statement_is_not_taken_if_two_problems_have_its_name(tmp_path):
