@@ -78,7 +78,8 @@ def test_a_problem_is_ready_only_after_its_warnings_were_checked(client, contest
 
     assert state(mark_as_checked(client, page)) == "ready"
 
-    assert state(dropped(client, contest, TASK | {"lib/judge.py": "", "helper.py": "1", "att/a.txt": "new"})) == "1 warning"
+    more = {"lib/judge.py": "", "helper.py": "import pupil", "att/a.txt": "new"}
+    assert state(dropped(client, contest, TASK | more)) == "1 warning"
     stale = mark_as_checked(client, page)
     assert state(client.get(PAGE)) == "1 warning"
     assert "have changed meanwhile" in words(stale)
