@@ -38,6 +38,8 @@ VERDICTS_A_SECOND = 10
 VISIT_SECONDS = 300
 """Each open page is also loaded anew so often, as when its reader follows a link. A team then reads any of its pages."""
 SETTLING_SECONDS = 2
+LOST_AFTER_SECONDS = 60
+"""A slow machine shows the last verdicts late, which is not the same as never."""
 MOST_TRIES = 30
 NAP_SECONDS = 0.003
 """The readers look at their sockets only so often. If they waited on them, each of the server's writes would pay for waking them."""
@@ -99,9 +101,20 @@ class Crowd:
             self._loading.add(task)
             task.add_done_callback(self._loading.discard)
 
+    async def wait_for_verdicts(self, accepted: int) -> None:
+        """Wait until every open scoreboard has so many more solved problems than at first."""
+        for _ in range(LOST_AFTER_SECONDS // SETTLING_SECONDS):
+            await asyncio.sleep(SETTLING_SECONDS)
+            wanted = self._solved_at_first() + accepted
+            if all(board.solved and board.solved[-1][1] >= wanted for board in self.boards):
+                return
+
+    def _solved_at_first(self) -> int:
+        return self.boards[0].solved[0][1] if self.boards[0].solved else 0
+
     def delays(self, accepted: list[float]) -> list[float]:
         """Return the seconds from each accepted verdict until the last of the open scoreboards had it."""
-        before = self.boards[0].solved[0][1] if self.boards[0].solved else 0
+        before = self._solved_at_first()
         delays = [0.0] * len(accepted)
         for board in self.boards:
             counts = [count for _, count in board.solved]
@@ -183,7 +196,7 @@ async def _play(
     napping = asyncio.create_task(_keep_napping())
     judged, busy, _ = await asyncio.gather(judging, asyncio.to_thread(server.busy, seconds), _spread(visits, seconds))
     napping.cancel()
-    await asyncio.sleep(SETTLING_SECONDS)
+    await crowd.wait_for_verdicts(len(judged.accepted))
     for stream in (*crowd.boards, *crowd.desks):
         crowd.wrong += stream.is_lost
         stream.close()
