@@ -69,8 +69,8 @@ def account_for_package(root: Path) -> list[str]:
 
 
 def _mark_icpc(files: list[Path], source: Source) -> None:
-    has_settings = (source.root / "problem.yaml").is_file()
-    source.is_described = source.is_proven = has_settings and _has_solutions(source.root)
+    source.is_described = (source.root / "problem.yaml").is_file()
+    source.is_proven = source.is_described and _has_solutions(source.root)
     for path in files:
         top, *below = path.relative_to(source.root).parts
         if top != "data":
@@ -93,6 +93,7 @@ def _mark_icpc(files: list[Path], source: Source) -> None:
 
 
 def _mark_own(files: list[Path], source: Source) -> None:
+    source.is_described = True
     settings = beginning(source.root / "config.yml")
     for path in files:
         top = path.relative_to(source.root).parts[0]

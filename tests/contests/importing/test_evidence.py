@@ -233,6 +233,13 @@ def test_an_export_of_the_generated_tests_gets_no_warning(tmp_path, changed, nam
     assert f"aoj/{named}" in str(found) if named else found == []
 
 
+@pytest.mark.parametrize(("text", "warns"), [("print('A table')", False), ("import pupil", True)])
+def test_a_package_without_solutions_is_warned_of_a_driver_only(tmp_path, text, warns):
+    root = write_files(tmp_path / "sum", ICPC | {"table.py": text})
+
+    assert bool(account_for_package(root)) is warns
+
+
 def test_an_empty_answer_without_its_input_gets_a_warning(tmp_path):
     [warning] = warnings(tmp_path, cms() | {"output/output3.txt": ""})
 

@@ -29,6 +29,7 @@ from tests.support.writing import fields_of
 
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
 PAGE = "/admin/contest/cup/problems/"
+DRIVER = "import pupil"
 TASK = cms() | {"statement/statement.pdf": None, "statement/statement.md": "Add."}
 
 
@@ -78,7 +79,7 @@ def test_a_problem_is_ready_only_after_its_warnings_were_checked(client, contest
 
     assert state(mark_as_checked(client, page)) == "ready"
 
-    more = {"lib/judge.py": "", "helper.py": "import pupil", "att/a.txt": "new"}
+    more = {"lib/judge.py": "", "helper.py": DRIVER, "att/a.txt": "new"}
     assert state(dropped(client, contest, TASK | more)) == "1 warning"
     stale = mark_as_checked(client, page)
     assert state(client.get(PAGE)) == "1 warning"
@@ -86,8 +87,9 @@ def test_a_problem_is_ready_only_after_its_warnings_were_checked(client, contest
 
 
 def test_equal_warnings_stand_once_with_one_button(client, contest):
-    files = under("a", problem("A") | {"helper.py": ""}) | under("b", problem("B") | {"helper.py": ""})
-    page = dropped(client, contest, files | under("c", problem("C") | {"tool.py": ""}))
+    helper = {"helper.py": DRIVER}
+    files = under("a", problem("A") | helper) | under("b", problem("B") | helper)
+    page = dropped(client, contest, files | under("c", problem("C") | {"tool.py": DRIVER}))
 
     sentence, details = texts(page, ".az-warnings p")[0], texts(page, ".az-warnings .az-detail")
     assert sentence.startswith("A, B, C: These programs are not used.")
@@ -97,7 +99,7 @@ def test_equal_warnings_stand_once_with_one_button(client, contest):
 
 
 def test_a_button_closes_only_the_warnings_beside_it(client, contest):
-    helped = problem("A") | {"helper.py": ""}
+    helped = problem("A") | {"helper.py": DRIVER}
     judging = helped | problem("B") | {"judge.py": ""}
     page = dropped(client, contest, under("a", helped) | under("b", judging))
     assert words(page).count("These programs are not used") == 1
