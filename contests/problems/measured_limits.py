@@ -5,11 +5,13 @@ The package format derives a missing limit in this way, so the director is not a
 
 from datetime import timedelta
 
+from django.db.models import Exists, OuterRef
 from django.db.models.functions import Now
 
 from contests.models import Assignment
 from contests.problems import trials
-from contests.problems.packages import set_time_limit
+from contests.problems.packages import set_time_limit, time_limit
+from contests.problems.review import WARNING, notes_on
 from contests.problems.statements import statement_of
 from judging.models import Lane, Verification, VerificationState, present_version
 from judging.transactions import one_read, one_transaction
@@ -26,12 +28,32 @@ def set_measured_limits() -> None:
         settled_at__gt=Now() - FRESH_FOR,
     )
     measured = Assignment.objects.filter(problem__in=fresh.values("version__problem"))
+    # One contest's measurement must not set a limit in another that shares the problem.
+    others = Assignment.objects.filter(problem=OuterRef("problem")).exclude(id=OuterRef("id"))
+    measured = measured.exclude(Exists(others))
     with one_read():
         assignments = list(measured.select_related("lane", "round__activity"))
     for assignment in assignments:
         seconds = _certain_limit(assignment)
         if seconds and _set_unless_changed(assignment, seconds):
             trials.prove(assignment, by="system")
+
+
+def give_way_to_package(assignment: Assignment) -> None:
+    """Drop a measured limit if the problem's new package names one. A typed limit stays."""
+    version, seconds = present_version(assignment), time_limit(assignment)
+    if version is None or seconds is None or statement_of(version).needs_limit:
+        return
+    measurements = Verification.objects.filter(
+        version__problem=assignment.problem_id,
+        reason=trials.MEASURING,
+    )
+    newest = measurements.select_related("version").first()
+    if newest is None:
+        return
+    proposal = trials.propose(trials.timings(newest), statement_of(newest.version))
+    if proposal.seconds == seconds:
+        set_time_limit(assignment, None)
 
 
 def _certain_limit(assignment: Assignment) -> float | None:
@@ -43,7 +65,9 @@ def _certain_limit(assignment: Assignment) -> float | None:
     _, measurement = trials.latest(assignment, version.verifications.select_related("lane"))
     if not statement.needs_limit or measurement is None:
         return None
-    if measurement.state != VerificationState.DONE:
+    # A warning can be about the limit, or about the solutions that were timed.
+    has_warning = any(note.startswith(WARNING) for note in notes_on(version, assignment))
+    if has_warning or measurement.state != VerificationState.DONE:
         return None
     proposal = trials.propose(trials.timings(measurement), statement)
     return proposal.seconds if proposal.is_certain else None

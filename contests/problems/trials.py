@@ -195,7 +195,7 @@ def propose(found: list[Timing], statement: Statement) -> Proposal:
         reason += f" Only {len(times)} of {len(correct)} correct solutions were accepted and timed."
     if passing := [one.name for one in found if one.must_time_out and one.seconds is not None and one.seconds <= seconds]:
         reason += f" Meant to be too slow, but may pass: {', '.join(passing)}."
-    # Among several unmarked solutions, a slow one may be meant to fail.
-    are_known_correct = bool(marked) or len(correct) == 1
+    # A slow solution that is not marked as correct may be meant to fail.
+    are_known_correct = bool(marked) or seconds <= USUAL_SECONDS
     is_certain = are_known_correct and len(times) == len(correct) and not passing
     return Proposal(seconds, reason, is_certain)

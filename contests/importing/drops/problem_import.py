@@ -34,6 +34,7 @@ from contests.importing.problems.found import Found, Readings
 from contests.models import Assignment, CandidateState, Drop, DropCandidate, DropPurpose, DropState
 from contests.models.options import is_class
 from contests.problems import packages, trials
+from contests.problems.measured_limits import give_way_to_package
 from contests.problems.statements import statement_of
 from contests.visibility import limit_of
 from judging.errors import Refusal, StorageBusy, StorageUnavailable
@@ -293,6 +294,8 @@ def _replace(drop: Drop, prepared: PreparedPackage) -> tuple[State, Assignment]:
     if problem is None:
         raise PackageRefused("The problem that it was to replace has been removed.")
     has_changed = packages.use_instead(problem, prepared.package, prepared.file)
+    if has_changed:
+        give_way_to_package(problem)
     return State.REPLACED if has_changed else State.UNCHANGED, problem
 
 

@@ -21,6 +21,7 @@ from contests.importing.problems.unpacking import Source, Usage
 from contests.models import Activity, Assignment, Round
 from contests.models.external_ids import keep_problem_id
 from contests.problems import hidden_output, packages
+from contests.problems.measured_limits import give_way_to_package
 from contests.tasks import limited
 from judging.errors import Refusal
 from judging.models import StoredFile, present_version
@@ -187,6 +188,8 @@ def use_prepared(contest: Activity, prepared: PreparedPackage, *, after_start: b
         state = State.REPLACED
 
     task = packages.use(contest, prepared.package, prepared.file, after_start=after_start, part=part)
+    if state is State.REPLACED and "timeMs" not in prepared.limits:
+        give_way_to_package(task)
     if prepared.hides_output:
         hidden_output.mark(task)
     now = database_now()

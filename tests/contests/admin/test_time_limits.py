@@ -8,6 +8,7 @@ from django.utils import timezone
 
 from contests.admin.problems.rows import MEASURED_LIMIT, rows_of
 from contests.models import Activity, Assignment
+from contests.pools.routing import assign
 from contests.problems.packages import set_time_limit
 from contests.scoreboard.board import assignments_of
 from judging import queue, verification
@@ -21,6 +22,8 @@ from tests.support.reading import elements, links, words
 
 pytestmark = [pytest.mark.django_db, pytest.mark.slow]
 PAGE = "/admin/contest/cup/problems/"
+OTHER_TEST = {"data/secret/2.in": "2 2\n", "data/secret/2.ans": "4\n"}
+"""Where all answers are equal, a problem has a warning."""
 SOLUTIONS = {f"submissions/{name}.py": "print(3)" for name in ("accepted/fast", "accepted/fair", "time_limit_exceeded/slow")}
 
 
@@ -32,7 +35,9 @@ def judge(client):
     """
     contest = factories.ActivityFactory(slug="cup", opens_at=timezone.now() + timedelta(days=1))
     box = factories.box(problem_types=["icpc@1"])
-    drop(client, contest, A=problem("Oak", "") | SOLUTIONS, B=problem("Elm", "limits: {time_multiplier: 2}") | SOLUTIONS)
+    oak = problem("Oak", "") | OTHER_TEST
+    elm = problem("Elm", "limits: {time_multiplier: 2}") | OTHER_TEST
+    drop(client, contest, A=oak | SOLUTIONS, B=elm | SOLUTIONS)
 
     def report(**times):
         queue.sweep()
@@ -74,6 +79,35 @@ def test_a_limit_that_was_typed_during_the_measurement_stays(client, judge):
 
     assert "A Oak 3 s" in words(page)
     assert [MEASURED_LIMIT in row.notes for row in rows_of(Activity.objects.get())] == [False, True]
+
+
+def test_a_measured_limit_gives_way_to_that_of_a_new_package_and_a_typed_one_stays(client, judge):
+    assert "A Oak 4 s" in words(judge(fast=20, fair=700, slow=10_000))
+    set_time_limit(Assignment.objects.get(slug="B"), 3)
+    limit = "limits: {time_limit: 7}\nproblem_format_version: 2025-09"
+
+    page = drop(client, Activity.objects.get(), A=problem("Oak", limit), B=problem("Elm", limit))
+
+    assert "A Oak 7 s" in words(page)
+    assert "B Elm 3 s" in words(page)
+
+
+def test_the_limit_of_a_problem_with_a_warning_is_only_proposed(client, judge):
+    files = problem("Ash", "grading_mode: strict") | OTHER_TEST | SOLUTIONS
+    drop(client, Activity.objects.get(), C=files)
+
+    page = words(judge(fast=20, fair=700, slow=10_000))
+
+    assert "C Ash. Proposed: 4 s" in page
+
+
+def test_the_limit_of_a_problem_that_two_contests_share_is_only_proposed(client, judge):
+    shared = Assignment.objects.get(slug="A").problem
+    assign(factories.RoundFactory(), shared, slug="A")
+
+    page = words(judge(fast=20, fair=700, slow=10_000))
+
+    assert "A Oak. Proposed: 4 s" in page
 
 
 def test_one_click_accepts_all_proposals_and_tries_the_solutions_with_them(client, judge):
@@ -211,7 +245,7 @@ def test_a_grader_that_always_accepts_lets_a_correct_solution_lose_points(client
     report_all(box, verdict=Verdict.PARTIAL, score=70, max_score=100)
 
     page = words(client.get(PAGE))
-    assert ("A Oak 4 s" in page) is is_expected
+    assert ("Proposed: 4 s" in page) is is_expected
     assert ("accepted/a.py: the grader accepts it with only 70 of 100 points" in page) is is_expected
 
 
