@@ -185,7 +185,7 @@ def _could_matter(path: Path, source: Source, test_folders: set[Path]) -> bool:
     if not source.is_described or not test_folders.isdisjoint(path.parents):
         return True
     if _is_code(path):
-        # No trial misses a checker, since the jury's solutions print the jury's answers.
+        # A trial cannot reveal a missing checker: the jury's solutions match the answers exactly.
         return may_judge(path) or (not source.is_proven and not only_helps(path))
     return may_set_rules(path) or (not source.is_proven and may_hold_tests(path))
 

@@ -8,6 +8,7 @@ from contests.importing.formats import plain
 from contests.importing.formats.account import JURY_WORD, has_judging_code, is_for_preparing, is_like_jury_program
 from contests.importing.formats.documents import (
     MAX_CONTEST_PAGES,
+    NAMES_TIME_LIMIT,
     USUAL_MEMORY,
     stated_megabytes,
     stated_seconds,
@@ -68,6 +69,8 @@ def _take_limits(problem: Problem, source: Source) -> None:
     elif seconds:
         amounts = listed([f"{amount:g} s" for amount in seconds])
         source.notes.append(f"warning: {UNCLEAR_TIME}: {amounts}.")
+    elif found := NAMES_TIME_LIMIT.search(text):
+        source.notes.append(f'warning: {UNCLEAR_TIME}: "{found[0].strip()}".')
     if problem.memory_mib is None and len(megabytes) == 1 and megabytes[0] in STATED_MEGABYTES:
         problem.memory_mib = megabytes[0]
         source.notes.append(f"The memory limit of {megabytes[0]:g} MB is from the statement.")

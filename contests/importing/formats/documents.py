@@ -3,16 +3,20 @@
 import io
 import logging
 import re
+from codecs import BOM_UTF8
 from collections.abc import Mapping
 from functools import lru_cache
 from pathlib import Path
+from typing import Any
 
 from contests.importing.formats.problem import Problem
-from contests.importing.formats.source import beginning
+from contests.importing.formats.source import BEGINNING_BYTES, beginning
 from contests.importing.formats.statements import EDITORIAL
 
 MAX_PDF_BYTES = 16 << 20
-MAX_PAGE_BYTES = 1 << 19
+MAX_DRAWING_BYTES = 2 << 20
+"""Of all pages together. Reading the text of a large drawing takes minutes."""
+
 MAX_PAGES = 6
 """A longer PDF has several problems, so what it says need not hold for this one."""
 MAX_CONTEST_PAGES = 60
@@ -23,6 +27,10 @@ OUTPUT_WORDS = "(?:sample |example |the )?output|sa[ií]da|salida|sortie|ausgabe
 INPUT_HEADING = re.compile(HEADING.format(INPUT_WORDS))
 OUTPUT_HEADING = re.compile(HEADING.format(OUTPUT_WORDS))
 SOLUTION_HEADING = re.compile(HEADING.format(rf"(?:\w{{1,12}} )?(?:{EDITORIAL})"))
+SIGN_OF_SOLUTION = re.compile(
+    rf"(?mi)^.{{0,30}}?(?:{EDITORIAL}|analysis|approach|解法)"  # early in a line,
+    r"(?:[^\n.,]{0,25}$|\w{0,9}\s?[:}])"  # which is short or has it as a label
+)
 CODE_OR_COMPLEXITY = re.compile(
     r"#\s*include|\bdef \w+\(|\bmain\s*\(|```(?:c|py|java)|\bO\s*\(\s*[a-zA-Z1\\]",
 )
@@ -37,11 +45,14 @@ MEMORY_WORDS = (
     r"|ограничение (?:по )?памяти|内存限制|空间限制|記憶體限制|メモリ制限|메모리 ?제한"
     r"|giới hạn bộ nhớ"
 )
+NUMBER = r"(?<![0-9.,])([0-9]{1,5}(?:[.,][0-9]{1,2})?)"
 AMOUNT = (
-    r"(?:\W|per test(?: case)?|на тест|is|of){0,12}?"  # what stands before the number
-    r"([0-9]{1,5}(?:[.,][0-9]{1,2})?)[ $~*]{0,4}([^\W\d]+)"  # the number and its unit
-    r"(?=(.{0,40}))"  # the rest of the line
+    r"(?:\W|per test(?: case)?|на тест|is){0,12}?"  # what stands before the number
+    rf"{NUMBER}[ $~*]{{0,4}}([^\W\d]+)"  # the number and its unit
+    r"(?=([\s\S]{0,40}))"  # what follows
 )
+NAMES_TIME_LIMIT = re.compile(rf"(?:{TIME_WORDS})[^\n0-9]{{0,20}}[0-9].{{0,20}}", re.IGNORECASE)
+COMMENT = re.compile(r"(?m)^[ \t]*%.*|<!--[\s\S]{0,500}?-->")
 SECONDS = {r"ms|millisec\w*|мс|毫秒": 0.001, r"s|se[cgk]\w*|\u0441|сек\w*|秒|초|giây": 1}
 MEGABYTES = {r"mi?b|mo|me[gb][ai]bytes?|мб|мегабайт\w*": 1, r"gi?b|gi[gb][ai]bytes?": 1024}
 USUAL_MEMORY = re.compile(r"(?<![0-9.,])(32|64|128|256|512|1024)[ $~]{0,2}Mi?B\b", re.IGNORECASE)
@@ -79,27 +90,37 @@ def _text_of_pdf(content: bytes, max_pages: int) -> str:
         pages = PdfReader(io.BytesIO(content)).pages
         if len(pages) > max_pages:
             return ""
-        # A page with a large drawing takes minutes.
-        contents = filter(None, (page.get_contents() for page in pages))
-        if any(len(one.get_data()) > MAX_PAGE_BYTES for one in contents):
+        if sum(map(_drawing_bytes, pages)) > MAX_DRAWING_BYTES:
             return ""
         return "\n".join(page.extract_text() for page in pages)
     except Exception:  # the library can raise anything for a damaged file
         return ""
 
 
+def _drawing_bytes(page: Any) -> int:
+    """Return the size of what a page draws, with the figures that it includes."""
+    resources = page.get("/Resources", {})
+    included = resources.get("/XObject", {})
+    objects = [one.get_object() for one in included.values()]
+    figures = [one for one in objects if one.get("/Subtype") == "/Form"]
+    streams = [page.get_contents(), *figures]
+    return sum(len(stream.get_data()) for stream in streams if stream is not None)
+
+
 def statements_text(problem: Problem, *, max_pages: int = MAX_PAGES) -> str:
     """Return what teams read, in all languages."""
     own = [content for name, content in problem.statements.items() if name.startswith("problem.")]
     texts = [one if isinstance(one, str) else text_of(one, max_pages=max_pages) for one in own]
-    return "\n".join(texts)
+    return COMMENT.sub("", "\n".join(texts))
 
 
 def is_only_statement(text: str) -> bool:
     """Return True if a text describes an input and an output, and has no sign of a solution."""
     describes = INPUT_HEADING.search(text) and OUTPUT_HEADING.search(text)
-    solves = SOLUTION_HEADING.search(text) or CODE_OR_COMPLEXITY.search(text)
-    return bool(describes) and not solves
+    solves = SIGN_OF_SOLUTION.search(text) or CODE_OR_COMPLEXITY.search(text)
+    # Only the beginning of a long text is read, and a solution would stand at its end.
+    may_be_cut = len(text.encode(errors="replace")) >= BEGINNING_BYTES - len(BOM_UTF8)
+    return bool(describes) and not solves and not may_be_cut
 
 
 def stated_seconds(text: str) -> list[float]:
@@ -117,8 +138,8 @@ def _stated(text: str, words: str, units: Mapping[str, float]) -> list[float]:
     for amount, unit, rest in re.findall(f"(?:{words}){AMOUNT}", text, re.IGNORECASE):
         if not any(re.fullmatch(spelling, unit, re.IGNORECASE) for spelling in units):
             continue
-        # The line can go on, as in "1 s for C++, 5 s for Python".
-        amounts += [(amount, unit), *re.findall(r"([0-9]{1,5}(?:\.[0-9]{1,2})?) ?([^\W\d]+)", rest)]
+        # More can follow, as in "1 s for C++, 5 s for Python".
+        amounts += [(amount, unit), *re.findall(rf"{NUMBER} ?([^\W\d]+)", rest)]
     limits = {
         round(float(amount.replace(",", ".")) * factor, 3)
         for amount, unit in amounts

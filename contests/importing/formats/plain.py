@@ -45,6 +45,7 @@ DECIMAL = re.compile(r"(?<!\S)-?[0-9]+\.[0-9]+(?:[eE][-+]?[0-9]+)?(?!\S)")
 LONG_DECIMAL = re.compile(r"(?<!\S)-?[0-9]+\.[0-9]{4,}(?:[eE][-+]?[0-9]+)?(?!\S)")
 EXACT_DIGITS = "Programs must print exactly the digits of the answers. If they may differ, set an Allowed error or add a checker"
 UNKNOWN_DOCUMENT = "The only document is taken as the statement. Check that teams may see it"
+WITHOUT_PARTNER = "Left out, because the matching input or answer is missing"
 NO_OTHER_ANSWER = "Without a checker, only one answer is accepted. But the statement says"
 JURY_PROGRAM = re.compile(r"check(?:er)?|chk|spj|interactor|grader|manager", re.IGNORECASE)
 
@@ -209,8 +210,12 @@ def find_pairs(files: list[Path], source: Source) -> list[tuple[Path, Path]]:
     alone = [path for key in inputs.keys() ^ answers.keys() for path in inputs.get(key) or answers[key]]
     source.explained.update(alone)
     paired = [side[key][0] for key in keys for side in (inputs, answers)]
-    if lost := _lost_tests(alone, paired, source):
-        source.notes.append(f"warning: Left out, because the matching input or answer is missing: {listed(lost)}.")
+    lost = _lost_tests(alone, paired, source)
+    harmless = sorted(set(map(source.name, alone)).difference(lost), key=natural)
+    if lost:
+        source.notes.append(f"warning: {WITHOUT_PARTNER}: {listed(lost)}.")
+    if harmless:
+        source.notes.append(f"These samples or copies are not used: {listed(harmless)}.")
     for rivals in (side[key] for key in keys for side in (inputs, answers)):
         if not all(say_the_same(rivals[0], other) for other in rivals[1:]):
             raise Unconvertible(f"{' and '.join(map(source.name, rivals))} have the same role in one test. Remove all but one.")

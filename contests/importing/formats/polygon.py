@@ -196,7 +196,7 @@ def _check_partial_points(problem: Problem, checking: Checking, source: Source) 
     if gives_points and not checking.percent:
         if not problem.total:
             problem.groups = [_unbounded(group, problem.samples) for group in problem.groups]
-            source.notes.append("The tests have no points, so the checker's count without a limit.")
+            source.notes.append("The tests have no points, so a program gets the checker's.")
             source.notes.append("As in Polygon, a test that the checker accepts without quitp earns no points.")
         source.notes.append("The checker's quitp(x) is taken as x points for the test, or for its group if that is scored as a whole.")
     if (gives_points or gives_parts) and any(group.needs for group in problem.groups):

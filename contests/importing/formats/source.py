@@ -53,7 +53,7 @@ class Source:
     """True if settings say how it is judged. Its home system then ignores all other files too."""
 
     is_proven: bool = False
-    """True if it is judged as it is, so that a trial shows whether it lacks a driver."""
+    """True if accepted solutions run on the unconverted package. A missing driver fails them."""
 
     carried: set[Path] = field(default_factory=set)
     """Files that are in the package only because a generator may read them."""

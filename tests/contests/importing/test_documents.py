@@ -5,7 +5,7 @@ import io
 import pytest
 from pypdf import PdfWriter
 
-from contests.importing.formats.documents import stated_megabytes, stated_seconds
+from contests.importing.formats.documents import is_only_statement, stated_megabytes, stated_seconds
 from contests.problems.wrong_programs.answers import weaknesses_of_outputs
 from tests.support.foreign_problems import converted, pairs, pdf_saying
 
@@ -30,6 +30,10 @@ def booklet(*lines):
         ("时间限制: 1000ms 内存限制: 128MB", [1], [128]),
         ("Time limit: 1 s for C++, 5 s for Python", [1, 5], []),
         ("Thời gian chạy: 1 giây\nGiới hạn bộ nhớ: 256 MB", [1], [256]),
+        ("Time limit: 1 s (Java: 2,1 s)", [1, 2.1], []),
+        ("Time limit: 1 s\nPython: 5 s", [1, 5], []),
+        ("Time limit: .5 s", [], []),
+        ("The game has a time limit of 30 seconds.", [], []),
         ("Time limit: 1,000 ms", [], []),
         ("The race has a time limit of 3 hours. It takes 5 seconds.", [], []),
     ],
@@ -46,6 +50,7 @@ def test_limits_are_read_with_their_units(text, seconds, megabytes):
         ({"statement.pdf": booklet("Time limit: 3 s", "Time limit: 3 s")}, 3000),
         ({"statement.pdf": booklet("Time limit: 3 s", "Time limit: 1 s")}, None),
         ({"statement.md": "Time limit: 1 s, or 5 s for Java"}, None),
+        ({"statement.tex": "% Time limit: 1 s\nAdd."}, None),
     ],
 )
 def test_a_folder_gets_the_time_limit_that_its_statement_names(tmp_path, statement, time_ms):
@@ -61,6 +66,7 @@ def test_a_folder_gets_the_time_limit_that_its_statement_names(tmp_path, stateme
         ({"statement.md": "Do not print any of the prompts."}, ""),
         ({"statement.pdf": pdf_saying("Subtask 1: 30 points")}, "speak of subtasks"),
         ({"statement.md": "Time limit: 1 s, or 5 s for Java"}, "was taken: 1 s, 5 s"),
+        ({"statement.md": "Time limit: 1 min 30 s"}, "None of those in its statement was taken"),
         ({"statement.md": "Muistiraja: 512 MB"}, "seems to name another: 512 MB"),
         ({"statement.md": "Memory limit: 512 MB"}, ""),
         ({"statement.md": "A file has 100 MB."}, ""),
@@ -73,6 +79,26 @@ def test_the_text_of_a_statement_decides_about_warnings(tmp_path, statement, war
 
     assert warning in notes
     assert ("warning: " in notes) is bool(warning)
+
+
+@pytest.mark.parametrize(
+    "editorial",
+    [
+        "\\begin{solution}Sort them.",
+        "\\paragraph{Solution} Sort them, and take the largest.",
+        "## 3. Solution",
+        "Problem A Solution",
+        "Solution: sort the numbers, then take the largest.",
+        '<h2 id="s">Solution</h2>',
+        "## Analysis",
+        "解法",
+        "A long story. " * 5000,
+    ],
+    ids=lambda text: text[:20],
+)
+def test_a_text_that_may_hold_the_solution_is_not_only_a_statement(editorial):
+    assert is_only_statement(f"{STATEMENT}\nIf there is no solution, print -1.")
+    assert not is_only_statement(f"{STATEMENT}\n{editorial}")
 
 
 @pytest.mark.parametrize(("lines", "is_weak"), [(1, True), (9, False)])

@@ -283,7 +283,9 @@ def _look_around(root: Path, limits: PackageLimits, reading: Reading) -> None:
     # A stray solution is tried through its copy there.
     tried = {path.name for path in root.glob("submissions/other/*")}
     for path in sorted(root.iterdir()):
-        if tried and any(one.name in tried for one in (path, *path.rglob("*"))):
+        contents = [path, *path.rglob("*")] if tried else []
+        holds_tried_solution = any(one.name in tried for one in contents)
+        if holds_tried_solution:
             continue
         if path.name not in KNOWN_AT_TOP and not path.name.startswith(".") and not path.name.upper().startswith(("README", "LICENSE")):
             reading.note(path.name, f"not part of {TYPE}, ignored")
