@@ -43,7 +43,11 @@ MODEL_SOLUTION = re.compile(r"sol|solution|soluzione|model|std|ac|accepted|corre
 MAX_ANSWERS_READ = 200
 DECIMAL = re.compile(r"(?<!\S)-?[0-9]+\.[0-9]+(?:[eE][-+]?[0-9]+)?(?!\S)")
 LONG_DECIMAL = re.compile(r"(?<!\S)-?[0-9]+\.[0-9]{4,}(?:[eE][-+]?[0-9]+)?(?!\S)")
-EXACT_DIGITS = "Programs must print exactly the digits of the answers. If they may differ, set an Allowed error or add a checker"
+EXACT_DIGITS = (
+    "Programs must print exactly the digits of the answers. "
+    # The list of problems finds this warning by its words, and adds a link to that field.
+    "If they may differ, set an Allowed error or add a checker"
+)
 UNKNOWN_DOCUMENT = "The only document is taken as the statement. Check that teams may see it"
 WITHOUT_PARTNER = "Left out, because the matching input or answer is missing"
 NO_OTHER_ANSWER = "Without a checker, only one answer is accepted. But the statement says"
@@ -199,7 +203,8 @@ def _warn_of_decimals(problem: Problem, source: Source, *, allows_error: bool) -
     decimal = DECIMAL if allows_error else LONG_DECIMAL
     for answer in filter(None, (test.answer for test in problem.tests[:MAX_ANSWERS_READ])):
         if found := decimal.search(beginning(answer)):
-            source.notes.append(f"warning: {EXACT_DIGITS}: {source.name(answer)} has {found[0]:.30}.")
+            example = f"{source.name(answer)} has {found[0]:.30}"
+            source.notes.append(f"warning: {EXACT_DIGITS}: {example}.")
             return
 
 
@@ -207,7 +212,8 @@ def find_pairs(files: list[Path], source: Source) -> list[tuple[Path, Path]]:
     """Return the inputs with their answers, in the order of their numbers. Note the files that have no partner."""
     inputs, answers = by_test(files, source.root)
     keys = sorted(inputs.keys() & answers.keys(), key=natural)
-    alone = [path for key in inputs.keys() ^ answers.keys() for path in inputs.get(key) or answers[key]]
+    unpaired = inputs.keys() ^ answers.keys()
+    alone = [path for key in unpaired for path in inputs.get(key) or answers[key]]
     source.explained.update(alone)
     paired = [side[key][0] for key in keys for side in (inputs, answers)]
     lost = _lost_tests(alone, paired, source)
