@@ -90,6 +90,8 @@ def read(source: Source) -> Problem:
     )
     reference = str(described.value("reference_solution", 1))
     correct = [solution.path for name, solution in solutions.items() if solution.expected == "accepted" and name != reference]
+    if not correct and reference not in solutions:
+        correct = _best_scoring(solutions, source)
     recipe.finish(problem, [solutions[reference].path, *correct] if reference in solutions else correct)
     return problem
 
@@ -222,6 +224,18 @@ def _solutions(source: Source) -> dict[str, Solution]:
         language = _language(declared[0]) if declared and family_of(copy) == "cpp" else None
         solutions[settings.parent.name] = Solution(copy, _expected(calls), language)
     return solutions
+
+
+def _best_scoring(solutions: dict[str, Solution], source: Source) -> list[Path]:
+    """Return the solution that expects the most points. Some juries give each one a score."""
+    scores = {}
+    for name, solution in solutions.items():
+        calls = calls_in(source.file(f"{name}/SOLUTION"), source)
+        others = [call for call in calls if call.function != "expected_score"]
+        said = [call.value("score", 0) for call in calls if call.function == "expected_score"]
+        if said and isinstance(said[0], int | float) and _expected(others) == "accepted":
+            scores[solution.path] = said[0]
+    return [max(scores, key=scores.__getitem__)] if scores else []
 
 
 def _language(call: Call) -> str | None:

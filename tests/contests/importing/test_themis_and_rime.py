@@ -127,3 +127,19 @@ def test_programs_are_judged_as_at_home(tmp_path):
     assert result(runner.judge(with_files, "open('sum.OUT', 'w').write('2')")) == "Partial, 2 of 6"
     assert result(runner.judge(with_judge, "print(2 * int(input().split()[1]))")) == "Accepted, 1 of 1"
     assert result(runner.judge(with_judge, "print(input().split()[1])")) == "Wrong answer, 0 of 1"
+
+
+def test_the_solution_with_the_best_expected_score_computes_the_answers(tmp_path):
+    scored = {
+        "ann/SOLUTION": "script_solution(src='main.py')\nexpected_score(100)\n",
+        "al/SOLUTION": "script_solution(src='main.py')\nexpected_score(30)\n",
+        "al/main.py": "print('partly')",
+        "bob_WA/SOLUTION": "script_solution(src='main.py', challenge_cases=[])\nexpected_score(100)",
+    }
+
+    converted(tmp_path, rime(testset="") | scored)
+
+    carried = [path.read_text() for path in tmp_path.glob("**/generators/**/*.py")]
+    assert rime()["ann/main.py"] in carried
+    assert "print('partly')" not in carried
+    assert "print(1)" not in carried
