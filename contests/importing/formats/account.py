@@ -182,12 +182,15 @@ def _is_code(path: Path) -> bool:
 
 def _could_matter(path: Path, source: Source, test_folders: set[Path]) -> bool:
     """Beside settings, return True only for a file that the jury may have meant to count."""
-    if not source.is_described or not test_folders.isdisjoint(path.parents):
+    if not source.is_described:
         return True
     if _is_code(path):
         # A trial cannot reveal a missing checker: the jury's solutions match the answers exactly.
         return may_judge(path) or (not source.is_proven and not only_helps(path))
-    return may_set_rules(path) or (not source.is_proven and may_hold_tests(path))
+    lies_among_tests = not test_folders.isdisjoint(path.parents)
+    if lies_among_tests or may_set_rules(path):
+        return True
+    return not source.is_proven and may_hold_tests(path)
 
 
 def _is_exported(path: Path, exports: set[Path]) -> bool:

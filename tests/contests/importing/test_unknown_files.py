@@ -8,6 +8,7 @@ import zipfile
 import pytest
 
 from contests.importing.formats import convert
+from contests.importing.formats.own_packages import account_for_package
 from contests.importing.problems.finding import Search
 from contests.importing.problems.preparing import copy_of
 from contests.importing.problems.unpacking import Usage
@@ -312,3 +313,15 @@ def test_characters_that_a_program_does_not_expect_get_a_warning(tmp_path, conte
     warnings = list(saved_on_windows(write_files(tmp_path, {"data/secret/1.in": content})))
 
     assert [sign in warning for warning in warnings] == ([True] if sign else [])
+
+
+@pytest.mark.parametrize(
+    ("program", "warns"),
+    [("print(1000, 1000)", False), ("import sys\nopen(sys.argv[1]), open(sys.argv[2])", True)],
+)
+def test_a_program_among_the_tests_gets_a_warning_only_if_it_could_judge(tmp_path, program, warns):
+    files = problem("Sum") | {"submissions/accepted/add.py": ADD, "data/secret/max.py": program}
+
+    notes = "\n".join(account_for_package(write_files(tmp_path, files)))
+
+    assert ("These programs are not used" in notes) is warns
