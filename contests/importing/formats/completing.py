@@ -38,6 +38,8 @@ MAX_STATED_SECONDS = 60
 STATED_MEGABYTES = range(32, 2049)
 """Less would not start a program in many languages, and more would not fit on many runners."""
 
+SUBTASK_FOLDER = re.compile(r"sub(?:task)?[-_ ]?[0-9]+", re.IGNORECASE)
+FOLDERS_WITHOUT_POINTS = "These folders look like subtasks, but nothing gives them points"
 UNCLEAR_TIME = "Choose its time limit. None of those in its statement was taken"
 UNCLEAR_MEMORY = "It has the default memory limit, but its statement seems to name another"
 GRADER_NAMES = frozenset({"grader", "stub"})
@@ -87,6 +89,10 @@ def _warn_of_lost_subtasks(problem: Problem, source: Source) -> None:
     texts = source.files_by_ending(lambda path: path.suffix.lower() in TEXTS)
     documents = [path for path in texts if path not in tests]
     telling = [source.name(path) for path in documents[:MAX_DOCUMENTS] if speaks_of_subtasks(path)]
+    names = {test.input.parent.name for test in problem.tests if test.input}
+    folders = sorted(filter(SUBTASK_FOLDER.fullmatch, names))
+    if len(folders) > 1 and not telling:
+        source.notes.append(f"warning: {FOLDERS_WITHOUT_POINTS}: {listed(folders)}.")
     if telling:
         counting = "each test earns its own points" if problem.total and problem.groups[-1].points is None else "all tests count as one"
         source.notes.append(f"warning: No subtasks were found, so {counting}. But these documents speak of subtasks: {listed(telling)}.")

@@ -7,6 +7,7 @@ from pypdf import PdfWriter
 
 from contests.importing.formats.documents import is_only_statement, stated_megabytes, stated_seconds
 from contests.problems.wrong_programs.answers import weaknesses_of_outputs
+from tests.support.dropping import under
 from tests.support.foreign_problems import converted, pairs, pdf_saying
 
 SUM = pairs("{}.in", "{}.out")
@@ -106,3 +107,12 @@ def test_one_secret_test_with_many_cases_is_no_weakness(tmp_path, lines, is_weak
     package, _ = converted(tmp_path, {"all.in": "1 2\n" * lines, "all.out": "3\n" * lines})
 
     assert bool(list(weaknesses_of_outputs(package))) is is_weak
+
+
+@pytest.mark.parametrize(("second", "warns"), [("subtask2", True), ("subtask1", False)])
+def test_folders_that_are_named_as_subtasks_are_not_joined_in_silence(tmp_path, second, warns):
+    files = under("subtask1", SUM) | under(second, {"9.in": "4 5", "9.out": "9"})
+
+    _, notes = converted(tmp_path, files)
+
+    assert ("nothing gives them points" in notes) is warns
