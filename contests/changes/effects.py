@@ -35,7 +35,10 @@ class Effect(NamedTuple):
     key: object = None
     """Identifies the effect when the text names a time that differs in each trial."""
     discreet_text: str = ""
-    """Replaces the text for an operator who cannot see `other_contest`, or, without one, submissions."""
+    """An operator who cannot see `other_contest` reads this instead of `text`.
+
+    If the effect names no other contest, an operator who cannot see submissions reads it.
+    """
     other_contest: Activity | None = None
 
 

@@ -132,7 +132,7 @@ def _add_sources(problem: Problem, task: dict[str, Any], source: Source, *, comm
     problem.features.add(EVAL_MACRO)
     # Teams begin with these. Whatever they are, CMS does not compile them.
     source.explained.update(source.files("sol", "template*"))
-    # Of the rest, CMS takes nothing. A solution in a language that runners lack is no loss.
+    # CMS ignores the other files there, so an unused one needs no warning.
     source.spare.update(source.files("sol"))
     problem.solutions = guessed_solutions([path for path in source.files("sol") if not path.stem.startswith(NO_SOLUTIONS)], source)
 

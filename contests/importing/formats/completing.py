@@ -59,7 +59,7 @@ def complete(problem: Problem, source: Source) -> None:
 
 
 def _take_limits(problem: Problem, source: Source) -> None:
-    """Where no settings give a time limit, teams rely on the limits of the statement."""
+    """Take the statement's limits if the settings give no time limit."""
     if problem.seconds is not None or problem.output_only:
         return
     # In a whole contest's PDF, a limit counts if all its problems agree on it.

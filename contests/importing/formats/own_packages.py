@@ -33,7 +33,8 @@ def add_loose_solutions(root: Path) -> list[str]:
         for path in solutions:
             folder.mkdir(parents=True, exist_ok=True)
             shutil.copyfile(path, folder / path.name)
-        if names := [str(path.relative_to(root)) for path in solutions]:
+        names = [str(path.relative_to(root)) for path in solutions]
+        if names:
             return [f"Tried as solutions, although they lie outside submissions/: {listed(names)}."]
     return []
 

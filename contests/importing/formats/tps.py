@@ -121,7 +121,8 @@ def _statements(source: Source) -> Files:
         has_heading = text.startswith("#") or path == parts[0]
         texts.append(text if has_heading else f"## {path.stem.capitalize()}\n\n{text}")
     source.notes.append(f"The statement is joined from {', '.join(path.name for path in parts)}.")
-    if not order and (rest := [path.name for path in pieces.values() if path not in parts]):
+    rest = [path.name for path in pieces.values() if path not in parts]
+    if rest and not order:
         source.notes.append(f"warning: Check that the statement does not need {listed(rest)}.")
     pdfs = {name: path for name, path in whole.items() if name.startswith("problem.") and name.endswith(".pdf")}
     return pdfs | statement(parts[0], None, source, "\n\n".join(texts) + "\n")
@@ -295,7 +296,9 @@ def _mapping(subtasks: dict[str, Any], source: Source) -> dict[str, list[Any]]:
             raise Unconvertible(f"tests/mapping names the subtask {name:.50}, which subtasks.json lacks.")
         members[name] += tests
     mapped = {test for tests in members.values() for test in tests}
-    if rest := [path for path in source.files("tests", "*.in") if path.stem not in mapped]:
+    inputs = source.files("tests", "*.in")
+    rest = [path for path in inputs if path.stem not in mapped]
+    if rest:
         source.explained.update(rest)
         names = listed([path.stem for path in rest])
         source.notes.append(f"The tests that tests/mapping lacks do not count: {names}.")

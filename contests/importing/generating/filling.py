@@ -98,10 +98,14 @@ def _open_folders(root: Path, plan: Plan, found: list[PlannedTest]) -> list[str]
 
 
 def _notes_on_secret_samples(found: list[PlannedTest]) -> list[str]:
-    shown = {test.number for test in found for name in test.inputs if "data/sample/" in name}
+    shown = {test.number for test in found if _is_sample(test)}
     secret = [test.command[0] for test in found if test.number not in shown]
     names = list(filter(SAMPLE.search, secret))
     return [f"{SECRET_SAMPLES} {listed(names)}."] if names else []
+
+
+def _is_sample(test: PlannedTest) -> bool:
+    return any("data/sample/" in name for name in test.inputs)
 
 
 def _write_tests(root: Path, archive: Archive, places: dict[str, list[str]]) -> None:

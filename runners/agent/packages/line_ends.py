@@ -37,11 +37,13 @@ def saved_on_windows(root: Path) -> Iterator[str]:
 
 
 def _space_may_count(root: Path) -> bool:
-    """Return False if answers are only compared word by word, whatever their line ends are."""
+    """Return True if the package has a checker or a setting that may notice line ends."""
     if any(root.glob("output_validator*/*")):
         return True
-    settings = (path for pattern in SETTINGS for path in root.glob(pattern) if path.is_file())
-    return any(OTHER_COMPARISON.search(b"".join(_both_ends(path))) for path in settings)
+    paths = [path for pattern in SETTINGS for path in root.glob(pattern)]
+    files = [path for path in paths if path.is_file()]
+    texts = (b"".join(_both_ends(path)) for path in files)
+    return any(map(OTHER_COMPARISON.search, texts))
 
 
 def _signs_in(head: bytes, tail: bytes) -> Iterator[str]:

@@ -23,7 +23,7 @@ from tests.support.reading import elements, links, words
 pytestmark = [pytest.mark.django_db, pytest.mark.slow]
 PAGE = "/admin/contest/cup/problems/"
 OTHER_TEST = {"data/secret/2.in": "2 2\n", "data/secret/2.ans": "4\n"}
-"""Where all answers are equal, a problem has a warning."""
+"""Has another answer, because a problem with equal answers gets a warning."""
 SOLUTIONS = {f"submissions/{name}.py": "print(3)" for name in ("accepted/fast", "accepted/fair", "time_limit_exceeded/slow")}
 
 

@@ -1,4 +1,4 @@
-"""What a statement says is held against the way in which its problem is judged."""
+"""The importer takes limits from a statement, and warns if the judging would contradict it."""
 
 import io
 
