@@ -17,6 +17,8 @@ LOOKALIKES = {
     "letters that are not in UTF-8": re.compile("[\udc80-\udcff]"),
 }
 CR_LF = "Windows line ends (CR LF)"
+NUMBERS_AND_SPACE = b"0123456789.- \t\r\n"
+DIGITS_AS_TEXT = re.compile(rb"(?<![0-9.])(?:[0-9]{20}|0[0-9])|[.-](?![0-9])")
 SETTINGS = ("*.yaml", "*.yml", "*.ini", "data/**/*.yaml")
 OTHER_COMPARISON = re.compile(rb"space_change_sensitive|checker|interactor|special_")
 CUT_BYTES = 3
@@ -29,11 +31,18 @@ def saved_on_windows(root: Path) -> Iterator[str]:
     space_counts = _space_may_count(root)
     for path in sorted(path for pattern in TESTS for path in root.glob(pattern)):
         if path.suffix in {".in", ".ans", ".out"} and path.is_file():
-            for sign in _signs_in(*_both_ends(path)):
-                if sign != CR_LF or path.suffix == ".in" or space_counts:
+            head, tail = _both_ends(path)
+            is_read_by_lines = path.suffix == ".in" and not _has_only_numbers(head + tail)
+            for sign in _signs_in(head, tail):
+                if sign != CR_LF or is_read_by_lines or space_counts:
                     found.setdefault(sign, []).append(str(path.relative_to(root)))
     for sign, names in found.items():
         yield f"warning: right programs may fail on tests with {sign}: {first_names(names)}"
+
+
+def _has_only_numbers(text: bytes) -> bool:
+    """Every language reads a number alike before either line end. A long or zero-padded one can be meant as a text."""
+    return not text.translate(None, NUMBERS_AND_SPACE) and not DIGITS_AS_TEXT.search(text)
 
 
 def _space_may_count(root: Path) -> bool:

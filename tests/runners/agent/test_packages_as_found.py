@@ -145,6 +145,16 @@ def test_tests_saved_on_windows_are_named(read):
     )
 
 
+@pytest.mark.parametrize(
+    ("text", "warns"),
+    [("2\r\n-1 0.05\r\n", False), ("0110\r\n", True), ("9" * 30 + "\r\n", True), (".-.\r\n", True)],
+)
+def test_windows_line_ends_do_not_matter_after_mere_numbers(read, text, warns):
+    notes = read(new() | {"data/secret/1.in": text}, needs_new_runner=False).notes
+
+    assert bool(notes) is warns
+
+
 @pytest.mark.parametrize(("call", "is_new"), [("quitf(_pc(0), why)", True), ("quitf(_wa, why)", False)])
 def test_a_checker_with_partial_credit_needs_a_new_runner(call, is_new):
     files = {"config.yml": "checker: {source: c.cpp, language: cpp}", "checker/c.cpp": call, "checker/testlib.h": "#define _pc(n)"}
