@@ -40,6 +40,15 @@ def pdf_saying(*lines):
     return content.getvalue()
 
 
+def pdf_of_pages(*pages):
+    """Return a PDF with a page for each list of lines."""
+    writer, content = PdfWriter(), io.BytesIO()
+    for lines in pages:
+        writer.append(io.BytesIO(pdf_saying(*lines)))
+    writer.write(content)
+    return content.getvalue()
+
+
 def write_files(folder, files):
     """Write the files, except those whose content is None."""
     for name, content in files.items():

@@ -7,6 +7,7 @@ incompletely, or a folder that only looks like its format, cannot change verdict
 import hashlib
 import re
 from collections import defaultdict
+from contextlib import suppress
 from enum import Enum
 from pathlib import Path
 
@@ -22,8 +23,9 @@ from contests.importing.formats.evidence import (
     only_runs_programs,
 )
 from contests.importing.formats.programs import HEADERS, family_of, mentions
-from contests.importing.formats.source import Source, beginning, files_below, listed, natural
+from contests.importing.formats.source import Source, beginning, files_below, is_visible, listed, natural
 from runners.agent.packages.harmless_settings import HARMLESS_KEY
+from runners.agent.packages.zip_reader import BadArchive, open_archive
 
 JURY_WORD = re.compile(
     r"check(?!ers|list)|chk(?![a-z])|spj|interact|grader|correttore|compar(?:e|ator)|scorer|(?:out|ans)\w*[-_]?valid"
@@ -156,7 +158,7 @@ def _by_kind(unused: list[Path], source: Source) -> defaultdict[Kind, list[Path]
         is_built = built_from in sources and _may_be_built(path)
         if str(name) in warned or path in answers:
             continue
-        if is_compilers_output(path):
+        if is_compilers_output(path) or _is_zip_of(source.root, path):
             by_kind[Kind.HARMLESS].append(path)
             continue
         if path in rivals:
@@ -174,6 +176,17 @@ def _by_kind(unused: list[Path], source: Source) -> defaultdict[Kind, list[Path]
             kind = Kind.HARMLESS
         by_kind[Kind.HARMLESS if kind is Kind.HARMLESS or originals.has_copy(path) else kind].append(path)
     return by_kind
+
+
+def _is_zip_of(folder: Path, path: Path) -> bool:
+    """Return True for an export of the problem: the folder has a namesake of each of its files."""
+    if path.suffix.lower() != ".zip":
+        return False
+    with suppress(BadArchive, OSError, ValueError), open_archive(path) as archive:
+        names = [Path(entry.filename) for entry in archive.entries if not entry.is_dir()]
+        own = {file.name for file in files_below(folder)}
+        return all(name.name in own for name in names if is_visible(name))
+    return False
 
 
 def _is_code(path: Path) -> bool:

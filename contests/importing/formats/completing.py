@@ -6,20 +6,14 @@ from pathlib import Path
 
 from contests.importing.formats import plain
 from contests.importing.formats.account import JURY_WORD, has_judging_code, is_for_preparing, is_like_jury_program
-from contests.importing.formats.documents import (
-    MAX_CONTEST_PAGES,
-    NAMES_TIME_LIMIT,
-    USUAL_MEMORY,
-    stated_megabytes,
-    stated_seconds,
-    statements_text,
-)
+from contests.importing.formats.documents import MAX_CONTEST_PAGES, statements_text
 from contests.importing.formats.evidence import makes_tests, may_solve, speaks_of_subtasks
 from contests.importing.formats.includes import with_headers
 from contests.importing.formats.problem import Problem, Solution
 from contests.importing.formats.programs import COMPILERS, HEADERS, family_of
 from contests.importing.formats.recipes import is_python_2
 from contests.importing.formats.source import Source, listed
+from contests.importing.formats.stated_limits import StatedLimits
 from contests.importing.formats.statements import STATEMENT_WORD
 
 SOLUTION_WORD = re.compile(
@@ -31,17 +25,10 @@ STARTING_CODE = re.compile(r"template|skeleton|starter", re.IGNORECASE)
 
 MAX_GUESSED_SOLUTIONS = 20
 HEADING = re.compile(r"\s*# +([^\n#]{1,100}?)[ #]*(?:\n|\Z)")
-STATEMENT_FOLDERS = ("statement", "statements", "testo")
 TEXTS = frozenset({".md", ".tex", ".html", ".typ", ".rst", ".txt", ".pdf"})
 MAX_DOCUMENTS = 200
-MAX_STATED_SECONDS = 60
-STATED_MEGABYTES = range(32, 2049)
-"""Less would not start a program in many languages, and more would not fit on many runners."""
-
 SUBTASK_FOLDER = re.compile(r"sub(?:task)?[-_ ]?[0-9]+", re.IGNORECASE)
 FOLDERS_WITHOUT_POINTS = "These folders look like subtasks, but nothing gives them points"
-UNCLEAR_TIME = "Choose its time limit. None of those in its statement was taken"
-UNCLEAR_MEMORY = "It has the default memory limit, but its statement seems to name another"
 GRADER_NAMES = frozenset({"grader", "stub"})
 
 
@@ -59,26 +46,17 @@ def complete(problem: Problem, source: Source) -> None:
 
 
 def _take_limits(problem: Problem, source: Source) -> None:
-    """Take the statement's limits if the settings give no time limit."""
-    if problem.seconds is not None or problem.output_only:
+    """Take the statement's limits where the settings give none."""
+    if problem.output_only or None not in (problem.seconds, problem.memory_mib):
         return
-    # In a whole contest's PDF, a limit counts if all its problems agree on it.
+    titles = [problem.name] if isinstance(problem.name, str) else problem.name.values()
     text = statements_text(problem, max_pages=MAX_CONTEST_PAGES)
-    seconds, megabytes = stated_seconds(text), stated_megabytes(text)
-    if len(seconds) == 1 and seconds[0] <= MAX_STATED_SECONDS:
-        problem.seconds = seconds[0]
-        source.notes.append(f"The time limit of {seconds[0]:g} s is from the statement.")
-    elif seconds:
-        amounts = listed([f"{amount:g} s" for amount in seconds])
-        source.notes.append(f"warning: {UNCLEAR_TIME}: {amounts}.")
-    elif found := NAMES_TIME_LIMIT.search(text):
-        source.notes.append(f'warning: {UNCLEAR_TIME}: "{found[0].strip()}".')
-    if problem.memory_mib is None and len(megabytes) == 1 and megabytes[0] in STATED_MEGABYTES:
-        problem.memory_mib = megabytes[0]
-        source.notes.append(f"The memory limit of {megabytes[0]:g} MB is from the statement.")
-    if problem.memory_mib is None and (named := set(USUAL_MEMORY.findall(text))):
-        amounts = listed([f"{amount} MB" for amount in sorted(named, key=int)])
-        source.notes.append(f"warning: {UNCLEAR_MEMORY}: {amounts}.")
+    stated = StatedLimits(text, [*titles, source.root.name])
+    if problem.seconds is None:
+        problem.seconds = stated.seconds()
+    if problem.memory_mib is None:
+        problem.memory_mib = stated.megabytes()
+    source.notes += stated.notes
 
 
 def _warn_of_lost_subtasks(problem: Problem, source: Source) -> None:
@@ -153,7 +131,7 @@ def _runnable(solution: Solution, problem: Problem, source: Source) -> Solution:
 
 def _documents(problem: Problem, source: Source) -> list[Path]:
     """Return the unused files where a statement can lie. Deeper folders hold editorials under any name."""
-    files = [path for folder in (".", *STATEMENT_FOLDERS) for path in source.files(folder)]
+    files = [path for folder in (".", *plain.STATEMENT_FOLDERS) for path in source.files(folder)]
     taken = problem.files | source.used
     return [path for path in files if path not in taken]
 

@@ -3,8 +3,9 @@
 import io
 import logging
 import re
+import unicodedata
 from codecs import BOM_UTF8
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from functools import lru_cache
 from pathlib import Path
 from typing import Any
@@ -20,6 +21,7 @@ MAX_DRAWING_BYTES = 2 << 20
 MAX_PAGES = 6
 """A longer PDF has several problems, so what it says need not hold for this one."""
 MAX_CONTEST_PAGES = 60
+PAGE_BREAK = "\n\f\n"
 
 HEADING = r"(?mi)^(?:\\\w*section|\\textbf|<h[1-6]>|[^\w\n]){{0,12}}(?:{})[^\n.,]{{0,25}}$"
 INPUT_WORDS = "(?:sample |example |the )?input|entrada|entrée|eingabe|вход|输入|輸入|入力|입력"
@@ -41,7 +43,7 @@ TIME_WORDS = (
     r"|giới hạn thời gian|thời gian chạy"
 )
 MEMORY_WORDS = (
-    r"\bmemory ?limit|l[ií]mite de m[eé]m\w{3,4}|speicherlimit|limit pamięci"
+    r"\bmem(?:ory)? ?limit|l[ií]mite de m[eé]m\w{3,4}|speicherlimit|limit pamięci"
     r"|ограничение (?:по )?памяти|内存限制|空间限制|記憶體限制|メモリ制限|메모리 ?제한"
     r"|giới hạn bộ nhớ"
 )
@@ -92,7 +94,7 @@ def _text_of_pdf(content: bytes, max_pages: int) -> str:
             return ""
         if sum(map(_drawing_bytes, pages)) > MAX_DRAWING_BYTES:
             return ""
-        return "\n".join(page.extract_text() for page in pages)
+        return PAGE_BREAK.join(page.extract_text() for page in pages)
     except Exception:  # the library can raise anything for a damaged file
         return ""
 
@@ -110,17 +112,27 @@ def _drawing_bytes(page: Any) -> int:
 def statements_text(problem: Problem, *, max_pages: int = MAX_PAGES) -> str:
     """Return what teams read, in all languages."""
     own = [content for name, content in problem.statements.items() if name.startswith("problem.")]
-    texts = [one if isinstance(one, str) else text_of(one, max_pages=max_pages) for one in own]
+    return visible_text(own, max_pages=max_pages)
+
+
+def visible_text(documents: Iterable[Path | str], *, max_pages: int) -> str:
+    """Return the text of files or of their contents, without comments."""
+    texts = [one if isinstance(one, str) else text_of(one, max_pages=max_pages) for one in documents]
     return COMMENT.sub("", "\n".join(texts))
 
 
-def is_only_statement(text: str) -> bool:
+def letters_of(text: str) -> str:
+    """Return only the letters and digits, in lower case. Spaces and signs differ between a name and its print."""
+    return "".join(filter(str.isalnum, unicodedata.normalize("NFKC", text).casefold()))
+
+
+def is_only_statement(text: str, *, is_whole: bool = False) -> bool:
     """Return True if a text describes an input and an output, and has no sign of a solution."""
     describes = INPUT_HEADING.search(text) and OUTPUT_HEADING.search(text)
     solves = SIGN_OF_SOLUTION.search(text) or CODE_OR_COMPLEXITY.search(text)
     # Only the beginning of a long text is read, and a solution would stand at its end.
     may_be_cut = len(text.encode(errors="replace")) >= BEGINNING_BYTES - len(BOM_UTF8)
-    return bool(describes) and not solves and not may_be_cut
+    return bool(describes) and not solves and (is_whole or not may_be_cut)
 
 
 def stated_seconds(text: str) -> list[float]:

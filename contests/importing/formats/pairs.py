@@ -14,6 +14,9 @@ from contests.importing.formats.statements import KINDS, PICTURES
 ROLE = re.compile(r"(?<![a-z])(?:(?P<input>inputs?|in|inp)|outputs?|out|answers?|ans|expected)(?![a-z])|(?<=\.)(?:a|ok|sol)$")
 """The word in a file's path that makes it an input or an answer."""
 
+JOINED_ROLE = re.compile(r"(?<=[a-z])(?:(?P<input>in)|out)(?:put)?(?=[-_ 0-9]*$)")
+"""As in `sumin1.txt`. Many words end so, so it counts only if the other role's file exists too."""
+
 NO_TEST = frozenset(
     {*KINDS, *PICTURES, *HEADERS, ".zip", ".gz", ".doc", ".docx", ".odt", ".ppt", ".pptx", ".xlsx", ".eps", ".asy", ".dot", ".sh", ".bat"}
     | {".exe", ".o", ".class", ".pyc", ".log", ".aux", ".bak", ".err", ".desc", ".hint", ".yaml", ".yml", ".json", ".xml", ".interaction"}
@@ -54,8 +57,23 @@ def by_test(files: Iterable[Path], root: Path) -> tuple[dict[str, list[Path]], d
             side.setdefault(ROLE.sub("", name).rstrip("."), []).append(path)
         elif path.suffix.lower() == ".txt":
             texts[name] = [path]  # case1.txt is the input if case1.out has no other
+    for key, (given, answer) in _with_joined_roles(texts).items():
+        inputs.setdefault(key, given)
+        answers.setdefault(key, answer)
     answers = {name: diffs[name] for name in diffs.keys() & inputs.keys()} | answers
     return {name: texts[name] for name in texts.keys() & answers.keys()} | inputs, answers
+
+
+def _with_joined_roles(texts: dict[str, list[Path]]) -> dict[str, tuple[list[Path], list[Path]]]:
+    """Return the pairs such as `sumin1.txt` and `sumout1.txt`, by their names without the role."""
+    inputs, answers = {}, {}
+    for name, paths in texts.items():
+        role = JOINED_ROLE.search(name)
+        if role and role["input"]:
+            inputs[JOINED_ROLE.sub("", name)] = paths
+        elif role:
+            answers[JOINED_ROLE.sub("", name)] = paths
+    return {key: (given, answers[key]) for key, given in inputs.items() if key in answers}
 
 
 def rival_answers(tests: Iterable[Pair], others: Iterable[Path], root: Path) -> Iterator[Pair]:

@@ -16,14 +16,17 @@ from contests.importing.formats.graders import include
 from contests.importing.formats.pairs import by_test, pairs_among, say_the_same
 from contests.importing.formats.problem import Checking, Files, Group, Problem, Solution, Test
 from contests.importing.formats.programs import family_of, headers_beside, mentions
-from contests.importing.formats.source import Source, Unconvertible, beginning, files_below, is_visible, listed, natural
+from contests.importing.formats.source import Source, Unconvertible, beginning, files_below, is_visible, limit, listed, natural
 from contests.importing.formats.statements import EDITORIAL, KINDS, STATEMENT_WORD, USUAL_NAMES, named_statements, statement
+from contests.importing.formats.testlib import with_header
+from runners.agent.packages.icpc.domjudge import DEFAULT_PROGRAMS, INI, read_ini, read_name
 
 TEST_FOLDER = re.compile(
     r"(?:tests?[-_ ]?)?(?:data|cases)?|in|out|ans|secret|(?:input|output|answer|sample|example)s?"
     r"|io|test[-_ ]?files|(?:sample|judge|secret|hidden)[-_ ]?(?:data|tests|cases)|test(?:es|y|en|f[aä]e?lle)|pruebas|casos|тесты",
     re.IGNORECASE,
 )
+STATEMENT_FOLDERS = ("statement", "statements", "testo")
 MAVEN_FOLDERS = ("src/test", "src/main/resources")
 GROUP_FOLDER = re.compile(r"(?:sub[-_ ]?(?:task)?|st|group|batch)[-_ ]?[0-9]+|public|private|hidden|pretests", re.IGNORECASE)
 """A folder with some of a problem's tests."""
@@ -166,6 +169,7 @@ def read(source: Source) -> Problem:
         attachments=attachments,
         solutions=named_solutions(files, source),
     )
+    _take_settings(problem, source)
     _use_driver(problem, files, source)
     if problem.checking is None:
         text = statements_text(problem)
@@ -173,6 +177,18 @@ def read(source: Source) -> Problem:
         if found := ANY_ANSWER.search(" ".join(text.split())):
             source.notes.append(f'warning: {NO_OTHER_ANSWER}: "{found[0]:.60}".')
     return problem
+
+
+def _take_settings(problem: Problem, source: Source) -> None:
+    """Take the title and the time limit from DOMjudge's file, if it lies beside the tests."""
+    file = source.find(INI)
+    if file is None:
+        return
+    source.used.add(file)
+    settings = read_ini(source.root)
+    problem.name = read_name(source.root) or problem.name
+    problem.seconds = limit(settings.get("timelimit") or None, "timelimit")
+    source.note_ignored(INI, (key for key in DEFAULT_PROGRAMS if settings.get(key)))
 
 
 def _use_driver(problem: Problem, files: list[Path], source: Source) -> None:
@@ -239,17 +255,23 @@ def _lost_tests(alone: list[Path], paired: list[Path], source: Source) -> list[s
     return sorted((source.name(path) for path in others if path not in copies), key=natural)
 
 
+def is_testlib_checker(program: Path) -> bool:
+    return mentions(program, rb"registerTestlibCmd")
+
+
 def _checking(files: list[Path], source: Source) -> Checking | None:
     """Take a testlib checker. Nothing says how any other program of the jury's is called."""
     programs = [path for path in files if JURY_PROGRAM.fullmatch(path.stem) and family_of(path)]
     if not programs:
         source.notes.append("No checker came with the problem. Output is compared word by word, and capital letters count.")
         return None
-    if len(programs) > 1 or not mentions(programs[0], rb"registerTestlibCmd"):
+    if len(programs) > 1 or not is_testlib_checker(programs[0]):
         names = listed([source.name(path) for path in programs])
         raise Unconvertible(f"Nothing says how to call {names}. A plain folder can have one testlib checker and no other such program.")
     source.notes.append(f"{source.name(programs[0])} is taken as the checker.")
-    return Checking("testlib", programs[0], resources=headers_beside(programs[0], source), percent=True)
+    headers = headers_beside(programs[0], source)
+    checking = Checking("testlib", programs[0], resources=headers, percent=True)
+    return with_header(checking, source)
 
 
 def guessed_statements(files: list[Path], source: Source) -> Files:
@@ -260,6 +282,9 @@ def guessed_statements(files: list[Path], source: Source) -> Files:
     if named := named_statements(public, source):
         return named
     documents = _likeliest_documents(public, source)
+    if len({path.with_suffix("") for path in documents}) == 1:
+        # Of one text in several forms, Markdown needs nothing else to be shown.
+        documents = [min(documents, key=lambda path: path.suffix.lower() != ".md")]
     if len(documents) > 1:
         source.notes.append(f"There are several documents, so none is shown. Call the statement statement{documents[0].suffix}.")
     if len(documents) != 1:
@@ -290,7 +315,9 @@ def _likeliest_documents(documents: list[Path], source: Source) -> list[Path]:
 
 def _is_named_for_teams(document: Path, problem: str) -> bool:
     """Return True if a document is named as a statement, or with nothing but words of the problem's name."""
-    return bool(STATEMENT_WORD.search(document.stem)) or set(words_of(document.stem)) <= set(words_of(problem))
+    if STATEMENT_WORD.search(document.stem) or document.parent.name.lower() in STATEMENT_FOLDERS:
+        return True
+    return set(words_of(document.stem)) <= set(words_of(problem))
 
 
 def words_of(name: str) -> list[str]:

@@ -13,6 +13,7 @@ from contests.importing.formats.fps_files import ITEM_FILE
 from contests.importing.formats.hydro import CONFIG_FILES, HYDRO_TITLE, INI_FILES, config_of
 from contests.importing.formats.sinol import is_sinol
 from contests.importing.formats.source import beginning, is_visible
+from runners.agent.packages.icpc.domjudge import INI
 
 
 class Format(StrEnum):
@@ -56,6 +57,14 @@ ONLY_BESIDE = {"task.yml": "gen/GEN"}
 """CMS does not read this spelling, and build servers do. So it counts only beside another file of CMS."""
 
 ICPC_FOLDERS = ("data", "problem_statement", "statement", "submissions", "generators", "input_validators", "input_format_validators")
+OWN_FOLDERS = {
+    "problem.yaml": ICPC_FOLDERS,
+    # Older versions of DOMjudge kept the tests beside this file. Those are read as a plain folder.
+    INI: ("data",),
+    "problem.json": ("tests", "gen", "subtasks", "subtasks.json"),
+}
+"""Without any of these, a file with that name does not describe a package."""
+
 OWN_CONFIG_KEY = re.compile(r"""(?m)(?:^|[{,]\s*)["']?(?:groups|limits|overrideLimits|modelSolutions?)["']?\s*:|-(?:io|only)@|image@""")
 OTHER_CONFIG_KEY = re.compile(r"(?mi)^(?:time|memory)(?:[-_]?limits?)?\s*:")
 UNREAD_SETTINGS = (*CONFIG_FILES, *INI_FILES, "config.ini")
@@ -84,7 +93,7 @@ def foreign_settings(folder: Path) -> list[str]:
     marked = _marked_format(folder)
     if marked in {Format.HYDRO, Format.SINOL}:
         return []
-    foreign = [name for name in _markers_in(folder) if _is_foreign(folder, name)]
+    foreign = [name for name in _markers_in(folder) if name != INI and _is_foreign(folder, name)]
     if marked is None:
         foreign += [name for name in UNREAD_SETTINGS if name not in foreign and (folder / name).is_file()]
     return foreign
@@ -125,10 +134,9 @@ def _is_foreign(folder: Path, name: str) -> bool:
             text = beginning(folder / name)
             could_be_own = (folder / "tests").exists() and not OTHER_CONFIG_KEY.search(text)
             return not (OWN_CONFIG_KEY.search(text) or could_be_own)
-        case "problem.yaml":
-            return not any((folder / part).exists() for part in ICPC_FOLDERS) and plain.is_problem(folder)
-        case "problem.json":
-            return not any((folder / part).exists() for part in ("tests", "gen", "subtasks", "subtasks.json")) and plain.is_problem(folder)
+        case "problem.yaml" | "domjudge-problem.ini" | "problem.json":
+            has_own_folder = any((folder / part).exists() for part in OWN_FOLDERS[name])
+            return not has_own_folder and (rime.is_problem(folder) or plain.is_problem(folder))
         case "problem.xml":
             element = FIRST_ELEMENT.search(XML_COMMENT.sub("", beginning(folder / name)))
             return element is not None and element[1] != "problem"

@@ -10,9 +10,6 @@ from contests.importing.formats import plain
 from contests.importing.formats.source import listed
 from contests.importing.problems.places import Place
 from contests.problems.packages import identity
-from contests.problems.titles import title_in
-from runners.agent.errors import Invalid
-from runners.agent.packages.settings_files import check_settings
 
 Sizes = frozenset[tuple[int, int]]
 """Of the input and the answer of each test."""
@@ -29,25 +26,41 @@ def is_public(place: Place) -> bool:
     return any(PUBLIC_FOLDER.fullmatch(name) for name in place.path.parts)
 
 
-def mark_copies(places: list[Place]) -> list[Place]:
-    """Untick the copies, and give them and their originals a doubt. Return the copies that are certain and need no question."""
+def exports_among(places: list[Place]) -> list[Place]:
+    """Return the ZIPs with the very tests of a package's folder, and its name or title. Tools write these, so they need no question."""
+    folders: defaultdict[Sizes, list[Place]] = defaultdict(list)
+    zips = [place for place in places if place.archive and not place.rival_of and not place.entry.file]
+    for place in places if zips else ():
+        if place.is_package and not place.archive and place.tests:
+            folders[_sizes_of(place)].append(place)
+    originals = Originals()
+    exports = []
+    for place in zips:
+        names = set(_names_of(place))
+        namesakes = (one for one in folders[_sizes_of(place)] if names.intersection(_names_of(one)))
+        original = next((one for one in namesakes if originals.have_equal_tests(place, one)), None)
+        if original:
+            original.passed_over.append(place.key)
+            exports.append(place)
+    return exports
+
+
+def mark_copies(places: list[Place]) -> None:
+    """Untick the copies, and give them and their originals a doubt."""
     # Nothing speaks for one of several packages that a list names, or that have their own names and settings.
-    namesakes = Counter(map(_name_of, places))
-    suspects = [place for place in places if _is_guess(place) or (namesakes[_name_of(place)] > 1 and not place.entry.file)]
+    counts = Counter(name for place in places for name in _names_of(place))
+    repeated = {place for place in places if any(counts[name] > 1 for name in _names_of(place))}
+    suspects = [place for place in places if _is_guess(place) or (place in repeated and not place.entry.file)]
     if not suspects:
-        return []
+        return
     originals = Originals()
     if not any(map(_is_guess, suspects)):
-        places = [place for place in places if namesakes[_name_of(place)] > 1]
-    certain = []
+        places = [place for place in places if place in repeated]
     copies: defaultdict[Place, list[Place]] = defaultdict(list)
     has_private = not all(map(is_public, places))
     for place in sorted(places, key=_rank):
         original, reason = (None, "") if place.entry.file else originals.find(place)
-        if original and _is_export(place, original, originals):
-            original.passed_over.append(place.key)
-            certain.append(place)
-        elif original:
+        if original:
             place.add_doubt(reason)
             place.ticked = _may_be_more(place, original)
             copies[original].append(place)
@@ -61,7 +74,6 @@ def mark_copies(places: list[Place]) -> list[Place]:
     for original, found in copies.items():
         original.passed_over += [copy.key for copy in found if not copy.ticked]
         original.add_doubt(f"It seems to be the original of {listed([copy.key for copy in found], 5)}.")
-    return certain
 
 
 @dataclass
@@ -80,7 +92,8 @@ class Originals:
 
     def add(self, place: Place) -> None:
         for above in place.path.parents:
-            self._by_name.setdefault((_name_of(place), above), place)
+            for name in _names_of(place):
+                self._by_name.setdefault((name, above), place)
         self._unread[_sizes_of(place)].append(place)
 
     def find(self, place: Place) -> tuple[Place | None, str]:
@@ -95,7 +108,9 @@ class Originals:
 
     def namesake(self, place: Place) -> Place | None:
         """Return the nearest original with a place's name."""
-        nearest = (self._by_name.get((_name_of(place), above)) for above in place.path.parents)
+        # Side by side, two folders with one title can be an easy and a hard problem.
+        names = _names_of(place) if place.archive else [_name_of(place)]
+        nearest = (self._by_name.get((name, above)) for above in place.path.parents for name in names)
         return next(filter(None, nearest), None)
 
     def have_equal_tests(self, place: Place, other: Place) -> bool:
@@ -109,8 +124,8 @@ class Originals:
             return f"It seems to be an earlier version of {other.key}."
         shares_tests = self._share_most_inputs(place, other)
         if place.is_package and other.is_package:
-            is_related = shares_tests and _title_of(place) == _title_of(other)
-            return f"It has the name, the title and tests of {other.key}." if is_related else ""
+            is_related = shares_tests and place.stated_title == other.stated_title
+            return f"It has the title and tests of {other.key}." if is_related else ""
         if shares_tests:
             return f"It has the name and tests of {other.key}."
         if other.is_package:
@@ -172,28 +187,19 @@ def _name_of(place: Place) -> str:
     return re.sub(r"[-_ ]", "", VERSION.sub("", name)) if _is_finished_zip(place) else name
 
 
+def _names_of(place: Place) -> list[str]:
+    """Return the name and any title. The slash keeps a title apart from the names of folders."""
+    titles = [f"/{place.stated_title}"] if place.stated_title else []
+    return [_name_of(place), *titles]
+
+
 def _is_finished_zip(place: Place) -> bool:
     return bool(place.rival_of and place.archive)
-
-
-def _title_of(place: Place) -> str:
-    """Return a package's title. Damaged settings give none here, and are reported when the package is imported."""
-    try:
-        check_settings(place.folder)
-        return title_in(place.folder)
-    except Invalid:
-        return ""
 
 
 def _is_guess(place: Place) -> bool:
     """Return True if neither a list nor its own settings make it a problem, or if it is one of a working folder's ZIPs."""
     return not place.entry.file and (not place.is_package or _is_finished_zip(place))
-
-
-def _is_export(place: Place, original: Place, originals: Originals) -> bool:
-    """Return True for a ZIP with the name and the very tests of a package's folder. Tools write these, so it needs no question."""
-    is_zip_of_package = place.archive and original.is_package and not original.archive and not place.rival_of
-    return bool(is_zip_of_package) and _name_of(place) == _name_of(original) and originals.have_equal_tests(place, original)
 
 
 def _doubt_few_tests(place: Place, namesake: Place | None) -> None:

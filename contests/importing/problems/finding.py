@@ -4,7 +4,7 @@ A problem is certain if a list names it, if its own settings describe it, or if 
 and has a doubt for the director. Whatever has tests and is not a candidate is named in `Search.skipped`. The rules, in their order:
 
 1. `walking` finds the folders. It asks `splitting` whether one holds several problems, and offers a working folder's finished ZIPs.
-2. `joining` adds the built tests, statements and solutions that lie elsewhere.
+2. `joining` adds the built tests, statements and programs that lie elsewhere, and `contest_pdfs` a whole contest's PDF.
 3. `copies` unticks the copies.
 4. `naming` gives names and titles.
 5. `earlier_reading` marks the guesses that a program need not confirm.
@@ -21,12 +21,15 @@ from pathlib import Path, PurePosixPath
 from contests.errors import PackageRefused
 from contests.importing.formats import Format
 from contests.importing.formats.fps_files import is_fps, split
-from contests.importing.problems.copies import mark_copies
+from contests.importing.problems.contest_pdfs import join_contest_pdfs
+from contests.importing.problems.copies import exports_among, mark_copies
 from contests.importing.problems.earlier_reading import read_alike
 from contests.importing.problems.found import Found, Readings
-from contests.importing.problems.joining import Documents, join_built_tests, join_contest_pdf, join_solutions, join_statements
+from contests.importing.problems.joining import join_built_tests, join_programs, join_statements
+from contests.importing.problems.namesakes import Files
 from contests.importing.problems.naming import give_titles, make_unique, name_by_parents
 from contests.importing.problems.places import Place, Workspace
+from contests.importing.problems.stray_settings import warn_of_stray_settings
 from contests.importing.problems.unpacking import Source, Usage, repacked, unpacked
 from contests.importing.problems.walking import MAX_PROBLEMS, Walk, is_history, natural_order
 from contests.problems import packages
@@ -53,8 +56,9 @@ class Search:
     contest_files: set[str] = field(default_factory=set)
     usage: Usage = field(default_factory=Usage)
     count: int = 0
-    _documents: Documents = field(default_factory=list, init=False)
-    _programs: Documents = field(default_factory=list, init=False)
+    _documents: Files = field(default_factory=list, init=False)
+    _programs: Files = field(default_factory=list, init=False)
+    _settings: Files = field(default_factory=list, init=False)
     _top: Path = field(default_factory=Path, init=False)
     _inner_zips: dict[Path, Path] = field(default_factory=dict, init=False)
     """The folder into which each ZIP inside the drop was unpacked."""
@@ -83,7 +87,7 @@ class Search:
             yield Readings(_candidates(places, self.usage))
 
     def _read(self, source: Source, name: str, workspace: Workspace) -> list[Place]:
-        self._documents, self._programs = [], []
+        self._documents, self._programs, self._settings = [], [], []
         if is_tar_name(name) and not (isinstance(source, Path) and source.is_dir()):
             source, name = repacked(source, workspace.new_folder()), f"{without_ending(name)}.zip"
         places = self._open(source, name, PurePosixPath(), workspace, depth=0)
@@ -92,14 +96,17 @@ class Search:
             if place.rival_of and not _is_open(place.rival_of):
                 place.ticked = False
         places = join_built_tests(places, workspace)
-        exports = set(mark_copies([place for place in places if place.ticked and not place.fault]))
+        best = [place for place in places if place.ticked and not place.fault]
+        exports = set(exports_among(best))
+        mark_copies([place for place in best if place not in exports])
         self.skipped += [place.key for place in places if place in exports]
         self.skipped[:] = sorted(set(self.skipped), key=natural_order)
         make_unique(places)
         places = [place for place in places if place not in exports]
         join_statements(places, self._documents, workspace)
-        join_solutions(places, self._programs)
-        join_contest_pdf(places, self._documents)
+        join_programs(places, self._programs)
+        join_contest_pdfs(places, self._documents)
+        warn_of_stray_settings(places, self._settings)
         is_folder = isinstance(source, Path) and source.is_dir()
         give_titles(places, top=name if is_folder else PurePosixPath(name).stem.strip(". ")[:60] or "problem")
         for place in places:
@@ -131,6 +138,7 @@ class Search:
         places = walk.places()
         self._documents += walk.documents
         self._programs += walk.programs
+        self._settings += walk.settings
         if not places:
             raise PackageRefused(_why_nothing(walk))
         if only_problem and places[0].path == path / only_problem.relative_to(root):

@@ -1,32 +1,28 @@
-"""Join a problem with what its repository keeps elsewhere under its name: Rime's built tests, statements and solutions."""
+"""Join a problem with what its repository keeps elsewhere under its name: Rime's built tests, statements and programs."""
 
-from collections import Counter, defaultdict
+from collections import defaultdict
 from pathlib import Path, PurePosixPath
 
-from contests.importing.formats import IMPORTERS, Format, plain, rime
-from contests.importing.formats.account import is_for_preparing, is_like_jury_program
-from contests.importing.formats.documents import (
-    MAX_CONTEST_PAGES,
-    SOLUTION_HEADING,
-    is_only_statement,
-    text_of,
-)
+from contests.importing.formats import Format, plain, rime
+from contests.importing.formats.account import has_judging_code, is_for_preparing, is_like_jury_program
+from contests.importing.formats.documents import SOLUTION_HEADING, is_only_statement, text_of
+from contests.importing.formats.evidence import may_solve
+from contests.importing.formats.pairs import say_the_same
+from contests.importing.formats.programs import HEADERS, family_of
 from contests.importing.formats.source import beginning, listed
 from contests.importing.formats.statements import PICTURES, REFERENCE
 from contests.importing.problems.booklets import with_booklets_commands
 from contests.importing.problems.copies import is_public
+from contests.importing.problems.namesakes import Files, files_by_owner
 from contests.importing.problems.places import Place, Workspace, by_name
 from contests.importing.problems.unpacking import target_within
 
-Documents = list[tuple[PurePosixPath, Path]]
-"""Files that could be statements, with their paths in the drop."""
-
-SHARED_PDF = "lies beside the problems, so each shows it whole as its statement."
+STRAY_CHECKER = "These look like its checker or grader, but lie outside its folder and are not used"
 MAX_SOLUTIONS = 10
 """For one problem. A folder can hold the programs of a whole class."""
 
 MAX_COMPARED = 20
-"""Of the folders with a problem's name. A repository with many contests has one for each."""
+"""Of the folders or documents with a problem's name. A repository of many contests has many."""
 
 
 def join_built_tests(places: list[Place], workspace: Workspace) -> list[Place]:
@@ -49,8 +45,7 @@ def join_built_tests(places: list[Place], workspace: Workspace) -> list[Place]:
 
 def _built_tests(problem: Place, namesakes: list[Place]) -> Place | None:
     """Return the folder that has most of the problem's handwritten inputs, by their sizes. If it has none, it is another problem's."""
-    inputs = [path for path in rime.testset_of(problem.folder).glob("*.in") if path.is_file()]
-    sizes = {path.stat().st_size for path in inputs}
+    sizes = {path.stat().st_size for path in _handwritten_inputs(problem)}
     fits = {}
     for place in namesakes:
         shared = sizes & {given.stat().st_size for given, _ in place.tests}
@@ -59,48 +54,56 @@ def _built_tests(problem: Place, namesakes: list[Place]) -> Place | None:
     return max(fits, key=fits.__getitem__, default=None)
 
 
+def _handwritten_inputs(problem: Place) -> list[Path]:
+    return [path for path in rime.testset_of(problem.folder).glob("*.in") if path.is_file()]
+
+
+def _has_handwritten_inputs(tests: Place, problem: Place) -> bool:
+    """Return True if a folder of tests was built from the problem as it is now."""
+    built = {given.name: given for given, _ in tests.tests}
+    inputs = _handwritten_inputs(problem)
+    return bool(inputs) and all(path.name in built and say_the_same(path, built[path.name]) for path in inputs)
+
+
 def _join(problem: Place, tests: Place, workspace: Workspace) -> None:
     built = f"{rime.BUILT}/{rime.testset_of(problem.folder).name}"
     files = by_name(problem.files, problem.folder)
     pairs = [path for pair in tests.tests for path in pair]
     files |= {f"{built}/{name}": path for name, path in by_name(pairs, tests.folder).items()}
+    sentence = f"Its tests are not built in its own folder, so those in {tests.key} are taken."
+    if _has_handwritten_inputs(tests, problem):
+        problem.notes.append(sentence)
+    else:
+        problem.add_doubt(sentence)
     problem.move_to(workspace.assemble(problem.folder.name, files))
-    problem.add_doubt(f"Its tests are not built in its own folder, so those in {tests.key} are taken.")
     # Releases up to 0.3.0 imported the folder of tests alone. Under its name, the whole problem replaces that one.
     problem.name = tests.name
     problem.rival_of = tests.rival_of
 
 
-def join_statements(places: list[Place], documents: Documents, workspace: Workspace) -> None:
-    """Give a problem without a document the only one that has its name, such as `tex/sum.tex`."""
-    named: defaultdict[str, Documents] = defaultdict(list)
-    for path, file in documents:
-        if not any(map(plain.SECRET_TEXT.search, path.parts)):
-            named[path.stem.casefold()].append((path, file))
+def join_statements(places: list[Place], documents: Files, workspace: Workspace) -> None:
+    """Give a problem without a document the only one that bears its name, such as `tex/sum.tex`."""
+    public = [(path, file) for path, file in documents if not plain.SECRET_TEXT.search(str(path))]
     files = [file for _, file in documents]
-    # For other formats than Rime, this is just the folder's name.
-    names = {place: rime.names_of(place.folder) for place in places if place.format in IMPORTERS}
-    claims: defaultdict[str, list[Place]] = defaultdict(list)
-    for place, own in names.items():
-        for name in own if place.ticked else ():
-            claims[name].append(place)
-    for place, own in names.items():
-        free = [name for name in sorted(own) if _has_best_claim(place, claims[name])]
-        found = [document for name in free for document in named[name]]
-        # A source and the PDF that was built from it are one document.
-        if len({path.with_suffix("") for path, _ in found}) == 1 and not _has_document(place):
+    for place, namesakes in files_by_owner(public, places).items():
+        if place.has_document or len(namesakes) > MAX_COMPARED:
+            continue
+        found = namesakes
+        if not _are_one_document(found):
+            # Figures and pieces of a text bear the problem's name too.
+            found = [(path, file) for path, file in found if is_only_statement(text_of(file))]
+        if _are_one_document(found):
             _take_statement(place, found, files, workspace)
 
 
-def _has_best_claim(place: Place, namesakes: list[Place]) -> bool:
-    """Beside a package, a mere folder of tests with its name is most likely an export."""
-    others = [other for other in namesakes if other is not place]
-    return all(place.is_package and not other.is_package for other in others)
+def _are_one_document(documents: Files) -> bool:
+    """A source and the PDF that was built from it are one document."""
+    return len({path.with_suffix("") for path, _ in documents}) == 1
 
 
 def _take_statement(
     place: Place,
-    found: Documents,
+    found: Files,
     others: list[Path],
     workspace: Workspace,
 ) -> None:
@@ -119,50 +122,49 @@ def _take_statement(
     place.notes.append(note)
 
 
-def join_solutions(places: list[Place], programs: Documents) -> None:
-    """Give a folder of tests the sources that lie outside all problems and have its name, such as `Code/AC/SUM.cpp`."""
-    folders = [place for place in places if place.format in (Format.PLAIN, Format.THEMIS) and place.ticked]
-    claims = Counter(place.folder.name.casefold() for place in folders)
-    named: defaultdict[str, Documents] = defaultdict(list)
-    for path, file in programs:
-        if not is_like_jury_program(Path(*path.parts[-2:])) and not is_for_preparing(Path(*path.parts[-2:])):
-            named[path.stem.casefold()].append((path, file))
-    for place in folders:
-        name = place.folder.name.casefold()
-        found = named[name][:MAX_SOLUTIONS] if claims[name] == 1 else []
-        for at, (path, file) in enumerate(found, start=1):
-            place.beside[f"solutions/{at}-{path.parent.name}-{file.name}"] = file
-        if found:
-            place.notes.append(f"Tried as solutions, because of their names: {listed([str(path) for path, _ in found])}.")
+def join_programs(places: list[Place], programs: Files) -> None:
+    """Give a folder of tests the solutions and the checker that bear its name, such as `Code/AC/SUM.cpp`."""
+    sources = [(path, file) for path, file in programs if path.suffix not in HEADERS]
+    for place, found in files_by_owner(sources, places).items():
+        judging = [(path, file) for path, file in found if _may_take_part_in_judging(path, file)]
+        if judging and _lacks_checker(place):
+            _take_checker(place, judging)
+        if place.format in (Format.PLAIN, Format.THEMIS):
+            _take_solutions(place, [one for one in found if one not in judging])
 
 
-def join_contest_pdf(places: list[Place], documents: Documents) -> None:
-    """Give the problems of one folder the only PDF beside them, or one level higher, if none of them has a document of its own."""
-    pdfs: defaultdict[PurePosixPath, Documents] = defaultdict(list)
-    for path, file in documents:
-        if path.suffix.lower() == ".pdf" and not plain.SECRET_TEXT.search(path.name):
-            pdfs[path.parent].append((path, file))
-    contests: defaultdict[PurePosixPath, list[Place]] = defaultdict(list)
-    for place in places:
-        if pdfs and place.format and place.ticked:
-            above = next((above for above in place.path.parents[:2] if above in pdfs), None)
-            if above is not None and len(pdfs[above]) == 1:
-                contests[above].append(place)
-    for folder, problems in contests.items():
-        if len(problems) < 2 or any(map(_has_document, problems)):
-            continue
-        path, file = pdfs[folder][0]
-        note = f"{path} {SHARED_PDF}"
-        if not is_only_statement(text_of(file, max_pages=MAX_CONTEST_PAGES)):
-            note = f"warning: {note} Check that teams may see it."
-        for place in problems:
-            place.beside["statement.pdf"] = file
-            place.notes.append(note)
+def _may_take_part_in_judging(path: PurePosixPath, file: Path) -> bool:
+    """A folder such as `judges/` holds solutions, so the text must agree with the name."""
+    is_named_so = is_like_jury_program(Path(*path.parts[-3:]))
+    return has_judging_code(file) or (is_named_so and not may_solve(file))
 
 
-def _has_document(place: Place) -> bool:
-    files = [*place.files, *place.beside.values()]
-    return place.format is Format.FPS or any(map(plain.is_document, files))
+def _lacks_checker(place: Place) -> bool:
+    """The settings of other formats say how the output is checked."""
+    if place.format not in (Format.PLAIN, Format.NATIVE):
+        return False
+    names = [path.relative_to(place.folder) for path in place.files if family_of(path)]
+    return not any(map(is_like_jury_program, names))
+
+
+def _take_checker(place: Place, judging: Files) -> None:
+    names = listed([str(path) for path, _ in judging])
+    _, file = judging[0]
+    if place.format is Format.PLAIN and len(judging) == 1 and plain.is_testlib_checker(file):
+        place.beside[f"checker{file.suffix}"] = file
+        place.notes.append(f"Its checker is {names}, because of its name.")
+    else:
+        place.notes.append(f"warning: {STRAY_CHECKER}: {names}.")
+
+
+def _take_solutions(place: Place, programs: Files) -> None:
+    solutions = [one for one in programs if not is_for_preparing(Path(*one[0].parts[-3:]))]
+    solutions = solutions[:MAX_SOLUTIONS]
+    for at, (path, file) in enumerate(solutions, start=1):
+        place.beside[f"solutions/{at}-{path.parent.name}-{file.name}"] = file
+    if solutions:
+        names = listed([str(path) for path, _ in solutions])
+        place.notes.append(f"Tried as solutions, because of their names: {names}.")
 
 
 def _pictures(statement: Path) -> dict[str, Path]:

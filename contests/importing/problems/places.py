@@ -14,6 +14,9 @@ from contests.importing.formats.source import files_below
 from contests.importing.problems.listing import Entry
 from contests.importing.problems.unpacking import Source, Usage, target_within
 from contests.problems.packages import scratch
+from contests.problems.titles import title_in
+from runners.agent.errors import Invalid
+from runners.agent.packages.settings_files import check_settings
 
 
 @dataclass(eq=False)
@@ -67,6 +70,24 @@ class Place:
     def tests(self) -> list[Pair]:
         """The files that are named like tests. A package can have others, which only its importer finds."""
         return pairs_among(plain.current_files(self.files, self.folder), self.folder)
+
+    @cached_property
+    def stated_title(self) -> str:
+        """An ICPC package's own title. Damaged settings give none here, and are reported when the package is imported."""
+        try:
+            check_settings(self.folder)
+            return title_in(self.folder)
+        except Invalid:
+            return ""
+
+    @property
+    def has_document(self) -> bool:
+        """True if one of its files could be its statement."""
+        names = [path.relative_to(self.folder) for path in self.files]
+        names += map(Path, self.beside)
+        documents = [name for name in names if plain.is_document(name)]
+        is_public = any(not plain.SECRET_TEXT.search(str(name)) for name in documents)
+        return is_public or self.format is Format.FPS
 
     @property
     def is_package(self) -> bool:

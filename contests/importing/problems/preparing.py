@@ -13,6 +13,7 @@ from contests.importing.formats.own_packages import account_for_package, add_loo
 from contests.importing.problems.finding import Found, Search
 from contests.importing.problems.folders import copy_without_links, digest_of_files, digests, pack
 from contests.importing.problems.listing import Entry
+from contests.importing.problems.own_limits import add_stated_limits
 from contests.importing.problems.shared_files import add_shared_files
 from contests.importing.problems.shared_headers import add_shared_headers
 from contests.importing.problems.unpacking import Source, Usage
@@ -49,9 +50,10 @@ def prepare(found: Found) -> tuple[Package, StoredFile]:
         _check_settings(given)
         if format_of(given) is Format.NATIVE:
             folder = given
-            if on_solutions := add_loose_solutions(given):
+            on_additions = add_loose_solutions(given) + add_stated_limits(given)
+            if on_additions:
                 found = replace(found, archive=None)
-            notes += on_solutions + account_for_package(given)
+            notes += on_additions + account_for_package(given)
         else:
             folder = _converted(given, scratch / "converted", notes)
         notes += _add_time_limit(folder, found.entry)

@@ -13,6 +13,7 @@ from contests.importing.formats.programs import family_of
 from contests.importing.formats.source import beginning, files_below, listed
 from contests.importing.problems.finished_zips import OTHER_ARCHIVES, finished_zips, unreadable_archives, zip_beside
 from contests.importing.problems.listing import Entry, entries_in
+from contests.importing.problems.namesakes import Files, bears_name
 from contests.importing.problems.other_readings import ask_for_answers, readings_of_pairs
 from contests.importing.problems.own_tests import describes_tests
 from contests.importing.problems.places import Place, Workspace, by_name
@@ -29,10 +30,11 @@ SUPPORT_FOLDER = re.compile(
     r"docs?|documentation|tests?|test[-_]?suites?|templates?|tools|(?:sample|example)(?:s|[-_]?files)", re.IGNORECASE
 )
 TEMPLATE = re.compile(r"_*(?:problem[-_])?(?:template|skeleton)_*", re.IGNORECASE)
-TOOLS = re.compile(r"testdata[-_]tools", re.IGNORECASE)
+TOOLS = re.compile(r"_?testdata[-_]tools", re.IGNORECASE)
 """Many olympiads keep these scripts beside their problems. They come with example packages."""
 
 ARCHIVES = OTHER_ARCHIVES | {".zip"}
+SETTINGS = frozenset({".yaml", ".yml", ".json", ".toml", ".ini"})
 
 
 @dataclass
@@ -44,11 +46,14 @@ class Walk:
     workspace: Workspace
     skipped: list[str]
     contest_files: set[str]
-    documents: list[tuple[PurePosixPath, Path]] = field(default_factory=list)
+    documents: Files = field(default_factory=list)
     """The possible statements outside all problems, with their paths in the drop."""
 
-    programs: list[tuple[PurePosixPath, Path]] = field(default_factory=list)
+    programs: Files = field(default_factory=list)
     """The sources outside all problems."""
+
+    settings: Files = field(default_factory=list)
+    """The files of settings outside all problems."""
 
     _formats: dict[Path, Format | None] = field(default_factory=dict)
     _lists: dict[Path, list[Entry]] = field(default_factory=dict)
@@ -129,6 +134,8 @@ class Walk:
         """Return the place of a ZIP or an FPS file. Remember any other file that matters."""
         suffix = path.suffix.lower()
         is_readable = bool(target_within(path, self.root))
+        if is_readable:
+            self._remember(path)
         if CONTEST_FILES.fullmatch(path.name):
             self.contest_files.add(path.name)
         elif path.suffix == ".zip" and self._format(path.with_suffix("")):
@@ -139,19 +146,24 @@ class Walk:
             return [self._place(path)]
         elif suffix in ARCHIVES:
             self._skip(path)
-        elif is_readable and plain.is_document(path):
-            self.documents.append((self._path(path), path))
-        elif is_readable and family_of(path):
-            self.programs.append((self._path(path), path))
         return []
+
+    def _remember(self, path: Path) -> None:
+        """Keep a file that lies outside all problems, if it could be a part of one."""
+        if plain.is_document(path):
+            self.documents.append((self._path(path), path))
+        elif family_of(path):
+            self.programs.append((self._path(path), path))
+        elif path.suffix.lower() in SETTINGS:
+            self.settings.append((self._path(path), path))
 
     def _problem(self, folder: Path) -> list[Place]:
         """Return the place of a problem with its rivals, or the problems in it if they are certain."""
         place = self._place(folder)
         if place.format is Format.PLAIN and (certain := self._one_or_several(place)):
             return certain
-        if place.format is not Format.PLAIN:
-            self._package_or_collection(place)
+        if place.format is not Format.PLAIN and (certain := self._package_or_collection(place)):
+            return certain
         if not place.rivals:
             self._folder_or_zips(place)
         if not place.rivals and place.format is Format.PLAIN:
@@ -172,31 +184,47 @@ class Walk:
         if len(inner) == 1 and not found.has_own_tests:
             self._take_themis(place, inner[0])
             return []
-        are_packages = all(one.is_package for one in inner)
-        if any(one.entry.file for one in inner) or (inner and are_packages and not found.has_own_tests):
-            return inner + self._rest(place, inner)
-        if inner:
-            names = listed([one.name for one in inner], 5)
-            question = f"The tests in {_shown(place)} could be one problem, or {names} could be problems of their own."
-            if found.has_own_tests:
-                question += " Some tests belong to none of those, and would then be left out."
-            several = len(inner) > 1 and (found.looks_like_several or len(inner) > len(parts))
-            has_whole_package = any(one.is_package and one.tests for one in inner)
-            prefers_rivals = several or has_whole_package
-            if prefers_rivals and not has_whole_package and _leave_out_half(inner, place):
-                _ask_without_advice(place, inner, question)
-            else:
-                _ask(place, inner, question, prefers_rivals=prefers_rivals)
+        if not inner:
+            return []
+        outside = self._outside(place, inner)
+        are_problems = all(one.is_package for one in inner) or self._have_statements(inner, outside)
+        if any(one.entry.file for one in inner) or (are_problems and not found.has_own_tests):
+            return inner + self._rest(place, outside)
+        if all(part.is_folder for part in parts):
+            for path in outside:
+                self._remember(path)
+        names = listed([one.name for one in inner], 5)
+        question = f"The tests in {_shown(place)} could be one problem, or {names} could be problems of their own."
+        if found.has_own_tests:
+            question += " Some tests belong to none of those, and would then be left out."
+        several = len(inner) > 1 and (found.looks_like_several or len(inner) > len(parts))
+        has_whole_package = any(one.is_package and one.tests for one in inner)
+        prefers_rivals = several or has_whole_package
+        if prefers_rivals and not has_whole_package and _leave_out_half(inner, place):
+            _ask_without_advice(place, inner, question)
+        else:
+            _ask(place, inner, question, prefers_rivals=prefers_rivals)
         return []
 
-    def _rest(self, place: Place, problems: list[Place]) -> list[Place]:
-        """Name the tests of a folder that are in none of its problems. Return the places of its other files."""
+    def _outside(self, place: Place, problems: list[Place]) -> list[Path]:
+        """Return the files of a folder that are in none of its problems."""
         taken = {problem.path for problem in problems}
+        paths = {file: self._path(file) for file in place.files}
+        return [file for file, path in paths.items() if taken.isdisjoint([path, *path.parents])]
+
+    def _have_statements(self, parts: list[Place], outside: list[Path]) -> bool:
+        """Return True if each of several folders has a statement of its own, which no group of tests has."""
+        documents = [self._path(path) for path in outside if plain.is_document(path)]
+        if len(parts) < 2 or any(part.doubt for part in parts):
+            return False
+        lacking = [part for part in parts if not part.has_document]
+        return all(any(bears_name(path, part.name) for path in documents) for part in lacking)
+
+    def _rest(self, place: Place, outside: list[Path]) -> list[Place]:
+        """Name the tests of a folder that are in none of its problems. Return the places of its other files."""
         inputs = {given for given, _ in place.tests}
         places = []
-        for path in place.files:
-            if not taken.isdisjoint([self._path(path), *self._path(path).parents]):
-                continue
+        for path in outside:
             if path in inputs:
                 self._skip(path.parent)
             places += self._file(path)
@@ -240,8 +268,8 @@ class Walk:
             place.move_to(self.workspace.assemble(inner.name, files))
             place.format = Format.THEMIS
 
-    def _package_or_collection(self, place: Place) -> None:
-        """Ask if a folder's settings would hide the problems below them. A single one beside its own tests is just named."""
+    def _package_or_collection(self, place: Place) -> list[Place]:
+        """Ask if a folder's settings would hide the problems below them. Return those instead if they have all its tests."""
         is_top = self._is_alone(place.folder)
         packages = self._packages_in(plain.entries_of(place.folder)[1]) if is_top else []
         # Hydro's testdata/ has settings too, and so looks like a package.
@@ -250,19 +278,23 @@ class Walk:
         for folder in foreign_folders(place):
             folders.update(self._problem_folders(folder))
         if not folders:
-            return
+            return []
         own_tests = sum(folders.isdisjoint(given.parents) for given, _ in place.tests)
         are_most_tests_below = 2 * own_tests < len(place.tests)
         has_too_few = not own_tests or (len(folders) > 1 and is_top and are_most_tests_below)
         lacks_tests = has_too_few and not describes_tests(place, self.workspace)
         if len(folders) == 1 and not lacks_tests:
             self._skip(*folders)
-            return
+            return []
         inner = []
         for folder in sorted(folders, key=lambda path: natural_order(str(path))):
             inner += self._problem(folder)
+        are_packages = len(inner) > 1 and all(one.is_package for one in inner)
+        if are_packages and lacks_tests and not own_tests:
+            return self._as_listed(inner, place.folder) + self._rest(place, self._outside(place, inner))
         question = f"{_shown(place)} has the settings of one problem, but also holds {listed([one.name for one in inner], 5)}."
         _ask(place, inner, question, prefers_rivals=lacks_tests or len(packages) > 1)
+        return []
 
     def _problem_folders(self, folder: Path) -> list[Path]:
         """Return the highest folders at or below a folder that have a format."""

@@ -1,14 +1,11 @@
 """The importer takes limits from a statement, and warns if the judging would contradict it."""
 
-import io
-
 import pytest
-from pypdf import PdfWriter
 
 from contests.importing.formats.documents import is_only_statement, stated_megabytes, stated_seconds
 from contests.problems.wrong_programs.answers import weaknesses_of_outputs
 from tests.support.dropping import under
-from tests.support.foreign_problems import converted, pairs, pdf_saying
+from tests.support.foreign_problems import converted, pairs, pdf_of_pages, pdf_saying
 
 SUM = pairs("{}.in", "{}.out")
 STATEMENT = "Add.\n\n## Input\n\nTwo numbers.\n\n## Output\n\nTheir sum.\n"
@@ -16,11 +13,7 @@ STATEMENT = "Add.\n\n## Input\n\nTwo numbers.\n\n## Output\n\nTheir sum.\n"
 
 def booklet(*lines):
     """Return a whole contest's PDF, with four pages for each line."""
-    writer, content = PdfWriter(), io.BytesIO()
-    for line in lines * 4:
-        writer.append(io.BytesIO(pdf_saying(line)))
-    writer.write(content)
-    return content.getvalue()
+    return pdf_of_pages(*([line] for line in lines * 4))
 
 
 @pytest.mark.parametrize(

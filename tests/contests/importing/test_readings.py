@@ -48,6 +48,23 @@ def single_tests(folder, given, answer):
 
 
 CERTAIN = {
+    "settings above packages": (
+        {"problem.yaml": ""} | under("oak", problem("Oak")) | under("elm", problem("Elm")),
+        "elm oak",
+    ),
+    "an export under another name": (
+        under("A", package("Sum", SUM)) | {"cup-A.zip": archive(package("Sum", SUM))},
+        "A",
+    ),
+    "the same tests under two titles": (
+        under("A", package("Easy", SUM)) | {"B.zip": archive(package("Hard", SUM))},
+        "A B",
+    ),
+    "folders of tests with a statement for each": (
+        under("tests/sum", SUM) | under("tests/max", MAX) | {"doc/Sum.md": "", "doc/Max.md": ""},
+        "max sum",
+    ),
+    "roles that are joined to a name": ({"Ain1.TXT": "1 2", "Aout1.TXT": "3"}, "cup"),
     "subtasks": (under("tests/subtask1", SUM) | under("tests/subtask2", MAX), "cup"),
     "subtasks at the top": (under("sum/Subtask 1", SUM) | under("sum/Subtask 2", MAX), "cup"),
     "public and private tests": (under("sum/public", SAMPLES) | under("sum/private", SUM) | under("max", MAX), "max sum"),
@@ -114,7 +131,10 @@ GUESSED = {
     "a package with two drafts": (package("Sum", SUM) | under("first", SAMPLES) | under("second", SAMPLES), "cup? [first?] [second?]"),
     "a tool's tests at the top": (under("tests", SAMPLES) | under("set/oak", problem("Oak")), "[cup?] oak?"),
     "a tool's tests and no built tests": (under("tests", SAMPLES) | under("set/sum", {"problem.xml": "<problem/>"}), "cup? [sum?]"),
-    "settings above packages": ({"problem.yaml": ""} | under("oak", problem("Oak")) | under("elm", problem("Elm")), "[cup?] elm? oak?"),
+    "an older export under another name": (
+        under("A", package("Sum", SUM)) | {"cup-A.zip": archive(package("Sum", numbered("sum", count=2)))},
+        "A? [cup-A?]",
+    ),
     "public samples": (under("jury/sum", SUM) | under("public/sum", SAMPLES), "jury-sum? [public-sum?]"),
     "public package": (
         under("jury/sum", SUM) | under("public/sum", package("Sum", MAX)),

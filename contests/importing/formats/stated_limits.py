@@ -1,0 +1,74 @@
+"""Take from a problem's statement the limits that its settings lack."""
+
+import re
+from collections.abc import Callable, Collection
+from dataclasses import dataclass, field
+
+from contests.importing.formats.documents import (
+    MAX_PAGES,
+    NAMES_TIME_LIMIT,
+    PAGE_BREAK,
+    USUAL_MEMORY,
+    letters_of,
+    stated_megabytes,
+    stated_seconds,
+)
+from contests.importing.formats.source import listed
+
+MAX_STATED_SECONDS = 60
+STATED_MEGABYTES = range(32, 2049)
+"""Less would not start a program in many languages, and more would not fit on many runners."""
+
+HEAD_CHARACTERS = 300
+PROBLEM_WORD = r"problema?|task|bài|задача"
+UNCLEAR_TIME = "Choose its time limit. None of those in its statement was taken"
+UNCLEAR_MEMORY = "It has the default memory limit, but its statement seems to name another"
+
+
+@dataclass
+class StatedLimits:
+    """The limits in the text of a problem's statements. The notes say what was taken, and what is unclear."""
+
+    text: str
+    names: Collection[str]
+    """The problem's titles and the name of its folder."""
+
+    notes: list[str] = field(default_factory=list)
+
+    def seconds(self) -> float | None:
+        seconds = self._stated(stated_seconds)
+        if len(seconds) == 1 and seconds[0] <= MAX_STATED_SECONDS:
+            self.notes.append(f"The time limit of {seconds[0]:g} s is from the statement.")
+            return seconds[0]
+        if seconds:
+            amounts = listed([f"{amount:g} s" for amount in seconds])
+            self.notes.append(f"warning: {UNCLEAR_TIME}: {amounts}.")
+        elif found := NAMES_TIME_LIMIT.search(self.text):
+            self.notes.append(f'warning: {UNCLEAR_TIME}: "{found[0].strip()}".')
+        return None
+
+    def megabytes(self) -> float | None:
+        megabytes = self._stated(stated_megabytes)
+        if len(megabytes) == 1 and megabytes[0] in STATED_MEGABYTES:
+            self.notes.append(f"The memory limit of {megabytes[0]:g} MB is from the statement.")
+            return megabytes[0]
+        named = megabytes or sorted(set(map(float, USUAL_MEMORY.findall(self.text))))
+        if named:
+            amounts = listed([f"{amount:g} MB" for amount in named])
+            self.notes.append(f"warning: {UNCLEAR_MEMORY}: {amounts}.")
+        return None
+
+    def _stated(self, read: Callable[[str], list[float]]) -> list[float]:
+        """In a whole contest's PDF, read the pages that begin with the problem's name. If they have no limit, read all."""
+        pages = self.text.split(PAGE_BREAK)
+        own = filter(self._begins_with_name, pages) if len(pages) > MAX_PAGES else ()
+        return read("\n".join(own)) or read(self.text)
+
+    def _begins_with_name(self, page: str) -> bool:
+        head = page[:HEAD_CHARACTERS]
+        for name in filter(None, map(letters_of, self.names)):
+            if len(name.encode()) > 3 and name in letters_of(head):
+                return True
+            if re.search(rf"\b(?:{PROBLEM_WORD}) ?{name}\b", head, re.IGNORECASE):
+                return True
+        return False

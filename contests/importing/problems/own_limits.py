@@ -1,0 +1,71 @@
+"""Write into an ICPC package the limits that only its statement names. Many juries type them into their judge's pages."""
+
+from contextlib import suppress
+from pathlib import Path
+
+import yaml
+
+from contests.importing.formats.documents import MAX_CONTEST_PAGES, visible_text
+from contests.importing.formats.stated_limits import StatedLimits
+from contests.problems.statements.sources import texts_in
+from contests.problems.titles import LATEX_NAME, title_in
+from runners.agent.errors import Invalid
+from runners.agent.packages import icpc
+from runners.agent.packages.formats import type_of
+from runners.agent.packages.icpc.limits import TIMELIMIT
+from runners.agent.packages.icpc.metadata import FILE
+from runners.agent.packages.icpc.package import read_package
+from runners.agent.packages.icpc.problem_file import ProblemFile, read_problem_file
+
+NO_SETTINGS = f"It has the default memory limit. To have its statement's, add a {FILE} with"
+
+
+def add_stated_limits(root: Path) -> list[str]:
+    """Return notes, which are empty if the statement names no limit that the package lacks."""
+    # The refusal of a faulty package comes when it is checked.
+    with suppress(Invalid):
+        if type_of(root) == icpc.TYPE:
+            return _add_stated_limits(root)
+    return []
+
+
+def _add_stated_limits(root: Path) -> list[str]:
+    written = read_problem_file(root)
+    lacks_time = read_package(root).limits.time_ms is None
+    lacks_memory = "memory" not in ((written.settings or {}).get("limits") or {})
+    if not lacks_time and not lacks_memory:
+        return []
+    files = [root / text.name for text in texts_in(root)]
+    text = visible_text(files, max_pages=MAX_CONTEST_PAGES)
+    if LATEX_NAME.search(text):
+        return []  # The format's own LaTeX prints the limits from the settings. Any in its text are the story's.
+    stated = StatedLimits(text, [title_in(root), root.name])
+    seconds = stated.seconds() if lacks_time else None
+    if seconds:
+        _replace(root / TIMELIMIT, f"{seconds:.3f}\n")
+    megabytes = stated.megabytes() if lacks_memory else None
+    if megabytes and not _set_memory(root, written, int(megabytes)):
+        stated.notes[-1] = f"warning: {NO_SETTINGS} limits: {{memory: {megabytes:g}}}."
+    return stated.notes
+
+
+def _set_memory(root: Path, written: ProblemFile, megabytes: int) -> bool:
+    """Return False if a new settings file would change how the package is read."""
+    before = read_package(root)
+    is_new = not (root / FILE).exists()
+    settings = dict(written.settings or {})
+    settings["limits"] = {**(settings.get("limits") or {}), "memory": megabytes}
+    if written.names:
+        settings["name"] = written.names.get("") or dict(written.names)
+    _replace(root / FILE, yaml.safe_dump(settings, sort_keys=False, allow_unicode=True))
+    with suppress(Invalid):
+        if not is_new or read_package(root).metadata == before.metadata:
+            return True
+    (root / FILE).unlink()
+    return False
+
+
+def _replace(path: Path, text: str) -> None:
+    """The file can be a hard link to the dropped one, which must stay as it is."""
+    path.unlink(missing_ok=True)
+    path.write_text(text, encoding="utf-8")

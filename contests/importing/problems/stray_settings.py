@@ -1,0 +1,37 @@
+"""Warn of a jury's own file that gives its problems points or limits. Only the jury's scripts can read it."""
+
+import re
+
+from contests.importing.formats import Format
+from contests.importing.formats.source import beginning, listed
+from contests.importing.problems.namesakes import Files
+from contests.importing.problems.places import Place
+
+WITH_FEW_SETTINGS = frozenset({Format.PLAIN, Format.RIME})
+"""The other formats have their own place for points and limits."""
+
+RULE = re.compile(
+    r"(?:limit|timeout|memory|scor|point|subtask)\w{0,20}[\"']? ?[:=][ \t\"'\[]{0,9}[0-9]",
+    re.IGNORECASE,
+)
+WORD = re.compile(r"[\w+-]+")
+MAX_DEPTH = 2
+"""Below a folder that holds the problem too, as in `config/problems.json`."""
+
+MAX_READ = 200
+STRAY_SETTINGS = "These files seem to set its points or limits, but Assize does not read them"
+
+
+def warn_of_stray_settings(places: list[Place], settings: Files) -> None:
+    """Give a warning to each problem that such a file names."""
+    problems = [place for place in places if place.format in WITH_FEW_SETTINGS]
+    highest = sorted(settings, key=lambda one: len(one[0].parts))[:MAX_READ] if problems else []
+    texts = {path: beginning(file) for path, file in highest}
+    words = {path: set(WORD.findall(text)) for path, text in texts.items() if RULE.search(text)}
+    for place in problems:
+        above = set(place.path.parents)
+        near = [path for path in words if above.intersection(path.parents[:MAX_DEPTH])]
+        unread = [path for path in near if path.name != place.entry.file]
+        names = [str(path) for path in unread if place.folder.name in words[path]]
+        if names:
+            place.notes.append(f"warning: {STRAY_SETTINGS}: {listed(names)}.")

@@ -1,0 +1,191 @@
+"""A problem gets the parts that its repository keeps in other folders, and no other problem's."""
+
+import io
+
+import pytest
+import yaml
+
+from contests.importing.formats import convert
+from contests.importing.formats.own_packages import account_for_package
+from contests.importing.problems.finding import Search
+from contests.importing.problems.own_limits import add_stated_limits
+from contests.importing.problems.preparing import copy_of
+from contests.importing.problems.unpacking import Usage
+from runners.agent.packages.icpc.package import read_package
+from tests.support.dropping import archive, under
+from tests.support.foreign_problems import converted, pdf_of_pages, pdf_saying, write_files
+from tests.support.repositories import numbered, rime
+
+pytestmark = pytest.mark.slow
+
+SUM, MAX = numbered("sum"), numbered("max")
+STATEMENT = "Add.\n\n## Input\n\nTwo numbers.\n\n## Output\n\nTheir sum.\n"
+SOLUTION = "print(sum(map(int, input().split())))\n"
+TESTLIB_CHECKER = '#include "testlib.h"\nint main(int c, char **v) { registerTestlibCmd(c, v); }\n'
+OWN_CHECKER = "import sys\nassert open(sys.argv[2]).read() == open(sys.argv[3]).read()\n"
+
+
+def package(title, settings=""):
+    tests = {"data/secret/1.in": f"{title}\n", "data/secret/1.ans": "3\n"}
+    return tests | {"problem.yaml": f"name: {title}\n{settings}"}
+
+
+def page(title, megabytes=256):
+    return [title, "Time limit: 2 s", f"Memory limit: {megabytes} MB", "Input", "Output"]
+
+
+def candidates(files):
+    """Return the names of the files that each problem gets from elsewhere, and its notes."""
+    with Search().readings_of(io.BytesIO(archive(files)), name="cup.zip") as readings:
+        return {one.key: (sorted(one.beside), " ".join(one.notes)) for one in readings.best()}
+
+
+@pytest.mark.parametrize(
+    ("folder", "document", "is_taken"),
+    [
+        ("judged/Big-Sum", "Problems/Big Sum.md", True),
+        ("judged/big_sum", "html/B_Big_Sum.md", True),
+        ("B-big-sum", "statements/B.md", True),
+        ("B", "statements/B_Big_Sum.md", True),
+        ("problem2", "statements/2.md", True),
+        ("sum", "texts/sum/statement.md", True),
+        ("2019/A", "2019/texts/A.md", True),
+        ("2019/A", "2020/texts/A.md", False),
+        ("B-big-sum", "statements/B-small-sum.md", False),
+        ("sum", "texts/summit.md", False),
+        ("sum", "editorials/sum/text.md", False),
+    ],
+)
+def test_a_statement_belongs_to_the_problem_whose_name_it_bears(folder, document, is_taken):
+    files = under(folder, SUM) | under("other", package("Other")) | {document: STATEMENT}
+
+    beside, notes = candidates(files)[folder]
+
+    assert beside == ["statement/statement.md"] * is_taken
+    assert "warning" not in notes
+
+
+def test_each_day_keeps_its_own_statement():
+    days = under("first/A", SUM) | under("second/A", MAX)
+
+    found = candidates(days | {"first/texts/A.md": STATEMENT, "A.md": STATEMENT})
+
+    assert "first/texts/A.md is taken" in found["first/A"][1]
+    assert found["second/A"][0] == []
+
+
+def test_pieces_of_a_statement_are_not_taken_for_the_whole():
+    pieces = {"tex/A/statement.tex": "Add.", "tex/A/input.tex": "Two numbers."}
+
+    found = candidates(under("A", package("Big Sum")) | under("B", package("Big Max")) | pieces)
+
+    assert found["A"][0] == []
+
+
+def test_the_pdf_that_names_the_problems_is_their_statement():
+    problems = under("A", package("Big Sum")) | under("B", package("Big Max"))
+    pdfs = {
+        "consent.pdf": pdf_saying("Sign here."),
+        "tex/main.pdf": pdf_of_pages(page("Big Sum"), page("Big Max")),
+        "tex/practice.pdf": pdf_of_pages(page("Hello")),
+        "tex/slides.pdf": pdf_of_pages(page("Big Sum"), [*page("Big Max"), "Solution"]),
+    }
+
+    found = candidates(problems | pdfs)
+
+    note = "tex/main.pdf lies beside the problems, so each shows it whole as its statement."
+    assert list(found.values()) == [(["statement.pdf"], note)] * 2
+
+
+def test_solutions_and_a_testlib_checker_are_taken_by_their_names(tmp_path):
+    programs = {"Solutions/Sum/ada.py": SOLUTION, "judges/sum_slow.py": SOLUTION}
+    programs |= {"Checkers/Sum/check.cpp": TESTLIB_CHECKER, "Solutions/Max/ada.py": SOLUTION}
+    files = under("judged/Sum", SUM) | under("judged/Max", MAX) | programs
+
+    with Search().readings_of(io.BytesIO(archive(files))) as readings:
+        given, _, _ = copy_of(readings.best()[1], tmp_path, usage=Usage())
+    convert(given, tmp_path / "package")
+
+    assert read_package(tmp_path / "package").validators
+    assert len(list(tmp_path.glob("package/submissions/*/*"))) == 2
+
+
+@pytest.mark.parametrize("problem", [SUM, package("Sum")], ids=["plain", "package"])
+def test_a_checker_that_cannot_be_taken_gets_a_warning(problem):
+    files = under("sum", problem) | under("max", MAX) | {"checkers/sum.py": OWN_CHECKER}
+
+    found = candidates(files)
+
+    assert found["sum"][1].endswith("lie outside its folder and are not used: checkers/sum.py.")
+    assert found["max"] == ([], "")
+
+
+@pytest.mark.parametrize(
+    ("settings", "warns"),
+    [("- {dir: sum, score: 20}", True), ("- {dir: sum, author: ada}", False), ("score: 2", False)],
+)
+def test_a_jurys_own_file_of_points_gets_a_warning(settings, warns):
+    files = under("sum", rime()) | under("max", MAX) | {"config/round.yml": settings}
+
+    _, notes = candidates(files)["sum"]
+
+    assert ("does not read them: config/round.yml" in notes) is warns
+
+
+@pytest.mark.parametrize(
+    ("settings", "megabytes"),
+    [("", 128), ("limits:\n", 128), ("limits: {output: 4}", 128), ("limits: {memory: 512}", 512)],
+)
+def test_a_package_gets_the_limits_that_only_its_statement_names(tmp_path, settings, megabytes):
+    pages = [page("Big Max"), page("Big Sum", 128), *[page("Other", 64)] * 5]
+    write_files(tmp_path, package("Big Sum", settings) | {"problem.pdf": pdf_of_pages(*pages)})
+
+    notes = add_stated_limits(tmp_path)
+
+    limits = read_package(tmp_path).limits
+    assert (limits.time_ms, limits.memory_bytes >> 20) == (2000, megabytes)
+    assert yaml.safe_load((tmp_path / "problem.yaml").read_text())["name"] == "Big Sum"
+    assert "warning" not in str(notes)
+
+
+def test_a_limit_in_the_story_of_a_package_is_not_taken(tmp_path):
+    story = "\\problemname{Race}\nThe time limit is 5 seconds. A disk has 64 MB."
+    write_files(tmp_path, package("Race") | {"problem_statement/problem.tex": story})
+
+    assert add_stated_limits(tmp_path) == []
+
+
+def test_no_settings_file_is_added_that_would_switch_off_the_checker(tmp_path):
+    files = {"data/secret/1.in": "1\n", "data/secret/1.ans": "3\n"}
+    files |= {"output_validators/own/own.py": OWN_CHECKER, "problem.pdf": pdf_saying(*page("Sum"))}
+    write_files(tmp_path, files)
+
+    notes = add_stated_limits(tmp_path)
+
+    assert read_package(tmp_path).validators
+    assert notes[-1].startswith("warning: It has the default memory limit")
+
+
+def test_a_converted_problem_with_a_time_limit_gets_its_statements_memory_limit(tmp_path):
+    files = rime(testset="") | {"statement.md": "Memory limit: 64 MB"}
+
+    converted_package, _ = converted(tmp_path, files)
+
+    assert converted_package.limits.memory_bytes == 64 << 20
+
+
+@pytest.mark.parametrize(("more", "warns"), [("", False), ("special_compare = float\n", True)])
+def test_tests_can_lie_beside_the_settings_of_domjudge(tmp_path, more, warns):
+    settings = {"domjudge-problem.ini": f"name = Big Sum\ntimelimit = 3\n{more}"}
+
+    converted_package, notes = converted(tmp_path, SUM | settings)
+
+    assert (len(converted_package.cases), converted_package.limits.time_ms) == (3, 3000)
+    assert ("warning: " in notes) is warns
+
+
+@pytest.mark.parametrize(("inside", "warns"), [("data/secret/1.in", False), ("data/secret/9.in", True)])
+def test_a_zip_in_a_package_is_harmless_if_it_has_nothing_new(tmp_path, inside, warns):
+    write_files(tmp_path, package("Sum") | {"old.zip": archive({inside: "1 2\n"})})
+
+    assert bool(account_for_package(tmp_path)) is warns
