@@ -5,6 +5,7 @@ import math
 from collections.abc import Iterable
 from contextlib import suppress
 from dataclasses import dataclass
+from pathlib import PurePosixPath
 
 from django.db.models import QuerySet
 
@@ -39,6 +40,8 @@ class Timing:
     is_accepted: bool
     """Also true if the package's grader accepts it with a part of the points."""
 
+    is_skipped: bool = False
+
     @property
     def timed_out(self) -> bool:
         return self.verdict == Verdict.TIME_LIMIT
@@ -51,7 +54,7 @@ class Proposal:
     seconds: float | None
     reason: str
     is_certain: bool = False
-    """True if every correct solution was timed, and none that should be too slow would pass."""
+    """True if the correct solutions were timed, and none that should be too slow would pass."""
 
 
 USUAL_SECONDS = 2
@@ -166,6 +169,7 @@ def _timing(row: Row) -> Timing:
         must_pass=may_lose_points(row.item.promise) or any(map(_demands_acceptance, demands)),
         must_time_out=any(one.results == {Verdict.TIME_LIMIT} or one.required == {TLE} for one in demands),
         is_accepted=row.item.found == Verdict.ACCEPTED or (row.item.state == PromiseState.KEPT and may_lose_points(row.item.promise)),
+        is_skipped=row.item.state == PromiseState.SKIPPED,
     )
 
 
@@ -197,5 +201,13 @@ def propose(found: list[Timing], statement: Statement) -> Proposal:
         reason += f" Meant to be too slow, but may pass: {', '.join(passing)}."
     # A slow solution that is not marked as correct may be meant to fail.
     are_known_correct = bool(marked) or seconds <= USUAL_SECONDS
-    is_certain = are_known_correct and len(times) == len(correct) and not passing
+    is_certain = are_known_correct and _covers_languages(correct) and not passing
     return Proposal(seconds, reason, is_certain)
+
+
+def _covers_languages(correct: list[Timing]) -> bool:
+    """Return True if each solution was timed. For one that no runner can run, another with its ending stands in."""
+    timed = [one for one in correct if one.seconds is not None and one.is_accepted]
+    endings = {PurePosixPath(one.name).suffix for one in timed}
+    others = [one for one in correct if one not in timed]
+    return all(one.is_skipped and PurePosixPath(one.name).suffix in endings for one in others)

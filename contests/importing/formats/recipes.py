@@ -1,9 +1,7 @@
 """The one plan for tests that a runner must generate, into which CMS, TPS and Rime translate their recipes. Nothing is run here."""
 
-import ast
 import hashlib
 import re
-import warnings
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
@@ -25,6 +23,7 @@ from runners.agent.packages.icpc.generating_plan import (
     PlannedProgram,
     PlannedTest,
 )
+from runners.agent.packages.python_2 import needs_python_2
 
 FALLBACKS = {"cpp": ["cpp17", "cpp11"], "python": ["python3"]}
 """By family. They are tried if a runner lacks the stated language, or if its compiler refuses the source."""
@@ -76,16 +75,7 @@ def is_python_2(path: Path) -> bool:
     if family_of(path) != "python":
         return False
     text = beginning(path)
-    if STARTS_PYTHON_2.match(text):
-        return True
-    try:
-        with warnings.catch_warnings(action="ignore"):
-            ast.parse(text)
-    except SyntaxError as error:
-        return "Missing parentheses" in error.msg
-    except (ValueError, RecursionError, MemoryError):
-        return False
-    return False
+    return bool(STARTS_PYTHON_2.match(text)) or needs_python_2(text)
 
 
 @dataclass(frozen=True, slots=True)

@@ -71,6 +71,18 @@ def test_a_limit_beyond_doubt_is_set_and_tried_without_a_click(client, judge):
     assert [MEASURED_LIMIT in row.notes for row in rows_of(Activity.objects.get())] == [True, True]
 
 
+@pytest.mark.parametrize(("timed", "is_set"), [("new.py", True), ("new.cpp", False)])
+def test_a_solution_in_python_2_is_skipped_and_one_in_python_3_stands_in(client, timed, is_set):
+    contest = factories.ActivityFactory(slug="cup", opens_at=timezone.now() + timedelta(days=1))
+    box = factories.box(problem_types=["icpc@1"])
+    solutions = {"submissions/accepted/old.py": "print 3", f"submissions/accepted/{timed}": "3"}
+    drop(client, contest, A=problem("Oak", "") | OTHER_TEST | solutions)
+
+    report_all(box, verdict="Accepted")
+
+    assert rows_of(contest)[0].needs_limit is not is_set
+
+
 def test_a_limit_that_was_typed_during_the_measurement_stays(client, judge):
     queue.sweep()
     set_time_limit(Assignment.objects.get(slug="A"), 3)

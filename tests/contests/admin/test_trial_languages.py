@@ -42,6 +42,9 @@ def tried_in(cup, client):
     [
         (PLAIN, "pypy3"),
         ({SOLUTION: "#!/usr/bin/env python3\nmatch = 3\nprint(match)"}, "pypy3"),
+        ({SOLUTION: "print 3"}, ""),
+        ({SOLUTION: "print(raw_input())"}, ""),
+        ({SOLUTION: "xrange = range\nprint(xrange(3))"}, "pypy3"),
         ({SOLUTION: "#!/usr/bin/env cpython\nprint(3)"}, "python3"),
         ({SOLUTION: "import sys\nimport numpy as np"}, "python3"),
         ({SOLUTION: "import os.path, numpy"}, "python3"),

@@ -17,6 +17,7 @@ from runners.agent.packages.icpc.grading import ALWAYS
 from runners.agent.packages.icpc.package import Package
 from runners.agent.packages.icpc.validators import entry_first
 from runners.agent.packages.output_only import LANGUAGE
+from runners.agent.packages.python_2 import needs_python_2
 from runners.agent.packages.validation import overlay
 from runners.agent.packages.yaml_documents import parse_yaml
 
@@ -126,6 +127,11 @@ def _needs_cpython(files: Mapping[str, Path]) -> bool:
     return any(NEEDS_CPYTHON.search(_beginning(path)) for path in files.values())
 
 
+def _needs_python_2(files: Mapping[str, Path]) -> bool:
+    sources = [path for name, path in files.items() if language_of(name)]
+    return any(needs_python_2(_beginning(path).decode(errors="replace")) for path in sources)
+
+
 def _bounds_time(promised: Iterable[Demand], matching: Mapping[str, Mapping[str, Any]]) -> bool:
     """Return True if the time limit must be long enough for the submission: it may not be too slow for some tests."""
     said = [item["use_for_time_limit"] for item in matching.values() if item.get("use_for_time_limit", True) is not True]
@@ -173,6 +179,8 @@ def _named_language(matching: Mapping[str, Mapping[str, Any]]) -> Language | Non
 def _language(files: Mapping[str, Path], pypy: Language | None) -> Language | None:
     """By the extensions, if those agree."""
     known = {found.family: found for file in files if (found := language_of(file))}
+    if known.keys() == {"python"} and _needs_python_2(files):
+        return find_language("python2")  # None, unless an operator has added it to the table.
     if pypy and known.keys() == {pypy.family} and not _needs_cpython(files):
         return pypy
     return next(iter(known.values())) if len(known) == 1 else None

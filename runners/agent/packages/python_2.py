@@ -1,0 +1,24 @@
+"""Tell a source that only Python 2 can run. Older contests have many, under the same ending."""
+
+import ast
+import warnings
+
+OLD_BUILTINS = frozenset({"raw_input", "xrange"})
+
+
+def needs_python_2(source: str) -> bool:
+    """Return True if it prints without brackets, or uses a function that Python 3 has dropped."""
+    try:
+        with warnings.catch_warnings(action="ignore"):
+            tree = ast.parse(source)
+    except SyntaxError as error:
+        return "Missing parentheses" in error.msg
+    except (ValueError, RecursionError, MemoryError):
+        return False
+    nodes = list(ast.walk(tree))
+    names = [node for node in nodes if isinstance(node, ast.Name)]
+    defined = {name.id for name in names if isinstance(name.ctx, ast.Store)}
+    defined |= {node.name for node in nodes if isinstance(node, ast.FunctionDef | ast.alias)}
+    # A program for both versions asks which one runs it, or catches the missing name.
+    suits_both = "NameError" in source or "version_info" in source
+    return not suits_both and any(name.id in OLD_BUILTINS - defined for name in names)
