@@ -21,6 +21,9 @@ NUMBERS_AND_SPACE = b"0123456789.- \t\r\n"
 DIGITS_AS_TEXT = re.compile(rb"(?<![0-9.])(?:[0-9]{20}|0[0-9])|[.-](?![0-9])")
 SETTINGS = ("*.yaml", "*.yml", "*.ini", "data/**/*.yaml")
 OTHER_COMPARISON = re.compile(rb"space_change_sensitive|checker|interactor|special_")
+NO_SETTING = re.compile(rb"""(?m)^[ \t]*#.*|^special_\w+ ?= ?['"]{0,2}\r?$""")
+"""The format's template explains every option in comments, and DOMjudge exports empty keys."""
+
 CUT_BYTES = 3
 """So many can be a part of a character, where only a part of a file is read."""
 
@@ -32,16 +35,20 @@ def saved_on_windows(root: Path) -> Iterator[str]:
     for path in sorted(path for pattern in TESTS for path in root.glob(pattern)):
         if path.suffix in {".in", ".ans", ".out"} and path.is_file():
             head, tail = _both_ends(path)
-            is_read_by_lines = path.suffix == ".in" and not _has_only_numbers(head + tail)
+            is_input = path.suffix == ".in"
+            ends_count = not _has_only_numbers(head + tail) if is_input else space_counts
             for sign in _signs_in(head, tail):
-                if sign != CR_LF or is_read_by_lines or space_counts:
+                if sign != CR_LF or ends_count:
                     found.setdefault(sign, []).append(str(path.relative_to(root)))
     for sign, names in found.items():
         yield f"warning: right programs may fail on tests with {sign}: {first_names(names)}"
 
 
 def _has_only_numbers(text: bytes) -> bool:
-    """Every language reads a number alike before either line end. A long or zero-padded one can be meant as a text."""
+    """Every language reads a number alike before either line end.
+
+    A very long number, or one with leading zeros, can be meant as a text.
+    """
     return not text.translate(None, NUMBERS_AND_SPACE) and not DIGITS_AS_TEXT.search(text)
 
 
@@ -52,7 +59,7 @@ def _space_may_count(root: Path) -> bool:
     paths = [path for pattern in SETTINGS for path in root.glob(pattern)]
     files = [path for path in paths if path.is_file()]
     texts = (b"".join(_both_ends(path)) for path in files)
-    return any(map(OTHER_COMPARISON.search, texts))
+    return any(OTHER_COMPARISON.search(NO_SETTING.sub(b"", text)) for text in texts)
 
 
 def _signs_in(head: bytes, tail: bytes) -> Iterator[str]:

@@ -155,6 +155,13 @@ def test_windows_line_ends_do_not_matter_after_mere_numbers(read, text, warns):
     assert bool(notes) is warns
 
 
+def test_an_option_in_a_comment_does_not_make_line_ends_count(read):
+    files = new() | {"data/secret/1.ans": "3\r\n"}
+    files["problem.yaml"] += "\n# validator_flags: space_change_sensitive\n"
+
+    assert read(files, needs_new_runner=False).notes == ()
+
+
 @pytest.mark.parametrize(("call", "is_new"), [("quitf(_pc(0), why)", True), ("quitf(_wa, why)", False)])
 def test_a_checker_with_partial_credit_needs_a_new_runner(call, is_new):
     files = {"config.yml": "checker: {source: c.cpp, language: cpp}", "checker/c.cpp": call, "checker/testlib.h": "#define _pc(n)"}
