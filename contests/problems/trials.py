@@ -206,7 +206,10 @@ def propose(found: list[Timing], statement: Statement) -> Proposal:
 
 
 def _covers_languages(correct: list[Timing]) -> bool:
-    """Return True if each solution was timed. For one that no runner can run, another with its ending stands in."""
+    """Return True if each solution was timed.
+
+    For one that no runner can run, another with the same ending stands in.
+    """
     timed = [one for one in correct if one.seconds is not None and one.is_accepted]
     endings = {PurePosixPath(one.name).suffix for one in timed}
     others = [one for one in correct if one not in timed]

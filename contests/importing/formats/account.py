@@ -6,9 +6,11 @@ incompletely, or a folder that only looks like its format, cannot change verdict
 
 import hashlib
 import re
+import zlib
 from collections import defaultdict
 from contextlib import suppress
 from enum import Enum
+from functools import cached_property
 from pathlib import Path
 
 from contests.importing.formats import pairs
@@ -23,7 +25,14 @@ from contests.importing.formats.evidence import (
     only_runs_programs,
 )
 from contests.importing.formats.programs import HEADERS, family_of, mentions
-from contests.importing.formats.source import Source, beginning, files_below, is_visible, listed, natural
+from contests.importing.formats.source import (
+    Source,
+    beginning,
+    files_below,
+    is_visible,
+    listed,
+    natural,
+)
 from runners.agent.packages.harmless_settings import HARMLESS_KEY
 from runners.agent.packages.zip_reader import BadArchive, open_archive
 
@@ -158,7 +167,7 @@ def _by_kind(unused: list[Path], source: Source) -> defaultdict[Kind, list[Path]
         is_built = built_from in sources and _may_be_built(path)
         if str(name) in warned or path in answers:
             continue
-        if is_compilers_output(path) or _is_zip_of(source.root, path):
+        if is_compilers_output(path) or originals.has_all_in(path):
             by_kind[Kind.HARMLESS].append(path)
             continue
         if path in rivals:
@@ -176,17 +185,6 @@ def _by_kind(unused: list[Path], source: Source) -> defaultdict[Kind, list[Path]
             kind = Kind.HARMLESS
         by_kind[Kind.HARMLESS if kind is Kind.HARMLESS or originals.has_copy(path) else kind].append(path)
     return by_kind
-
-
-def _is_zip_of(folder: Path, path: Path) -> bool:
-    """Return True for an export of the problem: the folder has a namesake of each of its files."""
-    if path.suffix.lower() != ".zip":
-        return False
-    with suppress(BadArchive, OSError, ValueError), open_archive(path) as archive:
-        names = [Path(entry.filename) for entry in archive.entries if not entry.is_dir()]
-        own = {file.name for file in files_below(folder)}
-        return all(name.name in own for name in names if is_visible(name))
-    return False
 
 
 def _is_code(path: Path) -> bool:
@@ -260,9 +258,26 @@ class _Originals:
         self._unread: defaultdict[int, list[Path]] = defaultdict(list)
         self._digests: set[bytes] = set()
         # A grader that teams can download is not yet compiled with their programs.
+        self._root = source.root
         for path in source.used - source.carried - {path for path in source.offered if is_program(path)}:
             if path.is_file():
                 self._unread[path.stat().st_size].append(path)
+
+    def has_all_in(self, path: Path) -> bool:
+        """Return True for a ZIP that has nothing but documents and copies of the folder's files."""
+        if path.suffix.lower() != ".zip":
+            return False
+        with suppress(BadArchive, ValueError), open_archive(path) as archive:
+            files = [entry for entry in archive.entries if not entry.is_dir()]
+            new = [entry for entry in files if (entry.file_size, entry.CRC) not in self._checksums]
+            names = [Path(entry.filename) for entry in new]
+            return all(HARMLESS_NAME.fullmatch(name.name) for name in filter(is_visible, names))
+        return False
+
+    @cached_property
+    def _checksums(self) -> set[tuple[int, int]]:
+        """The size and the CRC of each file in the folder, as a ZIP lists them."""
+        return {(path.stat().st_size, _crc(path)) for path in files_below(self._root)}
 
     def has_copy(self, path: Path) -> bool:
         size = path.stat().st_size
@@ -276,6 +291,14 @@ class _Originals:
 def _digest(path: Path) -> bytes:
     with path.open("rb") as file:
         return hashlib.file_digest(file, "sha256").digest()
+
+
+def _crc(path: Path) -> int:
+    crc = 0
+    with path.open("rb") as file:
+        while piece := file.read(1 << 20):
+            crc = zlib.crc32(piece, crc)
+    return crc
 
 
 def _folded(harmless: list[Path], files: list[Path], source: Source) -> list[str]:

@@ -25,6 +25,7 @@ STARTING_CODE = re.compile(r"template|skeleton|starter", re.IGNORECASE)
 
 MAX_GUESSED_SOLUTIONS = 20
 HEADING = re.compile(r"\s*# +([^\n#]{1,100}?)[ #]*(?:\n|\Z)")
+STATEMENT_FOLDERS = ("statement", "statements", "testo")
 TEXTS = frozenset({".md", ".tex", ".html", ".typ", ".rst", ".txt", ".pdf"})
 MAX_DOCUMENTS = 200
 SUBTASK_FOLDER = re.compile(r"sub(?:task)?[-_ ]?[0-9]+", re.IGNORECASE)
@@ -131,7 +132,7 @@ def _runnable(solution: Solution, problem: Problem, source: Source) -> Solution:
 
 def _documents(problem: Problem, source: Source) -> list[Path]:
     """Return the unused files where a statement can lie. Deeper folders hold editorials under any name."""
-    files = [path for folder in (".", *plain.STATEMENT_FOLDERS) for path in source.files(folder)]
+    files = [path for folder in (".", *STATEMENT_FOLDERS) for path in source.files(folder)]
     taken = problem.files | source.used
     return [path for path in files if path not in taken]
 

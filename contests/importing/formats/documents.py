@@ -6,7 +6,7 @@ import re
 import unicodedata
 from codecs import BOM_UTF8
 from collections.abc import Iterable, Mapping
-from functools import lru_cache
+from functools import lru_cache, partial
 from pathlib import Path
 from typing import Any
 
@@ -117,12 +117,13 @@ def statements_text(problem: Problem, *, max_pages: int = MAX_PAGES) -> str:
 
 def visible_text(documents: Iterable[Path | str], *, max_pages: int) -> str:
     """Return the text of files or of their contents, without comments."""
-    texts = [one if isinstance(one, str) else text_of(one, max_pages=max_pages) for one in documents]
+    read = partial(text_of, max_pages=max_pages)
+    texts = [one if isinstance(one, str) else read(one) for one in documents]
     return COMMENT.sub("", "\n".join(texts))
 
 
 def letters_of(text: str) -> str:
-    """Return only the letters and digits, in lower case. Spaces and signs differ between a name and its print."""
+    """Return only the letters and digits, in lower case, so that two spellings can be compared."""
     return "".join(filter(str.isalnum, unicodedata.normalize("NFKC", text).casefold()))
 
 

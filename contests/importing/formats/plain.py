@@ -16,7 +16,16 @@ from contests.importing.formats.graders import include
 from contests.importing.formats.pairs import by_test, pairs_among, say_the_same
 from contests.importing.formats.problem import Checking, Files, Group, Problem, Solution, Test
 from contests.importing.formats.programs import family_of, headers_beside, mentions
-from contests.importing.formats.source import Source, Unconvertible, beginning, files_below, is_visible, limit, listed, natural
+from contests.importing.formats.source import (
+    Source,
+    Unconvertible,
+    beginning,
+    files_below,
+    is_visible,
+    limit,
+    listed,
+    natural,
+)
 from contests.importing.formats.statements import EDITORIAL, KINDS, STATEMENT_WORD, USUAL_NAMES, named_statements, statement
 from contests.importing.formats.testlib import with_header
 from runners.agent.packages.icpc.domjudge import DEFAULT_PROGRAMS, INI, read_ini, read_name
@@ -26,7 +35,6 @@ TEST_FOLDER = re.compile(
     r"|io|test[-_ ]?files|(?:sample|judge|secret|hidden)[-_ ]?(?:data|tests|cases)|test(?:es|y|en|f[aä]e?lle)|pruebas|casos|тесты",
     re.IGNORECASE,
 )
-STATEMENT_FOLDERS = ("statement", "statements", "testo")
 MAVEN_FOLDERS = ("src/test", "src/main/resources")
 GROUP_FOLDER = re.compile(r"(?:sub[-_ ]?(?:task)?|st|group|batch)[-_ ]?[0-9]+|public|private|hidden|pretests", re.IGNORECASE)
 """A folder with some of a problem's tests."""
@@ -188,7 +196,9 @@ def _take_settings(problem: Problem, source: Source) -> None:
     settings = read_ini(source.root)
     problem.name = read_name(source.root) or problem.name
     problem.seconds = limit(settings.get("timelimit") or None, "timelimit")
-    source.note_ignored(INI, (key for key in DEFAULT_PROGRAMS if settings.get(key)))
+    for key, default in DEFAULT_PROGRAMS.items():
+        if settings.get(key, "") not in ("", default):
+            source.note_ignored(INI, [key])
 
 
 def _use_driver(problem: Problem, files: list[Path], source: Source) -> None:
@@ -315,9 +325,7 @@ def _likeliest_documents(documents: list[Path], source: Source) -> list[Path]:
 
 def _is_named_for_teams(document: Path, problem: str) -> bool:
     """Return True if a document is named as a statement, or with nothing but words of the problem's name."""
-    if STATEMENT_WORD.search(document.stem) or document.parent.name.lower() in STATEMENT_FOLDERS:
-        return True
-    return set(words_of(document.stem)) <= set(words_of(problem))
+    return bool(STATEMENT_WORD.search(document.stem)) or set(words_of(document.stem)) <= set(words_of(problem))
 
 
 def words_of(name: str) -> list[str]:

@@ -3,8 +3,10 @@
 import re
 from collections.abc import Callable, Collection
 from dataclasses import dataclass, field
+from itertools import accumulate
 
 from contests.importing.formats.documents import (
+    INPUT_HEADING,
     MAX_PAGES,
     NAMES_TIME_LIMIT,
     PAGE_BREAK,
@@ -20,14 +22,15 @@ STATED_MEGABYTES = range(32, 2049)
 """Less would not start a program in many languages, and more would not fit on many runners."""
 
 HEAD_CHARACTERS = 300
-PROBLEM_WORD = r"problema?|task|bài|задача"
+MAX_LABEL_BYTES = 3
+PROBLEM_WORDS = ("problem", "problema", "task", "bài", "задача")
 UNCLEAR_TIME = "Choose its time limit. None of those in its statement was taken"
 UNCLEAR_MEMORY = "It has the default memory limit, but its statement seems to name another"
 
 
 @dataclass
 class StatedLimits:
-    """The limits in the text of a problem's statements. The notes say what was taken, and what is unclear."""
+    """The limits in a problem's statements. The notes say what was taken, and what is unclear."""
 
     text: str
     names: Collection[str]
@@ -59,16 +62,25 @@ class StatedLimits:
         return None
 
     def _stated(self, read: Callable[[str], list[float]]) -> list[float]:
-        """In a whole contest's PDF, read the pages that begin with the problem's name. If they have no limit, read all."""
+        """In a whole contest's PDF, prefer the pages that begin with the problem's name."""
         pages = self.text.split(PAGE_BREAK)
-        own = filter(self._begins_with_name, pages) if len(pages) > MAX_PAGES else ()
-        return read("\n".join(own)) or read(self.text)
+        if len(pages) <= MAX_PAGES:
+            return read(self.text)
+        naming = list(filter(read, pages))
+        own = list(filter(self._begins_with_name, naming))
+        # A limit counts for all if the rules name it, or if several problems agree on it.
+        is_another_problems = len(naming) == 1 and INPUT_HEADING.search(naming[0])
+        if not own and is_another_problems:
+            return []
+        return read("\n".join(own) or self.text)
 
     def _begins_with_name(self, page: str) -> bool:
-        head = page[:HEAD_CHARACTERS]
+        words = re.findall(r"[^\W_]+", page[:HEAD_CHARACTERS])
+        words = list(map(letters_of, words))
+        phrases = {phrase for at in range(len(words)) for phrase in accumulate(words[at:])}
         for name in filter(None, map(letters_of, self.names)):
-            if len(name.encode()) > 3 and name in letters_of(head):
-                return True
-            if re.search(rf"\b(?:{PROBLEM_WORD}) ?{name}\b", head, re.IGNORECASE):
+            is_title = len(name.encode()) > MAX_LABEL_BYTES
+            headings = [name] if is_title else [word + name for word in PROBLEM_WORDS]
+            if phrases.intersection(headings):
                 return True
         return False

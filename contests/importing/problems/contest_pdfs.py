@@ -4,9 +4,14 @@ from collections import defaultdict
 from pathlib import Path, PurePosixPath
 
 from contests.importing.formats import plain
-from contests.importing.formats.documents import MAX_CONTEST_PAGES, is_only_statement, letters_of, text_of
+from contests.importing.formats.documents import (
+    MAX_CONTEST_PAGES,
+    is_only_statement,
+    letters_of,
+    text_of,
+)
 from contests.importing.formats.source import beginning
-from contests.importing.problems.namesakes import Files, Name
+from contests.importing.problems.namesakes import Files, Name, is_of_another_round
 from contests.importing.problems.places import Place
 
 SHARED_PDF = "lies beside the problems, so each shows it whole as its statement."
@@ -19,24 +24,24 @@ MIN_SAMPLE_LETTERS = 8
 
 MAX_SAMPLE_BYTES = 2000
 
+Paths = list[PurePosixPath]
+
 
 def join_contest_pdfs(places: list[Place], documents: Files) -> None:
-    """Take the PDF that names the problems or prints their samples, or else the only one beside them."""
+    """Take the PDF that names the problems or prints their samples, or the only one beside them."""
     pdfs = _Pdfs(documents)
     contests: defaultdict[PurePosixPath, list[Place]] = defaultdict(list)
     for place in places:
         if pdfs.files and place.format and place.ticked:
             contests[place.path.parent].append(place)
     undescribed = []
-    for folder, problems in contests.items():
+    for problems in contests.values():
         lacking = [place for place in problems if not place.has_document]
-        path = pdfs.about(lacking, folder)
-        if path:
-            pdfs.give(path, lacking)
-        else:
+        if not pdfs.give_by_text(lacking):
             undescribed += problems
     for path, problems in _by_only_pdf(undescribed, list(pdfs.files)).items():
-        if len(problems) > 1 and not any(place.has_document for place in problems):
+        is_free = path not in pdfs.given and not any(place.has_document for place in problems)
+        if is_free and len(problems) > 1:
             pdfs.give(path, problems)
 
 
@@ -45,28 +50,33 @@ class _Pdfs:
 
     def __init__(self, documents: Files) -> None:
         self.files: dict[PurePosixPath, Path] = {}
+        self.given: set[PurePosixPath] = set()
         self._texts: dict[PurePosixPath, str] = {}
+        self._letters: dict[PurePosixPath, str] = {}
+        self._below: defaultdict[PurePosixPath, Paths] = defaultdict(list)
         for path, file in documents:
             if path.suffix.lower() == ".pdf" and not plain.SECRET_TEXT.search(path.name):
                 self.files[path] = file
+        for path in sorted(self.files, key=self._likeliest_first):
+            if not plain.SECRET_TEXT.search(str(path)):
+                for folder in path.parents:
+                    self._below[folder].append(path)
 
-    def about(self, problems: list[Place], folder: PurePosixPath) -> PurePosixPath | None:
-        """Return the PDF that describes most of a folder's problems, and more than half of them."""
-        marks = list(map(_marks_of, problems))
-        if not any(marks):
-            return None
-        ranks = {}
-        for path in self._near(folder):
-            if path not in self._texts and len(self._texts) >= MAX_READ:
-                continue
-            text = self._text(path)
-            letters = letters_of(text)
-            described = sum(any(mark in letters for mark in own) for own in marks)
-            if 2 * described > len(problems) and is_only_statement(text, is_whole=True):
-                ranks[path] = described
-        return max(ranks, key=ranks.__getitem__, default=None)
+    def give_by_text(self, problems: list[Place]) -> bool:
+        """Give a folder's problems the PDF that describes more than half of them, if any does."""
+        marks = {place: _marks_of(place) for place in problems}
+        if not any(marks.values()):
+            return False
+        described = {path: self._described_in(path, marks) for path in self._near(problems[0])}
+        best = max(described, key=lambda path: len(described[path]), default=None)
+        if best is None or 2 * len(described[best]) <= len(problems):
+            return False
+        unmarked = [place for place in problems if not marks[place]]
+        self.give(best, described[best] + unmarked)
+        return True
 
     def give(self, path: PurePosixPath, problems: list[Place]) -> None:
+        self.given.add(path)
         note = f"{path} {SHARED_PDF}"
         if not is_only_statement(self._text(path), is_whole=True):
             note = f"warning: {note} Check that teams may see it."
@@ -74,12 +84,24 @@ class _Pdfs:
             place.beside["statement.pdf"] = self.files[path]
             place.notes.append(note)
 
-    def _near(self, folder: PurePosixPath) -> list[PurePosixPath]:
-        """Return the PDFs at or below the folder's parent. The nearest come first, and of those the largest."""
-        public = [path for path in self.files if not plain.SECRET_TEXT.search(str(path))]
-        near = [path for path in public if folder.parent in path.parents]
-        near.sort(key=lambda path: self.files[path].stat().st_size, reverse=True)
-        return sorted(near, key=lambda path: (folder not in path.parents, len(path.parts)))
+    def _described_in(self, path: PurePosixPath, marks: dict[Place, list[str]]) -> list[Place]:
+        if path not in self._texts and len(self._texts) >= MAX_READ:
+            return []
+        if path not in self._letters:
+            text = self._text(path)
+            self._letters[path] = letters_of(text) if is_only_statement(text, is_whole=True) else ""
+        letters = self._letters[path]
+        return [place for place, own in marks.items() if any(mark in letters for mark in own)]
+
+    def _near(self, problem: Place) -> Paths:
+        """Return the PDFs below the two folders above a problem, the nearer ones first."""
+        folders = problem.path.parents[:2]
+        near = [path for folder in folders for path in self._below[folder][:MAX_READ]]
+        return [path for path in near if not is_of_another_round(path.parent, problem.path)]
+
+    def _likeliest_first(self, path: PurePosixPath) -> tuple[int, int]:
+        """Figures lie deeper than a contest's PDF, and are smaller."""
+        return len(path.parts), -self.files[path].stat().st_size
 
     def _text(self, path: PurePosixPath) -> str:
         if path not in self._texts:
@@ -88,8 +110,8 @@ class _Pdfs:
 
 
 def _marks_of(place: Place) -> list[str]:
-    """Return the letters by which a problem's statement can be told: of its titles, and of its smallest test."""
-    titles = Name.of(place.folder.name).titles | {letters_of(place.stated_title)}
+    """Return the letters of a problem's titles and samples, by which its statement can be told."""
+    titles = Name.of(place.folder.name).spellings | {letters_of(place.stated_title)}
     marks = [title for title in titles if len(title.encode()) >= MIN_TITLE_BYTES]
     inputs = [given for given, _ in place.tests if given.stat().st_size <= MAX_SAMPLE_BYTES]
     samples = [given for given in inputs if plain.is_sample(given, place.folder)]
@@ -100,14 +122,15 @@ def _marks_of(place: Place) -> list[str]:
     return marks
 
 
-def _by_only_pdf(places: list[Place], pdfs: list[PurePosixPath]) -> dict[PurePosixPath, list[Place]]:
+def _by_only_pdf(places: list[Place], pdfs: Paths) -> dict[PurePosixPath, list[Place]]:
     """Group the problems by the only PDF beside them, or one level higher."""
-    by_folder: defaultdict[PurePosixPath, list[PurePosixPath]] = defaultdict(list)
+    by_folder: defaultdict[PurePosixPath, Paths] = defaultdict(list)
     for path in pdfs:
         by_folder[path.parent].append(path)
     groups: defaultdict[PurePosixPath, list[Place]] = defaultdict(list)
     for place in places:
-        nearest = next(filter(None, map(by_folder.get, place.path.parents[:2])), [])
+        beside = (by_folder[folder] for folder in place.path.parents[:2])
+        nearest: Paths = next(filter(None, beside), [])
         if len(nearest) == 1:
             groups[nearest[0]].append(place)
     return groups

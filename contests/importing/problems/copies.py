@@ -27,18 +27,18 @@ def is_public(place: Place) -> bool:
 
 
 def exports_among(places: list[Place]) -> list[Place]:
-    """Return the ZIPs with the very tests of a package's folder, and its name or title. Tools write these, so they need no question."""
+    """Return the ZIPs that repeat a package's folder. Tools write these, so nobody is asked."""
     folders: defaultdict[Sizes, list[Place]] = defaultdict(list)
-    zips = [place for place in places if place.archive and not place.rival_of and not place.entry.file]
+    unlisted = [place for place in places if not place.entry.file]
+    zips = [place for place in unlisted if place.archive and not place.rival_of]
     for place in places if zips else ():
         if place.is_package and not place.archive and place.tests:
             folders[_sizes_of(place)].append(place)
     originals = Originals()
     exports = []
     for place in zips:
-        names = set(_names_of(place))
-        namesakes = (one for one in folders[_sizes_of(place)] if names.intersection(_names_of(one)))
-        original = next((one for one in namesakes if originals.have_equal_tests(place, one)), None)
+        alike = folders[_sizes_of(place)]
+        original = next((one for one in alike if originals.is_export(place, one)), None)
         if original:
             original.passed_over.append(place.key)
             exports.append(place)
@@ -50,7 +50,8 @@ def mark_copies(places: list[Place]) -> None:
     # Nothing speaks for one of several packages that a list names, or that have their own names and settings.
     counts = Counter(name for place in places for name in _names_of(place))
     repeated = {place for place in places if any(counts[name] > 1 for name in _names_of(place))}
-    suspects = [place for place in places if _is_guess(place) or (place in repeated and not place.entry.file)]
+    unlisted = [place for place in places if not place.entry.file]
+    suspects = [place for place in unlisted if _is_guess(place) or place in repeated]
     if not suspects:
         return
     originals = Originals()
@@ -110,8 +111,17 @@ class Originals:
         """Return the nearest original with a place's name."""
         # Side by side, two folders with one title can be an easy and a hard problem.
         names = _names_of(place) if place.archive else [_name_of(place)]
-        nearest = (self._by_name.get((name, above)) for above in place.path.parents for name in names)
-        return next(filter(None, nearest), None)
+        keys = [(name, above) for above in place.path.parents for name in names]
+        return next(filter(None, map(self._by_name.get, keys)), None)
+
+    def is_export(self, place: Place, folder: Place) -> bool:
+        """Under another name than the folder's, a ZIP could be a correction, so all files count."""
+        has_its_name = _name_of(place) == _name_of(folder)
+        has_its_title = bool(place.stated_title) and place.stated_title == folder.stated_title
+        if not (has_its_name or has_its_title) or not self.have_equal_tests(place, folder):
+            return False
+        own, others = (map(self._digest, one.files) for one in (place, folder))
+        return has_its_name or set(own) <= set(others)
 
     def have_equal_tests(self, place: Place, other: Place) -> bool:
         return _sizes_of(place) == _sizes_of(other) and self._content(place) == self._content(other)

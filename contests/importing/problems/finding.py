@@ -4,7 +4,8 @@ A problem is certain if a list names it, if its own settings describe it, or if 
 and has a doubt for the director. Whatever has tests and is not a candidate is named in `Search.skipped`. The rules, in their order:
 
 1. `walking` finds the folders. It asks `splitting` whether one holds several problems, and offers a working folder's finished ZIPs.
-2. `joining` adds the built tests, statements and programs that lie elsewhere, and `contest_pdfs` a whole contest's PDF.
+2. `joining` adds the built tests, statements and programs that lie elsewhere.
+   `contest_pdfs` adds a whole contest's PDF, and `stray_settings` warns of unread settings.
 3. `copies` unticks the copies.
 4. `naming` gives names and titles.
 5. `earlier_reading` marks the guesses that a program need not confirm.

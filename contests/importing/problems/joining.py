@@ -1,10 +1,14 @@
-"""Join a problem with what its repository keeps elsewhere under its name: Rime's built tests, statements and programs."""
+"""Join a problem with the built tests, statements and programs that lie elsewhere."""
 
 from collections import defaultdict
 from pathlib import Path, PurePosixPath
 
 from contests.importing.formats import Format, plain, rime
-from contests.importing.formats.account import has_judging_code, is_for_preparing, is_like_jury_program
+from contests.importing.formats.account import (
+    has_judging_code,
+    is_for_preparing,
+    is_like_jury_program,
+)
 from contests.importing.formats.documents import SOLUTION_HEADING, is_only_statement, text_of
 from contests.importing.formats.evidence import may_solve
 from contests.importing.formats.pairs import say_the_same
@@ -13,7 +17,7 @@ from contests.importing.formats.source import beginning, listed
 from contests.importing.formats.statements import PICTURES, REFERENCE
 from contests.importing.problems.booklets import with_booklets_commands
 from contests.importing.problems.copies import is_public
-from contests.importing.problems.namesakes import Files, files_by_owner
+from contests.importing.problems.namesakes import Files, Namesake, files_by_owner
 from contests.importing.problems.places import Place, Workspace, by_name
 from contests.importing.problems.unpacking import target_within
 
@@ -62,7 +66,9 @@ def _has_handwritten_inputs(tests: Place, problem: Place) -> bool:
     """Return True if a folder of tests was built from the problem as it is now."""
     built = {given.name: given for given, _ in tests.tests}
     inputs = _handwritten_inputs(problem)
-    return bool(inputs) and all(path.name in built and say_the_same(path, built[path.name]) for path in inputs)
+    if not inputs or any(path.name not in built for path in inputs):
+        return False
+    return all(say_the_same(path, built[path.name]) for path in inputs)
 
 
 def _join(problem: Place, tests: Place, workspace: Workspace) -> None:
@@ -82,89 +88,108 @@ def _join(problem: Place, tests: Place, workspace: Workspace) -> None:
 
 
 def join_statements(places: list[Place], documents: Files, workspace: Workspace) -> None:
-    """Give a problem without a document the only one that bears its name, such as `tex/sum.tex`."""
+    """Give a problem without a document the one that bears its name, such as `tex/sum.tex`."""
     public = [(path, file) for path, file in documents if not plain.SECRET_TEXT.search(str(path))]
     files = [file for _, file in documents]
     for place, namesakes in files_by_owner(public, places).items():
         if place.has_document or len(namesakes) > MAX_COMPARED:
             continue
-        found = namesakes
-        if not _are_one_document(found):
-            # Figures and pieces of a text bear the problem's name too.
-            found = [(path, file) for path, file in found if is_only_statement(text_of(file))]
-        if _are_one_document(found):
+        if found := _statement_among(namesakes):
             _take_statement(place, found, files, workspace)
 
 
-def _are_one_document(documents: Files) -> bool:
+def _statement_among(namesakes: list[Namesake]) -> list[Namesake]:
+    """Return the forms of one document. Figures, pieces and translations bear the name too."""
+    shortest = min((one.path.stem for one in namesakes), key=len)
+    originals = [one for one in namesakes if one.path.stem == shortest]
+    others_are_translations = all(one.path.stem.startswith(shortest) for one in namesakes)
+    if others_are_translations and _are_one_document(originals):
+        return originals
+    statements = [one for one in namesakes if is_only_statement(text_of(one.file))]
+    return statements if _are_one_document(statements) else []
+
+
+def _are_one_document(documents: list[Namesake]) -> bool:
     """A source and the PDF that was built from it are one document."""
-    return len({path.with_suffix("") for path, _ in documents}) == 1
+    return len({one.path.with_suffix("") for one in documents}) == 1
 
 
 def _take_statement(
     place: Place,
-    found: Files,
+    found: list[Namesake],
     others: list[Path],
     workspace: Workspace,
 ) -> None:
-    names = listed([str(path) for path, _ in found])
-    texts = [text_of(file) for _, file in found]
+    names = _listed(found)
+    texts = [text_of(one.file) for one in found]
     if any(map(SOLUTION_HEADING.search, texts)):
         place.notes.append(f"{names} is not taken as its statement, since it explains a solution.")
         return
-    for _, file in found:
-        whole = with_booklets_commands(file, others, workspace)
-        files = _pictures(file) | {f"statement{file.suffix.lower()}": whole}
+    for one in found:
+        whole = with_booklets_commands(one.file, others, workspace)
+        files = _pictures(one.file) | {f"statement{one.file.suffix.lower()}": whole}
         place.beside |= {f"statement/{name}": path for name, path in files.items()}
     note = f"{names} is taken as its statement."
     if not all(map(is_only_statement, texts)):
         note = f"warning: {note} Check that teams may see it."
+    elif not found[0].is_certain:
+        note = f"warning: {note} Check that it is this problem's."
     place.notes.append(note)
 
 
 def join_programs(places: list[Place], programs: Files) -> None:
-    """Give a folder of tests the solutions and the checker that bear its name, such as `Code/AC/SUM.cpp`."""
+    """Give a folder of tests the solutions and the checker that bear its name."""
     sources = [(path, file) for path, file in programs if path.suffix not in HEADERS]
     for place, found in files_by_owner(sources, places).items():
-        judging = [(path, file) for path, file in found if _may_take_part_in_judging(path, file)]
+        judging = list(filter(_may_take_part_in_judging, found))
         if judging and _lacks_checker(place):
             _take_checker(place, judging)
         if place.format in (Format.PLAIN, Format.THEMIS):
             _take_solutions(place, [one for one in found if one not in judging])
 
 
-def _may_take_part_in_judging(path: PurePosixPath, file: Path) -> bool:
+def _may_take_part_in_judging(program: Namesake) -> bool:
     """A folder such as `judges/` holds solutions, so the text must agree with the name."""
-    is_named_so = is_like_jury_program(Path(*path.parts[-3:]))
-    return has_judging_code(file) or (is_named_so and not may_solve(file))
+    if has_judging_code(program.file):
+        return True
+    return is_like_jury_program(_ending_of(program.path)) and not may_solve(program.file)
+
+
+def _ending_of(path: PurePosixPath) -> Path:
+    """Return a file's name with its two nearest folders, which can say what it is for."""
+    return Path(*path.parts[-3:])
 
 
 def _lacks_checker(place: Place) -> bool:
     """The settings of other formats say how the output is checked."""
-    if place.format not in (Format.PLAIN, Format.NATIVE):
-        return False
-    names = [path.relative_to(place.folder) for path in place.files if family_of(path)]
-    return not any(map(is_like_jury_program, names))
+    if place.format is Format.NATIVE:
+        has_own_format = (place.folder / "config.yml").exists()
+        return not has_own_format and not any(place.folder.glob("output_validator*/*"))
+    stems = [path.stem for path in place.files if family_of(path)]
+    return place.format is Format.PLAIN and not any(map(plain.JURY_PROGRAM.fullmatch, stems))
 
 
-def _take_checker(place: Place, judging: Files) -> None:
-    names = listed([str(path) for path, _ in judging])
-    _, file = judging[0]
-    if place.format is Format.PLAIN and len(judging) == 1 and plain.is_testlib_checker(file):
-        place.beside[f"checker{file.suffix}"] = file
-        place.notes.append(f"Its checker is {names}, because of its name.")
+def _take_checker(place: Place, judging: list[Namesake]) -> None:
+    first, *others = judging
+    is_usable = place.format is Format.PLAIN and plain.is_testlib_checker(first.file)
+    if is_usable and first.is_certain and not others:
+        place.beside[f"checker{first.file.suffix}"] = first.file
+        place.notes.append(f"Its checker is {first.path}, because of its name.")
     else:
-        place.notes.append(f"warning: {STRAY_CHECKER}: {names}.")
+        place.notes.append(f"warning: {STRAY_CHECKER}: {_listed(judging)}.")
 
 
-def _take_solutions(place: Place, programs: Files) -> None:
-    solutions = [one for one in programs if not is_for_preparing(Path(*one[0].parts[-3:]))]
+def _take_solutions(place: Place, programs: list[Namesake]) -> None:
+    solutions = [one for one in programs if not is_for_preparing(_ending_of(one.path))]
     solutions = solutions[:MAX_SOLUTIONS]
-    for at, (path, file) in enumerate(solutions, start=1):
-        place.beside[f"solutions/{at}-{path.parent.name}-{file.name}"] = file
+    for at, one in enumerate(solutions, start=1):
+        place.beside[f"solutions/{at}-{one.path.parent.name}-{one.file.name}"] = one.file
     if solutions:
-        names = listed([str(path) for path, _ in solutions])
-        place.notes.append(f"Tried as solutions, because of their names: {names}.")
+        place.notes.append(f"Tried as solutions, because of their names: {_listed(solutions)}.")
+
+
+def _listed(namesakes: list[Namesake]) -> str:
+    return listed([str(one.path) for one in namesakes])
 
 
 def _pictures(statement: Path) -> dict[str, Path]:

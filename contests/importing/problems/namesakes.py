@@ -1,14 +1,16 @@
-"""Tell to which problem a file belongs that lies outside all problems: to the nearest one whose name it bears."""
+"""Give each file outside all problems to the nearest problem whose name it bears."""
 
 import re
 from collections import defaultdict
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from pathlib import Path, PurePosixPath
 
 from contests.importing.formats import plain, rime
 from contests.importing.formats.documents import letters_of
+from contests.importing.formats.statements import STATEMENT_WORD
 from contests.importing.problems.places import Place
+from contests.importing.problems.splitting import PART_OF_PACKAGE
 
 Files = list[tuple[PurePosixPath, Path]]
 """Files with their paths in the drop."""
@@ -16,106 +18,159 @@ Files = list[tuple[PurePosixPath, Path]]
 ROLE = re.compile(r"statement|problem|prob|task|sol|solution|check|checker|en")
 """Such a word in a name says what the file is, and not whose it is."""
 
+KIND_OF_FILE = re.compile(r"(?:la)?tex|html|pdfs?|md|texts?|src|code|judges?|jury|release")
 LABEL = re.compile(r"(?:p|prob|problem|task)?([a-z]|[0-9]{1,2})")
-NUMBER = re.compile(r"[0-9]+")
 MAX_NAMESAKES = 50
 """Of the problems with one name. An archive of many contests has an A in each."""
 
 
 @dataclass(frozen=True, slots=True)
 class Name:
-    """The spellings of a name. `B_Big-Sum` has the label `b`, and the titles `bbigsum` and `bigsum`."""
+    """The spellings of a name. `B_Sum` has the label `b`, and the spellings `bsum` and `sum`."""
 
-    titles: frozenset[str]
+    spellings: frozenset[str]
     label: str = ""
 
     @classmethod
     def of(cls, text: str) -> "Name":
         words = [word for word in map(letters_of, plain.words_of(text)) if word]
         telling = [word for word in words if not ROLE.fullmatch(word)]
-        titles = {"".join(words), "".join(telling)}
+        spellings = {"".join(words), "".join(telling)}
         label = LABEL.fullmatch(telling[0]) if telling else None
         if label:
-            titles.add("".join(telling[1:]) or label[1])
-        return cls(frozenset(titles - {""}), label[1] if label else "")
+            spellings.add("".join(telling[1:]) or label[1])
+        return cls(frozenset(spellings - {""}), label[1] if label else "")
+
+    @property
+    def has_title(self) -> bool:
+        """True if it is more than a letter or a number."""
+        return not any(map(LABEL.fullmatch, self.spellings))
 
 
-def bears_name(path: PurePosixPath, name: str) -> bool:
-    """Return True if a file or its folder is called like a problem."""
-    titles = Name.of(name).titles
-    return any(own.titles & titles for own in _names_of_file(path))
+@dataclass(frozen=True, slots=True)
+class Namesake:
+    """A file that bears a problem's name."""
+
+    path: PurePosixPath
+    file: Path
+    is_certain: bool
+    """False if it could as well belong to a problem that is not in the drop."""
 
 
-def files_by_owner(files: Files, places: list[Place]) -> defaultdict[Place, Files]:
-    """Return each problem's files. A file that fits two problems equally well belongs to neither."""
-    owned: defaultdict[Place, Files] = defaultdict(list)
+def spellings_among(paths: Iterable[PurePosixPath]) -> set[str]:
+    """Return all names that these files or their folders bear."""
+    names = [name for path in paths for name, _ in _names_of_file(path)]
+    return {spelling for name in names for spelling in name.spellings}
+
+
+def files_by_owner(files: Files, places: list[Place]) -> defaultdict[Place, list[Namesake]]:
+    """Return each problem's files. A file that fits two problems equally belongs to neither."""
+    owned: defaultdict[Place, list[Namesake]] = defaultdict(list)
     if not files:
         return owned
     problems = _Problems(place for place in places if place.format)
     for path, file in files:
-        for place in problems.owners_of(path):
-            owned[place].append((path, file))
+        if not any(map(plain.STALE_FOLDER.fullmatch, path.parent.parts)):
+            for place, is_certain in problems.owners_of(path).items():
+                owned[place].append(Namesake(path, file, is_certain))
     return owned
 
 
+def is_of_another_round(folder: PurePosixPath, problem: PurePosixPath) -> bool:
+    """Return True for a folder such as `2020/tex` or `practice`, beside `2019/A` or `final/A`."""
+    own, others = _rounds_of(problem.parent, folder), _rounds_of(folder, problem)
+    return not (own <= others or others <= own)
+
+
+def _rounds_of(folder: PurePosixPath, other: PurePosixPath) -> set[str]:
+    """Return the names on the way to a folder that could be those of a year, a day or a round."""
+    shared = {other, *other.parents}
+    names = [above.name for above in (folder, *folder.parents) if above not in shared]
+    return {letters_of(name) for name in names if not _says_what_it_holds(name)}
+
+
+def _says_what_it_holds(folder: str) -> bool:
+    patterns = (KIND_OF_FILE, PART_OF_PACKAGE, plain.TEST_FOLDER)
+    if any(pattern.fullmatch(folder.casefold()) for pattern in patterns):
+        return True
+    return bool(STATEMENT_WORD.search(folder)) and folder.isalpha()
+
+
 class _Problems:
-    """The problems of a drop, by their titles and by their labels."""
+    """The problems of a drop, by the spellings of their names and by their labels."""
 
     def __init__(self, places: Iterable[Place]) -> None:
-        self._by_title: defaultdict[str, set[Place]] = defaultdict(set)
+        self._by_spelling: defaultdict[str, set[Place]] = defaultdict(set)
         self._by_label: defaultdict[str, set[Place]] = defaultdict(set)
+        self._titled: set[Place] = set()
         for place in places:
             name = Name.of(place.folder.name)
-            for title in name.titles | {letters_of(place.stated_title)}:
-                self._by_title[title].add(place)
+            if name.has_title or place.stated_title:
+                self._titled.add(place)
+            for spelling in name.spellings | {letters_of(place.stated_title)}:
+                self._by_spelling[spelling].add(place)
             # For other formats than Rime, this is just the folder's name.
             ids = rime.names_of(place.folder)
             for label in {name.label, place.entry.letter.casefold(), *ids}:
                 self._by_label[label].add(place)
 
-    def owners_of(self, path: PurePosixPath) -> list[Place]:
-        """Return the one problem, or else the readings of which none is ticked."""
-        ranks: dict[Place, tuple[int, ...]] = {}
-        for name in _names_of_file(path):
-            for place, is_exact in self._namesakes(name):
-                if place.path not in path.parents and _is_of_same_contest(path, place):
-                    nearness = len(set(path.parents) & set(place.path.parents))
-                    # Beside a package, a mere folder of tests with its name is most likely an export.
-                    rank = (place.ticked, nearness, place.is_package, is_exact)
-                    ranks[place] = max(rank, ranks.get(place, rank))
-            if ranks:
-                break
+    def owners_of(self, path: PurePosixPath) -> dict[Place, bool]:
+        """Return the file's problem, with True if that is certain.
+
+        Several readings of the same tests share a file as long as none is ticked.
+        """
+        for name, is_reliable in _names_of_file(path):
+            if owners := self._best_for(name, path):
+                return {place: is_reliable and is_clear for place, is_clear in owners.items()}
+        return {}
+
+    def _best_for(self, name: Name, path: PurePosixPath) -> dict[Place, bool]:
+        # The folder that bears the name is not that of a round.
+        folder = path.parent.parent if name == Name.of(path.parent.name) else path.parent
+        ranks, is_clear = {}, {}
+        for place, is_exact in self._namesakes(name).items():
+            fits_by_title = is_exact and name.has_title
+            is_foreign = is_of_another_round(folder, place.path)
+            if place.path in path.parents or (is_foreign and not fits_by_title):
+                continue
+            nearness = len(set(path.parents) & set(place.path.parents))
+            # Beside a package, a mere folder of tests with its name is most likely an export.
+            ranks[place] = (not is_foreign, place.ticked, nearness, place.is_package, is_exact)
+            is_clear[place] = not is_foreign if fits_by_title else self._trusts(name, folder, place)
         highest = max(ranks.values(), default=None)
         best = [place for place, rank in ranks.items() if rank == highest]
-        return [] if len(best) > 1 and best[0].ticked else best
+        if len(best) > 1 and best[0].ticked:
+            return {}
+        return {place: is_clear[place] for place in best}
 
-    def _namesakes(self, name: Name) -> list[tuple[Place, bool]]:
-        """Return the problems that a name fits, each with True if more than a label fits."""
-        found = []
-        for title in name.titles:
-            found += [(place, True) for place in self._by_title[title]]
-            found += [(place, False) for place in self._by_label[title]]
-        if name.label:
-            found += [(place, False) for place in self._by_title[name.label]]
-        return found if len({place for place, _ in found}) <= MAX_NAMESAKES else []
+    def _trusts(self, name: Name, folder: PurePosixPath, place: Place) -> bool:
+        """Return False for a label in a folder such as `drafts/`, or with another title."""
+        has_other_title = name.has_title and place in self._titled
+        lies_apart = _rounds_of(folder, place.path) - _rounds_of(place.path.parent, folder)
+        return not has_other_title and not lies_apart
+
+    def _namesakes(self, name: Name) -> dict[Place, bool]:
+        """Return the problems that a name fits, each with False if only a label fits."""
+        found = dict.fromkeys(self._by_spelling[name.label] if name.label else (), False)
+        for spelling in name.spellings:
+            found |= dict.fromkeys(self._by_label[spelling], False)
+        for spelling in name.spellings:
+            found |= dict.fromkeys(self._by_spelling[spelling], True)
+        return found if len(found) <= MAX_NAMESAKES else {}
 
 
-def _names_of_file(path: PurePosixPath) -> list[Name]:
-    """Return the names that can say whose file it is, the likeliest first."""
-    names = [path.stem, path.parent.name]
-    if not plain.is_document(Path(path)):
-        # A jury calls its programs sum_slow.cpp or sum_ada.py.
-        names.append(plain.words_of(path.stem)[0])
+def _names_of_file(path: PurePosixPath) -> Iterator[tuple[Name, bool]]:
+    """Yield the names that can say whose file it is, the likeliest first.
+
+    Each comes with False if it is only a hint.
+    """
+    is_document = plain.is_document(Path(path))
+    own = Name.of(path.stem)
+    # A problem's folder of texts can hold the jury's notes too.
+    folder_tells = not is_document or bool(STATEMENT_WORD.search(path.stem))
+    names = [(own, True), (Name.of(path.parent.name), folder_tells)]
     # In sum/a.cpp, the folder says more than the file.
-    names.sort(key=lambda name: bool(LABEL.fullmatch(name.casefold())))
-    return list(map(Name.of, names))
-
-
-def _is_of_same_contest(path: PurePosixPath, place: Place) -> bool:
-    """Return False for a file of another year or day, such as `2020/A.pdf` beside `2019/A/`."""
-    shared = set(path.parents) & set(place.path.parents)
-    numbers = []
-    for inner in (path, place.path):
-        folders = [folder.name for folder in inner.parents if folder not in shared]
-        numbers.append(set(NUMBER.findall("/".join(folders))))
-    return not all(numbers) or not numbers[0].isdisjoint(numbers[1])
+    yield from names if own.has_title else reversed(names)
+    if not is_document:
+        # A jury calls its programs sum_slow.cpp or sum_ada.py.
+        yield Name.of(plain.words_of(path.stem)[0]), False

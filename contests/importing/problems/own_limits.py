@@ -1,5 +1,9 @@
-"""Write into an ICPC package the limits that only its statement names. Many juries type them into their judge's pages."""
+"""Write into an ICPC package the limits that only its statement names.
 
+Many juries type those into their judge's pages.
+"""
+
+import re
 from contextlib import suppress
 from pathlib import Path
 
@@ -8,7 +12,7 @@ import yaml
 from contests.importing.formats.documents import MAX_CONTEST_PAGES, visible_text
 from contests.importing.formats.stated_limits import StatedLimits
 from contests.problems.statements.sources import texts_in
-from contests.problems.titles import LATEX_NAME, title_in
+from contests.problems.titles import title_in
 from runners.agent.errors import Invalid
 from runners.agent.packages import icpc
 from runners.agent.packages.formats import type_of
@@ -16,6 +20,9 @@ from runners.agent.packages.icpc.limits import TIMELIMIT
 from runners.agent.packages.icpc.metadata import FILE
 from runners.agent.packages.icpc.package import read_package
 from runners.agent.packages.icpc.problem_file import ProblemFile, read_problem_file
+
+OWN_TEXT = re.compile(r"(?:problem_)?statement/problem[\w.-]*\.(?:tex|md)")
+"""The format prints the limits above these texts. Any limit inside them is part of the story."""
 
 NO_SETTINGS = f"It has the default memory limit. To have its statement's, add a {FILE} with"
 
@@ -35,10 +42,8 @@ def _add_stated_limits(root: Path) -> list[str]:
     lacks_memory = "memory" not in ((written.settings or {}).get("limits") or {})
     if not lacks_time and not lacks_memory:
         return []
-    files = [root / text.name for text in texts_in(root)]
+    files = [root / text.name for text in texts_in(root) if not OWN_TEXT.fullmatch(text.name)]
     text = visible_text(files, max_pages=MAX_CONTEST_PAGES)
-    if LATEX_NAME.search(text):
-        return []  # The format's own LaTeX prints the limits from the settings. Any in its text are the story's.
     stated = StatedLimits(text, [title_in(root), root.name])
     seconds = stated.seconds() if lacks_time else None
     if seconds:

@@ -73,7 +73,7 @@ class Place:
 
     @cached_property
     def stated_title(self) -> str:
-        """An ICPC package's own title. Damaged settings give none here, and are reported when the package is imported."""
+        """An ICPC package's own title. Damaged settings give none, and are reported later."""
         try:
             check_settings(self.folder)
             return title_in(self.folder)

@@ -50,13 +50,15 @@ def prepare(found: Found) -> tuple[Package, StoredFile]:
         _check_settings(given)
         if format_of(given) is Format.NATIVE:
             folder = given
-            on_additions = add_loose_solutions(given) + add_stated_limits(given)
-            if on_additions:
+            if on_solutions := add_loose_solutions(given):
                 found = replace(found, archive=None)
-            notes += on_additions + account_for_package(given)
+            notes += on_solutions + account_for_package(given)
         else:
             folder = _converted(given, scratch / "converted", notes)
         notes += _add_time_limit(folder, found.entry)
+        if folder == given and (on_limits := add_stated_limits(given)):
+            found = replace(found, archive=None)
+            notes += on_limits
         on_shared_files = add_shared_files(folder, folder=found.folder, root=found.root)
         notes += on_shared_files
         files = digests(folder)

@@ -1,4 +1,4 @@
-"""Warn of a jury's own file that gives its problems points or limits. Only the jury's scripts can read it."""
+"""Warn of a jury's own file that gives its problems points or limits."""
 
 import re
 
@@ -11,7 +11,7 @@ WITH_FEW_SETTINGS = frozenset({Format.PLAIN, Format.RIME})
 """The other formats have their own place for points and limits."""
 
 RULE = re.compile(
-    r"(?:limit|timeout|memory|scor|point|subtask)\w{0,20}[\"']? ?[:=][ \t\"'\[]{0,9}[0-9]",
+    r"(?:limit|timeout|memory|scor|point|subtask)\w{0,20}[\"']? ?[:=][ \t\"'\[]{0,9}[0-9]+",
     re.IGNORECASE,
 )
 WORD = re.compile(r"[\w+-]+")
@@ -27,7 +27,9 @@ def warn_of_stray_settings(places: list[Place], settings: Files) -> None:
     problems = [place for place in places if place.format in WITH_FEW_SETTINGS]
     highest = sorted(settings, key=lambda one: len(one[0].parts))[:MAX_READ] if problems else []
     texts = {path: beginning(file) for path, file in highest}
-    words = {path: set(WORD.findall(text)) for path, text in texts.items() if RULE.search(text)}
+    # A rule's own number is not the name of a problem.
+    rests = {path: RULE.sub(" ", text) for path, text in texts.items() if RULE.search(text)}
+    words = {path: set(WORD.findall(rest)) for path, rest in rests.items()}
     for place in problems:
         above = set(place.path.parents)
         near = [path for path in words if above.intersection(path.parents[:MAX_DEPTH])]

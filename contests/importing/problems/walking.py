@@ -13,7 +13,7 @@ from contests.importing.formats.programs import family_of
 from contests.importing.formats.source import beginning, files_below, listed
 from contests.importing.problems.finished_zips import OTHER_ARCHIVES, finished_zips, unreadable_archives, zip_beside
 from contests.importing.problems.listing import Entry, entries_in
-from contests.importing.problems.namesakes import Files, bears_name
+from contests.importing.problems.namesakes import Files, Name, spellings_among
 from contests.importing.problems.other_readings import ask_for_answers, readings_of_pairs
 from contests.importing.problems.own_tests import describes_tests
 from contests.importing.problems.places import Place, Workspace, by_name
@@ -187,14 +187,16 @@ class Walk:
         if not inner:
             return []
         outside = self._outside(place, inner)
-        are_problems = all(one.is_package for one in inner) or self._have_statements(inner, outside)
+        are_described = found.looks_like_several and self._have_statements(inner, outside)
+        are_problems = are_described or all(one.is_package for one in inner)
         if any(one.entry.file for one in inner) or (are_problems and not found.has_own_tests):
             return inner + self._rest(place, outside)
         if all(part.is_folder for part in parts):
             for path in outside:
                 self._remember(path)
         names = listed([one.name for one in inner], 5)
-        question = f"The tests in {_shown(place)} could be one problem, or {names} could be problems of their own."
+        question = f"The tests in {_shown(place)} could be one problem, "
+        question += f"or {names} could be problems of their own."
         if found.has_own_tests:
             question += " Some tests belong to none of those, and would then be left out."
         several = len(inner) > 1 and (found.looks_like_several or len(inner) > len(parts))
@@ -213,15 +215,16 @@ class Walk:
         return [file for file, path in paths.items() if taken.isdisjoint([path, *path.parents])]
 
     def _have_statements(self, parts: list[Place], outside: list[Path]) -> bool:
-        """Return True if each of several folders has a statement of its own, which no group of tests has."""
-        documents = [self._path(path) for path in outside if plain.is_document(path)]
+        """Return True if each of several folders has a statement. Groups of tests have none."""
         if len(parts) < 2 or any(part.doubt for part in parts):
             return False
-        lacking = [part for part in parts if not part.has_document]
-        return all(any(bears_name(path, part.name) for path in documents) for part in lacking)
+        documents = [self._path(path) for path in outside if plain.is_document(path)]
+        public = [path for path in documents if not plain.SECRET_TEXT.search(str(path))]
+        named = spellings_among(public)
+        return all(part.has_document or named & Name.of(part.name).spellings for part in parts)
 
     def _rest(self, place: Place, outside: list[Path]) -> list[Place]:
-        """Name the tests of a folder that are in none of its problems. Return the places of its other files."""
+        """Name the tests among the files outside a folder's problems. Return the others' places."""
         inputs = {given for given, _ in place.tests}
         places = []
         for path in outside:
@@ -269,7 +272,10 @@ class Walk:
             place.format = Format.THEMIS
 
     def _package_or_collection(self, place: Place) -> list[Place]:
-        """Ask if a folder's settings would hide the problems below them. Return those instead if they have all its tests."""
+        """Ask if a folder's settings would hide the problems below them.
+
+        Return those instead if they are packages, and have all its tests.
+        """
         is_top = self._is_alone(place.folder)
         packages = self._packages_in(plain.entries_of(place.folder)[1]) if is_top else []
         # Hydro's testdata/ has settings too, and so looks like a package.
@@ -291,7 +297,8 @@ class Walk:
             inner += self._problem(folder)
         are_packages = len(inner) > 1 and all(one.is_package for one in inner)
         if are_packages and lacks_tests and not own_tests:
-            return self._as_listed(inner, place.folder) + self._rest(place, self._outside(place, inner))
+            rest = self._rest(place, self._outside(place, inner))
+            return self._as_listed(inner, place.folder) + rest
         question = f"{_shown(place)} has the settings of one problem, but also holds {listed([one.name for one in inner], 5)}."
         _ask(place, inner, question, prefers_rivals=lacks_tests or len(packages) > 1)
         return []

@@ -43,8 +43,8 @@ def candidates(files):
 @pytest.mark.parametrize(
     ("folder", "document", "is_taken"),
     [
-        ("judged/Big-Sum", "Problems/Big Sum.md", True),
-        ("judged/big_sum", "html/B_Big_Sum.md", True),
+        ("set/Big-Sum", "Problems/Big Sum.md", True),
+        ("set/big_sum", "html/B_Big_Sum.md", True),
         ("B-big-sum", "statements/B.md", True),
         ("B", "statements/B_Big_Sum.md", True),
         ("problem2", "statements/2.md", True),
@@ -52,6 +52,10 @@ def candidates(files):
         ("2019/A", "2019/texts/A.md", True),
         ("2019/A", "2020/texts/A.md", False),
         ("B-big-sum", "statements/B-small-sum.md", False),
+        ("final/A", "practice/A.md", False),
+        ("2024/day1/A", "statements/2024/day2/A.md", False),
+        ("2024/day1/A", "statements/2024/day1/A.md", True),
+        ("sum", "old/sum.md", False),
         ("sum", "texts/summit.md", False),
         ("sum", "editorials/sum/text.md", False),
     ],
@@ -63,6 +67,21 @@ def test_a_statement_belongs_to_the_problem_whose_name_it_bears(folder, document
 
     assert beside == ["statement/statement.md"] * is_taken
     assert "warning" not in notes
+
+
+@pytest.mark.parametrize("document", ["drafts/A.md", "texts/A Walk.md", "jury/Apples/notes.md"])
+def test_a_statement_that_could_be_another_problems_gets_a_warning(document):
+    files = under("A", package("Apples")) | under("B", package("Pears")) | {document: STATEMENT}
+
+    assert candidates(files)["A"][1].endswith("Check that it is this problem's.")
+
+
+def test_a_translation_does_not_hide_the_statement():
+    texts = dict.fromkeys(["texts/A.md", "texts/A.vi.md", "texts/A_en.md"], STATEMENT)
+
+    found = candidates(under("A", SUM) | under("B", MAX) | texts)
+
+    assert found["A"][1] == "texts/A.md is taken as its statement."
 
 
 def test_each_day_keeps_its_own_statement():
@@ -97,10 +116,29 @@ def test_the_pdf_that_names_the_problems_is_their_statement():
     assert list(found.values()) == [(["statement.pdf"], note)] * 2
 
 
+@pytest.mark.parametrize("pdf", ["final/main.pdf", "final.pdf"])
+def test_the_pdf_of_another_round_is_not_shown(pdf):
+    practice = under("A", package("Hello World")) | under("B", package("Echo Chamber"))
+    final = under("A", package("Big Sum")) | under("B", package("Big Max"))
+    booklet = {pdf: pdf_of_pages(page("Big Sum"), page("Big Max"))}
+
+    found = candidates(under("practice", practice) | under("final", final) | booklet)
+
+    assert [key for key, (beside, _) in found.items() if beside] == ["final/A", "final/B"]
+
+
+@pytest.mark.parametrize("checker", ["checkers/sum_hard_v2.cpp", "unused/2-sat/checker.cpp"])
+def test_a_checker_that_could_be_another_problems_is_not_taken(checker):
+    found = candidates(under("sum", SUM) | under("2", MAX) | {checker: TESTLIB_CHECKER})
+
+    assert not any(beside for beside, _ in found.values())
+    assert f"are not used: {checker}" in str(found)
+
+
 def test_solutions_and_a_testlib_checker_are_taken_by_their_names(tmp_path):
     programs = {"Solutions/Sum/ada.py": SOLUTION, "judges/sum_slow.py": SOLUTION}
     programs |= {"Checkers/Sum/check.cpp": TESTLIB_CHECKER, "Solutions/Max/ada.py": SOLUTION}
-    files = under("judged/Sum", SUM) | under("judged/Max", MAX) | programs
+    files = under("set/Sum", SUM) | under("set/Max", MAX) | programs
 
     with Search().readings_of(io.BytesIO(archive(files))) as readings:
         given, _, _ = copy_of(readings.best()[1], tmp_path, usage=Usage())
@@ -137,7 +175,7 @@ def test_a_jurys_own_file_of_points_gets_a_warning(settings, warns):
     [("", 128), ("limits:\n", 128), ("limits: {output: 4}", 128), ("limits: {memory: 512}", 512)],
 )
 def test_a_package_gets_the_limits_that_only_its_statement_names(tmp_path, settings, megabytes):
-    pages = [page("Big Max"), page("Big Sum", 128), *[page("Other", 64)] * 5]
+    pages = [page("Big Summit"), page("Big Sum", 128), *[page("Other", 64)] * 5]
     write_files(tmp_path, package("Big Sum", settings) | {"problem.pdf": pdf_of_pages(*pages)})
 
     notes = add_stated_limits(tmp_path)
@@ -148,11 +186,22 @@ def test_a_package_gets_the_limits_that_only_its_statement_names(tmp_path, setti
     assert "warning" not in str(notes)
 
 
-def test_a_limit_in_the_story_of_a_package_is_not_taken(tmp_path):
-    story = "\\problemname{Race}\nThe time limit is 5 seconds. A disk has 64 MB."
-    write_files(tmp_path, package("Race") | {"problem_statement/problem.tex": story})
+@pytest.mark.parametrize("statement", ["problem_statement/problem.tex", "statement/problem.en.md"])
+def test_a_limit_in_the_story_of_a_package_is_not_taken(tmp_path, statement):
+    story = "The time limit is 5 seconds. A disk has 64 MB."
+    write_files(tmp_path, package("Race") | {statement: story})
 
     assert add_stated_limits(tmp_path) == []
+
+
+def test_a_limit_on_only_another_problems_page_is_not_taken(tmp_path):
+    pages = [page("Big Max"), *[["Big Sum", "Input", "Output"]] * 6]
+    write_files(tmp_path, package("Big Sum") | {"problem.pdf": pdf_of_pages(*pages)})
+
+    notes = add_stated_limits(tmp_path)
+
+    assert read_package(tmp_path).limits.time_ms is None
+    assert [note.startswith("warning: ") for note in notes] == [True, True]
 
 
 def test_no_settings_file_is_added_that_would_switch_off_the_checker(tmp_path):
@@ -174,7 +223,10 @@ def test_a_converted_problem_with_a_time_limit_gets_its_statements_memory_limit(
     assert converted_package.limits.memory_bytes == 64 << 20
 
 
-@pytest.mark.parametrize(("more", "warns"), [("", False), ("special_compare = float\n", True)])
+@pytest.mark.parametrize(
+    ("more", "warns"),
+    [("", False), ("special_compare = compare\n", False), ("special_compare = float\n", True)],
+)
 def test_tests_can_lie_beside_the_settings_of_domjudge(tmp_path, more, warns):
     settings = {"domjudge-problem.ini": f"name = Big Sum\ntimelimit = 3\n{more}"}
 
@@ -184,8 +236,8 @@ def test_tests_can_lie_beside_the_settings_of_domjudge(tmp_path, more, warns):
     assert ("warning: " in notes) is warns
 
 
-@pytest.mark.parametrize(("inside", "warns"), [("data/secret/1.in", False), ("data/secret/9.in", True)])
-def test_a_zip_in_a_package_is_harmless_if_it_has_nothing_new(tmp_path, inside, warns):
-    write_files(tmp_path, package("Sum") | {"old.zip": archive({inside: "1 2\n"})})
+@pytest.mark.parametrize(("content", "warns"), [("Sum\n", False), ("Max\n", True)])
+def test_a_zip_in_a_package_is_harmless_if_it_has_nothing_new(tmp_path, content, warns):
+    write_files(tmp_path, package("Sum") | {"old.zip": archive({"data/secret/1.in": content})})
 
     assert bool(account_for_package(tmp_path)) is warns

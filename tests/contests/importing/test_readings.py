@@ -47,6 +47,8 @@ def single_tests(folder, given, answer):
     return {f"{folder.format(at)}/{name}": str(at) for at in (1, 2) for name in (given, answer)}
 
 
+WITH_MORE = package("Sum", SUM) | {"x.py": ""}
+WITH_FEWER = package("Sum", numbered("sum", count=2))
 CERTAIN = {
     "settings above packages": (
         {"problem.yaml": ""} | under("oak", problem("Oak")) | under("elm", problem("Elm")),
@@ -131,8 +133,16 @@ GUESSED = {
     "a package with two drafts": (package("Sum", SUM) | under("first", SAMPLES) | under("second", SAMPLES), "cup? [first?] [second?]"),
     "a tool's tests at the top": (under("tests", SAMPLES) | under("set/oak", problem("Oak")), "[cup?] oak?"),
     "a tool's tests and no built tests": (under("tests", SAMPLES) | under("set/sum", {"problem.xml": "<problem/>"}), "cup? [sum?]"),
+    "a corrected ZIP under another name": (
+        under("A", package("Sum", SUM)) | {"final.zip": archive(WITH_MORE)},
+        "A? [final?]",
+    ),
+    "groups with a document for each": (
+        under("tests/easy", SUM) | under("tests/hard", MAX) | {"x/easy.md": "", "x/hard.md": ""},
+        "cup? [easy?] [hard?]",
+    ),
     "an older export under another name": (
-        under("A", package("Sum", SUM)) | {"cup-A.zip": archive(package("Sum", numbered("sum", count=2)))},
+        under("A", package("Sum", SUM)) | {"cup-A.zip": archive(WITH_FEWER)},
         "A? [cup-A?]",
     ),
     "public samples": (under("jury/sum", SUM) | under("public/sum", SAMPLES), "jury-sum? [public-sum?]"),
