@@ -25,12 +25,21 @@ def weaknesses_of_tolerance(package: Package, *, of_calls: bool) -> Iterator[str
     """Yield a warning if a plainly wrong number passes: half of the expected one, or the next whole number."""
     cases = [case for case in package.cases[:MAX_TESTS] if case.answer and (of_calls or default_flags(case).floats)]
     numbers = {case.number: _numbers_in_value(case) if of_calls else _numbers_in_output(case) for case in cases}
+    if not of_calls and _are_measures(numbers):
+        # Many programs print a round value without a point, and that one is not a count.
+        numbers = {test: list(map(float, of_test)) for test, of_test in numbers.items()}
     tried = [_wrong_that_passes(case, numbers[case.number], of_calls=of_calls) for case in cases]
     passing = [found for found in tried if found]
     if passing and len(passing) * RARE >= len(cases):
         yield f"The allowed error lets wrong numbers pass: {passing[0]}. Make the allowed error smaller."
     if of_calls:
         yield from _rounding_errors(numbers)
+
+
+def _are_measures(numbers: dict[int, list[float]]) -> bool:
+    """Return True if most of the expected numbers have decimals."""
+    every = [number for of_test in numbers.values() for number in of_test]
+    return 2 * sum(isinstance(number, float) for number in every) > len(every)
 
 
 def _wrong_that_passes(case: Case, numbers: list[float], *, of_calls: bool) -> str:

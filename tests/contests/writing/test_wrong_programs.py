@@ -64,6 +64,7 @@ def weaknesses(package):
         ([("1", "6.674e-11"), ("2", "9.3436e-08")], NUMBERS, ["0 is accepted for 6.674e-11", "always prints"]),
         ([("1", "0.5"), ("2", "0.0"), ("3", "12345678.25")], NUMBERS, []),
         ([("1", "0.5"), ("2", "10000000")], NUMBERS, ["10000001 is accepted for 10000000"]),
+        ([("1", "0.5"), ("2", "10000000"), ("3", "2.5")], NUMBERS, []),
         ([("force(1)", "6.674e-11"), ("force(70)", "9.3436e-08")], CALLS, []),
         ([("half(1)", "0.5"), ("half(9)", "4.5")], CALLS | {"tolerance": 0.5}, ["0 is accepted for 0.5"]),
         ([("cosine(0)", "1.0"), ("cosine(90)", "6.123233995736766e-17")], CALLS, ["If that is a rounding error"]),
