@@ -8,7 +8,6 @@ import hashlib
 import re
 import zlib
 from collections import defaultdict
-from contextlib import suppress
 from enum import Enum
 from functools import cached_property
 from pathlib import Path
@@ -21,6 +20,7 @@ from contests.importing.formats.evidence import (
     may_hold_tests,
     may_judge,
     may_set_rules,
+    may_solve,
     only_helps,
     only_runs_programs,
 )
@@ -167,7 +167,7 @@ def _by_kind(unused: list[Path], source: Source) -> defaultdict[Kind, list[Path]
         is_built = built_from in sources and _may_be_built(path)
         if str(name) in warned or path in answers:
             continue
-        if is_compilers_output(path) or originals.has_all_in(path):
+        if is_compilers_output(path) or originals.is_export(path):
             by_kind[Kind.HARMLESS].append(path)
             continue
         if path in rivals:
@@ -244,7 +244,10 @@ def _kind_of(path: Path, name: Path, *, is_input: bool) -> Kind:
         # A library judges nothing by itself. A checker that includes it gets its own warning.
         is_library = name.name == "testlib.h"
         only_prepares = makes_tests(path) or (is_for_preparing(name) and not may_judge(path))
-        is_harmless = is_library or only_prepares or only_runs_programs(path)
+        # No driver can be in a language that teams are not offered.
+        is_foreign = not family_of(path) and path.suffix not in HEADERS
+        only_solves = is_foreign and "solutions" in name.parts and may_solve(path)
+        is_harmless = is_library or only_prepares or only_solves or only_runs_programs(path)
         return Kind.HARMLESS if is_harmless else Kind.PROGRAM
     if is_for_preparing(name):
         return Kind.HARMLESS
@@ -258,26 +261,35 @@ class _Originals:
         self._unread: defaultdict[int, list[Path]] = defaultdict(list)
         self._digests: set[bytes] = set()
         # A grader that teams can download is not yet compiled with their programs.
-        self._root = source.root
+        self._source = source
         for path in source.used - source.carried - {path for path in source.offered if is_program(path)}:
             if path.is_file():
                 self._unread[path.stat().st_size].append(path)
 
-    def has_all_in(self, path: Path) -> bool:
-        """Return True for a ZIP that has nothing but documents and copies of the folder's files."""
+    def is_export(self, path: Path) -> bool:
+        """Return True for a ZIP that has nothing new but documents.
+
+        Where settings say how to judge, it is enough that its tests are the folder's.
+        """
         if path.suffix.lower() != ".zip":
             return False
-        with suppress(BadArchive, ValueError), open_archive(path) as archive:
-            files = [entry for entry in archive.entries if not entry.is_dir()]
-            new = [entry for entry in files if (entry.file_size, entry.CRC) not in self._checksums]
-            names = [Path(entry.filename) for entry in new]
-            return all(HARMLESS_NAME.fullmatch(name.name) for name in filter(is_visible, names))
-        return False
+        try:
+            with open_archive(path) as archive:
+                files = [entry for entry in archive.entries if not entry.is_dir()]
+        except (BadArchive, ValueError):
+            return False
+        checksums = {Path(one.filename.lstrip("/")): (one.file_size, one.CRC) for one in files}
+        names = list(filter(is_visible, checksums))
+        new = {name for name in names if checksums[name] not in self._checksums}
+        tests = {name for pair in pairs.pairs_among(names, Path()) for name in pair}
+        if self._source.is_described and tests:
+            return new.isdisjoint(tests)
+        return all(HARMLESS_NAME.fullmatch(name.name) for name in new)
 
     @cached_property
     def _checksums(self) -> set[tuple[int, int]]:
         """The size and the CRC of each file in the folder, as a ZIP lists them."""
-        return {(path.stat().st_size, _crc(path)) for path in files_below(self._root)}
+        return {(path.stat().st_size, _crc(path)) for path in files_below(self._source.root)}
 
     def has_copy(self, path: Path) -> bool:
         size = path.stat().st_size

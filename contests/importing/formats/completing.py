@@ -20,6 +20,7 @@ SOLUTION_WORD = re.compile(
     r"sol|(?<![a-z])(?:main|std|model|ac|wa|tle|mle|accepted|correct|wrong|brute|bf|naive|slow|answers?|submissions?|code)(?![a-z])",
     re.IGNORECASE,
 )
+JUDGES = re.compile(r"judges?", re.IGNORECASE)
 STARTING_CODE = re.compile(r"template|skeleton|starter", re.IGNORECASE)
 """It can be a driver that the teams' code needs, so it is tried only if its text stands alone."""
 
@@ -104,7 +105,10 @@ def _is_like_checker(path: Path, source: Source) -> bool:
 def is_like_solution(path: Path, root: Path, problem_names: set[str]) -> bool:
     """Return True if a source below `root` is worth a trial. `problem_names` are in lower case."""
     name = path.relative_to(root)
-    if is_like_jury_program(name) or is_for_preparing(name) or makes_tests(path):
+    # Many juries keep their solutions in judge/.
+    is_of_judges = JUDGES.fullmatch(name.parts[0]) and may_solve(path)
+    is_named_as_checker = is_like_jury_program(Path(name.name) if is_of_judges else name)
+    if is_named_as_checker or is_for_preparing(name) or makes_tests(path):
         return False
     stem = name.stem.casefold()
     has_problems_name = not problem_names.isdisjoint([stem, *plain.words_of(stem)])

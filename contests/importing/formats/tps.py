@@ -41,6 +41,7 @@ OF_THE_TOOL = ("scripts/**/*", "logs/**/*", "sandbox/**/*", "solutions-check.txt
 FOR_PREPARING = ("gen/**/*", "validator/**/*")
 """TPS runs these only to make the tests, and does not export them."""
 
+TEMPLATES_FILES = frozenset({"Makefile", "testlib.h"})
 CHECKING_SCRIPT = "scripts/templates/check_test.sh"
 CHECKED_FILES = {"input": "input", "judge_answer": "answer", "sol_stdout": "output"}
 """By that script's variables, in the order of CMS."""
@@ -174,7 +175,9 @@ def _listed_parameters(values: list[Any], names: tuple[str, ...]) -> dict[str, A
 def _checker(task: dict[str, Any], source: Source, *, communicates: bool) -> Path | None:
     # An export has the folder only if the checker is used. A communication task's own folder can have a leftover.
     may_have_checker = "task_type" in task or not communicates
-    has_checker = task.get("has_checker", may_have_checker and bool(source.files("checker")))
+    # A jury that needs no checker deletes its source, and leaves the rest of the template.
+    own_files = [path for path in source.files("checker") if path.name not in TEMPLATES_FILES]
+    has_checker = task.get("has_checker", may_have_checker and bool(own_files))
     if has_checker and not task.get("ignore_checker"):
         return source.find("checker/checker.cpp", "checker/checker.py") or source.file("checker/checker.cpp")
     _switch_off("checker", source)

@@ -26,7 +26,12 @@ from contests.importing.problems.contest_pdfs import join_contest_pdfs
 from contests.importing.problems.copies import exports_among, mark_copies
 from contests.importing.problems.earlier_reading import read_alike
 from contests.importing.problems.found import Found, Readings
-from contests.importing.problems.joining import join_built_tests, join_programs, join_statements
+from contests.importing.problems.joining import (
+    join_built_tests,
+    join_programs,
+    join_statements,
+    join_zipped_tests,
+)
 from contests.importing.problems.namesakes import Files
 from contests.importing.problems.naming import give_titles, make_unique, name_by_parents
 from contests.importing.problems.places import Place, Workspace
@@ -159,6 +164,8 @@ class Search:
             inside = self._inside(place, workspace, depth=depth)
             for inner in inside:
                 _inherit(inner, place)
+            if place.around and join_zipped_tests(place, inside, workspace):
+                self._forget(place.around)
             opened += inside
         # Beside problems, an archive without any holds something else, such as the solutions.
         empty = [place for place in opened if place.fault.startswith(NO_PROBLEM) and not place.entry.file and not place.rival_of]
@@ -166,6 +173,12 @@ class Search:
             return opened
         self.skipped += [place.key for place in empty]
         return [place for place in opened if place not in empty]
+
+    def _forget(self, problem: Place) -> None:
+        """The files of a folder that turned out to be a problem are no longer outside all."""
+        for files in (self._documents, self._programs, self._settings):
+            files[:] = [(path, file) for path, file in files if problem.path not in path.parents]
+        self.skipped[:] = [key for key in self.skipped if not key.startswith(f"{problem.key}/")]
 
     def _inside(self, file: Place, workspace: Workspace, *, depth: int) -> list[Place]:
         """Return the places in an archive or an FPS file, or one place with the reason why it cannot be read."""

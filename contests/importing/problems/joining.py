@@ -29,6 +29,21 @@ MAX_COMPARED = 20
 """Of the folders or documents with a problem's name. A repository of many contests has many."""
 
 
+def join_zipped_tests(archive: Place, inside: list[Place], workspace: Workspace) -> bool:
+    """If a ZIP has nothing but one problem's tests, add the folder around it, and return True."""
+    assert archive.around is not None
+    tests = inside[0] if len(inside) == 1 else None
+    if tests is None or tests.format is not Format.PLAIN or tests.has_document:
+        return False
+    others = [path for path in archive.around.files if path != archive.folder]
+    files = by_name(others, archive.around.folder)
+    for name, path in by_name(tests.files, tests.folder).items():
+        files[f"tests/{name}"] = path
+    tests.move_to(workspace.assemble(archive.around.name, files))
+    tests.home = (archive.around.folder, archive.around.root)
+    return True
+
+
 def join_built_tests(places: list[Place], workspace: Workspace) -> list[Place]:
     """Give each Rime problem without built tests the folder of tests that has its name. Return the places that are left."""
     folders: defaultdict[str, list[Place]] = defaultdict(list)

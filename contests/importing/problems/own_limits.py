@@ -16,6 +16,7 @@ from contests.problems.titles import title_in
 from runners.agent.errors import Invalid
 from runners.agent.packages import icpc
 from runners.agent.packages.formats import type_of
+from runners.agent.packages.icpc.domjudge import INI
 from runners.agent.packages.icpc.limits import TIMELIMIT
 from runners.agent.packages.icpc.metadata import FILE
 from runners.agent.packages.icpc.package import read_package
@@ -49,25 +50,21 @@ def _add_stated_limits(root: Path) -> list[str]:
     if seconds:
         _replace(root / TIMELIMIT, f"{seconds:.3f}\n")
     megabytes = stated.megabytes() if lacks_memory else None
-    if megabytes and not _set_memory(root, written, int(megabytes)):
+    # Without any settings the reader guesses how to check, and a new file would end that.
+    has_settings = (root / FILE).exists() or (root / INI).exists()
+    if megabytes and has_settings:
+        _set_memory(root, written, int(megabytes))
+    elif megabytes:
         stated.notes[-1] = f"warning: {NO_SETTINGS} limits: {{memory: {megabytes:g}}}."
     return stated.notes
 
 
-def _set_memory(root: Path, written: ProblemFile, megabytes: int) -> bool:
-    """Return False if a new settings file would change how the package is read."""
-    before = read_package(root)
-    is_new = not (root / FILE).exists()
+def _set_memory(root: Path, written: ProblemFile, megabytes: int) -> None:
     settings = dict(written.settings or {})
     settings["limits"] = {**(settings.get("limits") or {}), "memory": megabytes}
     if written.names:
         settings["name"] = written.names.get("") or dict(written.names)
     _replace(root / FILE, yaml.safe_dump(settings, sort_keys=False, allow_unicode=True))
-    with suppress(Invalid):
-        if not is_new or read_package(root).metadata == before.metadata:
-            return True
-    (root / FILE).unlink()
-    return False
 
 
 def _replace(path: Path, text: str) -> None:

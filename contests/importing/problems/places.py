@@ -53,6 +53,9 @@ class Place:
     beside: dict[str, Path] = field(default_factory=dict)
     """Files from elsewhere in the drop, by the names that they get in its folder."""
 
+    around: "Place | None" = None
+    """For a ZIP that lies alone among the statement and the programs of a problem: that folder."""
+
     notes: list[str] = field(default_factory=list)
     home: tuple[Path, Path] | None = None
     """Its folder and root in the drop, if it is read from another folder."""

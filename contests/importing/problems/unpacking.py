@@ -98,11 +98,14 @@ def unpacked(source: Source, *, name: str, usage: Usage | None = None) -> Iterat
 
 def _entries(archive: Archive) -> dict[PurePosixPath, zipfile.ZipInfo]:
     found = {}
+    linked = _linked_paths(archive)
     for entry in archive.entries:
         name = _name(entry)
         path = PurePosixPath(name)
         is_folder = name.endswith("/") or stat.S_ISDIR(entry.external_attr >> 16)
-        if is_folder or (".." not in path.parts and any(map(is_ignored, path.parts))) or path.name == "Icon\r":
+        is_hidden = ".." not in path.parts and any(map(is_ignored, path.parts))
+        is_needless = is_hidden and linked.isdisjoint([path, *path.parents])
+        if is_folder or is_needless or path.name == "Icon\r":
             continue
         if fault := name_fault(name) or (path in found and "occurs twice"):
             raise PackageRefused(f"{name[:200]!r}: {fault}.")
@@ -110,6 +113,16 @@ def _entries(archive: Archive) -> dict[PurePosixPath, zipfile.ZipInfo]:
             raise PackageRefused("It is encrypted. Make a ZIP file without a password.")
         found[path] = entry
     return found
+
+
+def _linked_paths(archive: Archive) -> set[PurePosixPath]:
+    """Return the hidden paths that links lead to. Some juries share files from a hidden folder."""
+    links = [entry for entry in archive.entries if stat.S_ISLNK(entry.external_attr >> 16)]
+    targets = set()
+    for link in links[:MAX_FILES]:
+        target = PurePosixPath(_name(link)).parent / read_link(archive, link)
+        targets.add(PurePosixPath(os.path.normpath(target)))
+    return {target for target in targets if any(map(is_ignored, target.parts))}
 
 
 def _name(entry: zipfile.ZipInfo) -> str:

@@ -112,11 +112,18 @@ class Walk:
         if len(places) == 1 and places[0].folder.is_file() and self._is_listed(folder):
             places[0].name = folder.name
             return places
+        if len(places) == 1 and places[0].folder.is_file() and self._describes_a_problem(folder):
+            around = Place(folder.name, self._path(folder), folder, self.root, Format.PLAIN)
+            places[0].around = places[0].around or around
         if any(place.path.parent == self._path(folder) for place in places):
             self._skip(*others)
         else:
             self._skip(*filter(_has_inputs, others))
         return self._as_listed(places, folder)
+
+    def _describes_a_problem(self, folder: Path) -> bool:
+        files = plain.entries_of(folder)[0]
+        return any(plain.is_document(path) or family_of(path) for path in files)
 
     def _with_unknown_names(self, folder: Path) -> list[Place]:
         """Return the readings of a folder without a problem, if files in it or in its subfolders come in pairs."""
@@ -186,14 +193,14 @@ class Walk:
             return []
         if not inner:
             return []
-        outside = self._outside(place, inner)
+        in_parts = {path for part in parts for path in (*part.files, *part.documents)}
+        outside = [path for path in self._outside(place, inner) if path not in in_parts]
         are_described = found.looks_like_several and self._have_statements(inner, outside)
         are_problems = are_described or all(one.is_package for one in inner)
         if any(one.entry.file for one in inner) or (are_problems and not found.has_own_tests):
             return inner + self._rest(place, outside)
-        if all(part.is_folder for part in parts):
-            for path in outside:
-                self._remember(path)
+        for path in outside:
+            self._remember(path)
         names = listed([one.name for one in inner], 5)
         question = f"The tests in {_shown(place)} could be one problem, "
         question += f"or {names} could be problems of their own."
@@ -241,7 +248,7 @@ class Walk:
         folder = self.workspace.assemble(part.name, _tests_and_programs(part, whole.folder) | statements)
         place = Place(part.name, self._path(part.path), folder, folder, Format.PLAIN)
         for path in statements.values():
-            place.add_doubt(f"{self._path(path)} is taken as its statement.")
+            place.notes.append(f"{self._path(path)} is taken as its statement.")
         left_out = [str(self._path(path)) for path in part.documents if path not in statements.values()]
         if left_out:
             place.add_doubt(f"Not taken as its statement: {listed(left_out, 5)}.")

@@ -10,7 +10,7 @@ HARMLESS_KEY = re.compile(
     r"|(?:contest_|short_?|long_?|base|full)?(?:name|title)(?:_\w+)?|id|pid|code|version|protocol_version|description|text|content|comment"
     r"|authors?|owner|assignees|credits|source|origin|licen[sc]e|rights_owner|date|year|category|categories|tags?|keywords|hidden"
     r"|diff|difficulty|level|syllabuslevel|colou?r|n(?:submit|accept)|public_testcases|risultati|viz_testcases|hints?"
-    r"|release_time",
+    r"|release_time|contest(?:_date|_location)?",
     re.IGNORECASE,
 )
 """These describe a problem, or are rules of a contest that has its own here."""

@@ -1,6 +1,8 @@
 """A problem gets the parts that its repository keeps in other folders, and no other problem's."""
 
 import io
+import stat
+import zipfile
 
 import pytest
 import yaml
@@ -13,7 +15,7 @@ from contests.importing.problems.preparing import copy_of
 from contests.importing.problems.unpacking import Usage
 from runners.agent.packages.icpc.package import read_package
 from tests.support.dropping import archive, under
-from tests.support.foreign_problems import converted, pdf_of_pages, pdf_saying, write_files
+from tests.support.foreign_problems import converted, pdf_of_pages, pdf_saying, tps, write_files
 from tests.support.repositories import numbered, rime
 
 pytestmark = pytest.mark.slow
@@ -237,7 +239,67 @@ def test_tests_can_lie_beside_the_settings_of_domjudge(tmp_path, more, warns):
 
 
 @pytest.mark.parametrize(("content", "warns"), [("Sum\n", False), ("Max\n", True)])
-def test_a_zip_in_a_package_is_harmless_if_it_has_nothing_new(tmp_path, content, warns):
-    write_files(tmp_path, package("Sum") | {"old.zip": archive({"data/secret/1.in": content})})
+def test_a_zip_in_a_package_is_harmless_if_it_has_no_new_test(tmp_path, content, warns):
+    export = package("Sum", "author: Ada") | {"data/secret/1.in": content}
+    write_files(tmp_path, package("Sum") | {"old.zip": archive(export)})
 
     assert bool(account_for_package(tmp_path)) is warns
+
+
+def test_a_package_with_only_the_settings_of_domjudge_gets_its_memory_limit(tmp_path):
+    files = {"data/secret/1.in": "1\n", "data/secret/1.ans": "3\n"}
+    files |= {"domjudge-problem.ini": "timelimit = 1\n", "problem.pdf": pdf_saying(*page("Sum"))}
+    write_files(tmp_path, files)
+
+    notes = add_stated_limits(tmp_path)
+
+    assert notes == ["The memory limit of 256 MB is from the statement."]
+    assert read_package(tmp_path).limits.memory_bytes == 256 << 20
+
+
+def test_a_zip_of_tests_is_joined_with_the_folder_around_it(tmp_path):
+    folder = {"data.zip": archive(SUM), "problem.md": STATEMENT, "std.py": SOLUTION}
+    files = under("Big Sum", folder) | under("max", MAX)
+
+    with Search().readings_of(io.BytesIO(archive(files))) as readings:
+        given, _, _ = copy_of(readings.best()[0], tmp_path, usage=Usage())
+    convert(given, tmp_path / "package")
+
+    assert given.name == "Big Sum"
+    assert len(read_package(tmp_path / "package").cases) == 3
+    assert (tmp_path / "package/statement/problem.en.md").read_text() == STATEMENT
+    assert [path.name for path in tmp_path.glob("package/submissions/*/*")] == ["std.py"]
+
+
+def test_a_link_can_lead_into_a_hidden_folder(tmp_path):
+    content = io.BytesIO(archive(under("sum", SUM) | {".shared/text.md": STATEMENT, ".git/x": ""}))
+    link = zipfile.ZipInfo("sum/statement.md")
+    link.external_attr = (stat.S_IFLNK | 0o777) << 16
+    with zipfile.ZipFile(content, "a") as opened:
+        opened.writestr(link, "../.shared/text.md")
+
+    with Search().readings_of(content) as readings:
+        (found,) = readings.best()
+        given, _, _ = copy_of(found, tmp_path, usage=Usage())
+        assert not (found.root / ".git").exists()
+
+    assert (given / "statement.md").read_text() == STATEMENT
+
+
+@pytest.mark.parametrize(
+    ("name", "text"),
+    [("judge/ada.py", SOLUTION), ("solutions/ada.php", "<?php echo fgets(STDIN);")],
+)
+def test_a_solution_gets_no_warning_for_its_folder_or_its_language(tmp_path, name, text):
+    _, notes = converted(tmp_path, SUM | {name: text})
+
+    assert "warning: " not in notes
+
+
+def test_the_rest_of_a_template_is_no_checker(tmp_path):
+    rest = {"checker/Makefile": "all:", "checker/testlib.h": "// The library"}
+
+    converted_package, notes = converted(tmp_path, tps(contest="Cup") | rest)
+
+    assert not converted_package.validators
+    assert "warning: " not in notes

@@ -66,6 +66,10 @@ CERTAIN = {
         under("tests/sum", SUM) | under("tests/max", MAX) | {"doc/Sum.md": "", "doc/Max.md": ""},
         "max sum",
     ),
+    "tests side by side with a statement for each": (
+        numbered("a", "sum{}") | numbered("b", "max{}") | {"sum.pdf": PDF, "max.pdf": PDF},
+        "max sum",
+    ),
     "roles that are joined to a name": ({"Ain1.TXT": "1 2", "Aout1.TXT": "3"}, "cup"),
     "subtasks": (under("tests/subtask1", SUM) | under("tests/subtask2", MAX), "cup"),
     "subtasks at the top": (under("sum/Subtask 1", SUM) | under("sum/Subtask 2", MAX), "cup"),
@@ -113,7 +117,10 @@ GUESSED = {
         "[cup?] A? B?",
     ),
     "letters in one folder": (numbered("a", "A{}") | numbered("b", "B{}"), "[cup?] A? B?"),
-    "namesakes in one folder": (numbered("a", "sum.{}") | numbered("b", "max.{}") | {"sum.pdf": PDF, "max.pdf": PDF}, "[cup?] max? sum?"),
+    "namesakes in one folder": (
+        numbered("a", "sum.{}") | numbered("b", "max.{}") | {"sum.pdf": PDF, "max.py": ""},
+        "[cup?] max? sum?",
+    ),
     "letters and a sample": (numbered("a", "A{}") | numbered("b", "B{}") | numbered("c", "sample{}", count=1), "[cup?] A? B?"),
     "letters and a folder of samples": (numbered("a", "A{}") | numbered("b", "B{}") | under("samples", SAMPLES), "[cup?] A? B?"),
     "names and the contest's statement": (numbered("a", "sum{}") | numbered("b", "max{}") | {"statement.pdf": PDF}, "cup? [max?] [sum?]"),
@@ -246,7 +253,7 @@ def test_a_problem_among_others_gets_the_highest_document_of_its_name_or_none(do
         statements = [path.read_text() for path in found.folder.rglob("*") if path.suffix in (".pdf", ".md")]
 
     assert statements == taken
-    assert all(name in found.doubt for name in documents)
+    assert all(name in f"{found.doubt} {found.notes}" for name in documents)
 
 
 @pytest.mark.parametrize("place", ["{}/src/test/resources", "{}/app/src/test/resources", "{}/grading", "{}/judge"])
