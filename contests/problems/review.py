@@ -103,5 +103,13 @@ def _on_lost_points(version: ProblemVersion) -> list[str]:
     """Name the jury's solutions that are as expected, but got only a part of the points."""
     as_expected = VerificationItem.objects.filter(verification__version=version, state=PromiseState.KEPT)
     # The newest trial of a solution replaces the earlier ones.
-    remarks = dict(as_expected.order_by("id").values_list("name", "note"))
-    return [f"{WARNING}{name}: {remark}." for name, remark in remarks.items() if remark]
+    trials = as_expected.order_by("id").values_list("name", "note", "found")
+    remarks = {name: remark for name, remark, _ in trials}
+    # If another solution gets all points, the tests and the checker can be met.
+    verdicts = [verdict for name, _, verdict in trials if _is_solution(name)]
+    rating = "" if Verdict.ACCEPTED in verdicts else WARNING
+    return [f"{rating}{name}: {remark}." for name, remark in remarks.items() if remark]
+
+
+def _is_solution(name: str) -> bool:
+    return name != checker_trial.NAME and not name.startswith(wrong_programs.PREFIX)

@@ -261,6 +261,26 @@ def test_a_grader_that_always_accepts_lets_a_correct_solution_lose_points(client
     assert ("accepted/a.py: the grader accepts it with only 70 of 100 points" in page) is is_expected
 
 
+@pytest.mark.parametrize(("other", "warnings"), [(Verdict.ACCEPTED, 0), (Verdict.PARTIAL, 2)])
+def test_lost_points_are_a_warning_only_if_no_solution_gets_all(client, other, warnings):
+    contest = factories.ActivityFactory(slug="cup", opens_at=timezone.now() + timedelta(days=1))
+    box = factories.box(problem_types=["icpc@1"])
+    grading = "on_reject: continue\ngrader_flags: always_accept\nrange: 0 100"
+    files = {"data/secret/testdata.yaml": grading}
+    files |= {f"submissions/accepted/{name}.py": "print(3)" for name in "ab"}
+    drop(client, contest, A=problem("Oak", "type: scoring") | OTHER_TEST | files)
+    queue.sweep()
+    job = queue.claim(box.id)
+    report = Report(verdict=Verdict.PARTIAL, score=70, max_score=100)
+    queue.report(job.row.id, report, token=job.row.token, runner=box.id)
+
+    report_all(box, verdict=other, score=100 if other == Verdict.ACCEPTED else 70, max_score=100)
+
+    (row,) = rows_of(contest)
+    assert "with only 70 of 100 points" in str(row.notes)
+    assert len(row.urgent_notes) == warnings
+
+
 def test_a_problem_without_solutions_is_proposed_a_usual_limit_and_waits_for_the_click(client):
     contest = factories.ActivityFactory(slug="cup", opens_at=timezone.now() + timedelta(days=1))
     page = drop(client, contest, A=problem("Oak", ""))
