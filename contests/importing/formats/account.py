@@ -64,7 +64,7 @@ FILE_NAME = re.compile(r"[\w./-]{1,200}")
 OTHER_SOURCES = frozenset({*HEADERS, ".sh", ".bash", ".bat", ".cmd", ".ps1", ".pl", ".php", ".lua", ".scala", ".swift", ".nim", ".jl"})
 BINARIES = frozenset({".exe", ".dll", ".jar", ".so", ".o", ".class"})
 HARMLESS_ENDINGS = """
-    pdf md tex html htm doc docx odt rtf rst typ ppt pptx css sty cls bib ftl
+    pdf md markdown tex html htm doc docx odt rtf rst typ ppt pptx css sty cls bib ftl
     png jpg jpeg gif svg webp bmp eps asy ipe mp dot drawio ttf otf woff woff2
     log aux toc bak swp tmp orig o pyc class iml cbp sln vcxproj desc hint
 """

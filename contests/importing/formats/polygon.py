@@ -34,7 +34,7 @@ KEYS = frozenset(
     | {"time-limit", "memory-limit", "test-count", "input-path-pattern", "answer-path-pattern", "tests", "groups"}
     | {"checker", "interactor", "validator", "validators", "solutions"}
 )
-POLYGON_OWN = ("scripts/*.sh", "scripts/*.bat", "files/tests/**/*", "files/towin.exe")
+POLYGON_OWN = ("scripts/*.sh", "scripts/*.bat", "files/tests/**/*", "files/towin.*")
 CALLS_QUITP = rb"(?m)^(?![ \t]*/?\*)(?:(?!//).){0,500}?\bquitp\s*\("
 """Except in a comment."""
 

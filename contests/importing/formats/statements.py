@@ -18,7 +18,7 @@ LANGUAGE_TABLE = """
     vietnamese:vi
 """
 LANGUAGES: dict[str, str] = dict(re.findall(r"(\w+):(\w+)", LANGUAGE_TABLE))
-KINDS = frozenset({".pdf", ".md", ".tex", ".html"})
+KINDS = frozenset({".pdf", ".md", ".markdown", ".tex", ".html"})
 USUAL_NAMES = frozenset({"statement", "problem", "task", "testo", "index"})
 STATEMENT_WORD = re.compile(
     r"statement|problem|task|descri|testo|enunciado|aufgabe|zad|tre(?:ść|sc)|^(?:de|đề)[-_ ]?(?:b[aà]i|thi)?$"
@@ -80,7 +80,7 @@ def named_statements(paths: Iterable[Path], source: Source, language: str | None
         first, *rest = re.split(r"[-_.]", path.stem.lower(), maxsplit=1)
         code = language_code("".join(rest) if first in USUAL_NAMES else path.stem)
         if path.suffix.lower() in KINDS and (code or (first in USUAL_NAMES and not rest)):
-            found.setdefault(code or language, {}).setdefault(path.suffix.lower(), path)
+            found.setdefault(code or language, {}).setdefault(kind_of(path), path)
     if "en" in found:
         found.pop(None, None)
     files: Files = {}
@@ -90,11 +90,16 @@ def named_statements(paths: Iterable[Path], source: Source, language: str | None
     return files
 
 
+def kind_of(document: Path) -> str:
+    """Return the ending that a package uses for such a document."""
+    return document.suffix.lower().replace(".markdown", ".md")
+
+
 def statement(path: Path, language: str | None, source: Source, text: str | None = None) -> Files:
     """Return a statement and its pictures. `text` replaces the file's own."""
     if language is None:
         source.notes.append(f"{source.name(path)} does not say its language. It is listed as English.")
-    code, kind = language or "en", path.suffix.lower()
+    code, kind = language or "en", kind_of(path)
     if kind == ".pdf":
         return {f"problem.{code}.pdf": path}
     pictures: dict[Path, str] = {}

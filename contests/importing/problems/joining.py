@@ -14,7 +14,7 @@ from contests.importing.formats.evidence import may_solve
 from contests.importing.formats.pairs import say_the_same
 from contests.importing.formats.programs import HEADERS, family_of
 from contests.importing.formats.source import beginning, listed
-from contests.importing.formats.statements import PICTURES, REFERENCE
+from contests.importing.formats.statements import PICTURES, REFERENCE, kind_of
 from contests.importing.problems.booklets import with_booklets_commands
 from contests.importing.problems.copies import is_public
 from contests.importing.problems.namesakes import Files, Namesake, files_by_owner
@@ -142,7 +142,7 @@ def _take_statement(
         return
     for one in found:
         whole = with_booklets_commands(one.file, others, workspace)
-        files = _pictures(one.file) | {f"statement{one.file.suffix.lower()}": whole}
+        files = _pictures(one.file) | {f"statement{kind_of(one.file)}": whole}
         place.beside |= {f"statement/{name}": path for name, path in files.items()}
     note = f"{names} is taken as its statement."
     if not all(map(is_only_statement, texts)):

@@ -1,4 +1,4 @@
-"""Write into an ICPC package the limits that only its statement names.
+"""Write into an ICPC package the limits that only its statement or `.memlimit` names.
 
 Many juries type those into their judge's pages.
 """
@@ -10,7 +10,9 @@ from pathlib import Path
 import yaml
 
 from contests.importing.formats.documents import MAX_CONTEST_PAGES, visible_text
+from contests.importing.formats.source import beginning
 from contests.importing.formats.stated_limits import StatedLimits
+from contests.importing.problems.unpacking import MEMLIMIT
 from contests.problems.statements.sources import texts_in
 from contests.problems.titles import title_in
 from runners.agent.errors import Invalid
@@ -25,7 +27,8 @@ from runners.agent.packages.icpc.problem_file import ProblemFile, read_problem_f
 OWN_TEXT = re.compile(r"(?:problem_)?statement/problem[\w.-]*\.(?:tex|md)")
 """The format prints the limits above these texts. Any limit inside them is part of the story."""
 
-NO_SETTINGS = f"It has the default memory limit. To have its statement's, add a {FILE} with"
+WHOLE_MEGABYTES = re.compile(r"[1-9][0-9]{0,3}")
+NO_SETTINGS = f"It has the default memory limit. To have its own, add a {FILE} with"
 
 
 def add_stated_limits(root: Path) -> list[str]:
@@ -49,7 +52,9 @@ def _add_stated_limits(root: Path) -> list[str]:
     seconds = stated.seconds() if lacks_time else None
     if seconds:
         _replace(root / TIMELIMIT, f"{seconds:.3f}\n")
-    megabytes = stated.megabytes() if lacks_memory else None
+    megabytes = None
+    if lacks_memory:
+        megabytes = _from_own_file(root, stated.notes) or stated.megabytes()
     # Without any settings the reader guesses how to check, and a new file would end that.
     has_settings = (root / FILE).exists() or (root / INI).exists()
     if megabytes and has_settings:
@@ -57,6 +62,18 @@ def _add_stated_limits(root: Path) -> list[str]:
     elif megabytes:
         stated.notes[-1] = f"warning: {NO_SETTINGS} limits: {{memory: {megabytes:g}}}."
     return stated.notes
+
+
+def _from_own_file(root: Path, notes: list[str]) -> float | None:
+    """Return the limit in the hidden file of older packages, and add a note."""
+    written = beginning(root / MEMLIMIT).strip()
+    if not written:
+        return None
+    if not WHOLE_MEGABYTES.fullmatch(written):
+        notes.append(f"warning: {MEMLIMIT} is not used, since it has no whole number of MB.")
+        return None
+    notes.append(f"The memory limit of {written} MB is from {MEMLIMIT}.")
+    return int(written)
 
 
 def _set_memory(root: Path, written: ProblemFile, megabytes: int) -> None:

@@ -18,7 +18,10 @@ from runners.agent.packages.zip_reader import OF_THE_MACHINE, Archive, BadArchiv
 
 Source = Path | IO[bytes]
 MAX_FILES = 100_000
-KEPT_HIDDEN = {*WANTED, ".html", ".pdf"}
+MEMLIMIT = ".memlimit"
+"""Older packages of Kattis keep the memory limit in this file, in MB."""
+
+KEPT_HIDDEN = {*WANTED, MEMLIMIT, ".html", ".pdf"}
 """Polygon keeps its statements in hidden folders."""
 ENCRYPTED, UTF_8 = 0x1, 0x800
 

@@ -40,6 +40,7 @@ def test_limits_are_read_with_their_units(text, seconds, megabytes):
     ("statement", "time_ms"),
     [
         ({"statement.md": "Time limit: 3 s"}, 3000),
+        ({"statements/es.markdown": "Time limit: 3 s"}, 3000),
         ({"statement.pdf": pdf_saying("Time limit: 3 s")}, 3000),
         ({"statement.pdf": booklet("Time limit: 3 s", "Time limit: 3 s")}, 3000),
         ({"statement.pdf": booklet("Time limit: 3 s", "Time limit: 1 s")}, None),

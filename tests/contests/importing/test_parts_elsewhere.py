@@ -257,6 +257,18 @@ def test_a_package_with_only_the_settings_of_domjudge_gets_its_memory_limit(tmp_
     assert read_package(tmp_path).limits.memory_bytes == 256 << 20
 
 
+@pytest.mark.parametrize(("written", "megabytes"), [("512\n", 512), ("half a GB", 2048)])
+def test_a_package_gets_the_memory_limit_of_its_hidden_file(tmp_path, written, megabytes):
+    content = io.BytesIO(archive(package("Sum") | {".memlimit": written}))
+    with Search().readings_of(content) as readings:
+        given, _, _ = copy_of(readings.best()[0], tmp_path, usage=Usage())
+
+    (note,) = add_stated_limits(given)
+
+    assert read_package(given).limits.memory_bytes == megabytes << 20
+    assert note.startswith("warning: ") is (megabytes == 2048)
+
+
 def test_a_zip_of_tests_is_joined_with_the_folder_around_it(tmp_path):
     folder = {"data.zip": archive(SUM), "problem.md": STATEMENT, "std.py": SOLUTION}
     files = under("Big Sum", folder) | under("max", MAX)
