@@ -31,6 +31,7 @@ TEXTS = frozenset({".md", ".markdown", ".tex", ".html", ".typ", ".rst", ".txt", 
 MAX_DOCUMENTS = 200
 SUBTASK_FOLDER = re.compile(r"sub(?:task)?[-_ ]?[0-9]+", re.IGNORECASE)
 FOLDERS_WITHOUT_POINTS = "These folders look like subtasks, but nothing gives them points"
+UNREAD_STATEMENT = "Save its statement as a PDF. Neither its text nor its limits can be read from"
 GRADER_NAMES = frozenset({"grader", "stub"})
 
 
@@ -39,12 +40,21 @@ def complete(problem: Problem, source: Source) -> None:
     _add_solutions(problem, source)
     if not problem.statements:
         problem.statements = plain.guessed_statements(_documents(problem, source), source)
+    if not problem.statements:
+        _warn_of_unread_statement(source)
     _take_title(problem, source)
     _take_limits(problem, source)
     _warn_of_lost_subtasks(problem, source)
     offered = [name for name, path in problem.attachments.items() if path.stem in GRADER_NAMES and family_of(path)]
     if offered and not problem.included:
         source.notes.append(f"warning: Teams can download {listed(offered)}, but no grader is compiled with their programs.")
+
+
+def _warn_of_unread_statement(source: Source) -> None:
+    files = source.files_by_ending(lambda path: path.suffix.lower() in plain.OFFICE_ENDINGS)
+    names = [name for name in map(source.name, files) if plain.is_office_statement(Path(name))]
+    if names:
+        source.notes.append(f"warning: {UNREAD_STATEMENT}: {listed(names)}.")
 
 
 def _take_limits(problem: Problem, source: Source) -> None:

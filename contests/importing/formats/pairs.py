@@ -34,6 +34,8 @@ MAX_UNKNOWN_KINDS = 20
 Pair = tuple[Path, Path]
 """An input and its answer."""
 
+ByKey = dict[str, list[Path]]
+
 
 def pairs_among(files: Iterable[Path], root: Path) -> list[Pair]:
     """Return the inputs that have an answer, each with that answer. Only the names are looked at."""
@@ -57,23 +59,26 @@ def by_test(files: Iterable[Path], root: Path) -> tuple[dict[str, list[Path]], d
             side.setdefault(ROLE.sub("", name).rstrip("."), []).append(path)
         elif path.suffix.lower() == ".txt":
             texts[name] = [path]  # case1.txt is the input if case1.out has no other
-    for key, (given, answer) in _with_joined_roles(texts).items():
-        inputs.setdefault(key, given)
-        answers.setdefault(key, answer)
+    _pair_by_joined_roles(inputs, answers, texts)
     answers = {name: diffs[name] for name in diffs.keys() & inputs.keys()} | answers
     return {name: texts[name] for name in texts.keys() & answers.keys()} | inputs, answers
 
 
-def _with_joined_roles(texts: dict[str, list[Path]]) -> dict[str, tuple[list[Path], list[Path]]]:
-    """Return the pairs such as `sumin1.txt` and `sumout1.txt`, by their names without the role."""
-    inputs, answers = {}, {}
-    for name, paths in texts.items():
-        role = JOINED_ROLE.search(name)
-        if role and role["input"]:
-            inputs[JOINED_ROLE.sub("", name)] = paths
-        elif role:
-            answers[JOINED_ROLE.sub("", name)] = paths
-    return {key: (given, answers[key]) for key, given in inputs.items() if key in answers}
+def _pair_by_joined_roles(inputs: ByKey, answers: ByKey, texts: ByKey) -> None:
+    """Add the pairs such as `sumin1.txt` and `sumout1.txt`, among the files without a partner."""
+    alone = {key: inputs.get(key) or answers[key] for key in inputs.keys() ^ answers.keys()}
+    alone |= texts
+    keys_of_inputs: dict[str, str] = {}
+    keys_of_answers: dict[str, str] = {}
+    for key in alone:
+        if role := JOINED_ROLE.search(key):
+            side = keys_of_inputs if role["input"] else keys_of_answers
+            side[JOINED_ROLE.sub("", key)] = key
+    taken = inputs.keys() | answers.keys()
+    for shared in (keys_of_inputs.keys() & keys_of_answers.keys()) - taken:
+        for files, key in ((inputs, keys_of_inputs[shared]), (answers, keys_of_answers[shared])):
+            files.pop(key, None)
+            files[shared] = alone[key]
 
 
 def rival_answers(tests: Iterable[Pair], others: Iterable[Path], root: Path) -> Iterator[Pair]:

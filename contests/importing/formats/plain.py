@@ -26,15 +26,25 @@ from contests.importing.formats.source import (
     listed,
     natural,
 )
-from contests.importing.formats.statements import EDITORIAL, KINDS, STATEMENT_WORD, USUAL_NAMES, named_statements, statement
+from contests.importing.formats.statements import (
+    EDITORIAL,
+    KINDS,
+    SECRET_TEXT,
+    STATEMENT_WORD,
+    USUAL_NAMES,
+    named_statements,
+    statement,
+)
 from contests.importing.formats.testlib import with_header
 from runners.agent.packages.icpc.domjudge import DEFAULT_PROGRAMS, INI, read_ini, read_name
 
 TEST_FOLDER = re.compile(
-    r"(?:tests?[-_ ]?)?(?:data|cases)?|in|out|ans|secret|(?:input|output|answer|sample|example)s?"
+    r"(?:tests?[-_ ]?)?(?:data|cases)?|data[-_ ]?sets?|in|out|ans|secret"
+    r"|(?:input|output|answer|sample|example)s?"
     r"|io|test[-_ ]?files|(?:sample|judge|secret|hidden)[-_ ]?(?:data|tests|cases)|test(?:es|y|en|f[aä]e?lle)|pruebas|casos|тесты",
     re.IGNORECASE,
 )
+OFFICE_ENDINGS = frozenset({".doc", ".docx", ".odt", ".rtf"})
 MAVEN_FOLDERS = ("src/test", "src/main/resources")
 GROUP_FOLDER = re.compile(r"(?:sub[-_ ]?(?:task)?|st|group|batch)[-_ ]?[0-9]+|public|private|hidden|pretests", re.IGNORECASE)
 """A folder with some of a problem's tests."""
@@ -48,7 +58,6 @@ STALE_FOLDER = re.compile(r"(?:.*[-_ .])?(?:old|te?mp|backup|bak)[-_ ]?[0-9]*|ol
 
 SAMPLE = re.compile(r"(?<![a-z])(?:sample|example)s?(?![a-z])", re.IGNORECASE)
 ONLY_SAMPLES = "warning: All tests are named as samples. Check that the real tests are not missing."
-SECRET_TEXT = re.compile(rf"{EDITORIAL}|(?<![a-z])sol(?![a-z])|analys|answer|答案", re.IGNORECASE)
 SECRET_HEADING = re.compile(rf"(?mi)^(?:#|\\\w*section|<h[1-6]).{{0,40}}?(?:{EDITORIAL})")
 MODEL_SOLUTION = re.compile(r"sol|solution|soluzione|model|std|ac|accepted|correct", re.IGNORECASE)
 MAX_ANSWERS_READ = 200
@@ -125,6 +134,11 @@ def is_document(path: Path) -> bool:
     """Return True for a file that could be a statement."""
     stem, kind = path.stem.lower(), path.suffix.lower()
     return stem in USUAL_NAMES if kind == ".txt" else kind in KINDS and stem != "readme"
+
+
+def is_office_statement(name: Path) -> bool:
+    """Return True for a word processor's file that could be a statement. It cannot be shown."""
+    return name.suffix.lower() in OFFICE_ENDINGS and not SECRET_TEXT.search(str(name))
 
 
 def entries_of(folder: Path) -> tuple[list[Path], list[Path]]:

@@ -3,6 +3,7 @@
 import re
 import unicodedata
 from collections.abc import Iterable
+from contextlib import suppress
 from pathlib import Path
 from urllib.parse import unquote
 
@@ -38,6 +39,9 @@ EDITORIAL_WORDS = """
 # macOS writes an accent apart from its letter, and a Korean syllable as its letters.
 EDITORIAL_SPELLINGS = " ".join(unicodedata.normalize(form, EDITORIAL_WORDS) for form in ("NFC", "NFD"))
 EDITORIAL = "|".join(EDITORIAL_SPELLINGS.split()).replace("_", "[-_ ]?")
+SECRET_TEXT = re.compile(rf"{EDITORIAL}|(?<![a-z])sol(?![a-z])|analys|answer|答案", re.IGNORECASE)
+INCLUDED = re.compile(r"(?m)^[ \t]*\\(?:input|include)\{(?P<name>[^{}\n]{1,200})\}")
+MAX_PARTS = 20
 PICTURES = (".png", ".jpg", ".jpeg", ".svg", ".gif", ".webp", ".pdf")
 REFERENCE = re.compile(
     r"(?P<before>\\includegraphics\*?\s*(?:\[[^\]]{0,300}\]\s*)?\{|<img\b[^<>]{0,500}?\bsrc=[\"']?|!\[[^\]]{0,500}\]\()"
@@ -110,8 +114,30 @@ def statement(path: Path, language: str | None, source: Source, text: str | None
             return found[0]
         return found["before"] + pictures.setdefault(picture, f"{code}-{kind[1:]}-{len(pictures) + 1}{picture.suffix.lower()}")
 
-    text = REFERENCE.sub(moved, source.text(path) if text is None else text)
+    if text is None:
+        text = _with_included_parts(path, source) if kind == ".tex" else source.text(path)
+    text = REFERENCE.sub(moved, text)
     return {f"problem.{code}{kind}": text, **{name: picture for picture, name in pictures.items()}}
+
+
+def _with_included_parts(path: Path, source: Source) -> str:
+    """Return LaTeX with the files that it includes from the problem's folder, each once.
+
+    An editorial is not put in. Whatever stays out is reported when the statement is rendered.
+    """
+    seen = {path}
+
+    def part(found: re.Match[str]) -> str:
+        name = found["name"].strip().removesuffix(".tex")
+        file = None
+        with suppress(Unconvertible):
+            file = source.find(f"{source.name(path.parent)}/{name}.tex")
+        if file is None or file in seen or len(seen) > MAX_PARTS or SECRET_TEXT.search(name):
+            return found[0]
+        seen.add(file)
+        return INCLUDED.sub(part, source.text(file)) + "\n"
+
+    return INCLUDED.sub(part, source.text(path))
 
 
 def _picture(folder: Path, name: str, source: Source) -> Path | None:

@@ -5,12 +5,12 @@ import re
 from pathlib import Path
 
 from contests.importing.formats.source import BEGINNING_BYTES, UTF_16, beginning
+from contests.importing.formats.statements import INCLUDED
 from contests.importing.problems.places import Workspace
 from contests.importing.problems.unpacking import target_within
 
 COMMAND = re.compile(r"\\([A-Za-z]+)")
 DEFINITION = re.compile(r"(?m)^\\newcommand\*?\{?\\(?P<name>[A-Za-z]+).{1,500}\}[ \t]*$")
-INCLUDED = re.compile(r"(?m)^[ \t]*\\(?:input|include)\{([^{}\n]{1,200}?)(?:\.tex)?\}")
 MAX_FILES = 20
 
 
@@ -44,7 +44,7 @@ def with_booklets_commands(statement: Path, documents: list[Path], workspace: Wo
 
 def _includes(booklet: Path, statement: Path) -> bool:
     names = INCLUDED.findall(beginning(booklet)) if booklet.suffix == ".tex" else []
-    return any(booklet.parent / f"{name}.tex" == statement for name in names)
+    return any(booklet.parent / f"{name.removesuffix('.tex')}.tex" == statement for name in names)
 
 
 def _definitions(path: Path) -> dict[str, str]:

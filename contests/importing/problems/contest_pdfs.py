@@ -11,6 +11,7 @@ from contests.importing.formats.documents import (
     text_of,
 )
 from contests.importing.formats.source import beginning
+from contests.importing.formats.statements import SECRET_TEXT
 from contests.importing.problems.namesakes import Files, Name, is_of_another_round
 from contests.importing.problems.places import Place
 
@@ -40,7 +41,7 @@ def join_contest_pdfs(places: list[Place], documents: Files) -> None:
         if not pdfs.give_by_text(lacking):
             undescribed += problems
     for path, problems in _by_only_pdf(undescribed, list(pdfs.files)).items():
-        is_free = path not in pdfs.given and not any(place.has_document for place in problems)
+        is_free = path not in pdfs.given and not any(map(_has_any_text, problems))
         if is_free and len(problems) > 1:
             pdfs.give(path, problems)
 
@@ -55,10 +56,10 @@ class _Pdfs:
         self._letters: dict[PurePosixPath, str] = {}
         self._below: defaultdict[PurePosixPath, Paths] = defaultdict(list)
         for path, file in documents:
-            if path.suffix.lower() == ".pdf" and not plain.SECRET_TEXT.search(path.name):
+            if path.suffix.lower() == ".pdf" and not SECRET_TEXT.search(path.name):
                 self.files[path] = file
         for path in sorted(self.files, key=self._likeliest_first):
-            if not plain.SECRET_TEXT.search(str(path)):
+            if not SECRET_TEXT.search(str(path)):
                 for folder in path.parents:
                     self._below[folder].append(path)
 
@@ -120,6 +121,12 @@ def _marks_of(place: Place) -> list[str]:
         if len(letters) >= MIN_SAMPLE_LETTERS:
             marks.append(letters)
     return marks
+
+
+def _has_any_text(place: Place) -> bool:
+    """Beside problems with their own texts, an unknown PDF is something else."""
+    names = [path.relative_to(place.folder) for path in place.files]
+    return place.has_document or any(map(plain.is_office_statement, names))
 
 
 def _by_only_pdf(places: list[Place], pdfs: Paths) -> dict[PurePosixPath, list[Place]]:

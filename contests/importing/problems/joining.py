@@ -14,7 +14,7 @@ from contests.importing.formats.evidence import may_solve
 from contests.importing.formats.pairs import say_the_same
 from contests.importing.formats.programs import HEADERS, family_of
 from contests.importing.formats.source import beginning, listed
-from contests.importing.formats.statements import PICTURES, REFERENCE, kind_of
+from contests.importing.formats.statements import PICTURES, REFERENCE, SECRET_TEXT, kind_of
 from contests.importing.problems.booklets import with_booklets_commands
 from contests.importing.problems.copies import is_public
 from contests.importing.problems.namesakes import Files, Namesake, files_by_owner
@@ -104,7 +104,7 @@ def _join(problem: Place, tests: Place, workspace: Workspace) -> None:
 
 def join_statements(places: list[Place], documents: Files, workspace: Workspace) -> None:
     """Give a problem without a document the one that bears its name, such as `tex/sum.tex`."""
-    public = [(path, file) for path, file in documents if not plain.SECRET_TEXT.search(str(path))]
+    public = [(path, file) for path, file in documents if not SECRET_TEXT.search(str(path))]
     files = [file for _, file in documents]
     for place, namesakes in files_by_owner(public, places).items():
         if place.has_document or len(namesakes) > MAX_COMPARED:

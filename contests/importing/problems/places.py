@@ -11,6 +11,7 @@ from contests.importing.formats import Format, plain
 from contests.importing.formats.pairs import Pair, pairs_among
 from contests.importing.formats.recognition import MARKERS
 from contests.importing.formats.source import files_below
+from contests.importing.formats.statements import SECRET_TEXT
 from contests.importing.problems.listing import Entry
 from contests.importing.problems.unpacking import Source, Usage, target_within
 from contests.problems.packages import scratch
@@ -89,7 +90,7 @@ class Place:
         names = [path.relative_to(self.folder) for path in self.files]
         names += map(Path, self.beside)
         documents = [name for name in names if plain.is_document(name)]
-        is_public = any(not plain.SECRET_TEXT.search(str(name)) for name in documents)
+        is_public = any(not SECRET_TEXT.search(str(name)) for name in documents)
         return is_public or self.format is Format.FPS
 
     @property

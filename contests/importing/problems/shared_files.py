@@ -9,8 +9,9 @@ from functools import cached_property
 from pathlib import Path, PurePosixPath
 
 from contests.importing.formats import format_of
-from contests.importing.formats.plain import SECRET_TEXT, TEST_FOLDER
+from contests.importing.formats.plain import TEST_FOLDER
 from contests.importing.formats.source import listed
+from contests.importing.formats.statements import SECRET_TEXT
 from contests.importing.problems.unpacking import is_ignored, target_within
 from contests.problems.statements.converter.expansion import without_comments
 from contests.problems.statements.converter.source import PICTURE_ENDINGS, Source

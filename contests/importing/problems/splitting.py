@@ -177,7 +177,8 @@ def _first_letters(name: str) -> str:
 def _start(pattern: re.Pattern[str], name: str) -> str:
     """Return the start of a test's name, after a word for its role as in `input_A_1.txt`."""
     role = ROLE.match(name.lower())
-    found = pattern.match(name[role.end() :].lstrip("-_. ") if role else name)
+    rest = name[role.end() :].removesuffix(".txt").lstrip("-_. ") if role else name
+    found = pattern.match(rest)
     return found[0] if found else ""
 
 

@@ -11,6 +11,7 @@ from contests.importing.formats.fps_files import is_fps
 from contests.importing.formats.pairs import unknown_pairs
 from contests.importing.formats.programs import family_of
 from contests.importing.formats.source import beginning, files_below, listed
+from contests.importing.formats.statements import SECRET_TEXT
 from contests.importing.problems.finished_zips import OTHER_ARCHIVES, finished_zips, unreadable_archives, zip_beside
 from contests.importing.problems.listing import Entry, entries_in
 from contests.importing.problems.namesakes import Files, Name, spellings_among
@@ -226,7 +227,7 @@ class Walk:
         if len(parts) < 2 or any(part.doubt for part in parts):
             return False
         documents = [self._path(path) for path in outside if plain.is_document(path)]
-        public = [path for path in documents if not plain.SECRET_TEXT.search(str(path))]
+        public = [path for path in documents if not SECRET_TEXT.search(str(path))]
         named = spellings_among(public)
         return all(part.has_document or named & Name.of(part.name).spellings for part in parts)
 
@@ -438,7 +439,8 @@ def _tests_and_programs(part: Part, top: Path) -> dict[str, Path]:
 
 def _statements_of(part: Part, top: Path) -> dict[str, Path]:
     """Return the documents with a part's name that lie highest, by their new names. Return none if two folders have such."""
-    public = [path for name, path in by_name(part.documents, top).items() if not plain.SECRET_TEXT.search(name)]
+    documents = by_name(part.documents, top)
+    public = [path for name, path in documents.items() if not SECRET_TEXT.search(name)]
     depth = min((len(path.parts) for path in public), default=0)
     highest = [path for path in public if len(path.parts) == depth]
     if len({path.parent for path in highest}) > 1:

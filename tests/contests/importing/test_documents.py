@@ -65,6 +65,8 @@ def test_a_folder_gets_the_time_limit_that_its_statement_names(tmp_path, stateme
         ({"statement.md": "Muistiraja: 512 MB"}, "seems to name another: 512 MB"),
         ({"statement.md": "Memory limit: 512 MB"}, ""),
         ({"statement.md": "A file has 100 MB."}, ""),
+        ({"Sum.docx": "PK"}, "nor its limits can be read from: Sum.docx"),
+        ({"Sum.docx": "PK", "Sum.pdf": pdf_saying("Add.")}, ""),
         ({"README.md": STATEMENT}, ""),
         ({"README.md": f"{STATEMENT}\nSorting takes O(n log n)."}, "Check that teams may see it"),
     ],

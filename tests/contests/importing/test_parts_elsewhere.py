@@ -315,3 +315,24 @@ def test_the_rest_of_a_template_is_no_checker(tmp_path):
 
     assert not converted_package.validators
     assert "warning: " not in notes
+
+
+def test_a_converted_statement_gets_its_included_parts_but_no_editorial(tmp_path):
+    text = "\\input{story}\n\\include{solution}\n% \\input{draft}\n"
+    parts = {"story.tex": "Add.\n\\input{story}", "solution.tex": "Secret", "draft.tex": "Secret"}
+
+    converted_package, _ = converted(tmp_path, SUM | parts | {"statement.tex": text})
+
+    shown = (converted_package.root / "statement/problem.en.tex").read_text()
+    assert shown.count("Add.") == 1
+    assert "Secret" not in shown
+
+
+def test_joined_roles_pair_inside_folders_of_inputs_and_answers(tmp_path):
+    files = {"input/input.txt": "1 2", "output/output.txt": "3"}
+    files |= {"input/samin1.txt": "2 2", "output/samout1.txt": "4"}
+
+    converted_package, notes = converted(tmp_path, files)
+
+    assert [case.answer.read_text() for case in converted_package.cases] == ["3", "4"]
+    assert "warning: " not in notes
