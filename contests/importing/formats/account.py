@@ -246,7 +246,7 @@ def _kind_of(path: Path, name: Path, *, is_input: bool) -> Kind:
         only_prepares = makes_tests(path) or (is_for_preparing(name) and not may_judge(path))
         # No driver can be in a language that teams are not offered.
         is_foreign = not family_of(path) and path.suffix not in HEADERS
-        only_solves = is_foreign and "solutions" in name.parts and may_solve(path)
+        only_solves = is_foreign and may_solve(path)
         is_harmless = is_library or only_prepares or only_solves or only_runs_programs(path)
         return Kind.HARMLESS if is_harmless else Kind.PROGRAM
     if is_for_preparing(name):

@@ -19,6 +19,7 @@ OPENS = re.compile(
     r"|\.read_(?:text|bytes)\s*\(|\bFileType\b|\bfileinput\b|\bmap\s*\(\s*open\b|\)\s*,\s*(?!ato|sto|int|float)\w+\s*\(\s*argv\b"
 )
 FOR_WRITING = re.compile(r""",\s*(?:mode\s*=\s*)?["'][wax][bt+]{0,2}["']|\b(?:ios|ios_base)::out\b""")
+STANDARD_INPUTS_NAME = re.compile(r"""\s*["'](?:php://|/dev/)stdin["']""")
 FIRST_ARGUMENT = re.compile(r"\s*(?:sys\.)?argv\s*\[\s*1\s*\]")
 FIXED_NAME = re.compile(r"""\s*["'][\w./-]{1,200}["']\s*(?:,|\Z)""")
 FOR_BROWSER = re.compile(r"\b(?:document|window)\.\w")
@@ -84,7 +85,8 @@ def _files_read(text: str) -> list[str]:
     """Return what follows each call that opens a file for reading."""
     arguments = [found["arguments"] or "" for found in OPENS.finditer(text)]
     # In Python, the file 0 is the standard input.
-    return [one for one in arguments if not FOR_WRITING.search(one) and one != "0"]
+    named = [one for one in arguments if one != "0" and not STANDARD_INPUTS_NAME.match(one)]
+    return [one for one in named if not FOR_WRITING.search(one)]
 
 
 def reads_files(program: Path) -> bool:

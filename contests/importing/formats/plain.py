@@ -195,7 +195,9 @@ def read(source: Source) -> Problem:
     _use_driver(problem, files, source)
     if problem.checking is None:
         text = statements_text(problem)
-        _warn_of_decimals(problem, source, allows_error=bool(ALLOWED_ERROR.search(text)))
+        answers = [test.answer for test in problem.tests if test.answer]
+        allows_error = bool(ALLOWED_ERROR.search(text))
+        source.notes += warnings_of_decimals(answers, source.root, allows_error=allows_error)
         if found := ANY_ANSWER.search(" ".join(text.split())):
             source.notes.append(f'warning: {NO_OTHER_ANSWER}: "{found[0]:.60}".')
     return problem
@@ -238,14 +240,14 @@ def _is_exercise(module: Path, driver: Path, problem: str) -> bool:
     return bool(MODEL_SOLUTION.fullmatch(name)) or name in problem.casefold() or name in driver.stem.casefold()
 
 
-def _warn_of_decimals(problem: Problem, source: Source, *, allows_error: bool) -> None:
-    """Nothing says how a plain folder is compared. A short decimal is often demanded as it is, unless the statement allows an error."""
+def warnings_of_decimals(answers: list[Path], root: Path, *, allows_error: bool) -> list[str]:
+    """A short decimal is often demanded as it is, unless the statement allows an error."""
     decimal = DECIMAL if allows_error else LONG_DECIMAL
-    for answer in filter(None, (test.answer for test in problem.tests[:MAX_ANSWERS_READ])):
+    for answer in answers[:MAX_ANSWERS_READ]:
         if found := decimal.search(beginning(answer)):
-            example = f"{source.name(answer)} has {found[0]:.30}"
-            source.notes.append(f"warning: {EXACT_DIGITS}: {example}.")
-            return
+            example = f"{answer.relative_to(root)} has {found[0]:.30}"
+            return [f"warning: {EXACT_DIGITS}: {example}."]
+    return []
 
 
 def find_pairs(files: list[Path], source: Source) -> list[tuple[Path, Path]]:

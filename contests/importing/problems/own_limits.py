@@ -9,7 +9,8 @@ from pathlib import Path
 
 import yaml
 
-from contests.importing.formats.documents import MAX_CONTEST_PAGES, visible_text
+from contests.importing.formats.documents import ALLOWED_ERROR, MAX_CONTEST_PAGES, visible_text
+from contests.importing.formats.plain import warnings_of_decimals
 from contests.importing.formats.source import beginning
 from contests.importing.formats.stated_limits import StatedLimits
 from contests.importing.problems.unpacking import MEMLIMIT
@@ -21,7 +22,7 @@ from runners.agent.packages.formats import type_of
 from runners.agent.packages.icpc.domjudge import INI
 from runners.agent.packages.icpc.limits import TIMELIMIT
 from runners.agent.packages.icpc.metadata import FILE
-from runners.agent.packages.icpc.package import read_package
+from runners.agent.packages.icpc.package import Package, default_flags, read_package
 from runners.agent.packages.icpc.problem_file import ProblemFile, read_problem_file
 
 OWN_TEXT = re.compile(r"(?:problem_)?statement/problem[\w.-]*\.(?:tex|md)")
@@ -42,7 +43,8 @@ def add_stated_limits(root: Path) -> list[str]:
 
 def _add_stated_limits(root: Path) -> list[str]:
     written = read_problem_file(root)
-    lacks_time = read_package(root).limits.time_ms is None
+    package = read_package(root)
+    lacks_time = package.limits.time_ms is None
     lacks_memory = "memory" not in ((written.settings or {}).get("limits") or {})
     if not lacks_time and not lacks_memory:
         return []
@@ -61,7 +63,17 @@ def _add_stated_limits(root: Path) -> list[str]:
         _set_memory(root, written, int(megabytes))
     elif megabytes:
         stated.notes[-1] = f"warning: {NO_SETTINGS} limits: {{memory: {megabytes:g}}}."
-    return stated.notes
+    return stated.notes + _on_allowed_error(package, text)
+
+
+def _on_allowed_error(package: Package, text: str) -> list[str]:
+    """Warn if the statement allows an error that the package does not."""
+    if package.validators or not ALLOWED_ERROR.search(text):
+        return []
+    exact = [case for case in package.cases if not default_flags(case).floats]
+    answers = [case.answer for case in exact if case.answer]
+    # A whole contest's PDF may allow it for another problem, so only long decimals count.
+    return warnings_of_decimals(answers, package.root, allows_error=False)
 
 
 def _from_own_file(root: Path, notes: list[str]) -> float | None:

@@ -269,6 +269,16 @@ def test_a_package_gets_the_memory_limit_of_its_hidden_file(tmp_path, written, m
     assert note.startswith("warning: ") is (megabytes == 2048)
 
 
+@pytest.mark.parametrize("settings", ["", "validator_flags: float_tolerance 1e-6"])
+def test_an_error_that_only_the_statement_allows_gets_a_warning(tmp_path, settings):
+    files = {"data/secret/1.ans": "0.333333\n", "problem.pdf": pdf_saying("Absolute error 1e-6")}
+    write_files(tmp_path, package("Third", settings) | files)
+
+    notes = add_stated_limits(tmp_path)
+
+    assert ("exactly the digits" in str(notes)) is not bool(settings)
+
+
 def test_a_zip_of_tests_is_joined_with_the_folder_around_it(tmp_path):
     folder = {"data.zip": archive(SUM), "problem.md": STATEMENT, "std.py": SOLUTION}
     files = under("Big Sum", folder) | under("max", MAX)
@@ -300,7 +310,7 @@ def test_a_link_can_lead_into_a_hidden_folder(tmp_path):
 
 @pytest.mark.parametrize(
     ("name", "text"),
-    [("judge/ada.py", SOLUTION), ("solutions/ada.php", "<?php echo fgets(STDIN);")],
+    [("judge/ada.py", SOLUTION), ("sol/ada.php", "<?php fgets(fopen('php://stdin', 'r'));")],
 )
 def test_a_solution_gets_no_warning_for_its_folder_or_its_language(tmp_path, name, text):
     _, notes = converted(tmp_path, SUM | {name: text})
