@@ -36,7 +36,7 @@ def saved_on_windows(root: Path) -> Iterator[str]:
         if path.suffix in {".in", ".ans", ".out"} and path.is_file():
             head, tail = _both_ends(path)
             is_input = path.suffix == ".in"
-            ends_count = not _has_only_numbers(head + tail) if is_input else space_counts
+            ends_count = not _has_only_numbers(head, tail) if is_input else space_counts
             for sign in _signs_in(head, tail):
                 if sign != CR_LF or ends_count:
                     found.setdefault(sign, []).append(str(path.relative_to(root)))
@@ -44,11 +44,13 @@ def saved_on_windows(root: Path) -> Iterator[str]:
         yield f"warning: right programs may fail on tests with {sign}: {first_names(names)}"
 
 
-def _has_only_numbers(text: bytes) -> bool:
+def _has_only_numbers(head: bytes, tail: bytes) -> bool:
     """Every language reads a number alike before either line end.
 
     A very long number, or one with leading zeros, can be meant as a text.
     """
+    # Where the middle of a file is left out, a number can be cut in two.
+    text = head.rstrip(b".-") + b" " + tail.lstrip(b"0123456789.")
     return not text.translate(None, NUMBERS_AND_SPACE) and not DIGITS_AS_TEXT.search(text)
 
 

@@ -15,10 +15,13 @@ def needs_python_2(source: str) -> bool:
         return "Missing parentheses" in error.msg
     except (ValueError, RecursionError, MemoryError):
         return False
+    # A program for both versions asks which one runs it, or catches the missing name.
+    if "sys.version" in source or "version_info" in source:
+        return False
     nodes = list(ast.walk(tree))
+    guarded = {inner for node in nodes if isinstance(node, ast.Try) for inner in ast.walk(node)}
     names = [node for node in nodes if isinstance(node, ast.Name)]
     defined = {name.id for name in names if isinstance(name.ctx, ast.Store)}
     defined |= {node.name for node in nodes if isinstance(node, ast.FunctionDef | ast.alias)}
-    # A program for both versions asks which one runs it, or catches the missing name.
-    suits_both = "NameError" in source or "version_info" in source
-    return not suits_both and any(name.id in OLD_BUILTINS - defined for name in names)
+    defined |= {node.arg for node in nodes if isinstance(node, ast.arg)}
+    return any(name.id in OLD_BUILTINS - defined for name in names if name not in guarded)

@@ -44,6 +44,8 @@ def tried_in(cup, client):
         ({SOLUTION: "#!/usr/bin/env python3\nmatch = 3\nprint(match)"}, "pypy3"),
         ({SOLUTION: "print 3"}, ""),
         ({SOLUTION: "print(raw_input())"}, ""),
+        ({SOLUTION: "try: input = raw_input\nexcept: pass"}, "pypy3"),
+        ({SOLUTION: "def f(raw_input): return raw_input"}, "pypy3"),
         ({SOLUTION: "xrange = range\nprint(xrange(3))"}, "pypy3"),
         ({SOLUTION: "#!/usr/bin/env cpython\nprint(3)"}, "python3"),
         ({SOLUTION: "import sys\nimport numpy as np"}, "python3"),

@@ -147,7 +147,13 @@ def test_tests_saved_on_windows_are_named(read):
 
 @pytest.mark.parametrize(
     ("text", "warns"),
-    [("2\r\n-1 0.05\r\n", False), ("0110\r\n", True), ("9" * 30 + "\r\n", True), (".-.\r\n", True)],
+    [
+        ("2\r\n-1 0.05\r\n", False),
+        pytest.param("1000\r\n" * 30_001, False, id="long"),
+        ("0110\r\n", True),
+        ("9" * 30 + "\r\n", True),
+        (".-.\r\n", True),
+    ],
 )
 def test_windows_line_ends_do_not_matter_after_mere_numbers(read, text, warns):
     notes = read(new() | {"data/secret/1.in": text}, needs_new_runner=False).notes
