@@ -27,8 +27,8 @@ from contests.importing.formats.source import (
     natural,
 )
 from contests.importing.formats.statements import (
-    EDITORIAL,
     KINDS,
+    SECRET_HEADING,
     SECRET_TEXT,
     STATEMENT_WORD,
     USUAL_NAMES,
@@ -39,8 +39,7 @@ from contests.importing.formats.testlib import with_header
 from runners.agent.packages.icpc.domjudge import DEFAULT_PROGRAMS, INI, read_ini, read_name
 
 TEST_FOLDER = re.compile(
-    r"(?:tests?[-_ ]?)?(?:data|cases)?|data[-_ ]?sets?|in|out|ans|secret"
-    r"|(?:input|output|answer|sample|example)s?"
+    r"(?:tests?[-_ ]?)?(?:data|cases)?|in|out|ans|secret|(?:input|output|answer|sample|example)s?"
     r"|io|test[-_ ]?files|(?:sample|judge|secret|hidden)[-_ ]?(?:data|tests|cases)|test(?:es|y|en|f[aä]e?lle)|pruebas|casos|тесты",
     re.IGNORECASE,
 )
@@ -58,7 +57,6 @@ STALE_FOLDER = re.compile(r"(?:.*[-_ .])?(?:old|te?mp|backup|bak)[-_ ]?[0-9]*|ol
 
 SAMPLE = re.compile(r"(?<![a-z])(?:sample|example)s?(?![a-z])", re.IGNORECASE)
 ONLY_SAMPLES = "warning: All tests are named as samples. Check that the real tests are not missing."
-SECRET_HEADING = re.compile(rf"(?mi)^(?:#|\\\w*section|<h[1-6]).{{0,40}}?(?:{EDITORIAL})")
 MODEL_SOLUTION = re.compile(r"sol|solution|soluzione|model|std|ac|accepted|correct", re.IGNORECASE)
 MAX_ANSWERS_READ = 200
 DECIMAL = re.compile(r"(?<!\S)-?[0-9]+\.[0-9]+(?:[eE][-+]?[0-9]+)?(?!\S)")

@@ -8,7 +8,7 @@ from pathlib import Path
 from urllib.parse import unquote
 
 from contests.importing.formats.problem import Files
-from contests.importing.formats.source import Source, Unconvertible
+from contests.importing.formats.source import Source, Unconvertible, beginning
 
 LANGUAGE_TABLE = """
     afrikaans:af arabic:ar armenian:hy azerbaijani:az belarusian:be bengali:bn bosnian:bs bulgarian:bg catalan:ca chinese:zh
@@ -40,6 +40,7 @@ EDITORIAL_WORDS = """
 EDITORIAL_SPELLINGS = " ".join(unicodedata.normalize(form, EDITORIAL_WORDS) for form in ("NFC", "NFD"))
 EDITORIAL = "|".join(EDITORIAL_SPELLINGS.split()).replace("_", "[-_ ]?")
 SECRET_TEXT = re.compile(rf"{EDITORIAL}|(?<![a-z])sol(?![a-z])|analys|answer|答案", re.IGNORECASE)
+SECRET_HEADING = re.compile(rf"(?mi)^(?:#|\\\w*section|<h[1-6]).{{0,40}}?(?:{EDITORIAL})")
 INCLUDED = re.compile(r"(?m)^[ \t]*\\(?:input|include)\{(?P<name>[^{}\n]{1,200})\}")
 MAX_PARTS = 20
 PICTURES = (".png", ".jpg", ".jpeg", ".svg", ".gif", ".webp", ".pdf")
@@ -135,6 +136,8 @@ def _with_included_parts(path: Path, source: Source) -> str:
         if file is None or file in seen or len(seen) > MAX_PARTS or SECRET_TEXT.search(name):
             return found[0]
         seen.add(file)
+        if SECRET_HEADING.search(beginning(file)):
+            return found[0]
         return INCLUDED.sub(part, source.text(file)) + "\n"
 
     return INCLUDED.sub(part, source.text(path))

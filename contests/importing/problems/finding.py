@@ -30,7 +30,7 @@ from contests.importing.problems.joining import (
     join_built_tests,
     join_programs,
     join_statements,
-    join_zipped_tests,
+    join_with_folder,
 )
 from contests.importing.problems.namesakes import Files
 from contests.importing.problems.naming import give_titles, make_unique, name_by_parents
@@ -158,14 +158,14 @@ class Search:
         opened = []
         for place in places:
             if place.format or place.fault:
+                self._join_with_folder(place, [place], workspace)
                 opened += [place, *self._with_contents(place.rivals, workspace, depth=depth)]
                 continue
             self._count(-1)
             inside = self._inside(place, workspace, depth=depth)
             for inner in inside:
                 _inherit(inner, place)
-            if place.around and join_zipped_tests(place, inside, workspace):
-                self._forget(place.around)
+            self._join_with_folder(place, inside, workspace)
             opened += inside
         # Beside problems, an archive without any holds something else, such as the solutions.
         empty = [place for place in opened if place.fault.startswith(NO_PROBLEM) and not place.entry.file and not place.rival_of]
@@ -174,8 +174,13 @@ class Search:
         self.skipped += [place.key for place in empty]
         return [place for place in opened if place not in empty]
 
-    def _forget(self, problem: Place) -> None:
-        """The files of a folder that turned out to be a problem are no longer outside all."""
+    def _join_with_folder(self, tests: Place, inside: list[Place], workspace: Workspace) -> None:
+        problem = tests.around
+        if problem is None or len(inside) != 1:
+            return
+        if not join_with_folder(inside[0], problem, workspace, without=tests.folder):
+            return
+        # The folder's files no longer lie outside all problems.
         for files in (self._documents, self._programs, self._settings):
             files[:] = [(path, file) for path, file in files if problem.path not in path.parents]
         self.skipped[:] = [key for key in self.skipped if not key.startswith(f"{problem.key}/")]

@@ -20,6 +20,7 @@ from contests.importing.problems.copies import is_public
 from contests.importing.problems.namesakes import Files, Namesake, files_by_owner
 from contests.importing.problems.places import Place, Workspace, by_name
 from contests.importing.problems.unpacking import target_within
+from runners.agent.packages.icpc.domjudge import INI
 
 STRAY_CHECKER = "These look like its checker or grader, but lie outside its folder and are not used"
 MAX_SOLUTIONS = 10
@@ -29,18 +30,22 @@ MAX_COMPARED = 20
 """Of the folders or documents with a problem's name. A repository of many contests has many."""
 
 
-def join_zipped_tests(archive: Place, inside: list[Place], workspace: Workspace) -> bool:
-    """If a ZIP has nothing but one problem's tests, add the folder around it, and return True."""
-    assert archive.around is not None
-    tests = inside[0] if len(inside) == 1 else None
-    if tests is None or tests.format is not Format.PLAIN or tests.has_document:
+def join_with_folder(tests: Place, around: Place, workspace: Workspace, *, without: Path) -> bool:
+    """Give mere tests the other files of the folder around them. Return True if that was done."""
+    if tests.format is not Format.PLAIN or tests.has_document or (tests.folder / INI).exists():
         return False
-    others = [path for path in archive.around.files if path != archive.folder]
-    files = by_name(others, archive.around.folder)
+    others = [path for path in around.files if not path.is_relative_to(without)]
+    files = by_name(others, around.folder)
     for name, path in by_name(tests.files, tests.folder).items():
         files[f"tests/{name}"] = path
-    tests.move_to(workspace.assemble(archive.around.name, files))
-    tests.home = (archive.around.folder, archive.around.root)
+    programs = {name: path for name, path in files.items() if family_of(path)}
+    checkers = [name for name, path in programs.items() if plain.JURY_PROGRAM.fullmatch(path.stem)]
+    # Such a checker would have the whole problem refused, although its tests alone can be used.
+    if checkers[1:] or not all(plain.is_testlib_checker(files[name]) for name in checkers):
+        tests.notes.append(f"warning: {STRAY_CHECKER}: {listed(checkers)}.")
+        return False
+    tests.move_to(workspace.assemble(around.name, files))
+    tests.home = (around.folder, around.root)
     return True
 
 

@@ -93,7 +93,7 @@ def _says_what_it_holds(folder: str) -> bool:
     patterns = (KIND_OF_FILE, PART_OF_PACKAGE, plain.TEST_FOLDER)
     if any(pattern.fullmatch(folder.casefold()) for pattern in patterns):
         return True
-    return bool(STATEMENT_WORD.search(folder)) and folder.isalpha()
+    return bool(STATEMENT_WORD.match(folder)) and folder.isalpha()
 
 
 class _Problems:

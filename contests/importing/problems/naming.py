@@ -7,7 +7,10 @@ from contests.importing.formats import Format, plain
 from contests.importing.problems.places import Place
 from contests.problems.packages import identity
 
-SAYS_NOTHING = re.compile(r"src|main|resources|files|judge|jury|problems?", re.IGNORECASE)
+SAYS_NOTHING = re.compile(
+    r"src|main|resources|files|judge|jury|problems?|tcs?|data[-_ ]?sets?",
+    re.IGNORECASE,
+)
 
 
 def name_by_parents(places: list[Place]) -> None:

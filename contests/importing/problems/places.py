@@ -55,7 +55,7 @@ class Place:
     """Files from elsewhere in the drop, by the names that they get in its folder."""
 
     around: "Place | None" = None
-    """For a ZIP that lies alone among the statement and the programs of a problem: that folder."""
+    """For tests that lie alone among the statement and the programs of a problem: that folder."""
 
     notes: list[str] = field(default_factory=list)
     home: tuple[Path, Path] | None = None

@@ -123,7 +123,10 @@ def _linked_paths(archive: Archive) -> set[PurePosixPath]:
     links = [entry for entry in archive.entries if stat.S_ISLNK(entry.external_attr >> 16)]
     targets = set()
     for link in links[:MAX_FILES]:
-        target = PurePosixPath(_name(link)).parent / read_link(archive, link)
+        path = PurePosixPath(_name(link))
+        if any(map(is_ignored, path.parts)):
+            continue  # A virtual environment links to its own folders.
+        target = path.parent / read_link(archive, link)
         targets.add(PurePosixPath(os.path.normpath(target)))
     return {target for target in targets if any(map(is_ignored, target.parts))}
 

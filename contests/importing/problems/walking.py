@@ -7,6 +7,7 @@ from functools import cached_property
 from pathlib import Path, PurePosixPath
 
 from contests.importing.formats import Format, format_of, plain, themis
+from contests.importing.formats.documents import is_only_statement, text_of
 from contests.importing.formats.fps_files import is_fps
 from contests.importing.formats.pairs import unknown_pairs
 from contests.importing.formats.programs import family_of
@@ -34,6 +35,7 @@ TEMPLATE = re.compile(r"_*(?:problem[-_])?(?:template|skeleton)_*", re.IGNORECAS
 TOOLS = re.compile(r"_?testdata[-_]tools", re.IGNORECASE)
 """Many olympiads keep these scripts beside their problems. They come with example packages."""
 
+OTHER_TESTS = re.compile(r"tcs?|data[-_ ]?sets?", re.IGNORECASE)
 ARCHIVES = OTHER_ARCHIVES | {".zip"}
 SETTINGS = frozenset({".yaml", ".yml", ".json", ".toml", ".ini"})
 
@@ -113,18 +115,14 @@ class Walk:
         if len(places) == 1 and places[0].folder.is_file() and self._is_listed(folder):
             places[0].name = folder.name
             return places
-        if len(places) == 1 and places[0].folder.is_file() and self._describes_a_problem(folder):
+        if len(places) == 1 and _are_tests_of(folder, places[0]):
             around = Place(folder.name, self._path(folder), folder, self.root, Format.PLAIN)
-            places[0].around = places[0].around or around
+            places[0].around = around
         if any(place.path.parent == self._path(folder) for place in places):
             self._skip(*others)
         else:
             self._skip(*filter(_has_inputs, others))
         return self._as_listed(places, folder)
-
-    def _describes_a_problem(self, folder: Path) -> bool:
-        files = plain.entries_of(folder)[0]
-        return any(plain.is_document(path) or family_of(path) for path in files)
 
     def _with_unknown_names(self, folder: Path) -> list[Place]:
         """Return the readings of a folder without a problem, if files in it or in its subfolders come in pairs."""
@@ -249,7 +247,11 @@ class Walk:
         folder = self.workspace.assemble(part.name, _tests_and_programs(part, whole.folder) | statements)
         place = Place(part.name, self._path(part.path), folder, folder, Format.PLAIN)
         for path in statements.values():
-            place.notes.append(f"{self._path(path)} is taken as its statement.")
+            sentence = f"{self._path(path)} is taken as its statement."
+            if is_only_statement(text_of(path)):
+                place.notes.append(sentence)
+            else:
+                place.add_doubt(sentence)
         left_out = [str(self._path(path)) for path in part.documents if path not in statements.values()]
         if left_out:
             place.add_doubt(f"Not taken as its statement: {listed(left_out, 5)}.")
@@ -399,6 +401,16 @@ class Walk:
 
     def _skip(self, *paths: Path) -> None:
         self.skipped += [str(self._path(path)) for path in paths]
+
+
+def _are_tests_of(folder: Path, inner: Place) -> bool:
+    """Return True for a ZIP or a folder that is named as tests, beside a statement or programs."""
+    is_called_so = plain.TEST_FOLDER.fullmatch(inner.name) or OTHER_TESTS.fullmatch(inner.name)
+    is_own_zip = inner.name == folder.name and inner.folder.is_file()
+    if inner.folder.parent != folder or inner.rivals or not (is_called_so or is_own_zip):
+        return False
+    files = plain.entries_of(folder)[0]
+    return any(plain.is_document(path) or family_of(path) for path in files)
 
 
 def _ask(place: Place, rivals: list[Place], question: str, *, prefers_rivals: bool) -> None:

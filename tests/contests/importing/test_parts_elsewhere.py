@@ -58,6 +58,7 @@ def candidates(files):
         ("2024/day1/A", "statements/2024/day2/A.md", False),
         ("2024/day1/A", "statements/2024/day1/A.md", True),
         ("sum", "old/sum.md", False),
+        ("final/B", "practiceproblems/B.md", False),
         ("sum", "texts/summit.md", False),
         ("sum", "editorials/sum/text.md", False),
     ],
@@ -279,8 +280,26 @@ def test_an_error_that_only_the_statement_allows_gets_a_warning(tmp_path, settin
     assert ("exactly the digits" in str(notes)) is not bool(settings)
 
 
-def test_a_zip_of_tests_is_joined_with_the_folder_around_it(tmp_path):
-    folder = {"data.zip": archive(SUM), "problem.md": STATEMENT, "std.py": SOLUTION}
+@pytest.mark.parametrize(
+    ("files", "warns"),
+    [
+        ({"sum.zip": archive(SUM), "max.md": STATEMENT}, False),
+        ({"data.zip": archive(SUM), "checker.py": OWN_CHECKER}, True),
+        ({"data.zip": archive(SUM | {"domjudge-problem.ini": ""}), "std.py": SOLUTION}, False),
+    ],
+    ids=["other name", "own checker", "own settings"],
+)
+def test_tests_stay_alone_if_the_folder_around_them_does_not_fit(files, warns):
+    with Search().readings_of(io.BytesIO(archive(under("day", files)))) as readings:
+        (found,) = readings.best()
+
+        assert found.home is None
+        assert ("are not used" in str(found.notes)) is warns
+
+
+@pytest.mark.parametrize("tests", [{"data.zip": archive(SUM)}, under("Data Set", SUM)])
+def test_mere_tests_are_joined_with_the_folder_around_them(tmp_path, tests):
+    folder = tests | {"problem.md": STATEMENT, "std.py": SOLUTION, "notes/ideas.md": ""}
     files = under("Big Sum", folder) | under("max", MAX)
 
     with Search().readings_of(io.BytesIO(archive(files))) as readings:
@@ -328,8 +347,9 @@ def test_the_rest_of_a_template_is_no_checker(tmp_path):
 
 
 def test_a_converted_statement_gets_its_included_parts_but_no_editorial(tmp_path):
-    text = "\\input{story}\n\\include{solution}\n% \\input{draft}\n"
+    text = "\\input{story}\n\\include{solution}\n\\input{notes}\n% \\input{draft}\n"
     parts = {"story.tex": "Add.\n\\input{story}", "solution.tex": "Secret", "draft.tex": "Secret"}
+    parts["notes.tex"] = "\\section*{Solution}\nSecret"
 
     converted_package, _ = converted(tmp_path, SUM | parts | {"statement.tex": text})
 

@@ -47,6 +47,7 @@ def single_tests(folder, given, answer):
     return {f"{folder.format(at)}/{name}": str(at) for at in (1, 2) for name in (given, answer)}
 
 
+TASK = "## Input\n\n## Output\n"
 WITH_MORE = package("Sum", SUM) | {"x.py": ""}
 WITH_FEWER = package("Sum", numbered("sum", count=2))
 CERTAIN = {
@@ -67,7 +68,7 @@ CERTAIN = {
         "max sum",
     ),
     "tests side by side with a statement for each": (
-        numbered("a", "sum{}") | numbered("b", "max{}") | {"sum.pdf": PDF, "max.pdf": PDF},
+        numbered("a", "sum{}") | numbered("b", "max{}") | {"sum.md": TASK, "max.md": TASK},
         "max sum",
     ),
     "roles that are joined to a name": ({"Ain1.TXT": "1 2", "Aout1.TXT": "3"}, "cup"),
@@ -118,7 +119,7 @@ GUESSED = {
     ),
     "letters in one folder": (numbered("a", "A{}") | numbered("b", "B{}"), "[cup?] A? B?"),
     "namesakes in one folder": (
-        numbered("a", "sum.{}") | numbered("b", "max.{}") | {"sum.pdf": PDF, "max.py": ""},
+        numbered("a", "sum.{}") | numbered("b", "max.{}") | {"sum.pdf": PDF, "max.pdf": PDF},
         "[cup?] max? sum?",
     ),
     "letters and a sample": (numbered("a", "A{}") | numbered("b", "B{}") | numbered("c", "sample{}", count=1), "[cup?] A? B?"),
