@@ -69,7 +69,8 @@ def read(source: Source) -> Problem:
         statements=read_statements(source, language, groups),
         attachments=source.tree("attachments") | source.tree("att"),
     )
-    source.note_ignored(settings, task.keys() - KEYS - _keys_without_news(task, problem, source))
+    known = KEYS | _keys_without_news(task, problem, source) | _keys_naming(checker, task, source)
+    source.note_ignored(settings, task.keys() - known)
     if partner and not problem.output_only:
         use_communication(problem, partner, source, processes=task.get("num_processes", 1))
     else:
@@ -84,6 +85,14 @@ def read(source: Source) -> Problem:
     score_mode = task["score_mode"] if str(task.get("score_mode")) in SCORE_MODES else DEFAULT_SCORE_MODE
     note_scoring(problem, source, score_mode=score_mode, precision=task.get("score_precision") or 0)
     return problem
+
+
+def _keys_naming(checker: Path | None, task: dict[str, Any], source: Source) -> set[str]:
+    """Return the keys whose value is the checker that is used anyway, as older tasks have."""
+    if checker is None:
+        return set()
+    names = (source.name(checker), source.name(checker.with_suffix("")))
+    return {key for key, value in task.items() if value in names}
 
 
 def _keys_without_news(task: dict[str, Any], problem: Problem, source: Source) -> set[str]:

@@ -24,6 +24,8 @@ NO_TEST = frozenset(
 )
 """Files with these endings can be numbered like tests, and lie beside them."""
 
+NEVER_WITH_ROLE = frozenset({*KINDS, *HEADERS, ".png", ".jpg", ".zip"})
+
 LIKE_INPUT = re.compile(r"entr[aé]|eingabe|ingresso|wej|vstup|vhod|вход|ввод|输入|入力|\.(?:dat|tst|test|i)$")
 LIKE_ANSWER = re.compile(r"sa[ií]da|salida|sortie|ausgabe|uscita|wyj|v[yý]stup|izhod|выход|вывод|输出|出力|res|exp|\.(?:cor|o)$")
 """These only say which of two readings is proposed."""
@@ -54,7 +56,7 @@ def by_test(files: Iterable[Path], root: Path) -> tuple[dict[str, list[Path]], d
         roles = list(ROLE.finditer(name))
         if name.endswith(".diff"):
             diffs[ROLE.sub("", name.removesuffix(".diff"))] = [path]  # Rime's 1.diff is the answer if 1.in has no other
-        elif (roles or Path(name).name.isdigit()) and not family_of(path) and path.suffix.lower() not in {*KINDS, ".png", ".jpg", ".zip"}:
+        elif (roles or Path(name).name.isdigit()) and _may_have_role(path):
             side = answers if roles and not roles[-1]["input"] else inputs
             side.setdefault(ROLE.sub("", name).rstrip("."), []).append(path)
         elif path.suffix.lower() == ".txt":
@@ -62,6 +64,10 @@ def by_test(files: Iterable[Path], root: Path) -> tuple[dict[str, list[Path]], d
     _pair_by_joined_roles(inputs, answers, texts)
     answers = {name: diffs[name] for name in diffs.keys() & inputs.keys()} | answers
     return {name: texts[name] for name in texts.keys() & answers.keys()} | inputs, answers
+
+
+def _may_have_role(path: Path) -> bool:
+    return not family_of(path) and path.suffix.lower() not in NEVER_WITH_ROLE
 
 
 def _pair_by_joined_roles(inputs: ByKey, answers: ByKey, texts: ByKey) -> None:

@@ -4,7 +4,7 @@ import re
 import shutil
 from contextlib import AbstractContextManager, closing, nullcontext, suppress
 from dataclasses import replace
-from pathlib import Path
+from pathlib import Path, PurePosixPath
 from typing import IO
 
 from contests.errors import PackageRefused
@@ -69,8 +69,15 @@ def prepare(found: Found) -> tuple[Package, StoredFile]:
             kept = packages.keep(content, name=name)
         original = None if folder == given else _keep_original(found, given, scratch)
     digest = digest_of_files(files)
-    letter = found.entry.letter or (found.name[0].upper() if LETTERED.fullmatch(found.name) else "")
+    letter = found.entry.letter or _letter_of(found)
     return replace(package, digest=digest, notes=tuple(notes), original=original, letter=letter, color=found.entry.color), kept
+
+
+def _letter_of(found: Found) -> str:
+    """Beside its export, the folder D gets a longer name. Its statement still calls it D."""
+    has_export = bool(found.passed_over)
+    names = [found.name, PurePosixPath(found.key).name] if has_export else [found.name]
+    return next((name[0].upper() for name in names if LETTERED.fullmatch(name)), "")
 
 
 def copy_of(found: Found, scratch: Path, *, usage: Usage) -> tuple[Path, list[str], bool]:

@@ -11,11 +11,18 @@ from contests.importing.formats import convert
 from contests.importing.formats.own_packages import account_for_package
 from contests.importing.problems.finding import Search
 from contests.importing.problems.own_limits import add_stated_limits
-from contests.importing.problems.preparing import copy_of
+from contests.importing.problems.preparing import copy_of, prepare
 from contests.importing.problems.unpacking import Usage
 from runners.agent.packages.icpc.package import read_package
 from tests.support.dropping import archive, under
-from tests.support.foreign_problems import converted, pdf_of_pages, pdf_saying, tps, write_files
+from tests.support.foreign_problems import (
+    cms,
+    converted,
+    pdf_of_pages,
+    pdf_saying,
+    tps,
+    write_files,
+)
 from tests.support.repositories import numbered, rime
 
 pytestmark = pytest.mark.slow
@@ -366,3 +373,28 @@ def test_joined_roles_pair_inside_folders_of_inputs_and_answers(tmp_path):
 
     assert [case.answer.read_text() for case in converted_package.cases] == ["3", "4"]
     assert "warning: " not in notes
+
+
+def test_a_generators_header_is_no_test(tmp_path):
+    _, notes = converted(tmp_path, SUM | {"gen/input_tools.hpp": "#include <random>"})
+
+    assert "warning: " not in notes
+
+
+@pytest.mark.parametrize(("named", "warns"), [("cor/correttore", False), ("cor/other", True)])
+def test_a_key_that_names_the_checker_in_use_gets_no_warning(tmp_path, named, warns):
+    task = cms(f'infile: ""\noutfile: ""\ncorrettore: {named}\n')
+
+    _, notes = converted(tmp_path, task | {"cor/correttore.py": OWN_CHECKER})
+
+    assert ("warning: " in notes) is warns
+
+
+@pytest.mark.django_db
+def test_a_folder_keeps_its_letter_beside_its_export():
+    files = under("D", package("Sum")) | under("E", package("Max"))
+    files["zip/D.zip"] = archive(package("Sum"))
+
+    found = Search().problems_in(io.BytesIO(archive(files)), name="cup.zip")
+
+    assert [prepare(one)[0].letter for one in found] == ["D", "E"]
