@@ -15,7 +15,7 @@ ROLE = re.compile(r"(?<![a-z])(?:(?P<input>inputs?|in|inp)|outputs?|out|answers?
 """The word in a file's path that makes it an input or an answer."""
 
 JOINED_ROLE = re.compile(r"(?<=[a-z])(?:(?P<input>in)|out)(?:put)?(?=[-_ 0-9]*$)")
-"""As in `sumin1.txt`. Many words end so, so it counts only if the other role's file exists too."""
+"""A role at the end of a word, as in `sumin1.txt`. It counts only if `sumout1.txt` exists too."""
 
 NO_TEST = frozenset(
     {*KINDS, *PICTURES, *HEADERS, ".zip", ".gz", ".doc", ".docx", ".odt", ".ppt", ".pptx", ".xlsx", ".eps", ".asy", ".dot", ".sh", ".bat"}
@@ -82,9 +82,11 @@ def _pair_by_joined_roles(inputs: ByKey, answers: ByKey, texts: ByKey) -> None:
             side[JOINED_ROLE.sub("", key)] = key
     taken = inputs.keys() | answers.keys()
     for shared in (keys_of_inputs.keys() & keys_of_answers.keys()) - taken:
-        for files, key in ((inputs, keys_of_inputs[shared]), (answers, keys_of_answers[shared])):
-            files.pop(key, None)
-            files[shared] = alone[key]
+        given, answer = keys_of_inputs[shared], keys_of_answers[shared]
+        inputs.pop(given, None)
+        answers.pop(answer, None)
+        inputs[shared] = alone[given]
+        answers[shared] = alone[answer]
 
 
 def rival_answers(tests: Iterable[Pair], others: Iterable[Path], root: Path) -> Iterator[Pair]:

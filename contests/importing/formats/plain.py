@@ -239,7 +239,7 @@ def _is_exercise(module: Path, driver: Path, problem: str) -> bool:
 
 
 def warnings_of_decimals(answers: list[Path], root: Path, *, allows_error: bool) -> list[str]:
-    """A short decimal is often demanded as it is, unless the statement allows an error."""
+    """Warn of the first long decimal, or of any decimal if the statement allows an error."""
     decimal = DECIMAL if allows_error else LONG_DECIMAL
     for answer in answers[:MAX_ANSWERS_READ]:
         if found := decimal.search(beginning(answer)):

@@ -21,6 +21,7 @@ MAX_STATED_SECONDS = 60
 STATED_MEGABYTES = range(32, 2049)
 """Less would not start a program in many languages, and more would not fit on many runners."""
 
+WORD = re.compile(r"[^\W_]+")
 HEAD_CHARACTERS = 300
 MAX_LABEL_BYTES = 3
 PROBLEM_WORDS = ("problem", "problema", "task", "bài", "задача")
@@ -75,9 +76,11 @@ class StatedLimits:
         return read("\n".join(own) or self.text)
 
     def _begins_with_name(self, page: str) -> bool:
-        words = re.findall(r"[^\W_]+", page[:HEAD_CHARACTERS])
-        words = list(map(letters_of, words))
-        phrases = {phrase for at in range(len(words)) for phrase in accumulate(words[at:])}
+        words = list(map(letters_of, WORD.findall(page[:HEAD_CHARACTERS])))
+        # A title must consist of whole words: "Street" does not name the problem "Tree".
+        phrases: set[str] = set()
+        for start in range(len(words)):
+            phrases.update(accumulate(words[start:]))
         for name in filter(None, map(letters_of, self.names)):
             is_title = len(name.encode()) > MAX_LABEL_BYTES
             headings = [name] if is_title else [word + name for word in PROBLEM_WORDS]

@@ -17,7 +17,7 @@ from contests.importing.problems.places import Place
 
 SHARED_PDF = "lies beside the problems, so each shows it whole as its statement."
 MAX_READ = 12
-"""For one drop. Reading a contest's PDF takes seconds."""
+"""The most PDFs that one drop reads. Each can take seconds."""
 
 MIN_TITLE_BYTES = 6
 MIN_SAMPLE_LETTERS = 8
@@ -101,7 +101,7 @@ class _Pdfs:
         return [path for path in near if not is_of_another_round(path.parent, problem.path)]
 
     def _likeliest_first(self, path: PurePosixPath) -> tuple[int, int]:
-        """Figures lie deeper than a contest's PDF, and are smaller."""
+        """Sort high and large files first. Figures lie deeper, and are smaller."""
         return len(path.parts), -self.files[path].stat().st_size
 
     def _text(self, path: PurePosixPath) -> str:
@@ -124,7 +124,7 @@ def _marks_of(place: Place) -> list[str]:
 
 
 def _has_any_text(place: Place) -> bool:
-    """Beside problems with their own texts, an unknown PDF is something else."""
+    """Return True if a problem has a statement, even one that cannot be shown."""
     names = [path.relative_to(place.folder) for path in place.files]
     return place.has_document or any(map(plain.is_office_statement, names))
 

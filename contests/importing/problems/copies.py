@@ -49,7 +49,8 @@ def mark_copies(places: list[Place]) -> None:
     """Untick the copies, and give them and their originals a doubt."""
     # Nothing speaks for one of several packages that a list names, or that have their own names and settings.
     counts = Counter(name for place in places for name in _names_of(place))
-    repeated = {place for place in places if any(counts[name] > 1 for name in _names_of(place))}
+    shared = {name for name, count in counts.items() if count > 1}
+    repeated = {place for place in places if shared.intersection(_names_of(place))}
     unlisted = [place for place in places if not place.entry.file]
     suspects = [place for place in unlisted if _is_guess(place) or place in repeated]
     if not suspects:
@@ -115,13 +116,18 @@ class Originals:
         return next(filter(None, map(self._by_name.get, keys)), None)
 
     def is_export(self, place: Place, folder: Place) -> bool:
-        """Under another name than the folder's, a ZIP could be a correction, so all files count."""
+        """Return True if a ZIP repeats a folder.
+
+        A ZIP with another name could be a correction, so all its files are compared.
+        """
         has_its_name = _name_of(place) == _name_of(folder)
         has_its_title = bool(place.stated_title) and place.stated_title == folder.stated_title
         if not (has_its_name or has_its_title) or not self.have_equal_tests(place, folder):
             return False
-        own, others = (map(self._digest, one.files) for one in (place, folder))
-        return has_its_name or set(own) <= set(others)
+        if has_its_name:
+            return True
+        known = set(map(self._digest, folder.files))
+        return all(self._digest(path) in known for path in place.files)
 
     def have_equal_tests(self, place: Place, other: Place) -> bool:
         return _sizes_of(place) == _sizes_of(other) and self._content(place) == self._content(other)

@@ -27,7 +27,7 @@ MAX_SOLUTIONS = 10
 """For one problem. A folder can hold the programs of a whole class."""
 
 MAX_COMPARED = 20
-"""Of the folders or documents with a problem's name. A repository of many contests has many."""
+"""The most folders or documents with one problem's name that are compared."""
 
 
 def join_with_folder(tests: Place, around: Place, workspace: Workspace, *, without: Path) -> bool:
@@ -41,7 +41,8 @@ def join_with_folder(tests: Place, around: Place, workspace: Workspace, *, witho
     programs = {name: path for name, path in files.items() if family_of(path)}
     checkers = [name for name, path in programs.items() if plain.JURY_PROGRAM.fullmatch(path.stem)]
     # Such a checker would have the whole problem refused, although its tests alone can be used.
-    if checkers[1:] or not all(plain.is_testlib_checker(files[name]) for name in checkers):
+    use_testlib = all(plain.is_testlib_checker(files[name]) for name in checkers)
+    if len(checkers) > 1 or not use_testlib:
         tests.notes.append(f"warning: {STRAY_CHECKER}: {listed(checkers)}.")
         return False
     tests.move_to(workspace.assemble(around.name, files))
@@ -130,7 +131,7 @@ def _statement_among(namesakes: list[Namesake]) -> list[Namesake]:
 
 
 def _are_one_document(documents: list[Namesake]) -> bool:
-    """A source and the PDF that was built from it are one document."""
+    """Return True if the files differ only in their endings, as a source and its PDF do."""
     return len({one.path.with_suffix("") for one in documents}) == 1
 
 
@@ -169,7 +170,7 @@ def join_programs(places: list[Place], programs: Files) -> None:
 
 
 def _may_take_part_in_judging(program: Namesake) -> bool:
-    """A folder such as `judges/` holds solutions, so the text must agree with the name."""
+    """Judge by the text as well as the name, since a folder such as `judges/` holds solutions."""
     if has_judging_code(program.file):
         return True
     return is_like_jury_program(_ending_of(program.path)) and not may_solve(program.file)
@@ -181,7 +182,7 @@ def _ending_of(path: PurePosixPath) -> Path:
 
 
 def _lacks_checker(place: Place) -> bool:
-    """The settings of other formats say how the output is checked."""
+    """Return True if a problem has no checker, and no settings that would rule one out."""
     if place.format is Format.NATIVE:
         has_own_format = (place.folder / "config.yml").exists()
         return not has_own_format and not any(place.folder.glob("output_validator*/*"))

@@ -21,7 +21,7 @@ ROLE = re.compile(r"statement|problem|prob|task|sol|solution|check|checker|en")
 KIND_OF_FILE = re.compile(r"(?:la)?tex|html|pdfs?|md|texts?|src|code|judges?|jury|release")
 LABEL = re.compile(r"(?:p|prob|problem|task)?([a-z]|[0-9]{1,2})")
 MAX_NAMESAKES = 50
-"""Of the problems with one name. An archive of many contests has an A in each."""
+"""A name that more problems share fits none. An archive has a problem A in each contest."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -97,6 +97,6 @@ def _set_memory(root: Path, written: ProblemFile, megabytes: int) -> None:
 
 
 def _replace(path: Path, text: str) -> None:
-    """The file can be a hard link to the dropped one, which must stay as it is."""
+    """Write a new file. The old one can be a hard link to the dropped one, which must stay."""
     path.unlink(missing_ok=True)
     path.write_text(text, encoding="utf-8")

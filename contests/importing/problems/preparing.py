@@ -74,7 +74,7 @@ def prepare(found: Found) -> tuple[Package, StoredFile]:
 
 
 def _letter_of(found: Found) -> str:
-    """Beside its export, the folder D gets a longer name. Its statement still calls it D."""
+    """Return the letter in a problem's name. An export beside it may have changed that name."""
     has_export = bool(found.passed_over)
     names = [found.name, PurePosixPath(found.key).name] if has_export else [found.name]
     return next((name[0].upper() for name in names if LETTERED.fullmatch(name)), "")

@@ -16,7 +16,7 @@ RULE = re.compile(
 )
 WORD = re.compile(r"[\w+-]+")
 MAX_DEPTH = 2
-"""Below a folder that holds the problem too, as in `config/problems.json`."""
+"""How deep such a file can lie below the contest's folder, as in `config/problems.json`."""
 
 MAX_READ = 200
 STRAY_SETTINGS = "These files seem to set its points or limits, but Assize does not read them"

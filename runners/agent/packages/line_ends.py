@@ -45,7 +45,7 @@ def saved_on_windows(root: Path) -> Iterator[str]:
 
 
 def _has_only_numbers(head: bytes, tail: bytes) -> bool:
-    """Every language reads a number alike before either line end.
+    """Return True for a test of numbers, which every language reads alike before either line end.
 
     A very long number, or one with leading zeros, can be meant as a text.
     """
