@@ -63,11 +63,22 @@ def judge(box, toolchains, tmp_path):
     [
         (ANSWERS.format(rounds=1) + "print(input(), flush=True); input()", "Wrong answer", "< 0\n> 0\n< 1\n> 1\n< wrong\n"),
         (ANSWERS.format(rounds=1) + "input(); exit(3)", "Runtime error", "< 0\n> 0\n< 1\n< wrong\n"),
-        (ANSWERS.format(rounds=1) + "input()\nwhile True: pass", "Time limit exceeded", "< 0\n> 0\n< 1\n"),
     ],
 )
 def test_a_short_dialogue_is_kept_whole(judge, source, verdict, lines):
     assert judge(3, source) == (verdict, {"beginning": lines, "end": "", "lines": lines.count("\n"), "faithful": True})
+
+
+@pytest.mark.slow
+@pytest.mark.box
+def test_the_dialogue_of_a_program_that_is_too_slow_is_kept(judge):
+    verdict, dialogue = judge(3, ANSWERS.format(rounds=1) + "input()\nwhile True: pass")
+
+    # When the program is killed, the interactor may still answer before it is stopped too.
+    lines = dialogue["beginning"]
+    assert lines in ("< 0\n> 0\n< 1\n", "< 0\n> 0\n< 1\n< wrong\n")
+    assert verdict == "Time limit exceeded"
+    assert dialogue == {"beginning": lines, "end": "", "lines": lines.count("\n"), "faithful": True}
 
 
 @pytest.mark.slow
