@@ -35,9 +35,9 @@ class Effect(NamedTuple):
     key: object = None
     """Identifies the effect when the text names a time that differs in each trial."""
     discreet_text: str = ""
-    """An operator who cannot see `other_contest` reads this instead of `text`.
+    """Replaces `text` for an operator who cannot see `other_contest`.
 
-    If the effect names no other contest, an operator who cannot see submissions reads it.
+    Without another contest, it replaces `text` for one who cannot see submissions.
     """
     other_contest: Activity | None = None
 

@@ -269,7 +269,7 @@ class _Originals:
     def is_export(self, path: Path) -> bool:
         """Return True for a ZIP that has nothing new but documents.
 
-        Where settings say how to judge, it is enough that its tests are the folder's.
+        If the problem has settings, only the ZIP's tests are compared.
         """
         if path.suffix.lower() != ".zip":
             return False

@@ -92,7 +92,11 @@ class _Pdfs:
             text = self._text(path)
             self._letters[path] = letters_of(text) if is_only_statement(text, is_whole=True) else ""
         letters = self._letters[path]
-        return [place for place, own in marks.items() if any(mark in letters for mark in own)]
+        described = []
+        for place, own in marks.items():
+            if any(mark in letters for mark in own):
+                described.append(place)
+        return described
 
     def _near(self, problem: Place) -> Paths:
         """Return the PDFs below the two folders above a problem, the nearer ones first."""

@@ -27,7 +27,7 @@ def is_public(place: Place) -> bool:
 
 
 def exports_among(places: list[Place]) -> list[Place]:
-    """Return the ZIPs that repeat a package's folder. Tools write these, so nobody is asked."""
+    """Return the ZIPs that repeat a package's folder. They need no confirmation."""
     folders: defaultdict[Sizes, list[Place]] = defaultdict(list)
     unlisted = [place for place in places if not place.entry.file]
     zips = [place for place in unlisted if place.archive and not place.rival_of]

@@ -49,7 +49,7 @@ def _has_only_numbers(head: bytes, tail: bytes) -> bool:
 
     A very long number, or one with leading zeros, can be meant as a text.
     """
-    # Where the middle of a file is left out, a number can be cut in two.
+    # Only both ends of a long file are read, so drop the pieces of numbers at the cuts.
     text = head.rstrip(b".-") + b" " + tail.lstrip(b"0123456789.")
     return not text.translate(None, NUMBERS_AND_SPACE) and not DIGITS_AS_TEXT.search(text)
 

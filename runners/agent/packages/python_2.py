@@ -19,7 +19,10 @@ def needs_python_2(source: str) -> bool:
     if "sys.version" in source or "version_info" in source:
         return False
     nodes = list(ast.walk(tree))
-    guarded = {inner for node in nodes if isinstance(node, ast.Try) for inner in ast.walk(node)}
+    guarded: set[ast.AST] = set()
+    for node in nodes:
+        if isinstance(node, ast.Try):
+            guarded.update(ast.walk(node))
     names = [node for node in nodes if isinstance(node, ast.Name)]
     defined = {name.id for name in names if isinstance(name.ctx, ast.Store)}
     defined |= {node.name for node in nodes if isinstance(node, ast.FunctionDef | ast.alias)}
