@@ -33,7 +33,7 @@ NO_SETTINGS = f"It has the default memory limit. To have its own, add a {FILE} w
 
 
 def add_stated_limits(root: Path) -> list[str]:
-    """Return notes, which are empty if the statement names no limit that the package lacks."""
+    """Return notes on each limit or tolerance that the statement names and the package lacks."""
     # The refusal of a faulty package comes when it is checked.
     with suppress(Invalid):
         if type_of(root) == icpc.TYPE:
@@ -46,8 +46,6 @@ def _add_stated_limits(root: Path) -> list[str]:
     package = read_package(root)
     lacks_time = package.limits.time_ms is None
     lacks_memory = "memory" not in ((written.settings or {}).get("limits") or {})
-    if not lacks_time and not lacks_memory:
-        return []
     files = [root / text.name for text in texts_in(root) if not OWN_TEXT.fullmatch(text.name)]
     text = visible_text(files, max_pages=MAX_CONTEST_PAGES)
     stated = StatedLimits(text, [title_in(root), root.name])

@@ -277,14 +277,21 @@ def test_a_package_gets_the_memory_limit_of_its_hidden_file(tmp_path, written, m
     assert note.startswith("warning: ") is (megabytes == 2048)
 
 
-@pytest.mark.parametrize("settings", ["", "validator_flags: float_tolerance 1e-6"])
-def test_an_error_that_only_the_statement_allows_gets_a_warning(tmp_path, settings):
+@pytest.mark.parametrize(
+    ("settings", "warns"),
+    [
+        ("", True),
+        ("limits: {time_limit: 1, memory: 256}", True),
+        ("validator_flags: float_tolerance 1e-6", False),
+    ],
+)
+def test_an_error_that_only_the_statement_allows_gets_a_warning(tmp_path, settings, warns):
     files = {"data/secret/1.ans": "0.333333\n", "problem.pdf": pdf_saying("Absolute error 1e-6")}
     write_files(tmp_path, package("Third", settings) | files)
 
     notes = add_stated_limits(tmp_path)
 
-    assert ("exactly the digits" in str(notes)) is not bool(settings)
+    assert ("exactly the digits" in str(notes)) is warns
 
 
 @pytest.mark.parametrize(
