@@ -58,12 +58,12 @@ def _warn_of_unread_statement(source: Source) -> None:
 
 
 def _take_limits(problem: Problem, source: Source) -> None:
-    """Take the statement's limits where the settings give none."""
+    """Take the limits that the settings lack from elsewhere in the folder."""
     if problem.output_only or None not in (problem.seconds, problem.memory_mib):
         return
     titles = [problem.name] if isinstance(problem.name, str) else problem.name.values()
     text = statements_text(problem, max_pages=MAX_CONTEST_PAGES)
-    stated = StatedLimits(text, [*titles, source.root.name])
+    stated = StatedLimits(source.root, text, titles)
     if problem.seconds is None:
         problem.seconds = stated.seconds()
     if problem.memory_mib is None:

@@ -1,9 +1,10 @@
-"""Take from a problem's statement the limits that its settings lack."""
+"""Take the limits that a problem's settings lack from its hidden files or its statement."""
 
 import re
 from collections.abc import Callable, Collection
 from dataclasses import dataclass, field
 from itertools import accumulate
+from pathlib import Path
 
 from contests.importing.formats.documents import (
     INPUT_HEADING,
@@ -15,7 +16,14 @@ from contests.importing.formats.documents import (
     stated_megabytes,
     stated_seconds,
 )
-from contests.importing.formats.source import listed
+from contests.importing.formats.source import beginning, listed
+from runners.agent.packages.icpc.limits import TIMELIMIT
+
+MEMLIMIT = ".memlimit"
+"""Older packages of Kattis keep the memory limit in this file, in MB."""
+
+PLAIN_SECONDS = re.compile(r"[0-9]{1,2}(?:\.[0-9]{0,9})?")
+WHOLE_MEGABYTES = re.compile(r"[0-9]{1,4}")
 
 MAX_STATED_SECONDS = 60
 STATED_MEGABYTES = range(32, 2049)
@@ -31,15 +39,20 @@ UNCLEAR_MEMORY = "It has the default memory limit, but its statement seems to na
 
 @dataclass
 class StatedLimits:
-    """The limits in a problem's statements. The notes say what was taken, and what is unclear."""
+    """The limits outside a problem's settings. The notes say what was taken or is unclear."""
 
+    folder: Path
     text: str
-    names: Collection[str]
-    """The problem's titles and the name of its folder."""
+    """That of all its statements."""
+
+    titles: Collection[str]
 
     notes: list[str] = field(default_factory=list)
 
     def seconds(self) -> float | None:
+        if own := self._from_file(TIMELIMIT, PLAIN_SECONDS, "number of seconds below 100"):
+            self.notes.append(f"The time limit of {own:g} s is from {TIMELIMIT}.")
+            return own
         seconds = self._stated(stated_seconds)
         if len(seconds) == 1 and seconds[0] <= MAX_STATED_SECONDS:
             self.notes.append(f"The time limit of {seconds[0]:g} s is from the statement.")
@@ -52,6 +65,9 @@ class StatedLimits:
         return None
 
     def megabytes(self) -> float | None:
+        if own := self._from_file(MEMLIMIT, WHOLE_MEGABYTES, "whole number of MB"):
+            self.notes.append(f"The memory limit of {own:g} MB is from {MEMLIMIT}.")
+            return own
         megabytes = self._stated(stated_megabytes)
         if len(megabytes) == 1 and megabytes[0] in STATED_MEGABYTES:
             self.notes.append(f"The memory limit of {megabytes[0]:g} MB is from the statement.")
@@ -62,18 +78,30 @@ class StatedLimits:
             self.notes.append(f"warning: {UNCLEAR_MEMORY}: {amounts}.")
         return None
 
+    def _from_file(self, name: str, number: re.Pattern[str], expected: str) -> float | None:
+        written = beginning(self.folder / name).strip()
+        if number.fullmatch(written) and float(written):
+            return float(written)
+        if written:
+            self.notes.append(f"warning: {name} is not used, since it has no {expected}.")
+        return None
+
     def _stated(self, read: Callable[[str], list[float]]) -> list[float]:
         """In a whole contest's PDF, prefer the pages that begin with the problem's name."""
         pages = self.text.split(PAGE_BREAK)
-        if len(pages) <= MAX_PAGES:
-            return read(self.text)
+        is_long = len(pages) > MAX_PAGES
         naming = list(filter(read, pages))
         own = list(filter(self._begins_with_name, naming))
         # A limit counts for all if the rules name it, or if several problems agree on it.
-        is_another_problems = len(naming) == 1 and INPUT_HEADING.search(naming[0])
-        if not own and is_another_problems:
+        is_of_one_problem = len(naming) == 1 and INPUT_HEADING.search(naming[0])
+        has_others = is_long or any(map(self._begins_problem, pages))
+        if is_of_one_problem and has_others and not own:
             return []
-        return read("\n".join(own) or self.text)
+        return read("\n".join(own) if own and is_long else self.text)
+
+    def _begins_problem(self, page: str) -> bool:
+        """Return True for the first page of this problem's statement."""
+        return self._begins_with_name(page) and bool(INPUT_HEADING.search(page))
 
     def _begins_with_name(self, page: str) -> bool:
         words = list(map(letters_of, WORD.findall(page[:HEAD_CHARACTERS])))
@@ -81,7 +109,8 @@ class StatedLimits:
         phrases: set[str] = set()
         for start in range(len(words)):
             phrases.update(accumulate(words[start:]))
-        for name in filter(None, map(letters_of, self.names)):
+        names = [*self.titles, self.folder.name]
+        for name in filter(None, map(letters_of, names)):
             is_title = len(name.encode()) > MAX_LABEL_BYTES
             headings = [name] if is_title else [word + name for word in PROBLEM_WORDS]
             if phrases.intersection(headings):

@@ -11,9 +11,7 @@ import yaml
 
 from contests.importing.formats.documents import ALLOWED_ERROR, MAX_CONTEST_PAGES, visible_text
 from contests.importing.formats.plain import warnings_of_decimals
-from contests.importing.formats.source import beginning
 from contests.importing.formats.stated_limits import StatedLimits
-from contests.importing.problems.unpacking import MEMLIMIT
 from contests.problems.statements.sources import texts_in
 from contests.problems.titles import title_in
 from runners.agent.errors import Invalid
@@ -28,7 +26,6 @@ from runners.agent.packages.icpc.problem_file import ProblemFile, read_problem_f
 OWN_TEXT = re.compile(r"(?:problem_)?statement/problem[\w.-]*\.(?:tex|md)")
 """The format prints the limits above these texts. Any limit inside them is part of the story."""
 
-WHOLE_MEGABYTES = re.compile(r"[1-9][0-9]{0,3}")
 NO_SETTINGS = f"It has the default memory limit. To have its own, add a {FILE} with"
 
 
@@ -48,13 +45,11 @@ def _add_stated_limits(root: Path) -> list[str]:
     lacks_memory = "memory" not in ((written.settings or {}).get("limits") or {})
     files = [root / text.name for text in texts_in(root) if not OWN_TEXT.fullmatch(text.name)]
     text = visible_text(files, max_pages=MAX_CONTEST_PAGES)
-    stated = StatedLimits(text, [title_in(root), root.name])
+    stated = StatedLimits(root, text, [title_in(root)])
     seconds = stated.seconds() if lacks_time else None
     if seconds:
         _replace(root / TIMELIMIT, f"{seconds:.3f}\n")
-    megabytes = None
-    if lacks_memory:
-        megabytes = _from_own_file(root, stated.notes) or stated.megabytes()
+    megabytes = stated.megabytes() if lacks_memory else None
     # Without any settings the reader guesses how to check, and a new file would end that.
     has_settings = (root / FILE).exists() or (root / INI).exists()
     if megabytes and has_settings:
@@ -72,18 +67,6 @@ def _on_allowed_error(package: Package, text: str) -> list[str]:
     answers = [case.answer for case in exact if case.answer]
     # A whole contest's PDF may allow it for another problem, so only long decimals count.
     return warnings_of_decimals(answers, package.root, allows_error=False)
-
-
-def _from_own_file(root: Path, notes: list[str]) -> float | None:
-    """Return the limit in the hidden file of older packages, and add a note."""
-    written = beginning(root / MEMLIMIT).strip()
-    if not written:
-        return None
-    if not WHOLE_MEGABYTES.fullmatch(written):
-        notes.append(f"warning: {MEMLIMIT} is not used, since it has no whole number of MB.")
-        return None
-    notes.append(f"The memory limit of {written} MB is from {MEMLIMIT}.")
-    return int(written)
 
 
 def _set_memory(root: Path, written: ProblemFile, megabytes: int) -> None:

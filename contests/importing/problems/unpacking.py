@@ -10,6 +10,7 @@ from pathlib import Path, PurePosixPath
 from typing import IO
 
 from contests.errors import PackageRefused
+from contests.importing.formats.stated_limits import MEMLIMIT
 from contests.problems.packages import check_size, scratch
 from runners.agent.packages.archive import WANTED, name_fault, read_link
 from runners.agent.packages.sizes import PACKAGE_VARIABLE, max_package_bytes, max_test_bytes, megabytes
@@ -18,9 +19,6 @@ from runners.agent.packages.zip_reader import OF_THE_MACHINE, Archive, BadArchiv
 
 Source = Path | IO[bytes]
 MAX_FILES = 100_000
-MEMLIMIT = ".memlimit"
-"""Older packages of Kattis keep the memory limit in this file, in MB."""
-
 KEPT_HIDDEN = {*WANTED, MEMLIMIT, ".html", ".pdf"}
 """Polygon keeps its statements in hidden folders."""
 ENCRYPTED, UTF_8 = 0x1, 0x800

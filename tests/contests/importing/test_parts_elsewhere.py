@@ -204,8 +204,9 @@ def test_a_limit_in_the_story_of_a_package_is_not_taken(tmp_path, statement):
     assert add_stated_limits(tmp_path) == []
 
 
-def test_a_limit_on_only_another_problems_page_is_not_taken(tmp_path):
-    pages = [page("Big Max"), *[["Big Sum", "Input", "Output"]] * 6]
+@pytest.mark.parametrize("own_pages", [1, 6])
+def test_a_limit_on_only_another_problems_page_is_not_taken(tmp_path, own_pages):
+    pages = [page("Big Max"), *[["Big Sum", "Input", "Output"]] * own_pages]
     write_files(tmp_path, package("Big Sum") | {"problem.pdf": pdf_of_pages(*pages)})
 
     notes = add_stated_limits(tmp_path)
@@ -275,6 +276,24 @@ def test_a_package_gets_the_memory_limit_of_its_hidden_file(tmp_path, written, m
 
     assert read_package(given).limits.memory_bytes == megabytes << 20
     assert note.startswith("warning: ") is (megabytes == 2048)
+
+
+def test_a_folder_of_tests_gets_the_limits_of_its_hidden_files(tmp_path):
+    files = SUM | {".timelimit": "2.5\r\n", ".memlimit": "128\r\n"}
+
+    converted_package, notes = converted(tmp_path, files)
+
+    limits = converted_package.limits
+    assert (limits.time_ms, limits.memory_bytes >> 20) == (2500, 128)
+    assert "warning" not in notes
+
+
+@pytest.mark.parametrize("written", ["2000", "0", "two seconds"])
+def test_a_hidden_time_limit_that_is_not_understood_gets_a_warning(tmp_path, written):
+    converted_package, notes = converted(tmp_path, SUM | {".timelimit": written})
+
+    assert converted_package.limits.time_ms is None
+    assert "warning: .timelimit is not used" in notes
 
 
 @pytest.mark.parametrize(
