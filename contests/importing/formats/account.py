@@ -244,7 +244,7 @@ def _kind_of(path: Path, name: Path, *, is_input: bool) -> Kind:
         # A library judges nothing by itself. A checker that includes it gets its own warning.
         is_library = name.name == "testlib.h"
         only_prepares = makes_tests(path) or (is_for_preparing(name) and not may_judge(path))
-        # No driver can be in a language that teams are not offered.
+        # A driver is always in a language that teams can use.
         is_foreign = not family_of(path) and path.suffix not in HEADERS
         only_solves = is_foreign and may_solve(path)
         is_harmless = is_library or only_prepares or only_solves or only_runs_programs(path)
@@ -260,8 +260,8 @@ class _Originals:
     def __init__(self, source: Source) -> None:
         self._unread: defaultdict[int, list[Path]] = defaultdict(list)
         self._digests: set[bytes] = set()
-        # A grader that teams can download is not yet compiled with their programs.
         self._source = source
+        # A grader that teams can download is not yet compiled with their programs.
         for path in source.used - source.carried - {path for path in source.offered if is_program(path)}:
             if path.is_file():
                 self._unread[path.stat().st_size].append(path)

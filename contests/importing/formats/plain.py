@@ -339,7 +339,9 @@ def _likeliest_documents(documents: list[Path], source: Source) -> list[Path]:
 
 def _is_named_for_teams(document: Path, problem: str) -> bool:
     """Return True if a document is named as a statement, or with nothing but words of the problem's name."""
-    return bool(STATEMENT_WORD.search(document.stem)) or set(words_of(document.stem)) <= set(words_of(problem))
+    if STATEMENT_WORD.search(document.stem):
+        return True
+    return set(words_of(document.stem)) <= set(words_of(problem))
 
 
 def words_of(name: str) -> list[str]:

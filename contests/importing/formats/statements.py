@@ -40,7 +40,11 @@ EDITORIAL_WORDS = """
 EDITORIAL_SPELLINGS = " ".join(unicodedata.normalize(form, EDITORIAL_WORDS) for form in ("NFC", "NFD"))
 EDITORIAL = "|".join(EDITORIAL_SPELLINGS.split()).replace("_", "[-_ ]?")
 SECRET_TEXT = re.compile(rf"{EDITORIAL}|(?<![a-z])sol(?![a-z])|analys|answer|答案", re.IGNORECASE)
-SECRET_HEADING = re.compile(rf"(?mi)^(?:#|\\\w*section|<h[1-6]).{{0,40}}?(?:{EDITORIAL})")
+SECRET_HEADING = re.compile(
+    rf"(?mi)^(?:#|[ \t]*\\\w*section|<h[1-6]).{{0,40}}?(?:{EDITORIAL})"
+    # These count only as the first word: "Frequency Analysis" can be a problem's title.
+    rf"|^[ \t]*\\(?:\w*section|paragraph|begin)\*?\{{(?:{EDITORIAL}|analysis\}})"
+)
 INCLUDED = re.compile(r"(?m)^[ \t]*\\(?:input|include)\{(?P<name>[^{}\n]{1,200})\}")
 MAX_PARTS = 20
 PICTURES = (".png", ".jpg", ".jpeg", ".svg", ".gif", ".webp", ".pdf")

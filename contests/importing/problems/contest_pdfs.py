@@ -43,7 +43,9 @@ def join_contest_pdfs(places: list[Place], documents: Files) -> None:
     for path, problems in _by_only_pdf(undescribed, list(pdfs.files)).items():
         is_free = path not in pdfs.given and not any(map(_has_any_text, problems))
         if is_free and len(problems) > 1:
-            pdfs.give(path, problems)
+            # A PDF above several rounds can be that of only one.
+            lies_above = any(place.path.parent != path.parent for place in problems)
+            pdfs.give(path, problems, is_certain=len(contests) == 1 or not lies_above)
 
 
 class _Pdfs:
@@ -76,10 +78,10 @@ class _Pdfs:
         self.give(best, described[best] + unmarked)
         return True
 
-    def give(self, path: PurePosixPath, problems: list[Place]) -> None:
+    def give(self, path: PurePosixPath, problems: list[Place], *, is_certain: bool = True) -> None:
         self.given.add(path)
         note = f"{path} {SHARED_PDF}"
-        if not is_only_statement(self._text(path), is_whole=True):
+        if not is_certain or not is_only_statement(self._text(path), is_whole=True):
             note = f"warning: {note} Check that teams may see it."
         for place in problems:
             place.beside["statement.pdf"] = self.files[path]

@@ -14,11 +14,18 @@ from contests.importing.formats.evidence import may_solve
 from contests.importing.formats.pairs import say_the_same
 from contests.importing.formats.programs import HEADERS, family_of
 from contests.importing.formats.source import beginning, listed
-from contests.importing.formats.statements import PICTURES, REFERENCE, SECRET_TEXT, kind_of
+from contests.importing.formats.statements import (
+    PICTURES,
+    REFERENCE,
+    SECRET_TEXT,
+    STATEMENT_WORD,
+    kind_of,
+)
 from contests.importing.problems.booklets import with_booklets_commands
 from contests.importing.problems.copies import is_public
 from contests.importing.problems.namesakes import Files, Namesake, files_by_owner
 from contests.importing.problems.places import Place, Workspace, by_name
+from contests.importing.problems.splitting import PART_OF_PACKAGE
 from contests.importing.problems.unpacking import target_within
 from runners.agent.packages.icpc.domjudge import INI
 
@@ -36,18 +43,44 @@ def join_with_folder(tests: Place, around: Place, workspace: Workspace, *, witho
         return False
     others = [path for path in around.files if not path.is_relative_to(without)]
     files = by_name(others, around.folder)
+    if _hold_another_problem(files):
+        return False
+    own_checkers = list(filter(_is_named_as_checker, tests.files))
+    checkers = [name for name, path in files.items() if _is_named_as_checker(path)]
+    if own_checkers:
+        # The tests keep their own checker. A copy of it adds nothing.
+        stray = [name for name in checkers if not say_the_same(files[name], own_checkers[0])]
+        files = {name: path for name, path in files.items() if name not in checkers}
+    else:
+        # Any other checker would have the whole problem refused, although its tests can be used.
+        is_usable = len(checkers) == 1 and plain.is_testlib_checker(files[checkers[0]])
+        stray = [] if is_usable else checkers
+    if stray:
+        tests.notes.append(f"warning: {STRAY_CHECKER}: {listed(stray)}.")
+        return False
     for name, path in by_name(tests.files, tests.folder).items():
         files[f"tests/{name}"] = path
-    programs = {name: path for name, path in files.items() if family_of(path)}
-    checkers = [name for name, path in programs.items() if plain.JURY_PROGRAM.fullmatch(path.stem)]
-    # Such a checker would have the whole problem refused, although its tests alone can be used.
-    use_testlib = all(plain.is_testlib_checker(files[name]) for name in checkers)
-    if len(checkers) > 1 or not use_testlib:
-        tests.notes.append(f"warning: {STRAY_CHECKER}: {listed(checkers)}.")
-        return False
     tests.move_to(workspace.assemble(around.name, files))
     tests.home = (around.folder, around.root)
     return True
+
+
+def _is_named_as_checker(path: Path) -> bool:
+    return bool(family_of(path) and plain.JURY_PROGRAM.fullmatch(path.stem))
+
+
+def _hold_another_problem(files: dict[str, Path]) -> bool:
+    """Return True if a subfolder has its own statement and programs, although it has no tests."""
+    described, with_programs = set(), set()
+    for name, path in files.items():
+        folder, is_below, _ = name.partition("/")
+        if not is_below or PART_OF_PACKAGE.fullmatch(folder):
+            continue
+        if plain.is_document(path) and STATEMENT_WORD.search(path.stem):
+            described.add(folder)
+        if family_of(path):
+            with_programs.add(folder)
+    return not described.isdisjoint(with_programs)
 
 
 def join_built_tests(places: list[Place], workspace: Workspace) -> list[Place]:
@@ -161,12 +194,14 @@ def _take_statement(
 def join_programs(places: list[Place], programs: Files) -> None:
     """Give a folder of tests the solutions and the checker that bear its name."""
     sources = [(path, file) for path, file in programs if path.suffix not in HEADERS]
-    for place, found in files_by_owner(sources, places).items():
+    # A lost checker changes verdicts, so even one that seems to be another round's gets a warning.
+    for place, found in files_by_owner(sources, places, of_any_round=True).items():
         judging = list(filter(_may_take_part_in_judging, found))
         if judging and _lacks_checker(place):
             _take_checker(place, judging)
+    for place, found in files_by_owner(sources, places).items():
         if place.format in (Format.PLAIN, Format.THEMIS):
-            _take_solutions(place, [one for one in found if one not in judging])
+            _take_solutions(place, [one for one in found if not _may_take_part_in_judging(one)])
 
 
 def _may_take_part_in_judging(program: Namesake) -> bool:

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from pathlib import Path, PurePosixPath
 
 from contests.importing.formats import plain, rime
+from contests.importing.formats.account import JURY_WORD
 from contests.importing.formats.documents import letters_of
 from contests.importing.formats.statements import STATEMENT_WORD
 from contests.importing.problems.places import Place
@@ -46,6 +47,12 @@ class Name:
         """True if it is more than a letter or a number."""
         return not any(map(LABEL.fullmatch, self.spellings))
 
+    def has_other_label(self, other: "Name") -> bool:
+        """Return True for `A_game` and `B_game`, but not for `A_game` and `1_game`."""
+        own, others = self.label.lstrip("0"), other.label.lstrip("0")
+        are_comparable = bool(own and others) and own.isdigit() == others.isdigit()
+        return are_comparable and own != others
+
 
 @dataclass(frozen=True, slots=True)
 class Namesake:
@@ -63,12 +70,20 @@ def spellings_among(paths: Iterable[PurePosixPath]) -> set[str]:
     return {spelling for name in names for spelling in name.spellings}
 
 
-def files_by_owner(files: Files, places: list[Place]) -> defaultdict[Place, list[Namesake]]:
-    """Return each problem's files. A file that fits two problems equally belongs to neither."""
+def files_by_owner(
+    files: Files,
+    places: list[Place],
+    *,
+    of_any_round: bool = False,
+) -> defaultdict[Place, list[Namesake]]:
+    """Return each problem's files. A file that fits two problems equally belongs to neither.
+
+    With `of_any_round`, a letter in another round's folder fits too, but is never certain.
+    """
     owned: defaultdict[Place, list[Namesake]] = defaultdict(list)
     if not files:
         return owned
-    problems = _Problems(place for place in places if place.format)
+    problems = _Problems([place for place in places if place.format], of_any_round=of_any_round)
     for path, file in files:
         if not any(map(plain.STALE_FOLDER.fullmatch, path.parent.parts)):
             for place, is_certain in problems.owners_of(path).items():
@@ -90,7 +105,7 @@ def _rounds_of(folder: PurePosixPath, other: PurePosixPath) -> set[str]:
 
 
 def _says_what_it_holds(folder: str) -> bool:
-    patterns = (KIND_OF_FILE, PART_OF_PACKAGE, plain.TEST_FOLDER)
+    patterns = (KIND_OF_FILE, PART_OF_PACKAGE, JURY_WORD, plain.TEST_FOLDER)
     if any(pattern.fullmatch(folder.casefold()) for pattern in patterns):
         return True
     return bool(STATEMENT_WORD.match(folder)) and folder.isalpha()
@@ -99,12 +114,13 @@ def _says_what_it_holds(folder: str) -> bool:
 class _Problems:
     """The problems of a drop, by the spellings of their names and by their labels."""
 
-    def __init__(self, places: Iterable[Place]) -> None:
+    def __init__(self, places: list[Place], *, of_any_round: bool) -> None:
+        self._of_any_round = of_any_round
+        self._names = {place: Name.of(place.folder.name) for place in places}
         self._by_spelling: defaultdict[str, set[Place]] = defaultdict(set)
         self._by_label: defaultdict[str, set[Place]] = defaultdict(set)
         self._titled: set[Place] = set()
-        for place in places:
-            name = Name.of(place.folder.name)
+        for place, name in self._names.items():
             if name.has_title or place.stated_title:
                 self._titled.add(place)
             for spelling in name.spellings | {letters_of(place.stated_title)}:
@@ -131,12 +147,19 @@ class _Problems:
         for place, is_exact in self._namesakes(name).items():
             fits_by_title = is_exact and name.has_title
             is_foreign = is_of_another_round(folder, place.path)
-            if place.path in path.parents or (is_foreign and not fits_by_title):
+            fits = fits_by_title or self._of_any_round or not is_foreign
+            if place.path in path.parents or not fits:
                 continue
             nearness = len(set(path.parents) & set(place.path.parents))
-            # Beside a package, a mere folder of tests with its name is most likely an export.
-            ranks[place] = (not is_foreign, place.ticked, nearness, place.is_package, is_exact)
-            is_clear[place] = not is_foreign if fits_by_title else self._trusts(name, folder, place)
+            ranks[place] = (
+                not is_foreign,
+                place.ticked,
+                nearness,
+                place.is_package,  # A mere folder of tests with its name is most likely an export.
+                is_exact,
+            )
+            is_trusted = fits_by_title or self._trusts(name, folder, place)
+            is_clear[place] = is_trusted and not is_foreign
         highest = max(ranks.values(), default=None)
         best = [place for place, rank in ranks.items() if rank == highest]
         if len(best) > 1 and best[0].ticked:
@@ -150,13 +173,17 @@ class _Problems:
         return not has_other_title and not lies_apart
 
     def _namesakes(self, name: Name) -> dict[Place, bool]:
-        """Return the problems that a name fits, each with False if only a label fits."""
+        """Return the problems that a name fits, each with False if only a part of it fits."""
         found = dict.fromkeys(self._by_spelling[name.label] if name.label else (), False)
         for spelling in name.spellings:
             found |= dict.fromkeys(self._by_label[spelling], False)
         for spelling in name.spellings:
             found |= dict.fromkeys(self._by_spelling[spelling], True)
-        return found if len(found) <= MAX_NAMESAKES else {}
+        if len(found) > MAX_NAMESAKES:
+            return {}
+        for place in found:
+            found[place] &= not name.has_other_label(self._names[place])
+        return found
 
 
 def _names_of_file(path: PurePosixPath) -> Iterator[tuple[Name, bool]]:

@@ -9,7 +9,12 @@ from pathlib import Path
 
 import yaml
 
-from contests.importing.formats.documents import ALLOWED_ERROR, MAX_CONTEST_PAGES, visible_text
+from contests.importing.formats.documents import (
+    ALLOWED_ERROR,
+    LIMIT_LINE,
+    MAX_CONTEST_PAGES,
+    visible_text,
+)
 from contests.importing.formats.plain import warnings_of_decimals
 from contests.importing.formats.stated_limits import StatedLimits
 from contests.problems.statements.sources import texts_in
@@ -24,7 +29,7 @@ from runners.agent.packages.icpc.package import Package, default_flags, read_pac
 from runners.agent.packages.icpc.problem_file import ProblemFile, read_problem_file
 
 OWN_TEXT = re.compile(r"(?:problem_)?statement/problem[\w.-]*\.(?:tex|md)")
-"""The format prints the limits above these texts. Any limit inside them is part of the story."""
+"""The format prints the limits above these texts. A limit in a sentence is part of the story."""
 
 NO_SETTINGS = f"It has the default memory limit. To have its own, add a {FILE} with"
 
@@ -43,9 +48,13 @@ def _add_stated_limits(root: Path) -> list[str]:
     package = read_package(root)
     lacks_time = package.limits.time_ms is None
     lacks_memory = "memory" not in ((written.settings or {}).get("limits") or {})
-    files = [root / text.name for text in texts_in(root) if not OWN_TEXT.fullmatch(text.name)]
-    text = visible_text(files, max_pages=MAX_CONTEST_PAGES)
-    stated = StatedLimits(root, text, [title_in(root)])
+    names = [text.name for text in texts_in(root)]
+    own = [root / name for name in names if OWN_TEXT.fullmatch(name)]
+    others = [root / name for name in names if not OWN_TEXT.fullmatch(name)]
+    own_text = visible_text(own, max_pages=MAX_CONTEST_PAGES)
+    other_text = visible_text(others, max_pages=MAX_CONTEST_PAGES)
+    on_limits = "\n".join([*LIMIT_LINE.findall(own_text), other_text])
+    stated = StatedLimits(root, on_limits, [title_in(root)])
     seconds = stated.seconds() if lacks_time else None
     if seconds:
         _replace(root / TIMELIMIT, f"{seconds:.3f}\n")
@@ -56,7 +65,7 @@ def _add_stated_limits(root: Path) -> list[str]:
         _set_memory(root, written, int(megabytes))
     elif megabytes:
         stated.notes[-1] = f"warning: {NO_SETTINGS} limits: {{memory: {megabytes:g}}}."
-    return stated.notes + _on_allowed_error(package, text)
+    return stated.notes + _on_allowed_error(package, f"{own_text}\n{other_text}")
 
 
 def _on_allowed_error(package: Package, text: str) -> list[str]:

@@ -22,9 +22,17 @@ def needs_python_2(source: str) -> bool:
     guarded: set[ast.AST] = set()
     for node in nodes:
         if isinstance(node, ast.Try):
-            guarded.update(ast.walk(node))
+            guarded |= _guarded_by(node)
     names = [node for node in nodes if isinstance(node, ast.Name)]
     defined = {name.id for name in names if isinstance(name.ctx, ast.Store)}
     defined |= {node.name for node in nodes if isinstance(node, ast.FunctionDef | ast.alias)}
     defined |= {node.arg for node in nodes if isinstance(node, ast.arg)}
     return any(name.id in OLD_BUILTINS - defined for name in names if name not in guarded)
+
+
+def _guarded_by(attempt: ast.Try) -> set[ast.AST]:
+    """Return the nodes whose missing name is expected. Most `try` wait for the input's end."""
+    nodes = set(ast.walk(attempt))
+    if any(isinstance(node, ast.Name) and node.id == "NameError" for node in nodes):
+        return nodes
+    return nodes - {node.func for node in nodes if isinstance(node, ast.Call)}

@@ -32,6 +32,7 @@ STATEMENT = "Add.\n\n## Input\n\nTwo numbers.\n\n## Output\n\nTheir sum.\n"
 SOLUTION = "print(sum(map(int, input().split())))\n"
 TESTLIB_CHECKER = '#include "testlib.h"\nint main(int c, char **v) { registerTestlibCmd(c, v); }\n'
 OWN_CHECKER = "import sys\nassert open(sys.argv[2]).read() == open(sys.argv[3]).read()\n"
+UNBUILT_PROBLEM = {"statement.md": STATEMENT, "checker.cpp": TESTLIB_CHECKER}
 
 
 def package(title, settings=""):
@@ -137,9 +138,42 @@ def test_the_pdf_of_another_round_is_not_shown(pdf):
     assert [key for key, (beside, _) in found.items() if beside] == ["final/A", "final/B"]
 
 
-@pytest.mark.parametrize("checker", ["checkers/sum_hard_v2.cpp", "unused/2-sat/checker.cpp"])
-def test_a_checker_that_could_be_another_problems_is_not_taken(checker):
-    found = candidates(under("sum", SUM) | under("2", MAX) | {checker: TESTLIB_CHECKER})
+def test_a_pdf_above_several_rounds_that_fits_none_gets_a_warning():
+    practice = under("A", SUM) | under("B", MAX)
+    final = under("A", numbered("c")) | under("B", numbered("d"))
+    booklet = {"final.pdf": pdf_of_pages(page("Big Sum"), page("Big Max"))}
+
+    found = candidates(under("practice", practice) | under("final", final) | booklet)
+
+    assert found["practice/A"][1].endswith("Check that teams may see it.")
+
+
+def test_problems_that_differ_only_in_their_numbers_keep_their_statements():
+    texts = dict.fromkeys(["statements/2-sum.md", "statements/3-sum.md"], STATEMENT)
+
+    found = candidates(under("2-sum", SUM) | under("3-sum", MAX) | texts)
+
+    assert found["2-sum"][1] == "statements/2-sum.md is taken as its statement."
+    assert found["3-sum"][1] == "statements/3-sum.md is taken as its statement."
+
+
+def test_a_folder_that_is_named_for_checkers_is_no_other_round():
+    found = candidates(under("set/A", SUM) | under("set/B", MAX) | {"spj/A.cpp": TESTLIB_CHECKER})
+
+    assert found["set/A"][0] == ["checker.cpp"]
+
+
+@pytest.mark.parametrize(
+    ("folder", "checker"),
+    [
+        ("sum", "checkers/sum_hard_v2.cpp"),
+        ("sum", "unused/2-sat/checker.cpp"),
+        ("A_game", "checkers/B_game.cpp"),
+        ("Contest Data/A", "Output Checkers/A.cpp"),
+    ],
+)
+def test_a_checker_that_could_be_another_problems_is_not_taken(folder, checker):
+    found = candidates(under(folder, SUM) | under("2", MAX) | {checker: TESTLIB_CHECKER})
 
     assert not any(beside for beside, _ in found.values())
     assert f"are not used: {checker}" in str(found)
@@ -202,6 +236,22 @@ def test_a_limit_in_the_story_of_a_package_is_not_taken(tmp_path, statement):
     write_files(tmp_path, package("Race") | {statement: story})
 
     assert add_stated_limits(tmp_path) == []
+
+
+@pytest.mark.parametrize(
+    ("statement", "text"),
+    [
+        ("statement/problem.en.md", "- **Time limit:** 2 s\n- **Memory limit**: 64 MB"),
+        ("problem_statement/problem.tex", "\\textbf{Time limit}: 2 s\nMemory limit: 64 MB"),
+    ],
+)
+def test_a_limit_on_its_own_line_in_a_package_is_taken(tmp_path, statement, text):
+    write_files(tmp_path, package("Race") | {statement: text})
+
+    add_stated_limits(tmp_path)
+
+    limits = read_package(tmp_path).limits
+    assert (limits.time_ms, limits.memory_bytes >> 20) == (2000, 64)
 
 
 @pytest.mark.parametrize("own_pages", [1, 6])
@@ -304,8 +354,11 @@ def test_a_hidden_time_limit_that_is_not_understood_gets_a_warning(tmp_path, wri
         ("validator_flags: float_tolerance 1e-6", False),
     ],
 )
-def test_an_error_that_only_the_statement_allows_gets_a_warning(tmp_path, settings, warns):
-    files = {"data/secret/1.ans": "0.333333\n", "problem.pdf": pdf_saying("Absolute error 1e-6")}
+@pytest.mark.parametrize("name", ["problem.pdf", "problem_statement/problem.tex"])
+def test_an_error_that_only_the_statement_allows_gets_a_warning(tmp_path, name, settings, warns):
+    text = "Absolute error 1e-6"
+    statement = pdf_saying(text) if name.endswith(".pdf") else text
+    files = {"data/secret/1.ans": "0.333333\n", name: statement}
     write_files(tmp_path, package("Third", settings) | files)
 
     notes = add_stated_limits(tmp_path)
@@ -319,8 +372,9 @@ def test_an_error_that_only_the_statement_allows_gets_a_warning(tmp_path, settin
         ({"sum.zip": archive(SUM), "max.md": STATEMENT}, False),
         ({"data.zip": archive(SUM), "checker.py": OWN_CHECKER}, True),
         ({"data.zip": archive(SUM | {"domjudge-problem.ini": ""}), "std.py": SOLUTION}, False),
+        ({"data.zip": archive(SUM), "A.md": STATEMENT} | under("B", UNBUILT_PROBLEM), False),
     ],
-    ids=["other name", "own checker", "own settings"],
+    ids=["other name", "own checker", "own settings", "other problem"],
 )
 def test_tests_stay_alone_if_the_folder_around_them_does_not_fit(files, warns):
     with Search().readings_of(io.BytesIO(archive(under("day", files)))) as readings:
@@ -343,6 +397,24 @@ def test_mere_tests_are_joined_with_the_folder_around_them(tmp_path, tests):
     assert len(read_package(tmp_path / "package").cases) == 3
     assert (tmp_path / "package/statement/problem.en.md").read_text() == STATEMENT
     assert [path.name for path in tmp_path.glob("package/submissions/*/*")] == ["std.py"]
+
+
+@pytest.mark.parametrize(("outside", "warns"), [(TESTLIB_CHECKER, False), ("int main() {}", True)])
+def test_tests_in_a_zip_keep_their_own_checker(outside, warns):
+    tests = archive(SUM | {"checker.cpp": TESTLIB_CHECKER})
+    folder = {"data.zip": tests, "checker.cpp": outside, "problem.md": STATEMENT}
+
+    (_, notes), *_ = candidates(under("day", folder)).values()
+
+    assert notes.endswith("are not used: checker.cpp.") is warns
+
+
+def test_a_checker_in_perl_gets_a_warning(tmp_path):
+    checker = "open my $answer, '<', $ARGV[1];\nexit(<STDIN> == <$answer> ? 42 : 43);\n"
+
+    _, notes = converted(tmp_path, SUM | {"score.pl": checker})
+
+    assert "warning: These programs are not used" in notes
 
 
 def test_a_link_can_lead_into_a_hidden_folder(tmp_path):
@@ -379,10 +451,14 @@ def test_the_rest_of_a_template_is_no_checker(tmp_path):
     assert "warning: " not in notes
 
 
-def test_a_converted_statement_gets_its_included_parts_but_no_editorial(tmp_path):
+@pytest.mark.parametrize(
+    "heading",
+    [r"  \section*{Solution}", r"\section{Analysis}", r"\paragraph{Solution}", r"\begin{solution}"],
+)
+def test_a_converted_statement_gets_its_included_parts_but_no_editorial(tmp_path, heading):
     text = "\\input{story}\n\\include{solution}\n\\input{notes}\n% \\input{draft}\n"
     parts = {"story.tex": "Add.\n\\input{story}", "solution.tex": "Secret", "draft.tex": "Secret"}
-    parts["notes.tex"] = "\\section*{Solution}\nSecret"
+    parts["notes.tex"] = f"{heading}\nSecret"
 
     converted_package, _ = converted(tmp_path, SUM | parts | {"statement.tex": text})
 
