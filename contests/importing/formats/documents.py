@@ -54,11 +54,10 @@ AMOUNT = (
     r"(?=([\s\S]{0,40}))"  # what follows
 )
 NAMES_TIME_LIMIT = re.compile(rf"(?:{TIME_WORDS})[^\n0-9]{{0,20}}[0-9].{{0,20}}", re.IGNORECASE)
-LIMIT_LINE = re.compile(
-    rf"(?mi)^(?:\\textbf|[^\w\n]){{0,9}}(?:{TIME_WORDS}|{MEMORY_WORDS})[^\w\n]{{0,4}}:.*",
+LIMIT_LABEL = re.compile(
+    r"(?mi)^(?:\\\w{1,12}|[^\w\n]){0,9}"  # markup at the start of a line
+    rf"(?:{TIME_WORDS}|{MEMORY_WORDS})[^\n.:]{{0,20}}[:\uff1a]",  # a colon can be a wide one
 )
-"""A line that begins with a limit's label and a colon."""
-
 COMMENT = re.compile(r"(?m)^[ \t]*%.*|<!--[\s\S]{0,500}?-->")
 SECONDS = {r"ms|millisec\w*|мс|毫秒": 0.001, r"s|se[cgk]\w*|\u0441|сек\w*|秒|초|giây": 1}
 MEGABYTES = {r"mi?b|mo|me[gb][ai]bytes?|мб|мегабайт\w*": 1, r"gi?b|gi[gb][ai]bytes?": 1024}

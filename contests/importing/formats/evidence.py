@@ -15,8 +15,8 @@ OPENING_CALL = (
 ARGUMENTS = r"(?:[^()\n;]|\([^()\n]{0,100}\)){0,200}"
 OPENS = re.compile(
     rf"(?:{OPENING_CALL})\s*[({{](?=(?P<arguments>{ARGUMENTS}))"
-    # Perl needs no brackets.
-    r"|\bopen +(?:my \$|[A-Z]{1,20} ?,)"
+    # Perl needs no brackets, and marks writing with >.
+    r"""|\bopen +(?:my \$\w{1,30}|[A-Z]{1,20}) ?,(?! ?["']>)"""
     # These do not show which file they open. The last is a second stream in one declaration of C++.
     r"|\.read_(?:text|bytes)\s*\(|\bFileType\b|\bfileinput\b|\bmap\s*\(\s*open\b|\)\s*,\s*(?!ato|sto|int|float)\w+\s*\(\s*argv\b"
 )

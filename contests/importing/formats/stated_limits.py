@@ -16,6 +16,7 @@ from contests.importing.formats.documents import (
     stated_megabytes,
     stated_seconds,
 )
+from contests.importing.formats.plain import SAMPLE
 from contests.importing.formats.source import beginning, listed
 from runners.agent.packages.icpc.limits import TIMELIMIT
 
@@ -43,7 +44,7 @@ class StatedLimits:
 
     folder: Path
     text: str
-    """That of all its statements."""
+    """The text of the problem's statements."""
 
     titles: Collection[str]
 
@@ -89,19 +90,22 @@ class StatedLimits:
     def _stated(self, read: Callable[[str], list[float]]) -> list[float]:
         """In a whole contest's PDF, prefer the pages that begin with the problem's name."""
         pages = self.text.split(PAGE_BREAK)
-        is_long = len(pages) > MAX_PAGES
         naming = list(filter(read, pages))
         own = list(filter(self._begins_with_name, naming))
         # A limit counts for all if the rules name it, or if several problems agree on it.
-        is_of_one_problem = len(naming) == 1 and INPUT_HEADING.search(naming[0])
-        has_others = is_long or any(map(self._begins_problem, pages))
-        if is_of_one_problem and has_others and not own:
+        if len(naming) == 1 and not own and self._is_another_problems(naming[0], pages):
             return []
-        return read("\n".join(own) if own and is_long else self.text)
+        if own and len(pages) > MAX_PAGES:
+            return read("\n".join(own))
+        return read(self.text)
 
-    def _begins_problem(self, page: str) -> bool:
-        """Return True for the first page of this problem's statement."""
-        return self._begins_with_name(page) and bool(INPUT_HEADING.search(page))
+    def _is_another_problems(self, page: str, pages: list[str]) -> bool:
+        """Return True if a page without this problem's name describes another problem."""
+        if len(pages) > MAX_PAGES:
+            return bool(INPUT_HEADING.search(page))
+        # A short PDF usually has one problem, so this problem must begin on another page.
+        first_pages = list(filter(_describes_input, pages))
+        return page in first_pages and any(map(self._begins_with_name, first_pages))
 
     def _begins_with_name(self, page: str) -> bool:
         words = list(map(letters_of, WORD.findall(page[:HEAD_CHARACTERS])))
@@ -116,3 +120,8 @@ class StatedLimits:
             if phrases.intersection(headings):
                 return True
         return False
+
+
+def _describes_input(page: str) -> bool:
+    """The samples have such a heading too, and often stand on a later page."""
+    return any(not SAMPLE.search(heading) for heading in INPUT_HEADING.findall(page))

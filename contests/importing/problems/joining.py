@@ -14,6 +14,7 @@ from contests.importing.formats.evidence import may_solve
 from contests.importing.formats.pairs import say_the_same
 from contests.importing.formats.programs import HEADERS, family_of
 from contests.importing.formats.source import beginning, listed
+from contests.importing.formats.stated_limits import MEMLIMIT
 from contests.importing.formats.statements import (
     PICTURES,
     REFERENCE,
@@ -23,13 +24,19 @@ from contests.importing.formats.statements import (
 )
 from contests.importing.problems.booklets import with_booklets_commands
 from contests.importing.problems.copies import is_public
-from contests.importing.problems.namesakes import Files, Namesake, files_by_owner
+from contests.importing.problems.namesakes import (
+    Files,
+    Namesake,
+    files_by_owner,
+    says_what_it_holds,
+)
 from contests.importing.problems.places import Place, Workspace, by_name
-from contests.importing.problems.splitting import PART_OF_PACKAGE
 from contests.importing.problems.unpacking import target_within
 from runners.agent.packages.icpc.domjudge import INI
+from runners.agent.packages.icpc.limits import TIMELIMIT
 
 STRAY_CHECKER = "These look like its checker or grader, but lie outside its folder and are not used"
+NOT_JOINED = "The files beside its tests are not used, since these folders look like other problems"
 MAX_SOLUTIONS = 10
 """For one problem. A folder can hold the programs of a whole class."""
 
@@ -43,7 +50,8 @@ def join_with_folder(tests: Place, around: Place, workspace: Workspace, *, witho
         return False
     others = [path for path in around.files if not path.is_relative_to(without)]
     files = by_name(others, around.folder)
-    if _hold_another_problem(files):
+    if other_problems := _problems_among(files):
+        tests.notes.append(f"warning: {NOT_JOINED}: {listed(other_problems)}.")
         return False
     own_checkers = list(filter(_is_named_as_checker, tests.files))
     checkers = [name for name, path in files.items() if _is_named_as_checker(path)]
@@ -52,7 +60,7 @@ def join_with_folder(tests: Place, around: Place, workspace: Workspace, *, witho
         stray = [name for name in checkers if not say_the_same(files[name], own_checkers[0])]
         files = {name: path for name, path in files.items() if name not in checkers}
     else:
-        # Any other checker would have the whole problem refused, although its tests can be used.
+        # Only one checker of testlib can be called. With any other, the problem would be refused.
         is_usable = len(checkers) == 1 and plain.is_testlib_checker(files[checkers[0]])
         stray = [] if is_usable else checkers
     if stray:
@@ -60,6 +68,7 @@ def join_with_folder(tests: Place, around: Place, workspace: Workspace, *, witho
         return False
     for name, path in by_name(tests.files, tests.folder).items():
         files[f"tests/{name}"] = path
+    files |= _limit_files(around) | _limit_files(tests)
     tests.move_to(workspace.assemble(around.name, files))
     tests.home = (around.folder, around.root)
     return True
@@ -69,18 +78,25 @@ def _is_named_as_checker(path: Path) -> bool:
     return bool(family_of(path) and plain.JURY_PROGRAM.fullmatch(path.stem))
 
 
-def _hold_another_problem(files: dict[str, Path]) -> bool:
-    """Return True if a subfolder has its own statement and programs, although it has no tests."""
+def _limit_files(place: Place) -> dict[str, Path]:
+    """Return the hidden files with limits, which a place's list of files leaves out."""
+    paths = [place.folder / TIMELIMIT, place.folder / MEMLIMIT]
+    found = [path for path in paths if path.is_file() and target_within(path, place.root)]
+    return by_name(found, place.folder)
+
+
+def _problems_among(files: dict[str, Path]) -> list[str]:
+    """Return the subfolders that have their own statement and programs, although no tests."""
     described, with_programs = set(), set()
     for name, path in files.items():
         folder, is_below, _ = name.partition("/")
-        if not is_below or PART_OF_PACKAGE.fullmatch(folder):
+        if not is_below or says_what_it_holds(folder):
             continue
         if plain.is_document(path) and STATEMENT_WORD.search(path.stem):
             described.add(folder)
         if family_of(path):
             with_programs.add(folder)
-    return not described.isdisjoint(with_programs)
+    return sorted(described & with_programs)
 
 
 def join_built_tests(places: list[Place], workspace: Workspace) -> list[Place]:
@@ -194,14 +210,19 @@ def _take_statement(
 def join_programs(places: list[Place], programs: Files) -> None:
     """Give a folder of tests the solutions and the checker that bear its name."""
     sources = [(path, file) for path, file in programs if path.suffix not in HEADERS]
+    owned = files_by_owner(sources, places)
     # A lost checker changes verdicts, so even one that seems to be another round's gets a warning.
-    for place, found in files_by_owner(sources, places, of_any_round=True).items():
-        judging = list(filter(_may_take_part_in_judging, found))
+    of_any_round = files_by_owner(sources, places, of_any_round=True)
+    for place in places:
+        judging = _judging_among(owned[place]) or _judging_among(of_any_round[place])
         if judging and _lacks_checker(place):
             _take_checker(place, judging)
-    for place, found in files_by_owner(sources, places).items():
         if place.format in (Format.PLAIN, Format.THEMIS):
-            _take_solutions(place, [one for one in found if not _may_take_part_in_judging(one)])
+            _take_solutions(place, [one for one in owned[place] if one not in judging])
+
+
+def _judging_among(programs: list[Namesake]) -> list[Namesake]:
+    return list(filter(_may_take_part_in_judging, programs))
 
 
 def _may_take_part_in_judging(program: Namesake) -> bool:

@@ -101,10 +101,10 @@ def _rounds_of(folder: PurePosixPath, other: PurePosixPath) -> set[str]:
     """Return the names on the way to a folder that could be those of a year, a day or a round."""
     shared = {other, *other.parents}
     names = [above.name for above in (folder, *folder.parents) if above not in shared]
-    return {letters_of(name) for name in names if not _says_what_it_holds(name)}
+    return {letters_of(name) for name in names if not says_what_it_holds(name)}
 
 
-def _says_what_it_holds(folder: str) -> bool:
+def says_what_it_holds(folder: str) -> bool:
     patterns = (KIND_OF_FILE, PART_OF_PACKAGE, JURY_WORD, plain.TEST_FOLDER)
     if any(pattern.fullmatch(folder.casefold()) for pattern in patterns):
         return True
@@ -182,7 +182,8 @@ class _Problems:
         if len(found) > MAX_NAMESAKES:
             return {}
         for place in found:
-            found[place] &= not name.has_other_label(self._names[place])
+            if name.has_other_label(self._names[place]):
+                found[place] = False
         return found
 
 

@@ -11,8 +11,9 @@ import yaml
 
 from contests.importing.formats.documents import (
     ALLOWED_ERROR,
-    LIMIT_LINE,
+    LIMIT_LABEL,
     MAX_CONTEST_PAGES,
+    PAGE_BREAK,
     visible_text,
 )
 from contests.importing.formats.plain import warnings_of_decimals
@@ -29,7 +30,7 @@ from runners.agent.packages.icpc.package import Package, default_flags, read_pac
 from runners.agent.packages.icpc.problem_file import ProblemFile, read_problem_file
 
 OWN_TEXT = re.compile(r"(?:problem_)?statement/problem[\w.-]*\.(?:tex|md)")
-"""The format prints the limits above these texts. A limit in a sentence is part of the story."""
+"""The format prints the limits above these texts. A limit without a label is just the story."""
 
 NO_SETTINGS = f"It has the default memory limit. To have its own, add a {FILE} with"
 
@@ -53,7 +54,8 @@ def _add_stated_limits(root: Path) -> list[str]:
     others = [root / name for name in names if not OWN_TEXT.fullmatch(name)]
     own_text = visible_text(own, max_pages=MAX_CONTEST_PAGES)
     other_text = visible_text(others, max_pages=MAX_CONTEST_PAGES)
-    on_limits = "\n".join([*LIMIT_LINE.findall(own_text), other_text])
+    whole_text = own_text + PAGE_BREAK + other_text
+    on_limits = whole_text if LIMIT_LABEL.search(own_text) else other_text
     stated = StatedLimits(root, on_limits, [title_in(root)])
     seconds = stated.seconds() if lacks_time else None
     if seconds:
@@ -65,7 +67,7 @@ def _add_stated_limits(root: Path) -> list[str]:
         _set_memory(root, written, int(megabytes))
     elif megabytes:
         stated.notes[-1] = f"warning: {NO_SETTINGS} limits: {{memory: {megabytes:g}}}."
-    return stated.notes + _on_allowed_error(package, f"{own_text}\n{other_text}")
+    return stated.notes + _on_allowed_error(package, whole_text)
 
 
 def _on_allowed_error(package: Package, text: str) -> list[str]:

@@ -4,6 +4,8 @@ import ast
 import warnings
 
 OLD_BUILTINS = frozenset({"raw_input", "xrange"})
+FALLBACK_NAMES = frozenset({"NameError", "input", "range"})
+"""A handler with one of these names is there for Python 3."""
 
 
 def needs_python_2(source: str) -> bool:
@@ -31,8 +33,12 @@ def needs_python_2(source: str) -> bool:
 
 
 def _guarded_by(attempt: ast.Try) -> set[ast.AST]:
-    """Return the nodes whose missing name is expected. Most `try` wait for the input's end."""
+    """Return the parts of a `try` that may use a name which Python 3 lacks."""
     nodes = set(ast.walk(attempt))
-    if any(isinstance(node, ast.Name) and node.id == "NameError" for node in nodes):
-        return nodes
-    return nodes - {node.func for node in nodes if isinstance(node, ast.Call)}
+    for handler in attempt.handlers:
+        names = {node.id for node in ast.walk(handler) if isinstance(node, ast.Name)}
+        if names & FALLBACK_NAMES:
+            return nodes
+    # Many programs call raw_input() in a `try` only to find the end of the input.
+    calls = [node for node in nodes if isinstance(node, ast.Call)]
+    return nodes - {call.func for call in calls}

@@ -47,7 +47,7 @@ def tried_in(cup, client):
         ({SOLUTION: "try: input = raw_input\nexcept: pass"}, "pypy3"),
         ({SOLUTION: "try: s = raw_input()\nexcept EOFError: pass"}, ""),
         ({SOLUTION: "try: s = raw_input()\nexcept: pass"}, ""),
-        ({SOLUTION: "try: s = raw_input()\nexcept NameError: s = input()"}, "pypy3"),
+        ({SOLUTION: "try: s = raw_input()\nexcept: s = input()"}, "pypy3"),
         ({SOLUTION: "def f(raw_input): return raw_input"}, "pypy3"),
         ({SOLUTION: "xrange = range\nprint(xrange(3))"}, "pypy3"),
         ({SOLUTION: "#!/usr/bin/env cpython\nprint(3)"}, "python3"),

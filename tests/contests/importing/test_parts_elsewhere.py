@@ -157,6 +157,14 @@ def test_problems_that_differ_only_in_their_numbers_keep_their_statements():
     assert found["3-sum"][1] == "statements/3-sum.md is taken as its statement."
 
 
+def test_the_checker_of_its_own_round_comes_first():
+    checkers = dict.fromkeys(["2019/checkers/A.cpp", "2020/checkers/A.cpp"], TESTLIB_CHECKER)
+
+    found = candidates(under("2019/A", SUM) | under("2019/B", MAX) | checkers)
+
+    assert found["2019/A"][1] == "Its checker is 2019/checkers/A.cpp, because of its name."
+
+
 def test_a_folder_that_is_named_for_checkers_is_no_other_round():
     found = candidates(under("set/A", SUM) | under("set/B", MAX) | {"spj/A.cpp": TESTLIB_CHECKER})
 
@@ -242,7 +250,9 @@ def test_a_limit_in_the_story_of_a_package_is_not_taken(tmp_path, statement):
     ("statement", "text"),
     [
         ("statement/problem.en.md", "- **Time limit:** 2 s\n- **Memory limit**: 64 MB"),
-        ("problem_statement/problem.tex", "\\textbf{Time limit}: 2 s\nMemory limit: 64 MB"),
+        ("statement/problem.en.md", "time limit per test: 2 s\nmemory limit per test: 64 MB"),
+        ("statement/problem.zh.md", "时间限制\uff1a2 s\n内存限制\uff1a64 MB"),
+        ("statement/problem.tex", "\\noindent\\textbf{Time limit}: 2 s\nMemory limit: 64 MB"),
     ],
 )
 def test_a_limit_on_its_own_line_in_a_package_is_taken(tmp_path, statement, text):
@@ -252,6 +262,24 @@ def test_a_limit_on_its_own_line_in_a_package_is_taken(tmp_path, statement, text
 
     limits = read_package(tmp_path).limits
     assert (limits.time_ms, limits.memory_bytes >> 20) == (2000, 64)
+
+
+def test_a_second_limit_in_a_package_is_not_hidden_by_the_first(tmp_path):
+    text = "Time limit: 1 s\n\nAdd the two numbers that are given.\n\nJava time limit: 3 s"
+    write_files(tmp_path, package("Race") | {"statement/problem.en.md": text})
+
+    (note,) = add_stated_limits(tmp_path)
+
+    assert note.endswith("was taken: 1 s, 3 s.")
+
+
+def test_a_limit_after_the_samples_on_a_second_page_is_taken(tmp_path):
+    pdf = pdf_of_pages(["Big Sum", "Input", "Output"], ["Sample Input", "Time limit: 2 s"])
+    write_files(tmp_path, package("Big Sum") | {"problem.pdf": pdf})
+
+    add_stated_limits(tmp_path)
+
+    assert read_package(tmp_path).limits.time_ms == 2000
 
 
 @pytest.mark.parametrize("own_pages", [1, 6])
@@ -372,7 +400,7 @@ def test_an_error_that_only_the_statement_allows_gets_a_warning(tmp_path, name, 
         ({"sum.zip": archive(SUM), "max.md": STATEMENT}, False),
         ({"data.zip": archive(SUM), "checker.py": OWN_CHECKER}, True),
         ({"data.zip": archive(SUM | {"domjudge-problem.ini": ""}), "std.py": SOLUTION}, False),
-        ({"data.zip": archive(SUM), "A.md": STATEMENT} | under("B", UNBUILT_PROBLEM), False),
+        ({"data.zip": archive(SUM), "A.md": STATEMENT} | under("B", UNBUILT_PROBLEM), True),
     ],
     ids=["other name", "own checker", "own settings", "other problem"],
 )
@@ -387,6 +415,7 @@ def test_tests_stay_alone_if_the_folder_around_them_does_not_fit(files, warns):
 @pytest.mark.parametrize("tests", [{"data.zip": archive(SUM)}, under("Data Set", SUM)])
 def test_mere_tests_are_joined_with_the_folder_around_them(tmp_path, tests):
     folder = tests | {"problem.md": STATEMENT, "std.py": SOLUTION, "notes/ideas.md": ""}
+    folder |= {".timelimit": "3"}
     files = under("Big Sum", folder) | under("max", MAX)
 
     with Search().readings_of(io.BytesIO(archive(files))) as readings:
@@ -395,6 +424,7 @@ def test_mere_tests_are_joined_with_the_folder_around_them(tmp_path, tests):
 
     assert given.name == "Big Sum"
     assert len(read_package(tmp_path / "package").cases) == 3
+    assert read_package(tmp_path / "package").limits.time_ms == 3000
     assert (tmp_path / "package/statement/problem.en.md").read_text() == STATEMENT
     assert [path.name for path in tmp_path.glob("package/submissions/*/*")] == ["std.py"]
 
