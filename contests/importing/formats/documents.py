@@ -64,6 +64,8 @@ MEGABYTES = {r"mi?b|mo|me[gb][ai]bytes?|мб|мегабайт\w*": 1, r"gi?b|gi[
 USUAL_MEMORY = re.compile(r"(?<![0-9.,])(32|64|128|256|512|1024)[ $~]{0,2}Mi?B\b", re.IGNORECASE)
 """In any language, such an amount is most likely a memory limit."""
 
+ONE_GIGABYTE = re.compile(r"(?<![0-9.,])1[ $~]{0,2}Gi?B\b", re.IGNORECASE)
+
 ALLOWED_ERROR = re.compile(
     r"[0-9]e-[0-9]|10\s*(?:\^|\*\*|<sup>)[\s{(]*-|10[⁻\u2212]|(?:absolute|relative) error|toleran",
     re.IGNORECASE,
@@ -148,6 +150,14 @@ def stated_seconds(text: str) -> list[float]:
 def stated_megabytes(text: str) -> list[float]:
     """Return the different memory limits that a text names."""
     return _stated(text, MEMORY_WORDS, MEGABYTES)
+
+
+def usual_megabytes(text: str) -> list[float]:
+    """Return the amounts that look like memory limits, although no label stands before them."""
+    amounts = set(map(float, USUAL_MEMORY.findall(text)))
+    if ONE_GIGABYTE.search(text):
+        amounts.add(1024)
+    return sorted(amounts)
 
 
 def _stated(text: str, words: str, units: Mapping[str, float]) -> list[float]:

@@ -5,7 +5,7 @@ import sys
 from collections.abc import Iterable
 from pathlib import Path
 
-from contests.importing.formats.documents import text_of
+from contests.importing.formats.documents import MAX_CONTEST_PAGES, text_of
 from contests.importing.formats.source import beginning
 
 OPENING_CALL = (
@@ -20,7 +20,10 @@ OPENS = re.compile(
     # These do not show which file they open. The last is a second stream in one declaration of C++.
     r"|\.read_(?:text|bytes)\s*\(|\bFileType\b|\bfileinput\b|\bmap\s*\(\s*open\b|\)\s*,\s*(?!ato|sto|int|float)\w+\s*\(\s*argv\b"
 )
-FOR_WRITING = re.compile(r""",\s*(?:mode\s*=\s*)?["'][wax][bt+]{0,2}["']|\b(?:ios|ios_base)::out\b""")
+FOR_WRITING = re.compile(
+    r""",\s*(?:mode\s*=\s*)?["'][wax][bt+]{0,2}["']|\b(?:ios|ios_base)::out\b"""
+    r"""|\A(?:mode=)?["']w[bt]?["']"""  # as in path.open("w")
+)
 STANDARD_INPUTS_NAME = re.compile(r"""\s*["'](?:php://|/dev/)stdin["']""")
 FIRST_ARGUMENT = re.compile(r"\s*(?:sys\.)?argv\s*\[\s*1\s*\]")
 FIXED_NAME = re.compile(r"""\s*["'][\w./-]{1,200}["']\s*(?:,|\Z)""")
@@ -33,6 +36,7 @@ READS_STANDARD_INPUT = re.compile(
 PRINTS = re.compile(r"print|\b(?:cout|puts|putchar|stdout|console\.log|write)", re.IGNORECASE)
 IMPORT = re.compile(r"(?m)^[ \t]*(?:from[ \t]+([\w.]+)|import[ \t]+([\w., \t]+))")
 OWN_INCLUDE = re.compile(r'#\s*include\s*"(?!bits/)')
+PROTOTYPE = re.compile(r"(?m)^\w[\w:<>,*& ]{0,100}[ *&]\w+ ?\([^(){};]{0,300}\) ?;|\bextern\b")
 DRAWS_LOTS = re.compile(r"\b(?:[rR]andom|s?rand|mt19937\w*|registerGen)\b")
 NAMES_AN_INPUT = re.compile(r"(?<![a-z])in(?:put|file)?(?![a-z])", re.IGNORECASE)
 COMPILED = (b"\x7fELF", b"\xcf\xfa\xed\xfe", b"\xca\xfe\xba\xbe", b"MZ\x90\x00")
@@ -150,8 +154,14 @@ def makes_tests(program: Path) -> bool:
     if any(FOR_WRITING.search(one) and NAMES_AN_INPUT.search(one) for one in opened):
         return True
     # A driver can draw lots too, but it calls the team's code, which it must import or declare.
-    is_alone = program.suffix == ".py" and sys.stdlib_module_names.issuperset(_imported(text))
+    is_alone = _needs_no_other_source(program, text)
     return is_alone and bool(PRINTS.search(text)) and not READS_STANDARD_INPUT.search(text)
+
+
+def _needs_no_other_source(program: Path, text: str) -> bool:
+    if program.suffix in {".c", ".cc", ".cpp"}:
+        return not OWN_INCLUDE.search(text) and not PROTOTYPE.search(text)
+    return program.suffix == ".py" and sys.stdlib_module_names.issuperset(_imported(text))
 
 
 def only_runs_programs(program: Path) -> bool:
@@ -203,7 +213,7 @@ def modules_driven_by(program: Path, others: Iterable[Path]) -> list[Path]:
 
 
 def speaks_of_subtasks(document: Path) -> bool:
-    text = text_of(document)
+    text = text_of(document, max_pages=MAX_CONTEST_PAGES)
     if document.suffix.lower() in {".tex", ".html"}:
         text = UNSEEN_TEXT.sub("", text)
     return bool(SUBTASKS.search(text))

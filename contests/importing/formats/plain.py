@@ -131,7 +131,9 @@ def holds_one_test(folder: Path) -> bool:
 def is_document(path: Path) -> bool:
     """Return True for a file that could be a statement."""
     stem, kind = path.stem.lower(), path.suffix.lower()
-    return stem in USUAL_NAMES if kind == ".txt" else kind in KINDS and stem != "readme"
+    if kind == ".txt":
+        return USUAL_NAMES.issuperset(words_of(stem))
+    return kind in KINDS and stem != "readme"
 
 
 def is_office_statement(name: Path) -> bool:
@@ -192,13 +194,18 @@ def read(source: Source) -> Problem:
     _take_settings(problem, source)
     _use_driver(problem, files, source)
     if problem.checking is None:
-        text = statements_text(problem)
         answers = [test.answer for test in problem.tests if test.answer]
-        allows_error = bool(ALLOWED_ERROR.search(text))
-        source.notes += warnings_of_decimals(answers, source.root, allows_error=allows_error)
-        if found := ANY_ANSWER.search(" ".join(text.split())):
-            source.notes.append(f'warning: {NO_OTHER_ANSWER}: "{found[0]:.60}".')
+        source.notes += warnings_without_checker(statements_text(problem), answers, source.root)
     return problem
+
+
+def warnings_without_checker(text: str, answers: list[Path], root: Path) -> list[str]:
+    """Warn if the statement's text or the answers suggest that other outputs are right too."""
+    allows_error = bool(ALLOWED_ERROR.search(text))
+    warnings = warnings_of_decimals(answers, root, allows_error=allows_error)
+    if found := ANY_ANSWER.search(" ".join(text.split())):
+        warnings.append(f'warning: {NO_OTHER_ANSWER}: "{found[0]:.60}".')
+    return warnings
 
 
 def _take_settings(problem: Problem, source: Source) -> None:
@@ -352,7 +359,8 @@ def _statements(files: list[Path], tests: list[Test], source: Source) -> Files:
     """Here a plain text can be the statement too, if it is named as one. Without any, say which names work."""
     inputs = {test.input for test in tests}
     texts = [path for path in files if path.parent == source.root and path.suffix.lower() == ".txt" and path not in inputs]
-    named = [path for path in texts if path.stem.lower() in {*USUAL_NAMES, source.root.name.lower()}]
+    own_name = source.root.name.lower()
+    named = [path for path in texts if is_document(path) or path.stem.lower() == own_name]
     documents = [path for path in files if not named or path.stem.lower() != "readme"]
     if found := guessed_statements(documents, source):
         return found

@@ -11,10 +11,10 @@ from contests.importing.formats.documents import (
     MAX_PAGES,
     NAMES_TIME_LIMIT,
     PAGE_BREAK,
-    USUAL_MEMORY,
     letters_of,
     stated_megabytes,
     stated_seconds,
+    usual_megabytes,
 )
 from contests.importing.formats.plain import SAMPLE
 from contests.importing.formats.source import beginning, listed
@@ -73,7 +73,7 @@ class StatedLimits:
         if len(megabytes) == 1 and megabytes[0] in STATED_MEGABYTES:
             self.notes.append(f"The memory limit of {megabytes[0]:g} MB is from the statement.")
             return megabytes[0]
-        named = megabytes or sorted(set(map(float, USUAL_MEMORY.findall(self.text))))
+        named = megabytes or usual_megabytes(self.text)
         if named:
             amounts = listed([f"{amount:g} MB" for amount in named])
             self.notes.append(f"warning: {UNCLEAR_MEMORY}: {amounts}.")

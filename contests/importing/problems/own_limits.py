@@ -13,10 +13,11 @@ from contests.importing.formats.documents import (
     ALLOWED_ERROR,
     LIMIT_LABEL,
     MAX_CONTEST_PAGES,
+    MAX_PAGES,
     PAGE_BREAK,
     visible_text,
 )
-from contests.importing.formats.plain import warnings_of_decimals
+from contests.importing.formats.plain import warnings_of_decimals, warnings_without_checker
 from contests.importing.formats.stated_limits import StatedLimits
 from contests.problems.statements.sources import texts_in
 from contests.problems.titles import title_in
@@ -61,23 +62,31 @@ def _add_stated_limits(root: Path) -> list[str]:
     if seconds:
         _replace(root / TIMELIMIT, f"{seconds:.3f}\n")
     megabytes = stated.megabytes() if lacks_memory else None
-    # Without any settings the reader guesses how to check, and a new file would end that.
     has_settings = (root / FILE).exists() or (root / INI).exists()
-    if megabytes and has_settings:
+    # Without settings the reader guesses how to call a checker, and a new file would end that.
+    if megabytes and (has_settings or not package.validators):
         _set_memory(root, written, int(megabytes))
     elif megabytes:
         stated.notes[-1] = f"warning: {NO_SETTINGS} limits: {{memory: {megabytes:g}}}."
-    return stated.notes + _on_allowed_error(package, whole_text)
+    if has_settings or package.validators:
+        return stated.notes + _on_allowed_error(package, whole_text)
+    # Nothing says how the jury compared, so the rules of a plain folder apply.
+    own_statements = visible_text(own + others, max_pages=MAX_PAGES)
+    return stated.notes + warnings_without_checker(own_statements, _exact_answers(package), root)
 
 
 def _on_allowed_error(package: Package, text: str) -> list[str]:
     """Warn if the statement allows an error that the package does not."""
     if package.validators or not ALLOWED_ERROR.search(text):
         return []
-    exact = [case for case in package.cases if not default_flags(case).floats]
-    answers = [case.answer for case in exact if case.answer]
     # A whole contest's PDF may allow it for another problem, so only long decimals count.
-    return warnings_of_decimals(answers, package.root, allows_error=False)
+    return warnings_of_decimals(_exact_answers(package), package.root, allows_error=False)
+
+
+def _exact_answers(package: Package) -> list[Path]:
+    """Return the answers of the tests that have no tolerance."""
+    exact = [case for case in package.cases if not default_flags(case).floats]
+    return [case.answer for case in exact if case.answer]
 
 
 def _set_memory(root: Path, written: ProblemFile, megabytes: int) -> None:

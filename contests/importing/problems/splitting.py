@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from contests.importing.formats import Format, plain
+from contests.importing.formats.evidence import may_solve
 from contests.importing.formats.pairs import ROLE, Pair, pairs_among
 from contests.importing.formats.programs import family_of
 from contests.importing.formats.recognition import MARKERS
@@ -116,8 +117,18 @@ def _by_folder(place: Place) -> Split:
         part.files += pair
     are_groups = all(LIKELY_GROUP.fullmatch(part.name) for part in parts.values())
     have_own_programs = sum(_has_more_than_tests(part) for part in parts.values()) > 1
-    several = have_own_programs or not (are_groups or _describes_one_problem(place))
+    # The statement beside several problems can be the whole contest's.
+    is_one = _describes_one_problem(place) and not _have_solutions(place, list(parts.values()))
+    several = have_own_programs or not (are_groups or is_one)
     return Split(list(parts.values()), has_own_tests, several)
+
+
+def _have_solutions(place: Place, parts: list[Part]) -> bool:
+    """Return True if a solution bears the name of each part, as `solutions/sum.cpp` does."""
+    names = {part.name.casefold() for part in parts}
+    namesakes = [path for path in place.files if path.stem.casefold() in names]
+    solutions = [path for path in namesakes if family_of(path) and may_solve(path)]
+    return {path.stem.casefold() for path in solutions} == names
 
 
 def _named_folder(folder: Path, top: Path) -> Path | None:

@@ -57,7 +57,7 @@ SHOWN = {
     "zipped again": (nested(OAK, 2), "A Oak 2 s 2"),
     "backslashes": ({name.replace("/", "\\"): text for name, text in under("a/b", OAK).items()}, "A Oak 2 s 2"),
     "pc2": (problem("Oak", "limits: {timeout: 7}"), "A Oak 7 s 2"),
-    "data alone": (without(OAK, "problem"), "checker"),
+    "data alone": (without(OAK, "problem"), "needs a time limit"),
     "teacher": (under("Week 1", pairs("{}.in", "{}.out") | {"Week 1.pdf": image("PDF")}), "3 PDF none needs a time limit"),
     "polygon": (polygon(), "A Sum 1.5 s 3"),
     "cms": (cms(), "A Sum 1.5 s 3"),

@@ -39,6 +39,7 @@ def warnings(tmp_path, files):
         ("drive.py", "import pupil\nprint(pupil.add(input()))"),
         ("drive.py", "import random, pupil\nprint(pupil.add(random.random()))"),
         ("drive.c", '#include "pupil.c"\nint main() { int n; scanf("%d", &n); printf("%d", add(n)); }'),
+        ("drive.c", 'int add(int, int);\nint main() { printf("%d", add(rand(), 2)); }'),
         ("template/main.c", "int add(int, int);\nint main() { return add(1, 2); }"),
     ],
 )
@@ -57,6 +58,8 @@ def test_a_program_that_could_judge_gets_a_warning_under_any_name(tmp_path, prob
         ("verify.py", "assert int(input()) < 9"),
         ("gen/all.py", "import os, sys\nos.system(sys.argv[1] + open('GEN').read())"),
         ("statement/page.js", "window.load = (args) => request.open('GET', args.file);"),
+        ("io.cpp", "#include <iostream>\nint main() { std::cout << rand(); }"),
+        ("gen.py", "for path in paths:\n    a, b = path.open('w'), other.open('w')"),
         ("lots.py", "import random\nprint(random.randint(1, 9))"),
         ("lots.cpp", 'int main() { freopen("1.in", "w", stdout); printf("%d", rand()); }'),
         ("run.sh", "#!/bin/sh\ng++ *.cpp && ./a.out < 1.in 2> /dev/null"),

@@ -530,3 +530,54 @@ def test_a_folder_keeps_its_letter_beside_its_export():
     found = Search().problems_in(io.BytesIO(archive(files)), name="cup.zip")
 
     assert [prepare(one)[0].letter for one in found] == ["D", "E"]
+
+
+def test_tests_with_a_solution_each_are_proposed_as_several_problems():
+    tests = under("tests/sum", SUM) | under("tests/max", MAX)
+    programs = dict.fromkeys(["solutions/sum.py", "solutions/max.py"], SOLUTION)
+    booklet = {"statement.pdf": pdf_of_pages(page("Sum"), page("Max"))}
+
+    found = candidates(tests | programs | booklet)
+
+    assert list(found) == ["tests/max", "tests/sum"]
+    assert "statement.pdf" in found["tests/sum"][0]
+
+
+@pytest.mark.parametrize(
+    ("answer", "text", "warns"),
+    [("3", "Add.", False), ("0.33333", "Divide.", True), ("3", "Print any of them.", True)],
+)
+def test_a_package_without_settings_gets_a_warning_only_with_cause(tmp_path, answer, text, warns):
+    files = {"data/secret/1.in": "1\n", "data/secret/1.ans": f"{answer}\n"}
+    write_files(tmp_path, files | {"problem.pdf": pdf_saying(text, "Memory limit: 64 MB")})
+    own_notes = read_package(tmp_path).notes
+
+    notes = [*own_notes, *add_stated_limits(tmp_path)]
+
+    assert ("warning: " in str(notes)) is warns
+    assert read_package(tmp_path).limits.memory_bytes == 64 << 20
+
+
+def test_a_text_that_is_named_as_a_statement_in_two_words_is_taken(tmp_path):
+    files = SUM | {"problem_statement.txt": "Time limit: 2 s"}
+
+    converted_package, notes = converted(tmp_path, files)
+
+    assert converted_package.limits.time_ms == 2000
+    assert "warning: " not in notes
+
+
+def test_subtasks_in_a_whole_contests_pdf_get_a_warning(tmp_path):
+    booklet = pdf_of_pages(*[["Subtask 1 (40 points)"]] * 7)
+
+    _, notes = converted(tmp_path, SUM | {"statement.pdf": booklet})
+
+    assert "speak of subtasks: statement.pdf" in notes
+
+
+def test_a_gigabyte_in_a_table_of_limits_gets_a_warning(tmp_path):
+    table = "Task  Time  Memory\nSum  1 second  1GB"
+
+    _, notes = converted(tmp_path, SUM | {"statement.md": table})
+
+    assert "seems to name another: 1024 MB" in notes

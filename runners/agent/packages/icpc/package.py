@@ -209,7 +209,7 @@ def _guessed_validation(root: Path, reading: Reading) -> str:
     if _filled(root / OLD_FOLDER) or _filled(root / NEW_FOLDER):
         reading.note(f"warning: {FILE}", "is missing; the package's output validator is used, and taken as not interactive")
         return "custom"
-    reading.note(f"warning: {FILE}", f"is missing, and there is no checker in {NEW_FOLDER}/: outputs must equal the answers, word by word")
+    reading.note(FILE, "is missing, and there is no checker: outputs are compared word by word")
     return "default"
 
 
