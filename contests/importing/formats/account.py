@@ -37,7 +37,8 @@ from runners.agent.packages.harmless_settings import HARMLESS_KEY
 from runners.agent.packages.zip_reader import BadArchive, open_archive
 
 JURY_WORD = re.compile(
-    r"check(?!ers|list)|chk(?![a-z])|spj|interact|grader|correttore|compar(?:e|ator)|scorer|(?:out|ans)\w*[-_]?valid"
+    r"(?<![a-z])check(?!ers|list)|checker(?!s)|chk(?![a-z])|spj|interact|grader|correttore"
+    r"|compar(?:e|ator)|scorer|(?:out|ans)\w*[-_]?valid"
     r"|(?<![a-z])(?:judger?|manager|stub|implementer|evaluator)s?(?![a-z])",
     re.IGNORECASE,
 )
@@ -59,6 +60,7 @@ TEXT_FOLDER = re.compile(
 )
 """Its programs draw pictures, and its tests are printed in the statement."""
 
+SOLUTIONS = re.compile(r"sols?|solutions?", re.IGNORECASE)
 OPTION = re.compile(r"(?:diff )?--?[a-z][\w-]*(?: -[\w-]+)*", re.IGNORECASE)
 FILE_NAME = re.compile(r"[\w./-]{1,200}")
 OTHER_SOURCES = frozenset({*HEADERS, ".sh", ".bash", ".bat", ".cmd", ".ps1", ".pl", ".php", ".lua", ".scala", ".swift", ".nim", ".jl"})
@@ -181,10 +183,18 @@ def _by_kind(unused: list[Path], source: Source) -> defaultdict[Kind, list[Path]
             kind = Kind.HARMLESS
         else:
             kind = _kind_of(path, name, is_input=path in inputs)
+        if kind is Kind.UNKNOWN and _is_translated_solution(path, sources):
+            kind = Kind.HARMLESS
         if kind in {Kind.PROGRAM, Kind.UNKNOWN} and not _could_matter(path, source, test_folders):
             kind = Kind.HARMLESS
         by_kind[Kind.HARMLESS if kind is Kind.HARMLESS or originals.has_copy(path) else kind].append(path)
     return by_kind
+
+
+def _is_translated_solution(path: Path, sources: set[Path]) -> bool:
+    """Return True for a file like `sol/sum.groovy` beside `sol/sum.cpp`, in an unknown language."""
+    is_among_solutions = path.with_suffix("") in sources and SOLUTIONS.fullmatch(path.parent.name)
+    return bool(is_among_solutions) and not may_judge(path)
 
 
 def _is_code(path: Path) -> bool:

@@ -148,10 +148,14 @@ def may_solve(program: Path) -> bool:
 def makes_tests(program: Path) -> bool:
     """Return True for a program that makes random inputs, and reads nothing that it could judge."""
     text = beginning(program)
-    if not DRAWS_LOTS.search(text) or may_judge(program):
+    if not DRAWS_LOTS.search(text):
         return False
     opened = [found["arguments"] or "" for found in OPENS.finditer(text)]
-    if any(FOR_WRITING.search(one) and NAMES_AN_INPUT.search(one) for one in opened):
+    writes_input = any(FOR_WRITING.search(one) and NAMES_AN_INPUT.search(one) for one in opened)
+    if may_judge(program):
+        # Some generators read their inputs again, to run a solution on them.
+        return writes_input and all(map(NAMES_AN_INPUT.search, _files_read(text)))
+    if writes_input:
         return True
     # A driver can draw lots too, but it calls the team's code, which it must import or declare.
     is_alone = _needs_no_other_source(program, text)

@@ -77,7 +77,8 @@ def read(source: Source) -> Problem:
         source.notes.append(plain.ONLY_SAMPLES)
         samples = []
     seconds = described.value("time_limit", 0)
-    solutions = _solutions(source)
+    has_points = any(call.function == "subtask_testset" for call in calls)
+    solutions = _solutions(source, has_points=has_points)
     problem = Problem(
         name=str(described.value("title", 2) or source.root.name),
         groups=_groups(tests, calls, testset, recipe),
@@ -200,7 +201,7 @@ def _macros(call: Call) -> list[str]:
     return [str(flag).removeprefix("-D") for flag in sequence(call.value("flags")) if MACRO.fullmatch(str(flag))]
 
 
-def _solutions(source: Source) -> dict[str, Solution]:
+def _solutions(source: Source, *, has_points: bool) -> dict[str, Solution]:
     """Return the solutions under their folders' names, since most are called `main.cc`."""
     solutions: dict[str, Solution] = {}
     for settings in source.files(".", "*/SOLUTION"):
@@ -222,7 +223,8 @@ def _solutions(source: Source) -> dict[str, Solution]:
         shutil.copyfile(content, copy)
         source.used.add(programs[0])
         language = _language(declared[0]) if declared and family_of(copy) == "cpp" else None
-        solutions[settings.parent.name] = Solution(copy, _expected(calls), language)
+        points = _expected_score(calls) if has_points else None
+        solutions[settings.parent.name] = Solution(copy, _expected(calls), language, points=points)
     return solutions
 
 
@@ -232,10 +234,15 @@ def _best_scoring(solutions: dict[str, Solution], source: Source) -> list[Path]:
     for name, solution in solutions.items():
         calls = calls_in(source.file(f"{name}/SOLUTION"), source)
         others = [call for call in calls if call.function != "expected_score"]
-        said = [call.value("score", 0) for call in calls if call.function == "expected_score"]
-        if said and isinstance(said[0], int | float) and _expected(others) == "accepted":
-            scores[solution.path] = said[0]
+        score = _expected_score(calls)
+        if score is not None and _expected(others) == "accepted":
+            scores[solution.path] = score
     return [max(scores, key=scores.__getitem__)] if scores else []
+
+
+def _expected_score(calls: list[Call]) -> float | None:
+    said = [call.value("score", 0) for call in calls if call.function == "expected_score"]
+    return said[0] if said and isinstance(said[0], int | float) else None
 
 
 def _language(call: Call) -> str | None:

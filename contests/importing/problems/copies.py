@@ -6,7 +6,7 @@ from collections import Counter, defaultdict
 from dataclasses import dataclass, field
 from pathlib import Path, PurePosixPath
 
-from contests.importing.formats import plain
+from contests.importing.formats import Format, plain
 from contests.importing.formats.source import listed
 from contests.importing.problems.places import Place
 from contests.problems.packages import identity
@@ -27,22 +27,26 @@ def is_public(place: Place) -> bool:
 
 
 def exports_among(places: list[Place]) -> list[Place]:
-    """Return the ZIPs that repeat a package's folder. They need no confirmation."""
+    """Return the ZIPs and built copies that repeat a package's folder. Nobody is asked."""
     folders: defaultdict[Sizes, list[Place]] = defaultdict(list)
     unlisted = [place for place in places if not place.entry.file]
-    zips = [place for place in unlisted if place.archive and not place.rival_of]
-    for place in places if zips else ():
+    suspects = [place for place in unlisted if _may_be_export(place) and not place.rival_of]
+    for place in places if suspects else ():
         if place.is_package and not place.archive and place.tests:
             folders[_sizes_of(place)].append(place)
     originals = Originals()
     exports = []
-    for place in zips:
+    for place in suspects:
         alike = folders[_sizes_of(place)]
         original = next((one for one in alike if originals.is_export(place, one)), None)
         if original:
             original.passed_over.append(place.key)
             exports.append(place)
     return exports
+
+
+def _may_be_export(place: Place) -> bool:
+    return bool(place.archive) or (place.format is Format.TPS and not place.has_document)
 
 
 def mark_copies(places: list[Place]) -> None:
@@ -116,10 +120,15 @@ class Originals:
         return next(filter(None, map(self._by_name.get, keys)), None)
 
     def is_export(self, place: Place, folder: Place) -> bool:
-        """Return True if a ZIP repeats a folder.
+        """Return True if a ZIP, or a task of TPS without a statement, repeats a folder.
 
         A ZIP with another name could be a correction, so all its files are compared.
         """
+        if not place.archive:
+            # TPS exports a task for CMS without its statement, into a folder of exports.
+            lies_apart = place.path.parent != folder.path.parent
+            is_whole = folder.format is Format.TPS and folder.has_document
+            return lies_apart and is_whole and self.have_equal_tests(place, folder)
         has_its_name = _name_of(place) == _name_of(folder)
         has_its_title = bool(place.stated_title) and place.stated_title == folder.stated_title
         if not (has_its_name or has_its_title) or not self.have_equal_tests(place, folder):

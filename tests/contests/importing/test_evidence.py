@@ -60,6 +60,8 @@ def test_a_program_that_could_judge_gets_a_warning_under_any_name(tmp_path, prob
         ("statement/page.js", "window.load = (args) => request.open('GET', args.file);"),
         ("io.cpp", "#include <iostream>\nint main() { std::cout << rand(); }"),
         ("gen.py", "for path in paths:\n    a, b = path.open('w'), other.open('w')"),
+        ("more.py", "random.seed(1)\nopen(in_1, 'w')\nrun(open(in_1))\nrun(open(in_2))"),
+        ("solutions/noboundscheck.py", "print(input())"),
         ("lots.py", "import random\nprint(random.randint(1, 9))"),
         ("lots.cpp", 'int main() { freopen("1.in", "w", stdout); printf("%d", rand()); }'),
         ("run.sh", "#!/bin/sh\ng++ *.cpp && ./a.out < 1.in 2> /dev/null"),
@@ -255,3 +257,9 @@ def test_a_stray_solution_that_is_tried_is_not_called_ignored(tmp_path):
 
     ignored = [note for note in read_package(root).notes if "ignored" in note]
     assert ignored == ["gen.py: not part of icpc@1, ignored"]
+
+
+def test_a_solution_in_an_unknown_language_gets_no_warning(tmp_path):
+    solutions = {"sol/sum.py": ADD, "sol/sum.exs": 'IO.puts(IO.gets(""))'}
+
+    assert warnings(tmp_path, SUM | solutions) == []

@@ -581,3 +581,12 @@ def test_a_gigabyte_in_a_table_of_limits_gets_a_warning(tmp_path):
     _, notes = converted(tmp_path, SUM | {"statement.md": table})
 
     assert "seems to name another: 1024 MB" in notes
+
+
+def test_the_export_of_a_task_of_tps_is_no_second_problem():
+    task = tps() | {"statement/index.md": STATEMENT}
+    export = {name: text for name, text in task.items() if not name.startswith("statement/")}
+
+    found = candidates(under("pA", task) | under("import/sum-CMS-25-08-26", export))
+
+    assert list(found) == ["pA"]

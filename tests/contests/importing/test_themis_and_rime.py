@@ -60,6 +60,15 @@ def test_rime_gives_subtasks(tmp_path):
     assert [(len(subtask.tests), subtask.points) for subtask in package.subtasks if subtask.points] == [(1, 30), (4, 70)]
 
 
+@pytest.mark.parametrize(("testset", "is_kept"), [("subtask_testset('a', 70)", True), ("", False)])
+def test_a_solution_of_rime_must_earn_its_expected_score(tmp_path, testset, is_kept):
+    scored = {"ann/SOLUTION": "script_solution(src='main.py')\nexpected_score(70)\n"}
+
+    package, _ = converted(tmp_path, rime(testset) | BUILT | scored)
+
+    assert ("score: 70" in (package.root / "submissions/submissions.yaml").read_text()) is is_kept
+
+
 REFUSED = {
     "not built": (rime(), "Run `rime build`"),
     "only the handwritten tests": (rime() | {"tests/00_sample.diff": "1\n"}, "Run `rime build`"),
