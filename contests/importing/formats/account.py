@@ -37,7 +37,7 @@ from runners.agent.packages.harmless_settings import HARMLESS_KEY
 from runners.agent.packages.zip_reader import BadArchive, open_archive
 
 JURY_WORD = re.compile(
-    r"(?<![a-z])check(?!ers|list)|checker(?!s)|chk(?![a-z])|spj|interact|grader|correttore"
+    r"check(?!ers|list)|chk(?![a-z])|spj|interact|grader|correttore"
     r"|compar(?:e|ator)|scorer|(?:out|ans)\w*[-_]?valid"
     r"|(?<![a-z])(?:judger?|manager|stub|implementer|evaluator)s?(?![a-z])",
     re.IGNORECASE,
@@ -194,7 +194,7 @@ def _by_kind(unused: list[Path], source: Source) -> defaultdict[Kind, list[Path]
 def _is_translated_solution(path: Path, sources: set[Path]) -> bool:
     """Return True for a file like `sol/sum.groovy` beside `sol/sum.cpp`, in an unknown language."""
     is_among_solutions = path.with_suffix("") in sources and SOLUTIONS.fullmatch(path.parent.name)
-    return bool(is_among_solutions) and not may_judge(path)
+    return bool(is_among_solutions) and not may_judge(path) and not may_set_rules(path)
 
 
 def _is_code(path: Path) -> bool:

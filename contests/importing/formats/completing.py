@@ -21,6 +21,7 @@ SOLUTION_WORD = re.compile(
     re.IGNORECASE,
 )
 JUDGES = re.compile(r"judges?", re.IGNORECASE)
+INNER_CHECK = re.compile(r".+check", re.IGNORECASE)
 STARTING_CODE = re.compile(r"template|skeleton|starter", re.IGNORECASE)
 """It can be a driver that the teams' code needs, so it is tried only if its text stands alone."""
 
@@ -109,7 +110,12 @@ def _is_like_checker(path: Path, source: Source) -> bool:
     if path.is_relative_to(source.scratch):
         return False
     is_named_so = bool(JURY_WORD.search(path.stem)) and not SOLUTION_WORD.search(path.stem)
-    return is_named_so or has_judging_code(path)
+    return (is_named_so and not _only_mentions_check(path)) or has_judging_code(path)
+
+
+def _only_mentions_check(path: Path) -> bool:
+    """Return True for a name like `noboundscheck.cpp`, if the program reads only the input."""
+    return bool(INNER_CHECK.fullmatch(path.stem)) and may_solve(path)
 
 
 def is_like_solution(path: Path, root: Path, problem_names: set[str]) -> bool:
@@ -118,7 +124,9 @@ def is_like_solution(path: Path, root: Path, problem_names: set[str]) -> bool:
     # Many juries keep their solutions in judge/.
     is_of_judges = JUDGES.fullmatch(name.parts[0]) and may_solve(path)
     is_named_as_checker = is_like_jury_program(Path(name.name) if is_of_judges else name)
-    if is_named_as_checker or is_for_preparing(name) or makes_tests(path):
+    if is_named_as_checker and not _only_mentions_check(path):
+        return False
+    if is_for_preparing(name) or makes_tests(path):
         return False
     stem = name.stem.casefold()
     has_problems_name = not problem_names.isdisjoint([stem, *plain.words_of(stem)])

@@ -30,13 +30,16 @@ FIXED_NAME = re.compile(r"""\s*["'][\w./-]{1,200}["']\s*(?:,|\Z)""")
 FOR_BROWSER = re.compile(r"\b(?:document|window)\.\w")
 TAKES_ARGUMENTS = re.compile(r"\barg[sv]\b|\bargparse\b|\bparamstr\b", re.IGNORECASE)
 READS_STANDARD_INPUT = re.compile(
-    r"\b(?:input|scanf|getchar|read[lL](?:ine|n))\s*\(|\bopen\s*\(\s*0\b"  # calls
+    r"\b(?:input|scanf|getchar\w{0,9}|read[lL](?:ine|n))\s*\(|\bopen\s*\(\s*0\b"  # calls
     r"|\b(?:[sS]tdin|STDIN|cin|System\.in)\b"  # streams
 )
 PRINTS = re.compile(r"print|\b(?:cout|puts|putchar|stdout|console\.log|write)", re.IGNORECASE)
 IMPORT = re.compile(r"(?m)^[ \t]*(?:from[ \t]+([\w.]+)|import[ \t]+([\w., \t]+))")
 OWN_INCLUDE = re.compile(r'#\s*include\s*"(?!bits/)')
-PROTOTYPE = re.compile(r"(?m)^\w[\w:<>,*& ]{0,100}[ *&]\w+ ?\([^(){};]{0,300}\) ?;|\bextern\b")
+PROTOTYPE = re.compile(
+    r"(?m)^\w[\w:<>,*& ]{0,100}[ *&]\w+ ?\([^(){};]{0,300}\) ?;"
+    r"|\b(?:extern|class|struct)\b"  # A class can declare methods that the team writes.
+)
 DRAWS_LOTS = re.compile(r"\b(?:[rR]andom|s?rand|mt19937\w*|registerGen)\b")
 NAMES_AN_INPUT = re.compile(r"(?<![a-z])in(?:put|file)?(?![a-z])", re.IGNORECASE)
 COMPILED = (b"\x7fELF", b"\xcf\xfa\xed\xfe", b"\xca\xfe\xba\xbe", b"MZ\x90\x00")
@@ -152,14 +155,17 @@ def makes_tests(program: Path) -> bool:
         return False
     opened = [found["arguments"] or "" for found in OPENS.finditer(text)]
     writes_input = any(FOR_WRITING.search(one) and NAMES_AN_INPUT.search(one) for one in opened)
+    read = _files_read(text)
     if may_judge(program):
         # Some generators read their inputs again, to run a solution on them.
-        return writes_input and all(map(NAMES_AN_INPUT.search, _files_read(text)))
+        reads_answer = any(map(NAMES_AN_ANSWER.search, read))
+        return writes_input and not reads_answer and all(map(NAMES_AN_INPUT.search, read))
     if writes_input:
         return True
     # A driver can draw lots too, but it calls the team's code, which it must import or declare.
     is_alone = _needs_no_other_source(program, text)
-    return is_alone and bool(PRINTS.search(text)) and not READS_STANDARD_INPUT.search(text)
+    reads_input = READS_STANDARD_INPUT.search(text) or any(map(NAMES_AN_INPUT.search, read))
+    return is_alone and bool(PRINTS.search(text)) and not reads_input
 
 
 def _needs_no_other_source(program: Path, text: str) -> bool:

@@ -361,6 +361,7 @@ def _statements(files: list[Path], tests: list[Test], source: Source) -> Files:
     texts = [path for path in files if path.parent == source.root and path.suffix.lower() == ".txt" and path not in inputs]
     own_name = source.root.name.lower()
     named = [path for path in texts if is_document(path) or path.stem.lower() == own_name]
+    named.sort(key=lambda path: path.stem.lower() not in USUAL_NAMES)
     documents = [path for path in files if not named or path.stem.lower() != "readme"]
     if found := guessed_statements(documents, source):
         return found

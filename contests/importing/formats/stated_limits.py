@@ -123,5 +123,5 @@ class StatedLimits:
 
 
 def _describes_input(page: str) -> bool:
-    """The samples have such a heading too, and often stand on a later page."""
+    """Return True for a page with the heading "Input". "Sample Input" can be on a later page."""
     return any(not SAMPLE.search(heading) for heading in INPUT_HEADING.findall(page))

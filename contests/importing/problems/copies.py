@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from pathlib import Path, PurePosixPath
 
 from contests.importing.formats import Format, plain
-from contests.importing.formats.source import listed
+from contests.importing.formats.source import beginning, listed
 from contests.importing.problems.places import Place
 from contests.problems.packages import identity
 
@@ -17,6 +17,7 @@ Sizes = frozenset[tuple[int, int]]
 PUBLIC_FOLDER = re.compile(r"public|contestants?|participants?|downloads?|handouts?|attachments|samples?", re.IGNORECASE)
 """Such a folder usually holds the files that teams get."""
 
+TPS_NAME = re.compile(r'"(name|code)"\s*:\s*"([^"]+)"')
 MAX_SAMPLES = 5
 VERSION = re.compile(r"(?<![a-z])(?:final|draft|old)(?![a-z])", re.IGNORECASE)
 """A word by which the names of two finished ZIPs of one problem differ."""
@@ -27,7 +28,7 @@ def is_public(place: Place) -> bool:
 
 
 def exports_among(places: list[Place]) -> list[Place]:
-    """Return the ZIPs and built copies that repeat a package's folder. Nobody is asked."""
+    """Return the ZIPs and built copies that repeat a package's folder. They are just skipped."""
     folders: defaultdict[Sizes, list[Place]] = defaultdict(list)
     unlisted = [place for place in places if not place.entry.file]
     suspects = [place for place in unlisted if _may_be_export(place) and not place.rival_of]
@@ -47,6 +48,12 @@ def exports_among(places: list[Place]) -> list[Place]:
 
 def _may_be_export(place: Place) -> bool:
     return bool(place.archive) or (place.format is Format.TPS and not place.has_document)
+
+
+def _task_of(place: Place) -> str:
+    """Return the short name of a task of TPS. An export has it under `code`."""
+    names = dict(TPS_NAME.findall(beginning(place.folder / "problem.json")))
+    return str(names.get("code") or names.get("name") or place.key)
 
 
 def mark_copies(places: list[Place]) -> None:
@@ -126,9 +133,9 @@ class Originals:
         """
         if not place.archive:
             # TPS exports a task for CMS without its statement, into a folder of exports.
-            lies_apart = place.path.parent != folder.path.parent
             is_whole = folder.format is Format.TPS and folder.has_document
-            return lies_apart and is_whole and self.have_equal_tests(place, folder)
+            is_same_task = is_whole and _task_of(place) == _task_of(folder)
+            return is_same_task and self.have_equal_tests(place, folder)
         has_its_name = _name_of(place) == _name_of(folder)
         has_its_title = bool(place.stated_title) and place.stated_title == folder.stated_title
         if not (has_its_name or has_its_title) or not self.have_equal_tests(place, folder):

@@ -31,7 +31,10 @@ from runners.agent.packages.icpc.package import Package, default_flags, read_pac
 from runners.agent.packages.icpc.problem_file import ProblemFile, read_problem_file
 
 OWN_TEXT = re.compile(r"(?:problem_)?statement/problem[\w.-]*\.(?:tex|md)")
-"""The format prints the limits above these texts. A limit without a label is just the story."""
+"""The format prints the limits above these texts, so their stories can name any other.
+
+Only a paragraph with a label, such as "Time limit:", counts.
+"""
 
 NO_SETTINGS = f"It has the default memory limit. To have its own, add a {FILE} with"
 
@@ -55,8 +58,8 @@ def _add_stated_limits(root: Path) -> list[str]:
     others = [root / name for name in names if not OWN_TEXT.fullmatch(name)]
     own_text = visible_text(own, max_pages=MAX_CONTEST_PAGES)
     other_text = visible_text(others, max_pages=MAX_CONTEST_PAGES)
-    whole_text = own_text + PAGE_BREAK + other_text
-    on_limits = whole_text if LIMIT_LABEL.search(own_text) else other_text
+    labelled = "\n".join(filter(LIMIT_LABEL.search, own_text.split("\n\n")))
+    on_limits = PAGE_BREAK.join(filter(None, [labelled, other_text]))
     stated = StatedLimits(root, on_limits, [title_in(root)])
     seconds = stated.seconds() if lacks_time else None
     if seconds:
@@ -69,7 +72,7 @@ def _add_stated_limits(root: Path) -> list[str]:
     elif megabytes:
         stated.notes[-1] = f"warning: {NO_SETTINGS} limits: {{memory: {megabytes:g}}}."
     if has_settings or package.validators:
-        return stated.notes + _on_allowed_error(package, whole_text)
+        return stated.notes + _on_allowed_error(package, f"{own_text}\n{other_text}")
     # Nothing says how the jury compared, so the rules of a plain folder apply.
     own_statements = visible_text(own + others, max_pages=MAX_PAGES)
     return stated.notes + warnings_without_checker(own_statements, _exact_answers(package), root)

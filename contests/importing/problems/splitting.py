@@ -118,7 +118,8 @@ def _by_folder(place: Place) -> Split:
     are_groups = all(LIKELY_GROUP.fullmatch(part.name) for part in parts.values())
     have_own_programs = sum(_has_more_than_tests(part) for part in parts.values()) > 1
     # The statement beside several problems can be the whole contest's.
-    is_one = _describes_one_problem(place) and not _have_solutions(place, list(parts.values()))
+    has_own_statement = _has_statement(place) and not _have_solutions(place, list(parts.values()))
+    is_one = has_own_statement or _has_main_program(place)
     several = have_own_programs or not (are_groups or is_one)
     return Split(list(parts.values()), has_own_tests, several)
 
@@ -169,12 +170,19 @@ def _has_more_than_tests(part: Part) -> bool:
 
 def _describes_one_problem(place: Place) -> bool:
     """Return True if the folder itself holds a file that only a single problem has: its statement, solution or checker."""
-    for path in plain.entries_of(place.folder)[0]:
-        if plain.is_document(path) and path.stem.lower() in USUAL_NAMES - {"index"}:
-            return True
-        if family_of(path) and (plain.MODEL_SOLUTION.fullmatch(path.stem) or plain.JURY_PROGRAM.fullmatch(path.stem)):
-            return True
-    return False
+    return _has_statement(place) or _has_main_program(place)
+
+
+def _has_statement(place: Place) -> bool:
+    documents = filter(plain.is_document, plain.entries_of(place.folder)[0])
+    return any(path.stem.lower() in USUAL_NAMES - {"index"} for path in documents)
+
+
+def _has_main_program(place: Place) -> bool:
+    """Return True if the folder itself holds a model solution or a checker."""
+    programs = filter(family_of, plain.entries_of(place.folder)[0])
+    patterns = (plain.MODEL_SOLUTION, plain.JURY_PROGRAM)
+    return any(pattern.fullmatch(path.stem) for path in programs for pattern in patterns)
 
 
 def _first_word(name: str) -> str:

@@ -32,6 +32,8 @@ def warnings(tmp_path, files):
         ("verify.cpp", "int main(int, char **argv) { std::ifstream given(argv[1]), output(argv[2]); }"),
         ("verify.py", "import sys\ngiven, output = map(open, sys.argv[1:])"),
         ("verify.py", "import sys\nassert input() == open('right.txt').read() + sys.argv[1]"),
+        ("solutions/anscheck.py", COMPARES),
+        ("tester.py", "random.seed(1)\nopen('in', 'w')\nopen(in_name + '.ans')\nopen(in_name)"),
         ("verify.sh", "sort $1 | diff - $2"),
         ("run_tests.sh", "diff -i out.txt 1.out"),
         ("run.sh", "./a.out < 1.in > out.txt && ../tools/near out.txt 1.out"),

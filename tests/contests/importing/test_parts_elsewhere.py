@@ -240,10 +240,10 @@ def test_a_package_gets_the_limits_that_only_its_statement_names(tmp_path, setti
 
 @pytest.mark.parametrize("statement", ["problem_statement/problem.tex", "statement/problem.en.md"])
 def test_a_limit_in_the_story_of_a_package_is_not_taken(tmp_path, statement):
-    story = "The time limit is 5 seconds. A disk has 64 MB."
+    story = "Memory limit: 256 MB\n\nThe time limit is 5 seconds. A disk has 64 MB."
     write_files(tmp_path, package("Race") | {statement: story})
 
-    assert add_stated_limits(tmp_path) == []
+    assert add_stated_limits(tmp_path) == ["The memory limit of 256 MB is from the statement."]
 
 
 @pytest.mark.parametrize(
@@ -586,7 +586,9 @@ def test_a_gigabyte_in_a_table_of_limits_gets_a_warning(tmp_path):
 def test_the_export_of_a_task_of_tps_is_no_second_problem():
     task = tps() | {"statement/index.md": STATEMENT}
     export = {name: text for name, text in task.items() if not name.startswith("statement/")}
+    harder = export | {"problem.json": '{"name": "hard", "time_limit": 9}'}
+    others = under("import/sum-CMS-25-08-26", export) | under("pB", harder)
 
-    found = candidates(under("pA", task) | under("import/sum-CMS-25-08-26", export))
+    found = candidates(under("pA", task) | others)
 
-    assert list(found) == ["pA"]
+    assert list(found) == ["pA", "pB"]
