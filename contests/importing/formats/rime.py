@@ -28,6 +28,12 @@ MACRO = re.compile(r"-D[\w=.-]+")
 OLD_STANDARD = re.compile(r"-std=(?:c|gnu)\+\+(11|14|17)")
 """Later standards have taken names, such as `data`, that older solutions use."""
 
+PROTOCOLS: dict[str, Protocol] = {
+    "None": "rime",
+    "rime_judge_runner": "rime",
+    "testlib_judge_runner": "testlib",
+    "domjudge_judge_runner": "kattis",
+}
 UNSUPPORTED = {
     "reactive": "It is a reactive problem, whose judge starts the team's program itself. That cannot be converted.",
     "scoring_judge": "Its judge gives points (scoring_judge). That cannot be converted.",
@@ -182,8 +188,6 @@ def _checking(calls: list[Call], testset: Path, source: Source) -> Checking | No
     if name is None:
         raise Unconvertible("TESTSET computes the name of the judge's file. Write it out.")
     program = source.file(f"{source.name(testset)}/{name}")
-    variant = judge.arguments.get("variant")
-    is_testlib = judge.function == "testlib_checker" or (isinstance(variant, ast.Name) and variant.id == "testlib_judge_runner")
     flags = tuple(f"-D{macro}" for macro in _macros(judge))
     headers = headers_beside(program, source)
     renamed = program.with_suffix(_ending(judge) or program.suffix)
@@ -193,8 +197,18 @@ def _checking(calls: list[Call], testset: Path, source: Source) -> Checking | No
         source.used.add(program)
         provided = {header.name for header in headers}
         program = shutil.copyfile(with_headers(program, source, provided=provided), copy)
-    protocol: Protocol = "testlib" if is_testlib else "rime"
-    return Checking(protocol, program, resources=headers, flags=flags)
+    return Checking(_protocol(judge), program, resources=headers, flags=flags)
+
+
+def _protocol(judge: Call) -> Protocol:
+    """Return how a judge is called, which its `variant` says."""
+    if judge.function == "testlib_checker":
+        return "testlib"
+    variant = judge.arguments.get("variant")
+    name = "None" if variant is None else ast.unparse(variant)
+    if name not in PROTOCOLS:
+        raise Unconvertible(f"Nothing says how to call a judge of the variant {name:.50}.")
+    return PROTOCOLS[name]
 
 
 def _macros(call: Call) -> list[str]:

@@ -22,6 +22,9 @@ from runners.agent.judging.language_table import language_of
 MIB = 1 << 20
 MIN_OUTPUT_MIB, MAX_OUTPUT_MIB = 64, 256
 MAX_TESTS = 20_000
+MAX_SECONDS = 600
+"""Runners refuse a longer time limit."""
+
 SLOW_OR_ACCEPTED = "accepted_or_too_slow"
 
 
@@ -101,6 +104,8 @@ def _limits(problem: Problem, source: Source) -> dict[str, float]:
     limits: dict[str, float] = {"output": min(max(MIN_OUTPUT_MIB, math.ceil(2 * largest)), MAX_OUTPUT_MIB)}
     if problem.output_only:
         return limits | {"time_limit": 1}  # Runners need one, although nothing is run.
+    if problem.seconds and problem.seconds > MAX_SECONDS:
+        raise Unconvertible(f"Its time limit of {problem.seconds:g} s is above {MAX_SECONDS} s.")
     if problem.seconds is not None:
         limits["time_limit"] = problem.seconds
     if problem.memory_mib is None:

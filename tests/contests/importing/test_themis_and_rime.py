@@ -69,12 +69,15 @@ def test_a_solution_of_rime_must_earn_its_expected_score(tmp_path, testset, is_k
     assert ("score: 70" in (package.root / "submissions/submissions.yaml").read_text()) is is_kept
 
 
+OWN_VARIANT = "c_judge(src='judge.c', variant=own_runner)"
 REFUSED = {
     "not built": (rime(), "Run `rime build`"),
     "only the handwritten tests": (rime() | {"tests/00_sample.diff": "1\n"}, "Run `rime build`"),
     "reactive": (rime("cxx_reactive(src='a.cc')") | BUILT, "reactive problem"),
     "damaged settings": (rime("cxx_judge(") | BUILT, "tests/TESTSET is not readable Python"),
     "computed judge": (rime("cxx_judge(src=name())") | BUILT, "computes the name"),
+    "unknown variant": (rime(OWN_VARIANT) | BUILT | {"tests/judge.c": ""}, "variant own_runner"),
+    "huge limit": (rime() | BUILT | {"PROBLEM": "problem(time_limit=1000)"}, "of 1000 s is above"),
     "external judge": (themis("SUM", 'EvaluatorName="C7External.dll"'), "C7External.dll"),
     "a test's own limit": (themis("SUM", FILES, '<TestCase Name="test02" Timelimit="3"/>'), "test02 has its own TimeLimit"),
     "cut settings": (themis("SUM", FILES) | {"Settings.cfg": b"x\x9c\x01"}, "Settings.cfg cannot be read"),
@@ -120,6 +123,19 @@ def test_old_tests_are_left_out_with_a_warning(tmp_path):
 
     assert len(package.cases) == 3
     assert "warning: The tests in io_old were left out" in str(notes)
+
+
+@pytest.mark.box
+@pytest.mark.slow
+def test_a_judge_of_rime_can_be_called_as_in_domjudge(tmp_path):
+    testset = "script_judge(src='judge.py', variant=domjudge_judge_runner)"
+    judge = {"tests/judge.py": "raise SystemExit(42 if input() == 'yes' else 43)"}
+    runner = Runner(tmp_path, "rimedomjudge")
+
+    package, _ = converted(tmp_path / "rime", rime(testset) | BUILT | judge)
+
+    assert result(runner.judge(package, "print('yes')")) == "Accepted, 1 of 1"
+    assert result(runner.judge(package, "print('no')")) == "Wrong answer, 0 of 1"
 
 
 @pytest.mark.box
