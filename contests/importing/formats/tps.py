@@ -48,6 +48,8 @@ CHECKED_FILES = {"input": "input", "judge_answer": "answer", "sol_stdout": "outp
 
 CHECKED_FILE = re.compile(rf"\$\{{?({'|'.join(CHECKED_FILES)})\b")
 STATEMENT_PARTS = ("description", "legend", "input", "output", "interaction", "constraints", "subtasks", "scoring", "note", "notes")
+TEMPLATE_STORY = re.compile(r"(?m)^Here we go\.$")
+UNWRITTEN_STATEMENT = "statement/index.md is still the template of TPS. Put the real text there."
 INCLUDED_PART = re.compile(r"(?m)^[^%\n]{0,99}?\\\w{0,20}(?:[iI]nput|include)\{([^{}\n]{1,99})\}")
 SUBTASK_KEYS = frozenset({"index", "score", "validators", "testcases"})
 LISTS_OF_SUBTASKS_FILE = frozenset({"subtasks", "global_validators", "subtask_sensitive_validators"})
@@ -109,6 +111,8 @@ def read(source: Source) -> Problem:
 def _statements(source: Source) -> Files:
     """Some juries keep a statement's parts in Markdown, and build the files that their LaTeX includes from those."""
     whole = named_statements(source.files("statement") + source.files("statements"), source)
+    if TEMPLATE_STORY.search(beginning(source.root / "statement/index.md")):
+        source.notes.append(f"warning: {UNWRITTEN_STATEMENT}")
     pieces = {path.stem: path for path in source.files("statement", "*.md")}
     frames = [beginning(path) for path in source.files("statement", "*.tex")]
     included = [Path(name).stem for text in frames for name in INCLUDED_PART.findall(text)]

@@ -251,6 +251,10 @@ def _take_checker(place: Place, judging: list[Namesake]) -> None:
     is_usable = place.format is Format.PLAIN and plain.is_testlib_checker(first.file)
     if is_usable and first.is_certain and not others:
         place.beside[f"checker{first.file.suffix}"] = first.file
+        # Juries patch the library, and the checker may not compile with another.
+        library = target_within(first.file.with_name("testlib.h"), first.file.parent)
+        if library and library.is_file():
+            place.beside["testlib.h"] = library
         place.notes.append(f"Its checker is {first.path}, because of its name.")
     else:
         place.notes.append(f"warning: {STRAY_CHECKER}: {_listed(judging)}.")

@@ -19,7 +19,7 @@ MAX_DEPTH = 2
 """How deep such a file can lie below the contest's folder, as in `config/problems.json`."""
 
 MAX_READ = 200
-STRAY_SETTINGS = "These files seem to set its points or limits, but Assize does not read them"
+STRAY_SETTINGS = "These files seem to say how it is judged, but Assize does not read them"
 
 
 def warn_of_stray_settings(places: list[Place], settings: Files) -> None:

@@ -592,3 +592,19 @@ def test_the_export_of_a_task_of_tps_is_no_second_problem():
     found = candidates(under("pA", task) | others)
 
     assert list(found) == ["pA", "pB"]
+
+
+def test_a_checker_from_elsewhere_brings_its_own_testlib():
+    problems = {"tests/sum.zip": archive(SUM), "tests/max.zip": archive(MAX)}
+    checker = {"checker/sum.cpp": TESTLIB_CHECKER, "checker/testlib.h": "// Patched"}
+
+    found = candidates(problems | checker)
+
+    assert found["tests/sum.zip"][0] == ["checker.cpp", "testlib.h"]
+
+
+@pytest.mark.parametrize(("story", "warns"), [("Here we go.", True), ("Here we go again.", False)])
+def test_a_statement_that_is_still_the_template_of_tps_gets_a_warning(tmp_path, story, warns):
+    _, notes = converted(tmp_path, tps() | {"statement/index.md": f"# sum\r\n\r\n{story}\r\n"})
+
+    assert ("still the template" in notes) is warns

@@ -129,7 +129,7 @@ def test_old_tests_are_left_out_with_a_warning(tmp_path):
 @pytest.mark.slow
 def test_a_judge_of_rime_can_be_called_as_in_domjudge(tmp_path):
     testset = "script_judge(src='judge.py', variant=domjudge_judge_runner)"
-    judge = {"tests/judge.py": "raise SystemExit(42 if input() == 'yes' else 43)"}
+    judge = under("tests", {"judge.py": "raise SystemExit(42 if input() == 'yes' else 43)"})
     runner = Runner(tmp_path, "rimedomjudge")
 
     package, _ = converted(tmp_path / "rime", rime(testset) | BUILT | judge)
