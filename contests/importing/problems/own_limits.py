@@ -53,37 +53,47 @@ def _add_stated_limits(root: Path) -> list[str]:
     package = read_package(root)
     lacks_time = package.limits.time_ms is None
     lacks_memory = "memory" not in ((written.settings or {}).get("limits") or {})
-    names = [text.name for text in texts_in(root)]
-    own = [root / name for name in names if OWN_TEXT.fullmatch(name)]
-    others = [root / name for name in names if not OWN_TEXT.fullmatch(name)]
-    own_text = visible_text(own, max_pages=MAX_CONTEST_PAGES)
-    other_text = visible_text(others, max_pages=MAX_CONTEST_PAGES)
-    labelled = "\n".join(filter(LIMIT_LABEL.search, own_text.split("\n\n")))
-    on_limits = PAGE_BREAK.join(filter(None, [labelled, other_text]))
-    stated = StatedLimits(root, on_limits, [title_in(root)])
+    has_settings = (root / FILE).exists() or (root / INI).exists()
+    stated = StatedLimits(root, _text_on_limits(root), [title_in(root)])
+
     seconds = stated.seconds() if lacks_time else None
     if seconds:
         _replace(root / TIMELIMIT, f"{seconds:.3f}\n")
+
     megabytes = stated.megabytes() if lacks_memory else None
-    has_settings = (root / FILE).exists() or (root / INI).exists()
     # Without settings the reader guesses how to call a checker, and a new file would end that.
     if megabytes and (has_settings or not package.validators):
         _set_memory(root, written, int(megabytes))
     elif megabytes:
         stated.notes[-1] = f"warning: {NO_SETTINGS} limits: {{memory: {megabytes:g}}}."
-    if has_settings or package.validators:
-        return stated.notes + _on_allowed_error(package, f"{own_text}\n{other_text}")
-    # Nothing says how the jury compared, so the rules of a plain folder apply.
-    own_statements = visible_text(own + others, max_pages=MAX_PAGES)
-    return stated.notes + warnings_without_checker(own_statements, _exact_answers(package), root)
+    return stated.notes + _on_exact_answers(package, has_settings=has_settings)
 
 
-def _on_allowed_error(package: Package, text: str) -> list[str]:
-    """Warn if the statement allows an error that the package does not."""
-    if package.validators or not ALLOWED_ERROR.search(text):
+def _text_on_limits(root: Path) -> str:
+    """Return the parts of a package's statements that can name its limits."""
+    names = [text.name for text in texts_in(root)]
+    own = [root / name for name in names if OWN_TEXT.fullmatch(name)]
+    others = [root / name for name in names if not OWN_TEXT.fullmatch(name)]
+    paragraphs = visible_text(own, max_pages=MAX_CONTEST_PAGES).split("\n\n")
+    labelled = "\n".join(filter(LIMIT_LABEL.search, paragraphs))
+    other_text = visible_text(others, max_pages=MAX_CONTEST_PAGES)
+    return PAGE_BREAK.join(filter(None, [labelled, other_text]))
+
+
+def _on_exact_answers(package: Package, *, has_settings: bool) -> list[str]:
+    """Warn if the statement allows outputs that the package rejects."""
+    if package.validators:
+        return []
+    statements = [package.root / text.name for text in texts_in(package.root)]
+    answers = _exact_answers(package)
+    if not has_settings:
+        # Nothing says how the jury compared, so the rules of a plain folder apply.
+        text = visible_text(statements, max_pages=MAX_PAGES)
+        return warnings_without_checker(text, answers, package.root)
+    if not ALLOWED_ERROR.search(visible_text(statements, max_pages=MAX_CONTEST_PAGES)):
         return []
     # A whole contest's PDF may allow it for another problem, so only long decimals count.
-    return warnings_of_decimals(_exact_answers(package), package.root, allows_error=False)
+    return warnings_of_decimals(answers, package.root, allows_error=False)
 
 
 def _exact_answers(package: Package) -> list[Path]:
