@@ -35,9 +35,9 @@ class Effect(NamedTuple):
     key: object = None
     """Identifies the effect when the text names a time that differs in each trial."""
     discreet_text: str = ""
-    """Replaces `text` for an operator who cannot see `other_contest`.
+    """The dialog shows this instead of `text` if the operator may not see the details.
 
-    Without another contest, it replaces `text` for one who cannot see submissions.
+    The operator needs the right to see `other_contest`, or submissions if that is None.
     """
     other_contest: Activity | None = None
 

@@ -12,6 +12,8 @@ from pathlib import Path
 import yaml
 
 from contests.importing.formats.source import Source, Unconvertible, is_visible, mapping
+from contests.importing.formats.stated_limits import MEMLIMIT
+from runners.agent.packages.icpc.limits import TIMELIMIT
 from runners.agent.packages.icpc.problem_file import read_problem_file
 
 SETTINGS = "testdata.yaml"
@@ -36,7 +38,8 @@ def is_scored(folder: Path) -> bool:
 
 def rewrite(source: Source, target: Path) -> None:
     """Copy the package, with settings that give DOMjudge's points by the format's rules."""
-    for path in filter(None, [*source.files(".", "**/*"), source.find(".timelimit")]):
+    hidden = [source.find(TIMELIMIT), source.find(MEMLIMIT)]
+    for path in filter(None, [*source.files(".", "**/*"), *hidden]):
         copy = target / source.name(path)
         copy.parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(path, copy)

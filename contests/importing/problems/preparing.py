@@ -48,7 +48,8 @@ def prepare(found: Found) -> tuple[Package, StoredFile]:
         if is_completed:
             found = replace(found, archive=None)
         _check_settings(given)
-        if format_of(given) is Format.NATIVE:
+        given_format = format_of(given)
+        if given_format is Format.NATIVE:
             folder = given
             if on_solutions := add_loose_solutions(given):
                 found = replace(found, archive=None)
@@ -59,6 +60,9 @@ def prepare(found: Found) -> tuple[Package, StoredFile]:
         if folder == given and (on_limits := add_stated_limits(given)):
             found = replace(found, archive=None)
             notes += on_limits
+        if given_format is Format.DOMJUDGE:
+            # Its conversion only rewrites the groups, and reads no statement.
+            notes += add_stated_limits(folder)
         on_shared_files = add_shared_files(folder, folder=found.folder, root=found.root)
         notes += on_shared_files
         files = digests(folder)

@@ -11,7 +11,7 @@ from contests.importing.problems import Search, prepare
 from judging.files import open_file
 from runners.agent.packages.zip_reader import Archive
 from tests.support.dropping import archive, problem, under
-from tests.support.foreign_problems import pairs
+from tests.support.foreign_problems import pairs, pdf_saying
 
 pytestmark = [pytest.mark.django_db, pytest.mark.slow]
 TEX = "problem_statement/problem.en.tex"
@@ -125,3 +125,22 @@ def test_the_notes_on_a_plain_folder_name_its_guesses_but_no_conversion():
     notes = " ".join(package.notes)
     assert "compared word by word" in notes
     assert "ICPC" not in notes
+
+
+@pytest.mark.parametrize(
+    "limit",
+    [{".memlimit": "64"}, {"problem.pdf": pdf_saying("Memory limit: 64 MB")}],
+    ids=["hidden file", "statement"],
+)
+def test_a_scored_package_of_domjudge_gets_the_limit_that_its_settings_lack(limit):
+    files = pairs("data/secret/{}.in", "data/secret/{}.ans") | limit
+    files["problem.yaml"] = "type: scoring"
+    files["data/testdata.yaml"] = "grader_flags: sum"
+    files["data/secret/testdata.yaml"] = "accept_score: 100"
+    files["submissions/accepted/sum.py"] = "# @EXPECTED_SCORE@: 100"
+
+    [(package, stored)] = prepared(under("sum", files))
+
+    assert "counted as in DOMjudge" in str(package.notes)
+    with open_file(stored) as content, zipfile.ZipFile(content) as opened:
+        assert b"memory: 64" in opened.read("problem.yaml")
