@@ -10,29 +10,44 @@ import sys
 from collections.abc import Callable
 
 FORWARDED = frozenset({signal.SIGTERM, signal.SIGINT, signal.SIGHUP, signal.SIGQUIT})
+AWAITED = FORWARDED | {signal.SIGCHLD}
 
 
 def below_an_init(work: Callable[[], int]) -> int:
     """Do the work; as the first process, in a child, and wait for everything there is meanwhile. Answers the work's exit code."""
     if os.getpid() != 1:
         return work()
-    # A first process is sent no signal that it does not ask for: none may come before it does.
-    signal.pthread_sigmask(signal.SIG_BLOCK, FORWARDED)
+    # If this signal was left ignored, the kernel would not report a child's end.
+    signal.signal(signal.SIGCHLD, signal.SIG_DFL)
+    # The kernel keeps a blocked signal until `sigwait` takes it.
+    # A handler could miss one: Python does not run it for a signal that comes just before a wait.
+    earlier_mask = signal.pthread_sigmask(signal.SIG_BLOCK, AWAITED)
     child = os.fork()
     if child == 0:
-        signal.pthread_sigmask(signal.SIG_UNBLOCK, FORWARDED)
+        signal.pthread_sigmask(signal.SIG_SETMASK, earlier_mask - FORWARDED)
         return work()
-    for number in FORWARDED:
-        signal.signal(number, lambda number, _: os.kill(child, number))
-    signal.pthread_sigmask(signal.SIG_UNBLOCK, FORWARDED)
     return _wait_for(child)
 
 
 def _wait_for(child: int) -> int:
-    """Collect all processes that end, until the child does. Its end by a signal is told as a shell tells it."""
+    """Forward signals to the child and collect ended processes. Return the child's exit code."""
     while True:
-        ended, status = os.wait()
-        if ended == child:
+        number = signal.sigwait(AWAITED)
+        if number in FORWARDED:
+            os.kill(child, number)
+        elif (code := _collect_ended(child)) is not None:
             sys.stdout.flush()
+            return code
+
+
+def _collect_ended(child: int) -> int | None:
+    """Collect the processes that have ended. Return the child's exit code if it is among them."""
+    # One SIGCHLD can stand for several processes.
+    while True:
+        ended, status = os.waitpid(-1, os.WNOHANG)
+        if ended == 0:
+            return None
+        if ended == child:
             code = os.waitstatus_to_exitcode(status)
+            # A shell reports an end by a signal as 128 plus the signal's number.
             return code if code >= 0 else 128 - code

@@ -4,6 +4,7 @@ import os
 import signal
 import subprocess
 import sys
+from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
@@ -31,14 +32,20 @@ def zombies():
 """
 
 
+@contextmanager
 def begun(code):
     needs.namespaces()
-    return subprocess.Popen([*START, HEAD + code], cwd=ROOT, stdout=subprocess.PIPE, text=True)
+    command = [*START, HEAD + code]
+    with subprocess.Popen(command, cwd=ROOT, stdout=subprocess.PIPE, text=True) as process:
+        try:
+            yield process
+        finally:
+            process.kill()
 
 
 def said(code):
-    process = begun(code)
-    output, _ = process.communicate(timeout=60)
+    with begun(code) as process:
+        output, _ = process.communicate(timeout=60)
     return process.returncode, output.split()
 
 
@@ -64,21 +71,62 @@ def test_the_works_end_is_its_own(work, code):
     assert said(f"sys.exit(below_an_init({work}))")[0] == code
 
 
-def test_it_is_stopped_as_the_work_is():
-    process = begun("""
+def test_the_works_end_is_seen_even_if_the_starter_ignored_its_children():
+    code = """
+signal.signal(signal.SIGCHLD, signal.SIG_IGN)
+sys.exit(below_an_init(lambda: 3))
+"""
+
+    assert said(code)[0] == 3
+
+
+@pytest.mark.parametrize("blocked", ["[]", "[signal.SIGTERM]"])
+def test_the_work_begins_with_no_signal_blocked(blocked):
+    code = f"""
 def work():
-    signal.signal(signal.SIGTERM, lambda *_: print('told to stop', flush=True) or sys.exit(0))
-    print('ready', flush=True)
-    signal.pause()
+    print(len(signal.pthread_sigmask(signal.SIG_BLOCK, [])))
+    return 0
+signal.pthread_sigmask(signal.SIG_SETMASK, {blocked})
 sys.exit(below_an_init(work))
-""")
-    assert process.stdout.readline() == "ready\n"
+"""
 
-    children = Path(f"/proc/{process.pid}/task/{process.pid}/children").read_text().split()
-    first = int(children[0])
-    os.kill(first, signal.SIGTERM)
+    assert said(code) == (0, ["0"])
 
-    assert process.communicate(timeout=60)[0] == "told to stop\n"
+
+def test_it_is_stopped_as_the_work_is():
+    code = """
+def work():
+    signal.pthread_sigmask(signal.SIG_BLOCK, {signal.SIGTERM})
+    print('ready', flush=True)
+    signal.sigwait({signal.SIGTERM})
+    print('told to stop')
+    return 0
+sys.exit(below_an_init(work))
+"""
+    with begun(code) as process:
+        assert process.stdout.readline() == "ready\n"
+        (first,) = Path(f"/proc/{process.pid}/task/{process.pid}/children").read_text().split()
+
+        os.kill(int(first), signal.SIGTERM)
+
+        assert process.communicate(timeout=60)[0] == "told to stop\n"
+
+
+def test_no_signal_is_lost_while_it_begins_to_wait_again():
+    """Each signal follows the last one at once, so many arrive just before the next wait."""
+    code = """
+def work():
+    signal.pthread_sigmask(signal.SIG_BLOCK, {signal.SIGTERM})
+    end = time.monotonic() + 1
+    while time.monotonic() < end:
+        os.kill(os.getppid(), signal.SIGTERM)
+        if signal.sigtimedwait({signal.SIGTERM}, 30) is None:
+            print('lost')
+    return 0
+sys.exit(below_an_init(work))
+"""
+
+    assert said(code) == (0, [])
 
 
 def test_elsewhere_it_is_no_init():
