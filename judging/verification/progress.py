@@ -6,12 +6,15 @@ from dataclasses import dataclass
 from typing import Self
 from uuid import UUID
 
-from django.db.models import Count, OuterRef, Subquery
+from django.db.models import Count, OuterRef, Q, Subquery
 
 from judging.models import Job, PromiseState, Result, Verification, VerificationItem
 from judging.rules.states import JobState
 from judging.verification import checker_trial, wrong_programs
 from judging.verification.expected import in_words
+
+IS_CHECK = Q(name=checker_trial.NAME) | Q(name__startswith=wrong_programs.PREFIX)
+"""Selects the items that are no solutions: the checker's trial and the wrong programs."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -36,15 +39,18 @@ class Tally:
     broken: int
     unjudged: int
     open: int
+    failed_checks: int = 0
+    """The number of checks that are not as expected. The other numbers leave checks out."""
 
     @classmethod
-    def of(cls, by: Mapping[str, int]) -> Self:
+    def of(cls, by: Mapping[str, int], *, failed_checks: int = 0) -> Self:
         """Out of how many are in each state."""
         return cls(
             kept=by.get(PromiseState.KEPT, 0),
             broken=by.get(PromiseState.BROKEN, 0),
             unjudged=by.get(PromiseState.SKIPPED, 0) + by.get(PromiseState.ENDED, 0),
             open=by.get(PromiseState.WAITING, 0) + by.get(PromiseState.SENT, 0),
+            failed_checks=failed_checks,
         )
 
     @property
@@ -58,7 +64,14 @@ class Tally:
 
     @property
     def summary(self) -> str:
-        """Return what came of it so far, in a sentence."""
+        """Return what came of it so far. Failed checks come first."""
+        if not self.failed_checks:
+            return self._summary_of_solutions
+        checks = f"Checks of the package: {self.failed_checks} not as expected."
+        return f"{checks} Solutions: {self._summary_of_solutions}" if self.total else checks
+
+    @property
+    def _summary_of_solutions(self) -> str:
         if not self.total:
             return "There are no solutions to try."
         if self.open:
@@ -79,12 +92,17 @@ class Progress:
 def tallies(batches: Iterable[Verification]) -> dict[UUID, Tally]:
     """Of many, in one query."""
     by: dict[UUID, dict[str, int]] = {batch.id: {} for batch in batches}
-    solutions = VerificationItem.objects.filter(verification__in=list(by)).exclude(name=checker_trial.NAME)
-    solutions = solutions.exclude(name__startswith=wrong_programs.PREFIX)
-    counted = solutions.values_list("verification", "state")
-    for batch, state, number in counted.annotate(n=Count("id")).order_by():
-        by[batch][state] = number
-    return {batch: Tally.of(states) for batch, states in by.items()}
+    failed_checks: Counter[UUID] = Counter()
+    items = VerificationItem.objects.filter(verification__in=list(by))
+    counted = items.values_list("verification", "state").annotate(
+        solutions=Count("id", filter=~IS_CHECK),
+        checks=Count("id", filter=IS_CHECK),
+    )
+    for batch, state, solutions, checks in counted.order_by():
+        by[batch][state] = solutions
+        if state == PromiseState.BROKEN:
+            failed_checks[batch] = checks
+    return {batch: Tally.of(by[batch], failed_checks=failed_checks[batch]) for batch in by}
 
 
 def progress(batch: Verification) -> Progress:
@@ -95,7 +113,9 @@ def progress(batch: Verification) -> Progress:
         result.job_id: result for result in Result.objects.filter(job__in=[item.job for item in items if item.job])
     }
     rows = [Row(item, _expected(item), _now(item), results.get(item.job)) for item in items]
-    return Progress(rows, Tally.of(Counter(row.item.state for row in rows if row.is_solution)))
+    solutions = Counter(row.item.state for row in rows if row.is_solution)
+    checks = Counter(row.item.state for row in rows if not row.is_solution)
+    return Progress(rows, Tally.of(solutions, failed_checks=checks[PromiseState.BROKEN]))
 
 
 def _expected(item: VerificationItem) -> str:

@@ -18,6 +18,7 @@ from judging.ledger.audit import Scope, audit
 from judging.models import AuditResult, AuditScope, Job, Lane, Problem, Submission, Verification, VerificationItem
 from judging.queue import Report
 from judging.rules.states import Priority
+from judging.verification import checker_trial, wrong_programs
 from tests import factories
 from tests.factories import OperatorFactory, OrganizationFactory, ProblemVersionFactory
 from tests.support.reading import elements, words
@@ -139,6 +140,34 @@ def test_all_as_promised_is_said_so_on_the_version_s_page(client):
     judge(factories.box(), {"good.py": "Accepted", "bad.py": "Wrong answer", "slow.cpp": "Time limit exceeded"})
 
     assert "All 3 as expected." in words(client.get(reverse("admin:judging_problemversion_change", args=[row.id])))
+
+
+CHECKS = (checker_trial.NAME, f"{wrong_programs.PREFIX}an empty program")
+
+
+@pytest.mark.parametrize(
+    ("found", "summary"),
+    [
+        (("kept", "kept"), "All 3 as expected."),
+        (("broken", "kept"), "Checks of the package: 1 not as expected. Solutions: All 3"),
+        (("broken", "broken"), "Checks of the package: 2 not as expected. Solutions: All 3"),
+    ],
+)
+def test_both_pages_count_failed_checks_beside_the_solutions(client, found, summary):
+    row = version()
+    batch = begun(client, row)
+    verdicts = {"good.py": "Accepted", "bad.py": "Wrong answer", "slow.cpp": "Time limit exceeded"}
+    judge(factories.box(), verdicts)
+    for name, state in zip(CHECKS, found, strict=True):
+        sent = factories.submission().submission
+        job = Job.objects.get(submission=sent)
+        batch.items.create(name=name, state=state, submission_id=sent, job=job.id)
+
+    of_version = client.get(reverse("admin:judging_problemversion_change", args=[row.id]))
+
+    for page in (of_version, page_of(client, batch)):
+        assert summary in words(page)
+        assert ("Checks of the package" in words(page)) == ("broken" in found)
 
 
 def test_the_page_is_live_until_all_are_compared(client):
