@@ -56,8 +56,8 @@ AMOUNT = (
 NAMES_TIME_LIMIT = re.compile(rf"(?:{TIME_WORDS})[^\n0-9]{{0,20}}[0-9].{{0,20}}", re.IGNORECASE)
 LIMIT_LABEL = re.compile(
     r"(?mi)^(?:\\\w{1,12}|[^\w\n]){0,9}(?:\w{1,12} )?"  # markup and a word, as in "- Java"
-    rf"(?:{TIME_WORDS}|{MEMORY_WORDS})(?! exceeded)"
-    r"[^\n.:]{0,20}[:\uff1a]",  # a colon can be a wide one
+    rf"(?:{TIME_WORDS}|{MEMORY_WORDS}|memory(?=\W{{0,3}}:))(?! exceeded| is\b)"
+    r"(?:[^\n.:]{0,20}[:\uff1a]|[ *}]{0,9}$)",  # a colon, also a wide one, or a heading's end
 )
 COMMENT = re.compile(r"(?m)^[ \t]*%.*|<!--[\s\S]{0,500}?-->")
 SECONDS = {r"ms|millisec\w*|мс|毫秒": 0.001, r"s|se[cgk]\w*|\u0441|сек\w*|秒|초|giây": 1}

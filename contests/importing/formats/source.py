@@ -10,6 +10,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
+from contests.importing.formats.cleaning import with_unix_line_ends
 from contests.importing.formats.code_pages import likeliest_code_page
 from contests.importing.formats.mistakes import Mistake
 from runners.agent.errors import Invalid
@@ -175,7 +176,8 @@ def beginning(path: Path) -> str:
         return ""
     with path.open("rb") as file:
         raw = file.read(BEGINNING_BYTES)
-    return raw.decode("utf-16" if raw.startswith(UTF_16) else "utf-8-sig", errors="replace").replace("\r", "\n")
+    text = raw.decode("utf-16" if raw.startswith(UTF_16) else "utf-8-sig", errors="replace")
+    return with_unix_line_ends(text)
 
 
 def is_visible(name: Path) -> bool:

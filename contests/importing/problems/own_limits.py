@@ -31,10 +31,10 @@ from runners.agent.packages.icpc.package import Package, default_flags, read_pac
 from runners.agent.packages.icpc.problem_file import ProblemFile, read_problem_file
 
 OWN_TEXT = re.compile(r"(?:problem_)?statement/problem[\w.-]*\.(?:tex|md)")
-"""The format prints the limits above these texts, so their stories can name any other.
+"""In these texts a limit needs a label, such as "Time limit:". Others belong to the story."""
 
-Only a paragraph with a label, such as "Time limit:", counts.
-"""
+PARAGRAPH_BREAK = re.compile(r"\n\s*\n")
+DIGIT = re.compile(r"[0-9]")
 
 NO_SETTINGS = f"It has the default memory limit. To have its own, add a {FILE} with"
 
@@ -74,10 +74,21 @@ def _text_on_limits(root: Path) -> str:
     names = [text.name for text in texts_in(root)]
     own = [root / name for name in names if OWN_TEXT.fullmatch(name)]
     others = [root / name for name in names if not OWN_TEXT.fullmatch(name)]
-    paragraphs = visible_text(own, max_pages=MAX_CONTEST_PAGES).split("\n\n")
-    labelled = "\n".join(filter(LIMIT_LABEL.search, paragraphs))
+    labelled = _labelled_paragraphs(visible_text(own, max_pages=MAX_CONTEST_PAGES))
     other_text = visible_text(others, max_pages=MAX_CONTEST_PAGES)
     return PAGE_BREAK.join(filter(None, [labelled, other_text]))
+
+
+def _labelled_paragraphs(text: str) -> str:
+    """Return the paragraphs with a limit's label. A label without a number takes the next too."""
+    kept = []
+    awaits_number = False
+    for paragraph in PARAGRAPH_BREAK.split(text):
+        has_label = bool(LIMIT_LABEL.search(paragraph))
+        if has_label or awaits_number:
+            kept.append(paragraph)
+        awaits_number = has_label and not DIGIT.search(paragraph)
+    return "\n".join(kept)
 
 
 def _on_exact_answers(package: Package, *, has_settings: bool) -> list[str]:
