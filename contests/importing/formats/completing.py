@@ -21,7 +21,7 @@ SOLUTION_WORD = re.compile(
     re.IGNORECASE,
 )
 JUDGES = re.compile(r"judges?", re.IGNORECASE)
-INNER_CHECK = re.compile(r".+check", re.IGNORECASE)
+INNER_CHECK = re.compile(r"(?<=[a-z])check(?!er)|(?<=.)check$", re.IGNORECASE)
 STARTING_CODE = re.compile(r"template|skeleton|starter", re.IGNORECASE)
 """It can be a driver that the teams' code needs, so it is tried only if its text stands alone."""
 
@@ -109,13 +109,15 @@ def _add_solutions(problem: Problem, source: Source) -> None:
 def _is_like_checker(path: Path, source: Source) -> bool:
     if path.is_relative_to(source.scratch):
         return False
-    is_named_so = bool(JURY_WORD.search(path.stem)) and not SOLUTION_WORD.search(path.stem)
-    return (is_named_so and not _only_mentions_check(path)) or has_judging_code(path)
+    stem = _telling_stem(path)
+    is_named_so = bool(JURY_WORD.search(stem)) and not SOLUTION_WORD.search(stem)
+    return is_named_so or has_judging_code(path)
 
 
-def _only_mentions_check(path: Path) -> bool:
-    """Return True for a name like `noboundscheck.cpp`, if the program reads only the input."""
-    return bool(INNER_CHECK.fullmatch(path.stem)) and may_solve(path)
+def _telling_stem(path: Path) -> str:
+    """Return the stem, without the "check" of `noboundscheck` if the program only reads input."""
+    is_harmless = INNER_CHECK.search(path.stem) and may_solve(path)
+    return INNER_CHECK.sub("", path.stem) if is_harmless else path.stem
 
 
 def is_like_solution(path: Path, root: Path, problem_names: set[str]) -> bool:
@@ -123,8 +125,8 @@ def is_like_solution(path: Path, root: Path, problem_names: set[str]) -> bool:
     name = path.relative_to(root)
     # Many juries keep their solutions in judge/.
     is_of_judges = JUDGES.fullmatch(name.parts[0]) and may_solve(path)
-    is_named_as_checker = is_like_jury_program(Path(name.name) if is_of_judges else name)
-    if is_named_as_checker and not _only_mentions_check(path):
+    folder = Path() if is_of_judges else name.parent
+    if is_like_jury_program(folder / f"{_telling_stem(path)}{path.suffix}"):
         return False
     if is_for_preparing(name) or makes_tests(path):
         return False

@@ -38,7 +38,9 @@ IMPORT = re.compile(r"(?m)^[ \t]*(?:from[ \t]+([\w.]+)|import[ \t]+([\w., \t]+))
 OWN_INCLUDE = re.compile(r'#\s*include\s*"(?!bits/)')
 PROTOTYPE = re.compile(
     r"(?m)^\w[\w:<>,*& ]{0,100}[ *&]\w+ ?\([^(){};]{0,300}\) ?;"
-    r"|\b(?:extern|class|struct)\b"  # A class can declare methods that the team writes.
+    r"|\bextern\b"
+    # A class can declare methods that the team writes, unless it has only fields.
+    r"|\b(?:class|struct)\b(?![\w\s]{0,100}\{[^(){}]{0,500}\})"
 )
 DRAWS_LOTS = re.compile(r"\b(?:[rR]andom|s?rand|mt19937\w*|registerGen)\b")
 NAMES_AN_INPUT = re.compile(r"(?<![a-z])in(?:put|file)?(?![a-z])", re.IGNORECASE)
@@ -159,7 +161,8 @@ def makes_tests(program: Path) -> bool:
     if may_judge(program):
         # Some generators read their inputs again, to run a solution on them.
         reads_answer = any(map(NAMES_AN_ANSWER.search, read))
-        return writes_input and not reads_answer and all(map(NAMES_AN_INPUT.search, read))
+        reads_only_inputs = all(map(NAMES_AN_INPUT.search, read)) and not reads_answer
+        return writes_input and reads_only_inputs
     if writes_input:
         return True
     # A driver can draw lots too, but it calls the team's code, which it must import or declare.

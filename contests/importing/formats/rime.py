@@ -29,7 +29,7 @@ OLD_STANDARD = re.compile(r"-std=(?:c|gnu)\+\+(11|14|17)")
 """Later standards have taken names, such as `data`, that older solutions use."""
 
 PROTOCOLS: dict[str, Protocol] = {
-    "None": "rime",
+    "None": "rime",  # also for a judge that names no variant
     "rime_judge_runner": "rime",
     "testlib_judge_runner": "testlib",
     "domjudge_judge_runner": "kattis",

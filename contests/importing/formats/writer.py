@@ -17,13 +17,12 @@ from contests.importing.formats.mistakes import Mistake
 from contests.importing.formats.problem import Files, Group, Problem, Test
 from contests.importing.formats.programs import output_validator
 from contests.importing.formats.source import Source, Unconvertible
+from contests.problems.packages import MAX_SECONDS
 from runners.agent.judging.language_table import language_of
 
 MIB = 1 << 20
 MIN_OUTPUT_MIB, MAX_OUTPUT_MIB = 64, 256
 MAX_TESTS = 20_000
-MAX_SECONDS = 600
-"""Runners refuse a longer time limit."""
 
 SLOW_OR_ACCEPTED = "accepted_or_too_slow"
 

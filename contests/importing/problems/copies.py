@@ -133,9 +133,10 @@ class Originals:
         """
         if not place.archive:
             # TPS exports a task for CMS without its statement, into a folder of exports.
+            lies_apart = place.path.parent != folder.path.parent
             is_whole = folder.format is Format.TPS and folder.has_document
             is_same_task = is_whole and _task_of(place) == _task_of(folder)
-            return is_same_task and self.have_equal_tests(place, folder)
+            return lies_apart and is_same_task and self.have_equal_tests(place, folder)
         has_its_name = _name_of(place) == _name_of(folder)
         has_its_title = bool(place.stated_title) and place.stated_title == folder.stated_title
         if not (has_its_name or has_its_title) or not self.have_equal_tests(place, folder):

@@ -238,9 +238,39 @@ def test_a_package_gets_the_limits_that_only_its_statement_names(tmp_path, setti
     assert "warning" not in str(notes)
 
 
+@pytest.mark.parametrize("line_end", ["\n", "\r\n", "\r"])
+@pytest.mark.parametrize(
+    "labels",
+    [
+        "Time limit:\n3 seconds\nMemory limit:\n256 MB",
+        "## Time limit:\n\n3 seconds\n\n## Memory limit:\n\n256 MB",
+        "## Time limit\n\n\n3 seconds\n \n## Memory limit\n\n256 MB",
+    ],
+)
+def test_a_limit_can_stand_below_its_label(tmp_path, labels, line_end):
+    text = f"{labels}\n\nThe time limit is 5 seconds.".replace("\n", line_end)
+    write_files(tmp_path, package("Race") | {"statement/problem.en.md": text.encode()})
+
+    notes = add_stated_limits(tmp_path)
+
+    limits = read_package(tmp_path).limits
+    assert (limits.time_ms, limits.memory_bytes >> 20) == (3000, 256)
+    assert "warning" not in str(notes)
+
+
+def test_memory_under_a_short_label_gets_a_warning(tmp_path):
+    text = "Time limit: 2 s\n\nMemory: 256 MB"
+    write_files(tmp_path, package("Race") | {"statement/problem.en.md": text})
+
+    [warning] = [note for note in add_stated_limits(tmp_path) if note.startswith("warning: ")]
+
+    assert "256 MB" in warning
+
+
 @pytest.mark.parametrize("statement", ["problem_statement/problem.tex", "statement/problem.en.md"])
-def test_a_limit_in_the_story_of_a_package_is_not_taken(tmp_path, statement):
-    story = "Memory limit: 256 MB\n\nThe time limit is 5 seconds. A disk has 64 MB."
+@pytest.mark.parametrize("sentence", ["5 seconds.", "5 seconds: then it shuts.", ": 30 seconds."])
+def test_a_limit_in_the_story_of_a_package_is_not_taken(tmp_path, statement, sentence):
+    story = f"Memory limit: 256 MB\n\nThe time limit is {sentence} A disk has 64 MB."
     write_files(tmp_path, package("Race") | {statement: story})
 
     assert add_stated_limits(tmp_path) == ["The memory limit of 256 MB is from the statement."]
@@ -608,3 +638,10 @@ def test_a_statement_that_is_still_the_template_of_tps_gets_a_warning(tmp_path, 
     _, notes = converted(tmp_path, tps() | {"statement/index.md": f"# sum\r\n\r\n{story}\r\n"})
 
     assert ("still the template" in notes) is warns
+
+
+def test_a_copied_task_of_tps_beside_its_original_is_a_second_problem():
+    task = tps() | {"statement/index.md": STATEMENT}
+    copy = {name: text for name, text in task.items() if not name.startswith("statement/")}
+
+    assert list(candidates(under("pA", task) | under("pB", copy))) == ["pA", "pB"]
