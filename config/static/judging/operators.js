@@ -148,6 +148,15 @@
   });
   addEventListener("pageshow", () => answered.clear());
 
+  // A hidden field cannot take the focus. Alpine shows it with the next frame, which can be late.
+  function whenShown(element, act) {
+    if (!element) return;
+    const observer = new IntersectionObserver((changes) => {
+      if (changes.some((change) => change.isIntersecting)) act(observer);
+    });
+    observer.observe(element);
+  }
+
   // Not while somebody types in it already: half a password would end in the reason, for all to read.
   function focusDialog() {
     const dialog = document.getElementById("dialog");
@@ -215,11 +224,12 @@
     nameForScreenReaders();
     countDown();
     if (event.detail.target?.id === "modal-content" || event.detail.target?.id === "dialog") {
-      // Alpine shows the dialog a moment later; what is hidden cannot have the focus.
-      setTimeout(() => {
+      const dialog = document.getElementById("dialog");
+      whenShown(dialog, (observer) => {
+        observer.disconnect();
         focusDialog();
-        showRefusal(document.getElementById("dialog"));
-      }, 60);
+        showRefusal(dialog);
+      });
     }
   });
   document.addEventListener("keydown", (event) => {
@@ -246,6 +256,8 @@
     countDown();
     setInterval(countDown, 1000);
     showRefusal(document);
+    const search = document.getElementById("search-input-command");
+    whenShown(search, () => search.focus());
   });
 })();
 

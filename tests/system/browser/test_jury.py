@@ -152,6 +152,23 @@ def test_a_team_is_found_by_typing_and_enter(visit, log_in, scene):
     page.get_by_role("status").get_by_text("Nothing found").wait_for()
 
 
+LATE_FRAMES = "window.requestAnimationFrame = (act) => setTimeout(act, 300)"
+
+
+def test_search_and_dialog_get_the_keyboard_on_a_slow_computer(visit, log_in, scene):
+    clarifications.ask(Participant.objects.get(name="Grace"), "Is there tea?", about=None)
+    page = visit()
+    page.add_init_script(LATE_FRAMES)
+    log_in(page, "/admin/contest/finals-2026/")
+
+    page.keyboard.press("Control+k")
+    page.locator("#search-input-command:focus").wait_for()
+    page.keyboard.press("Escape")
+
+    page.get_by_role("status").get_by_role("button", name="Answer").click()
+    page.locator("textarea:focus").wait_for()
+
+
 def test_the_oldest_question_is_answered_with_one_click_and_the_keyboard(visit, log_in, shoot, scene):
     oldest = clarifications.ask(Participant.objects.get(name="Ada"), "Is the depth in feet?", about=scene.assignments[1])
     clarifications.ask(Participant.objects.get(name="Grace"), "Is there tea?", about=None)
