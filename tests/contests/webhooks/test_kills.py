@@ -34,7 +34,10 @@ from standardwebhooks import Webhook
 
 class Handler(BaseHTTPRequestHandler):
     def do_POST(self):
-        body = self.rfile.read(int(self.headers["Content-Length"]))
+        length = int(self.headers["Content-Length"])
+        body = self.rfile.read(length)
+        if len(body) < length:
+            return  # The sender was killed between the headers and the body.
         data = Webhook(sys.argv[2]).verify(body, dict(self.headers))["data"]
         # A kill in this pause finds a message that was taken but not kept.
         time.sleep(0.01)
