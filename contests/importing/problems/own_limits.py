@@ -34,7 +34,7 @@ OWN_TEXT = re.compile(r"(?:problem_)?statement/problem[\w.-]*\.(?:tex|md)")
 """In these texts a limit needs a label, such as "Time limit:". Others belong to the story."""
 
 PARAGRAPH_BREAK = re.compile(r"\n\s*\n")
-DIGIT = re.compile(r"[0-9]")
+BEGINS_WITH_NUMBER = re.compile(r"\W{0,9}[0-9]")
 
 NO_SETTINGS = f"It has the default memory limit. To have its own, add a {FILE} with"
 
@@ -80,14 +80,14 @@ def _text_on_limits(root: Path) -> str:
 
 
 def _labelled_paragraphs(text: str) -> str:
-    """Return the paragraphs with a limit's label. A label without a number takes the next too."""
+    """Return the paragraphs with a limit's label, and the amounts right below them."""
     kept = []
-    awaits_number = False
+    is_kept = False
     for paragraph in PARAGRAPH_BREAK.split(text):
-        has_label = bool(LIMIT_LABEL.search(paragraph))
-        if has_label or awaits_number:
+        is_amount_below = is_kept and BEGINS_WITH_NUMBER.match(paragraph)
+        is_kept = bool(is_amount_below or LIMIT_LABEL.search(paragraph))
+        if is_kept:
             kept.append(paragraph)
-        awaits_number = has_label and not DIGIT.search(paragraph)
     return "\n".join(kept)
 
 

@@ -244,6 +244,7 @@ def test_a_package_gets_the_limits_that_only_its_statement_names(tmp_path, setti
     [
         "Time limit:\n3 seconds\nMemory limit:\n256 MB",
         "## Time limit:\n\n3 seconds\n\n## Memory limit:\n\n256 MB",
+        "# Problem 1\n## Time limit\n\n3 seconds\n## Memory limit\n\n256 MB",
         "## Time limit\n\n\n3 seconds\n \n## Memory limit\n\n256 MB",
     ],
 )
@@ -256,6 +257,15 @@ def test_a_limit_can_stand_below_its_label(tmp_path, labels, line_end):
     limits = read_package(tmp_path).limits
     assert (limits.time_ms, limits.memory_bytes >> 20) == (3000, 256)
     assert "warning" not in str(notes)
+
+
+def test_two_limits_below_one_label_get_a_warning(tmp_path):
+    text = "## Time limit\n\n1 second (C++)\n\n3 seconds (Python)"
+    write_files(tmp_path, package("Race") | {"statement/problem.en.md": text})
+
+    [note] = add_stated_limits(tmp_path)
+
+    assert note.startswith("warning: ")
 
 
 def test_memory_under_a_short_label_gets_a_warning(tmp_path):
