@@ -149,6 +149,7 @@
   addEventListener("pageshow", () => answered.clear());
 
   // A hidden field cannot take the focus. Alpine shows it with the next frame, which can be late.
+  // `act` is called each time the element appears, until it disconnects the observer.
   function whenShown(element, act) {
     if (!element) return;
     const observer = new IntersectionObserver((changes) => {

@@ -21,7 +21,11 @@ SOLUTION_WORD = re.compile(
     re.IGNORECASE,
 )
 JUDGES = re.compile(r"judges?", re.IGNORECASE)
-INNER_CHECK = re.compile(r"(?<=[a-z])check(?!er)|(?<=.)check$", re.IGNORECASE)
+INNER_CHECK = re.compile(
+    r"(?<=[a-z])check(?!er)"  # as in nocheck_fast
+    r"|(?<=.)check$",  # as in no_bounds_check
+    re.IGNORECASE,
+)
 STARTING_CODE = re.compile(r"template|skeleton|starter", re.IGNORECASE)
 """It can be a driver that the teams' code needs, so it is tried only if its text stands alone."""
 

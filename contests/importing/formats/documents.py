@@ -4,7 +4,6 @@ import io
 import logging
 import re
 import unicodedata
-from codecs import BOM_UTF8
 from collections.abc import Iterable, Mapping
 from functools import lru_cache, partial
 from pathlib import Path
@@ -54,9 +53,11 @@ AMOUNT = (
     r"(?=([\s\S]{0,40}))"  # what follows
 )
 NAMES_TIME_LIMIT = re.compile(rf"(?:{TIME_WORDS})[^\n0-9]{{0,20}}[0-9].{{0,20}}", re.IGNORECASE)
+BARE_MEMORY = r"memory(?=\W{0,3}:)"  # as in "**Memory**: 256 MB"
 LIMIT_LABEL = re.compile(
     r"(?mi)^(?:\\\w{1,12}|[^\w\n]){0,9}(?:\w{1,12} )?"  # markup and a word, as in "- Java"
-    rf"(?:{TIME_WORDS}|{MEMORY_WORDS}|memory(?=\W{{0,3}}:))(?! exceeded| is\b)"
+    rf"(?:{TIME_WORDS}|{MEMORY_WORDS}|{BARE_MEMORY})"
+    r"(?! exceeded| is\b)"  # not a verdict, nor a sentence of the story
     r"(?:[^\n.:]{0,20}[:\uff1a]|[ *}]{0,9}$)",  # a colon, also a wide one, or a heading's end
 )
 COMMENT = re.compile(r"(?m)^[ \t]*%.*|<!--[\s\S]{0,500}?-->")
@@ -134,13 +135,18 @@ def letters_of(text: str) -> str:
     return "".join(filter(str.isalnum, unicodedata.normalize("NFKC", text).casefold()))
 
 
-def is_only_statement(text: str, *, is_whole: bool = False) -> bool:
+def is_only_statement(text: str) -> bool:
     """Return True if a text describes an input and an output, and has no sign of a solution."""
     describes = INPUT_HEADING.search(text) and OUTPUT_HEADING.search(text)
     solves = SIGN_OF_SOLUTION.search(text) or CODE_OR_COMPLEXITY.search(text)
+    return bool(describes) and not solves
+
+
+def holds_only_statement(document: Path) -> bool:
+    """Return True if all of a document was read, and it is only a statement."""
     # Only the beginning of a long text is read, and a solution would stand at its end.
-    may_be_cut = len(text.encode(errors="replace")) >= BEGINNING_BYTES - len(BOM_UTF8)
-    return bool(describes) and not solves and (is_whole or not may_be_cut)
+    is_cut = document.suffix.lower() != ".pdf" and document.stat().st_size > BEGINNING_BYTES
+    return not is_cut and is_only_statement(text_of(document))
 
 
 def stated_seconds(text: str) -> list[float]:

@@ -7,9 +7,8 @@ from pathlib import Path
 from contests.importing.formats.documents import (
     ALLOWED_ERROR,
     ANY_ANSWER,
-    is_only_statement,
+    holds_only_statement,
     statements_text,
-    text_of,
 )
 from contests.importing.formats.evidence import is_compilers_output, modules_driven_by
 from contests.importing.formats.graders import include
@@ -322,7 +321,7 @@ def guessed_statements(files: list[Path], source: Source) -> Files:
         return {}
     name = source.name(documents[0])
     is_named_so = _is_named_for_teams(documents[0], source.root.name)
-    if is_named_so or is_only_statement(text_of(documents[0])):
+    if is_named_so or holds_only_statement(documents[0]):
         source.notes.append(f"{name} is taken as the statement.")
     else:
         source.notes.append(f"warning: {UNKNOWN_DOCUMENT}: {name}.")

@@ -81,7 +81,7 @@ class _Pdfs:
     def give(self, path: PurePosixPath, problems: list[Place], *, is_certain: bool = True) -> None:
         self.given.add(path)
         note = f"{path} {SHARED_PDF}"
-        if not is_certain or not is_only_statement(self._text(path), is_whole=True):
+        if not is_certain or not is_only_statement(self._text(path)):
             note = f"warning: {note} Check that teams may see it."
         for place in problems:
             place.beside["statement.pdf"] = self.files[path]
@@ -92,7 +92,7 @@ class _Pdfs:
             return []
         if path not in self._letters:
             text = self._text(path)
-            self._letters[path] = letters_of(text) if is_only_statement(text, is_whole=True) else ""
+            self._letters[path] = letters_of(text) if is_only_statement(text) else ""
         letters = self._letters[path]
         described = []
         for place, own in marks.items():

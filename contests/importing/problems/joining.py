@@ -9,7 +9,7 @@ from contests.importing.formats.account import (
     is_for_preparing,
     is_like_jury_program,
 )
-from contests.importing.formats.documents import SOLUTION_HEADING, is_only_statement, text_of
+from contests.importing.formats.documents import SOLUTION_HEADING, holds_only_statement, text_of
 from contests.importing.formats.evidence import may_solve
 from contests.importing.formats.pairs import say_the_same
 from contests.importing.formats.programs import HEADERS, family_of
@@ -175,7 +175,7 @@ def _statement_among(namesakes: list[Namesake]) -> list[Namesake]:
     others_are_translations = all(one.path.stem.startswith(shortest) for one in namesakes)
     if others_are_translations and _are_one_document(originals):
         return originals
-    statements = [one for one in namesakes if is_only_statement(text_of(one.file))]
+    statements = [one for one in namesakes if holds_only_statement(one.file)]
     return statements if _are_one_document(statements) else []
 
 
@@ -200,7 +200,7 @@ def _take_statement(
         files = _pictures(one.file) | {f"statement{kind_of(one.file)}": whole}
         place.beside |= {f"statement/{name}": path for name, path in files.items()}
     note = f"{names} is taken as its statement."
-    if not all(map(is_only_statement, texts)):
+    if not all(holds_only_statement(one.file) for one in found):
         note = f"warning: {note} Check that teams may see it."
     elif not found[0].is_certain:
         note = f"warning: {note} Check that it is this problem's."

@@ -7,7 +7,7 @@ from functools import cached_property
 from pathlib import Path, PurePosixPath
 
 from contests.importing.formats import Format, format_of, plain, themis
-from contests.importing.formats.documents import is_only_statement, text_of
+from contests.importing.formats.documents import holds_only_statement
 from contests.importing.formats.fps_files import is_fps
 from contests.importing.formats.pairs import unknown_pairs
 from contests.importing.formats.programs import family_of
@@ -248,7 +248,7 @@ class Walk:
         place = Place(part.name, self._path(part.path), folder, folder, Format.PLAIN)
         for path in statements.values():
             sentence = f"{self._path(path)} is taken as its statement."
-            if is_only_statement(text_of(path)):
+            if holds_only_statement(path):
                 place.notes.append(sentence)
             else:
                 place.add_doubt(sentence)

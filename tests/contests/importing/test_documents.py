@@ -2,7 +2,12 @@
 
 import pytest
 
-from contests.importing.formats.documents import is_only_statement, stated_megabytes, stated_seconds
+from contests.importing.formats.documents import (
+    holds_only_statement,
+    is_only_statement,
+    stated_megabytes,
+    stated_seconds,
+)
 from contests.problems.wrong_programs.answers import weaknesses_of_outputs
 from tests.support.dropping import under
 from tests.support.foreign_problems import converted, pairs, pdf_of_pages, pdf_saying
@@ -89,13 +94,22 @@ def test_the_text_of_a_statement_decides_about_warnings(tmp_path, statement, war
         '<h2 id="s">Solution</h2>',
         "## Analysis",
         "解法",
-        "A long story. " * 5000,
     ],
     ids=lambda text: text[:20],
 )
 def test_a_text_that_may_hold_the_solution_is_not_only_a_statement(editorial):
     assert is_only_statement(f"{STATEMENT}\nIf there is no solution, print -1.")
     assert not is_only_statement(f"{STATEMENT}\n{editorial}")
+
+
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16"])
+@pytest.mark.parametrize("line_end", ["\n", "\r\n"])
+@pytest.mark.parametrize(("lines", "is_read_whole"), [(5, True), (5000, False)])
+def test_a_solution_may_stand_in_the_unread_end(tmp_path, encoding, line_end, lines, is_read_whole):
+    document = tmp_path / "notes.md"
+    document.write_text(STATEMENT + "A long story.\n" * lines, encoding=encoding, newline=line_end)
+
+    assert holds_only_statement(document) is is_read_whole
 
 
 @pytest.mark.parametrize(("lines", "is_weak"), [(1, True), (9, False)])
