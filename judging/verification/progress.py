@@ -14,7 +14,7 @@ from judging.verification import checker_trial, wrong_programs
 from judging.verification.expected import in_words
 
 IS_CHECK = Q(name=checker_trial.NAME) | Q(name__startswith=wrong_programs.PREFIX)
-"""Selects the items that are no solutions: the checker's trial and the wrong programs."""
+"""Selects the checker's trial and the wrong programs. They do not count as solutions."""
 
 
 @dataclass(frozen=True, slots=True)

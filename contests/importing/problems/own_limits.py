@@ -31,7 +31,7 @@ from runners.agent.packages.icpc.package import Package, default_flags, read_pac
 from runners.agent.packages.icpc.problem_file import ProblemFile, read_problem_file
 
 OWN_TEXT = re.compile(r"(?:problem_)?statement/problem[\w.-]*\.(?:tex|md)")
-"""In these texts a limit needs a label, such as "Time limit:". Others belong to the story."""
+"""In these texts a limit needs a label, such as "Time limit:". The story has no labels."""
 
 PARAGRAPH_BREAK = re.compile(r"\n\s*\n")
 BEGINS_WITH_NUMBER = re.compile(r"\W{0,9}[0-9]")

@@ -17,7 +17,7 @@ def below_an_init(work: Callable[[], int]) -> int:
     """Do the work; as the first process, in a child, and wait for everything there is meanwhile. Answers the work's exit code."""
     if os.getpid() != 1:
         return work()
-    # If this signal was left ignored, the kernel would not report a child's end.
+    # If the starter ignored SIGCHLD, the kernel would not report a child's end.
     signal.signal(signal.SIGCHLD, signal.SIG_DFL)
     # The kernel keeps a blocked signal until `sigwait` takes it.
     # A handler could miss one: Python does not run it for a signal that comes just before a wait.
