@@ -19,8 +19,7 @@ def main() -> None:
 
     command, arguments = sys.argv[1:2], sys.argv[2:]
     testing = command == ["test"]
-    # A choice of markers replaces that of the quick tests.
-    long_tests = testing and any(word.startswith(("--all", "-m", "--random-order")) for word in arguments)
+    long_tests = testing and any(map(selects_long_tests, arguments))
     try:
         # The benchmark is built from the tests' helpers.
         bootstrap.enter(PROJECT, testing=testing or command == ["bench"], long_tests=long_tests, demo=command == ["demo"])
@@ -38,6 +37,12 @@ def main() -> None:
     run_command()
 
 
+def selects_long_tests(argument: str) -> bool:
+    """Return True if this argument replaces the choice of the quick tests. A named file runs whole."""
+    is_file = argument.partition("::")[0].endswith(".py")
+    return is_file or argument.startswith(("--all", "-m", "--random-order"))
+
+
 def run_tests(arguments: list[str]) -> int:
     """Run pytest instead of Django's runner and return its exit code. Paths are relative to the project.
 
@@ -51,8 +56,6 @@ def run_tests(arguments: list[str]) -> int:
     sys.dont_write_bytecode = False
     if not any(Path(argument.partition("::")[0]).exists() for argument in arguments):
         arguments = ["-n", "logical", "--dist", "loadfile", "--no-loadscope-reorder", *arguments]
-    if "--all" in arguments:
-        arguments = ["-m", "", *(argument for argument in arguments if argument != "--all")]
     return int(pytest.main(arguments))
 
 

@@ -1,6 +1,7 @@
 """Decide which tests are quick, and mark each test with what its fixtures need."""
 
 import re
+from pathlib import Path
 
 import pytest
 
@@ -20,6 +21,19 @@ MARK_OF_FIXTURE = {
 SLOW_FILE = re.compile(r"^pytestmark = (\[[^]]*)?pytest\.mark\.(slow|browser)\b", re.MULTILINE)
 COLLECTED = pytest.StashKey[set]()
 """The names of a module's or class's test functions that have a quick case already."""
+NAMED_FILES = pytest.StashKey[set]()
+
+
+def pytest_addoption(parser):
+    parser.addoption("--all", action="store_true", dest="all_tests", help="run the long tests too")
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_configure(config):
+    if config.option.all_tests and is_quick_run(config):
+        config.option.markexpr = ""
+    named = (argument.partition("::")[0] for argument in config.args)
+    config.stash[NAMED_FILES] = {Path(config.invocation_params.dir, name).resolve() for name in named}
 
 
 def is_quick_run(config):
@@ -40,6 +54,9 @@ def pytest_itemcollected(item):
         item.add_marker(MARK_OF_FIXTURE[fixture])
     if item.get_closest_marker("browser") or _is_further_variant(item):
         item.add_marker("slow")
+    # A file that the command names runs whole.
+    if is_quick_run(item.config) and item.path.resolve() in item.config.stash[NAMED_FILES]:
+        item.add_marker("quick")
 
 
 def _is_further_variant(test):
@@ -58,3 +75,5 @@ def _is_further_variant(test):
 def pytest_terminal_summary(terminalreporter, exitstatus, config):
     if exitstatus == pytest.ExitCode.NO_TESTS_COLLECTED and is_quick_run(config):
         terminalreporter.write_line("No quick test matches. Add --all to run the long ones too.")
+    if any("ModuleNotFoundError" in report.longreprtext for report in terminalreporter.getreports("error")):
+        terminalreporter.write_line("Long tests need more packages. `python3 manage.py test FILE` installs them.")

@@ -16,10 +16,9 @@ PROCESSORS = ["-n", "logical", "--dist", "loadfile", "--no-loadscope-reorder"]
     ("given", "passed_on"),
     [
         ([], PROCESSORS),
-        (["--all"], ["-m", "", *PROCESSORS]),
-        (["-x", "--all"], ["-m", "", *PROCESSORS, "-x"]),
+        (["--all"], [*PROCESSORS, "--all"]),
         (["tests/judging/queue"], ["tests/judging/queue"]),
-        (["tests/judging/queue/test_order.py::test_one", "--all"], ["-m", "", "tests/judging/queue/test_order.py::test_one"]),
+        (["tests/judging/queue/test_order.py::test_one", "-x"], ["tests/judging/queue/test_order.py::test_one", "-x"]),
     ],
 )
 def test_the_whole_suite_runs_on_all_processors_also_with_the_long_tests(monkeypatch, given, passed_on):
