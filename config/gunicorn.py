@@ -18,8 +18,15 @@ from django.core.exceptions import ImproperlyConfigured
 from config import launch
 from config.shared.environment import env, number
 
+# ASSIZE_WORKERS: processes. One lets ten thousand runners wait, and wakes its own at once; others it tells every 15 ms.
+try:
+    launch.read_env_file()
+    workers = number("ASSIZE_WORKERS", 1)
+except ImproperlyConfigured as error:
+    raise SystemExit(str(error)) from None  # gunicorn would print a traceback
+
 if not env.str("DATABASE_URL", ""):
-    raise SystemExit(f"A server needs DATABASE_URL. `{launch.COMMAND} start` and `{launch.COMMAND} demo` bring a database of their own.")
+    raise SystemExit(f"This configuration needs DATABASE_URL. For the embedded database, run `{launch.COMMAND} serve`.")
 
 # This holds while a worker loads the site. It then chooses its own threshold.
 gc.set_threshold(launch.OBJECTS_BETWEEN_COLLECTIONS)
@@ -33,11 +40,6 @@ wsgi_app = "config.asgi:application"
 worker_class = "config.server.worker.Worker"
 # ASSIZE_BIND: address and port, or unix:PATH.
 bind = env.str("ASSIZE_BIND", "127.0.0.1:8000")
-# ASSIZE_WORKERS: processes. One lets ten thousand runners wait, and wakes its own at once; others it tells every 15 ms.
-try:
-    workers = number("ASSIZE_WORKERS", 1)
-except ImproperlyConfigured as error:
-    raise SystemExit(str(error)) from None  # gunicorn would print a traceback
 # A whole hall of runners comes back at once after a restart.
 backlog = 4096
 # Parked waits are answered at once on TERM; the rest of the time belongs to uploads under way.

@@ -1,15 +1,17 @@
 """Choose the data folder, the demo's mode and the database before Django reads its settings.
 
-Standard library only, so that `manage.py` and tests can use it early.
+It imports only the standard library at first, so that `manage.py` and tests can use it early.
 """
 
 import argparse
 import errno
+import functools
 import os
 import secrets
 import shutil
 import sys
 from collections.abc import Callable, Sequence
+from importlib import import_module
 from itertools import takewhile
 from pathlib import Path
 
@@ -33,6 +35,10 @@ WITHOUT_DATABASE = {
 WITH_ANY_DATABASE = {"benchmarks", "makemigrations", "optimizemigration", "squashmigrations", "sqlmigrate"}
 # Commands besides `start` and `demo` that can begin an installation, and so never fall back to the demo's folder.
 INSTALLING = {"migrate", "restore"}
+# These make sites of their own, and must never reach the one that .env describes.
+WITHOUT_ENV_FILE = {"demo", "bench", "benchmarks"}
+WORKER_BOOT_ERROR = 3
+"""After this exit code gunicorn stops. After others it starts the worker again, for ever."""
 HELP = {"--help", "-h", "--version"}
 _REMEDIES: dict[int | None, str] = {
     errno.ENOSPC: "Make room there.",
@@ -53,6 +59,37 @@ def _usual_folder() -> Path:
     return Path(os.environ.get("XDG_DATA_HOME") or Path.home() / ".local" / "share") / "assize"
 
 
+@functools.cache
+def read_env_file() -> set[str]:
+    """Add the variables of `.env` to the environment, once, and return their names.
+
+    Raises ImproperlyConfigured.
+    """
+    from config import env_file  # noqa: PLC0415 - it needs django-environ
+
+    names = env_file.load(PROJECT if IN_CHECKOUT else None, data_folder())
+    # The programs that this one starts inherit the variables, and must not decide again.
+    os.environ["ASSIZE_ENV_FILE"] = ""
+    return names
+
+
+def prepare_server() -> None:
+    """Find the site for a server that `manage.py` has not started, or end with a sentence."""
+    from django.conf import settings  # noqa: PLC0415
+    from django.core.exceptions import ImproperlyConfigured  # noqa: PLC0415
+
+    module = os.environ.setdefault("DJANGO_SETTINGS_MODULE", "config.settings")
+    # Other settings can name their database themselves.
+    if settings.configured or module != "config.settings":
+        return
+    try:
+        prepare(["serve"])
+        import_module(module)
+    except (SystemExit, ImproperlyConfigured) as reason:
+        sys.stderr.write(f"{reason}\n")
+        sys.exit(WORKER_BOOT_ERROR)
+
+
 def prepare(argv: Sequence[str], *, check_arguments: Callable[[], None] = lambda: None) -> None:
     """Get this process's environment ready for a management command; ends the program when that is impossible.
 
@@ -66,7 +103,10 @@ def prepare(argv: Sequence[str], *, check_arguments: Callable[[], None] = lambda
         sys.exit("--data needs the name of a folder.")
     if asked.data:
         os.environ["ASSIZE_DATA"] = str(Path(asked.data).absolute())
+    if command in WITHOUT_ENV_FILE:
+        os.environ["ASSIZE_ENV_FILE"] = ""
     try:
+        read_env_file()
         if command in HELP or asked.help or not _needs_database(command):
             leave_folder_alone()
             return
@@ -100,8 +140,29 @@ def _choose_folder(command: str, asked: argparse.Namespace, check_arguments: Cal
     elif os.environ.get("DATABASE_URL"):
         if asked.data and command not in INSTALLING and not data_folder().is_dir():
             raise NotForThis(f"There is no folder {data_folder()}. Give --data the folder that has the site's files.")
-    elif not folders.has_site(data_folder()):
+        if "DATABASE_URL" in read_env_file():
+            _name_site("the database that .env names")
+            _warn_of_two_databases()
+    elif folders.has_site(data_folder()):
+        _name_site(f"the site in {data_folder()}")
+    else:
         _without_site(command, asked, check_arguments)
+
+
+def _name_site(site: str) -> None:
+    """Say which site the command uses, if the user has not chosen and may mean the demo."""
+    demo = _beside_data_folder()
+    if not os.environ.get("ASSIZE_DATA") and folders.has_site(demo):
+        sys.stderr.write(f"Using {site}. For the demo's, add --data {demo}\n")
+
+
+def _warn_of_two_databases() -> None:
+    """Warn if they share a data folder, where one can delete a file that the other needs."""
+    if folders.has_site(data_folder()):
+        sys.stderr.write(
+            f"Using the database that .env names, not the embedded one in {data_folder()}. "
+            "To keep their files apart, set ASSIZE_DATA in .env to a new folder.\n"
+        )
 
 
 def _without_site(command: str, asked: argparse.Namespace, check_arguments: Callable[[], None]) -> None:
@@ -113,6 +174,9 @@ def _without_site(command: str, asked: argparse.Namespace, check_arguments: Call
         if has_demo:
             sys.stderr.write(f"From now on commands use a new database in {data_folder()}. For the data so far, set ASSIZE_DATA={demo}.\n")
     elif has_demo:
+        # Such as a secret key or a bucket, which the demo's data does not know.
+        for name in read_env_file():
+            del os.environ[name]
         os.environ["ASSIZE_DATA"] = str(demo)
         sys.stderr.write(f"Using the demo's data in {data_folder()}.\n")
     elif command in WITH_ANY_DATABASE:
@@ -150,7 +214,11 @@ def unreachable(error: Exception) -> str:
     """Return what a command says when its database does not answer, or not in time."""
     if os.environ.get("ASSIZE_EMBEDDED") == "1":
         return f"The private database could not be asked: {disk.why_full(data_folder()) or str(error).strip()}"
-    return f"The database that DATABASE_URL names could not be asked: {str(error).strip()}"
+    return f"The database that {_database_variable()} names could not be asked: {str(error).strip()}"
+
+
+def _database_variable() -> str:
+    return "DATABASE_URL in .env" if "DATABASE_URL" in read_env_file() else "DATABASE_URL"
 
 
 def without_tables(error: BaseException) -> bool:
@@ -185,7 +253,9 @@ def add_data_option(parser: argparse.ArgumentParser) -> None:
 
 def _prepare_start(check_arguments: Callable[[], None]) -> None:
     if os.environ.get("DATABASE_URL"):
-        raise NotForThis(f"`start` runs a database of its own. Unset DATABASE_URL, or use `{COMMAND} serve` with the one that it names.")
+        raise NotForThis(
+            f"`start` runs a database of its own. Unset {_database_variable()}, or use `{COMMAND} serve` with the one that it names."
+        )
     check_arguments()
     os.environ["ASSIZE_DATA"] = str(data_folder())
     os.environ["ASSIZE_COLLECTS_STATIC"] = "1"

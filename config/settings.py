@@ -19,7 +19,7 @@ from django.core.exceptions import ImproperlyConfigured
 from psycopg import ProgrammingError
 from psycopg.conninfo import conninfo_to_dict
 
-from config import account_settings, launch, logging
+from config import account_settings, launch, logging, production
 from config.admin_site import theme
 from config.features import FEATURES
 from config.shared.environment import channel_max_bytes, env, limits_from_environment, number, switch
@@ -28,6 +28,8 @@ from judging.rules.limits import Limits
 BASE_DIR = launch.PROJECT
 COMMAND = launch.COMMAND
 
+# ASSIZE_ENV_FILE: a file of further variables, by default the checkout's .env. Commands and servers have read it by now.
+launch.read_env_file()
 
 # ASSIZE_DATA: database, files and the development secret; move it when the project's folder is read-only or on NFS.
 DATA_DIR = launch.data_folder()
@@ -63,14 +65,12 @@ def _development_secret() -> str:
 # ASSIZE_SECRET_KEY signs sessions. Every web process needs the same one, so production must be given it. django-environ would take
 # a key that begins with $ for the name of another variable.
 SECRET_KEY = os.environ.get("ASSIZE_SECRET_KEY", "")
-if not SECRET_KEY and PRODUCTION:
-    raise ImproperlyConfigured("Set ASSIZE_SECRET_KEY to at least 50 random characters.")
-SECRET_KEY = SECRET_KEY or _development_secret()
-
 # ASSIZE_HOSTS: the names this site is reached by, comma-separated.
-ALLOWED_HOSTS = env.list("ASSIZE_HOSTS", cast=str.strip, default=[] if PRODUCTION else ["*"])
-if not ALLOWED_HOSTS:
-    raise ImproperlyConfigured("Set ASSIZE_HOSTS to the names this site is reached by, separated by commas.")
+ALLOWED_HOSTS = env.list("ASSIZE_HOSTS", cast=str.strip, default=[])
+if PRODUCTION:
+    production.require(secret_key=SECRET_KEY, hosts=ALLOWED_HOSTS)
+SECRET_KEY = SECRET_KEY or _development_secret()
+ALLOWED_HOSTS = ALLOWED_HOSTS or ["*"]
 
 # The apps, from the admin's look (which must precede the admin) to ours.
 INSTALLED_APPS = [
@@ -81,7 +81,6 @@ INSTALLED_APPS = [
     "django.contrib.contenttypes",
     "django.contrib.sessions",
     "django.contrib.messages",
-    "django.contrib.staticfiles",
     "django.contrib.humanize",
     "rest_framework",
     "drf_spectacular",
@@ -99,6 +98,8 @@ INSTALLED_APPS = [
     "config.backup",
     # After contests, whose createsuperuser and changepassword know when two logins are the same.
     "django.contrib.auth",
+    # After config, whose runserver names what a production site lacks.
+    "django.contrib.staticfiles",
 ]
 
 # For the calls of runners, health checks and metrics (config/handlers.py). The middleware for people would cost a claim

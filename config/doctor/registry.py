@@ -6,8 +6,8 @@ from typing import Any
 from django.conf import settings
 from django.core import checks
 from django.core.checks.registry import CheckRegistry
-from django.templatetags.static import static
 
+from config import production
 from config.doctor import database, judging, proxy, storage, tasks
 
 Check = Callable[[], Iterable[checks.CheckMessage]]
@@ -20,9 +20,7 @@ def check_settings() -> Iterable[checks.CheckMessage]:
         yield checks.Warning("Error pages show source code and settings.", "Unset ASSIZE_DEBUG.", id="assize.debug")
     if settings.DEMO:
         yield checks.Warning("The demo's published passwords work.", "Unset ASSIZE_DEMO.", id="assize.demo")
-    try:
-        static("site/site.js")
-    except ValueError:
+    if production.lacks_static_files():
         remedy = f"Run `{settings.COMMAND} collectstatic --noinput`, and restart the site."
         yield checks.Error("The static files were not collected, so every page fails.", remedy, id="assize.static")
 

@@ -46,6 +46,8 @@ FOR_TESTS = {
     "ASSIZE_PG_BIN",
 }
 """These stay. They say where a program is, or how to test."""
+NO_ENV_FILE = {"ASSIZE_ENV_FILE": ""}
+"""Keeps a program from reading the checkout's .env. Add it to each environment that a test makes anew."""
 
 
 @dataclass(frozen=True)
@@ -117,6 +119,7 @@ def _begin_run():
     for name in list(os.environ):
         if name.startswith(OF_A_SITE) and name not in FOR_TESTS:
             del os.environ[name]
+    os.environ |= NO_ENV_FILE
     _remove_ended_runs()
 
     lock = None

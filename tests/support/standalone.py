@@ -27,7 +27,7 @@ class Standalone:
         with socket.create_server((HOST, 0)) as free:
             self.port = free.getsockname()[1]
         self.url = f"http://{HOST}:{self.port}"
-        of_the_tests = re.compile("DATABASE_|DJANGO_|ASSIZE_(?!CI_RUN|PG_BIN)")
+        of_the_tests = re.compile("DATABASE_|DJANGO_|ASSIZE_(?!CI_RUN|ENV_FILE|PG_BIN)")
         self.env = {name: value for name, value in os.environ.items() if not of_the_tests.match(name)} | {"ASSIZE_DATA": str(self.data)}
 
     def start(self, *options):

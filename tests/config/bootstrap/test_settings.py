@@ -10,8 +10,10 @@ from django.conf import settings
 from django.test import Client
 
 from config import launch
+from tests.support.own_site import NO_ENV_FILE
 
 PRODUCTION = {
+    **NO_ENV_FILE,
     "PATH": os.environ["PATH"],
     "DATABASE_URL": "postgresql://assize@db.example/assize",
     "ASSIZE_SECRET_KEY": "k" * 20 + "0123456789-abcdefghijklmnopqrstuvwxyz",
@@ -23,7 +25,7 @@ def tell(expression: str, environment: dict[str, str]) -> str:
     """Load the settings in a process of their own; what the expression says about them, or the refusal."""
     code = f"from config import settings as s; print({expression})"
     asked = subprocess.run([sys.executable, "-c", code], cwd=launch.PROJECT, env=environment, capture_output=True, text=True, check=False)
-    return (asked.stdout or asked.stderr.splitlines()[-1]).strip()
+    return (asked.stdout or asked.stderr.rpartition("ImproperlyConfigured: ")[2]).strip()
 
 
 def without(name: str) -> dict[str, str]:

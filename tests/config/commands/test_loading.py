@@ -9,6 +9,7 @@ import pytest
 from django.db import connection
 
 from config.launch import PROJECT
+from tests.support.own_site import NO_ENV_FILE
 
 pytestmark = [pytest.mark.slow, pytest.mark.server]
 
@@ -68,7 +69,7 @@ def test_reap_in_production_prints_one_line_and_imports_no_pages(transactional_d
     }
     inherited = {name: value for name, value in os.environ.items() if "ASSIZE_" not in name}
 
-    *said, modules = python(REAP, "reap", environment=inherited | production).splitlines()
+    *said, modules = python(REAP, "reap", environment=inherited | NO_ENV_FILE | production).splitlines()
 
     assert said == ["Nothing to do"]
     heavy = {"contests.admin", "judging.admin", "unfold.admin", "openpyxl", "pypdf"}

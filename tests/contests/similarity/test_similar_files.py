@@ -17,6 +17,7 @@ from contests.similarity.fingerprints import Fingerprint, fingerprint_of
 from contests.similarity.scores import count_programs, similar_pairs, weights_of
 from contests.similarity.tokens import tokens_of
 from tests.contests.similarity.programs import DISGUISED, HONEST, ORIGINAL, statements
+from tests.support.own_site import NO_ENV_FILE
 
 
 def similar(folder, files, *arguments):
@@ -130,7 +131,7 @@ def test_the_command_needs_no_site(tmp_path):
     similar(tmp_path / "programs", {"sum/a.py": ORIGINAL, "sum/b.py": ORIGINAL})
     command = [sys.executable, "-m", "config", "similar", tmp_path / "programs"]
 
-    output = subprocess.check_output(command, cwd=PROJECT, env={"ASSIZE_DATA": tmp_path / "data"}, text=True)
+    output = subprocess.check_output(command, cwd=PROJECT, env={"ASSIZE_DATA": tmp_path / "data", **NO_ENV_FILE}, text=True)
 
     assert output == "1.00  sum  a.py  b.py\n"
     assert not (tmp_path / "data").exists()

@@ -18,7 +18,7 @@ PATIENCE_SECONDS = 600
 TUTORIALS_URL = "http://127.0.0.1:8000"
 COMMANDS = {"assize": "config", "assize-runner": "runners.agent"}
 """What `pip install` gives the reader, and the module behind each."""
-OF_THE_TESTS = re.compile("DATABASE_|DJANGO_|ASSIZE_(?!CI_RUN|PG_BIN|BWRAP)")
+OF_THE_TESTS = re.compile("DATABASE_|DJANGO_|ASSIZE_(?!CI_RUN|ENV_FILE|PG_BIN|BWRAP)")
 
 
 class Program:
