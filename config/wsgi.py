@@ -1,19 +1,21 @@
 """The site as a WSGI application, which config/asgi.py calls. It takes the caller's address from there."""
 
-import os
 from typing import Any
 
 import django
+import structlog
 from django.conf import settings
 from django.core.handlers.wsgi import WSGIHandler, WSGIRequest
 
+from config import launch, production
 from config.db_backend import call
 from config.db_backend.call import Call
 from config.handlers import TwoMiddlewareLists
+from config.server import ticker
 from config.shared.apps import load_pages_and_hooks
 from config.shared.registry import COMPANIONS
 
-os.environ.setdefault("DJANGO_SETTINGS_MODULE", "config.settings")
+launch.prepare_server()
 
 
 class Request(WSGIRequest):
@@ -41,6 +43,9 @@ class Site(TwoMiddlewareLists, WSGIHandler):
         # Not at the import: a server may load the site first and fork then.
         for companion in COMPANIONS:
             companion.start()
+        # The ASGI server has a ticker of its own.
+        if "asgi.scope" not in environ:
+            ticker.start()
         path = environ.get("PATH_INFO", "")
         call.begin(
             Call(
@@ -56,3 +61,5 @@ django.setup(set_prefix=False)
 # Now, so that no request waits for it, and forked processes share the memory.
 load_pages_and_hooks()
 application = Site()
+if not settings.FOR_RUNNERS and production.lacks_static_files():
+    structlog.get_logger().error("static_files_missing", remedy=production.COLLECT_STATIC)

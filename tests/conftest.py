@@ -61,6 +61,9 @@ def _set_up() -> None:
     # A thread that one test's request started would write into the database of later tests.
     for companion in COMPANIONS:
         companion.start = lambda: None
+    from config.server import ticker
+
+    ticker.start = lambda: None
     # The processes of pytest-xdist inherit the environment, and must choose their own database before settings are read.
     del os.environ["DJANGO_SETTINGS_MODULE"]
 

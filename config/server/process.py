@@ -22,6 +22,7 @@ from config.server.admission import Admission
 from config.server.long_poll import LongPoll
 from config.server.mass_writing import Updates
 from config.server.threads import Pools, in_thread, run_verb
+from config.server.ticker import UPKEEP_SECONDS
 from config.server.transfers import Transfers
 from config.server.wsgi_request import Wsgi
 from config.shared.registry import COMPANIONS, SERVICES, WARM_UP, Every
@@ -39,7 +40,6 @@ rendered, or for a sweep."""
 WARM_UP_SECONDS = 45
 """Then a process serves its readers anyway."""
 
-UPKEEP_SECONDS = 60
 ENDING = (signal.SIGTERM, signal.SIGINT, signal.SIGQUIT)
 
 

@@ -1,0 +1,32 @@
+"""Run the reaper in a WSGI server such as `runserver`, which has no event loop for a ticker."""
+
+import threading
+import time
+from datetime import timedelta
+
+from django.conf import settings
+
+from config.server.threads import run_verb
+from config.shared.registry import Every
+
+UPKEEP_SECONDS = 60
+
+_started = threading.Lock()
+
+
+def start() -> None:
+    """Start this process's ticker, unless it runs already. It ends with the process."""
+    if settings.TICKER_SECONDS and _started.acquire(blocking=False):
+        period = timedelta(seconds=settings.TICKER_SECONDS)
+        # Two threads, so that slow upkeep delays no sweep.
+        _repeat(settings.TICKER_SECONDS, "judging.queue.sweep_if_due", period)
+        _repeat(UPKEEP_SECONDS, "judging.queue.periodic.run_periodic", Every.MINUTE)
+
+
+def _repeat(seconds: int, verb: str, argument: object) -> None:
+    def work() -> None:
+        while True:
+            time.sleep(seconds)
+            run_verb(verb, argument)
+
+    threading.Thread(target=work, name="ticker", daemon=True).start()
