@@ -22,7 +22,9 @@ class OperatorLogin(OTPAuthenticationFormMixin, AuthenticationForm):
     otp_token = forms.CharField(
         label="Code",
         max_length=16,
-        help_text="From your authenticator app, or a recovery code.",
+        help_text=(
+            f"From your authenticator app, or a recovery code. To set them up, run “{settings.COMMAND} operator_otp NAME” on the server."
+        ),
         widget=forms.TextInput({"autocomplete": "one-time-code", "class": " ".join(BASE_INPUT_CLASSES)}),
     )
 

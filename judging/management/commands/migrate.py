@@ -3,11 +3,13 @@
 from typing import Any
 
 from django.apps import apps
+from django.conf import settings
 from django.core.management import CommandError
 from django.core.management.commands import migrate
 from django.db import connection, transaction
 
 from config.db_backend.call import unlimited
+from judging.models import StoredFile
 
 
 class Command(migrate.Command):
@@ -18,8 +20,22 @@ class Command(migrate.Command):
         if app_label and app_label not in {app.label for app in apps.get_app_configs()}:
             raise CommandError(f"No installed app with label {app_label!r}. To name a data folder, use --data DIR.")
 
+    def execute(self, *args: Any, **options: Any) -> Any:
+        """Make a new site's data folder, which the system checks ask for."""
+        only_looks = options["plan"] or options["check_unapplied"]
+        # If the site has files, a missing folder is mistyped or not mounted.
+        if not only_looks and not settings.DATA_DIR.is_dir() and not _has_files():
+            try:
+                settings.DATA_DIR.mkdir(parents=True, exist_ok=True)
+            except OSError as error:
+                problem = f"Cannot make {settings.DATA_DIR} ({error.strerror})."
+                raise CommandError(f"{problem} Name another folder in ASSIZE_DATA.") from error
+        return super().execute(*args, **options)
+
     def handle(self, *args: Any, **options: Any) -> None:
-        """Run everything in one transaction."""
+        """Name the database, and run everything in one transaction."""
+        if options["verbosity"] and not options["check_unapplied"]:
+            self.stdout.write(f"Database: {_database()}")
         with unlimited(), transaction.atomic(), connection.cursor() as cursor:
             cursor.execute("SET LOCAL statement_timeout = 0; SET LOCAL idle_in_transaction_session_timeout = 0")
             try:
@@ -37,3 +53,16 @@ class Command(migrate.Command):
         if action in {"apply_success", "unapply_success"}:
             connection.check_constraints()
         super().migration_progress_callback(action, *args, **kwargs)
+
+
+def _has_files() -> bool:
+    has_table = StoredFile._meta.db_table in connection.introspection.table_names()
+    return has_table and StoredFile.objects.exists()
+
+
+def _database() -> str:
+    if settings.EMBEDDED:
+        return f"the embedded one in {settings.DATA_DIR}"
+    connection.ensure_connection()
+    server = connection.connection.info
+    return f"{server.dbname} at {server.host}, port {server.port}"

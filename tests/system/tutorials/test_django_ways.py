@@ -1,0 +1,242 @@
+"""A checkout, used as a Django engineer would: the README's lines, `.env`, runserver and gunicorn."""
+
+import contextlib
+import os
+import pty
+import re
+import shutil
+import signal
+import socket
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+
+import httpx
+import psycopg
+import pytest
+from psycopg.conninfo import conninfo_to_dict
+
+from config import dev_postgres
+from config.dev_postgres import paths, server
+from config.launch import PROJECT
+from tests.support import needs
+from tests.support.channel import free_port
+from tests.support.dropping import archive, problem
+from tests.support.patience import until
+
+pytestmark = [pytest.mark.slow, pytest.mark.server]
+PASSWORD = "chalk and blackboard"
+OF_THE_TESTS = re.compile("DATABASE_|DJANGO_|PYTEST_|ASSIZE_(?!CI_RUN|PG_BIN|BWRAP)")
+GUNICORN = ".venv/bin/python -m gunicorn --no-control-socket --bind 127.0.0.1:{port} config.wsgi"
+
+
+class Checkout:
+    """A copy of the project, and the shell of its user."""
+
+    def __init__(self, home):
+        self.home = home
+        self.folder = home / "assize"
+        for name in ("config", "contests", "judging", "runners", "templates"):
+            shutil.copytree(PROJECT / name, self.folder / name)
+        for name in ("manage.py", "pyproject.toml", "requirements.txt", ".env.example"):
+            shutil.copy(PROJECT / name, self.folder)
+
+        # This Python has the packages, so nothing is installed.
+        programs = self.folder / ".venv" / "bin"
+        programs.mkdir(parents=True)
+        for name in ("python", "python3"):
+            (programs / name).write_text(f'#!/bin/sh\nexec "{sys.executable}" "$@"\n')
+            (programs / name).chmod(0o755)
+        self.env = {name: value for name, value in os.environ.items() if not OF_THE_TESTS.match(name)}
+        self.env["PATH"] = f"{programs}:{os.environ['PATH']}"
+
+        self.port = free_port()
+        self.browser = httpx.Client(base_url=f"http://127.0.0.1:{self.port}", trust_env=False, timeout=60)
+        self._processes = []
+
+    def run(self, line, *, code=0):
+        """Return what a command prints."""
+        process, log = self.start(line)
+        assert process.wait(200) == code, log.read_text()
+        return log.read_text()
+
+    def start(self, line, stdin=subprocess.DEVNULL):
+        log = self.home / f"output-{len(self._processes)}"
+        line = line.replace("~/", f"{self.home}/").replace(":8000", f":{self.port}")
+        with log.open("w") as output:
+            streams = {"stdin": stdin, "stdout": output, "stderr": output}
+            process = subprocess.Popen(line, shell=True, cwd=self.folder, env=self.env, start_new_session=True, **streams)
+        self._processes.append(process)
+        return process, log
+
+    def answer(self, line, answers):
+        """Run a command that asks at a terminal."""
+        keyboard, terminal = pty.openpty()
+        process, log = self.start(line, stdin=terminal)
+        for question, answer in answers.items():
+            wait_for(question, process, log)
+            os.write(keyboard, f"{answer}\n".encode())
+        assert process.wait(200) == 0, log.read_text()
+        os.close(keyboard)
+        os.close(terminal)
+
+    def serve(self, line):
+        """Return the log of a server that answers."""
+        process, log = self.start(line)
+
+        def answers():
+            assert process.poll() is None, log.read_text()
+            with contextlib.suppress(httpx.TransportError):
+                return self.browser.get("/api/v1/health")
+
+        until(answers, 200, pause=0.2)
+        return log
+
+    def post(self, address, **fields):
+        """Open a form, and send it."""
+        self.browser.get(address).raise_for_status()
+        answer = self.browser.post(address, data={"csrfmiddlewaretoken": self.browser.cookies["csrftoken"], **fields})
+        assert answer.status_code == 302, answer.text
+
+    def close(self):
+        self.browser.close()
+        for process in reversed(self._processes):
+            with contextlib.suppress(ProcessLookupError):
+                os.killpg(process.pid, signal.SIGKILL)
+            process.wait()
+        for cluster in [*self.folder.glob(".data*/postgres"), self.home / "own"]:
+            until(lambda cluster=cluster: dev_postgres.lifetime.stop_unused(cluster))
+            dev_postgres.destroy(cluster)
+
+
+def wait_for(words, process, log):
+    until(lambda: words in log.read_text() or process.poll() is not None, 200, pause=0.1)
+    assert words in log.read_text(), log.read_text()
+
+
+@pytest.fixture
+def checkout():
+    with tempfile.TemporaryDirectory(prefix="assize-test-") as home:
+        Path(home).chmod(0o755)  # root's PostgreSQL runs as another user
+        with contextlib.closing(Checkout(Path(home))) as made:
+            yield made
+
+
+@pytest.fixture
+def own_postgresql(checkout):
+    """The address of a database that does not exist yet, on the server that the user's shell knows."""
+    home = checkout.home / "own"
+    url = dev_postgres.ensure(home, durable=False)
+    with psycopg.connect(url, dbname="postgres", autocommit=True) as connection:
+        connection.execute("DROP DATABASE assize")
+    address = conninfo_to_dict(url)
+    checkout.env |= {"PGHOST": address["host"], "PGUSER": address["user"]}
+    checkout.env["PATH"] += f":{server.programs_for(paths.reach(home)).folder}"
+    yield url
+    dev_postgres.release(home)
+
+
+def readme_lines(first_word):
+    block = re.search(rf"(?s)```sh\n({re.escape(first_word)}.*?)```", (PROJECT / "README.md").read_text())
+    return [line.partition(" #")[0].strip() for line in block[1].splitlines()]
+
+
+def make_administrator(checkout, line):
+    checkout.answer(line, {"Username": "ada", "Email": "", "Password:": PASSWORD, "Password (again):": PASSWORD})
+
+
+def judge_a_program(checkout):
+    """Approve the README's runner in the admin, and return its first verdict."""
+    [line] = readme_lines(".venv/bin/python -m runners.agent")
+    wait_for("waiting for approval", *checkout.start(line))
+    checkout.post("/admin/login/", username="ada", password=PASSWORD)
+    runners = checkout.browser.get("/admin/runners/runner/").text
+    checkout.post(re.search(r"/admin/runners/runner/[-\w]+/approve/", runners)[0], compared="on")
+
+    token = checkout.run("python3 manage.py token add ada --name test").splitlines()[-1]
+
+    def call(method, path, **body):
+        answer = checkout.browser.request(method, f"/api/v1/{path}", headers={"Authorization": f"Bearer {token}"}, **body)
+        assert answer.is_success, answer.text
+        return answer.json()
+
+    contest = "activities/" + call("POST", "activities", json={"title": "Cup"})["slug"]
+    [drop] = call("POST", f"{contest}/drops", files={"package": ("sum.zip", archive(problem("Sum")))})["drops"]
+    until(lambda: call("GET", f"{contest}/drops/{drop['id']}")["state"] == "done", 200, pause=0.5)
+    [team] = call("POST", f"{contest}/teams", json={"teams": [{"name": "Otters"}]})["teams"]
+    program = {"data": {"language": "python3"}, "files": {"file": ("sum.py", b"print(3)")}}
+    sent = call("POST", f"{contest}/teams/{team['id']}/problems/A/submissions", **program)
+
+    def verdict():
+        return call("GET", f"{contest}/submissions/{sent['id']}").get("verdict")
+
+    until(verdict, 200, pause=0.5)
+    return verdict()
+
+
+@pytest.mark.box
+def test_the_readmes_lines_lead_from_ones_own_postgresql_to_a_verdict(checkout, own_postgresql):
+    needs.languages("python3")
+    create_database, copy_example, migrate, create_superuser, runserver = readme_lines("createdb")
+
+    checkout.run(create_database)
+    checkout.run(copy_example)
+    assert checkout.run(migrate).startswith(f"Database: assize at {checkout.env['PGHOST']}, port 5432\n")
+    make_administrator(checkout, create_superuser)
+    # Only the port differs, because the usual one can be taken.
+    checkout.serve(f"{runserver} {checkout.port}")
+
+    assert judge_a_program(checkout) == "Accepted"
+    assert not (checkout.folder / ".data" / "postgres").exists()
+    with psycopg.connect(own_postgresql, autocommit=True) as database:
+        assert database.execute("SELECT state FROM judging_job").fetchall() == [("completed",)]
+        until(lambda: database.execute("SELECT last_sweep_at FROM judging_installation").fetchone()[0])
+
+
+@pytest.mark.box
+def test_plain_gunicorn_judges_on_the_embedded_database(checkout):
+    needs.languages("python3")
+    gunicorn = GUNICORN.format(port=checkout.port)
+    refusal = checkout.run(gunicorn, code=3)
+    assert "No Assize site here" in refusal
+    assert "Traceback" not in refusal
+
+    assert checkout.run("python3 manage.py migrate").startswith(f"Database: the embedded one in {checkout.folder}/.data\n")
+    make_administrator(checkout, "python3 manage.py createsuperuser")
+    checkout.serve(gunicorn)
+
+    assert judge_a_program(checkout) == "Accepted"
+
+
+def test_production_names_all_that_it_lacks_at_once(checkout, own_postgresql):
+    later_steps = ["ASSIZE_DEBUG=1", "collectstatic", "ASSIZE_PROXIES", "operator_otp"]
+    settings = checkout.folder / ".env"
+    settings.write_text("DATABASE_URL=postgresql:///assize\n")
+    checkout.run("createdb assize")
+
+    for refusal in (checkout.run("python3 manage.py migrate", code=1), checkout.run(GUNICORN.format(port=checkout.port), code=3)):
+        assert all(words in refusal for words in ["ASSIZE_SECRET_KEY", "ASSIZE_HOSTS", *later_steps]), refusal
+
+    settings.write_text(f"{settings.read_text()}ASSIZE_SECRET_KEY={'k' * 50}\nASSIZE_HOSTS=127.0.0.1\n")
+    checkout.run("python3 manage.py migrate")
+    assert (checkout.folder / ".data").is_dir()
+    assert "operator_otp ada" in checkout.run("python3 manage.py createsuperuser --no-input --username=ada --email=")
+    log = checkout.serve(f"python3 manage.py runserver {checkout.port}")
+    until(lambda: all(words in log.read_text() for words in later_steps))
+
+
+def test_the_demo_and_its_commands_leave_the_database_of_the_file_alone(checkout):
+    with socket.create_server(("127.0.0.1", 0)) as database:
+        address = f"postgresql://127.0.0.1:{database.getsockname()[1]}/assize"
+        (checkout.folder / ".env").write_text(f"DATABASE_URL={address}\nASSIZE_DEBUG=1\n")
+
+        wait_for("Ctrl-C", *checkout.start(f"python3 manage.py demo --no-runners --port {checkout.port}"))
+        checkout.run("python3 manage.py token add admin --name test --data .data-demo")
+
+        database.setblocking(False)
+        with pytest.raises(BlockingIOError):
+            database.accept()
+
+    refusal = checkout.run("python3 manage.py reap", code=1)
+    assert refusal.startswith(f"Using the database that .env names. For the demo's, add --data {checkout.folder}/.data-demo\n")
