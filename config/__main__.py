@@ -26,6 +26,8 @@ from judging.ledger.replay import exit_codes
 def main() -> None:
     """Settle what Django cannot, then hand over to it."""
     gc.set_threshold(launch.OBJECTS_BETWEEN_COLLECTIONS)
+    # Nearly all that the start makes lives to the end. The command switches this on again.
+    gc.disable()
     # At its end Python searches all modules for garbage several times, which took a third of a short command's time.
     atexit.register(gc.freeze)
     argv = sys.argv[1:]

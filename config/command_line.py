@@ -1,5 +1,6 @@
 """Django's command line, with what all of Assize's commands share: `--data`, and a plain message for missing tables."""
 
+import gc
 from argparse import ArgumentParser
 from typing import Any
 
@@ -50,6 +51,10 @@ class Shared(BaseCommand):
         return parser
 
     def execute(self, *args: Any, **options: Any) -> Any:
+        if not gc.isenabled():
+            # Or the first collection would search all that was imported.
+            gc.freeze()
+            gc.enable()
         try:
             return super().execute(*args, **options)
         except CommandError as error:

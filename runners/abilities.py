@@ -9,8 +9,7 @@ from runners.agent import PRODUCT
 from runners.agent.errors import Unavailable
 from runners.agent.judging.language_table import languages
 from runners.agent.judging.languages import Language
-from runners.agent.packages.features import features_of_generation
-from runners.agent.packages.generations import LANGUAGES_1
+from runners.agent.packages.features import LANGUAGES_1, features_of_generation
 
 
 def abilities(product: str, version: str, machine: str) -> dict[str, Any]:

@@ -30,7 +30,8 @@ class Hold:
 
     place: Place
     lock: IO[bytes]
-    keeper: subprocess.Popen[bytes]
+    keeper: subprocess.Popen[bytes] | None
+    """None if another process had brought one."""
 
 
 _holds: dict[Path, Hold] = {}
@@ -49,7 +50,7 @@ def ensure(home: Path, *, durable: bool = True) -> str:
         server.start(place, durable=durable)
         lock = (place.folder / "held").open("ab")
         fcntl.flock(lock, fcntl.LOCK_SH)
-        _holds[home] = Hold(place, lock, _spawn_keeper(home))
+        _holds[home] = Hold(place, lock, None if _has_keeper(place) else _spawn_keeper(home))
     atexit.register(release, home)
     return place.url
 
@@ -81,9 +82,11 @@ def release(home: Path | None = None) -> None:
         return
     # Closing does not unlock while a forked process has the lock too: then that one is the last.
     hold.lock.close()
-    if stop_unused(home):
-        hold.keeper.terminate()
-        hold.keeper.wait()
+    # The keeper ends under the home's lock, so that the next user does not count on it.
+    with _alone(home):
+        if _stop_unused(reach(home)) and hold.keeper:
+            hold.keeper.terminate()
+            hold.keeper.wait()
 
 
 def stop_unused(home: Path) -> bool:
@@ -115,10 +118,10 @@ def keep(home: Path) -> None:
         if not place.folder.is_dir():
             return
         seat = (place.folder / "keeper").open("ab")
-    try:
-        fcntl.flock(seat, fcntl.LOCK_EX | fcntl.LOCK_NB)
-    except BlockingIOError:
-        return
+        try:
+            fcntl.flock(seat, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except BlockingIOError:
+            return
     while place.folder.is_dir():
         time.sleep(KEEPER_SECONDS)
         with _alone(home):
@@ -153,18 +156,25 @@ def _stop_unused(place: Place) -> bool:
 
 def _unused(place: Place) -> bool:
     """Return True if no process uses the server. The caller holds the home's lock, so no process can begin to."""
-    if not place.folder.is_dir():
-        return True
-    with (place.folder / "held").open("ab") as held:
+    return not place.folder.is_dir() or not _is_locked(place.folder / "held")
+
+
+def _has_keeper(place: Place) -> bool:
+    """The caller holds the home's lock, under which a keeper takes and leaves its seat."""
+    return _is_locked(place.folder / "keeper")
+
+
+def _is_locked(path: Path) -> bool:
+    with path.open("ab") as file:
         try:
-            fcntl.flock(held, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
-            return False
-    return True
+            return True
+    return False
 
 
 def _spawn_keeper(home: Path) -> subprocess.Popen[bytes]:
-    """Every user brings one, in a session of its own: the seat's owner may have been killed too."""
+    """Start one in a session of its own, so that it outlives a killed user."""
     return subprocess.Popen(
         [sys.executable, "-S", "-m", "config.dev_postgres", "keep", str(home)],
         cwd=PROJECT,

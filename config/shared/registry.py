@@ -3,13 +3,15 @@
 from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass
 from enum import Enum, auto
-from typing import Any, Protocol
+from typing import TYPE_CHECKING, Any, Protocol
 
 from django.http import HttpRequest
 from django.template import Context
-from prometheus_client.registry import Collector
 
 from config.shared.hooks import Hook, StartupHook
+
+if TYPE_CHECKING:
+    from prometheus_client.registry import Collector
 
 
 @dataclass(frozen=True, slots=True)
@@ -90,7 +92,7 @@ COMPANIONS = Hook[Companion]()
 WARM_UP = Hook[Callable[[], object]]()
 """Functions that fill the memory of a new server process before it serves readers."""
 
-METRICS = Hook[Collector]()
+METRICS: "Hook[Collector]" = Hook()
 """Further figures for /metrics."""
 
 SERVICES = Hook[Callable[[Any], Callable[..., Awaitable[bool]]]]()

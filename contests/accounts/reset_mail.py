@@ -14,7 +14,7 @@ from django.utils.http import urlsafe_base64_encode
 from django.utils.translation import gettext as _
 
 from contests.tasks import Queue, TryAgain, task
-from contests.tasks.library import rows
+from contests.tasks.tables import rows
 
 MAX_ACCOUNTS = 100
 """The links in one mail: a teacher's address may stand for a whole class."""

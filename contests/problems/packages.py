@@ -9,7 +9,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path, PurePosixPath
-from typing import IO, Any
+from typing import IO, TYPE_CHECKING, Any
 from uuid import UUID
 
 from django.db import IntegrityError
@@ -24,8 +24,6 @@ from contests.models import Activity, Assignment, Round, VersionOrigin
 from contests.pools.routing import assign, configure, pin
 from contests.problems.sharing import free_slug, unshare
 from contests.problems.statements import oversized
-from contests.problems.statements.contents import extract
-from contests.problems.titles import title_from_name, title_in
 from judging.errors import NotFound
 from judging.files import problem_versions, store
 from judging.json_documents import read_object
@@ -35,10 +33,12 @@ from judging.notify.events import Everyone
 from judging.text import cut, storable
 from judging.transactions import one_transaction
 from runners.agent.errors import Invalid
-from runners.agent.packages.facts import Limits, PackageFacts, facts_of_package
-from runners.agent.packages.formats import KINDS, type_of, unpacked
+from runners.agent.packages.problem_limits import Limits
 from runners.agent.packages.sizes import PACKAGE_VARIABLE, max_package_bytes, megabytes
 from runners.agent.packages.zip_reader import is_archive
+
+if TYPE_CHECKING:
+    from runners.agent.packages.facts import PackageFacts
 
 MOST_FAULTS = 5
 TITLE_LENGTH = 200
@@ -58,7 +58,7 @@ class Package:
     original: StoredFile | None = None
     letter: str = ""
     color: str = ""
-    facts: PackageFacts | None = None
+    facts: "PackageFacts | None" = None
     is_typed: bool = False
 
 
@@ -188,6 +188,12 @@ def read(content: IO[bytes], *, name: str, title: str = "", copies: Path | None 
 
     `title` is for a package that has none. Files that lie in the folder `copies` are not unpacked again.
     """
+    # The readers are slow to import, and `reap` seldom opens a package.
+    from contests.problems.statements.extraction import extract  # noqa: PLC0415
+    from contests.problems.titles import title_from_name, title_in  # noqa: PLC0415
+    from runners.agent.packages.facts import facts_of_package  # noqa: PLC0415
+    from runners.agent.packages.formats import KINDS, type_of, unpacked  # noqa: PLC0415
+
     if not is_archive(content):
         raise PackageRefused("It is not a ZIP file.")
     with scratch() as folder:

@@ -8,9 +8,10 @@ import structlog
 from django.db import OperationalError, transaction
 from procrastinate.jobs import Job, Status
 
-from contests.tasks.definition import Queue, task_named
-from contests.tasks.library import app, result_of, rows
+from contests.tasks.definition import Queue, TryAgain, task_named
+from contests.tasks.library import app, result_of
 from contests.tasks.limits import Killed
+from contests.tasks.tables import rows
 from judging.errors import Refusal, StorageBusy, StorageUnavailable
 
 log = structlog.get_logger()
@@ -21,10 +22,6 @@ ATTEMPTS = len(PAUSES) + 1
 
 _LOCK_IF_HELD = "SELECT now() FROM procrastinate_jobs WHERE id = %s AND status = 'doing' AND worker_id IS NOT DISTINCT FROM %s FOR UPDATE"
 _KEEP_REASON = "UPDATE procrastinate_jobs SET args = args || jsonb_build_object('_failure', %s::text) WHERE id = %s RETURNING id"
-
-
-class TryAgain(Exception):
-    """A task's failure that may pass. Its text is the reason that people see if the last attempt fails too."""
 
 
 def take(queues: list[Queue], *, worker: int) -> Job | None:

@@ -13,7 +13,7 @@ from django.db import transaction
 from django.utils.module_loading import import_string
 
 from contests.tasks import supervisor
-from contests.tasks.library import app, django_errors, rows
+from contests.tasks.tables import rows
 
 log = structlog.get_logger()
 
@@ -54,6 +54,10 @@ class TaskState:
     failure: str
 
 
+class TryAgain(Exception):
+    """A task's failure that may pass. Its text is the reason that people see if the last attempt fails too."""
+
+
 @dataclass(frozen=True)
 class Task:
     """A function that a worker can run. It must be safe to repeat, and its arguments must be JSON values without secrets."""
@@ -89,16 +93,18 @@ class Task:
         """Return True if a task of its queue could begin as soon as a place is free."""
         return bool(rows(_OTHERS_WAIT, self.queue.value))
 
-    def _defer(self, arguments: dict[str, Any], *, priority: int) -> None:
-        deferrer = app().configure_task(self.name, queue=self.queue.value, lock=self._lock(arguments), priority=priority)
-        with django_errors():
-            deferrer.defer(**arguments)
-        transaction.on_commit(supervisor.hurry)
-
     def defer_by(self, delay: timedelta, /, **arguments: Any) -> None:
         """Do what `defer` does, for a later time. Until then, equal tasks that are deferred after it wait too."""
-        schedule_in = {"seconds": round(delay.total_seconds())}
-        deferrer = app().configure_task(self.name, queue=self.queue.value, lock=self._lock(arguments), schedule_in=schedule_in)
+        self._store(arguments, schedule_in={"seconds": round(delay.total_seconds())})
+
+    def _defer(self, arguments: dict[str, Any], *, priority: int) -> None:
+        self._store(arguments, priority=priority)
+        transaction.on_commit(supervisor.hurry)
+
+    def _store(self, arguments: dict[str, Any], **options: Any) -> None:
+        from contests.tasks.library import app, django_errors  # noqa: PLC0415 - `reap` seldom needs it
+
+        deferrer = app().configure_task(self.name, queue=self.queue.value, lock=self._lock(arguments), **options)
         with django_errors():
             deferrer.defer(**arguments)
 

@@ -58,10 +58,3 @@ def result_of(call: Coroutine[Any, Any, T]) -> T:
             result: T = end.value
             return result
     raise RuntimeError("A call of procrastinate waited for an event loop.")
-
-
-def rows(query: str, *parameters: Any) -> list[tuple[Any, ...]]:
-    """Run a statement on the library's tables, for what it has no method for."""
-    with connection.cursor() as cursor:
-        cursor.execute(query, parameters)
-        return cursor.fetchall()

@@ -3,7 +3,7 @@
 from dataclasses import dataclass
 from datetime import timedelta
 
-from contests.tasks.library import rows
+from contests.tasks.tables import rows
 
 TABLES = ("procrastinate_jobs", "procrastinate_events", "procrastinate_periodic_defers", "procrastinate_workers")
 SILENT_AFTER = timedelta(seconds=10)

@@ -16,8 +16,9 @@ from procrastinate.jobs import Job
 from config.shared.scratch_folders import tidy_data_folder
 from contests.tasks import attempts, status
 from contests.tasks.definition import Queue, task_named
-from contests.tasks.library import app, result_of, rows
+from contests.tasks.library import app, result_of
 from contests.tasks.limits import Child, Killed, Limits
+from contests.tasks.tables import rows
 
 log = structlog.get_logger()
 

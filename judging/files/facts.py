@@ -1,7 +1,9 @@
 """Store the facts of a problem's versions: when a version is made, or later from its stored package."""
 
+from __future__ import annotations
+
 from collections.abc import Iterable
-from typing import IO
+from typing import IO, TYPE_CHECKING
 from uuid import UUID
 
 import structlog
@@ -17,8 +19,10 @@ from judging.rules.subtasks import Subtask, identify
 from judging.text import storable
 from judging.transactions import one_transaction
 from runners.agent.errors import Invalid
-from runners.agent.packages.facts import PackageFacts, facts_of_package
-from runners.agent.packages.formats import KINDS, unpacked
+from runners.agent.problem_types import PACKAGE_TYPES
+
+if TYPE_CHECKING:
+    from runners.agent.packages.facts import PackageFacts
 
 log = structlog.get_logger()
 _invalid: set[tuple[str, str]] = set()
@@ -27,6 +31,10 @@ _invalid: set[tuple[str, str]] = set()
 
 def read_facts(content: IO[bytes], problem_type: str) -> PackageFacts | None:
     """Return the facts of a zipped package; None if it is invalid or of another runner's type. Raises OSError."""
+    # The readers are slow to import, and `reap` seldom opens a package.
+    from runners.agent.packages.facts import facts_of_package  # noqa: PLC0415
+    from runners.agent.packages.formats import KINDS, unpacked  # noqa: PLC0415
+
     if problem_type not in KINDS:
         return None
     with scratch() as root:
@@ -115,7 +123,7 @@ def unread_versions() -> list[ProblemVersion]:
 
 
 def _without_facts() -> QuerySet[ProblemVersion]:
-    return ProblemVersion.objects.filter(facts__supplement=None, package__isnull=False, problem__problem_type__in=list(KINDS))
+    return ProblemVersion.objects.filter(facts__supplement=None, package__isnull=False, problem__problem_type__in=PACKAGE_TYPES)
 
 
 def _read_stored(package: StoredFile, problem_type: str) -> PackageFacts | None:

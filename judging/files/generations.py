@@ -15,7 +15,6 @@ from judging.files.blobs import blob_name, open_file, storage
 from judging.json_documents import read_object
 from judging.models import Job, PackageGeneration, facts_of
 from runners.agent import GENERATION
-from runners.agent.packages.generations import generation_needed, generation_of_config
 
 logger = logging.getLogger(__name__)
 _reading = threading.Lock()
@@ -39,6 +38,9 @@ def read_generation(thread: UUID) -> bool:
 
 
 def _generation(job: Job) -> int:
+    # The readers are slow to import, and `reap` seldom opens a package.
+    from runners.agent.packages.generations import generation_needed, generation_of_config  # noqa: PLC0415
+
     if facts_of(job.version):
         return generation_of_config(read_object(job.lane.config))
     package = job.version.package

@@ -36,10 +36,8 @@ from judging.verification.wrong_programs import WrongProgram
 from runners.agent.errors import Invalid
 from runners.agent.judging.file_names import pasted_name
 from runners.agent.judging.language_table import find_language
-from runners.agent.packages.examples import opened, thoroughly
-from runners.agent.packages.expected import Promised
-from runners.agent.packages.formats import KINDS
-from runners.agent.packages.icpc.examples import PYPY
+from runners.agent.packages.expected import PYPY, Promised
+from runners.agent.problem_types import PACKAGE_TYPES
 from runners.agent.worker.job import BESIDE, MOST_BESIDE, PROMISE
 from runners.models import DEFAULT_POOL, pools_of
 
@@ -137,7 +135,10 @@ def begin(version: UUID, *, by: str, wanted: Wanted) -> UUID:
 @contextmanager
 def _opened(version: ProblemVersion, wanted: Wanted) -> Iterator[Sequence[Promised]]:
     """The package's submissions, with their files on disk."""
-    if version.package is None or version.problem.problem_type not in KINDS:
+    # The readers are slow to import, and `reap` seldom opens a package.
+    from runners.agent.packages.examples import opened  # noqa: PLC0415
+
+    if version.package is None or version.problem.problem_type not in PACKAGE_TYPES:
         raise PackageUnfit("There is no package of a type that the reference runner reads.")
     try:
         over = json.loads(wanted.config or "{}")
@@ -214,6 +215,8 @@ def _stored(path: Path, name: str) -> UUID:
 
 def _lane(version: ProblemVersion, wanted: Wanted) -> Lane:
     """Create a lane of its own: its submissions have no author, and searches through assignments do not find them."""
+    from runners.agent.packages.examples import thoroughly  # noqa: PLC0415 - as in _opened
+
     problem = version.problem
     config: Any = json.loads(wanted.config or "{}")
     if wanted.all_tests:

@@ -1,7 +1,9 @@
 """The types of jobs that this runner takes. The server assumes them of a fleet that has had no member yet."""
 
-from runners.agent.packages.formats import KINDS
+from runners.agent.packages import icpc, output_only, standard_io
 from runners.agent.packages.icpc.generating_plan import GENERATING_TYPE
 from runners.agent.running import RUN_TYPE
 
-PROBLEM_TYPES = (*KINDS, GENERATING_TYPE, RUN_TYPE)
+PACKAGE_TYPES = (standard_io.TYPE, output_only.TYPE, icpc.TYPE)
+"""The keys of `formats.KINDS`, for callers that read no package. The readers are slow to import."""
+PROBLEM_TYPES = (*PACKAGE_TYPES, GENERATING_TYPE, RUN_TYPE)

@@ -6,7 +6,8 @@ import warnings
 import pytest
 
 from contests.tasks import Queue, attempts, limits, status, supervisor
-from contests.tasks.library import app, result_of, rows
+from contests.tasks.library import app, result_of
+from contests.tasks.tables import rows
 from judging.errors import Refusal
 
 _RUN_APART = limits._run_apart

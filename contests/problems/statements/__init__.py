@@ -1,6 +1,6 @@
 """The parts of a problem's package for teams: the statement, the limits, the samples and the attachments.
 
-`contents` takes them out of a package once. `conversion` makes pages of the statements, in a background task. Both keep their results in
+`extraction` takes them out of a package once. `conversion` makes pages of the statements, in a background task. Both keep their results in
 `cache` and in memory, so that a thousand teams who open a problem in the same second wait for nothing.
 """
 

@@ -24,6 +24,9 @@ CLASSES = {
 }
 """The format knows four verdicts of a test."""
 
+PYPY = "pypy3"
+"""The language that judges the jury's Python solutions where a runner has it."""
+
 CHECKER_TRIAL = "checkerTrial"
 """In a job's promise, it asks to try the package's checker in place of the source. In the report's props, it has the findings."""
 

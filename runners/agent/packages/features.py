@@ -8,6 +8,9 @@ from collections.abc import Mapping
 BY_GENERATION: Mapping[int, str] = {2: "packages-0.2", 3: "packages-0.3"}
 """All that a released generation reads better than the one before. `generations.py` finds the packages that need it."""
 
+LANGUAGES_1 = frozenset({"c", "c11", "c17", "cpp", "cpp11", "cpp14", "cpp17", "cpp20", "python3", "java", "javascript"})
+"""The languages that generation 1 knows."""
+
 CMS_ANSWER_NAMES = "cms-answer-names"
 """The answer to the test NAME can be sent as `output_NAME.txt`."""
 

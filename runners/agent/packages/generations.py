@@ -15,6 +15,7 @@ from runners.agent.errors import Invalid
 from runners.agent.judging.language_table import find_language
 from runners.agent.packages import icpc
 from runners.agent.packages.archive import survey, unpack
+from runners.agent.packages.features import LANGUAGES_1
 from runners.agent.packages.icpc.data import DataReader
 from runners.agent.packages.icpc.domjudge import INI
 from runners.agent.packages.icpc.metadata import Version, read_metadata
@@ -27,7 +28,6 @@ from runners.agent.packages.zip_reader import open_archive
 
 MALFORMED = (Invalid, TypeError, LookupError, AttributeError)
 """What a malformed document raises here. The newest runner explains it best."""
-LANGUAGES_1 = frozenset({"c", "c11", "c17", "cpp", "cpp11", "cpp14", "cpp17", "cpp20", "python3", "java", "javascript"})
 CONFIG_1 = frozenset({"type", "limits", "overrideLimits", "languages", "groups", "checker", "interactor", "allTests"})
 CONFIG_2 = CONFIG_1 | {"format", "version", "modelSolution", "modelSolutions", "calibration", "extraCompilationFiles"}
 GROUP_1 = frozenset({"group", "points", "examples", "limits"})

@@ -9,6 +9,8 @@ import pytest
 from django.db import connection
 
 from config.launch import PROJECT
+from runners.agent.packages.formats import KINDS
+from runners.agent.problem_types import PACKAGE_TYPES
 from tests.support.own_site import NO_ENV_FILE
 
 pytestmark = [pytest.mark.slow, pytest.mark.server]
@@ -17,6 +19,8 @@ REAP = """
 import sys
 from config.__main__ import main
 main()
+unused = {"procrastinate", "prometheus_client", "runners.agent.packages.icpc.package"}
+assert not unused & sys.modules.keys(), unused & sys.modules.keys()
 # A sweep that defers a task sets the library up.
 from contests.tasks.library import app
 app()
@@ -88,3 +92,7 @@ def test_periodic_work_and_audited_tables_are_complete_without_the_hooks():
     before, after = after_setup(COUNTS).splitlines()
 
     assert before == after
+
+
+def test_the_types_of_packages_are_those_of_the_readers():
+    assert tuple(KINDS) == PACKAGE_TYPES

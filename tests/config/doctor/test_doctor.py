@@ -14,7 +14,7 @@ from django.utils import timezone
 from msgspec.structs import replace
 
 from config.doctor import proxy
-from contests.tasks.library import rows
+from contests.tasks.tables import rows
 from contests.tasks.worker import Worker
 from tests import factories
 from tests.support.channel import serving

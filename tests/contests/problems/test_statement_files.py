@@ -14,7 +14,7 @@ from django.core.management import call_command
 
 from contests.access import Role
 from contests.models import Assignment
-from contests.problems.statements import background, cache, contents, conversion
+from contests.problems.statements import background, cache, contents, conversion, extraction
 from contests.problems.statements.upkeep import prepare_statements
 from runners.agent.packages.zip_reader import Archive
 from runners.conda_forge import Unavailable
@@ -144,7 +144,7 @@ def test_a_stored_problem_is_converted_once_and_outlives_pruning(drop, settings,
     prune(settings)
     restart()
     monkeypatch.delattr(conversion, "_run")
-    monkeypatch.delattr(contents, "unpacked")
+    monkeypatch.delattr(extraction, "unpacked")
 
     assert first_picture(team) == image()
     assert not default_storage.exists(left)

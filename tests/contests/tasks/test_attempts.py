@@ -6,7 +6,8 @@ import pytest
 from django.db import transaction
 
 from contests.tasks import Queue, attempts, status, why_tasks_wait
-from contests.tasks.library import app, result_of, rows
+from contests.tasks.library import app, result_of
+from contests.tasks.tables import rows
 from judging.models import Installation, Maintenance
 from tests.support.sample_tasks import fail, lines, note_priority
 from tests.support.tasks import run_tasks, waiting_tasks

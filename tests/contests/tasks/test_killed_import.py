@@ -13,7 +13,7 @@ from django.db import connection
 from django.utils import timezone
 
 from contests.models import Assignment, Drop
-from contests.tasks.library import rows
+from contests.tasks.tables import rows
 from judging.models import Problem, ProblemVersion
 from tests.factories import ActivityFactory, UserFactory, logged_in
 from tests.support.dropping import archive, drop_from_page, problem, under

@@ -10,7 +10,7 @@ import httpx
 import pytest
 from django.db import connection
 
-from contests.tasks.library import rows
+from contests.tasks.tables import rows
 from judging.models import Installation, Maintenance
 from tests.support.live_server import PROJECT, Server
 from tests.support.patience import until

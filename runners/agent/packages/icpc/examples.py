@@ -10,7 +10,7 @@ from typing import Any
 from runners.agent.errors import Invalid
 from runners.agent.judging.language_table import find_language, language_of
 from runners.agent.judging.languages import Language
-from runners.agent.packages.expected import ACCEPTED_BY_GRADER, ALL, IN_TIME, TLE, Demand, Promised
+from runners.agent.packages.expected import ACCEPTED_BY_GRADER, ALL, IN_TIME, PYPY, TLE, Demand, Promised
 from runners.agent.packages.icpc.data import SAMPLE
 from runners.agent.packages.icpc.expected import ACCEPTED, MAX_GLOBS, by_folder, by_map, by_score, by_tags, glob
 from runners.agent.packages.icpc.grading import ALWAYS
@@ -30,7 +30,6 @@ OF_VERDICTS = frozenset({"permitted", "required", "message"})
 DESCRIPTIONS = frozenset({"README.md", "README.txt"})
 NO_SOURCES = frozenset({"", ".md", ".txt", ".yaml", ".json", ".class", ".out", ".exe"})
 SOURCE_BYTES = 1 << 20
-PYPY = "pypy3"
 NEEDS_CPYTHON = re.compile(
     rb"\A#!.*cpython|\b(?:from|import) .{0,200}?\b(?:numpy|scipy|pairwise)\b|itertools\.pairwise|\.bit_count\("
     rb"|\b(?:bisect|insort)\w{0,6}\(.{0,200}?key *=|^[ \t]*match\b.{1,200}:\s*(?:#|$)",
