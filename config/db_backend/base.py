@@ -47,7 +47,8 @@ class DatabaseWrapper(base.DatabaseWrapper):
 
     def connect_beside_pool(self) -> Connection:
         """Open a connection that commits each statement by itself and never enters the pool. Raises what connecting raises."""
-        return Connection.connect(**self.get_connection_params() | {"autocommit": True})
+        parameters: dict[str, Any] = {**self.get_connection_params(), "autocommit": True}
+        return Connection.connect(**parameters)
 
     def _out_of_pool(self, *, until: float) -> Connection:
         """Get a connection from the pool. Raises PoolTimeout. After a restart of the database server only the idle ones are dead."""

@@ -108,7 +108,8 @@ def _unread(contest: Parameter, team: Parameter, *, shared: Q) -> QuerySet[Clari
 def _seen(contest: UUID | Parameter, team: UUID | Parameter, shared: Q) -> QuerySet[Clarification]:
     read = Clarification.read_by.through.objects.filter(clarification=OuterRef("pk"), participant=team)
     found = Clarification.objects.filter(Q(team=team) | shared, activity=contest)
-    return found.select_related("about").annotate(unread=Q(answered_at__isnull=False) & ~Exists(read)).order_by("-asked_at")
+    is_unread = Q(~Exists(read), answered_at__isnull=False)
+    return found.select_related("about").annotate(unread=is_unread).order_by("-asked_at")
 
 
 def ask(team: Participant, question: str, *, about: Assignment | None, category: str = Category.GENERAL) -> Clarification:

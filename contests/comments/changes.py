@@ -76,7 +76,7 @@ def remove(sent: ContestSubmission, comment_id: int) -> Place:
 def _locked(sent: ContestSubmission) -> Iterator[UUID]:
     """Lock the team in a transaction, and tell its open pages at the commit. Raises NotFound if it or the submission is gone."""
     with one_transaction():
-        team = Participant.objects.select_for_update(no_key=True).filter(id__in=[sent.team_id]).first()
+        team = Participant.objects.select_for_update(no_key=True).filter(id__in=[sent.team_id]).first()  # type: ignore[misc]
         if team is None or not Submission.objects.filter(id=sent.id, deleted_at=None).exists():
             raise NotFound
         yield team.id

@@ -61,7 +61,7 @@ def present_points(
 
 def version_points(versions: Iterable[UUID | str]) -> dict[str, VersionPoints]:
     """Return the facts of those of these versions that have any, by the version's id."""
-    found = VersionFacts.objects.filter(version__in=set(versions))
+    found = VersionFacts.objects.filter(version__in=set(versions))  # type: ignore[misc]
     rows = found.values_list("version", "max_score", "subtasks", "supplement__is_one_point")
     return {str(version): _points(most, subtasks, is_one_point=bool(one_point)) for version, most, subtasks, one_point in rows}
 

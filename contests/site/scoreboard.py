@@ -47,7 +47,8 @@ def hall(request: HttpRequest, slug: str) -> HttpResponse:
     group = group_of(request, viewer.contest)
     board = board_of(viewer.contest, viewer.access.to_standings(), now=viewer.now, group=group)
     paging = hall_page(request.GET, board)
-    context = _context(viewer, board, paging.positions) | {"paging": paging, "group": group}
+    context = _context(viewer, board, paging.positions)
+    context.update(paging=paging, group=group)
     context["columns"] = [context["rows"][column] for column in paging.columns]
     return _answer(render(request, "site/hall.html", context), _tag(request, context, paging.total))
 

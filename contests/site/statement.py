@@ -35,7 +35,7 @@ def statement_view(request: HttpRequest, problems: ProblemSet, task: Assignment)
     version = problems.versions.get(task.id)
     statement = statement_of(version, task.lane.config) if version else Statement()
     translations = translations_of(statement, task if getattr(task, "has_pdfs", True) else None)
-    chosen = choose(translations, request.GET.get("language", ""), get_language())
+    chosen = choose(translations, request.GET.get("language", ""), get_language() or "")
     return StatementView(statement, translations, chosen, task.problem.title)
 
 

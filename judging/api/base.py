@@ -1,5 +1,6 @@
 """The base classes of all viewsets: one for the calls of runners, and one for those of people."""
 
+from collections.abc import Sequence
 from contextlib import ExitStack
 from http import HTTPStatus
 from typing import Any
@@ -8,7 +9,7 @@ from uuid import UUID
 from django.contrib.admin.models import CHANGE, LogEntry
 from django.contrib.auth.models import User
 from django.db.models import Model, TextChoices
-from rest_framework.permissions import SAFE_METHODS, IsAuthenticated
+from rest_framework.permissions import SAFE_METHODS, BasePermission, IsAuthenticated
 from rest_framework.request import Request
 from rest_framework.response import Response
 from rest_framework.routers import SimpleRouter
@@ -88,7 +89,7 @@ class ProtocolViewSet(ApiViewSet):
 
 class PeopleViewSet(ApiViewSet):
     authentication_classes = [TokenLogin, SessionLogin]
-    permission_classes = [IsAuthenticated]
+    permission_classes: Sequence[type[BasePermission]] = [IsAuthenticated]
     throttle_classes = [TokenThrottle]
     shut_at = frozenset({Maintenance.DRAINING, Maintenance.CLOSED})
     required_permission = ""

@@ -209,9 +209,9 @@ def forget_gone() -> int:
         for fleet, member in gone.exclude(held_jobs__state=JobState.RUNNING).values_list("fleet", "id")[:IN_A_SWEEP]:
             by_fleet.setdefault(fleet, []).append(member)
     forgotten = 0
-    for fleet, its_members in by_fleet.items():
+    for fleet_id, its_members in by_fleet.items():
         with one_transaction():
-            forgotten += _ask(_FORGET, [fleet, its_members])[0]
+            forgotten += _ask(_FORGET, [fleet_id, its_members])[0]
     return forgotten
 
 

@@ -195,7 +195,8 @@ def row_of(document: Mapping[str, Scalar]) -> JobRow:
     values: dict[str, Any] = {name: document[name] for name in JobRow._fields if name in document or name not in later}
     values |= {name: id_of(str(values[name])) for name in _IDS if values.get(name) is not None}
     values |= {name: datetime.fromisoformat(str(values[name])) for name in _MOMENTS if values.get(name) is not None}
-    return JobRow(**values | {"state": JobState(str(values["state"]))})
+    values["state"] = JobState(str(values["state"]))
+    return JobRow(**values)
 
 
 def baseline(row: JobRow | None, move: Move) -> JobRow:

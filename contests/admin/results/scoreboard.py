@@ -33,7 +33,7 @@ def page(request: HttpRequest, viewer: Viewer) -> HttpResponse:
 def _outdated(viewer: Viewer, board: Board, positions: Iterable[int]) -> list[tuple[Balloon, list[str]]]:
     """Return the problems for which some of these rows have verdicts from replaced tests, each with the teams' names."""
     teams = [board.rows.unplaced(position).team for position in positions]
-    cells = outdated_cells(viewer.contest.submissions.filter(team__in=[team.id for team in teams]))
+    cells = outdated_cells(viewer.contest.submissions.filter(team__in=[team.id for team in teams]))  # type: ignore[misc]
     found = []
     for balloon in board.balloons:
         names = [team.name for team in teams if balloon.id in cells.get(team.id, ())]

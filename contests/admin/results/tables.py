@@ -89,7 +89,7 @@ def _medals(contest: Activity) -> dict[str, str]:
 
 def _columns(contest: Activity, board: Board) -> list[Column]:
     """Return a column for each problem. If there are several parts, the sum of each follows."""
-    tasks = list(assignments_of(contest).filter(lane__in=[balloon.id for balloon in board.balloons]))
+    tasks = list(assignments_of(contest).filter(lane__in=[balloon.id for balloon in board.balloons]))  # type: ignore[misc]
     parts = dict.fromkeys(task.round for task in tasks)
     if len(parts) == 1:
         return [(task.slug, [str(task.lane_id)]) for task in tasks]
@@ -108,7 +108,7 @@ def _set_by_hand(contest: Activity) -> dict[str, set[str]]:
 def _late_work(contest: Activity, board: Board) -> dict[str, set[str]]:
     """Return the problems for which each team has sent late work."""
     found: dict[str, set[str]] = defaultdict(set)
-    counting = contest.submissions.counting().filter(lane__in=list(board.rules.late_work))
+    counting = contest.submissions.counting().filter(lane__in=list(board.rules.late_work))  # type: ignore[misc]
     for team, problem, sent_at in counting.values_list("team", "lane", "created_at"):
         if board.rules.lateness(str(team), str(problem), sent_at - board.start):
             found[str(team)].add(str(problem))

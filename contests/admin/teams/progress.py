@@ -255,7 +255,7 @@ def _stuck_cells(rows: Sequence[ProgressRow]) -> list[ProgressCell]:
 
 def _add_failed_tests(cells: Sequence[ProgressCell], present: Mapping[UUID, ProblemVersion]) -> None:
     """Read the first failed test from the runners' reports. A verdict by hand has no report."""
-    results = Result.objects.filter(id__in=[cell.latest.result_id for cell in cells])
+    results = Result.objects.filter(id__in=[cell.latest.result_id for cell in cells if cell.latest.result_id])
     reports: dict[UUID | None, str] = dict(results.values_list("id", "props"))
     failed = []
     for cell in cells:

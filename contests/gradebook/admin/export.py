@@ -116,7 +116,7 @@ class _Table:
         self.contest, self.now, self.excused = contest, now, excused
         self.board = board_of(contest, EVERYTHING, now=now)
         self.timetable = contest.timetable(of_all=True)
-        problems = assignments_of(contest).filter(lane__in=list(self.board.problems))
+        problems = assignments_of(contest).filter(lane__in=list(self.board.problems))  # type: ignore[misc]
         if part:
             problems = problems.filter(round=part)
         self.problems = {str(one.lane_id): one for one in problems}

@@ -47,7 +47,8 @@ class Translation:
     def name(self) -> str:
         """Return the language's own name for itself."""
         base, _, region = self.language.partition("-")
-        name = str(LANG_INFO.get(base, {}).get("name_local") or {"zh": "中文", "und": "PDF"}.get(base, base))
+        known = LANG_INFO[base].get("name_local") if base in LANG_INFO else None
+        name = str(known or {"zh": "中文", "und": "PDF"}.get(base, base))
         return f"{name} ({region.upper()})" if region else name
 
 

@@ -110,7 +110,7 @@ class Tokens(AccountPage):
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         account: Any = self.request.user
         listed = tokens.listed_tokens_of(account)
-        known = Activity.objects.filter(known_to(account), id__in=[token.contest for token, _ in listed])
+        known = Activity.objects.filter(known_to(account), id__in=[token.contest for token, _ in listed if token.contest])
         titles = dict(known.values_list("id", "title"))
         rows = [(token, ended, token.contest and titles.get(token.contest)) for token, ended in listed]
         return super().get_context_data(rows=rows, **kwargs)

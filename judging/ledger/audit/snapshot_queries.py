@@ -108,5 +108,5 @@ def _judgement(row: tuple[Any, ...]) -> Judgement:
     _, key, token, job, submission, attempt, runner, verdict, score, most, failed, *documents, salt, created_at = row
     keys = (id_of_bytes(key), id_of_bytes(token), id_of_bytes(job), id_of_bytes(submission), attempt, _id(runner), verdict)
     scores = (None if score is None else repr(score), None if most is None else repr(most))
-    values = [*keys, *scores, failed, documents_digest(*public_documents(tuple(documents), salt)), created_at]
+    values: list[Any] = [*keys, *scores, failed, documents_digest(*public_documents(tuple(documents), salt)), created_at]
     return Judgement(*values)
