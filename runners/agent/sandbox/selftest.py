@@ -3,6 +3,7 @@
 import os
 import re
 import subprocess
+from pathlib import Path
 
 from runners.agent.errors import InfrastructureFailure, Unavailable
 from runners.agent.sandbox.bwrap import BwrapBox
@@ -19,7 +20,14 @@ OLD_CAPABILITIES = (1 << 37) - 1
 no_new_privs and all other sets empty it gains nothing."""
 
 OUT_OF_TIME = {Ended.CPU, Ended.IDLE, Ended.STARVED}
-LOOK_AROUND = "cat /proc/self/status /proc/net/dev; tr '\\0' '\\n' </proc/1/environ; touch /usr/x /x 2>/dev/null && echo WRITABLE; exit 7"
+LOOK_AT_NETWORK = "readlink /proc/self/ns/net; cd /proc/net && cat fib_trie if_inet6 ipv6_route"
+LOOK_AROUND = f"""
+cat /proc/self/status
+{LOOK_AT_NETWORK}
+tr '\\0' '\\n' </proc/1/environ
+touch /usr/x /x 2>/dev/null && echo WRITABLE
+exit 7
+"""
 REMEDY_NAMESPACES = "allow unprivileged user namespaces: sysctl user.max_user_namespaces=10000, and on Ubuntu an AppArmor profile for bwrap"
 REMEDY_REINSTALL = "apt-get install --reinstall bubblewrap"
 REMEDY_UPGRADE = "install bubblewrap 0.8 or newer"
@@ -49,6 +57,7 @@ def prove(box: BwrapBox) -> None:
         raise Unavailable(f"a program in the box ended with {outcome.status} instead of 7", REMEDY_NAMESPACES)
     for wrong, remedy in _wrongs(said):
         raise Unavailable(wrong, remedy)
+    _prove_network(said)
     _prove_memory(box)
 
 
@@ -85,12 +94,27 @@ def _wrongs(said: str) -> list[tuple[str, str]]:
         for name, value in wanted.items()
         if shown.get(name) != value
     ]
-    interfaces = re.findall(r"^\s*(\S+):(?:\s+\d+){16}\s*$", said, re.MULTILINE)
-    if set(interfaces) - {"lo"}:
-        wrongs.append((f"the box sees the network interfaces {', '.join(interfaces)}", REMEDY_NAMESPACES))
     if "WRITABLE" in said:
         wrongs.append(("the box can write outside its own directory", REMEDY_UPGRADE))
     return wrongs
+
+
+def _prove_network(said: str) -> None:
+    """Raise Unavailable unless LOOK_AT_NETWORK shows a network of the box's own, without addresses or routes.
+
+    Devices prove nothing: a kernel with a tunnel module puts an idle one, such as tunl0, into every new network.
+    """
+    remedy = "use a kernel with network namespaces and a distribution's bubblewrap"
+    network = re.search(r"^net:\[\d+\]$", said, re.MULTILINE)
+    if network is None or network[0] == str(Path("/proc/self/ns/net").readlink()):
+        raise Unavailable("the box has no network of its own", remedy)
+
+    # Each leaf of fib_trie is an address or a route of IPv4.
+    has_ipv4 = re.search(r"^ +\|-- ", said, re.MULTILINE)
+    # Both tables of IPv6 end a line with its device. Even an empty network has routes on lo, which reject everything.
+    ipv6_devices = re.findall(r"^[0-9a-f]{32} .* (\S+)$", said, re.MULTILINE)
+    if has_ipv4 or set(ipv6_devices) - {"lo"}:
+        raise Unavailable("the box's network has addresses or routes", remedy)
 
 
 def _prove_memory(box: BwrapBox) -> None:

@@ -122,7 +122,7 @@ def test_an_old_bubblewrap_is_refused(monkeypatch):
         selftest.prove(BwrapBox("bwrap", None, "x", None))
 
 
-STATUS = "Seccomp:\t2\nNoNewPrivs:\t1\nCapEff:\t0000000000000000\nCapBnd:\t0000000000000000\n    lo: " + "0 " * 16 + "\n"
+STATUS = "Seccomp:\t2\nNoNewPrivs:\t1\nCapEff:\t0000000000000000\nCapBnd:\t0000000000000000\n"
 STATUS += "".join(f"{name}:\t0000000000000000\n" for name in ("CapPrm", "CapInh", "CapAmb"))
 
 
@@ -132,8 +132,7 @@ STATUS += "".join(f"{name}:\t0000000000000000\n" for name in ("CapPrm", "CapInh"
         ("Seccomp:\t2", "Seccomp:\t0"),
         ("NoNewPrivs:\t1", "NoNewPrivs:\t0"),
         ("CapEff:\t0000000000000000", "CapEff:\t00000000a80425fb"),
-        ("    lo:", "  eth0: " + "7 " * 16 + "\n    lo:"),
-        ("    lo:", "WRITABLE\n    lo:"),
+        ("CapPrm:", "WRITABLE\nCapPrm:"),
     ],
 )
 def test_the_self_test_sees_every_promise_that_is_not_kept(before, after):
