@@ -36,6 +36,17 @@ install_service() {
   systemctl enable assize-runner
 }
 
+# Ubuntu 24.04 gives user namespaces only to programs with an AppArmor profile. Later releases have one for bubblewrap.
+allow_namespaces() {
+  grep -qsx 1 /proc/sys/kernel/apparmor_restrict_unprivileged_userns || return 0
+  # Without AppArmor's tools, as in a container, the runner prints what to do on the host.
+  [ -e /etc/apparmor.d/abi/4.0 ] || return 0
+  runuser -u assize-runner -- bwrap --unshare-user --ro-bind / / true 2>/dev/null && return 0
+  echo "Allowing bubblewrap to make user namespaces, in /etc/apparmor.d/assize-bwrap."
+  echo 'abi <abi/4.0>, profile assize-bwrap "/usr/bin/bwrap" flags=(unconfined) { userns, }' >/etc/apparmor.d/assize-bwrap
+  apparmor_parser -r /etc/apparmor.d/assize-bwrap
+}
+
 # Show the log up to the line with the key's fingerprint, or with what went wrong.
 start_service() {
   since=$(date +%s)
@@ -62,6 +73,7 @@ main() {
   trap 'rm -r "$scratch"' EXIT
   install_program
   install_service
+  allow_namespaces
   start_service
 }
 

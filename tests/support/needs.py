@@ -13,7 +13,7 @@ from runners.agent.errors import Unavailable
 from runners.agent.judging.language_table import find_language
 from runners.agent.judging.languages import tool_path
 from runners.agent.sandbox import BoxSettings, open_box
-from runners.agent.sandbox.selftest import REMEDY_NAMESPACES
+from runners.agent.sandbox.remedies import allow_namespaces
 
 PYTHON = tool_path("python3")
 """The Python that a program in the sandbox can see."""
@@ -46,7 +46,7 @@ def namespaces():
     programs("unshare", install="util-linux")
     command = ["unshare", "--map-root-user", "--pid", "--fork", "--mount-proc", "true"]
     if subprocess.run(command, capture_output=True, check=False).returncode != 0:
-        pytest.skip(f"needs user namespaces. Remedy: {REMEDY_NAMESPACES}")
+        pytest.skip(f"needs user namespaces. Remedy: {allow_namespaces(shutil.which('unshare'))}")
 
 
 def sandbox():

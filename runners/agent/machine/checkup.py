@@ -26,6 +26,8 @@ EVERY_S = 5.0
 TRIAL_REST = 3
 """Between the first trials of two compilers the machine rests for this many times as long."""
 MOST_WITHHELD = 100
+LONGEST_FAULT = 500
+"""The server keeps this many characters."""
 
 
 class Checkup:
@@ -145,7 +147,10 @@ class Checkup:
         try:
             self._prove_or_reopen()
         except Unavailable as error:
-            return f"The sandbox does not work: {error.reason}. Remedy: {error.remedy}."
+            # The remedy may end with a command, so it must arrive whole and without a full stop.
+            remedy = f". Remedy: {error.remedy}"
+            room = max(LONGEST_FAULT - len(remedy), 0)
+            return f"The sandbox does not work: {error.reason}"[:room] + remedy
         except (InfrastructureFailure, OSError) as error:
             return f"The sandbox does not work: {error}. Run “assize-runner doctor” there."
         return ""

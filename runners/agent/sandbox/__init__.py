@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from runners.agent.errors import Unavailable
-from runners.agent.sandbox import seccomp
+from runners.agent.sandbox import remedies, seccomp
 from runners.agent.sandbox.bwrap import BwrapBox
 from runners.agent.sandbox.hierarchy import open_hierarchy
 from runners.agent.sandbox.run import Box, Cancelled, Command, Ended, Limits, Outcome
@@ -44,8 +44,8 @@ def open_box(settings: BoxSettings) -> Box:
         remove_tree(left)
     prove_kernel()
     if settings.unsafe:
-        return UnsafeBox(found("prlimit", "apt-get install util-linux"), settings.scratch)
-    bwrap = found(os.environ.get("ASSIZE_BWRAP") or "bwrap", "apt-get install bubblewrap")
+        return UnsafeBox(found("prlimit", remedies.install("util-linux")), settings.scratch)
+    bwrap = found(os.environ.get("ASSIZE_BWRAP") or "bwrap", remedies.install("bubblewrap"))
     seccomp.program()
     # For sending descriptors to the process that starts boxes: the kernel refuses that to a user of whom more than this limit
     # are under way, and a submission that runs as the same user can send 4096 to itself.

@@ -16,6 +16,7 @@ from pathlib import Path
 from typing import Protocol
 
 from runners.agent.errors import InfrastructureFailure, Unavailable
+from runners.agent.sandbox import remedies
 
 MOUNTS = Path("/sys/fs/cgroup")
 NEEDED = ("cpu", "memory", "pids")
@@ -26,7 +27,7 @@ PIECE = 4096
 LARGEST_CHARGE = 2 << 20
 """A huge page. The peak does not include the request that was refused."""
 
-REMEDY = "run the agent as root, or under systemd with Delegate=yes, or name a group this user may write with --cgroup"
+REMEDY = f"run the agent as root or under systemd with Delegate=yes, or name a writable group with --cgroup; {remedies.IN_CONTAINER}"
 
 
 class Group(Protocol):
@@ -271,14 +272,17 @@ class Hierarchy1:
         missing = [name for name in CONTROLLERS if name not in self.mounts]
         if missing:
             raise unavailable(f"cgroup v1 is mounted without {', '.join(missing)}")
-        try:
-            for folder in self.parents().values():
-                folder.mkdir(exist_ok=True)
-        except OSError as error:
-            raise unavailable(f"no control groups can be made: {error}") from error
-        for folder in self.parents().values():
+        folders = self.parents().values()
+        for folder in folders:
+            try:
+                # Without the right to make it, the check below has the remedy.
+                with contextlib.suppress(PermissionError):
+                    folder.mkdir(exist_ok=True)
+            except OSError as error:
+                raise unavailable(f"no control groups can be made: {error}") from error
             if not os.access(folder, os.W_OK):
-                raise unavailable(f"no control groups can be made: {folder} is not this user's")
+                reason = f"no control groups can be made: {folder} is not this user's"
+                raise Unavailable(reason, remedies.own_groups(folders))
 
     def create(self, name: str, *, memory_bytes: int, processes: int) -> Group1:
         group = self._group(name)

@@ -13,9 +13,10 @@ import socket
 from collections.abc import Sequence
 
 from runners.agent.errors import Unavailable
+from runners.agent.sandbox import remedies
 from runners.agent.sandbox.memfd import memfd_create
 
-REMEDY = "apt-get install libseccomp2"
+REMEDY = remedies.install("libseccomp", on_debian="libseccomp2")
 ALLOW = 0x7FFF0000
 KILL_PROCESS = 0x80000000
 ATTRIBUTE_BAD_ARCH = 2

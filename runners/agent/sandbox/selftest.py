@@ -6,10 +6,12 @@ import subprocess
 from pathlib import Path
 
 from runners.agent.errors import InfrastructureFailure, Unavailable
+from runners.agent.sandbox import remedies
 from runners.agent.sandbox.bwrap import BwrapBox
-from runners.agent.sandbox.memfd import memfd_create
+from runners.agent.sandbox.memfd import Blob, holding, memfd_create
 from runners.agent.sandbox.run import Command, Ended, Limits, Outcome
 from runners.agent.sandbox.start_boxes import pidfd_open
+from runners.agent.text import first_line
 
 OLDEST = (0, 8)
 PROBE = Limits(cpu_ms=30_000, memory_bytes=64 << 20, output_bytes=1 << 20)
@@ -28,8 +30,7 @@ tr '\\0' '\\n' </proc/1/environ
 touch /usr/x /x 2>/dev/null && echo WRITABLE
 exit 7
 """
-REMEDY_NAMESPACES = "allow unprivileged user namespaces: sysctl user.max_user_namespaces=10000, and on Ubuntu an AppArmor profile for bwrap"
-REMEDY_REINSTALL = "apt-get install --reinstall bubblewrap"
+REMEDY_REINSTALL = remedies.as_root("apt-get install --reinstall bubblewrap")
 REMEDY_UPGRADE = "install bubblewrap 0.8 or newer"
 
 
@@ -52,9 +53,13 @@ def prove(box: BwrapBox) -> None:
         raise Unavailable(f"bubblewrap {'.'.join(map(str, version))} is too old", REMEDY_UPGRADE)
     outcome = _probe(box, LOOK_AROUND)
     said = outcome.stdout.read().decode(errors="replace")
+    complaint = first_line(outcome.stderr)
     outcome.close()
+    if outcome.status != 7 and "./main" in complaint:
+        raise Unavailable(f"the box cannot start a program's file: {complaint}", remedies.allow_starting_files())
     if outcome.status != 7 or outcome.ended is not Ended.EXITED:
-        raise Unavailable(f"a program in the box ended with {outcome.status} instead of 7", REMEDY_NAMESPACES)
+        reason = f"a program in the box ended with {outcome.status} instead of 7"
+        raise Unavailable(reason, remedies.allow_namespaces(box.bwrap))
     for wrong, remedy in _wrongs(said):
         raise Unavailable(wrong, remedy)
     _prove_network(said)
@@ -71,10 +76,14 @@ def bwrap_version(program: str) -> tuple[int, ...]:
 
 
 def _probe(box: BwrapBox, script: str) -> Outcome:
+    """Start the script as a file, as a submission is started. AppArmor can forbid that and still allow the system's programs."""
     try:
-        (outcome,) = box.run_once([Command(("/bin/sh", "-c", script), PROBE)], lambda: False)
+        main = Blob.of(f"#!/bin/sh\n{script}".encode())
+        with holding(main):
+            command = Command(("./main",), PROBE, files={"main": main})
+            (outcome,) = box.run_once([command], lambda: False)
     except InfrastructureFailure as error:
-        raise Unavailable(str(error), REMEDY_NAMESPACES) from error
+        raise Unavailable(str(error), remedies.allow_namespaces(box.bwrap)) from error
     except OSError as error:
         raise Unavailable(f"the box cannot be set up: {error}", "run `python -m runners.agent doctor` as the user who judges") from error
     if outcome.ended in OUT_OF_TIME:

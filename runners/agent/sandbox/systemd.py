@@ -11,12 +11,11 @@ import time
 from pathlib import Path
 
 from runners.agent.errors import Unavailable
-from runners.agent.sandbox import cgroup
+from runners.agent.sandbox import cgroup, remedies
 from runners.agent.text import first_line
 
 MANAGER = ("org.freedesktop.systemd1", "/org/freedesktop/systemd1", "org.freedesktop.systemd1.Manager")
 ANSWER_WITHIN_S = 30.0
-REMEDY = f"log in as this user on a machine with systemd and dbus-user-session, or {cgroup.REMEDY}"
 
 
 def is_running() -> bool:
@@ -80,4 +79,10 @@ def _ask(*command: str) -> str:
 
 
 def _refusal(cause: str) -> Unavailable:
-    return Unavailable(f"no control groups can be made: systemd delegates none to this user ({cause})", REMEDY)
+    reason = f"no control groups can be made: systemd delegates none to this user ({cause})"
+    if not is_running():
+        return Unavailable(reason, cgroup.REMEDY)
+    bus = remedies.install("dbus", on_debian="dbus-user-session")
+    # Lingering starts the user's systemd without a login, as after su or from cron.
+    linger = remedies.as_root(f"loginctl enable-linger {os.geteuid()}")
+    return Unavailable(reason, f"give a service Delegate=yes. In a terminal, run this and log in again: {bus} && {linger}")
