@@ -1,6 +1,7 @@
 """The site's listening address, and the addresses by which others reach it."""
 
 import fcntl
+import platform
 import socket
 import struct
 from contextlib import suppress
@@ -30,6 +31,20 @@ class Listener:
         """Return the site's addresses for people, the likeliest first."""
         hosts = own_addresses() if self.host == EVERYWHERE else []
         return [f"http://{host}:{self.port}" for host in hosts] or [self.local_url]
+
+    def advice_for_wsl(self) -> str:
+        """Return how other computers can reach a site under WSL 2, which has a private network. Elsewhere, an empty text."""
+        hosts = own_addresses() if self.host == EVERYWHERE else [self.host]
+        if self.host == LOOPBACK or not hosts or "microsoft-standard" not in platform.release():
+            return ""
+        return (
+            "Under WSL 2, other computers reach the site only through Windows. In PowerShell, as administrator, open the firewall:\n"
+            f"  New-NetFirewallRule -DisplayName Assize -Direction Inbound -Action Allow -Protocol TCP -LocalPort {self.port}\n"
+            "Unless WSL's networking is mirrored, also forward the port, after each start of WSL:\n"
+            f"  netsh interface portproxy add v4tov4 listenport={self.port} listenaddress=0.0.0.0"
+            f" connectport={self.port} connectaddress={hosts[0]}\n"
+            f"Then start Assize with ASSIZE_PUBLIC_URL=http://ADDRESS:{self.port}, where ADDRESS is that of Windows in `ipconfig`."
+        )
 
     def error(self) -> OSError | None:
         """Return why no server can listen here now, or None."""

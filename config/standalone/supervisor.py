@@ -191,6 +191,8 @@ class Supervisor:
     def _announce(self, urls: list[str], setup: str | None) -> None:
         self._say(f"\nTeams  {' or '.join(urls)}\nJury   {self._listener.local_url}/admin/\nLogs   {self._logs}\n")
         self._say("Only this machine reaches the site. --lan opens it to the network." if self._listener.host == LOOPBACK else PLAIN_HTTP)
+        if advice := self._listener.advice_for_wsl():
+            self._say(f"\n{advice}")
         if setup:
             self._say(f"\nCreate the administrator with this link, which works once:\n{urls[0]}{setup}\n")
         self._say("Running until Ctrl-C.")

@@ -120,6 +120,25 @@ def test_an_open_site_is_announced_by_the_machines_address(monkeypatch, addresse
     assert network.Listener(network.EVERYWHERE, 8000).urls() == [url]
 
 
+@pytest.mark.parametrize(
+    ("kernel", "host", "is_advised"),
+    [
+        ("6.6.87.2-microsoft-standard-WSL2", network.EVERYWHERE, True),
+        ("6.6.87.2-microsoft-standard-WSL2", network.LOOPBACK, False),
+        ("6.8.0-51-generic", network.EVERYWHERE, False),
+    ],
+)
+def test_an_open_site_under_wsl_says_how_to_forward_its_port(monkeypatch, tmp_path, kernel, host, is_advised):
+    monkeypatch.setattr(network.platform, "release", lambda: kernel)
+    monkeypatch.setattr(network, "own_addresses", lambda: ["192.0.2.7"])
+    said = []
+
+    Supervisor(tmp_path, network.Listener(host, 8123), said.append)._announce(["http://192.0.2.7:8123"], None)
+
+    for words in ("connectport=8123 connectaddress=192.0.2.7", "-LocalPort 8123", "ASSIZE_PUBLIC_URL"):
+        assert (words in "".join(said)) is is_advised
+
+
 def test_each_job_runs_when_it_is_due_and_a_failure_is_said(monkeypatch, tmp_path):
     monkeypatch.setattr(parts, "ASSIZE", [sys.executable, "-S", "-c", "import sys; sys.exit(sys.argv[1] == 'reap' and 'disk full')"])
     (tmp_path / "prune.log").write_text("ran today")
