@@ -9,6 +9,8 @@ import threading
 from collections.abc import Sequence
 from pathlib import Path
 
+import httpx
+
 from runners.agent import bench, doctor
 from runners.agent.client.identity import read_fleet_token
 from runners.agent.errors import EXIT_REFUSED, Interrupted, Unavailable
@@ -87,7 +89,7 @@ def _run(asked: argparse.Namespace) -> int:
         raise Unavailable(f"--workers {asked.workers} on {os.cpu_count()} cores: runs would disturb each other's times", f"1 to {most}")
     if not 1 <= asked.parallel_tests <= (os.cpu_count() or 1):
         raise Unavailable(f"--parallel-tests {asked.parallel_tests} on {os.cpu_count()} cores", f"1 to {os.cpu_count()}")
-    if not asked.server.startswith(("http://", "https://")):
+    if not _is_url(asked.server):
         raise Unavailable(f"--server {asked.server!r} is no URL", "write it like https://judge.example.org")
     if asked.exit_when_idle is not None and asked.exit_when_idle < 1:
         raise Unavailable(f"--exit-when-idle {asked.exit_when_idle} leaves no time to claim a job", "give 1 or more seconds")
@@ -113,6 +115,13 @@ def _run(asked: argparse.Namespace) -> int:
         habits=Habits(lease_s=min(max(asked.lease_seconds, MIN_LEASE_S), MAX_LEASE_S), wait_s=max(asked.wait_seconds, 0)),
     )
     return agent.run(settings)
+
+
+def _is_url(server: str) -> bool:
+    try:
+        return server.startswith(("http://", "https://")) and bool(httpx.URL(server).host)
+    except (httpx.InvalidURL, ValueError):
+        return False
 
 
 def _drain_seconds(asked: argparse.Namespace) -> int:

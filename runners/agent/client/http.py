@@ -16,6 +16,7 @@ import httpx
 
 from runners.agent import PRODUCT, VERSION
 from runners.agent.client import tls
+from runners.agent.client.proxies import route_to
 from runners.agent.client.responses import Answer, Unreachable
 from runners.agent.errors import Interrupted
 
@@ -94,16 +95,14 @@ class PunctualBackend(httpcore.NetworkBackend):
         self._backend.sleep(seconds)
 
 
-def make_punctual(client: httpx.Client) -> Deadline:
-    """Have all of a client's connections keep to the deadline that is given back.
+def make_punctual(transport: httpx.HTTPTransport) -> Deadline:
+    """Have all of a transport's connections keep to the deadline that is given back.
 
-    httpx offers only a transport of one's own for this, which would ignore the machine's proxies; its version is pinned.
+    httpx offers no public way to do this; its version is pinned.
     """
     deadline = Deadline()
-    for transport in (client._transport, *client._mounts.values()):
-        if isinstance(transport, httpx.HTTPTransport):
-            pool: Any = transport._pool
-            pool._network_backend = PunctualBackend(pool._network_backend, deadline)
+    pool: Any = transport._pool
+    pool._network_backend = PunctualBackend(pool._network_backend, deadline)
     return deadline
 
 
@@ -124,14 +123,21 @@ class Http:
     """A pool of connections to one server, safe for several threads."""
 
     def __init__(self, server: str) -> None:
+        """Raises Unavailable if the environment's proxy for this server cannot be used."""
+        self._route = route_to(server)
+        transport = httpx.HTTPTransport(
+            # Reading the certificates of the world takes longer than a start has to, and plain HTTP has no use for them.
+            verify=tls.context() if server.startswith("https:") else False,
+            proxy=self._route.proxy,
+        )
+        self._deadline = make_punctual(transport)
         self._client = httpx.Client(
             base_url=f"{server.rstrip('/')}/api/v1/",
             headers={"User-Agent": f"{PRODUCT}/{VERSION}", "Accept-Encoding": "identity"},
             follow_redirects=False,
-            # Reading the certificates of the world takes longer than a start has to, and plain HTTP has no use for them.
-            verify=tls.context() if server.startswith("https:") else False,
+            transport=transport,
+            trust_env=False,
         )
-        self._deadline = make_punctual(self._client)
 
     def close(self) -> None:
         self._client.close()
@@ -170,7 +176,7 @@ class Http:
     ) -> Answer:
         until = time.monotonic() + silence_s + DRIP_S
         with (
-            _reached(),
+            self._reached(),
             self._deadline.of(until, cancelled),
             self._client.stream(method, path, headers=_bearer(token), timeout=_patience(silence_s), **sent) as response,
         ):
@@ -180,7 +186,7 @@ class Http:
         """GET into a file. Raises Unreachable, Interrupted once cancelled, OSError for a full disk."""
         until = time.monotonic() + DOWNLOAD_S
         with (
-            _reached(),
+            self._reached(),
             self._deadline.of(until),
             self._client.stream("GET", path, headers=_bearer(token), timeout=_patience(SILENCE_S)) as response,
         ):
@@ -188,14 +194,13 @@ class Http:
                 return _whole(response, until)
             return _into(target, _pieces(response, until, cancelled), max_bytes)
 
-
-@contextlib.contextmanager
-def _reached() -> Iterator[None]:
-    """Whatever a request raises that no answer came of: a text that cannot be sent, which a server has made up, too."""
-    try:
-        yield
-    except (httpx.HTTPError, httpx.InvalidURL, ValueError) as error:
-        raise Unreachable(tls.describe(error)) from error
+    @contextlib.contextmanager
+    def _reached(self) -> Iterator[None]:
+        """Whatever a request raises that no answer came of: a text that cannot be sent, which a server has made up, too."""
+        try:
+            yield
+        except (httpx.HTTPError, httpx.InvalidURL, ValueError) as error:
+            raise Unreachable(self._route.explain(tls.describe(error))) from error
 
 
 def _patience(silence_s: float) -> httpx.Timeout:
@@ -233,5 +238,9 @@ def _whole(response: httpx.Response, until: float) -> Answer:
         body += piece
         if len(body) > MAX_ANSWER_BYTES or time.monotonic() > until:
             raise Unreachable("an answer without end")
+    if response.next_request is not None:
+        # It is not followed, so that the token reaches no other host. A captive portal's redirect ends by itself.
+        server = str(response.next_request.url).partition("/api/v1/")[0][:200]
+        raise Unreachable(f"it redirects to {server}. Remedy: if that is the server, give --server {server}")
     headers = response.headers
     return Answer(response.status_code, bytes(body), headers.get("retry-after"), headers.get("date"), headers.get("content-type", ""))

@@ -13,7 +13,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from websockets.exceptions import ConnectionClosed, InvalidHandshake, InvalidStatus, InvalidURI
+from websockets.exceptions import ConnectionClosed, InvalidHandshake, InvalidProxy, InvalidStatus, InvalidURI
 from websockets.sync.client import ClientConnection, connect
 
 from runners.agent import PRODUCT, VERSION
@@ -21,6 +21,7 @@ from runners.agent.client import tls
 from runners.agent.client.api import Api, Profile
 from runners.agent.client.http import ASK_EVERY_S, CONNECT_S, Cancelled, Http
 from runners.agent.client.identity import Identity
+from runners.agent.client.proxies import route_to
 from runners.agent.client.responses import LeaseLost, NotEnrolled, Refused, Unreachable, retry_after_s
 from runners.agent.errors import Interrupted
 from runners.agent.worker.job import Claim
@@ -45,6 +46,7 @@ class ChannelApi(Api):
     def __init__(self, http: Http, identity: Identity, *, server: str, key: Path | None) -> None:
         super().__init__(http, identity)
         self._server = server.rstrip("/").replace("http", "ws", 1)
+        self._route = route_to(self._server)
         self._key = key
         self._given_key = ""
         self._refused_key: str | None = None
@@ -182,6 +184,7 @@ class ChannelApi(Api):
             opened = connect(
                 address,
                 ssl=tls.context() if address.startswith("wss:") else None,
+                proxy=self._route.proxy,
                 additional_headers=headers,
                 user_agent_header=None,
                 compression=None,
@@ -198,8 +201,11 @@ class ChannelApi(Api):
                     raise NotEnrolled("the server no longer accepts this member's channel key") from error
                 self._refused_key = self._given_key
             raise _refusal(error) from error
-        except (InvalidHandshake, InvalidURI, OSError, TimeoutError) as error:
-            raise Unreachable(f"the channel: {tls.describe(error)}") from error
+        except InvalidProxy as error:
+            # websockets is stricter than httpx, and its whole message would show the proxy's password.
+            raise Unreachable(self._route.explain(f"the channel: {error.msg}")) from None
+        except (InvalidHandshake, InvalidURI, OSError, TimeoutError, ValueError) as error:
+            raise Unreachable(self._route.explain(f"the channel: {tls.describe(error)}")) from error
         return self._line
 
     def _read_key(self) -> str:

@@ -132,3 +132,11 @@ def test_a_wrong_address_or_login_is_named_and_leaves_nothing(second, monkeypatc
             call_command("shadow", "second", f"http://{address}")
 
     assert not Shadow.objects.exists()
+
+
+def test_a_proxy_that_cannot_be_used_is_named(second, monkeypatch):
+    monkeypatch.setenv("http_proxy", "socks5://127.0.0.1:9")
+    monkeypatch.setenv("no_proxy", "fd00::/8")
+
+    with pytest.raises(CommandError, match="the variable http_proxy names a SOCKS proxy"):
+        call_command("shadow", "second", "http://127.0.0.1:9/contests/cup", "--once")

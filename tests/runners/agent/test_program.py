@@ -322,6 +322,7 @@ def test_two_agents_cannot_share_a_state(server, start, tmp_path):
         (("--parallel-tests", "999"), "--parallel-tests 999"),
         (("--transport", "channel"), "channel"),
         (("--server", "judge"), "no URL"),
+        (("--server", "http://judge:port"), "no URL"),
     ],
 )
 def test_what_cannot_work_is_refused_with_reason_and_remedy(start, tmp_path, options, said):

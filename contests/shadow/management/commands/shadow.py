@@ -19,6 +19,8 @@ from contests.shadow.live import LivePrimary
 from contests.shadow.mirror import left_out, warnings_of
 from judging.text import many
 from runners.agent.client import tls
+from runners.agent.client.proxies import route_to
+from runners.agent.errors import Unavailable
 from runners.agent.judging.language_table import find_language
 
 PASSWORD_VARIABLE = "ASSIZE_PRIMARY_PASSWORD"
@@ -58,7 +60,7 @@ class Command(BaseCommand):
     def _follow(self, contest: Activity, source: str, languages: dict[str, str], *, user: str | None, once: bool) -> None:
         if source.lower().startswith(("http://", "https://")):
             login = (user, _password()) if user else None
-            with httpx.Client(auth=login, verify=tls.context()) as client:
+            with httpx.Client(auth=login, verify=tls.context(), proxy=_proxy_for(source), trust_env=False) as client:
                 primary = LivePrimary(source, client)
                 shadow = follow.begin(contest, primary.address, languages)
                 self.stdout.write(f"Following {primary.address}. The jury's page is Shadow.")
@@ -82,6 +84,15 @@ def _language(pair: str) -> tuple[str, str]:
     if not theirs or not find_language(ours):
         raise CommandError(f"--language {pair}: give the primary's id and one of our languages, such as cxx=cpp20.")
     return theirs, ours
+
+
+def _proxy_for(source: str) -> str | None:
+    try:
+        return route_to(source).proxy
+    except httpx.InvalidURL:
+        return None  # LivePrimary refuses the address
+    except Unavailable as error:
+        raise CommandError(f"Cannot reach the primary: {error.reason}. Remedy: {error.remedy}.") from error
 
 
 def _password() -> str:
