@@ -17,11 +17,13 @@ SECOND = "db2938c"
 THIRD = "7b254ac5"
 FOURTH = "d5d9b8d5"
 FIFTH = "b79bd7fa"
-RELEASES = [FIRST, SECOND, THIRD, FOURTH, FIFTH]
+SIXTH = "ffbbcd21"
+RELEASES = [FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH]
 THIRD_BACKUP = pytest.param(f"{THIRD}-backup", marks=pytest.mark.slow)
 FOURTH_BACKUP = pytest.param(f"{FOURTH}-backup", marks=pytest.mark.slow)
 FIFTH_BACKUP = pytest.param(f"{FIFTH}-backup", marks=pytest.mark.slow)
-BACKUPS = [THIRD_BACKUP, FOURTH_BACKUP, FIFTH_BACKUP]
+SIXTH_BACKUP = pytest.param(f"{SIXTH}-backup", marks=pytest.mark.slow)
+BACKUPS = [THIRD_BACKUP, FOURTH_BACKUP, FIFTH_BACKUP, SIXTH_BACKUP]
 
 SCHEMA = """
 SELECT concat_ws(' ', c.relname, a.attname, format_type(a.atttypid, a.atttypmod), pg_get_expr(d.adbin, d.adrelid), a.attnotnull,

@@ -8,6 +8,7 @@ from uuid import UUID
 import pytest
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 from django.contrib.auth.models import User
+from django.contrib.sessions.models import Session
 from django.core.management import call_command
 from django.test import Client
 
@@ -26,7 +27,7 @@ from runners.models import Pool
 from tests.support.contests import API, logged_in, program
 from tests.support.ledger import damage, diverged, records
 from tests.support.reading import words
-from tests.support.releases import FIRST, rows, schema
+from tests.support.releases import FIFTH, FIRST, FOURTH, RELEASES, THIRD, THIRD_BACKUP, rows, schema
 
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.usefixtures("upgraded_site"), pytest.mark.slow]
 
@@ -80,7 +81,12 @@ def test_old_passwords_and_keys_work(release, client):
 
 def test_the_running_contest_goes_on(release):
     runner, team = Client(headers={"Authorization": f"Bearer {release.bearer}"}), Client()
-    team.cookies["sessionid"] = release.session
+    if release.from_backup and release.name not in {THIRD, FOURTH, FIFTH}:
+        # From 0.5.0 on, a backup holds no session.
+        assert not Session.objects.exists()
+        post(team, "identity/login", email="green", password=release.password)
+    else:
+        team.cookies["sessionid"] = release.session
     sending = f"{API}/activities/running/problems/A/submissions"
     assert team.post(sending, **program(b"print(4)\n"), headers={"Idempotency-Key": "once"}).json()["id"] == release.waiting
     assert team.post(sending, **program(b"print(5)\n")).status_code == 201
@@ -121,7 +127,8 @@ def test_published_results_count_until_they_change_and_can_be_published_again(re
     assert standings.main([str(tmp_path / "results"), str(tmp_path / "ledger")]) == 0
 
 
-@pytest.mark.slow
+# A backup has the rows of its release's database, and each job's page takes time.
+@pytest.mark.parametrize("release", [*RELEASES, THIRD_BACKUP], indirect=True)
 def test_the_pages_show_old_data(release):
     director, team = (logged_in(User.objects.get(username=name)) for name in ("director", "red"))
     of_teams = ["/", "/contests/final", "/contests/final/scoreboard", f"/contests/final/submissions/{release.rejudged}"]

@@ -1,4 +1,4 @@
-"""The data of 0.4.0 opens whole: a fleet, grades by hand, a function, a colleague and practice."""
+"""The data of 0.4.0 and later opens whole: a fleet, grades by hand, a function, a colleague and practice."""
 
 import hashlib
 
@@ -22,21 +22,23 @@ from judging.models import AuditResult, StoredFile
 from tests.factories import logged_in
 from tests.support.fleets import Fleet
 from tests.support.reading import texts, words
-from tests.support.releases import FIFTH, FIFTH_BACKUP, schema
+from tests.support.releases import FIFTH, FIFTH_BACKUP, SIXTH, SIXTH_BACKUP, schema
 from tests.support.writing import Form
 
 pytestmark = [
     pytest.mark.django_db(transaction=True),
     pytest.mark.usefixtures("upgraded_site"),
-    pytest.mark.parametrize("release", [FIFTH, FIFTH_BACKUP], indirect=True),
     pytest.mark.slow,
 ]
+of_0_4 = pytest.mark.parametrize("release", [FIFTH, FIFTH_BACKUP], indirect=True)
+since_0_4 = pytest.mark.parametrize("release", [FIFTH, FIFTH_BACKUP, SIXTH, SIXTH_BACKUP], indirect=True)
 
 
 def browser_of(login):
     return logged_in(User.objects.get(username=login))
 
 
+@since_0_4
 def test_the_schema_the_files_the_ledger_and_the_results_are_whole(release, fresh_schema, tmp_path):
     assert schema() == fresh_schema
     for stored in StoredFile.objects.all():
@@ -51,6 +53,7 @@ def test_the_schema_the_files_the_ledger_and_the_results_are_whole(release, fres
     assert standings.main([str(release.folder / "term.json"), str(tmp_path / "ledger")]) == 0
 
 
+@of_0_4
 def test_the_operators_are_logged_out_and_a_team_is_not(release):
     keys = list(release.operators_sessions.values())
     before = (release.folder / "database.sql").read_text()
@@ -62,6 +65,7 @@ def test_the_operators_are_logged_out_and_a_team_is_not(release):
     assert get_user(team).username == "green"
 
 
+@since_0_4
 def test_the_grades_count_and_the_colleague_opens_the_exercise_but_no_other_class():
     colleague = browser_of("colleague")
     rows = board_of(Activity.objects.get(slug="term"), EVERYTHING, now=database_now()).table.rows
@@ -75,6 +79,7 @@ def test_the_grades_count_and_the_colleague_opens_the_exercise_but_no_other_clas
     assert colleague.get("/admin/contest/course/").status_code == 404
 
 
+@since_0_4
 def test_the_newcomer_practises_on_and_a_new_member_of_the_fleet_judges(release):
     newcomer = browser_of("newt")
     code = "def warmest(days):\n    return min(days)\n"

@@ -8,6 +8,7 @@ import subprocess
 import sys
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
+from unittest import mock
 from uuid import UUID
 
 import django
@@ -20,6 +21,7 @@ from django.contrib.auth.models import Group, User
 from django.core.management import call_command
 from django.db import connection
 
+from config.shared.database import database_now
 from config.shared.limit import Limit
 from contests import publishing
 from contests.access import Window
@@ -44,16 +46,23 @@ from contests.standings.awards import Medals
 from contests.standings.late import LatePenalty
 from contests.submissions import rulings
 from contests.submissions.erase import erase_participant
+from contests.webhooks.managing import add_webhook
+from contests.webhooks.news import note_news
+from contests.webhooks.sending import send_due
 from judging import queue, rejudging
+from judging.api.tokens import add_token
+from judging.health.receivers import Address
+from judging.health.watch import watch
 from judging.models import Lane, Problem, ProblemVersion
+from judging.models.tokens import revoke_tokens
 from judging.queue.exclude import exclude
 from judging.transactions import one_transaction
 from runners.agent.judging.details import EVIDENCE_ROLE
 from runners.agent.running import OUTPUT_ROLE, RAN
-from runners.models import Pool
+from runners.models import Pool, Runner
 from tests import factories
 from tests.support import contests as people
-from tests.support import dropping, foreign_problems, other_systems, runs
+from tests.support import dropping, foreign_problems, machines, other_systems, runs, webhooks
 from tests.support import queue as verbs
 from tests.support.contest_api import Tool
 from tests.support.fleets import Fleet
@@ -357,6 +366,22 @@ spring = new_class("spring", opens_at=exam.closes_at, closes_at=None)
 dropping.drop_from_page(teachers_browser, spring, {"waiting.zip": dropping.archive(dropping.problem("Waiting"))})
 assert not Assignment.objects.filter(round__activity=spring).exists()
 
+# A webhook has one message delivered, one refused, one not tried, and one verdict that it has not seen.
+hooked = contest("hooked")
+violet = people.participant(hooked, "violet")
+webhook, webhook_secret = add_webhook("https://course.invalid/verdicts", hooked.activity)
+settings.WEBHOOKS_ALLOW_PRIVATE = True
+with webhooks.receiving() as receiver:
+    # Only in memory, so that the stored address leads nowhere.
+    webhook.url, receiver.secret = receiver.url, webhook_secret
+    for receiver.status in (204, 503):
+        judged(violet, hooked, verbs.WRONG)
+        note_news(webhook)
+        assert send_due(webhook) == 1
+judged(violet, hooked, verbs.WRONG)
+note_news(webhook)
+unseen = judged(violet, hooked, verbs.ACCEPTED)
+
 # A running contest: a rejudging on hold, a held job, and one that waits behind it.
 running = contest("running", grain="contestant")
 green = people.participant(running, "green")
@@ -369,13 +394,27 @@ held = verbs.claimed(box.id, lease_seconds=DECADES)
 verbs.renew(held, DECADES)
 waiting = green.post(running.sending, **people.program(b"print(4)\n"), headers={"Idempotency-Key": "once"}).json()["id"]
 
-operators = {
-    account.username: factories.logged_in(account).cookies["sessionid"].value
-    for account in (User.objects.get(username="director"), colleague)
-}
+director = User.objects.get(username="director")
+terms = {"full": {}, "reading": {"is_read_only": True}, "of one contest": {"contest": term.id}, "revoked": {}}
+api_tokens = {name: add_token(director, name=name, **limits)[1] for name, limits in terms.items()}
+revoke_tokens(name="revoked")
+
+# A runner's disk is full. The second watch tells the receiver of the alerts.
+unwell = machines.reference_runner("hall-2")
+settings.ALERT_URLS = ["json://alerts.invalid/secret-path"]
+with mock.patch.object(Address, "send", return_value=True) as send:
+    for minutes in (10, 11):
+        set_clock(19, minutes=minutes)
+        machines.describe(unwell, fault=machines.FULL)
+        Runner.objects.filter(id=unwell.box.id).update(last_seen_at=database_now())
+        watch()
+assert "hall-2 is unwell" in send.call_args.args[0].body
+
+operators = {account.username: factories.logged_in(account).cookies["sessionid"].value for account in (director, colleague)}
 
 folder = settings.DATA_DIR
 call_command("audit", export=folder / "ledger.jsonl", write_anchor=folder / "anchor.jsonl")
+stopped_at = database_now()
 execute(CLOCK)
 dump = subprocess.check_output(["pg_dump", "--no-owner", "--rows-per-insert=1000", settings.DATABASE_URL], text=True)
 (folder / "database.sql").write_text(re.sub(r"(?m)^\\(un)?restrict .*\n", "", dump))
@@ -412,6 +451,12 @@ facts = {
     "fleet": fleet.id,
     "fleet_token": fleet.token,
     "practice": practice.slug,
+    "stopped_at": stopped_at,
+    "api_tokens": api_tokens,
+    "webhook_secret": webhook_secret,
+    "unseen": unseen,
+    "alert_urls": settings.ALERT_URLS,
+    "unwell_bearer": unwell.box.token,
 }
 (folder / "facts.json").write_text(json.dumps(facts, default=str, indent=2))
 shutil.make_archive(str(Path(__file__).with_name(sys.argv[1])), "zip", folder)

@@ -1,0 +1,100 @@
+"""The data of 0.5.0 goes on working: API tokens, a webhook, an alert and an unwell runner."""
+
+import pytest
+from django.db import connection
+
+from contests.models import MessageState, Webhook
+from judging.health.receivers import Address
+from judging.health.watch import watch
+from judging.models import ApiToken, Incident
+from runners.models import Runner
+from tests.support import webhooks
+from tests.support.machines import FULL
+from tests.support.releases import SIXTH, SIXTH_BACKUP
+from tests.support.tokens import post, showing
+
+pytestmark = [
+    pytest.mark.django_db(transaction=True),
+    pytest.mark.parametrize("release", [SIXTH, SIXTH_BACKUP], indirect=True),
+    pytest.mark.slow,
+]
+
+
+@pytest.fixture(autouse=True)
+def _soon_after_the_release_stopped(upgraded_site, release):
+    """By the true time, the tokens have expired and the runner is silent. The database is a copy."""
+    with connection.cursor() as cursor:
+        cursor.execute(
+            "CREATE OR REPLACE FUNCTION judge_now() RETURNS timestamptz LANGUAGE sql VOLATILE AS"
+            f" $$SELECT '{release.stopped_at}'::timestamptz + interval '10 seconds'$$"
+        )
+
+
+def test_tokens_keep_their_terms_but_do_not_come_back_with_a_backup(release):
+    def statuses(secret):
+        program = showing(secret)
+        answers = [
+            program.get("/api/v1/activities/term/submissions"),
+            program.get("/api/v1/activities/course/submissions"),
+            post(program, f"submissions/{release.rejudged}/rejudge", reason="New tests."),
+        ]
+        return [answer.status_code for answer in answers]
+
+    found = {name: statuses(secret) for name, secret in release.api_tokens.items()}
+
+    if release.from_backup:
+        assert list(found.values()) == [[401, 401, 401]] * 4
+        assert not ApiToken.objects.exists()
+    else:
+        assert found == {
+            "full": [200, 200, 201],
+            "reading": [200, 200, 403],
+            "of one contest": [200, 404, 404],
+            "revoked": [401, 401, 401],
+        }
+
+
+def test_the_webhook_sends_what_waited_and_signs_it_with_the_old_secret(release, settings):
+    settings.WEBHOOKS_ALLOW_PRIVATE = True
+    webhook = Webhook.objects.get()
+    waiting = list(webhook.messages.filter(state=MessageState.WAITING).order_by("created_at"))
+    assert [len(message.attempts) for message in waiting] == [1, 0]
+
+    with webhooks.receiving() as receiver:
+        receiver.secret = release.webhook_secret
+        Webhook.objects.update(url=receiver.url)
+        webhooks.deliver(webhook)
+
+    # The receiver keeps only what it could verify.
+    got = {payload["data"]["submissionId"]: id_ for id_, payload in receiver.got}
+    assert len(receiver.requests) == 3
+    assert got.pop(release.unseen)
+    assert got == {str(message.submission): str(message.id) for message in waiting}
+    assert [message.state for message in webhook.messages.all()] == [MessageState.DELIVERED] * 4
+
+
+def test_the_runner_is_still_unwell_and_the_receiver_hears_only_of_its_repair(release, settings, monkeypatch):
+    told = []
+
+    def send(_address, message):
+        told.extend(line for line in message.body.splitlines() if "hall-2 is unwell" in line)
+        return True
+
+    # A receiver is known by its address, so no server on a free port can stand in for it.
+    settings.ALERT_URLS = release.alert_urls
+    monkeypatch.setattr(Address, "send", send)
+    runner = Runner.objects.get(name="hall-2")
+    incident = Incident.objects.filter(key=f"unwell {runner.id}", red=True)
+    began_at = incident.get().began_at
+
+    watch()
+
+    assert (runner.fault, incident.get().began_at, told) == (FULL, began_at, [])
+
+    repaired = post(showing(release.unwell_bearer), "runner/machine", machine={"fault": ""})
+    assert repaired.status_code == 204
+    watch()
+
+    # The other lines are about the contests that only this runner can judge.
+    assert told.count(f"Resolved: hall-2 is unwell, and claims nothing. {FULL}") == 1
+    assert all(line.startswith("Resolved: ") for line in told)
