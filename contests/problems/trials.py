@@ -10,7 +10,7 @@ from pathlib import PurePosixPath
 from django.db.models import QuerySet
 
 from contests.models import Assignment, options_of
-from contests.problems.packages import MAX_SECONDS, with_time_limit
+from contests.problems.packages import with_time_limit
 from contests.problems.statements import Statement, statement_of
 from judging import queue, verification
 from judging.errors import Refusal
@@ -21,6 +21,7 @@ from judging.verification.expected import may_lose_points
 from judging.verification.progress import Row
 from runners.agent.judging.verdicts import Verdict
 from runners.agent.packages.expected import AC, TLE, Demand
+from runners.agent.packages.harmless_settings import MAX_SECONDS
 
 MEASURING = "To propose a time limit"
 FIRST_SECONDS, LONG_SECONDS = 10, 60

@@ -20,12 +20,13 @@ from contests.admin.problems.rows import rows_of
 from contests.models import HEX, Assignment, Round
 from contests.models.options import has_balloons
 from contests.problems.limits import limits_of
-from contests.problems.packages import MAX_SECONDS, time_limit, with_letter
+from contests.problems.packages import time_limit, with_letter
 from contests.problems.statements import statement_of
 from contests.problems.trials import USUAL_SECONDS
 from contests.scoreboard.board import COLORS, POINTS, assignments_of
 from contests.scoreboard.facts import version_points
 from judging.models import ProblemVersion, present_version
+from runners.agent.packages.harmless_settings import MAX_SECONDS
 
 
 def already(letter: str, part: Round, *, but: UUID) -> str:

@@ -17,8 +17,8 @@ from contests.importing.formats.mistakes import Mistake
 from contests.importing.formats.problem import Files, Group, Problem, Test
 from contests.importing.formats.programs import output_validator
 from contests.importing.formats.source import Source, Unconvertible
-from contests.problems.packages import MAX_SECONDS
 from runners.agent.judging.language_table import language_of
+from runners.agent.packages.harmless_settings import MAX_SECONDS
 
 MIB = 1 << 20
 MIN_OUTPUT_MIB, MAX_OUTPUT_MIB = 64, 256

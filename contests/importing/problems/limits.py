@@ -7,8 +7,8 @@ from contests.errors import PackageRefused
 from contests.importing.problems.listing import Entry
 from contests.models import Assignment
 from contests.pools.routing import configure
-from contests.problems import packages
 from judging.json_documents import read_object
+from runners.agent.packages.harmless_settings import MAX_SECONDS
 
 MAX_MEMORY_MIB = 65536
 MAX_POINTS = 10**9
@@ -17,7 +17,7 @@ MAX_POINTS = 10**9
 def limits_of(entry: Entry) -> dict[str, int]:
     limits = {}
     if entry.time_limit:
-        limits["timeMs"] = round(1000 * _number(entry.time_limit, "time_limit", 0.001, packages.MAX_SECONDS))
+        limits["timeMs"] = round(1000 * _number(entry.time_limit, "time_limit", 0.001, MAX_SECONDS))
     if entry.memory_limit:
         limits["memoryBytes"] = round(2**20 * _number(entry.memory_limit, "memory_limit", 1, MAX_MEMORY_MIB))
     return limits

@@ -21,6 +21,7 @@ from contests.problems import packages
 from contests.problems.packages import Package
 from judging.models import StoredFile
 from runners.agent.errors import Invalid
+from runners.agent.packages.harmless_settings import MAX_SECONDS
 from runners.agent.packages.icpc.limits import TIMELIMIT
 from runners.agent.packages.icpc.package import read_package
 from runners.agent.packages.settings_files import check_settings
@@ -139,7 +140,7 @@ def _add_time_limit(folder: Path, entry: Entry) -> list[str]:
         if own is not None:
             note = f"warning: {entry.file} gives a time limit of {seconds:g} s. The package's own {own / 1000:g} s is used."
             return [] if abs(own - seconds * 1000) < 1 else [note]
-        if 0 < seconds <= packages.MAX_SECONDS:
+        if 0 < seconds <= MAX_SECONDS:
             with (folder / TIMELIMIT).open("x") as file:
                 file.write(f"{seconds:.3f}\n")
             return [f"The time limit of {seconds:g} s is from {entry.file}."]

@@ -10,7 +10,6 @@ from django import forms
 from django.http import QueryDict
 
 from contests.importing.formats.problem import whole_shares
-from contests.problems.packages import MAX_SECONDS
 from contests.problems.statements.contents import MAX_SOLUTION_BYTES
 from contests.writing.admin.hidden_code_form import HiddenCodeForm, add_hidden_code
 from contests.writing.admin.rows import TestRow, add_row, code_field, rows_in
@@ -31,6 +30,7 @@ from contests.writing.functions import checks
 from runners.agent.judging.hidden_code import HiddenCode
 from runners.agent.judging.language_table import languages
 from runners.agent.judging.languages import Language
+from runners.agent.packages.harmless_settings import MAX_SECONDS
 
 USUAL_TOLERANCE = "0.000001"
 TOLERANCE_HELP = "Absolute or relative. For a function, it is only relative below 0.001, and a whole number must be exact."

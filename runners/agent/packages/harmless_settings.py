@@ -4,6 +4,8 @@ import re
 
 MIN_TIME_MS, MIN_MEMORY_MB = 50, 4
 """Below these, whoever typed a limit has probably meant another unit."""
+MAX_SECONDS = 600
+"""The longest time limit that the server gives a problem."""
 
 HARMLESS_KEY = re.compile(
     r"(?:token|feedback|sinol|wiki|tps_web|atcoder|yukicoder|hackerrank|aoj)_.*|(?:max|min)_(?:submission|user_test)_.*|.*(?:label|url|uuid)"
