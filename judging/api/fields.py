@@ -11,8 +11,9 @@ from typing import Any
 from uuid import UUID
 
 from django.core.validators import MaxLengthValidator, MinLengthValidator
+from drf_spectacular.extensions import OpenApiSerializerFieldExtension
 from drf_spectacular.types import OpenApiTypes
-from drf_spectacular.utils import extend_schema_field
+from drf_spectacular.utils import Direction, extend_schema_field
 from msgspec import Raw
 from rest_framework import serializers
 from rest_framework.fields import empty
@@ -59,6 +60,11 @@ class Number(Strict):
 
     def to_internal_value(self, data: Any) -> float:
         return float(super().to_internal_value(data))
+
+
+@extend_schema_field(int)
+class Count(Number):
+    """Described as a whole number. A fraction must not cost the runner its call."""
 
 
 def finite(number: float) -> None:
@@ -113,6 +119,19 @@ class List(Strict, serializers.ListField):
             with suppress(serializers.ValidationError):
                 items.append(self.child.run_validation(item))
         return items
+
+
+class ListSchema(OpenApiSerializerFieldExtension):
+    """No member of an item is required, because the call succeeds without that item."""
+
+    target_class = List
+
+    def map_serializer_field(self, auto_schema: Any, direction: Direction) -> dict[str, Any]:
+        item: dict[str, Any] = {}
+        if isinstance(self.target.child, serializers.Serializer):
+            item = auto_schema._map_serializer(self.target.child, direction)
+            item.pop("required", None)
+        return {"type": "array", "items": item}
 
 
 class Texts(Strict, serializers.ListField):

@@ -13,7 +13,7 @@ from rest_framework import serializers
 from rest_framework.fields import empty
 
 from judging import json_documents, queue
-from judging.api.fields import Flag, Id, Instant, List, Number, Opaque, Sha256, StorableText, Text, Texts, WholeNumber, finite
+from judging.api.fields import Count, Flag, Id, Instant, List, Number, Opaque, Sha256, StorableText, Text, Texts, WholeNumber, finite
 from judging.errors import BatchSize, ChecksumMismatch, FileRequired, FileTooMany
 from judging.files import SentFile
 from judging.queue.long_jobs import gives_way
@@ -230,8 +230,8 @@ class ProgressSerializer(HeldLeaseSerializer):
     """Still working; a runner that forwards the work says once under which id. Pages show which test it is at."""
 
     outsideId = Text(source="outside_id", default="", help_text="At most 200 characters.")
-    testsDone = Number(source="done", default=None, help_text="0 to `tests`; other numbers are left out.")
-    tests = Number(default=None, help_text="The number of all tests.")
+    testsDone = Count(source="done", default=None, help_text="0 to `tests`; other numbers are left out.")
+    tests = Count(default=None, help_text="The number of all tests.")
     runs = List(
         child=TestResultSerializer(),
         first=lambda: MAX_RUNS,
