@@ -292,6 +292,21 @@ def can_be_first(sent: Submission, row: Row) -> bool:
     return not row.cells.get(sent.problem, EMPTY).is_graded
 
 
+def possible_points(problems: Iterable[Problem], row: Row) -> float | None:
+    """Return the most that a team can have for these problems. None if one that it must do has no highest score.
+
+    For programs that were written against 0.4.0. The site uses `contests/situations/scores.py`.
+    """
+    total = 0.0
+    for problem in problems:
+        if row.cells[problem.id].is_excused:
+            continue
+        if problem.worth is None:
+            return None
+        total += problem.worth
+    return total
+
+
 def counted(rules: Rules, submissions: Iterable[Submission], teams: set[str], until: timedelta | None) -> list[Submission]:
     """Return what these teams sent in their time, in the order of their own clocks."""
     in_time = (sent for sent in submissions if sent.team in teams and rules.is_in_time(sent) and (until is None or sent.at <= until))

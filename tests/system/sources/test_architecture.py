@@ -87,7 +87,9 @@ EXCEPTIONS = {
     "publishing": {"contests/standings/anchored.py"},  # A comment, which says where the server does the same.
 }
 # The runner is a program of its own, and an importer reads comments in other people's files.
-MAY_NAME = re.compile(r"config/features\.py|.*/(models|migrations|locale|vendor)/|runners/agent/|contests/importing/(formats|teams)/")
+MAY_NAME = re.compile(
+    r"config/(features|earlier_names)\.py|.*/(models|migrations|locale|vendor)/|runners/agent/|contests/importing/(formats|teams)/"
+)
 
 
 @pytest.mark.parametrize("feature", [name.removeprefix("contests.") for name in FEATURES])
