@@ -8,10 +8,17 @@ import django
 from django.core.management import BaseCommand, CommandError, CommandParser, ManagementUtility
 
 from config import command_list, launch
+from config.shared.apps import only_a_command_runs
 
 
 class CommandLine(ManagementUtility):
     """Adds `Shared` to every command, including those of Django and of libraries."""
+
+    def __init__(self, argv: list[str]) -> None:
+        super().__init__(argv)
+        # The shell runs other people's code.
+        if argv[1:2] != ["shell"]:
+            only_a_command_runs.set()
 
     def main_help_text(self, commands_only: bool = False) -> str:  # noqa: FBT001, FBT002 - Django's signature
         """List Assize's own commands, and all others on request. `help --commands` stays Django's, for scripts."""

@@ -11,12 +11,15 @@ from django.utils.module_loading import module_has_submodule
 _loading = threading.RLock()
 _begun = threading.Event()
 
+only_a_command_runs = threading.Event()
+"""Set by our command line before Django starts. Any other program may ask for the admin at once."""
+
 
 class OurConfig(AppConfig):
     """An app of ours. The site finds its `startup.py`, `admin.py`, `hooks.py` and `urls.py`."""
 
     is_lazy = False
-    """Whether `admin.py` and `hooks.py` can wait until they are used.
+    """Whether a command can leave `admin.py` and `hooks.py` until they are used.
 
     A lazy app adds its periodic work in `startup.py`, which is imported when Django starts.
     """
@@ -29,11 +32,11 @@ class OurConfig(AppConfig):
         cls.default = "name" in vars(cls)
 
     def ready(self) -> None:
-        if self.has_module("startup"):
-            import_module(f"{self.name}.startup")
-        if not self.is_lazy:
-            # Those of all apps, because their order matters.
-            load_pages_and_hooks()
+        self.import_if_present("startup")
+
+    def import_if_present(self, name: str) -> None:
+        if self.has_module(name):
+            import_module(f"{self.name}.{name}")
 
     def has_module(self, name: str) -> bool:
         return self.module is not None and module_has_submodule(self.module, name)
@@ -57,10 +60,13 @@ def load_pages_and_hooks() -> None:
 def _import_pages_and_hooks() -> None:
     from django.contrib import admin  # noqa: PLC0415 - slow, and `--help` does not need it
 
+    ours = [app for app in apps.get_app_configs() if isinstance(app, OurConfig)]
+    # The admin is ready before our apps. The order must be the same as when a command loads it later.
+    for app in ours:
+        app.import_if_present("startup")
     admin.autodiscover()
-    for app in apps.get_app_configs():
-        if isinstance(app, OurConfig) and app.has_module("hooks"):
-            import_module(f"{app.name}.hooks")
+    for app in ours:
+        app.import_if_present("hooks")
 
 
 class ListedCommand(NamedTuple):

@@ -26,6 +26,12 @@ from contests.tasks.library import app
 app()
 print(*sys.modules)
 """
+AS_A_COMMAND = """
+import django
+from config.command_line import CommandLine
+CommandLine(["assize", "reap"])
+django.setup()
+"""
 CHECK = """
 from django.contrib import admin
 from django.core import checks
@@ -36,6 +42,11 @@ PAGES = """
 import config.urls
 from django.contrib import admin
 print(sorted(str(type(pages).__mro__) for pages in admin.site._registry.values()))
+"""
+ORDER = f"""{PAGES}
+import re
+from config.shared.registry import PANELS, PERIODIC
+print(re.sub(" at 0x[0-9a-f]+", "", str([*PERIODIC, *PANELS])))
 """
 COUNTS = """
 from config.shared.registry import PANELS, PERIODIC
@@ -58,8 +69,9 @@ def python(code, *arguments, environment=None):
 
 
 def after_setup(code):
+    """Run the code in a process that has started as a command's does."""
     environment = os.environ | {"DJANGO_SETTINGS_MODULE": "config.settings"}
-    return python(f"import django\ndjango.setup()\n{code}", environment=environment)
+    return python(f"{AS_A_COMMAND}{code}", environment=environment)
 
 
 def test_reap_in_production_prints_one_line_and_imports_no_pages(transactional_db, tmp_path):
@@ -78,6 +90,18 @@ def test_reap_in_production_prints_one_line_and_imports_no_pages(transactional_d
     assert said == ["Nothing to do"]
     heavy = {"contests.admin", "judging.admin", "unfold.admin", "openpyxl", "pypdf"}
     assert heavy & set(modules.split()) == set()
+
+
+def test_the_shell_has_the_admins_pages():
+    code = "from django.contrib import admin; print(admin.site.is_registered(Runner))"
+
+    assert python("from config.__main__ import main; main()", "shell", "-c", code).split()[-1] == "True"
+
+
+def test_a_script_gets_the_pages_and_hooks_in_a_commands_order():
+    environment = os.environ | {"DJANGO_SETTINGS_MODULE": "config.settings"}
+
+    assert python(f"import django\ndjango.setup(){ORDER}", environment=environment) == after_setup(ORDER)
 
 
 def test_the_admins_checks_see_its_pages():
