@@ -1,10 +1,10 @@
 """List what a checkout offers to programs. At a release, run this file in its folder to add that to `released.txt`.
 
 Each line names a thing and, after a tab, its members: methods, flags, fields or arguments.
+Of imports, it adds only those in `JOINING`.
 """
 
 import argparse
-import ast
 import contextlib
 import dataclasses
 import enum
@@ -18,7 +18,6 @@ from pathlib import Path
 from unittest import mock
 
 import django
-from django.apps import apps
 from django.conf import settings
 from django.core import management
 from django.test import Client
@@ -26,14 +25,21 @@ from django.urls import get_resolver
 
 STORED = Path(__file__).with_name("released.txt")
 OURS = ("config", "contests", "judging", "queue_contract", "runners", "tests")
-DOCUMENTED = ["config.wsgi:application", "config.asgi:application", "judging.feed:read", "judging.ledger.feed:read"]
+JOINING: list[str] = []
+"""The imports that the next release makes public, as `module:name`. Name their modules in docs/reference/python.md.
+
+No other import joins by itself, and neither does a new argument or attribute of a released one.
+"""
 RUNNABLE = ["config/embedded.py", "judging/replay.py"]
-INTERFACES = [f"{folder}/{name}.py" for folder in ("queue_contract", "tests/contract") for name in ("interface", "channel")]
 
 
 def stored():
     lines = (line.partition("\t") for line in STORED.read_text().splitlines())
     return {name: set(members.split()) for name, _, members in lines}
+
+
+def stored_imports():
+    return [name.removeprefix("import ") for name in stored() if name.startswith("import ")]
 
 
 def sources(pattern):
@@ -55,25 +61,36 @@ def routes(patterns=None, above=""):
 
 
 def api_fields():
-    address = next(name for name, _ in routes() if re.search("openapi|schema", name)).split()[1]
-    document = Client().get(address, headers={"Accept": "application/json"}).json()
+    document = Client().get("/api/v1/schema/", headers={"Accept": "application/json"}).json()
     for path, methods in document["paths"].items():
         for method, operation in methods.items():
             answers = [answer for status, answer in operation["responses"].items() if status.startswith("2")]
-            query = {each["name"] for each in operation.get("parameters", []) if each.get("in") != "path"}
+            query = [each for each in operation.get("parameters", []) if each.get("in") in {"query", "header"}]
+            as_object = {
+                "properties": {each["name"]: each["schema"] for each in query},
+                "required": [each["name"] for each in query if each.get("required")],
+            }
             name = f"{method.upper()} {re.sub('{[^}]*}', '*', path)}"
-            yield f"request {name}", query | set(_fields(operation.get("requestBody"), document))
+            yield f"request {name}", set(_fields([as_object, operation.get("requestBody")], document))
             yield f"response {name}", set(_fields(answers, document))
 
 
-def _fields(node, document, above=""):
+def _fields(node, document, path=""):
+    """Yield each member as `outer.inner` and `outer.inner:type`, and a required one also as `outer.inner!`."""
     for key, value in node.items() if isinstance(node, dict) else enumerate(node) if isinstance(node, list) else ():
         if key == "properties":
             for name, inner in value.items():
-                yield above + name
-                yield from _fields(inner, document, f"{above}{name}.")
+                member = f"{path}.{name}".removeprefix(".")
+                yield member
+                if name in node.get("required", ()):
+                    yield f"{member}!"
+                yield from _fields(inner, document, member)
+        elif key == "type" and path:
+            yield f"{path}:{value}"
+        elif key == "$ref":
+            yield from _fields(document["components"]["schemas"][value.split("/")[-1]], document, path)
         else:
-            yield from _fields(document["components"]["schemas"][value.split("/")[-1]] if key == "$ref" else value, document, above)
+            yield from _fields(value, document, path)
 
 
 def commands():
@@ -120,22 +137,6 @@ def variables():
         yield f"variable ASSIZE_{field.name.upper()}{'' if isinstance(field.default, int) else '_SECONDS'}", set()
 
 
-def exported():
-    """Yield the names that packages export, the models, the contract's interface and what the manual names."""
-    yield from DOCUMENTED
-    for model in apps.get_models():
-        if model._meta.app_label in OURS:
-            yield f"{model._meta.app_label}.models:{model.__name__}"
-    for path in [*sources("__init__.py"), *sources("models.py"), *filter(Path.exists, map(Path, INTERFACES))]:
-        module = importlib.import_module(module_of(path))
-        body = ast.parse(path.read_text()).body
-        names = [node.name for node in body if isinstance(node, ast.ClassDef | ast.FunctionDef)]
-        names = names or [name.asname or name.name for node in body if isinstance(node, ast.ImportFrom) for name in node.names]
-        for name in getattr(module, "__all__", names):
-            if not name.startswith("_") and name != "annotations" and not inspect.ismodule(getattr(module, name)):
-                yield f"{module.__name__}:{name}"
-
-
 def imports(names):
     for name in names:
         try:
@@ -180,6 +181,6 @@ if __name__ == "__main__":
     sys.path[0] = str(Path.cwd())
     os.environ.setdefault("DJANGO_SETTINGS_MODULE", "config.settings")
     django.setup()
-    before, now = stored(), offered(exported())
+    before, now = stored(), offered(JOINING)
     merged = {name: " ".join(sorted({*before.get(name, ()), *now.get(name, ())})) for name in sorted(before | now)}
     STORED.write_text("".join(f"{name}\t{members}".rstrip() + "\n" for name, members in merged.items()))

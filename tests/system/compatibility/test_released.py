@@ -17,28 +17,86 @@ from tests import factories
 from tests.support.reading import words
 from tests.system.compatibility import surface
 
+PROGRESS = "request POST /api/v1/runner/jobs/*/progress"
+WITHOUT_DJANGO = (
+    *("contests.importing.formats", "contests.standings", "judging.ledger.replay", "judging.replay"),
+    *("judging.rows", "judging.rules", "queue_contract", "runners.agent", "tests.contract"),
+)
+WITHOUT_SETUP = (
+    *("config.dev_postgres", "config.embedded", "config.front", "contests.access", "contests.tasks"),
+    *("config.shared.admin.merging", "config.shared.admin.side_bar", "config.shared.apps", "config.shared.database"),
+    *("config.shared.limit", "config.shared.pages.not_done", "config.shared.prepared", "config.shared.registry"),
+    *("judging.feed", "judging.ledger.append", "judging.ledger.covered", "judging.ledger.feed"),
+    *("judging.notify", "judging.sql", "judging.wake"),
+)
+
 
 def python(*arguments, **variables):
     return subprocess.check_output([sys.executable, *arguments], cwd=PROJECT, env=os.environ | variables, text=True)
 
 
-def missing(released):
-    today = surface.offered(name.removeprefix("import ") for name in released if name.startswith("import "))
+def broken(released):
+    """Yield what a program that was written against a release would miss."""
+    today = surface.offered(surface.stored_imports())
     for name, members in released.items():
         if name not in today:
             yield name
-        else:
-            by_keyword = {re.sub(r"\d+:(\w+)", r"\1=", member) for member in today[name]}
-            yield from (f"{name} {member}" for member in sorted(members - today[name] - by_keyword))
+            continue
+        by_keyword = {re.sub(r"\d+:(\w+)", r"\1=", member) for member in today[name]}
+        lost = members - today[name] - by_keyword
+        if name.startswith("request "):
+            # A request may demand less than it did, but not more.
+            lost = {member for member in lost if not member.endswith("!")}
+            lost |= newly_required(today[name], members)
+        yield from (f"{name} {member}" for member in sorted(lost))
+
+
+def newly_required(today, released):
+    """Leave out the members of an object that no older program sends."""
+    known = {"", *released}
+    return {member for member in today - released if member.endswith("!") and member.rpartition(".")[0] in known}
 
 
 @pytest.mark.slow
-def test_no_route_field_command_flag_variable_or_import_has_disappeared(monkeypatch):
+def test_no_route_field_type_command_flag_variable_or_import_has_disappeared(monkeypatch):
     monkeypatch.chdir(PROJECT)
     released = surface.stored() | {"import judging.queue:never_there": set()}
     released["command manage.py audit"].add("--never-there")
+    released[PROGRESS] ^= {"leaseToken!", "tests:string"}
 
-    assert set(missing(released)) == {"command manage.py audit --never-there", "import judging.queue:never_there"}
+    assert set(broken(released)) == {
+        "command manage.py audit --never-there",
+        "import judging.queue:never_there",
+        f"{PROGRESS} leaseToken!",
+        f"{PROGRESS} tests:string",
+    }
+
+
+@pytest.mark.slow
+def test_the_imports_that_worked_without_setting_django_up_still_do():
+    def released_in(modules):
+        return [name for name in surface.stored_imports() if name.partition(":")[0].startswith(modules)]
+
+    code = f"""import pkgutil, sys
+list(map(pkgutil.resolve_name, {released_in(WITHOUT_DJANGO)}))
+print("django" in sys.modules)
+list(map(pkgutil.resolve_name, {released_in(WITHOUT_SETUP)}))
+from django.conf import settings
+print(settings.configured)"""
+
+    assert python("-c", code, DJANGO_SETTINGS_MODULE="").split() == ["False", "False"]
+
+
+def test_the_manuals_public_modules_are_those_with_released_or_joining_names():
+    page = (PROJECT / "docs/reference/python.md").read_text()
+    table = page.partition("## Find a module")[2].partition("##")[0]
+    named = set(re.findall(r"`((?:config|contests|judging|runners|queue_contract)\.[\w.]+)`", table))
+    joining = {name.partition(":")[0] for name in surface.JOINING}
+    released = {name.partition(":")[0] for name in surface.stored_imports()}
+
+    assert joining <= named <= joining | released
+    assert len(list(surface.imports(surface.JOINING))) == len(surface.JOINING)
+    assert "judging.queue" in named
 
 
 def test_the_replay_runs_under_its_earlier_name_with_python_alone():
