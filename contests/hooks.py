@@ -12,14 +12,12 @@ from contests.admin.answers import WithContests
 from contests.models import Activity, Assignment, Operator, Organization, PersonalTime
 from contests.models.options import is_class
 from contests.models.practice import is_only_practice
-from contests.pools.awaited import awaited_pools
 from contests.registry import CONTEST_MENU, PERSONAL, ContestPage
 from contests.scoreboard.warm_up import read_running_contests
 from contests.serving.service import OpenPages
 from contests.tasks import supervisor
 from contests.tasks.metrics import TaskCollector
 from contests.visibility import JURY
-from judging.health.fleets import AWAITED_POOLS
 from judging.models import Problem, ProblemVersion, Submission, Verification
 
 ANSWERS.add(WithContests())
@@ -28,7 +26,6 @@ if not settings.FOR_RUNNERS:
 SERVICES.add(OpenPages)
 WARM_UP.add(read_running_contests)
 METRICS.add(TaskCollector())
-AWAITED_POOLS.add(awaited_pools)
 
 PANELS.add(Panel("operators/pool", "operators/contest/in_pool.html"))
 PANELS.add(Panel("operators/above runners", "operators/contest/reserve.html"))

@@ -7,6 +7,7 @@ from config.shared.registry import PERIODIC, Every, Periodic
 from contests import audited
 from contests.accounts.login_addresses import delete_old_logins
 from contests.matters import alerts_of_contests
+from contests.pools.awaited import awaited_pools
 from contests.pools.expected import expected_work
 from contests.problems.measured_limits import set_measured_limits
 from contests.problems.statements.upkeep import prepare_statements, remove_unused_statements
@@ -15,12 +16,14 @@ from contests.submissions.erase import finish_erasing
 from contests.submissions.export_files import remove_old_exports
 from judging.health.alerts import ALERTS
 from judging.health.coverage import EXPECTED_WORK
+from judging.health.fleets import AWAITED_POOLS
 from judging.ledger import covered
 from judging.text import many
 
 covered.TABLES += audited.TABLES
 ALERTS.add(alerts_of_contests)
 EXPECTED_WORK.add(expected_work)
+AWAITED_POOLS.add(awaited_pools)
 
 # Our words for models of Django and django-otp. `migrate` names their permissions after them.
 Group._meta.verbose_name = "role"

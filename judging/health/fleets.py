@@ -10,12 +10,12 @@ from django.conf import settings
 from django.db import connection
 
 from config.shared.database import Clock
-from config.shared.hooks import Hook
+from config.shared.hooks import StartupHook
 from judging.health.waits import silence_limits
 from judging.transactions import one_read, one_transaction
 from runners.models import IS_FLEET, Runner, pools_of
 
-AWAITED_POOLS = Hook[Callable[[], Iterable[str]]]()
+AWAITED_POOLS = StartupHook[Callable[[], Iterable[str]]]()
 """Each returns the pools in which work is about to arrive. Their fleets keep a member ready."""
 
 MOST_COUNTED = 10_000

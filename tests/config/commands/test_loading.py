@@ -11,6 +11,7 @@ from django.db import connection
 from config.launch import PROJECT
 from runners.agent.packages.formats import KINDS
 from runners.agent.problem_types import PACKAGE_TYPES
+from tests.support.fleets import Fleet
 from tests.support.own_site import NO_ENV_FILE
 
 pytestmark = [pytest.mark.slow, pytest.mark.server]
@@ -75,6 +76,8 @@ def after_setup(code):
 
 
 def test_reap_in_production_prints_one_line_and_imports_no_pages(transactional_db, tmp_path):
+    # Only with a fleet does the reaper ask which pools await work.
+    Fleet.add("cloud")
     server = urlsplit(os.environ["DATABASE_URL"])
     database = connection.settings_dict["NAME"]
     production = {
