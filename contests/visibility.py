@@ -166,6 +166,19 @@ def submissions_in(activity: Activity) -> ContestSubmissionQuerySet:
     return found.prefetch_related(Prefetch("submission__jobs", queryset=jobs), "submission__files__file")
 
 
+def latest_submissions(
+    team: Participant,
+    times: Timetable,
+    *,
+    count: int,
+    lane: UUID | None = None,
+) -> list[ContestSubmission]:
+    """Return a team's newest submissions, for programs that were written against 0.3.1."""
+    from contests.secrecy import OwnSubmissions  # noqa: PLC0415 - it imports this module
+
+    return OwnSubmissions.of(team).latest(count, lane=lane)
+
+
 def listed(found: ContestSubmissionQuerySet) -> ContestSubmissionQuerySet:
     """Return those that were not deleted, newest first."""
     return found.existing().select_related("submission", "manual_verdict").order_by("-created_at", "-id")

@@ -1,4 +1,4 @@
-"""What teams may read of a problem. `extraction` takes it out of the package once, and this keeps it."""
+"""Keep the parts of a problem that teams may read. `extraction` takes them out of the package once."""
 
 import threading
 from dataclasses import dataclass, field, replace

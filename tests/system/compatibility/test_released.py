@@ -4,11 +4,15 @@ import os
 import re
 import subprocess
 import sys
+from types import SimpleNamespace
 from uuid import uuid4
 
 import pytest
 
 from config.launch import PROJECT
+from contests.site.patterns import filled
+from contests.standings.compute import Cell, possible_points
+from contests.visibility import latest_submissions
 from judging import queue
 from judging.notify import Poll
 from judging.wake import Look
@@ -161,3 +165,28 @@ def test_a_pool_takes_and_tells_its_sizes_in_bytes():
     pool = Pool(memory_bytes=2**31, disk_bytes=1)
 
     assert (pool.memory_mib, pool.disk_bytes) == (2048, 2**20)
+
+
+def test_a_teams_latest_submissions_come_newest_first(cup):
+    cup.sent(cup.otters)
+    newest = cup.sent(cup.otters)
+    cup.sent(cup.ravens)
+
+    found = latest_submissions(cup.otters, cup.activity.timetable(cup.otters.id), count=1)
+
+    assert [sent.id for sent in found] == [newest.id]
+
+
+def test_a_filled_template_is_escaped_and_has_no_indentation(settings, tmp_path):
+    settings.TEMPLATES = [settings.TEMPLATES[0] | {"DIRS": [tmp_path]}]
+    (tmp_path / "cell.html").write_text("<td>\n  {{ name }}{{ tries }}\n</td>\n")
+
+    assert filled("cell.html", None, {"name": "<b>", "tries": None}) == "<td>\n&lt;b&gt;\n</td>"
+
+
+def test_the_possible_points_leave_out_an_excused_problem():
+    problems = [SimpleNamespace(id=name, worth=worth) for name, worth in {"A": 100, "B": 50, "C": None}.items()]
+    row = SimpleNamespace(cells={"A": Cell(), "B": Cell(is_excused=True), "C": Cell()})
+
+    assert possible_points(problems[:2], row) == 100
+    assert possible_points(problems, row) is None
