@@ -11,7 +11,6 @@ import secrets
 import shutil
 import sys
 from collections.abc import Callable, Sequence
-from importlib import import_module
 from itertools import takewhile
 from pathlib import Path
 
@@ -37,8 +36,6 @@ WITH_ANY_DATABASE = {"benchmarks", "makemigrations", "optimizemigration", "squas
 INSTALLING = {"migrate", "restore"}
 # These make sites of their own, and must never reach the one that .env describes.
 WITHOUT_ENV_FILE = {"demo", "bench", "benchmarks"}
-WORKER_BOOT_ERROR = 3
-"""After this exit code gunicorn stops. After others it starts the worker again, for ever."""
 HELP = {"--help", "-h", "--version"}
 _REMEDIES: dict[int | None, str] = {
     errno.ENOSPC: "Make room there.",
@@ -71,23 +68,6 @@ def read_env_file() -> set[str]:
     # The programs that this one starts inherit the variables, and must not decide again.
     os.environ["ASSIZE_ENV_FILE"] = ""
     return names
-
-
-def prepare_server() -> None:
-    """Find the site for a server that `manage.py` has not started, or end with a sentence."""
-    from django.conf import settings  # noqa: PLC0415
-    from django.core.exceptions import ImproperlyConfigured  # noqa: PLC0415
-
-    module = os.environ.setdefault("DJANGO_SETTINGS_MODULE", "config.settings")
-    # Other settings can name their database themselves.
-    if settings.configured or module != "config.settings":
-        return
-    try:
-        prepare(["serve"])
-        import_module(module)
-    except (SystemExit, ImproperlyConfigured) as reason:
-        sys.stderr.write(f"{reason}\n")
-        sys.exit(WORKER_BOOT_ERROR)
 
 
 def prepare(argv: Sequence[str], *, check_arguments: Callable[[], None] = lambda: None) -> None:

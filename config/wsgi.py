@@ -1,10 +1,14 @@
 """The site as a WSGI application, which config/asgi.py calls. It takes the caller's address from there."""
 
+import os
+import sys
+from importlib import import_module
 from typing import Any
 
 import django
 import structlog
 from django.conf import settings
+from django.core.exceptions import ImproperlyConfigured
 from django.core.handlers.wsgi import WSGIHandler, WSGIRequest
 
 from config import launch, production
@@ -15,7 +19,8 @@ from config.server import ticker
 from config.shared.apps import load_pages_and_hooks
 from config.shared.registry import COMPANIONS
 
-launch.prepare_server()
+WORKER_BOOT_ERROR = 3
+"""After this exit code gunicorn stops. After others it starts the worker again, for ever."""
 
 
 class Request(WSGIRequest):
@@ -57,6 +62,21 @@ class Site(TwoMiddlewareLists, WSGIHandler):
         return super().__call__(environ, start_response)
 
 
+def _find_site() -> None:
+    """Do what `manage.py` does, for a server that it has not started. End with a sentence if that fails."""
+    module = os.environ.setdefault("DJANGO_SETTINGS_MODULE", "config.settings")
+    # Other settings can name their database themselves.
+    if settings.configured or module != "config.settings":
+        return
+    try:
+        launch.prepare(["serve"])
+        import_module(module)
+    except (SystemExit, ImproperlyConfigured) as reason:
+        sys.stderr.write(f"{reason}\n")
+        sys.exit(WORKER_BOOT_ERROR)
+
+
+_find_site()
 django.setup(set_prefix=False)
 # Now, so that no request waits for it, and forked processes share the memory.
 load_pages_and_hooks()
