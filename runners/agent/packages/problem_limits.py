@@ -1,4 +1,4 @@
-"""A problem's limits, whatever its format. The server's models import this, so it imports no reader."""
+"""A problem's limits, in every format. The server's models import this, so it imports no reader."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
