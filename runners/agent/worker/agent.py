@@ -264,12 +264,22 @@ def _open_at_start(box: ReopeningBox, settings: Settings) -> bool:
     Nobody watches the start of a fleet's member, or of a runner whose sandbox has worked before.
     Those stay, tell the server, and try again.
     """
+    # A start that gets past this function makes the spool, but one with --unsafe proves no sandbox.
+    unsafe_mark = settings.state / "unsafe"
+    has_worked = settings.spool.exists() and not unsafe_mark.exists()
     try:
         box.open()
     except (Unavailable, OSError):
-        if settings.fleet_token is None and not settings.spool.exists():
+        if settings.fleet_token is None and not has_worked:
             raise
         return False
+
+    # The checkup tells the server of a folder that cannot be written.
+    with contextlib.suppress(OSError):
+        if settings.unsafe:
+            unsafe_mark.touch()
+        else:
+            unsafe_mark.unlink()
     return True
 
 

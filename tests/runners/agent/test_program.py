@@ -334,6 +334,25 @@ def test_what_cannot_work_is_refused_with_reason_and_remedy(start, tmp_path, opt
     assert "Remedy: " in log
 
 
+@pytest.mark.server
+@pytest.mark.box
+def test_only_a_sandbox_that_has_worked_makes_the_agent_wait_for_its_repair(server, start, tmp_path):
+    without_sandbox = ("env", f"ASSIZE_BWRAP={tmp_path / 'missing'}")
+
+    def register(*options, command=()):
+        before = len(server.called("register"))
+        agent = start("one", *options, command=command)
+        server.until(lambda: len(server.called("register")) > before)
+        agent.terminate()
+        return ended(agent)
+
+    assert register("--unsafe") == 0
+    assert ended(start("one", command=without_sandbox)) == 2
+    assert register() == 0
+    assert register(command=without_sandbox) == 0
+    assert "this machine is unwell" in (tmp_path / "one.log").read_text()
+
+
 @pytest.mark.each_user
 @pytest.mark.box
 def test_without_bubblewrap_the_agent_refuses_instead_of_judging_unsafely(server, tmp_path):
