@@ -5,6 +5,7 @@ import shutil
 import sys
 from pathlib import Path
 
+from config.shared.database import database_now
 from config.standalone.parts import Part, Say
 from config.standalone.processes import Child
 from config.standalone.waiting import is_free
@@ -27,30 +28,49 @@ class LocalRunner(Part):
         self._state = state
         self._decided = False
         self._refusal = ""
+        self._began_at = database_now()
 
     def check(self) -> None:
         if self.child is None and not is_free(self._state / "lock"):
             return  # the runner of a killed start takes a moment to end
         super().check()
         if self.child is not None and not self._decided and (runner := runner_of(self._state / "key")):
-            if runner.state == RunnerState.PENDING:
-                queue.approve(runner.id)
-                self._say(f"This machine judges in the sandbox, as the runner {runner.name}.")
-            self._decided = True
+            self._welcome(runner)
+
+    def _welcome(self, runner: Runner) -> None:
+        """Approve the runner once it has registered, and say whether it can judge."""
+        if runner.last_seen_at is None or runner.last_seen_at < self._began_at:
+            return  # the row still describes the machine at an earlier start
+        is_new = runner.state == RunnerState.PENDING
+        if is_new:
+            queue.approve(runner.id)
+        if runner.fault:
+            # The runner stays and tries again, and its alert comes only a minute later.
+            self._say_refusal(f"{runner.fault}\nThe whole remedy is in its log: {self._log}")
+        elif is_new:
+            self._say(f"This machine judges in the sandbox, as the runner {runner.name}.")
+        self._decided = True
 
     def report(self, ended: Child) -> None:
-        """Say a refusal once, however often the runner repeats it."""
         self._decided = False
         if ended.exit_code == EXIT_REVOKED:
-            refusal = f"An operator revoked its runner's key.\nRemedy: delete {self._state / 'key'}"
+            self._say_refusal(f"An operator revoked its runner's key.\nRemedy: delete {self._state / 'key'}")
         elif ended.exit_code == EXIT_REFUSED and ended.last_words():
-            refusal = ended.last_words().rpartition("assize-agent: ")[2]
+            self._say_refusal(refusal_of(ended))
         else:
             super().report(ended)
-            return
+
+    def _say_refusal(self, refusal: str) -> None:
+        """Say it once, however often the runner repeats it."""
         if refusal != self._refusal:
             self._say(f"THIS MACHINE DOES NOT JUDGE: {refusal}\nSubmissions wait until that is mended, or another runner judges them.")
         self._refusal = refusal
+
+
+def refusal_of(runner: Child) -> str:
+    """Return the reason and the whole remedy with which a runner has refused to start."""
+    _, found, refusal = runner.output().rpartition("assize-agent: ")
+    return refusal.strip() if found else runner.last_words()
 
 
 def runner_of(key: Path) -> Runner | None:

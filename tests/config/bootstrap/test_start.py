@@ -5,6 +5,7 @@ import os
 import shutil
 import socket
 import sys
+from types import SimpleNamespace
 
 import pytest
 from django.contrib.auth.models import User
@@ -14,6 +15,7 @@ from django.test import Client
 from config import folders, launch
 from config.admin_site import first_administrator
 from config.shared.accounts import demo_passwords
+from config.shared.database import Clock
 from config.standalone import local_runner, network, parts
 from config.standalone.processes import Died
 from config.standalone.supervisor import Supervisor
@@ -173,6 +175,25 @@ def test_without_a_sandbox_nothing_is_judged_and_the_remedy_is_said(db, monkeypa
     assert said[0] == "no network for bubblewrap"
     assert "DOES NOT JUDGE" in said[1]
     assert "Remedy: " in said[1]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("fault", "told"), [("No sandbox.", ["THIS MACHINE DOES NOT JUDGE: No sandbox."]), ("", [])])
+def test_a_runner_that_starts_unwell_is_said_at_once_but_not_for_an_earlier_start(db, monkeypatch, tmp_path, fault, told):
+    monkeypatch.setattr(local_runner, "bubblewrap", lambda _: {})
+    monkeypatch.setattr(parts, "Child", lambda *_, **__: SimpleNamespace(exit_code=None))
+    known = RunnerFactory(fingerprint=load_identity(tmp_path / "key").fingerprint)
+    row = Runner.objects.filter(id=known.id)
+    row.update(state=RunnerState.APPROVED, fault="Mended since.", last_seen_at=Clock())
+    said = []
+    runner = local_runner.LocalRunner("http://127.0.0.1:1", state=tmp_path, log=tmp_path / "log", say=said.append)
+
+    runner.check()
+    row.update(fault=fault, last_seen_at=Clock())
+    runner.check()
+    runner.check()
+
+    assert [words.splitlines()[0] for words in said] == told
 
 
 @pytest.mark.slow
