@@ -10,6 +10,7 @@ from contextlib import contextmanager
 from pathlib import Path
 from uuid import UUID
 
+from config.standalone.local_runner import refusal_of
 from config.standalone.processes import Child, Died
 from config.standalone.signals import ignore_signals
 from config.standalone.waiting import answers, is_free, wait_until
@@ -24,13 +25,13 @@ OPERATOR = "system"
 LEASES = {"ASSIZE_LEASE_MIN_SECONDS": "5", "ASSIZE_LEASE_MAX_SECONDS": "10", "ASSIZE_HEARTBEAT_SECONDS": "5"}
 """Shorter than in a contest, so that people see a lost lease expire. The demo without runners of its own does not use it."""
 
-DIRECT = {"NO_PROXY": HOST, "no_proxy": HOST}
-"""Reach this machine without a proxy, even if the environment names one."""
+DIRECT = {"NO_PROXY": "*", "no_proxy": "*"}
+"""The runners reach only this machine. With less than `*`, httpx sets up every proxy, and fails at some."""
 
-UNSAFE = f"""
+UNSAFE = """
 !!! The runners judge WITHOUT ISOLATION (--unsafe): programs run on this machine's files and network.
-!!! Good enough for the demo's own programs and for nothing else. To see what isolation still lacks here:
-!!!     {sys.executable} -m runners.agent doctor
+!!! Good enough for the demo's own programs and for nothing else. Each start tries the sandbox again.
+The sandbox does not work here: {refusal}
 """
 
 
@@ -75,32 +76,36 @@ class Programs:
     def judge(self, operator: Caller) -> None:
         """Start the runners, and approve their keys as an operator would. Raises Died.
 
-        Without bubblewrap, or where the sandbox does not work, they judge without isolation, and the demo says so.
+        Where the sandbox does not work, they judge without isolation, and the demo says so.
         """
-        if shutil.which("bwrap") is None:
-            self._expose("bubblewrap is not installed here. To get it: apt-get install bubblewrap")
         try:
             self._begin(operator)
         except Died:
             refused = [child for child in self._runners.values() if child.exit_code == EXIT_REFUSED]
-            if self._unsafe or not refused:
+            if not refused:
                 raise
-            self._expose(refused[0].last_words())
+            notice = UNSAFE.format(refusal=refusal_of(refused[0]))
             self.stop_runners()
+            self._unsafe = True
             self._begin(operator)
+            # Only now is the sandbox known to be the cause: any other refusal was repeated.
+            self._say(notice)
 
     def _begin(self, operator: Caller) -> None:
         """Start the runners and wait until each has been heard and is approved. Raises Died."""
         for name in NAMES:
-            self._until_free(name)
+            self._clear(name)
         heard = {fingerprint: row.get("lastSeenAt") for fingerprint, row in operator.runners().items()}
         for name in NAMES:
             self._start(name)
         self._approve(operator, heard)
 
-    def _expose(self, reason: str) -> None:
-        self._unsafe = True
-        self._say(f"{reason}{UNSAFE}")
+    def _clear(self, name: str) -> None:
+        """Remove what an earlier demo left and would keep this runner from judging."""
+        self._until_free(name)
+        # A runner with a spool has judged before, and so would wait for a broken sandbox's repair.
+        # Without one it ends at once. The jobs of unsent results are judged again.
+        shutil.rmtree(self._state(name) / "spool", ignore_errors=True)
 
     def _start(self, name: str) -> None:
         self._until_free(name)

@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 
 from config.standalone import processes
+from config.standalone.local_runner import refusal_of
 from config.standalone.processes import Child, Died
 from config.standalone.waiting import is_free
 from contests.demo.programs import NAMES, Programs, alone_in, free_port
@@ -69,6 +70,17 @@ def test_a_program_that_dies_is_told_with_its_last_words(tmp_path):
 
     with pytest.raises(Died, match=r"(?s)The server ended with 3.*no disk"):
         dead.must_live()
+
+
+@pytest.mark.slow
+def test_a_refusal_is_told_whole_and_without_the_lines_of_earlier_starts(tmp_path):
+    (tmp_path / "log").write_text("assize-agent: an earlier reason\n")
+    refusal = "no box\nRemedy: paste these" + "\n  sudo command" * 2 * processes.TAIL_LINES
+    refused = child(tmp_path, f"print('assize-agent: ' + {refusal!r})")
+    refused._process.wait()
+
+    assert refusal_of(refused) == refusal
+    assert "earlier" not in refused.output()
 
 
 def test_a_program_sees_its_own_environment_and_the_demos(tmp_path):
@@ -153,7 +165,6 @@ def test_runners_known_from_an_earlier_demo_that_refuse_the_machine_start_again_
         programs._runners[name] = Child(name, [sys.executable, "-c", code], log=tmp_path / f"{name}.log", env={})
 
     monkeypatch.setattr(programs, "_start", start)
-    monkeypatch.setattr("shutil.which", lambda _: "/usr/bin/bwrap")
     operator = Operator(programs)
 
     programs.judge(operator)  # type: ignore[arg-type]
