@@ -5,9 +5,10 @@ import importlib.util
 import shutil
 import socket
 import sys
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from pathlib import Path
+from typing import Any
 from uuid import UUID
 
 from config.standalone.local_runner import refusal_of
@@ -16,14 +17,21 @@ from config.standalone.signals import ignore_signals
 from config.standalone.waiting import answers, is_free, wait_until
 from contests.demo.api_client import Caller
 from judging import queue
-from runners.agent.client.identity import load_identity
-from runners.agent.errors import EXIT_REFUSED
+from runners.agent.client.identity import Identity, load_identity
+from runners.agent.errors import EXIT_REFUSED, EXIT_REVOKED
+from runners.models import RunnerState
 
 NAMES = ("demo-1", "demo-2")
+NEWCOMER = "demo-3"
 HOST = "127.0.0.1"
 OPERATOR = "system"
-LEASES = {"ASSIZE_LEASE_MIN_SECONDS": "5", "ASSIZE_LEASE_MAX_SECONDS": "10", "ASSIZE_HEARTBEAT_SECONDS": "5"}
-"""Shorter than in a contest, so that people see a lost lease expire. The demo without runners of its own does not use it."""
+LEASES = {
+    "ASSIZE_LEASE_MIN_SECONDS": "5",
+    "ASSIZE_LEASE_MAX_SECONDS": "10",
+    "ASSIZE_HEARTBEAT_SECONDS": "5",
+    "ASSIZE_TICKER_SECONDS": "1",
+}
+"""Shorter than in a contest, so that people see a lost lease reaped. The demo without runners of its own does not use it."""
 
 DIRECT = {"NO_PROXY": "*", "no_proxy": "*"}
 """The runners reach only this machine. With less than `*`, httpx sets up every proxy, and fails at some."""
@@ -92,17 +100,57 @@ class Programs:
             self._say(notice)
 
     def _begin(self, operator: Caller) -> None:
-        """Start the runners and wait until each has been heard and is approved. Raises Died."""
-        for name in NAMES:
-            self._clear(name)
-        heard = {fingerprint: row.get("lastSeenAt") for fingerprint, row in operator.runners().items()}
-        for name in NAMES:
-            self._start(name)
-        self._approve(operator, heard)
+        """Start the runners, and approve the keys that are in their files. Raises Died."""
+        for name, row in self._register(operator, NAMES).items():
+            operator.approve(row["id"])
+            if self._transport == "channel":
+                self._hand_over_key(name, UUID(row["id"]))
 
-    def _clear(self, name: str) -> None:
+    def add_newcomer(self, operator: Caller) -> dict[str, Any]:
+        """Start a runner whose approval is left to the user, and return its row. Raises Died."""
+        return self._register(operator, [NEWCOMER])[NEWCOMER]
+
+    def _register(self, operator: Caller, names: Sequence[str]) -> dict[str, dict[str, Any]]:
+        """Start these runners, and return their rows by name once each has registered. Raises Died."""
+        for name in names:
+            self._until_free(name)
+        before = operator.runners()
+        for name in names:
+            self._clear(name, self._row_of(name, before))
+            self._start(name)
+        rows: dict[str, dict[str, Any]] = {}
+
+        def have_registered() -> bool:
+            known = operator.runners()
+            for name in names:
+                row = self._row_of(name, known)
+                # The key of an earlier demo is known already. Only when it is seen anew
+                # has its runner begun, and has not refused this machine.
+                if row.get("lastSeenAt") != self._row_of(name, before).get("lastSeenAt"):
+                    rows[name] = row
+            return len(rows) == len(names)
+
+        wait_until(
+            have_registered,
+            waiting_for="the runners to register",
+            programs=list(self._runners.values()),
+            say=self._say,
+        )
+        return rows
+
+    def _row_of(self, name: str, known: Mapping[str, dict[str, Any]]) -> dict[str, Any]:
+        """Return the row of this runner's key, or an empty one."""
+        if not self._key(name).exists():
+            return {}
+        return known.get(self.identity_of(name).fingerprint, {})
+
+    def identity_of(self, name: str) -> Identity:
+        return load_identity(self._key(name))
+
+    def _clear(self, name: str, row: Mapping[str, Any]) -> None:
         """Remove what an earlier demo left and would keep this runner from judging."""
-        self._until_free(name)
+        if row.get("state") == RunnerState.REVOKED:
+            self._key(name).unlink()
         # A runner with a spool has judged before, and so would wait for a broken sandbox's repair.
         # Without one it ends at once. The jobs of unsent results are judged again.
         shutil.rmtree(self._state(name) / "spool", ignore_errors=True)
@@ -111,7 +159,8 @@ class Programs:
         self._until_free(name)
         agent = [sys.executable, "-m", "runners.agent", "run", "--server", self.base, "--name", name]
         argv = [*agent, "--state", str(self._state(name)), *(["--unsafe"] if self._unsafe else [])]
-        if self._transport == "channel":
+        # An approval alone must be enough for the newcomer, and the channel needs a second key.
+        if self._transport == "channel" and name != NEWCOMER:
             argv += ["--transport", "channel", "--channel-key", str(self._channel_key(name))]
         self._runners[name] = Child(f"Runner {name}", argv, log=self.folder / f"{name}.log", env=DIRECT)
 
@@ -126,6 +175,9 @@ class Programs:
     def _state(self, name: str) -> Path:
         return self.folder / name
 
+    def _key(self, name: str) -> Path:
+        return self._state(name) / "key"
+
     def _channel_key(self, name: str) -> Path:
         return self._state(name) / "channel-key"
 
@@ -135,42 +187,18 @@ class Programs:
         place.touch(mode=0o600)
         place.write_text(queue.replace_channel_key(runner, by=OPERATOR))
 
-    def _approve(self, operator: Caller, heard: Mapping[str, str | None]) -> None:
-        """Approve the keys that are in our own runners' files, and no others.
-
-        `heard` has when each was seen before. A key of an earlier demo is known and approved already: only when it is
-        seen anew has its runner begun, and has not refused this machine.
-        """
-        waiting = set(self._runners)
-
-        def approved() -> bool:
-            known = operator.runners()
-            for name in sorted(waiting):
-                key = self._state(name) / "key"
-                row = known.get(load_identity(key).fingerprint) if key.exists() else None
-                if row is not None and row.get("lastSeenAt") != heard.get(row["fingerprint"]):
-                    operator.approve(row["id"])
-                    if self._transport == "channel":
-                        self._hand_over_key(name, UUID(row["id"]))
-                    waiting.discard(name)
-            return not waiting
-
-        wait_until(
-            approved,
-            waiting_for="the runners to register",
-            programs=list(self._runners.values()),
-            say=self._say,
-        )
-
     def kill_and_restart(self, name: str) -> None:
         """SIGKILL a runner, and start a new one in its place, which has the same key and nothing else."""
         self._runners[name].kill()
         self._start(name)
 
     def must_live(self) -> None:
-        """Raise Died when any of them ended by itself."""
-        for child in [*self._runners.values(), *([self._server] if self._server else [])]:
-            child.must_live()
+        """Raise Died when any of them ended by itself. A runner may end because the user revoked it."""
+        for child in self._runners.values():
+            if child.exit_code not in (None, EXIT_REVOKED):
+                child.must_live()
+        if self._server is not None:
+            self._server.must_live()
 
     def stop_runners(self) -> None:
         """Stop the runners: what they hold goes back to the queue."""

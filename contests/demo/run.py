@@ -1,6 +1,7 @@
 """Run the demo from its start to its end."""
 
 import sys
+import textwrap
 import time
 
 from django.core.management import call_command
@@ -10,13 +11,15 @@ from config.standalone.processes import Died
 from config.standalone.signals import interrupt_at_signals
 from contests.demo import lakes, seed
 from contests.demo.api_client import Caller
-from contests.demo.programs import NAMES, Programs
+from contests.demo.lost_lease import report_late
+from contests.demo.programs import NAMES, NEWCOMER, Programs
 from contests.demo.progress_table import Output
 from contests.demo.scenario import Entry, Recovery, name_of, send_all, watch
 from contests.demo.solutions import LANGUAGES, PATIENT, Solution, in_languages
 from contests.models import Activity
 from runners.agent.judging.language_table import languages
 from runners.agent.judging.languages import find_toolchains
+from runners.models import RunnerState
 
 BANNER = """\
 ======================================================================
@@ -94,7 +97,16 @@ class Demo:
                 self._output.say(f"{name_of(PATIENT)} was judged before its runner could be killed. Sending it again.")
                 entries += send_all(student, seed.ACTIVITY, [PATIENT])
                 recovery = self._watch(operator, entries, entries[-1])
-        return self._conclude(entries, recovery)
+            good = self._show_verdicts(entries, recovery)
+            if recovery.happened:
+                good &= self._show_lost_lease(recovery)
+            # Last, because a runner that starts takes processor time from those that judge.
+            self._show_newcomer(operator)
+        if not good:
+            self._output.say("NOT as expected.", style="bold red")
+            return NOT_AS_EXPECTED
+        self._output.say("Everything came out as expected.", style="bold green")
+        return AS_EXPECTED
 
     def _caller(self, name: str, password: str) -> Caller:
         return Caller(self._programs.base, name=name, password=password)
@@ -121,7 +133,8 @@ class Demo:
         recovery.look()
         self._output.show(entries)
 
-    def _conclude(self, entries: list[Entry], recovery: Recovery) -> int:
+    def _show_verdicts(self, entries: list[Entry], recovery: Recovery) -> bool:
+        """Return True if they and the recovery are as expected."""
         self._output.say("")
         self._output.verdicts(entries)
         recovered = recovery.happened or recovery.missed
@@ -129,20 +142,39 @@ class Demo:
         wrong = [entry for entry in entries if not entry.right]
         for entry in wrong:
             self._output.say(f"{entry.solution.file}: {entry.attempt.get('reason', 'no reason given')}", style="red")
-        good = recovered and not wrong
-        self._output.say("Everything came out as expected." if good else "NOT as expected.", style="bold green" if good else "bold red")
-        return AS_EXPECTED if good else NOT_AS_EXPECTED
+        return recovered and not wrong
+
+    def _show_lost_lease(self, recovery: Recovery) -> bool:
+        """Return True if a report with the killed runner's lease is refused."""
+        job = recovery.entry.attempt["jobId"]
+        lost = report_late(self._programs, runner=recovery.killed, job=job)
+        self._output.say(lost.told, style="" if lost.is_refused else "bold red")
+        return lost.is_refused
+
+    def _show_newcomer(self, operator: Caller) -> None:
+        row = self._programs.add_newcomer(operator)
+        if row["state"] != RunnerState.PENDING:
+            self._output.say(f"Approval: You approved {NEWCOMER} in an earlier demo, so it judges too.")
+            return
+        # In groups of four, as the page shows it.
+        fingerprint = " ".join(textwrap.wrap(row["fingerprint"], 4))
+        self._output.say(
+            f"Approval: A third runner, {NEWCOMER}, gets no job until you approve its key.\n"
+            f"Its fingerprint:  {fingerprint}\n"
+            f"Compare it, and choose Approve:  {self._programs.base}/admin/runners/runner/"
+        )
 
     def _say_addresses(self, *, with_runners: bool) -> None:
         own = f"{sys.executable} -m runners.agent run --server {self._programs.base} --state DIR, then approve it under Runners"
-        runners = ", ".join(NAMES) if with_runners else f"none; one of ours: {own}"
+        runners = ", ".join([*NAMES, NEWCOMER]) if with_runners else f"none; one of ours: {own}"
         students = ", ".join(name for name, _ in seed.STUDENTS)
         self._output.say(
             f"\nScoreboard    {self._programs.base}/contests/{self._contest.slug}/scoreboard\n"
             f"A team        {self._programs.base}/contests/{self._contest.slug}   {lakes.account_of(2)} / {lakes.PASSWORD}\n"
             f"The jury      {self._programs.base}/admin/contest/{self._contest.slug}/   {' / '.join(seed.OPERATOR)}\n"
             f"Participants  {students} / {seed.STUDENTS[0][1]}, in the activity {seed.ACTIVITY}\n"
-            f"Runners       {runners}\n"
+            f"Runners       {self._programs.base}/admin/runners/runner/   {runners}\n"
+            f"The reaper    {self._programs.base}/admin/reaper/\n"
             f"API           {self._programs.base}/api/v1/docs/\n"
             f"Logs          {self._programs.folder}"
         )

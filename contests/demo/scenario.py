@@ -94,7 +94,7 @@ class Recovery:
             self.killed = self.entry.runner
             self.say(f"Killing runner {self.killed} (SIGKILL) while it judges {name_of(self.entry.solution)}.")
             self.killer.kill_and_restart(self.killed)
-            self.say(f"Started {self.killed} afresh. The job comes back when its lease runs out, within 10 seconds.")
+            self.say(f"Started {self.killed} afresh. The lease expires within 10 seconds, and the reaper returns the job.")
 
     @property
     def happened(self) -> bool:

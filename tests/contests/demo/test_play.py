@@ -1,14 +1,16 @@
 """The demo's events and the lines that it prints: contests/demo/scenario.py and progress_table.py."""
 
 import io
+from dataclasses import replace
 
 import pytest
 from rich.console import Console
 
 from contests.demo import scenario
 from contests.demo.api_client import Unexpected
+from contests.demo.lost_lease import LostLease
 from contests.demo.progress_table import Output, cells
-from contests.demo.run import AS_EXPECTED, Demo
+from contests.demo.run import AS_EXPECTED, NOT_AS_EXPECTED, Demo
 from contests.demo.scenario import Entry, Recovery, watch
 from contests.demo.solutions import PATIENT, Solution
 
@@ -17,7 +19,7 @@ AT = "2026-11-30T08:00:00.000000Z"
 
 
 def document(state="queued", verdict="", *, deliveries=0, history=(), attempts=1, **more):
-    attempt = {"attempt": attempts, "state": state, "deliveries": deliveries, "history": list(history)}
+    attempt = {"jobId": "j", "attempt": attempts, "state": state, "deliveries": deliveries, "history": list(history)}
     if state == "completed":
         attempt["finishedAt"] = "2026-11-30T08:00:02.500000Z"
     found = {"id": "1", "createdAt": AT, "state": state, "attempts": [attempt] * attempts, **more}
@@ -32,6 +34,8 @@ DONE = {"runner": "demo-2", "ending": "reported"}
 class Plug:
     """Counts who was killed."""
 
+    base = "http://site"
+
     def __init__(self):
         self.pulled = []
 
@@ -43,6 +47,9 @@ class Plug:
 
     def judge(self, operator):
         pass
+
+    def add_newcomer(self, operator):
+        return {"state": "pendingApproval", "fingerprint": "ab12cd34"}
 
 
 @pytest.fixture
@@ -142,23 +149,51 @@ HELD_THEN_DONE = [
 ]
 
 
+REFUSED = LostLease("demo-1", "http://site/job", by_reaper=True, status=403, code="runner.lease.stale")
+
+
+def perform(monkeypatch, site, plug, lost=REFUSED):
+    """Return the exit code and the output."""
+    out = io.StringIO()
+    monkeypatch.setattr(scenario, "POLL_SECONDS", 0)
+    monkeypatch.setattr(scenario, "INTO_IT_SECONDS", 0)
+    monkeypatch.setattr(Demo, "_caller", lambda *_: site)
+    monkeypatch.setattr(Demo, "_known_solutions", lambda _: [PATIENT])
+    monkeypatch.setattr("contests.demo.run.report_late", lambda *_, **__: lost)
+    code = Demo(plug, Output(Console(file=out, width=200)))._perform(stay=False)
+    return code, out.getvalue()
+
+
+@pytest.mark.parametrize(
+    ("lost", "code", "said"),
+    [
+        (REFUSED, AS_EXPECTED, "The reaper found the expired lease"),
+        (replace(REFUSED, by_reaper=False), AS_EXPECTED, "before the reaper"),
+        (replace(REFUSED, status=200, code=""), NOT_AS_EXPECTED, "NOT REFUSED AS STALE: 200"),
+        (replace(REFUSED, code="runner.lease.foreign"), NOT_AS_EXPECTED, "403 runner.lease.foreign"),
+    ],
+)
+def test_the_demo_tells_what_really_became_of_the_lost_lease(monkeypatch, lost, code, said):
+    ended, output = perform(monkeypatch, Site(HELD_THEN_DONE), Plug(), lost)
+
+    assert ended == code
+    assert said in output
+    assert "ab12 cd34" in output
+
+
 @pytest.mark.parametrize(
     ("second", "killed", "said"),
     [(HELD_THEN_DONE, ["demo-1"], "Recovery: demo-1 was killed"), (TOO_QUICK, [], "Recovery was not shown this time")],
 )
 def test_the_demo_sends_the_program_again_when_it_was_judged_too_soon_to_kill_its_runner(monkeypatch, second, killed, said):
-    site, plug, out = Site(TOO_QUICK, second), Plug(), io.StringIO()
-    monkeypatch.setattr(scenario, "POLL_SECONDS", 0)
-    monkeypatch.setattr(scenario, "INTO_IT_SECONDS", 0)
-    monkeypatch.setattr(Demo, "_caller", lambda *_: site)
-    monkeypatch.setattr(Demo, "_known_solutions", lambda _: [PATIENT])
+    site, plug = Site(TOO_QUICK, second), Plug()
 
-    code = Demo(plug, Output(Console(file=out, width=200)))._perform(stay=False)  # type: ignore[arg-type]
+    code, output = perform(monkeypatch, site, plug)
 
     assert (code, plug.pulled, len(site.sent)) == (AS_EXPECTED, killed, 2)
-    assert "Sending it again." in out.getvalue()
-    assert said in out.getvalue()
-    assert "Everything came out as expected." in out.getvalue()
+    assert "Sending it again." in output
+    assert said in output
+    assert "Everything came out as expected." in output
 
 
 def test_watching_ends_when_all_are_settled(monkeypatch):
