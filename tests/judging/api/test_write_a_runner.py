@@ -13,7 +13,7 @@ import pytest
 from config.launch import PROJECT
 from contests.demo.seed import seed
 from judging import queue
-from judging.models import Job
+from judging.models import Job, LedgerRecord
 from runners.models import Runner
 from tests.support import needs
 from tests.support.live_server import Server
@@ -28,8 +28,10 @@ def blocks(text, language):
 
 
 @pytest.fixture
-def server(settings, tmp_path):
+def server(settings, tmp_path, monkeypatch):
     """It shares a folder of files with the test, which stores the demo's packages."""
+    for name, value in re.findall(r"(ASSIZE_\w+)=(\S+)", blocks(PAGE.read_text(), "sh")):
+        monkeypatch.setenv(name, value)
     data = tmp_path / "site"
     storage = settings.STORAGES["default"] | {"OPTIONS": {"location": data / "files"}}
     settings.STORAGES = settings.STORAGES | {"default": storage}
@@ -66,7 +68,7 @@ def type_in(terminal, commands):
 def test_a_reader_judges_with_curl_and_then_with_the_pages_runner(terminal, tmp_path):
     seed()
     page = PAGE.read_text()
-    registering, by_hand, by_program = re.split(r"(?m)^## (?:Be approved|Let a program do it)$", page)
+    registering, by_hand, too_late, by_program = re.split(r"(?m)^## (?:Be approved|Let a lease expire|Let a program do it)$", page)
     (tmp_path / "runner.py").write_text(blocks(page, "python"))
 
     printed = type_in(terminal, blocks(registering, "bash"))
@@ -78,6 +80,10 @@ def test_a_reader_judges_with_curl_and_then_with_the_pages_runner(terminal, tmp_
     assert "config.yml" in printed
     assert printed.count("leaseExpiresAt") == 2
     assert printed.split()[-1] == "Accepted"
+
+    printed = type_in(terminal, "{\n" + blocks(too_late, "bash") + "} 2>&1")
+    assert printed.strip() == blocks(too_late, "console").strip()
+    assert LedgerRecord.objects.get(type="expired").actor == "reaper"
 
     printed = type_in(terminal, blocks(by_program, "bash"))
     assert printed.strip().splitlines() == ["Accepted", "Wrong answer"]
