@@ -34,7 +34,7 @@ LEASES = {
 """Shorter than in a contest, so that people see a lost lease reaped. The demo without runners of its own does not use it."""
 
 DIRECT = {"NO_PROXY": "*", "no_proxy": "*"}
-"""The runners reach only this machine. With less than `*`, httpx sets up every proxy, and fails at some."""
+"""The runners reach only this machine, so no proxy applies."""
 
 UNSAFE = """
 !!! The runners judge WITHOUT ISOLATION (--unsafe): programs run on this machine's files and network.
