@@ -18,6 +18,8 @@ from config import folders
 
 MAX_BYTES = 64 * 1024
 WITHOUT_IT = "To do without this file, set ASSIZE_ENV_FILE=''."
+NEW_FOLDER = "To use the file, set ASSIZE_DATA in it to a new folder."
+OURS = ("ASSIZE_", "DATABASE_")
 PATHS = ("ASSIZE_DATA", "ASSIZE_LANGUAGES", "ASSIZE_PG_BIN")
 """These are relative to the file, because cron runs its commands in another folder."""
 
@@ -26,8 +28,8 @@ ASSIGNMENT = re.compile(r"(?:export\s+)?(?P<name>[A-Za-z0-9_]+)\s*=(?P<rest>.*)"
 QUOTED = re.compile(r"""(?P<value>'[^']*'|"(?:[^"\\]|\\["\\])*")\s*(?:#.*)?""")
 # As in a shell, only a # after a blank begins a comment. A password can contain one.
 COMMENT = re.compile(r"\s#")
-# ${NAME}, $(command), and a value that is only $NAME.
-SUBSTITUTION = re.compile(r'\$[{(]|^"?\$\w+"?$')
+# ${NAME}, $(command), and $NAME alone or at the start of a path.
+SUBSTITUTION = re.compile(r'\$[{(]|^"?\$\w+(/|"?$)')
 QUOTES = tuple("'\"‘’“”„")  # noqa: RUF001 - editors put these in the place of straight ones
 
 
@@ -37,24 +39,30 @@ def load(checkout: Path | None, data_folder: Path) -> set[str]:
     Raises ImproperlyConfigured.
     """
     path = _find(checkout)
-    if path is None or folders.kind_of(data_folder) == folders.DEMO:
+    chose_demo = os.environ.get("ASSIZE_DATA") and folders.kind_of(data_folder) == folders.DEMO
+    if path is None or chose_demo:
         return set()
 
     variables, mistakes = read(path)
-    if reason := _why_foreign(variables, data_folder):
+    reason = _why_for_compose(variables, data_folder) or _why_for_other_site(variables, data_folder)
+    if reason:
+        # None of it is used: another site's secret key or bucket would damage this one.
         sys.stderr.write(f"Not reading {path}: {reason}\n")
         return set()
-    if mistakes:
-        message = "\n".join([f"Cannot read {path}:", *mistakes, WITHOUT_IT])
-        # A site that has its database without the file keeps running. The file can be a shell's.
-        if os.environ.get("DATABASE_URL") or folders.kind_of(data_folder) == folders.REAL:
-            sys.stderr.write(f"{message}\n")
-            return set()
-        raise ImproperlyConfigured(message)
 
     names = variables.keys() - os.environ.keys()
-    os.environ.update({name: variables[name] for name in names})
-    return names
+    if not mistakes:
+        _warn_of_other_database(path, variables, names)
+        os.environ.update({name: variables[name] for name in names})
+        return names
+
+    message = "\n".join([f"Cannot read {path}:", *mistakes, WITHOUT_IT])
+    has_database = os.environ.get("DATABASE_URL") or folders.kind_of(data_folder) == folders.REAL
+    if not has_database or any(name.startswith(OURS) for name in names):
+        raise ImproperlyConfigured(message)
+    # The site needs nothing from the file, which a shell may have read already.
+    sys.stderr.write(f"{message}\n")
+    return set()
 
 
 def _find(checkout: Path | None) -> Path | None:
@@ -72,27 +80,44 @@ def _find(checkout: Path | None) -> Path | None:
     return None
 
 
-def _why_foreign(variables: dict[str, str], data_folder: Path) -> str:
-    """Return why the file is about another site, if it is.
-
-    None of it can be used then: that site's secret key or bucket would damage this one.
-    """
-    is_for_compose = "POSTGRES_PASSWORD" in variables
-    names_database = bool(variables.get("DATABASE_URL"))
-    if is_for_compose and not names_database:
-        return "it sets POSTGRES_PASSWORD and no DATABASE_URL, so it is for Compose."
-
-    names_folder = "ASSIZE_DATA" in variables and "ASSIZE_DATA" not in os.environ
-    if not names_database or "DATABASE_URL" in os.environ or not folders.has_site(data_folder):
+def _why_for_compose(variables: dict[str, str], data_folder: Path) -> str:
+    """Return why the file is for Compose's containers and not for this site, if it is."""
+    if "POSTGRES_PASSWORD" not in variables:
         return ""
-    if is_for_compose:
+    if not variables.get("DATABASE_URL"):
+        return "it sets POSTGRES_PASSWORD and no DATABASE_URL, so it is for Compose."
+    if not os.environ.get("DATABASE_URL") and folders.has_site(data_folder):
         return f"it sets POSTGRES_PASSWORD, so it is for Compose. {data_folder} keeps its database."
-    if folders.kind_of(data_folder) == folders.REAL and not names_folder:
-        return (
-            f"it names another database than the one that `start` runs in {data_folder}. "
-            "To use that other one, set ASSIZE_DATA in the file to a new folder."
-        )
     return ""
+
+
+def _why_for_other_site(variables: dict[str, str], data_folder: Path) -> str:
+    """Return why the file is not about the embedded site that the command means, if it is not."""
+    if os.environ.get("DATABASE_URL"):
+        return ""
+    has_site = folders.has_site(data_folder)
+    names_database = bool(variables.get("DATABASE_URL"))
+
+    own_folder = variables.get("ASSIZE_DATA")
+    if own_folder and Path(own_folder).resolve() != data_folder.resolve():
+        # An embedded database makes a folder a site of its own.
+        chose_other = os.environ.get("ASSIZE_DATA") and (has_site or not names_database)
+        return f"it is for the site in {own_folder}." if chose_other else ""
+
+    kind = folders.kind_of(data_folder)
+    if kind == folders.DEMO:
+        return f"{data_folder} is the demo's. {NEW_FOLDER}"
+    if kind == folders.REAL and has_site and names_database:
+        return f"it names another database than the one that `start` runs in {data_folder}. {NEW_FOLDER}"
+    return ""
+
+
+def _warn_of_other_database(path: Path, variables: dict[str, str], names: set[str]) -> None:
+    """Warn if the file's settings meet another database than the one that it names."""
+    real, own = os.environ.get("DATABASE_URL"), variables.get("DATABASE_URL")
+    if real is not None and own and real != own and names:
+        used = ", ".join(sorted(names))
+        sys.stderr.write(f"The real DATABASE_URL goes before the one in {path}. That file still sets {used}.\n")
 
 
 def read(path: Path) -> tuple[dict[str, str], list[str]]:
@@ -148,7 +173,7 @@ def _plain_line(line: str) -> str:
     if assignment is None:
         raise ValueError("must have the form NAME=VALUE, in a file that is saved as UTF-8.")
     name = assignment["name"]
-    if name.upper().startswith(("ASSIZE_", "DATABASE_")) and not name.isupper():
+    if name.upper().startswith(OURS) and not name.isupper():
         raise ValueError(f"must spell the name in capitals: {name.upper()}.")
     return f"{name}={_value(assignment['rest'])}"
 

@@ -141,7 +141,7 @@ def _warn_of_two_databases() -> None:
     if folders.has_site(data_folder()):
         sys.stderr.write(
             f"Using the database that .env names, not the embedded one in {data_folder()}. "
-            "To keep their files apart, set ASSIZE_DATA in .env to a new folder.\n"
+            "To keep their files apart, give each its own folder with ASSIZE_DATA.\n"
         )
 
 

@@ -86,6 +86,7 @@ def test_a_value_arrives_whole(checkout, typed, value):
         ("DATABASE_URL=secret\udce9", "is not UTF-8"),
         ("DATABASE_URL=${secret}@host", "has a $ that only a shell fills in"),
         ('DATABASE_URL="$(cat secret)"', "has a $ that only a shell fills in"),
+        ("ASSIZE_DATA=$HOME/secret", "has a $ that only a shell fills in"),
         ("DATABASE_URL=$secret", "has a $ that only a shell fills in"),
     ],
 )
@@ -110,10 +111,11 @@ def test_the_example_names_a_database_for_development():
     assert env_file.read(launch.PROJECT / ".env.example") == (variables, [])
 
 
-def test_real_variables_go_first(checkout):
+def test_real_variables_go_first(checkout, capsys):
     os.environ["DATABASE_URL"] = "postgresql:///real"
 
     assert load(checkout, CLEAN) == {"DATABASE_URL": "postgresql:///real", "ASSIZE_DEBUG": "1"}
+    assert "That file still sets ASSIZE_DEBUG." in capsys.readouterr().err
 
 
 def test_paths_do_not_depend_on_the_current_folder(checkout):
@@ -129,7 +131,10 @@ def test_paths_do_not_depend_on_the_current_folder(checkout):
         (None, FOR_COMPOSE, "it is for Compose"),
         (None, FOR_COMPOSE + CLEAN, "keeps its database"),
         ("real", CLEAN, "than the one that `start` runs"),
-        ("real", "set -a\nASSIZE_DEBUG=1", "Line 1 must have the form"),
+        ("real", f"{CLEAN}ASSIZE_DATA=", "than the one that `start` runs"),
+        ("real", f"{CLEAN}ASSIZE_DATA=.data", "than the one that `start` runs"),
+        ("real", "set -a\nEDITOR=vi", "Line 1 must have the form"),
+        ("demo", CLEAN, "is the demo's"),
     ],
 )
 def test_a_site_keeps_its_database_and_says_why(checkout, capsys, kind, content, reason):
@@ -166,8 +171,26 @@ def test_a_database_in_a_container_is_used_by_a_new_site(checkout):
 
 def test_the_demos_folder_gets_nothing_from_it(checkout):
     make_site(checkout / ".data", "demo")
+    os.environ["ASSIZE_DATA"] = str(checkout / ".data")
 
-    assert load(checkout, CLEAN) == {}
+    assert load(checkout, CLEAN).keys() == {"ASSIZE_DATA"}
+
+
+@pytest.mark.parametrize(("has_site", "database"), [(True, CLEAN), (True, ""), (False, "")])
+def test_a_site_in_another_folder_does_not_get_the_files_bucket(checkout, capsys, has_site, database):
+    if has_site:
+        make_site(checkout / ".data")
+    os.environ["ASSIZE_DATA"] = str(checkout / ".data")
+
+    assert load(checkout, f"{database}ASSIZE_DATA=other\nASSIZE_S3_BUCKET=b").keys() == {"ASSIZE_DATA"}
+    assert f"it is for the site in {checkout / 'other'}" in capsys.readouterr().err
+
+
+def test_a_wrong_line_sends_no_command_to_the_site_of_start(checkout):
+    make_site(checkout / ".data", "real")
+
+    with pytest.raises(ImproperlyConfigured, match="Line 5"):
+        load(checkout, f"{CLEAN}ASSIZE_DATA=other\nwrong")
 
 
 def test_a_virtual_environment_of_that_name_is_left_alone(checkout):
