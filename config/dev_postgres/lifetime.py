@@ -85,7 +85,8 @@ def release(home: Path | None = None) -> None:
     # The keeper ends under the home's lock, so that the next user does not count on it.
     with _alone(home):
         if _stop_unused(reach(home)) and hold.keeper:
-            hold.keeper.terminate()
+            # Not TERM: one that ignores it would wait for this lock.
+            hold.keeper.kill()
             hold.keeper.wait()
 
 

@@ -177,6 +177,20 @@ def test_one_that_ends_does_not_cut_off_another(home, start):
 
 
 @pytest.mark.server
+def test_the_last_user_ends_a_keeper_that_ignores_term(home, start):
+    usual = signal.signal(signal.SIGTERM, signal.SIG_IGN)
+    try:
+        holder = start()
+    finally:
+        signal.signal(signal.SIGTERM, usual)
+    url_from(holder)
+
+    holder.communicate(timeout=60)
+
+    assert _keepers(home) == []
+
+
+@pytest.mark.server
 def test_a_killed_holder_leaves_no_server(home, start):
     holder = start()
     url_from(holder)
