@@ -63,7 +63,7 @@ class Site(TwoMiddlewareLists, WSGIHandler):
 
 
 def _find_site() -> None:
-    """Do what `manage.py` does, for a server that it has not started. End with a sentence if that fails."""
+    """Do what `manage.py` does, for a server that it has not started. Say why if that fails."""
     module = os.environ.setdefault("DJANGO_SETTINGS_MODULE", "config.settings")
     # Other settings can name their database themselves.
     if settings.configured or module != "config.settings":
@@ -73,7 +73,9 @@ def _find_site() -> None:
         import_module(module)
     except (SystemExit, ImproperlyConfigured) as reason:
         sys.stderr.write(f"{reason}\n")
-        sys.exit(WORKER_BOOT_ERROR)
+        # Any other program may import this module without ever serving a page.
+        if os.environ.get("SERVER_SOFTWARE", "").startswith("gunicorn"):
+            sys.exit(WORKER_BOOT_ERROR)
 
 
 _find_site()

@@ -201,6 +201,7 @@ def test_plain_gunicorn_judges_on_the_embedded_database(checkout):
     refusal = checkout.run(gunicorn, code=3)
     assert "No Assize site here" in refusal
     assert "Traceback" not in refusal
+    checkout.run("ASSIZE_SECRET_KEY=k python3 -c 'import config.asgi'")
 
     assert checkout.run("python3 manage.py migrate").startswith(f"Database: the embedded one in {checkout.folder}/.data\n")
     make_administrator(checkout, "python3 manage.py createsuperuser")
