@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import hashlib
 import math
+import shlex
 import threading
 import time
 from collections.abc import Callable, Iterator, Mapping
@@ -240,7 +241,8 @@ def _whole(response: httpx.Response, until: float) -> Answer:
             raise Unreachable("an answer without end")
     if response.next_request is not None:
         # It is not followed, so that the token reaches no other host. A captive portal's redirect ends by itself.
-        server = str(response.next_request.url).partition("/api/v1/")[0][:200]
+        target = response.next_request.url.copy_with(query=None, fragment=None)
+        server = shlex.quote(str(target).partition("/api/v1/")[0][:200])
         raise Unreachable(f"it redirects to {server}. Remedy: if that is the server, give --server {server}")
     headers = response.headers
     return Answer(response.status_code, bytes(body), headers.get("retry-after"), headers.get("date"), headers.get("content-type", ""))

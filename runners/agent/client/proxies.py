@@ -1,7 +1,7 @@
 """Choose the environment's proxy for one address, for the runner and `shadow`.
 
 httpx sets up every proxy of the environment at once, and fails on one that it would never use.
-websockets has other rules, so it could take another way to the same server.
+websockets understands less of no_proxy, so it could take another way to the same server.
 """
 
 import contextlib
@@ -14,6 +14,14 @@ from importlib.util import find_spec
 import httpx
 
 from runners.agent.errors import Unavailable
+
+SCHEMES = {
+    "http": ("http", "all"),
+    "https": ("https", "all"),
+    "ws": ("ws", "socks", "https", "http"),
+    "wss": ("wss", "socks", "https"),
+}
+"""The variables that count for an address, in the order of httpx and of websockets."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -34,8 +42,7 @@ def route_to(address: str) -> Route:
     """Return the way to an address of HTTP or WebSocket. Raises Unavailable if its proxy cannot be used, and httpx.InvalidURL."""
     url = httpx.URL(address)
     proxies = urllib.request.getproxies_environment()
-    # A WebSocket goes the way of HTTP, unless ws_proxy or wss_proxy is set.
-    schemes = (url.scheme, url.scheme.replace("ws", "http"), "all")
+    schemes = SCHEMES.get(url.scheme, ())
     scheme = next((scheme for scheme in schemes if scheme in proxies), None)
     exceptions = proxies.get("no", "").split(",")
     if scheme is None or any(_covers(entry.strip(), url) for entry in exceptions):
@@ -47,6 +54,8 @@ def route_to(address: str) -> Route:
     proxy = proxies[scheme]
     if "://" not in proxy:
         proxy = f"http://{proxy}"
+    if scheme == "socks":
+        proxy = proxy.replace("http://", "socks5h://", 1)
     if fault := _fault_of(proxy, for_websocket=url.scheme.startswith("ws")):
         remedy = f"set it like http://proxy.example.org:3128, or add {url.host} to no_proxy"
         raise Unavailable(f"the variable {variable} {fault}", remedy)

@@ -65,9 +65,10 @@ def ask(transport, server):
         (JUDGE, {"ALL_PROXY": PROXY, "no_proxy": "ample.org,fd00::/8,,[,::,judge.example.org:1"}, "ALL_PROXY"),
         (JUDGE, {"http_proxy": "http://[", "socks_proxy": SOCKS}, ""),
         (JUDGE, {"HTTPS_PROXY": PROXY, "https_proxy": ""}, ""),
-        ("wss://judge.example.org", {"https_proxy": PROXY, "socks_proxy": SOCKS}, "https_proxy"),
+        ("wss://judge.example.org", {"https_proxy": PROXY, "all_proxy": SOCKS}, "https_proxy"),
+        ("wss://judge.example.org", {"all_proxy": SOCKS}, ""),
         ("wss://judge.example.org", {"https_proxy": SOCKS, "wss_proxy": PROXY}, "wss_proxy"),
-        ("ws://judge.example.org", {"https_proxy": PROXY}, ""),
+        ("ws://judge.example.org", {"https_proxy": PROXY}, "https_proxy"),
     ],
 )
 def test_one_variable_applies_to_an_address(environment, address, variables, chosen):
@@ -97,9 +98,9 @@ def test_no_proxy_names_a_server_in_many_ways(environment, address, entry):
     "value", ["socks5://me:secret@127.0.0.1:9", "socks://127.0.0.1:9", "http://me:secret@", "::", "127.0.0.1:99999", "http://xn--"]
 )
 def test_a_proxy_that_cannot_be_used_is_named_without_its_password(environment, transport, value):
-    environment(ALL_PROXY=value)
+    environment(HTTP_PROXY=value)
 
-    with pytest.raises(Unavailable, match="the variable ALL_PROXY") as refusal:
+    with pytest.raises(Unavailable, match="the variable HTTP_PROXY") as refusal:
         ask(transport, "http://127.0.0.1:9")
 
     assert refusal.value.remedy.endswith("add 127.0.0.1 to no_proxy")
@@ -118,7 +119,7 @@ def test_a_server_in_no_proxy_is_reached_whatever_else_is_set(environment, trans
 @pytest.mark.parametrize(("transport", "asked"), [("rest", "GET http://127.0.0.1:9/api/v1/health"), ("channel", "CONNECT 127.0.0.1:9")])
 def test_both_transports_go_through_the_proxy(environment, transport, asked):
     with answering(503) as (proxy, heard):
-        environment(all_proxy=proxy, no_proxy="fd00::/8")
+        environment(http_proxy=proxy, no_proxy="fd00::/8")
         assert "503" in ask(transport, "http://127.0.0.1:9")
 
     assert heard == [f"{asked} HTTP/1.1"]
@@ -139,3 +140,5 @@ def test_a_failed_connection_names_the_variable_of_its_proxy(environment, transp
 def test_a_redirect_names_the_address_to_use(environment):
     with answering(308, f"Location: {JUDGE}/api/v1/health") as (server, _):
         assert ask("rest", server).endswith(f"give --server {JUDGE}")
+    with answering(302, f"Location: {JUDGE}/a;b?next=1&c=2") as (server, _):
+        assert ask("rest", server).endswith(f"give --server '{JUDGE}/a;b'")
