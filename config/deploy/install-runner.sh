@@ -41,10 +41,12 @@ allow_namespaces() {
   grep -qsx 1 /proc/sys/kernel/apparmor_restrict_unprivileged_userns || return 0
   # Without AppArmor's tools, as in a container, the runner prints what to do on the host.
   [ -e /etc/apparmor.d/abi/4.0 ] || return 0
+  # Of two profiles for one path, AppArmor applies neither.
+  [ ! -e /etc/apparmor.d/bwrap-userns-restrict ] || return 0
   runuser -u assize-runner -- bwrap --unshare-user --ro-bind / / true 2>/dev/null && return 0
   echo "Allowing bubblewrap to make user namespaces, in /etc/apparmor.d/assize-bwrap."
   echo 'abi <abi/4.0>, profile assize-bwrap "/usr/bin/bwrap" flags=(unconfined) { userns, }' >/etc/apparmor.d/assize-bwrap
-  apparmor_parser -r /etc/apparmor.d/assize-bwrap
+  apparmor_parser -r /etc/apparmor.d/assize-bwrap || echo "AppArmor did not load that profile." >&2
 }
 
 # Show the log up to the line with the key's fingerprint, or with what went wrong.

@@ -47,8 +47,9 @@ def _broken(now: datetime) -> Iterator[Alert]:
         if runner.fault:
             yield Alert(
                 f"unwell {runner.id}",
-                f"{runner.name} is unwell, and claims nothing. {_with_stop(runner.fault)}",
-                "After the repair it goes on by itself.",
+                f"{runner.name} is unwell, and claims nothing. {runner.fault}",
+                # A fault without a full stop ends with a command to copy, so nothing may follow it.
+                "After the repair it goes on by itself." if runner.fault.endswith(".") else "",
                 Mend.RUNNERS,
                 row=str(runner.id),
             )
@@ -94,19 +95,16 @@ def _late_fleets(now: datetime) -> Iterator[Alert]:
         )
 
 
-def _with_stop(text: str) -> str:
-    """The alert's remedy follows, and an operator's note or a runner's command may have no full stop."""
-    return f"{text}." if text[-1:].isalnum() else text
-
-
 def _paused() -> Iterator[Alert]:
     """A paused fleet stands for its members."""
     paused = Runner.objects.filter(state=RunnerState.APPROVED, paused_at__isnull=False, fleet__paused_at=None)
     for runner in paused.order_by("-paused_at")[:MOST_OF_A_KIND]:
         reason = shortened(runner.paused_reason)
+        # The remedy follows, and an operator's note may have no full stop.
+        stop = "." if reason[-1:].isalnum() else ""
         yield Alert(
             f"paused {runner.id}",
-            f"{runner.name} is paused. {_with_stop(reason)}".strip(),
+            f"{runner.name} is paused. {reason}{stop}".strip(),
             "Resume it when the cause is mended.",
             Mend.RUNNERS,
             # No person knows of a pause by the reaper yet.

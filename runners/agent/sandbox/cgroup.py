@@ -282,6 +282,9 @@ class Hierarchy1:
                 raise unavailable(f"no control groups can be made: {error}") from error
             if not os.access(folder, os.W_OK):
                 reason = f"no control groups can be made: {folder} is not this user's"
+                if folder.resolve() in map(Path.resolve, self.mounts.values()):
+                    # The owner of a whole hierarchy could move every process of the machine.
+                    raise unavailable(reason)
                 raise Unavailable(reason, remedies.own_groups(folders))
 
     def create(self, name: str, *, memory_bytes: int, processes: int) -> Group1:

@@ -148,6 +148,14 @@ def test_maintenance_is_one_alert_and_no_error_of_doctor(hall_1):
     assert not any(finding.is_serious() for finding in check_judging())
 
 
+def test_nothing_follows_the_command_at_the_end_of_a_fault(hall_1):
+    describe(hall_1, fault="The sandbox does not work. Remedy: apt-get install bubblewrap")
+
+    [alert] = [alert for alert in current_alerts() if alert.key.startswith("unwell")]
+
+    assert f"{alert.words}{alert.remedy}".endswith("install bubblewrap")
+
+
 @pytest.mark.quick
 def test_an_unwell_runner_gets_no_job_until_it_is_well(lesson, hall_1, operator):
     describe(hall_1, fault=FULL)

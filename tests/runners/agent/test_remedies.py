@@ -136,6 +136,9 @@ def test_a_user_is_given_all_groups_of_cgroup_v1_at_once(ubuntu, monkeypatch):
         cgroup.Hierarchy1(mounts).prepare()
 
     assert refusal.value.remedy.endswith(f"sudo install -d -o 1000 {ubuntu}/memory/assize {ubuntu}/pids/assize {ubuntu}/cpuacct/assize")
+    with pytest.raises(Unavailable) as refusal:
+        cgroup.Hierarchy1(mounts, parent="").prepare()
+    assert refusal.value.remedy == cgroup.REMEDY
 
 
 @pytest.mark.parametrize(("has_systemd", "end"), [(True, "sudo loginctl enable-linger 1000"), (False, "--privileged")])
