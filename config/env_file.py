@@ -5,6 +5,7 @@ So each line is first checked here, and put into the form that it reads.
 """
 
 import codecs
+import difflib
 import io
 import os
 import re
@@ -18,7 +19,7 @@ from config import folders
 
 MAX_BYTES = 64 * 1024
 WITHOUT_IT = "To do without this file, set ASSIZE_ENV_FILE=''."
-NEW_FOLDER = "To use the file, set ASSIZE_DATA in it to a new folder."
+NEW_FOLDER = "To use the file, set ASSIZE_DATA in it to a new folder, with that site's files/ if it has any."
 OURS = ("ASSIZE_", "DATABASE_")
 PATHS = ("ASSIZE_DATA", "ASSIZE_LANGUAGES", "ASSIZE_PG_BIN")
 """These are relative to the file, because cron runs its commands in another folder."""
@@ -52,7 +53,7 @@ def load(checkout: Path | None, data_folder: Path) -> set[str]:
 
     names = variables.keys() - os.environ.keys()
     if not mistakes:
-        _warn_of_other_database(path, variables, names)
+        _warn_about_database(path, variables, names)
         os.environ.update({name: variables[name] for name in names})
         return names
 
@@ -112,12 +113,15 @@ def _why_for_other_site(variables: dict[str, str], data_folder: Path) -> str:
     return ""
 
 
-def _warn_of_other_database(path: Path, variables: dict[str, str], names: set[str]) -> None:
-    """Warn if the file's settings meet another database than the one that it names."""
+def _warn_about_database(path: Path, variables: dict[str, str], names: set[str]) -> None:
+    """Warn if the command uses another database than the file seems to name."""
     real, own = os.environ.get("DATABASE_URL"), variables.get("DATABASE_URL")
-    if real is not None and own and real != own and names:
-        used = ", ".join(sorted(names))
+    if real is not None and own and real != own:
+        used = ", ".join(sorted(names)) or "nothing"
         sys.stderr.write(f"The real DATABASE_URL goes before the one in {path}. That file still sets {used}.\n")
+    if not real and own is None:
+        for similar in difflib.get_close_matches("DATABASE_URL", variables, n=1, cutoff=0.7):
+            sys.stderr.write(f"{path} sets {similar}, but only DATABASE_URL names a database.\n")
 
 
 def read(path: Path) -> tuple[dict[str, str], list[str]]:

@@ -85,14 +85,19 @@ def take_for_demo(folder: Path) -> None:
 
 
 def take_for_real(folder: Path) -> None:
-    """Mark the folder as real. Raises NotForThis if it is the demo's."""
+    """Mark the folder as real. Raises NotForThis if it is the demo's or another database's."""
     if is_demo(folder):
         raise NotForThis(
             f"{folder} is the demo's, and its passwords are published. Choose another folder with --data DIR, or delete this one.\n"
             f"To keep what it holds and lock the demo's accounts, write the word {REAL} into {folder / 'kind'}."
         )
-    if kind_of(folder) is None:
-        _mark(folder, REAL)
+    if kind_of(folder) is not None:
+        return
+    if not has_database(folder) and _has_files(folder):
+        raise NotForThis(
+            f"{folder} holds the files of another database. Nothing was changed.\nGive `start` a folder of its own with --data DIR."
+        )
+    _mark(folder, REAL)
 
 
 def reset_demo(folder: Path) -> None:
@@ -120,10 +125,14 @@ def _real_data(folder: Path) -> list[str]:
         return ["somebody's folder named demo"]
     with _database(folder) as url:
         found, seeded = _column(url, _OWN_DATA), _column(url, f"SELECT 'yes' WHERE EXISTS ({_SEEDED})")
-    tested = (folder / "test-slots").exists()  # the tests leave files too
-    if not (found or seeded or tested) and any(path.is_file() for path in (folder / "files").rglob("*")):
+    if not (found or seeded) and _has_files(folder):
         return ["the files of another database"]
     return found
+
+
+def _has_files(folder: Path) -> bool:
+    tested = (folder / "test-slots").exists()  # the tests leave files too
+    return not tested and any(path.is_file() for path in (folder / "files").rglob("*"))
 
 
 def _mark(folder: Path, kind: str) -> None:

@@ -141,7 +141,7 @@ def _warn_of_two_databases() -> None:
     if folders.has_site(data_folder()):
         sys.stderr.write(
             f"Using the database that .env names, not the embedded one in {data_folder()}. "
-            "To keep their files apart, give each its own folder with ASSIZE_DATA.\n"
+            "To keep their files apart, set ASSIZE_DATA to a new folder, and copy files/ there.\n"
         )
 
 
@@ -193,7 +193,7 @@ _MISSING = {"42P01", "42703", "42883"}
 def unreachable(error: Exception) -> str:
     """Return what a command says when its database does not answer, or not in time."""
     if os.environ.get("ASSIZE_EMBEDDED") == "1":
-        return f"The private database could not be asked: {disk.why_full(data_folder()) or str(error).strip()}"
+        return f"The embedded database could not be asked: {disk.why_full(data_folder()) or str(error).strip()}"
     return f"The database that {_database_variable()} names could not be asked: {str(error).strip()}"
 
 

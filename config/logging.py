@@ -40,16 +40,26 @@ def configure(*, level: str, machine_readable: bool) -> Mapping[str, Any]:
         cache_logger_on_first_use=True,
     )
     library_level = "WARNING" if level == "INFO" else level
+    # At a terminal, runserver prints a line for each request, as in any Django project.
+    runserver: dict[str, Any] = {"handlers": ["requests"], "propagate": False, "level": "INFO"}
+    if machine_readable:
+        runserver = {"handlers": [], "propagate": True, "level": level}
     return {
         "version": 1,
         "disable_existing_loggers": False,
-        "formatters": {"line": _formatter(machine_readable=machine_readable)},
-        "handlers": {"stderr": {"class": "logging.StreamHandler", "formatter": "line"}},
+        "formatters": {
+            "line": _formatter(machine_readable=machine_readable),
+            "request": {"()": "django.utils.log.ServerFormatter", "format": "[%(server_time)s] %(message)s"},
+        },
+        "handlers": {
+            "stderr": {"class": "logging.StreamHandler", "formatter": "line"},
+            "requests": {"class": "logging.StreamHandler", "formatter": "request"},
+        },
         "root": {"handlers": ["stderr"], "level": level},
         "loggers": {
             # Django's own handlers would print everything a second time.
             "django": {"handlers": [], "propagate": True, "level": level},
-            "django.server": {"handlers": [], "propagate": True, "level": level},
+            "django.server": runserver,
             # A waiting runner's 4xx is its own business, already logged with its code.
             "django.request": {"level": "ERROR"},
             # It reports its own setup and each deferred task, which cron would mail.

@@ -8,7 +8,7 @@ from pathlib import Path
 
 from config import launch
 from config.dev_postgres import Impossible, ensure, lifetime, running, server
-from config.dev_postgres.paths import NAME, reach
+from config.dev_postgres.paths import reach
 
 
 def main() -> None:
@@ -47,7 +47,7 @@ def psql(home: Path) -> None:
     ensure(home)
     place = reach(home)
     program = server.programs_for(place).folder / "psql"
-    os.spawnv(os.P_WAIT, program, ["psql", "-h", str(place.socket_folder), "-U", NAME, NAME])
+    os.spawnv(os.P_WAIT, program, ["psql", place.url])
 
 
 ENDS = {signal.SIGINT, signal.SIGTERM}

@@ -31,7 +31,9 @@ class Place:
     @property
     def url(self) -> str:
         """The address of the database, as libpq reads it."""
-        return f"postgresql://{NAME}@/{NAME}?host={quote(str(self.socket_folder), safe='')}"
+        host = quote(str(self.socket_folder), safe="")
+        # libpq would take what is left out here from the PGPORT and PGHOSTADDR of another server.
+        return f"postgresql://{NAME}@/{NAME}?hostaddr=&port={PORT}&host={host}"
 
 
 def named(home: Path) -> Path:

@@ -36,9 +36,9 @@ class LostLease:
         outcome = "Refused" if self.is_refused else "NOT REFUSED AS STALE"
         return (
             f"Reaper: {reaping}\n"
-            f"Stale report: Sent '{LATE_VERDICT}' with {self.runner}'s key and that expired lease. "
+            f"Stale report: The demo sent '{LATE_VERDICT}' with {self.runner}'s key and that expired lease. "
             f"{outcome}: {self.status} {self.code}\n"
-            f"The job's history has both:  {self.job_page}"
+            f"The job, with the expiry and that report:  {self.job_page}"
         )
 
 

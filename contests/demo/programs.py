@@ -40,6 +40,7 @@ UNSAFE = """
 !!! The runners judge WITHOUT ISOLATION (--unsafe): programs run on this machine's files and network.
 !!! Good enough for the demo's own programs and for nothing else. Each start tries the sandbox again.
 The sandbox does not work here: {refusal}
+To test it again:  {python} -m runners.agent doctor
 """
 
 
@@ -92,7 +93,7 @@ class Programs:
             refused = [child for child in self._runners.values() if child.exit_code == EXIT_REFUSED]
             if not refused:
                 raise
-            notice = UNSAFE.format(refusal=refusal_of(refused[0]))
+            notice = UNSAFE.format(refusal=refusal_of(refused[0]), python=sys.executable)
             self.stop_runners()
             self._unsafe = True
             self._begin(operator)

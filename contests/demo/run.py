@@ -49,7 +49,9 @@ class Demo:
                 self._say_addresses(with_runners=with_runners)
                 self._stay()
             else:
-                self._output.say(f"\nStopping. The logs are in {self._programs.folder}. Without --exit the site keeps running.")
+                self._output.say(
+                    f"\nStopping. The logs are in {self._programs.folder}. Without --exit the site keeps running, and its links work."
+                )
         except KeyboardInterrupt:
             self._output.say("\nStopping.")
         finally:
@@ -84,7 +86,7 @@ class Demo:
         """Send programs in, kill a runner, and return the exit code."""
         with self._caller(*seed.OPERATOR) as operator, self._caller(*seed.STUDENTS[0]) as student:
             self._output.say("Starting two runners, and approving their keys as the operator.")
-            self._output.say("Leases last at most 10 seconds here, so that a lost one is seen to run out.")
+            self._output.say("A runner holds each job under a lease: a deadline that it must renew, here every 10 seconds.")
             self._programs.judge(operator)
             if stay:
                 self._teams = lakes.Teams(self._contest, caller=self._caller)

@@ -21,7 +21,11 @@ class Command(migrate.Command):
             raise CommandError(f"No installed app with label {app_label!r}. To name a data folder, use --data DIR.")
 
     def execute(self, *args: Any, **options: Any) -> Any:
-        """Make a new site's data folder, which the system checks ask for."""
+        """Reach the database, and make a new site's data folder, which the system checks ask for."""
+        # The pool would only say that it got no connection, and bury the reason in warnings.
+        with connection.wrap_database_errors:
+            connection.connect_beside_pool().close()  # type: ignore[attr-defined]
+
         only_looks = options["plan"] or options["check_unapplied"]
         # If the site has files, a missing folder is mistyped or not mounted.
         if not only_looks and not settings.DATA_DIR.is_dir() and not _has_files():

@@ -39,7 +39,9 @@ def allow_namespaces(bwrap: str) -> str:
         if _setting(name) == "0":
             return f"allow user namespaces: {_set(name, allowing)}"
     if _setting(APPARMOR_RULE) != "1":
-        return f"allow this user to make user namespaces; {IN_CONTAINER}"
+        # The rule can still be the cause: a container may hide its host's settings.
+        on_ubuntu = _set(APPARMOR_RULE, 0)
+        return f"let {bwrap} make user namespaces; {IN_CONTAINER}; on a host with Ubuntu 24.04 or newer: {on_ubuntu}"
 
     # A container sees its host's rule, but has no AppArmor to load a profile with.
     can_load = (PROFILES / "abi/4.0").exists()

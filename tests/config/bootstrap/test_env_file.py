@@ -215,3 +215,25 @@ def test_a_named_file_must_exist(checkout):
 
     with pytest.raises(ImproperlyConfigured, match="No such file"):
         env_file.load(checkout, checkout / ".data")
+
+
+@pytest.mark.parametrize("name", ["DATABSE_URL", "DATABASE_URI", "DATABASE_NAME", "ASSIZE_DATABASE_URL"])
+def test_a_name_that_is_nearly_the_databases_is_pointed_out(checkout, capsys, name):
+    load(checkout, f"ASSIZE_DATA=data\n{name}=assize")
+
+    assert f"sets {name}, but only DATABASE_URL names a database" in capsys.readouterr().err
+
+
+def test_settings_for_the_embedded_database_get_no_warning(checkout, capsys):
+    load(checkout, "ASSIZE_DATA=data\nASSIZE_ALERT_URLS=\nASSIZE_PUBLIC_URL=\nASSIZE_MAIL_URL=")
+
+    assert capsys.readouterr().err == ""
+
+
+def test_start_leaves_the_folder_of_a_site_with_its_own_database(checkout):
+    (checkout / "files").mkdir()
+    (checkout / "files" / "stored").touch()
+
+    with pytest.raises(SystemExit, match="holds the files of another database"):
+        launch.prepare(["start", "--data", str(checkout)])
+    assert not (checkout / "kind").exists()

@@ -73,7 +73,7 @@ def test_the_waiting_runner_judges_once_approved_and_revoked_ones_are_replaced(t
     fingerprint = fingerprint_in(demo.output)
 
     with Caller(terminal.url, name=seed.OPERATOR[0], password=seed.OPERATOR[1]) as operator:
-        history = operator._http.get(re.search(r"history has both: +(\S+)", demo.output)[1])
+        history = operator._http.get(re.search(r"the expiry and that report: +(\S+)", demo.output)[1])
         assert "The lease expired" in history.text
         assert "Refused its report" in history.text
 

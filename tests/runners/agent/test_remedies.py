@@ -158,3 +158,12 @@ def test_the_server_keeps_the_whole_command_however_long_the_reason(ubuntu):
     assert LONGEST_FAULT == LONGEST_TEXT
     assert kept.startswith("The sandbox does not work: no no")
     assert kept.endswith(f"Remedy: {remedy}")
+
+
+def test_a_machine_that_shows_no_cause_still_gets_a_command(ubuntu):
+    (ubuntu / "kernel/apparmor_restrict_unprivileged_userns").unlink()
+
+    remedy = remedies.allow_namespaces("/opt/bwrap")
+
+    assert remedy.startswith("let /opt/bwrap make user namespaces; a container needs --privileged")
+    assert "Ubuntu 24.04 or newer: echo kernel.apparmor_restrict_unprivileged_userns=0 | sudo tee" in remedy

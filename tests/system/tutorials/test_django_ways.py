@@ -182,12 +182,15 @@ def test_the_readmes_lines_lead_from_ones_own_postgresql_to_a_verdict(checkout, 
 
     checkout.run(create_database)
     checkout.run(copy_example)
+    refusal = checkout.run(f"DATABASE_URL=postgresql:///mistyped {migrate}", code=1)
+    assert 'database "mistyped" does not exist' in refusal.splitlines()[-1]
     assert checkout.run(migrate).startswith(f"Database: assize at {checkout.env['PGHOST']}, port 5432\n")
     make_administrator(checkout, create_superuser)
     # Only the port differs, because the usual one can be taken.
-    checkout.serve(f"{runserver} {checkout.port}")
+    log = checkout.serve(f"{runserver} {checkout.port}")
 
     assert judge_a_program(checkout) == "Accepted"
+    assert '"GET /admin/runners/runner/ HTTP/1.1" 200' in log.read_text()
     assert not (checkout.folder / ".data" / "postgres").exists()
     with psycopg.connect(own_postgresql, autocommit=True) as database:
         assert database.execute("SELECT state FROM judging_job").fetchall() == [("completed",)]
@@ -197,6 +200,8 @@ def test_the_readmes_lines_lead_from_ones_own_postgresql_to_a_verdict(checkout, 
 @pytest.mark.box
 def test_plain_gunicorn_judges_on_the_embedded_database(checkout):
     needs.languages("python3")
+    # Those of another server, as a user of PostgreSQL may have them.
+    checkout.env |= {"PGHOSTADDR": "127.0.0.1", "PGPORT": str(free_port())}
     gunicorn = GUNICORN.format(port=checkout.port)
     refusal = checkout.run(gunicorn, code=3)
     assert "No Assize site here" in refusal
