@@ -20,7 +20,7 @@ from judging.errors import NotFound
 from judging.files import blob_name
 from judging.ledger.restarts import SERVER_RUN
 from judging.models import ProblemVersion, facts_of, present_versions
-from runners.agent.packages.problem_limits import Limits
+from runners.agent.packages.fact_records import Limits
 
 # The contest's thread in the ledger covers times, teams and rulings. For other rows, `xmin` changes with every write,
 # until the database restarts.

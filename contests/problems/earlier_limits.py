@@ -12,7 +12,7 @@ from contests.models import ContestSubmission
 from judging.json_documents import read_object
 from judging.models import LedgerRecord, ProblemVersion, facts_of
 from judging.rules.states import RecordType
-from runners.agent.packages.problem_limits import Limits
+from runners.agent.packages.fact_records import Limits
 
 Change = tuple[datetime, Mapping[str, Any]]
 """When a contest's configuration of a problem changed, and the ledger's data of that."""

@@ -6,7 +6,7 @@ from contests.problems.statements import statement_of
 from judging.errors import StorageUnavailable
 from judging.json_documents import read_object
 from judging.models import ProblemVersion, facts_of
-from runners.agent.packages.problem_limits import Limits
+from runners.agent.packages.fact_records import Limits
 
 
 def limits_of(version: ProblemVersion | None, config: str = "") -> Limits:

@@ -16,9 +16,9 @@ from runners.agent import PRODUCT
 from runners.agent.errors import Unavailable
 from runners.agent.judging.language_table import find_language, languages
 from runners.agent.judging.languages import Language
+from runners.agent.packages.fact_records import Limits
 from runners.agent.packages.output_only import LANGUAGE
 from runners.agent.packages.output_only import TYPE as OUTPUT_ONLY
-from runners.agent.packages.problem_limits import Limits
 from runners.models import Runner, RunnerState
 
 ANSWERS = Language(LANGUAGE, LANGUAGE, (f".{LANGUAGE}",), compile=(), run=())

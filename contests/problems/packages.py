@@ -9,7 +9,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path, PurePosixPath
-from typing import IO, TYPE_CHECKING, Any
+from typing import IO, Any
 from uuid import UUID
 
 from django.db import IntegrityError
@@ -33,12 +33,9 @@ from judging.notify.events import Everyone
 from judging.text import cut, storable
 from judging.transactions import one_transaction
 from runners.agent.errors import Invalid
-from runners.agent.packages.problem_limits import Limits
+from runners.agent.packages.fact_records import Limits, PackageFacts
 from runners.agent.packages.sizes import PACKAGE_VARIABLE, max_package_bytes, megabytes
 from runners.agent.packages.zip_reader import is_archive
-
-if TYPE_CHECKING:
-    from runners.agent.packages.facts import PackageFacts
 
 MOST_FAULTS = 5
 TITLE_LENGTH = 200
@@ -57,7 +54,7 @@ class Package:
     original: StoredFile | None = None
     letter: str = ""
     color: str = ""
-    facts: "PackageFacts | None" = None
+    facts: PackageFacts | None = None
     is_typed: bool = False
 
 

@@ -1,9 +1,7 @@
 """Store the facts of a problem's versions: when a version is made, or later from its stored package."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
-from typing import IO, TYPE_CHECKING
+from typing import IO
 from uuid import UUID
 
 import structlog
@@ -19,10 +17,8 @@ from judging.rules.subtasks import Subtask, identify
 from judging.text import storable
 from judging.transactions import one_transaction
 from runners.agent.errors import Invalid
+from runners.agent.packages.fact_records import PackageFacts
 from runners.agent.problem_types import PACKAGE_TYPES
-
-if TYPE_CHECKING:
-    from runners.agent.packages.facts import PackageFacts
 
 log = structlog.get_logger()
 _invalid: set[tuple[str, str]] = set()

@@ -1,8 +1,6 @@
 """publish: a problem gets its next version. Versions never change, so a mistake is mended by another one."""
 
-from __future__ import annotations
-
-from typing import IO, TYPE_CHECKING
+from typing import IO
 from uuid import UUID
 
 from judging.errors import ImageUnusable, NotFound
@@ -11,10 +9,8 @@ from judging.files.facts import read_facts_after_commit, store_facts
 from judging.files.images import IMAGE_TYPE
 from judging.models import JudgeImage, Problem, ProblemVersion, StoredFile
 from judging.transactions import one_transaction
+from runners.agent.packages.fact_records import PackageFacts
 from runners.agent.packages.sizes import max_package_bytes
-
-if TYPE_CHECKING:
-    from runners.agent.packages.facts import PackageFacts
 
 
 def publish(

@@ -4,8 +4,8 @@ from django.contrib.postgres.fields import ArrayField
 from django.db import models
 
 from judging.models.problems import ProblemVersion
+from runners.agent.packages.fact_records import Limits
 from runners.agent.packages.features import TESTS_TO_GENERATE
-from runners.agent.packages.problem_limits import Limits
 
 
 class VersionFacts(models.Model):

@@ -24,9 +24,8 @@ from queue_contract.interface import Delivery, Receipt
 from queue_contract.needs import STANDSTILL, Cause, Wait
 from runners import abilities
 from runners.agent import PRODUCT
-from runners.agent.packages.facts import PackageFacts
+from runners.agent.packages.fact_records import Limits, PackageFacts
 from runners.agent.packages.features import TESTS_TO_GENERATE
-from runners.agent.packages.problem_limits import Limits
 from runners.models import Runner
 from tests.contract.postgres import OPERATOR, WHY, handed, refusals
 from tests.contract.postgres_channel import PostgresChannelClient, PostgresChannelStore

@@ -33,7 +33,7 @@ from judging.files.package_check import faults
 from judging.markup.json_preview import JsonField, document
 from judging.models import Lane, Problem, ProblemVersion, VerificationState, VersionFacts
 from judging.transactions import remove_unused
-from runners.agent.packages.facts import PackageFacts
+from runners.agent.packages.fact_records import PackageFacts
 from runners.agent.packages.formats import KINDS, look_over
 from runners.agent.packages.sizes import PACKAGE_VARIABLE, max_package_bytes, megabytes
 from runners.agent.packages.zip_reader import is_archive

@@ -21,7 +21,7 @@ from judging.models import Attachment, Problem, Result, StoredFile
 from judging.transactions import one_transaction
 from runners.agent.errors import Invalid
 from runners.agent.packages.archive import unpack
-from runners.agent.packages.facts import PackageFacts
+from runners.agent.packages.fact_records import PackageFacts
 from runners.agent.packages.icpc.generating_plan import PART_PREFIX
 from runners.agent.packages.sizes import max_package_bytes
 

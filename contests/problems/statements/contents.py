@@ -14,7 +14,7 @@ from contests.problems.statements.sources import Text
 from judging.json_documents import read_object
 from judging.models import ProblemVersion
 from judging.verification.wrong_programs import WrongProgram
-from runners.agent.packages.problem_limits import Limits
+from runners.agent.packages.fact_records import Limits
 from runners.agent.problem_types import PACKAGE_TYPES
 
 KEPT = 256

@@ -3,48 +3,19 @@
 import hashlib
 import json
 import math
-from dataclasses import dataclass, field
 from pathlib import Path
 from typing import IO
 
 from runners.agent.judging.judgement import NO_FILE, Subtask, Test
+from runners.agent.packages.fact_records import Limits, PackageFacts, SubtaskFacts
 from runners.agent.packages.features import YAML_AS_WRITTEN, features_of_generation
 from runners.agent.packages.generations import generation_of_unpacked
 from runners.agent.packages.icpc.data import Case
 from runners.agent.packages.icpc.package import Package as IcpcPackage
 from runners.agent.packages.icpc.problem_file import read_problem_file
-from runners.agent.packages.problem_limits import Limits
 from runners.agent.packages.standard_io.package import Package as StandardPackage
 
 SHORT_DIGEST = 16
-
-
-@dataclass(frozen=True, slots=True)
-class SubtaskFacts:
-    """One subtask. `points` is None without a bound. `inputs` is a digest of its tests' inputs, whatever their order."""
-
-    name: str
-    points: float | None
-    tests: int
-    inputs: str
-    each_input: dict[int, str] = field(default_factory=dict, hash=False)
-    """A short digest of each test's input, by the test's number."""
-
-
-@dataclass(frozen=True, slots=True)
-class PackageFacts:
-    """`max_score` is None without a bound. The subtasks stand in the order of a report's `groupScores`."""
-
-    limits: Limits
-    max_score: float | None
-    subtasks: tuple[SubtaskFacts, ...]
-    features: frozenset[str]
-    is_pass_fail: bool = False
-    """True if the package gives no points of its own. Its `max_score` is then 1."""
-
-    @property
-    def tests(self) -> int:
-        return sum(subtask.tests for subtask in self.subtasks)
 
 
 def facts_of_package(package: object, archive: Path | IO[bytes]) -> PackageFacts:

@@ -14,7 +14,8 @@ from runners.agent.errors import Invalid
 from runners.agent.judging.judgement import Subtask
 from runners.agent.packages import icpc, output_only, standard_io
 from runners.agent.packages.archive import unpack
-from runners.agent.packages.facts import PackageFacts, facts_of_package
+from runners.agent.packages.fact_records import PackageFacts
+from runners.agent.packages.facts import facts_of_package
 from runners.agent.packages.icpc.constants import fill_in
 from runners.agent.packages.icpc.package import read_package as read_icpc
 from runners.agent.packages.line_ends import saved_on_windows

@@ -1,7 +1,7 @@
-"""A problem's limits, in every format. The server's models import this, so it imports no reader."""
+"""The records that `facts.py` fills. The server's models import this, so it imports no reader."""
 
 from collections.abc import Mapping
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 
@@ -47,3 +47,31 @@ class Limits:
 
 def _positive(value: object) -> int | None:
     return value if isinstance(value, int) and value > 0 else None
+
+
+@dataclass(frozen=True, slots=True)
+class SubtaskFacts:
+    """One subtask. `points` is None without a bound. `inputs` is a digest of its tests' inputs, whatever their order."""
+
+    name: str
+    points: float | None
+    tests: int
+    inputs: str
+    each_input: dict[int, str] = field(default_factory=dict, hash=False)
+    """A short digest of each test's input, by the test's number."""
+
+
+@dataclass(frozen=True, slots=True)
+class PackageFacts:
+    """`max_score` is None without a bound. The subtasks stand in the order of a report's `groupScores`."""
+
+    limits: Limits
+    max_score: float | None
+    subtasks: tuple[SubtaskFacts, ...]
+    features: frozenset[str]
+    is_pass_fail: bool = False
+    """True if the package gives no points of its own. Its `max_score` is then 1."""
+
+    @property
+    def tests(self) -> int:
+        return sum(subtask.tests for subtask in self.subtasks)
