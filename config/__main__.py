@@ -9,6 +9,7 @@ import sys
 import traceback
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
+from importlib import import_module
 from typing import NoReturn
 
 if sys.platform != "linux":
@@ -31,10 +32,24 @@ def main() -> None:
     # At its end Python searches all modules for garbage several times, which took a third of a short command's time.
     atexit.register(gc.freeze)
     argv = sys.argv[1:]
+    if argv[:1] == ["reap"]:
+        _import_structlog_alone()
     os.environ.setdefault("DJANGO_SETTINGS_MODULE", "config.settings")
     with _explained(argv):
         launch.prepare(argv, check_arguments=lambda: _check_arguments(argv))
         CommandLine([launch.COMMAND, *argv]).execute()
+
+
+def _import_structlog_alone() -> None:
+    """Keep it from loading rich, which is slow. It wants that for tracebacks that our logs never use."""
+    if "rich" in sys.modules:
+        return
+    # Python's way to say that a module is not installed.
+    sys.modules["rich"] = None  # type: ignore[assignment]
+    try:
+        import_module("structlog")
+    finally:
+        del sys.modules["rich"]
 
 
 def _check_arguments(argv: list[str]) -> None:

@@ -12,7 +12,6 @@ from contests.pools.expected import expected_work
 from contests.problems.measured_limits import set_measured_limits
 from contests.problems.statements.upkeep import prepare_statements, remove_unused_statements
 from contests.submissions import retention
-from contests.submissions.erase import finish_erasing
 from contests.submissions.export_files import remove_old_exports
 from judging.health.alerts import ALERTS
 from judging.health.coverage import EXPECTED_WORK
@@ -33,6 +32,8 @@ TOTPDevice._meta.verbose_name_plural = "login codes"
 
 
 def _finish_erasing() -> str:
+    from contests.submissions.erase import finish_erasing  # noqa: PLC0415 - only `prune` needs it
+
     erased = finish_erasing()
     return f"The files of {many(erased, 'submission')} of erased teams were deleted" if erased else ""
 

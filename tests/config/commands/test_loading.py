@@ -20,7 +20,7 @@ REAP = """
 import sys
 from config.__main__ import main
 main()
-unused = {"procrastinate", "prometheus_client", "runners.agent.packages.icpc.package"}
+unused = {"procrastinate", "prometheus_client", "rich", "runners.agent.packages.icpc.package"}
 assert not unused & sys.modules.keys(), unused & sys.modules.keys()
 # A sweep that defers a task sets the library up.
 from contests.tasks.library import app
