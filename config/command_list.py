@@ -37,6 +37,7 @@ GROUPS: Mapping[str, Mapping[str, str]] = {
         "baseline": "Enter imported jobs into the ledger",
     },
     "Develop Assize, in a checkout": {
+        "runserver": "Serve the site, and reload it when the code changes",
         "test": "Run the tests",
         "bench": "Measure performance",
     },

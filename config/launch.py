@@ -154,7 +154,7 @@ def _without_site(command: str, asked: argparse.Namespace, check_arguments: Call
         if has_demo:
             sys.stderr.write(f"From now on commands use a new database in {data_folder()}. For the data so far, set ASSIZE_DATA={demo}.\n")
     elif has_demo:
-        # Such as a secret key or a bucket, which the demo's data does not know.
+        # The file can name a secret key or a bucket that the demo's data does not know.
         for name in read_env_file():
             del os.environ[name]
         os.environ["ASSIZE_DATA"] = str(demo)

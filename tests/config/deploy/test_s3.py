@@ -18,6 +18,7 @@ from judging import files
 from judging.errors import StorageUnavailable
 from judging.files import uploads
 from judging.models import StoredFile
+from tests.support.own_site import NO_ENV_FILE
 
 MIB = 1 << 20
 
@@ -93,7 +94,7 @@ def test_a_slow_storage_is_called_slow(monkeypatch):
 
 
 def test_a_bucket_without_keys_is_refused_by_the_settings(tmp_path):
-    variables = {"ASSIZE_DATA": str(tmp_path), "ASSIZE_S3_BUCKET": "files"}
+    variables = {"ASSIZE_DATA": str(tmp_path), "ASSIZE_S3_BUCKET": "files", **NO_ENV_FILE}
     command = [sys.executable, "-c", "import config.settings"]
     done = subprocess.run(command, cwd=PROJECT, env=variables, capture_output=True, text=True, check=False)
 
