@@ -23,7 +23,8 @@ def page_of(cup):
 
 def test_a_program_that_keeps_the_lexer_busy_is_shown_without_colours_and_still_compared(cup):
     cup.at("running")
-    usual, odd = (cup.sent(cup.ravens, b"class A{\n" + b"          \n" * lines + b"}<b>") for lines in (1, 2900))
+    # The lexer searches the whole rest for the end of each comment.
+    usual, odd = (cup.sent(cup.ravens, b"class A{\n" + b"/* /* /* /*\n" * lines + b"}<b>") for lines in (1, 2900))
     damage("UPDATE judging_submissionfile SET file_name = 'A.java'")
 
     rows = program_of(odd, usual, with_gone=False).rows
