@@ -31,7 +31,7 @@ def advice(steps: list[str]) -> str:
     return "\n".join(lines)
 
 
-def steps_for_runserver() -> list[str]:
+def missing_steps() -> list[str]:
     """Return what stands between `runserver` and the admin. For development that is nothing."""
     steps = []
     if lacks_static_files():

@@ -6,7 +6,8 @@ from functools import lru_cache
 from django.core.files.storage import default_storage
 
 from contests.problems.statements.cache import Download
-from contests.problems.statements.contents import KEPT, Statement, extract_again, statement_of
+from contests.problems.statements.contents import KEPT, extract_again, statement_of
+from contests.problems.statements.statement import Statement
 from judging.models import ProblemVersion
 from runners.agent.judging.language_table import languages
 

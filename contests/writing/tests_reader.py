@@ -6,7 +6,7 @@ from pathlib import Path
 from typing import Any
 
 from contests.problems.functions.signing import DRIVER, has_old_driver
-from contests.problems.statements.contents import MAX_SOLUTION_BYTES, MODEL_SOLUTION
+from contests.problems.statements.statement import MAX_SOLUTION_BYTES, MODEL_SOLUTION
 from contests.writing.content import (
     COMPUTED_MARK,
     MAX_POINTS,

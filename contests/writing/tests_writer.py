@@ -13,7 +13,7 @@ from contests.importing.formats.problem import Group, Problem, Test
 from contests.importing.formats.source import Source
 from contests.importing.formats.writer import MIB, write
 from contests.problems.functions.signing import DRIVER
-from contests.problems.statements.contents import MODEL_SOLUTION
+from contests.problems.statements.statement import MODEL_SOLUTION
 from contests.writing.content import (
     COMPUTED_MARK,
     MAX_TESTS_BYTES,

@@ -9,6 +9,6 @@ from config import production
 class Command(runserver.Command):
     def on_bind(self, server_port: int) -> None:
         super().on_bind(server_port)
-        steps = production.steps_for_runserver()
+        steps = production.missing_steps()
         if settings.PRODUCTION and steps:
             self.stderr.write(production.advice(steps))

@@ -4,9 +4,10 @@
 `cache` and in memory, so that a thousand teams who open a problem in the same second wait for nothing.
 """
 
-from contests.problems.statements.contents import Statement, statement_of
+from contests.problems.statements.contents import statement_of
 from contests.problems.statements.samples import MOST_SAMPLE, Sample
 from contests.problems.statements.sources import Text, oversized
+from contests.problems.statements.statement import Statement
 from contests.problems.statements.translations import Readability, State, readability
 
 __all__ = ["MOST_SAMPLE", "Readability", "Sample", "State", "Statement", "Text", "oversized", "readability", "statement_of"]

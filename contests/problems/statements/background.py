@@ -10,8 +10,9 @@ from django.conf import settings
 from django.core.files.storage import default_storage
 
 from contests.problems.statements import cache
-from contests.problems.statements.contents import KEPT, Statement, extract_again, extracted
+from contests.problems.statements.contents import KEPT, extract_again, extracted
 from contests.problems.statements.conversion import Page, Pages, convert, pages_folder
+from contests.problems.statements.statement import Statement
 from contests.tasks import Queue, supervisor, task
 
 log = structlog.get_logger()

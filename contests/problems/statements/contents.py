@@ -1,107 +1,18 @@
 """Keep the parts of a problem that teams may read. `extraction` takes them out of the package once."""
 
 import threading
-from dataclasses import dataclass, field, replace
 from functools import lru_cache
-from pathlib import PurePosixPath
-
-from django.utils.text import slugify
 
 from contests.problems.statements import cache
-from contests.problems.statements.cache import Download
-from contests.problems.statements.samples import Sample
-from contests.problems.statements.sources import Text
+from contests.problems.statements.statement import Statement, contents_folder, with_limits
 from judging.json_documents import read_object
 from judging.models import ProblemVersion
-from judging.verification.wrong_programs import WrongProgram
-from runners.agent.packages.fact_records import Limits
 from runners.agent.problem_types import PACKAGE_TYPES
 
 KEPT = 256
 """A process remembers this many versions."""
-MODEL_SOLUTION = PurePosixPath("submissions/accepted/model")
-"""Without its ending. The form for writing problems shows this solution, and has it compute answers."""
-MAX_SOLUTION_BYTES = 256 << 10
 
 _locks: dict[str, threading.Lock] = {}
-
-
-@dataclass(frozen=True)
-class Statement:
-    """Everything a team may read of a problem. What a package does not say is None or empty."""
-
-    texts: tuple[Text, ...] = ()
-    samples: tuple[Sample, ...] = ()
-    time_ms: int | None = None
-    memory_bytes: int | None = None
-    languages: tuple[str, ...] = ()
-    tests: int = 0
-    solutions: int = 0
-    """The number of the jury's submissions in the package, by the verdicts that they must get."""
-
-    attachments: tuple[Download, ...] = ()
-    samples_zip: Download | None = None
-    pdfs: dict[str, Download] = field(default_factory=dict)
-    pdf_faults: dict[str, str] = field(default_factory=dict)
-    """Both by language."""
-
-    sources: Download | None = None
-    """A ZIP for the converter. Never for teams: it has the jury's comments."""
-
-    notes: tuple[str, ...] = ()
-    package_notes: tuple[str, ...] = ()
-    """For the director: what the package's reader ignored, or why it refused."""
-
-    time_factor: float = 2.0
-    time_step: float = 1.0
-    """A missing time limit is the slowest correct solution times the factor, rounded up to a step of so many seconds."""
-
-    has_own_points: bool = False
-    """False for a pass-fail problem, which is worth what its contest says."""
-    has_partial_points: bool = False
-
-    own_program: str = ""
-    """What runners must build of the package: a checker, an interactor or a grader."""
-    accepts_by_default: bool = False
-    """True if its checker accepts by ending with 0, as one made for another system may always do."""
-
-    package: tuple[str, str] = ("", "")
-    """Its digest and its problem type."""
-
-    wants_answers: bool = False
-    needs_limit: bool = False
-    has_model_solution: bool = False
-    solution_endings: tuple[str, ...] = ()
-    """Those of the files of its correct solutions."""
-    model_solution: Download | None = None
-    """A secret until `contests.problems.model_solutions` says otherwise."""
-
-    included: tuple[str, ...] = ()
-    """The names of the files that are added to a team's program."""
-    has_token: bool = False
-    """True if the grader of a converted problem prints a secret, by which its checker knows the grader's output."""
-    calls_functions: bool = False
-    """True if a test's input is a call of the team's function, and its answer is the value."""
-    has_hidden_code: bool = False
-    has_old_driver: bool = False
-    """True if an earlier release has written the program that makes the calls."""
-
-    weaknesses: tuple[str, ...] = ()
-    """For the director: what is plainly wrong, and passes all the same."""
-    wrong_programs: tuple[WrongProgram, ...] = ()
-    """For the trial. Never for teams: they are made of the model solution."""
-
-    @property
-    def limits(self) -> Limits:
-        return Limits(self.time_ms, self.memory_bytes, self.languages, self.wants_answers, self.needs_limit)
-
-    @property
-    def seconds(self) -> str:
-        return self.limits.seconds
-
-    @property
-    def megabytes(self) -> str:
-        return self.limits.megabytes
 
 
 def statement_of(version: ProblemVersion, config: str = "") -> Statement:
@@ -110,21 +21,6 @@ def statement_of(version: ProblemVersion, config: str = "") -> Statement:
     if not config or not statement.tests:
         return statement
     return with_limits(statement, statement.limits.under(read_object(config)))
-
-
-def with_limits(statement: Statement, limits: Limits) -> Statement:
-    return replace(
-        statement,
-        time_ms=limits.time_ms,
-        memory_bytes=limits.memory_bytes,
-        languages=limits.languages,
-        wants_answers=limits.wants_answers,
-        needs_limit=limits.needs_time_limit,
-    )
-
-
-def contents_folder(sha256: str, problem_type: str) -> str:
-    return cache.folder_of(f"{sha256}-{slugify(problem_type)}")
 
 
 def extract_again(statement: Statement) -> None:

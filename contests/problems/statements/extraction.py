@@ -12,10 +12,10 @@ from django.core.files.storage import default_storage
 from contests.problems.functions.signing import has_old_driver
 from contests.problems.statements import cache
 from contests.problems.statements.cache import Download
-from contests.problems.statements.contents import MAX_SOLUTION_BYTES, MODEL_SOLUTION, Statement, contents_folder, with_limits
 from contests.problems.statements.pdf import pdf_fault
 from contests.problems.statements.samples import has_dialogues, read_samples, sample_files
 from contests.problems.statements.sources import fill_in_constants, texts_in, usable_files
+from contests.problems.statements.statement import MAX_SOLUTION_BYTES, MODEL_SOLUTION, Statement, contents_folder, with_limits
 from contests.problems.wrong_programs.finding import weaknesses_of
 from contests.tasks import scratch
 from judging.files import blob_name

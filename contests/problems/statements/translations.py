@@ -8,8 +8,9 @@ from django.conf.locale import LANG_INFO
 from contests.models import Assignment, StatementPdf
 from contests.problems.statements.background import pages_of
 from contests.problems.statements.cache import Download
-from contests.problems.statements.contents import Statement, statement_of
+from contests.problems.statements.contents import statement_of
 from contests.problems.statements.conversion import Page, Pages
+from contests.problems.statements.statement import Statement
 from judging.files import blob_name
 from judging.models import ProblemVersion
 

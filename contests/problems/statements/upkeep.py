@@ -6,8 +6,9 @@ from contests.access import ended_now
 from contests.models import Assignment
 from contests.problems.statements import cache
 from contests.problems.statements.background import ask_for_pages
-from contests.problems.statements.contents import KEPT, Statement, contents_folder, statement_of
+from contests.problems.statements.contents import KEPT, statement_of
 from contests.problems.statements.conversion import pages_folder
+from contests.problems.statements.statement import Statement, contents_folder
 from judging.files.facts import fill_missing_facts
 from judging.models import ProblemVersion, present_versions
 from judging.transactions import let_go

@@ -10,7 +10,7 @@ from django import forms
 from django.http import QueryDict
 
 from contests.importing.formats.problem import whole_shares
-from contests.problems.statements.contents import MAX_SOLUTION_BYTES
+from contests.problems.statements.statement import MAX_SOLUTION_BYTES
 from contests.writing.admin.hidden_code_form import HiddenCodeForm, add_hidden_code
 from contests.writing.admin.rows import TestRow, add_row, code_field, rows_in
 from contests.writing.content import (
