@@ -6,7 +6,6 @@ Neither can change a verdict. Only successes are kept, and what fails with a pre
 import contextlib
 import functools
 import hashlib
-import os
 import re
 from collections import Counter
 from dataclasses import dataclass, field, replace
@@ -20,6 +19,7 @@ from runners.agent.judging.precompiled import NAME, Precompiler, precompilers_fo
 from runners.agent.judging.program_cache import ProgramCache
 from runners.agent.judging.sealed_files import SealedFiles
 from runners.agent.packages.cache import Cache
+from runners.agent.packages.manifest import Damaged
 from runners.agent.sandbox import Box, Cancelled
 from runners.agent.sandbox.memfd import Blob, holding
 
@@ -115,14 +115,12 @@ class Compiler:
             if built.program.files[NAME].size > self.cache.capacity // 4:
                 raise InfrastructureFailure("it would take more than a quarter of the cache")
             file.writelines(built.program.files[NAME].pieces())
-            file.flush()
-            os.fsync(file.fileno())
 
     def _precompiled(self, language: Language, precompiler: Precompiler) -> Blob | None:
-        """Return the file, or None if it is not ready. The caller closes it."""
+        """Return the file, or None if it is missing or damaged. The caller closes it."""
         try:
             return IN_MEMORY.open(self.cache.peek(self._entry(language, precompiler)) / NAME)
-        except OSError:
+        except (Damaged, OSError):
             return None
 
     def _entry(self, language: Language, precompiler: Precompiler) -> str:

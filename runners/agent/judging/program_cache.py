@@ -9,6 +9,7 @@ import logging
 import os
 import secrets
 import zipfile
+import zlib
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -37,7 +38,7 @@ class ProgramCache:
             with zipfile.ZipFile(self._path(key)) as archive:
                 entry, main, names, compiler_log = json.loads(archive.read("index"))
                 files = {name: archive.read(str(number)) for number, name in enumerate(names)}
-        except (OSError, EOFError, KeyError, ValueError, RuntimeError, zipfile.BadZipFile):
+        except (OSError, EOFError, KeyError, ValueError, RuntimeError, zipfile.BadZipFile, zlib.error):
             return None
         return Built(Program(language, {name: Blob.of(data) for name, data in files.items()}, entry, main), compiler_log)
 

@@ -1,13 +1,15 @@
 """Folders kept by content, shared by any number of agents on one machine, bounded in size.
 
 An entry is a folder made once under a name that says its content. Whoever uses one holds a shared lock
-on it; making and evicting need the exclusive lock. Locks are the kernel's, so a killed agent holds none,
+on it; evicting needs the exclusive lock. Locks are the kernel's, so a killed agent holds none,
 and an entry appears by one rename, so a killed agent leaves no half of one.
+An entry that differs from its manifest is made again.
 """
 
 import contextlib
 import errno
 import fcntl
+import logging
 import os
 import secrets
 from collections.abc import Callable, Iterable, Iterator
@@ -15,8 +17,11 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Self
 
+from runners.agent.errors import Interrupted
+from runners.agent.packages.manifest import Damaged, Manifest, write_manifest
 from runners.agent.sandbox.sweep import remove_tree
 
+log = logging.getLogger(__name__)
 CAPACITY = 8 << 30
 
 
@@ -66,18 +71,36 @@ class Cache:
 
     @contextlib.contextmanager
     def entry(self, name: str, make: Callable[[Path], None]) -> Iterator[Path]:
-        """The entry's folder, for as long as the block lasts; `make` fills an empty folder when there is none.
+        """Hold the entry's folder, checked whole. `make` fills an empty folder if none is sound.
 
         When `make` raises, no entry is left.
         """
-        lock = self._locks / name
-        while True:
-            with _locked(lock, fcntl.LOCK_SH):
-                if (self._entries / name).is_dir():
-                    os.utime(lock)
-                    yield self._entries / name
-                    return
-            self._make(name, make)
+        with self._using(name) as folder:
+            if _damage_of(folder):
+                self._make(name, make)
+            yield folder
+
+    @contextlib.contextmanager
+    def large_entry(self, name: str, make: Callable[[Path], None]) -> Iterator[Manifest]:
+        """Hold an entry of which the block reads only a part, and checks that part itself.
+
+        Raises Damaged after making the entry again: what the block found is then worth nothing.
+        """
+        with self._using(name) as folder:
+            if not folder.is_dir():
+                self._make(name, make)
+            try:
+                with _checked_after_failure(Manifest(folder)) as manifest:
+                    yield manifest
+            except Damaged:
+                self._make(name, make)
+                raise
+
+    @contextlib.contextmanager
+    def _using(self, name: str) -> Iterator[Path]:
+        with _locked(self._locks / name, fcntl.LOCK_SH):
+            os.utime(self._locks / name)
+            yield self._entries / name
 
     def peek(self, name: str) -> Path:
         """Note a use of the entry and return its folder, without waiting or holding it: it may be missing. Raises FileNotFoundError."""
@@ -85,9 +108,16 @@ class Cache:
         return self._entries / name
 
     def _make(self, name: str, make: Callable[[Path], None]) -> None:
-        with _locked(self._locks / name, fcntl.LOCK_EX):
-            if (self._entries / name).is_dir():
+        # The entry's own lock would wait for its users, and a job that gave way to this one can be one.
+        lock = self._locks / f"{name}.making"
+        with _locked(lock, fcntl.LOCK_EX), contextlib.ExitStack() as stack:
+            stack.callback(lock.unlink, missing_ok=True)
+            damage = _damage_of(self._entries / name)
+            if not damage:
                 return
+            if (self._entries / name).exists():
+                log.warning("%s. The entry is made again", damage)
+                self._discard(name)
             try:
                 self._fill(name, make)
             except OSError as error:
@@ -104,6 +134,7 @@ class Cache:
             with _made(folder):
                 make(folder)
                 (self._locks / name).write_text(str(_size(folder)))
+                write_manifest(folder)
                 folder.rename(self._entries / name)
         finally:
             remove_tree(folder)
@@ -123,12 +154,36 @@ class Cache:
         with _locked(self._locks / name, fcntl.LOCK_EX | fcntl.LOCK_NB) as mine:
             if not mine:
                 return False
-            doomed = self._making / f"{name}.{secrets.token_hex(4)}"
-            with contextlib.suppress(FileNotFoundError):
-                (self._entries / name).rename(doomed)
-            remove_tree(doomed)
+            self._discard(name)
             (self._locks / name).unlink(missing_ok=True)
             return True
+
+    def _discard(self, name: str) -> None:
+        doomed = self._making / f"{name}.{secrets.token_hex(4)}"
+        with contextlib.suppress(FileNotFoundError):
+            (self._entries / name).rename(doomed)
+        remove_tree(doomed)
+
+
+def _damage_of(folder: Path) -> Damaged | None:
+    """Return why an entry cannot be used, also if it is missing."""
+    try:
+        Manifest(folder).check()
+    except Damaged as damage:
+        return damage
+    return None
+
+
+@contextlib.contextmanager
+def _checked_after_failure(manifest: Manifest) -> Iterator[Manifest]:
+    """A damaged file can cause any error, even one that blames the package."""
+    try:
+        yield manifest
+    except (Interrupted, Damaged):
+        raise
+    except Exception:
+        manifest.check()
+        raise
 
 
 @contextlib.contextmanager

@@ -88,7 +88,7 @@ def test_many_at_once_make_an_entry_once_and_all_read_it_whole(tmp_path):
 
     def use():
         with Cache(tmp_path).open().entry("a", make) as folder:
-            seen.append(len(list(folder.iterdir())))
+            seen.append(len(list(folder.glob("[0-9]*"))))
 
     threads = [threading.Thread(target=use) for _ in range(8)]
     for thread in threads:

@@ -17,6 +17,7 @@ from runners.agent.judging.precompiled import NAME, PRECOMPILERS, AllHeadersFirs
 from runners.agent.judging.program_cache import FOLDERS, ProgramCache
 from runners.agent.judging.sealed_files import SealedFiles
 from runners.agent.packages.cache import Cache
+from runners.agent.packages.manifest import write_manifest
 from runners.agent.sandbox import Command
 from runners.agent.sandbox.memfd import Blob, holding
 from runners.agent.worker.precompile import URGENT, Precompile
@@ -134,7 +135,7 @@ def test_damaged_files_only_cost_a_compilation(scripted):
     program.write_bytes(program.read_bytes().replace(b"one\n", b"two\n"))
     library.write_bytes(b"damaged" * 100)
 
-    assert compiled(scripted) == (b"one\n", "careful\n", 2)
+    assert compiled(scripted) == (b"one\n", "careful\n", 1)
 
 
 def test_kept_programs_stay_within_their_capacity_and_the_least_used_go(tmp_path):
@@ -244,10 +245,12 @@ def test_sealed_copies_stay_within_their_capacity_and_the_least_used_go(tmp_path
 
     for name in "abc":
         (tmp_path / name).write_text(name * 5)
+    write_manifest(tmp_path)
     with contextlib.ExitStack() as stack:
         first = {name: inode_of_copy(name) for name in "abac"}
         assert [inode_of_copy(name) == first[name] for name in "acb"] == [True, True, False]
         (tmp_path / "b").write_text("longer than the capacity")
+        write_manifest(tmp_path)
         assert stack.enter_context(contextlib.closing(files.open(tmp_path / "b"))).read() == b"longer than the capacity"
 
 
