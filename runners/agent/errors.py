@@ -1,6 +1,6 @@
 """The agent's errors, sorted by what it does about them."""
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 
 EXIT_FINE, EXIT_FAILED, EXIT_REFUSED, EXIT_REVOKED = 0, 1, 2, 3
 
@@ -36,6 +36,14 @@ class LanguageBroken(InfrastructureFailure):
     def __init__(self, language: str, reason: str) -> None:
         super().__init__(f"this runner cannot compile {language}: {reason}")
         self.reason = reason
+
+
+class Shortage(InfrastructureFailure):
+    """This machine cannot give a run its limits. `lasts` tells at any later time whether that is still so."""
+
+    def __init__(self, sentence: str, lasts: Callable[[], bool]) -> None:
+        super().__init__(sentence)
+        self.lasts = lasts
 
 
 class Invalid(InfrastructureFailure):

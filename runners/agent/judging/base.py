@@ -6,6 +6,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import PurePosixPath
 
 from runners.agent.errors import InfrastructureFailure, Unjudgeable
+from runners.agent.judging.blame import interactor_first
 from runners.agent.judging.checkers import LIMITS, SPOKEN_CHARACTERS, Bench, Word, cms_result, cms_word, provokes, word_of
 from runners.agent.judging.compilation import Built, Program, Source
 from runners.agent.judging.dialogue import SHORT_SECONDS, Dialogue, Ending, record
@@ -16,8 +17,9 @@ from runners.agent.judging.judgement import Judged, Progress, RunLimits, Submiss
 from runners.agent.judging.language_table import find_language, languages
 from runners.agent.judging.languages import Language, Toolchains
 from runners.agent.judging.places import Places
+from runners.agent.judging.repeat import Repeat
 from runners.agent.judging.source_text import as_utf8
-from runners.agent.sandbox import Box, Cancelled, Command, Limits
+from runners.agent.sandbox import Box, Cancelled, Command, Ended, Limits, Outcome
 from runners.agent.sandbox.memfd import Blob
 
 HEADERS = (".h", ".hh", ".hpp", ".hxx", ".inc")
@@ -35,9 +37,11 @@ class Trial:
     evidence: Evidence = field(default_factory=Evidence)
     places: Places = field(default_factory=Places)
     on_test: Callable[[Judged], None] = field(default=lambda _judged: None)
+    repeat: Repeat = field(default_factory=Repeat)
 
     def compile(self, language: Language, submission: Submission, asked: RunLimits | None = None) -> Built:
         """The program, or none and why. Raises InfrastructureFailure when this machine lacks the language."""
+        self.repeat.allow()
         self.bench.used.add(language.id)
         if language.id not in self.toolchains.languages:
             raise InfrastructureFailure(f"this runner has no toolchain for {language.id!r}")
@@ -51,17 +55,23 @@ class Trial:
             if submission.hidden_code:
                 built = self._build_within(submission.hidden_code, language, source)
             else:
-                built = self.bench.compiler.build_once(language, source, self.cancelled)
+                built = self._build(language, source)
         if built.program is None:
             self.bench.prove(language, self.cancelled)
         return replace(built, log=guesses + built.log)
+
+    def _build(self, language: Language, source: Source) -> Built:
+        built = self.bench.compiler.build_once(language, source, self.cancelled)
+        if built.is_doubtful and self.repeat.take():
+            return self.bench.compiler.build_once(language, source, self.cancelled)
+        return built
 
     def _build_within(self, hidden: HiddenCode, language: Language, source: Source) -> Built:
         """Compile a single file with the hidden code around it."""
         code = source.files[source.name].read().decode(errors="surrogateescape")
         with contextlib.closing(Blob.of(hidden.around(code, language.family).encode(errors="surrogateescape"))) as joined:
             whole = replace(_named(source.name, {source.name: joined}, language), asked=source.asked, flags=source.flags)
-            built = self.bench.compiler.build_once(language, whole, self.cancelled)
+            built = self._build(language, whole)
         own = OwnCode(hidden, code, name=source.name, compiled_name=whole.name, family=language.family)
         program = built.program
         if program and (fault := own.name_fault()):
@@ -75,7 +85,26 @@ class Trial:
 
     def start(self, program: Program, limits: RunLimits, *arguments: str) -> Command:
         """How the submission is run."""
-        return program.started(self.toolchains, _in_box(limits), *arguments)
+        return program.started(self.toolchains, replace(_in_box(limits), are_promised=True), *arguments)
+
+    def run_submission(self, command: Command) -> Outcome:
+        """Run it, and again if the machine may have made it fail."""
+        outcome = self.box.run(command, self.cancelled)
+        if outcome.is_doubtful and self.repeat.take():
+            outcome.close()
+            return self.box.run(command, self.cancelled)
+        return outcome
+
+    def converse(self, command: Command, interactor: Command) -> tuple[Outcome, Outcome]:
+        """Run the submission in a dialogue, and again if the machine may have made it fail."""
+        outcome, other = self.box.converse(command, interactor, self.cancelled)
+        # A crash after the interactor's end only follows from that. A stopped program leaves both sides idle.
+        was_left = interactor_first(outcome, other) and other.ended is not Ended.IDLE
+        if outcome.is_doubtful and not was_left and self.repeat.take():
+            outcome.close()
+            other.close()
+            return self.box.converse(command, interactor, self.cancelled)
+        return outcome, other
 
     def jury_command(
         self, program: Program, data: Mapping[str, Blob], *arguments: str, limits: RunLimits | None = None, extra_wall_ms: int = 0

@@ -97,6 +97,9 @@ class Built:
     whole_log: str = ""
     """Both are set if hidden code surrounds the source. `log` then has only what its author may read."""
 
+    is_doubtful: bool = False
+    """True if the compiler failed in a way that something outside it could have caused."""
+
 
 @dataclass(frozen=True, slots=True)
 class Source:
@@ -175,7 +178,7 @@ def run_compiler(box: Box, command: Command, language: Language, source: Source,
     with holding(outcome.stdout):
         log = _log(outcome)
         if outcome.ended is not Ended.EXITED or outcome.status != 0:
-            return Built(None, log)
+            return Built(None, log, is_doubtful=outcome.is_doubtful)
         return _built(language, source, outcome.kept, log)
 
 

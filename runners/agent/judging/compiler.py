@@ -94,7 +94,8 @@ class Compiler:
                 built = run_compiler(self.box, replace(command, limits=limits), language, source, cancelled)
             if built.program:
                 return built
-            break
+            # This is the compilation's repeat.
+            return replace(build(self.box, self.toolchains, language, source, cancelled), is_doubtful=False)
         return build(self.box, self.toolchains, language, source, cancelled)
 
     def precompile(self, language: Language, precompiler: Precompiler, cancelled: Cancelled) -> None:

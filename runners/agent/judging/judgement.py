@@ -72,6 +72,11 @@ class Test:
     description: str = field(default="", kw_only=True)
     """The problem setter's description, for the jury."""
 
+    @property
+    def data(self) -> tuple[Path, ...]:
+        """The files of its input and its answer."""
+        return (self.input, self.answer) if self.answer else (self.input,)
+
 
 @dataclass(frozen=True, slots=True)
 class Group:

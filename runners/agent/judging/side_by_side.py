@@ -15,6 +15,7 @@ from runners.agent.errors import AgentError, Interrupted
 from runners.agent.judging.base import Trial
 from runners.agent.judging.evidence import Evidence
 from runners.agent.judging.judgement import Judged, Test
+from runners.agent.judging.repeat import Repeat
 from runners.agent.sandbox import Box, Cancelled, Command, Ended, Outcome
 
 MOST_SLOW = 3
@@ -140,6 +141,7 @@ class SideBySide(Generic[TrialT, TestT]):
     def _run_beside(self, test: TestT, cancelled: Cancelled) -> Passed | None:
         """Run a test while others run. Raises Interrupted."""
         trial = replace(self._trial, box=SharedBox(self._trial.box), cancelled=cancelled, evidence=Evidence(keeps_failures=False))
+        trial = replace(trial, repeat=Repeat(most=0))
         try:
             judged = self._attempt(trial, test)
         except Interrupted:

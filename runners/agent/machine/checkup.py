@@ -1,7 +1,8 @@
 """Check the machine at the start, after each failed job and from time to time.
 
 While folders or sandbox fail, the runner is *unwell* and claims nothing. A broken compiler
-withdraws only its language, and the problems whose own programs need it.
+withdraws only its language, and the problems whose own programs need it. A limit that the
+machine cannot give withdraws only the problems that have it.
 """
 
 import contextlib
@@ -9,10 +10,12 @@ import logging
 import threading
 import time
 from collections.abc import Collection, Sequence
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from runners.agent.errors import InfrastructureFailure, Interrupted, Unavailable
+from runners.agent.errors import InfrastructureFailure, Interrupted, Shortage, Unavailable
+from runners.agent.judging.compilation import COMPILE
 from runners.agent.judging.language_table import find_language
 from runners.agent.machine.compilers import Compilers
 from runners.agent.machine.folders import fault_of_folders
@@ -28,6 +31,9 @@ TRIAL_REST = 3
 MOST_WITHHELD = 100
 LONGEST_FAULT = 500
 """The server keeps this many characters."""
+MOST_SHORTAGES = 3
+SMALLEST_JOB = replace(COMPILE, memory_bytes=16 << 20, are_promised=True)
+"""Every job needs these limits, so a machine that cannot give them is unwell."""
 
 
 class Checkup:
@@ -62,20 +68,24 @@ class Checkup:
         """Return the members of the registration's `machine` that can change."""
         broken = self._compilers.broken
         withheld = [version for version, needed in self._needs.items() if needed & broken.keys()]
+        shortages = self._workshop.shortages.copy()
+        withheld += shortages
         return {
             "languages": sorted(self._workshop.toolchains.languages),
             "fault": self.fault,
             "brokenLanguages": broken,
             "withheldVersions": withheld[-MOST_WITHHELD:],
+            "shortages": sorted({str(shortage) for shortage in shortages.values()})[:MOST_SHORTAGES],
             "versions": self._compilers.versions,
             "speedMs": self._speed.lasting_ms,
         }
 
     def check(self, *, with_sandbox: bool = False) -> None:
-        """Check the folders, and the sandbox if it is asked for or has failed before."""
+        """Check the folders and the limits, and the sandbox if it is asked for or has failed before."""
         with self._checking:
             self._doubts_sandbox = self._doubts_sandbox or with_sandbox
-            fault = fault_of_folders(self._workshop.cache, self._folders)
+            self._forget_past_shortages()
+            fault = fault_of_folders(self._workshop.cache, self._folders) or self._fault_of_limits()
             if not fault and self._doubts_sandbox:
                 fault = self._fault_of_sandbox()
                 self._doubts_sandbox = bool(fault)
@@ -94,7 +104,7 @@ class Checkup:
     def is_to_blame(self, claim: Claim, used: Collection[str]) -> bool:
         """Check all that a failed job used. Return True if something of the machine is broken."""
         self.check(with_sandbox=True)
-        if self.fault:
+        if self.fault or claim.version_id in self._workshop.shortages:
             return True
         try:
             # One that was never installed is no fault of this machine: the job ends at its cap.
@@ -142,6 +152,19 @@ class Checkup:
 
     def _is_needed(self) -> bool:
         return self._stop.is_set() or not self._workshop.places.are_free()
+
+    def _forget_past_shortages(self) -> None:
+        for version, shortage in self._workshop.shortages.copy().items():
+            if not shortage.lasts():
+                del self._workshop.shortages[version]
+
+    def _fault_of_limits(self) -> str:
+        try:
+            # What a team's program takes at this moment is no fault of the machine.
+            self._box.require(SMALLEST_JOB, beside_others=self._workshop.places.are_free())
+        except Shortage as shortage:
+            return str(shortage)
+        return ""
 
     def _fault_of_sandbox(self) -> str:
         try:

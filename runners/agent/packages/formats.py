@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import IO, Any, Protocol
 
 from runners.agent.errors import Invalid
-from runners.agent.judging.judgement import Subtask
+from runners.agent.judging.judgement import Subtask, Test
 from runners.agent.packages import icpc, output_only, standard_io
 from runners.agent.packages.archive import unpack
 from runners.agent.packages.fact_records import PackageFacts
@@ -33,6 +33,10 @@ class Readable(Protocol):
     @property
     def notes(self) -> tuple[str, ...]:
         """Return notes for the package's author. They do not prevent judging."""
+
+    @property
+    def tests(self) -> tuple[Test, ...]:
+        """Return all tests, in the order of judging."""
 
     @property
     def subtasks(self) -> tuple[Subtask, ...]:

@@ -15,6 +15,7 @@ from runners.agent.judging.evidence import Evidence, Written
 from runners.agent.judging.file_names import compiled_name, source_name
 from runners.agent.judging.judgement import Judged, Judgement, RunLimits, Submission, Test
 from runners.agent.judging.languages import Language
+from runners.agent.judging.repeat import Repeat
 from runners.agent.judging.verdicts import Verdict
 from runners.agent.packages import icpc, standard_io
 from runners.agent.packages.icpc.data import SAMPLE, Case
@@ -116,6 +117,7 @@ class RunTrial(Trial):
         for number, test in tests.items():
             self.transcript.begin(number)
             judged = attempt(test)
+            self.on_test(judged)
             self.transcript.end(self._status(judged, is_own=number is None), judged, self.last.written)
             if judged.verdict is Verdict.TIME_LIMIT:
                 # The next sample would probably take as long.
@@ -196,7 +198,8 @@ def run_program(
     last = LastOutput()
     transcript = Transcript()
     bench = RunBench(**_members(trial.bench), stopwatch=stopwatch)
-    members = _members(replace(trial, bench=bench, cancelled=stopwatch, evidence=last))
+    # A run gives no verdict, and its time is too short for a repeat.
+    members = _members(replace(trial, bench=bench, cancelled=stopwatch, evidence=last, repeat=Repeat(most=0)))
     judge = JUDGES[problem_type](**members, inputs=inputs, source=submission.source, stopwatch=stopwatch, last=last, transcript=transcript)
     try:
         judgement = judge.judge(package, config, submission)

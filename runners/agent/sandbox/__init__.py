@@ -2,13 +2,12 @@
 
 import atexit
 import os
-import resource
 import shutil
 from dataclasses import dataclass
 from pathlib import Path
 
 from runners.agent.errors import Unavailable
-from runners.agent.sandbox import remedies, seccomp
+from runners.agent.sandbox import limits, remedies, seccomp
 from runners.agent.sandbox.bwrap import BwrapBox
 from runners.agent.sandbox.hierarchy import open_hierarchy
 from runners.agent.sandbox.run import Box, Cancelled, Command, Ended, Limits, Outcome
@@ -42,15 +41,12 @@ def open_box(settings: BoxSettings) -> Box:
     settings.scratch.mkdir(parents=True, exist_ok=True, mode=0o700)
     for left in settings.scratch.iterdir():
         remove_tree(left)
+    limits.raise_own()
     prove_kernel()
     if settings.unsafe:
         return UnsafeBox(found("prlimit", remedies.install("util-linux")), settings.scratch)
     bwrap = found(os.environ.get("ASSIZE_BWRAP") or "bwrap", remedies.install("bubblewrap"))
     seccomp.program()
-    # For sending descriptors to the process that starts boxes: the kernel refuses that to a user of whom more than this limit
-    # are under way, and a submission that runs as the same user can send 4096 to itself.
-    most = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
-    resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
     hierarchy = open_hierarchy(settings.cgroup)
     sweep(hierarchy, settings.key)
     box = BwrapBox(

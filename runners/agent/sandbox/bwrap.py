@@ -17,6 +17,7 @@ import subprocess
 import time
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
+from pathlib import Path
 
 from runners.agent.errors import InfrastructureFailure
 from runners.agent.sandbox import artefacts, cgroup, limits
@@ -63,6 +64,10 @@ class BwrapBox(VesselBox):
         if sees not in self._starters:
             self._starters.setdefault(sees, Starter(self.uid, [self.bwrap, *system_view(sees, self.bwrap)]))
         return self._starters[sees]
+
+    @property
+    def groups(self) -> tuple[Path, ...]:
+        return self.hierarchy.folders
 
     def prepare(self, commands: Sequence[Command]) -> Prepared:
         return self._ahead.take(commands, self.vessel) or Prepared(commands, self.vessel)
@@ -208,6 +213,13 @@ class BwrapVessel:
 
     def sleeps(self) -> bool:
         return self._group is not None and cgroup.sleep(set(self._group.pids()) - {self._first_pid})
+
+    def lacked_processes(self) -> bool:
+        peak = self._group.processes_at_refusal() if self._group else None
+        limit = self._command.limits.processes
+        if peak is not None and peak < limit:
+            raise InfrastructureFailure(f"this machine is short of processes: a run got {peak} of its {limit}")
+        return peak is not None
 
     def ended(self) -> bool:
         self._over = not self._hear() or b"exit-code" in self._said

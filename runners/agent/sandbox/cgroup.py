@@ -47,6 +47,9 @@ class Group(Protocol):
 
     def peak_bytes(self) -> int | None: ...
 
+    def processes_at_refusal(self) -> int | None:
+        """Return the most processes that it had, if it was refused one. Threads count as processes."""
+
     def waited_ns(self) -> int | None:
         """Return how long the group wanted a processor and had none, or None where the kernel does not count that."""
 
@@ -62,6 +65,10 @@ class Hierarchy(Protocol):
 
     @property
     def version(self) -> int: ...
+
+    @property
+    def folders(self) -> tuple[Path, ...]:
+        """The parent of the runs' groups, under each controller."""
 
     def prepare(self) -> None:
         """Make the parent group and prove that it can be used. Raises Unavailable."""
@@ -97,6 +104,17 @@ def mounted(mountinfo: str) -> Mounted:
 def own_path() -> str:
     """Return the path of this process's group in the unified hierarchy."""
     return next((line[3:] for line in Path("/proc/self/cgroup").read_text().splitlines() if line.startswith("0::")), "/")
+
+
+def own_folders() -> tuple[Path, ...]:
+    """Return the groups that this process is in."""
+    mounts = mounted(Path("/proc/self/mountinfo").read_text())
+    folders = []
+    for line in Path("/proc/self/cgroup").read_text().splitlines():
+        _, controllers, path = line.split(":", 2)
+        if mount := mounts.controllers.get(controllers) if controllers else mounts.unified:
+            folders.append(mount / path.lstrip("/"))
+    return tuple(folders)
 
 
 def read(folder: Path | str, name: str) -> str:
@@ -142,6 +160,13 @@ def read_pids(folder: Path | str) -> list[int]:
     with contextlib.suppress(OSError):
         return [int(word) for word in read(folder, "cgroup.procs").split()]
     return []
+
+
+def _processes_at_refusal(folder: Path | str) -> int | None:
+    if not read_table(folder, "pids.events").get("max"):
+        return None
+    # Before Linux 6.1 there is no peak.
+    return read_number(folder, "pids.peak") or read_number(folder, "pids.max")
 
 
 def signal_all(pids: Iterable[int]) -> None:
@@ -247,6 +272,9 @@ class Group1:
     def peak_bytes(self) -> int | None:
         return read_number(self.folders["memory"], "memory.max_usage_in_bytes")
 
+    def processes_at_refusal(self) -> int | None:
+        return _processes_at_refusal(self.folders["pids"])
+
     def waited_ns(self) -> None:
         return None
 
@@ -264,6 +292,10 @@ class Hierarchy1:
     mounts: Mapping[str, Path]
     parent: str = PARENT
     version: int = 1
+
+    @property
+    def folders(self) -> tuple[Path, ...]:
+        return tuple(self.parents().values())
 
     def parents(self) -> dict[str, Path]:
         return {name: self.mounts[name] / self.parent for name in CONTROLLERS}
@@ -334,6 +366,9 @@ class Group2:
         """None before Linux 5.19."""
         return read_number(self.folder, "memory.peak")
 
+    def processes_at_refusal(self) -> int | None:
+        return _processes_at_refusal(self.folder)
+
     def waited_ns(self) -> int | None:
         """None before Linux 5.13, and where pressure is not counted (`psi=0`)."""
         with contextlib.suppress(OSError):
@@ -358,6 +393,10 @@ class Hierarchy2:
 
     parent: Path
     version: int = 2
+
+    @property
+    def folders(self) -> tuple[Path, ...]:
+        return (self.parent,)
 
     def prepare(self) -> None:
         try:

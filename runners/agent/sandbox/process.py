@@ -93,6 +93,9 @@ class Vessel(Protocol):
     def sleeps(self) -> bool:
         """Return True if all its threads wait for something."""
 
+    def lacked_processes(self) -> bool:
+        """Return True if its own limit refused it a thread or process. Raises InfrastructureFailure if another limit did."""
+
     def ended(self) -> bool:
         """Return whether the command has ended, now that `done` is readable."""
 

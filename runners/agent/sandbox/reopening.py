@@ -5,8 +5,9 @@ from collections.abc import Sequence
 from runners.agent.errors import InfrastructureFailure, Unavailable
 from runners.agent.sandbox import BoxSettings, close_box, open_box
 from runners.agent.sandbox.bwrap import BwrapBox
-from runners.agent.sandbox.run import Box, Cancelled, Command, Outcome
+from runners.agent.sandbox.run import Box, Cancelled, Command, Limits, Outcome
 from runners.agent.sandbox.selftest import PROBE, prove
+from runners.agent.sandbox.unsafe import UnsafeBox
 
 
 class ReopeningBox:
@@ -37,6 +38,11 @@ class ReopeningBox:
         outcome.close()
         if outcome.status != 0:
             raise Unavailable(f"/bin/true ended with {outcome.status}", "reinstall util-linux")
+
+    def require(self, limits: Limits, *, beside_others: bool) -> None:
+        """Raise Shortage unless a run can have these limits. A box that is not open cannot tell."""
+        if isinstance(box := self._box, BwrapBox | UnsafeBox):
+            box.require(limits, beside_others=beside_others)
 
     def run(self, command: Command, cancelled: Cancelled) -> Outcome:
         return self._opened().run(command, cancelled)

@@ -29,6 +29,8 @@ class Limits:
 
     extra_wall_ms: int = 0
     processes: int = PROCESSES
+    are_promised: bool = False
+    """True for a problem's limits: the run gets them, or does not begin. The memory of a compiler is only a generous bound."""
 
     @property
     def wall_ms(self) -> int:
@@ -143,6 +145,14 @@ class Outcome:
 
     decided: bool = True
     """False if the machine was too busy to tell how the run ends on a quiet one."""
+
+    lacked_processes: bool = False
+    """True if it tried to start more threads or processes than its limit allows."""
+
+    @property
+    def is_doubtful(self) -> bool:
+        """True if it failed without using up a limit of its own, as it would if it was killed or stopped from outside."""
+        return self.ended is Ended.IDLE or (self.ended is Ended.EXITED and self.status != 0)
 
     def close(self) -> None:
         for blob in (self.stdout, *self.kept.values()):

@@ -3,14 +3,19 @@
 import abc
 import contextlib
 from collections.abc import Callable, Sequence
+from dataclasses import replace
+from pathlib import Path
 
-from runners.agent.errors import InfrastructureFailure
+from runners.agent.errors import InfrastructureFailure, Shortage
+from runners.agent.sandbox import ceilings
 from runners.agent.sandbox.prepared import Prepared
 from runners.agent.sandbox.process import Vessel
-from runners.agent.sandbox.run import Cancelled, Command, Ended, Outcome
+from runners.agent.sandbox.run import Cancelled, Command, Ended, Limits, Outcome
 from runners.agent.sandbox.watch import Watched, watch
 
 ATTEMPTS = 3
+ENOUGH_FOR_TOOLS = 1 << 30
+"""No honest compiler or checker needs more memory. A source can make one ask for more, which is no shortage of the machine."""
 
 
 def until_decided(run: Callable[[], tuple[Outcome, ...]]) -> tuple[Outcome, ...]:
@@ -28,10 +33,24 @@ def until_decided(run: Callable[[], tuple[Outcome, ...]]) -> tuple[Outcome, ...]
     raise InfrastructureFailure(f"machine overloaded: a run hardly got a processor, {ATTEMPTS} times")
 
 
+def _needed(limits: Limits) -> Limits:
+    if limits.are_promised:
+        return limits
+    return replace(limits, memory_bytes=min(limits.memory_bytes, ENOUGH_FOR_TOOLS))
+
+
 class VesselBox(abc.ABC):
     """A box made of vessels."""
 
     __slots__ = ()
+
+    uid: int | None
+    """The user that runs programs, if it is not the agent's."""
+
+    @property
+    @abc.abstractmethod
+    def groups(self) -> tuple[Path, ...]:
+        """The control groups that all runs are in."""
 
     @abc.abstractmethod
     def vessel(self, command: Command) -> Vessel:
@@ -49,7 +68,28 @@ class VesselBox(abc.ABC):
         first, second = until_decided(lambda: self.run_once([one, other], cancelled))
         return first, second
 
+    def require(self, limits: Limits, *, beside_others: bool) -> None:
+        """Raise Shortage unless a run can have these limits: at all, or also `beside_others` that use the machine now."""
+
+        def shortage() -> str:
+            return ceilings.shortage(limits, self.groups, self.uid, beside_others=beside_others)
+
+        if sentence := shortage():
+            raise Shortage(sentence, lasts=lambda: bool(shortage()))
+
     def run_once(self, commands: Sequence[Command], cancelled: Cancelled) -> tuple[Outcome, ...]:
+        for command in commands:
+            if command.limits.are_promised:
+                self.require(command.limits, beside_others=False)
+        try:
+            return self._run_once(commands, cancelled)
+        except InfrastructureFailure:
+            # Such as a run that was killed below its limit of memory.
+            for command in commands:
+                self.require(_needed(command.limits), beside_others=True)
+            raise
+
+    def _run_once(self, commands: Sequence[Command], cancelled: Cancelled) -> tuple[Outcome, ...]:
         with contextlib.ExitStack() as stack:
             prepared = stack.enter_context(contextlib.closing(self.prepare(commands)))
             runs = [Watched(vessel, command) for vessel, command in zip(prepared.vessels, commands, strict=True)]

@@ -7,9 +7,12 @@ namespaces, the missing capabilities and the control group carry the rest.
 import ctypes
 import ctypes.util
 import errno
+import fcntl
 import functools
 import os
+import resource
 import socket
+import termios
 from collections.abc import Sequence
 
 from runners.agent.errors import Unavailable
@@ -21,7 +24,7 @@ ALLOW = 0x7FFF0000
 KILL_PROCESS = 0x80000000
 ATTRIBUTE_BAD_ARCH = 2
 ATTRIBUTE_OPTIMIZE = 8
-NOT_EQUAL, MASKED_EQUAL = 1, 7
+NOT_EQUAL, EQUAL, MASKED_EQUAL = 1, 4, 7
 
 TRACING = ("ptrace", "process_vm_readv", "process_vm_writev", "process_madvise", "pidfd_getfd", "kcmp")
 KEYS = ("keyctl", "add_key", "request_key")
@@ -56,6 +59,8 @@ NAMESPACE_FLAGS = (0x20000, 0x2000000, 0x4000000, 0x8000000, 0x10000000, 0x20000
 """CLONE_NEWNS, CGROUP, UTS, IPC, USER, PID and NET. NEWTIME exists for clone3 only, which is refused whole."""
 
 TIOCSTI, TIOCLINUX = 0x5412, 0x541C
+IGNORED = 0
+"""In place of an error's number: the call does nothing, and succeeds."""
 
 
 class _Argument(ctypes.Structure):
@@ -118,7 +123,27 @@ def _fill(library: ctypes.CDLL, context: ctypes.c_void_p, further: Sequence[str]
         _rule(library, context, name, errno.EPERM, _Argument(0, NOT_EQUAL, socket.AF_UNIX, 0))
     _rule(library, context, "sched_setscheduler", errno.EPERM, _Argument(1, MASKED_EQUAL, 0xFF, SCHED_IDLE))
     for request in (TIOCSTI, TIOCLINUX):
-        _rule(library, context, "ioctl", errno.EPERM, _Argument(1, MASKED_EQUAL, 0xFFFFFFFF, request))
+        _rule(library, context, "ioctl", errno.EPERM, _is(1, request))
+    _ignore_what_differs_by_machine(library, context)
+
+
+def _ignore_what_differs_by_machine(library: ctypes.CDLL, context: ctypes.c_void_p) -> None:
+    # Output always waits for its reader. Node.js would queue it at a full pipe, and lose the queue at `process.exit()`.
+    non_blocking = _Argument(2, MASKED_EQUAL, os.O_NONBLOCK, os.O_NONBLOCK)
+    for fd in (1, 2):
+        _rule(library, context, "ioctl", IGNORED, _is(0, fd), _is(1, termios.FIONBIO))
+        _rule(library, context, "fcntl", IGNORED, _is(0, fd), _is(1, fcntl.F_SETFL), non_blocking)
+
+    # Programs ask for an unlimited stack, and get it on other machines. Here they have all that fits into their memory.
+    if resource.getrlimit(resource.RLIMIT_STACK)[1] != resource.RLIM_INFINITY:
+        only_sets = _Argument(3, EQUAL, 0, 0)
+        _rule(library, context, "prlimit64", IGNORED, _is(1, resource.RLIMIT_STACK), only_sets)
+        _rule(library, context, "setrlimit", IGNORED, _is(0, resource.RLIMIT_STACK))
+
+
+def _is(position: int, value: int) -> _Argument:
+    """Match an argument that is an `int`. The upper half of its register can hold anything."""
+    return _Argument(position, MASKED_EQUAL, 0xFFFFFFFF, value)
 
 
 def _rule(library: ctypes.CDLL, context: ctypes.c_void_p, name: str, number: int, *arguments: _Argument) -> None:

@@ -166,11 +166,11 @@ def receive(connection: socket.socket, most: int) -> tuple[bytes, list[int]]:
     return said, list(fds)
 
 
-def _limit(process: int, limits: dict[str, int]) -> None:
+def _limit(process: int, limits: dict[str, list[int]]) -> None:
     """Set the resource limits of a box's first process. Its gate was sent along, and keeps it waiting until it is closed here."""
     with contextlib.suppress(ProcessLookupError):
-        for limit, number in limits.items():
-            resource.prlimit(process, getattr(resource, limit), (number, number))
+        for limit, (soft, hard) in limits.items():
+            resource.prlimit(process, getattr(resource, limit), (soft, hard))
 
 
 def _start(order: dict[str, Any], passed: list[int], networks: Networks) -> int:

@@ -29,7 +29,7 @@ class Starter:
         self._lock = threading.Lock()
         self._running: tuple[subprocess.Popen[bytes], socket.socket] | None = None
         self._left: deque[tuple[str, bool]] = deque()
-        self._unlimited: dict[str, tuple[int, Mapping[str, int], int]] = {}
+        self._unlimited: dict[str, tuple[int, Mapping[str, tuple[int, int]], int]] = {}
         """The first processes of boxes, their limits, and the gates that keep them waiting."""
 
     def start(self, box: str, argv: Sequence[str], descriptors: Sequence[int]) -> subprocess.Popen[bytes]:
@@ -40,7 +40,7 @@ class Starter:
         """
         return self._order({"box": box, "command": argv, "descriptors": len(descriptors)}, descriptors)
 
-    def limit(self, box: str, pid: int, limits: Mapping[str, int], gate: int) -> None:
+    def limit(self, box: str, pid: int, limits: Mapping[str, tuple[int, int]], gate: int) -> None:
         """Have the resource limits of a box's first process set. For another user than the boxes' this would need a capability.
 
         Nothing waits for that here: the process that starts boxes does it with its next order, and holds the gate closed meanwhile.

@@ -11,12 +11,12 @@ import subprocess
 import tempfile
 import time
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from runners.agent.sandbox import artefacts, cgroup
 from runners.agent.sandbox.limits import wanted
-from runners.agent.sandbox.memfd import Blob
+from runners.agent.sandbox.memfd import Blob, memfd_create
 from runners.agent.sandbox.process import Descriptors, Vessel
 from runners.agent.sandbox.run import Command, Usage
 from runners.agent.sandbox.running import VesselBox
@@ -34,6 +34,8 @@ class UnsafeBox(VesselBox):
     prlimit: str
     scratch: Path
     isolated: bool = False
+    groups: tuple[Path, ...] = field(default_factory=cgroup.own_folders)
+    uid: None = None
 
     def vessel(self, command: Command) -> Vessel:
         return UnsafeVessel(self, command)
@@ -54,6 +56,9 @@ class UnsafeVessel:
         self._status: int | None = None
         self._seen = Usage()
         self._seen_at = 0.0
+        self._output: int | None = None
+        """A file until the command has ended. Node.js does not wait at a full pipe, and no filter makes it here."""
+
         self.stdout: int | None = None
         self.stderr = self.done = -1
 
@@ -62,12 +67,15 @@ class UnsafeVessel:
             self.stderr, stderr = self._ours.pipe(theirs)
             stdout = self._command.stdout
             if stdout is None:
-                self.stdout, stdout = self._ours.pipe(theirs)
+                self._output = self._ours.add(memfd_create("stdout"))
+                stdout = theirs.add(os.open(f"/proc/self/fd/{self._output}", os.O_WRONLY | os.O_APPEND))
             stdin = self._command.stdin
             if isinstance(stdin, Blob):
                 stdin = theirs.add(stdin.reopened())
             passed = self._place(theirs)
-            limits = [f"--{name.removeprefix('RLIMIT_').lower()}={number}" for name, number in wanted(self._command.limits).items()]
+            limits = [
+                f"--{name.removeprefix('RLIMIT_').lower()}={soft}:{hard}" for name, (soft, hard) in wanted(self._command.limits).items()
+            ]
             self._process = subprocess.Popen(
                 [self._box.prlimit, *limits, *self._command.argv],
                 stdin=subprocess.DEVNULL if stdin is None else stdin,
@@ -102,7 +110,8 @@ class UnsafeVessel:
         now = time.monotonic()
         if self._status is None and self._process and now - self._seen_at > LOOK_EVERY_S:
             self._seen_at = now
-            self._seen = self._look(session_pids(self._process.pid))
+            written = 0 if self._output is None else os.fstat(self._output).st_size
+            self._seen = replace(self._look(session_pids(self._process.pid)), file_bytes=written)
         return self._seen
 
     def _look(self, pids: list[int]) -> Usage:
@@ -128,6 +137,9 @@ class UnsafeVessel:
     def sleeps(self) -> bool:
         return self._process is not None and cgroup.sleep(session_pids(self._process.pid))
 
+    def lacked_processes(self) -> bool:
+        return False
+
     def ended(self) -> bool:
         return True
 
@@ -146,6 +158,7 @@ class UnsafeVessel:
             # Its ru_maxrss also knows the agent's own size, from before the program was started: no use.
             self._seen = self._with(int((used.ru_utime + used.ru_stime) * 1e9), 0)
             self._status = code if code >= 0 else 128 - code
+            self.stdout = self._output
         return self._status if self._status is not None else 128 + signal.SIGKILL
 
     def kept(self, name: str, limit: int) -> Mapping[str, Blob]:

@@ -188,7 +188,8 @@ class Watched:
             while fd is not None and self.written <= self.limits.output_bytes and self.pump(fd):
                 pass
         usage = self.vessel.usage()
-        ended = self._how(usage, status)
+        lacked_processes = self.vessel.lacked_processes()
+        ended = self._how(usage, status, lacked_processes=lacked_processes)
         keep = self._command.keep if ended is Ended.EXITED and status in self._command.keep_after else None
         kept = self.vessel.kept(keep, self._command.keep_bytes) if keep else {}
         return Outcome(
@@ -204,19 +205,21 @@ class Watched:
             read_bytes=self._read_bytes,
             was_left=self._was_left,
             decided=not (ended is Ended.STARVED or (ended is Ended.CPU and self._undecided(usage))),
+            lacked_processes=lacked_processes,
         )
 
-    def _how(self, usage: Usage, status: int) -> Ended:
+    def _how(self, usage: Usage, status: int, *, lacked_processes: bool) -> Ended:
         """The last counters are the exact ones: a limit may have been passed between two looks."""
         last = exceeded(usage, self.written, self.limits)
         if last is Ended.MEMORY or self.stopped is None:
-            return last or self._by_itself(status)
+            return last or self._by_itself(status, lacked_processes=lacked_processes)
         return self.stopped
 
-    def _by_itself(self, status: int) -> Ended:
+    def _by_itself(self, status: int, *, lacked_processes: bool) -> Ended:
         """Return how a run ended that the watch did not stop: its own run time or a file's size limit may have ended it."""
         sign = self._command.out_of_memory.encode()
-        if status and sign and sign in self._stderr:
+        # Java calls a refused thread a lack of memory.
+        if status and sign and sign in self._stderr and not lacked_processes:
             return Ended.MEMORY
         return Ended.OUTPUT if status == FILE_SIZE_SIGNAL else Ended.EXITED
 

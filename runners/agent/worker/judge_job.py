@@ -8,11 +8,12 @@ import tempfile
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
+from functools import partial
 from pathlib import Path
 from typing import Any
 
 from runners.agent import GENERATION, VERSION
-from runners.agent.errors import AgentError, InfrastructureFailure, Invalid, Unjudgeable
+from runners.agent.errors import AgentError, InfrastructureFailure, Invalid, Shortage, Unjudgeable
 from runners.agent.generating.result import Attach, zipped_in_parts
 from runners.agent.generating.tests import generate_tests
 from runners.agent.judging.base import Trial
@@ -31,6 +32,7 @@ from runners.agent.packages.expected import CHECKER_TRIAL, Demand
 from runners.agent.packages.formats import KINDS, Kind, Readable, unpacked
 from runners.agent.packages.icpc.generating_plan import GENERATED
 from runners.agent.packages.judges import judge_for
+from runners.agent.packages.manifest import Damaged, Manifest
 from runners.agent.running import OUTPUT_ROLE, RAN
 from runners.agent.running.inputs import Inputs, read_samples
 from runners.agent.running.judges import run_program
@@ -59,6 +61,8 @@ class Workshop:
     cache: Cache
     places: Places = field(default_factory=Places)
     missed: Missed = field(default_factory=Counter)
+    shortages: dict[str, Shortage] = field(default_factory=dict)
+    """Why a problem did not fit this machine, by the id of its version. The checkup takes out those that are over."""
 
     @property
     def bench(self) -> Bench:
@@ -95,7 +99,7 @@ class Workshop:
             finished = judged(claim, judgement, notes, isolated=self.box.isolated)
             return replace(finished, attachments={**finished.attachments, **trial.evidence.attachments()})
 
-        return self._reported(claim, trial, judge)
+        return self._reported(claim, trial, partial(_with_sound_cache, trial, judge))
 
     def generate(
         self,
@@ -111,8 +115,10 @@ class Workshop:
         trial = Trial(self.box, self.toolchains, self.bench, cancelled, progress, places=self.places)
 
         def generate() -> Finished:
-            with self._package(KINDS[icpc.TYPE], claim.package, fetch) as package, zipped_in_parts(attach) as store:
-                generate_tests(package.root, trial, store, pause)
+            with self._package(KINDS[icpc.TYPE], claim.package, fetch) as (package, manifest):
+                with zipped_in_parts(attach) as store:
+                    generate_tests(package.root, trial, store, pause)
+                manifest.check()
             return Finished(claim.job_id, claim.lease_token, {"verdict": GENERATED, "runnerVersion": VERSION}, {})
 
         return self._reported(claim, trial, generate)
@@ -124,14 +130,17 @@ class Workshop:
         def run() -> Finished:
             props = claim.opaque("props")
             problem_type = str(props.get("type"))
-            with self._opened(problem_type, claim, fetch) as (package, submission), contextlib.ExitStack() as stack:
+            with self._opened(problem_type, claim, fetch) as (package, manifest, submission), contextlib.ExitStack() as stack:
                 own = stack.enter_context(self._input(claim.input, fetch)) if props.get("ownInput") else None
                 inputs = Inputs(read_samples(props), own)
-                transcript = run_program(problem_type, trial, package, config=claim.opaque("config"), submission=submission, inputs=inputs)
+                checking = _checking_tests(trial, manifest)
+                transcript = run_program(
+                    problem_type, checking, package, config=claim.opaque("config"), submission=submission, inputs=inputs
+                )
             report = {"verdict": RAN, "runnerVersion": VERSION}
             return Finished(claim.job_id, claim.lease_token, report, {OUTPUT_ROLE: transcript.attachment()})
 
-        return self._reported(claim, trial, run)
+        return self._reported(claim, trial, partial(_with_sound_cache, trial, run))
 
     def _reported(self, claim: Claim, trial: Trial, do_job: Callable[[], Finished]) -> Finished:
         """Return the job's report, or that of its failure."""
@@ -140,6 +149,9 @@ class Workshop:
                 return do_job()
         except Unjudgeable as failure:
             finished = unjudgeable(claim, failure)
+        except Shortage as shortage:
+            self.shortages[claim.version_id] = shortage
+            finished = failed(claim, str(shortage))
         except InfrastructureFailure as failure:
             finished = failed(claim, str(failure))
         except AgentError:
@@ -150,10 +162,8 @@ class Workshop:
             finished = failed(claim, f"the runner failed: {type(error).__name__}: {error}")
         finally:
             self.box.discard_prepared()
-        # A power cut can damage what is kept, and every further attempt would fail at it.
+        # A broken compiler may have built the jury's programs, and every further attempt would fail at them.
         self.cache.remove(trial.bench.entries)
-        with contextlib.suppress(InfrastructureFailure):
-            self.cache.remove([_package_entry(claim.package.sha256)])
         return replace(finished, suspects=frozenset(trial.bench.used))
 
     def prepare(self, problem_type: str, file: File, fetch: Fetch, cancelled: Cancelled) -> None:
@@ -161,27 +171,28 @@ class Workshop:
         kind = KINDS[problem_type]
         trial = Trial(self.box, self.toolchains, self.bench, cancelled)
         try:
-            with self._package(kind, file, fetch) as package:
+            with self._package(kind, file, fetch) as (package, _):
                 judge_for(problem_type, trial).prepare(package)
         finally:
             self.box.discard_prepared()
 
     @contextlib.contextmanager
-    def _opened(self, problem_type: str, claim: Claim, fetch: Fetch) -> Iterator[tuple[Readable, Submission]]:
-        """The job's package, whose configuration is valid, and its program."""
+    def _opened(self, problem_type: str, claim: Claim, fetch: Fetch) -> Iterator[tuple[Readable, Manifest, Submission]]:
+        """The job's package, whose configuration is valid, with its manifest, and the job's program."""
         kind = KINDS.get(problem_type)
         if kind is None:
             raise InfrastructureFailure(f"this runner does not judge {problem_type!r}")
         language, config, source = claim.language, claim.opaque("config"), claim.source
-        with self._package(kind, claim.package, fetch) as package, contextlib.ExitStack() as stack:
+        with self._package(kind, claim.package, fetch) as (package, manifest), contextlib.ExitStack() as stack:
             with _no_machine_can("The problem's configuration is not valid."):
                 package.configured(config)
             blob = stack.enter_context(self._source(source, fetch))
             others = {file.file_name: stack.enter_context(self._source(file, fetch)) for file in claim.beside}
-            yield package, Submission(blob, source.file_name, language, others)
+            yield package, manifest, Submission(blob, source.file_name, language, others)
 
     def _judge(self, claim: Claim, fetch: Fetch, trial: Trial, promise: Mapping[str, Any]) -> tuple[tuple[str, ...], Judgement]:
-        with self._opened(claim.problem_type, claim, fetch) as (package, submission):
+        with self._opened(claim.problem_type, claim, fetch) as (package, manifest, submission):
+            trial = _checking_tests(trial, manifest)
             config = claim.opaque("config")
             judgement = judge_for(claim.problem_type, trial).judge(package, config, submission)
             # Tests that were not run can decide whether the jury's promise is kept.
@@ -199,15 +210,19 @@ class Workshop:
 
     def _try_checker(self, claim: Claim, fetch: Fetch, trial: Trial) -> Finished:
         """The verdict is that of the jury's own answers."""
-        with self._opened(claim.problem_type, claim, fetch) as (package, _):
+        with self._opened(claim.problem_type, claim, fetch) as (package, manifest, _):
             findings = judge_for(claim.problem_type, trial).try_checker(package, claim.opaque("config"))
+            manifest.check()
         verdict = Verdict.ACCEPTED if findings.tests and findings.accepts_answers else Verdict.WRONG_ANSWER
         said = {"type": claim.problem_type, CHECKER_TRIAL: findings.document()}
         return Finished(claim.job_id, claim.lease_token, {"verdict": str(verdict), "runnerVersion": VERSION, "props": said}, {})
 
     @contextlib.contextmanager
-    def _package(self, kind: Kind, file: File, fetch: Fetch) -> Iterator[Readable]:
-        """The package's unpacked folder, from the cache when it was there before."""
+    def _package(self, kind: Kind, file: File, fetch: Fetch) -> Iterator[tuple[Readable, Manifest]]:
+        """The package's unpacked folder, from the cache when it was there before. Raises Damaged.
+
+        The block checks the data of those tests that it reads. They can have gigabytes, and many jobs end at the first.
+        """
 
         def make(folder: Path) -> None:
             zipped = folder / "package.zip"
@@ -220,8 +235,13 @@ class Workshop:
             (folder / "notes.json").write_text(json.dumps(notes))
             zipped.unlink()
 
-        with self.cache.entry(_package_entry(file.sha256), make) as folder:
-            yield kind.read(folder / "content", tuple(json.loads((folder / "notes.json").read_text())))
+        with self.cache.large_entry(_package_entry(file.sha256), make) as manifest:
+            notes = json.loads((manifest.folder / "notes.json").read_text())
+            package = kind.read(manifest.folder / "content", tuple(notes))
+            test_data = [path for test in package.tests for path in test.data]
+            manifest.check(unread=test_data)
+            yield package, manifest
+            manifest.check(unread=test_data)
 
     @contextlib.contextmanager
     def _source(self, file: File, fetch: Fetch) -> Iterator[Blob]:
@@ -251,6 +271,25 @@ class Workshop:
 def _package_entry(sha256: str) -> str:
     # An older runner may have unpacked it differently.
     return f"package-{sha256.lower()}-{GENERATION}"
+
+
+def _checking_tests(trial: Trial, manifest: Manifest) -> Trial:
+    """Return the same trial, in which a test's data are checked before anybody hears its result."""
+
+    def on_test(judged: Judged) -> None:
+        manifest.check_files(judged.test.data)
+        trial.on_test(judged)
+
+    return replace(trial, on_test=on_test)
+
+
+def _with_sound_cache(trial: Trial, do_job: Callable[[], Finished]) -> Finished:
+    """Do the job, and begin anew if it found its package damaged. The cache has mended that by then."""
+    try:
+        return do_job()
+    except Damaged:
+        trial.evidence.forget()
+        return do_job()
 
 
 def _rule_out_the_machine(trial: Trial, judgement: Judgement) -> None:

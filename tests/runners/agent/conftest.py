@@ -10,7 +10,10 @@ from runners.agent.judging.judgement import Submission
 from runners.agent.packages.cache import Cache
 from runners.agent.packages.standard_io.judge import Judge
 from runners.agent.packages.standard_io.package import read_package
+from runners.agent.sandbox import BoxSettings, open_box
 from runners.agent.sandbox.memfd import Blob
+from runners.agent.worker.judge_job import Workshop
+from tests.runners.agent.jobs import Jobs
 from tests.support import needs
 from tests.support.judging import PLAIN, SUM, made_package, never, processes_named, ran
 from tests.support.patience import until
@@ -63,3 +66,16 @@ def evidence(judge):
         return kept.attachments()
 
     return sent
+
+
+@pytest.fixture
+def jobs(box, toolchains, tmp_path):
+    """Jobs for a workshop with the real box."""
+    return Jobs(Workshop(box, toolchains, Cache(tmp_path / "cache").open()))
+
+
+@pytest.fixture
+def unsafe_jobs(toolchains, tmp_path):
+    """Jobs for a workshop without a sandbox."""
+    box = open_box(BoxSettings(tmp_path / "scratch", "unsafe", unsafe=True))
+    return Jobs(Workshop(box, toolchains, Cache(tmp_path / "cache").open()))

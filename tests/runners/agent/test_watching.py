@@ -7,6 +7,7 @@ import pytest
 from runners.agent.errors import InfrastructureFailure, Unavailable
 from runners.agent.sandbox import Command, Ended, Limits, Outcome, selftest
 from runners.agent.sandbox.bwrap import BwrapBox
+from runners.agent.sandbox.cgroup import Hierarchy2
 from runners.agent.sandbox.memfd import Blob
 from runners.agent.sandbox.run import Usage
 from runners.agent.sandbox.running import until_decided
@@ -147,7 +148,7 @@ def test_a_machine_where_bubblewrap_does_nothing_is_refused(tmp_path):
     )
     broken.chmod(0o755)
     with pytest.raises(Unavailable, match="no namespaces here"):
-        selftest.prove(BwrapBox(str(broken), None, "x", None))
+        selftest.prove(BwrapBox(str(broken), Hierarchy2(tmp_path), "x", None))
 
 
 @pytest.mark.each_user

@@ -3,16 +3,11 @@
 import os
 import shutil
 import subprocess
-import sys
-import tempfile
 from contextlib import ExitStack
 from pathlib import Path
 
 import pytest
-from django.db.models import Count
 
-from config import launch
-from judging import queue
 from judging.models import Delivery, Job, Result
 from runners.models import Runner
 from tests.support import needs
@@ -23,53 +18,12 @@ from tests.support.ledger import equal
 from tests.support.machines import send
 from tests.support.patience import until
 from tests.support.runs import ADD, SUM
+from tests.system.kill.machines import Machine, most_failures_of_a_job, verdicts
 
 pytestmark = [pytest.mark.slow, pytest.mark.server, pytest.mark.languages("python3", "c")]
 ADD_IN_C = '#include <stdio.h>\nint main(void) { int a, b; scanf("%d %d", &a, &b); printf("%d\\n", a + b); }\n'
 VALIDATOR = "output_validator/check"
 BALLAST = {"attachments/large.txt": "A tiny package can fit on a full disk.\n" * 10_000}
-
-
-class Machine:
-    """A runner's machine. Its folder is open to the sandbox's user."""
-
-    def __init__(self, stack, site, name):
-        self.name, self._stack, self._site = name, stack, site
-        self.folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="assize-machine-", dir="/var/tmp")))
-        self.folder.chmod(0o755)
-        self.cache = self.folder / "cache"
-        self.environment = {}
-        self.options = ["--unsafe"]
-        self.process = None
-
-    def start(self, *options):
-        command = [sys.executable, "-m", "runners.agent", "run", "--server", self._site.http(""), "--name", self.name]
-        command += ["--state", str(self.folder / "state"), "--cache", str(self.cache), *self.options, *options]
-        self.process = subprocess.Popen(command, cwd=launch.PROJECT, env=os.environ | self.environment)
-        self._stack.callback(self.stop)
-        until(Runner.objects.filter(name=self.name).exists)
-        queue.approve(self.row.id)
-        return self
-
-    def stop(self):
-        self.process.terminate()
-        self.process.wait(60)
-
-    @property
-    def row(self):
-        return Runner.objects.get(name=self.name)
-
-    def own_python(self):
-        """Give it a Python of two parts: the tool that the table names, and what that starts."""
-        tool, part = self.folder / "python3", self.folder / "part"
-        tool.write_text(f'#!/bin/sh\nexec {part} "$@"\n')
-        tool.chmod(0o755)
-        part.symlink_to(shutil.which("python3", path="/usr/local/bin:/usr/bin"))
-        table = self.folder / "languages.yaml"
-        commands = f"compile: '{tool} -m py_compile {{source}}', run: '{tool} {{program}}', sees: [{self.folder}]"
-        table.write_text(f"python: {{languages: {{python3: {{{commands}}}}}}}\n")
-        self.environment["ASSIZE_LANGUAGES"] = str(table)
-        return tool, part
 
 
 def moving(path):
@@ -115,27 +69,8 @@ def broken_sandbox(machine):
     return lambda: bwrap.chmod(0), lambda: bwrap.chmod(0o755)
 
 
-@pytest.fixture
-def machine(lesson):
-    """`machine("hall-1")`: one that is not started yet."""
-    Runner.objects.all().delete()
-    with ExitStack() as stack:
-        site = stack.enter_context(serving())
-        yield lambda name: Machine(stack, site, name)
-
-
-def verdicts(*receipts):
-    until(lambda: not Job.objects.filter(id__in=[each.job for each in receipts], state__in=["queued", "running"]).exists(), 120)
-    return [Result.objects.filter(job=each.job).values_list("verdict", flat=True).first() for each in receipts]
-
-
 def has_told(machine):
     return bool(machine.row.fault or "python3" in machine.row.broken_languages)
-
-
-def most_failures_of_a_job():
-    failures = Delivery.objects.exclude(failure="").values("job").annotate(times=Count("*"))
-    return max((each["times"] for each in failures), default=0)
 
 
 @pytest.mark.parametrize("fault", [full_disk, unwritable_cache, deleted_compiler, damaged_compiler, broken_sandbox])
@@ -210,7 +145,7 @@ def test_a_package_that_breaks_every_runner_ends_at_the_cap_and_stops_none(lesso
     assert (hall.row.fault, hall.row.paused_at, "python3" in hall.row.withdrawn) == ("", None, False)
 
 
-def test_a_cache_that_a_power_cut_has_damaged_costs_one_lease(lesson, machine):
+def test_a_cache_that_a_power_cut_has_damaged_costs_no_lease(lesson, machine):
     hall = machine("hall-1").start()
     assert verdicts(send(lesson.problem, source="1 / 0")) == ["Runtime error"]
     for path in hall.cache.glob("entries/program-*/program.json"):
@@ -221,7 +156,7 @@ def test_a_cache_that_a_power_cut_has_damaged_costs_one_lease(lesson, machine):
         path.write_text("")
 
     assert verdicts(send(lesson.problem)) == ["Accepted"]
-    assert most_failures_of_a_job() == 1
+    assert most_failures_of_a_job() == 0
 
 
 def test_a_runner_declares_versions_workers_and_speed(lesson, machine):

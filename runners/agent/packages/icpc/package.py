@@ -87,6 +87,10 @@ class Package:
     """By the name of a family of languages."""
 
     @property
+    def tests(self) -> tuple[Case, ...]:
+        return self.cases
+
+    @property
     def subtasks(self) -> tuple[FolderSubtask, ...]:
         """Return the parts whose scores add up to a submission's, in the order of a report."""
         if not self.metadata.scoring:

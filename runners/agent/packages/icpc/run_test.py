@@ -7,7 +7,7 @@ from functools import partial
 
 from runners.agent.errors import InfrastructureFailure
 from runners.agent.judging.base import Trial
-from runners.agent.judging.blame import LEFT, Bad, misbehaved
+from runners.agent.judging.blame import LEFT, Bad, crashed_thread, interactor_first, misbehaved
 from runners.agent.judging.checkers import files_left_by, provokes, was_wronged
 from runners.agent.judging.compilation import Program
 from runners.agent.judging.data import open_answer, open_input
@@ -181,14 +181,22 @@ class Bout:
         if OUTPUT_FILE in self.package.declared.features:
             command = with_output_folder(command)
         try:
-            outcome = with_file_as_output(self.trial.box.run(replace(command, stdin=turn.given), self.trial.cancelled))
+            outcome = with_file_as_output(self.trial.run_submission(replace(command, stdin=turn.given)))
         except BadArtefact:
             turn.bad = NO_OUTPUT_FILE
             return {}
         with contextlib.closing(outcome):
             turn.heard(outcome)
             turn.bad = misbehaved(outcome, self.limits)
-            return {} if turn.bad else self._output_judged(case, turn, outcome.stdout, answer)
+            if turn.bad:
+                return {}
+            kept = self._output_judged(case, turn, outcome.stdout, answer)
+            self._name_the_cause(turn, outcome)
+            return kept
+
+    def _name_the_cause(self, turn: Pass, outcome: Outcome) -> None:
+        if self.program and turn.bad and turn.bad[0] is Verdict.WRONG_ANSWER:
+            turn.bad = crashed_thread(outcome, self.program.language, self.limits) or turn.bad
 
     def _output_judged(self, case: Case, turn: Pass, output: Blob, answer: Blob) -> dict[str, Blob]:
         """Compare an output, or let the package's validators read it. Return what they left for the next pass."""
@@ -216,7 +224,7 @@ class Bout:
         ((name, validator),) = self.validators.items()
         theirs = self._validation(validator, case, turn, answer, extra_wall_ms=command.limits.wall_ms)
         with files_left_by(f"the output validator {name}"):
-            outcome, other = self.trial.box.converse(command, theirs, self.trial.cancelled)
+            outcome, other = self.trial.converse(command, theirs)
         with contextlib.closing(outcome):
             turn.heard(outcome)
             ending = Ending.of(outcome, other)
@@ -228,6 +236,8 @@ class Bout:
             else:
                 turn.word = self._word(other, name, partial(was_wronged, other, turn.given, answer))
                 turn.bad = blamed(outcome, other, turn.word, self.limits)
+            if not interactor_first(outcome, other):
+                self._name_the_cause(turn, outcome)
         if not turn.bad:
             return self._left(other)
         other.close()

@@ -11,7 +11,7 @@ from typing import Any
 
 from runners.agent.errors import InfrastructureFailure, Interrupted
 from runners.agent.judging.base import Trial, known_language
-from runners.agent.judging.blame import LEFT, Bad, interactor_first, misbehaved
+from runners.agent.judging.blame import LEFT, Bad, crashed_thread, interactor_first, misbehaved
 from runners.agent.judging.checker_trial import Findings, gives_all, try_checker
 from runners.agent.judging.checkers import SPOKEN_CHARACTERS, Word, files_left_by, was_wronged, word_of
 from runners.agent.judging.compare import compare_tokens
@@ -147,10 +147,11 @@ class Judge(Trial):
         given = open_input(test)
         with holding(given):
             command = replace(self.start(program, limits), stdin=given)
-            outcome = self.box.run(command, self.cancelled)
+            outcome = self.run_submission(command)
             with contextlib.closing(outcome):
                 bad = misbehaved(outcome, limits)
                 judged = _judged(test, outcome, bad) if bad else self._output_judged(test, outcome, given, checker)
+                judged = _with_its_cause(judged, outcome, program.language, limits)
                 return self.evidence.keep(judged, Written.of(outcome))
 
     def _output_judged(self, test: Test, outcome: Outcome, given: Blob, checker: Program | None) -> Judged:
@@ -167,7 +168,7 @@ class Judge(Trial):
             mine = self.start(program, limits)
             theirs = jury.command(self, given, answer, mine.limits.wall_ms)
             with files_left_by("the interactor"):
-                outcome, other = self.box.converse(mine, theirs, self.cancelled)
+                outcome, other = self.converse(mine, theirs)
             with contextlib.closing(outcome), contextlib.closing(other):
                 try:
                     judged = _dialogue_judged(test, limits, outcome, other, jury.interactor.language, spoken=jury.spoken(other, answer))
@@ -178,6 +179,8 @@ class Judge(Trial):
                 if jury.checker and judged.verdict is Verdict.ACCEPTED:
                     with contextlib.closing(Blob.of(b"")) as empty:
                         judged = _by_word(test, outcome, self.check(jury.checker, given, other.kept.get(WORD, empty), answer), "checker")
+                if not interactor_first(outcome, other):
+                    judged = _with_its_cause(judged, outcome, program.language, limits)
                 dialogue = self.dialogue_of(mine, theirs, Ending.of(outcome, other)) if judged.failed else None
                 return self.evidence.keep(judged, replace(Written.of(outcome), dialogue=dialogue))
 
@@ -198,6 +201,12 @@ def _dialogue_judged(test: Test, limits: RunLimits, outcome: Outcome, other: Out
 
 def _judged(test: Test, outcome: Outcome, bad: Bad) -> Judged:
     return Judged(test, bad[0], time_ms=outcome.cpu_ms, memory_bytes=outcome.memory_bytes, reason=bad[1])
+
+
+def _with_its_cause(judged: Judged, outcome: Outcome, language: Language, limits: RunLimits) -> Judged:
+    if judged.verdict is Verdict.WRONG_ANSWER and (crash := crashed_thread(outcome, language, limits)):
+        return _judged(judged.test, outcome, crash)
+    return judged
 
 
 def _compared(test: Test, outcome: Outcome, answer: Blob) -> Judged:
