@@ -19,15 +19,15 @@ from runners.agent.judging.judgement import Submission
 from runners.agent.judging.language_table import languages
 from runners.agent.judging.languages import Language, find_toolchains
 from runners.agent.judging.precompiled import precompilers_for
-from runners.agent.judging.verdicts import Verdict
 from runners.agent.packages.cache import Cache
 from runners.agent.packages.formats import KINDS
 from runners.agent.packages.icpc import TYPE
-from runners.agent.packages.judges import judge_for
 from runners.agent.sandbox import Box, BoxSettings, Cancelled, Command, Outcome, open_box
 from runners.agent.sandbox.memfd import Blob
+from runners.agent.worker.judge_job import Workshop
 from tests.benchmarks import dmoj
 from tests.benchmarks.bare import Bare
+from tests.benchmarks.job import Job
 from tests.benchmarks.measure import Figure, Spread, ratio
 from tests.benchmarks.size import FULL, SMALL, Size
 from tests.benchmarks.workloads import RARER_WORKLOADS, SORT, TIME_LIMIT_S, WORKLOADS, Workload
@@ -157,9 +157,10 @@ def compiling(_address: str, _size: Size) -> Iterator[Figure]:
 def judged(trial: Trial, work: Workload, folder: Path, size: Size) -> Times:
     """Measure one workload in turn with bare, and with DMOJ's judge where that is installed."""
     bare, times = Bare(trial.toolchains, trial.toolchains.languages[work.language], folder), Times(trial.box)
-    package, judge = KINDS[TYPE].read(_package(work, folder / "package", size), ()), judge_for(TYPE, trial)
+    package = KINDS[TYPE].read(_package(work, folder / "package", size), ())
     _precompile(trial, bare.language, work.source)
-    judge.prepare(package)
+    job = Job(Workshop(trial.box, trial.toolchains, trial.bench.cache), work, package.root, bare.name)
+    job.prepare()
     interactor = None
     if package.metadata.interactive:
         bare.compile(work.validator)
@@ -170,11 +171,8 @@ def judged(trial: Trial, work: Workload, folder: Path, size: Size) -> Times:
     with starting_peer as peer:
         for _ in range({SMALL: 1, FULL: 5}.get(size, 3)):
             shutil.rmtree(trial.bench.cache.root / "submissions", ignore_errors=True)
-            with times.of("ours"), contextlib.closing(Blob.of(work.source.encode())) as source:
-                judgement = judge.judge(package, {}, Submission(source, bare.name, work.language))
-                trial.box.discard_prepared()
-            if judgement.verdict is not Verdict.ACCEPTED:
-                raise RuntimeError(f"{work.name}: {judgement.verdict} {judgement.compiler_log}")
+            with times.of("ours"):
+                job.judge()
             times.split("ours")
             with times.of("bare"):
                 with times.of("bare compiling"):

@@ -115,6 +115,13 @@ def _large(divisor: int) -> Tests:
     yield "123456789\n" * count, f"{123456789 * count}\n"
 
 
+def _many_large(divisor: int) -> Tests:
+    """Twenty tests of 10 MB."""
+    count = 1_000_000 // divisor
+    for number in range(100_000_000, 100_000_020):
+        yield f"{number}\n" * count, f"{number * count}\n"
+
+
 WORKLOADS = (
     Workload("C++, bits/stdc++.h first", "cpp", SORT["cpp"], _sorting, most=0.5, share=24, dmoj_checker="standard"),
     Workload("C++, a pragma first", "cpp", SORT_AFTER_PRAGMA, _sorting, most=1.05, share=3, dmoj_checker="standard"),
@@ -122,6 +129,7 @@ WORKLOADS = (
     Workload("C++, cstdio, algorithm, vector", "cpp", SORT_WITH_STDIO, _sorting, share=35, dmoj_checker="standard"),
     Workload("Python", "python3", SORT["python"], _sorting, most=1.05, dmoj_checker="standard"),
     Workload("C++, 2,000,000 floats", "cpp", ROOTS, _roots, "validator_flags: float_tolerance 1e-6", most=0.9, dmoj_checker="floats"),
+    Workload("C++, 200 MB of tests", "cpp", SUM, _many_large, dmoj_checker="standard"),
 )
 RARER_WORKLOADS = (
     Workload("Java, sorting in 40 tests", "java", SORT["java"], _sorting),

@@ -1,0 +1,44 @@
+"""A workload as a runner's job, so that reading and checking the cached package are measured too."""
+
+import hashlib
+import shutil
+from pathlib import Path
+
+from runners.agent.packages.icpc import TYPE
+from runners.agent.worker.job import Claim, File
+from runners.agent.worker.judge_job import Workshop
+from tests.benchmarks.workloads import Workload
+
+
+class Job:
+    """The workload's right submission, and its package in a folder."""
+
+    def __init__(self, workshop: Workshop, work: Workload, package: Path, file_name: str) -> None:
+        self._workshop = workshop
+        self._work = work
+        self._package = package
+        digest = hashlib.sha256(work.name.encode()).hexdigest()
+        document = {
+            "problemType": TYPE,
+            "props": {"language": work.language},
+            "packageFileId": "package",
+            "packageSha256": digest,
+            "files": [{"name": "source", "fileName": file_name, "fileId": "source", "sha256": digest}],
+        }
+        self._claim = Claim("job", "token", 60, document)
+
+    def prepare(self) -> None:
+        """Bring the package into the cache, and build its programs."""
+        self._workshop.prepare(TYPE, self._claim.package, self._fetch, bool)
+
+    def judge(self) -> None:
+        """Raises RuntimeError unless the submission is accepted."""
+        report = self._workshop.work(self._claim, self._fetch, bool, lambda *_: None).report
+        if report.get("verdict") != "Accepted":
+            raise RuntimeError(f"{self._work.name}: {report}")
+
+    def _fetch(self, file: File, target: Path) -> None:
+        if file.role == "source":
+            target.write_text(self._work.source)
+        else:
+            shutil.move(shutil.make_archive(str(self._package), "zip", self._package), target)
