@@ -44,7 +44,7 @@ class HandshakeViewSet(ProtocolViewSet):
         fleet_token, wants_channel = said.pop("fleet_token"), said.pop("channel", False)
         introduction = registration.Introduction(**said, address=request.META.get("REMOTE_ADDR"))
         runner = queue.join(introduction, token=fleet_token) if fleet_token else registration.register(introduction)
-        key = queue.replace_channel_key(runner.id, by=f"runner:{runner.id}") if wants_channel else None
+        key = queue.renew_channel_key(runner.id) if wants_channel else None
         return Response(serializers.RegisteredSerializer({"runner": runner, "channel_key": key}).data)
 
     @extend_schema(operation_id="requestChallenge", responses={200: serializers.ChallengeSerializer, 404: None})

@@ -12,6 +12,7 @@ from django.db import connection
 from config.shared.database import Clock
 from config.shared.hooks import StartupHook
 from judging.health.waits import silence_limits
+from judging.queue.members import MOST_REPLACED
 from judging.transactions import one_read, one_transaction
 from runners.models import IS_FLEET, Runner, pools_of
 
@@ -20,9 +21,6 @@ AWAITED_POOLS = StartupHook[Callable[[], Iterable[str]]]()
 
 MOST_COUNTED = 10_000
 """Of the jobs with one lane, version and language. No fleet is larger."""
-
-MOST_REPLACED = 5
-"""Of a fleet's unwell members. If its image is broken, each replacement would ask for another."""
 
 MEMORY_TRUSTED = timedelta(minutes=15)
 """The demand trusts a fleet's remembered abilities for this long after a join.

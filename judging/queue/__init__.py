@@ -30,6 +30,7 @@ Operators
   erase_content, erase_whole                                remove what was sent, and what runners wrote about it
   approve, pause_runner, resume_runner, revoke, retag, forget    decide what a runner may judge
   add_channel_runner, replace_channel_key                   give a runner its key for the channel
+  renew_channel_key                                         give a member that registers a new one
   add_fleet, replace_fleet_token, resize_fleet              approve a whole group of runners
   reroute, pause, resume  change the pools of lanes, stop them and let them go on
   switch_maintenance, switch_external                       change what the installation serves
@@ -51,7 +52,7 @@ The clock
 from judging.queue.attach import attach, attach_to_runner
 from judging.queue.cancel import cancel
 from judging.queue.carry_over import carry_over
-from judging.queue.channel_key import add_channel_runner, replace_channel_key
+from judging.queue.channel_key import add_channel_runner, renew_channel_key, replace_channel_key
 from judging.queue.channel_run import Answer, Silence, abandon, beat, fail, finish, lose, start, take_up
 from judging.queue.claim import ClaimedJob, Nothing, claim, claim_on_channel, undo_delivery
 from judging.queue.delete import delete_submission, delete_work_of

@@ -20,14 +20,7 @@ def replace_channel_key(runner: UUID, *, by: str) -> str:
     Raises NotFound, RunnerNotApproved. The key changes in a transaction of its own, before the jobs are taken: from
     that commit on the old one claims nothing. A crash in between leaves the jobs to their leases.
     """
-    with one_transaction():
-        row = Runner.objects.select_for_update().filter(id=runner).first()
-        if row is None or row.is_fleet:
-            raise NotFound
-        if row.state != RunnerState.APPROVED:
-            raise RunnerNotApproved
-        key, replaced = channel_keys.replace(row)
-        announce(Concerns(runner))
+    key, replaced = _replace(runner)
     if replaced:
         on_channel = Job.objects.filter(runner=runner, state=JobState.RUNNING, channel=True)
         with one_read():
@@ -35,6 +28,23 @@ def replace_channel_key(runner: UUID, *, by: str) -> str:
         for job in held:
             _take_back(job, runner=runner, by=by)
     return key
+
+
+def renew_channel_key(member: UUID) -> str:
+    """Return a new key for a member that registers. It keeps its job, whose result it may have kept through a restart."""
+    key, _ = _replace(member)
+    return key
+
+
+def _replace(runner: UUID) -> tuple[str, bool]:
+    with one_transaction():
+        row = Runner.objects.select_for_update().filter(id=runner).first()
+        if row is None or row.is_fleet:
+            raise NotFound
+        if row.state != RunnerState.APPROVED:
+            raise RunnerNotApproved
+        announce(Concerns(runner))
+        return channel_keys.replace(row)
 
 
 def add_channel_runner(name: str, *, problem_types: Iterable[str], tags: Iterable[str]) -> tuple[UUID, str]:

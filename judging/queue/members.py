@@ -39,6 +39,8 @@ from runners.registration import Introduction, prove
 IN_A_SWEEP = 200
 PAUSED_KEPT = timedelta(hours=24)
 """A member that was paused alone is remembered so long, or a restart would end its pause."""
+MOST_REPLACED = 5
+"""Of a fleet's unwell members. If its image is broken, each replacement would ask for another."""
 _LEAVING_TRIES = 3
 
 _IS_KNOWN = "SELECT EXISTS (SELECT FROM runners_runner WHERE fingerprint = %s)"
@@ -53,7 +55,13 @@ WHERE t.digest = %s AND coalesce(t.expires_at > judge_now(), true)
 _NOTE_JOINING = "UPDATE runners_runner SET joined_at = judge_now(), member_due_at = NULL WHERE id = %s"
 _FORGET_SILENT = """
 SELECT judge_forget_members(%(fleet)s, ARRAY(SELECT m.id FROM runners_runner m
-    WHERE m.fleet_id = %(fleet)s AND NOT judge_answers(m.id, m.product, m.last_seen_at, %(silent)s, %(connected)s)))
+    WHERE m.fleet_id = %(fleet)s AND NOT m.paused_alone
+        AND NOT judge_answers(m.id, m.product, m.last_seen_at, %(silent)s, %(connected)s)))
+"""
+# The members for which the demand asks another take no place.
+_PLACES_TAKEN = """
+SELECT count(*) - least(count(*) FILTER (WHERE fault <> '' OR withdrawn <> '{}'), %s)
+FROM runners_runner WHERE fleet_id = %s AND state = 'approved' AND NOT paused_alone
 """
 _FORGET = "SELECT judge_forget_members(%s, %s::uuid[])"
 _FORGET_ONE = """
@@ -156,8 +164,9 @@ def _make_room(fleet: _Fleet) -> None:
     if fleet.members < fleet.max_members:
         return
     limits = settings.LIMITS
-    [forgotten] = _ask(_FORGET_SILENT, {"fleet": fleet.id, "silent": limits.silent_after, "connected": limits.connected_within})
-    if fleet.members - forgotten >= fleet.max_members:
+    _ask(_FORGET_SILENT, {"fleet": fleet.id, "silent": limits.silent_after, "connected": limits.connected_within})
+    [taken] = _ask(_PLACES_TAKEN, [MOST_REPLACED, fleet.id])
+    if taken >= fleet.max_members:
         raise FleetFull(f"The fleet {fleet.name} has reached its largest size of {fleet.max_members}.")
 
 

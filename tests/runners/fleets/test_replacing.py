@@ -97,3 +97,22 @@ def test_a_key_that_nobody_approved_adds_no_pool_and_no_metric(transactional_db)
     queue.approve(answer.json()["runnerId"])
 
     assert (metric('assize_pool_runners{pool="stranger"}'), Pool.objects.filter(name="stranger").count()) == (1, 1)
+
+
+@pytest.mark.parametrize("trouble", ["paused", "unwell", "compiler"])
+def test_a_full_fleet_admits_the_replacement_that_it_asks_for(fleet, trouble):
+    queue.resize_fleet(fleet.id, max_members=1)
+    member = fleet.join()
+    describe(member, fault=FULL if trouble == "unwell" else "", brokenLanguages={"python3": "gone"} if trouble == "compiler" else {})
+    if trouble == "paused":
+        queue.pause_runner(member.box.id, reason="fan")
+
+    assert [fleet.try_joining().status_code for _ in range(2)] == [200, 409]
+
+
+def test_a_broken_image_fills_its_fleet_at_last(fleet):
+    queue.resize_fleet(fleet.id, max_members=1)
+    for _ in range(MOST_REPLACED + 1):
+        describe(fleet.join(), fault=FULL)
+
+    assert fleet.try_joining().status_code == 409
