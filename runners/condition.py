@@ -25,6 +25,8 @@ def condition(machine: dict[str, Any]) -> dict[str, Any]:
         "broken_languages": broken,
         "withdrawn": sorted({*names, *_ids(machine.get("withheldVersions"))}),
         "versions": _texts(machine.get("versions"), longest=LONGEST_NAME),
+        "shortages": _sentences(machine.get("shortages")),
+        "unfetched": _texts(machine.get("unfetchedVersions"), longest=LONGEST_TEXT),
         "workers": _workers(machine.get("workers")),
         "speed_ms": _speed(machine.get("speedMs")),
     }
@@ -36,8 +38,14 @@ def _text(value: object, *, longest: int) -> str:
     return " ".join(printable(value, longest).split())
 
 
+def _sentences(value: object) -> list[str]:
+    listed = value if isinstance(value, list) else []
+    texts = (_text(each, longest=LONGEST_TEXT) for each in listed[:MOST_ENTRIES])
+    return [text for text in texts if text]
+
+
 def _texts(value: object, *, longest: int) -> dict[str, str]:
-    """Return the texts of an object whose members are named after languages."""
+    """Return the texts of an object whose members are named after languages or versions."""
     if not isinstance(value, dict):
         return {}
     found = {}

@@ -175,6 +175,23 @@ class Runner(models.Model):
         editable=False,
         help_text="The version of each language's compiler.",
     )
+    shortages = ArrayField(
+        models.TextField(),
+        default=list,
+        db_default=[],
+        editable=False,
+        help_text="What keeps it from a part of its work, each with the remedy.",
+    )
+    unfetched = models.JSONField(
+        default=dict,
+        db_default={},
+        editable=False,
+        help_text="Why the server did not give it a package, by the id of the problem's version.",
+    )
+    process_id = models.TextField(default="", db_default="", editable=False, help_text="Of the last process that sent a heartbeat.")
+    process_name = models.TextField(default="", db_default="", editable=False, help_text="That process's name and address.")
+    process_heard_at = models.DateTimeField(null=True, editable=False, help_text="When it took over from another process.")
+    shared_with = models.TextField(default="", db_default="", editable=False, help_text="That other one, if both ran at once.")
     workers = models.IntegerField(default=1, db_default=1, editable=False, help_text="Jobs at a time.")
     speed_ms = models.FloatField(null=True, editable=False, help_text="CPU time of a fixed program.")
 

@@ -17,7 +17,7 @@ from contests.models import Assignment
 from judging.api.base import ProtocolViewSet, path_id
 from judging.api.fields import Sha256
 from judging.api.files import DOWNLOAD, sent
-from judging.models import StoredFile, present_versions
+from judging.models import ProblemVersion, present_versions
 from judging.models.facts import lacks_tests
 from judging.notify import Concerns, announce
 from runners.models import Runner
@@ -31,6 +31,7 @@ class PackageSerializer(serializers.Serializer):
     """A package, and the problem type by which it is read."""
 
     problemType = serializers.CharField(source="type")
+    problemVersionId = serializers.UUIDField(source="version")
     fileId = serializers.UUIDField(source="file.id")
     sha256 = Sha256(source="file.sha256")
     sizeBytes = serializers.IntegerField(source="file.size_bytes")
@@ -54,19 +55,19 @@ class PackageViewSet(ProtocolViewSet):
         runner = self.caller.runner
         if note_second_generation(runner):
             announce(Concerns(runner.id))
-        packages = [{"type": problem_type, "file": file} for problem_type, file in packages_for(runner)]
+        packages = [{"type": each.problem.problem_type, "version": each.id, "file": each.package} for each in versions_for(runner)]
         return Response(PackageListSerializer({"packages": packages}).data)
 
     @extend_schema(operation_id="downloadPackage", responses=DOWNLOAD)
     def retrieve(self, request: Request, file: str) -> HttpResponseBase:
         """Send one of the listed packages. Any other id is a 404."""
         wanted = path_id(file)
-        listed = {found.id: found for _, found in packages_for(self.caller.runner)}
+        listed = {version.package_id: version.package for version in versions_for(self.caller.runner)}
         return sent(request, listed.get(wanted))
 
 
-def packages_for(runner: Runner) -> list[tuple[str, StoredFile]]:
-    """Return the packages of open contests whose submissions this runner may judge now, each with its problem's type."""
+def versions_for(runner: Runner) -> list[ProblemVersion]:
+    """Return the versions in open contests that have a package, and whose submissions this runner may judge now."""
     if runner.external or runner.paused_at is not None:
         return []
     mine = Q(
@@ -76,4 +77,4 @@ def packages_for(runner: Runner) -> list[tuple[str, StoredFile]]:
     latest = assignments.order_by("-round__activity__created_at", "round__position", "position")
     versions = {version.id: version for version in present_versions(latest[:MOST]).values()}
     usable = [version for version in versions.values() if not lacks_tests(version)]
-    return [(version.problem.problem_type, version.package) for version in usable if version.package]
+    return [version for version in usable if version.package]

@@ -1,10 +1,12 @@
 """The calls of a runner about itself: register, get a token, be seen, leave."""
 
 import re
+from contextlib import suppress
 from http import HTTPStatus
 
 from drf_spectacular.utils import extend_schema
 from rest_framework.decorators import action
+from rest_framework.exceptions import APIException
 from rest_framework.request import Request
 from rest_framework.response import Response
 
@@ -12,9 +14,9 @@ from judging import queue
 from judging.api import serializers
 from judging.api.base import ProtocolViewSet
 from judging.api.throttling import NetworkThrottle
-from judging.errors import NotFound
+from judging.errors import NotFound, Refusal
 from judging.models import Maintenance
-from runners import authentication, registration
+from runners import authentication, registration, shared_keys
 
 _FINGERPRINT = re.compile(r"[0-9a-f]{64}")
 
@@ -79,10 +81,15 @@ class HandshakeViewSet(ProtocolViewSet):
 class PresenceViewSet(ProtocolViewSet):
     """What a runner says of itself. Authentication has noted by then that the runner was seen."""
 
-    @extend_schema(operation_id="sendHeartbeat", request=None, responses={204: None})
-    @action(detail=False, methods=["post"])
+    @extend_schema(operation_id="sendHeartbeat", responses={204: None})
+    @action(detail=False, methods=["post"], serializer_class=serializers.HeartbeatSerializer)
     def heartbeat(self, request: Request) -> Response:
-        """I am here."""
+        """I am here. The body is optional, and ignored if it has another form."""
+        process = {}
+        with suppress(Refusal, APIException):
+            process = self.validated(request.data)
+        if process.get("process_id"):
+            shared_keys.note_process(self.caller.runner.id, **process, address=request.META.get("REMOTE_ADDR"))
         return Response(status=HTTPStatus.NO_CONTENT)
 
     @extend_schema(operation_id="describeMachine", responses={204: None, 422: None})

@@ -75,6 +75,14 @@ class MachineSerializer(RequestSerializer):
         return attrs
 
 
+class HeartbeatSerializer(RequestSerializer):
+    """The process that calls, so that two machines with one key are noticed."""
+
+    processId = StorableText(source="process_id", max_length=64, default="", help_text="Random, and new at each start.")
+    name = StorableText(max_length=128, default="")
+    uptimeSeconds = Number(source="uptime_s", default=0)
+
+
 class RegistrationSerializer(RequestSerializer):
     """A machine introduces itself; a known key must sign a challenge."""
 

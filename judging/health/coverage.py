@@ -119,12 +119,16 @@ def _samples(lanes: Collection[UUID]) -> dict[UUID, _Sample]:
         version: (tuple(features or ()), needs_limit)
         for version, features, needs_limit in facts.values_list("version", "features", "needs_time_limit")
     }
+    withdrawn = Runner.objects.filter(state=RunnerState.APPROVED).exclude(withdrawn=[]).values_list("withdrawn", flat=True)
+    withheld = {name for names in withdrawn for name in names}
     alike: dict[tuple[object, ...], _Sample] = {}
     samples = {}
     for lane, version, problem_type, external, pools, paused_at, config in rows:
         features, needs_limit = demands.get(version, ((), False))
         lacks_limit = needs_limit and '"timeMs"' not in config
-        kind = (problem_type, external, tuple(pools), paused_at is None, features, lacks_limit)
+        # A version that a runner withholds stands only for itself.
+        own = version if str(version) in withheld else None
+        kind = (problem_type, external, tuple(pools), paused_at is None, features, lacks_limit, own)
         sample = _Sample(Work(lane, f"{version} "), problem_type in WITH_LANGUAGES)
         samples[lane] = alike.setdefault(kind, sample)
     return samples

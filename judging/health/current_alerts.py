@@ -3,14 +3,14 @@
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from datetime import datetime, timedelta
+from datetime import datetime
 
-from django.conf import settings
 from django.db.models import Count, Max, Min
 
 from config.shared.database import database_now
 from judging.health import blame, queries, receivers, waits
 from judging.health.alerts import ALERTS, Alert, Mend
+from judging.health.late_jobs import is_of_team, is_over_time, late_job_alerts
 from judging.health.queue_alerts import AuditFacts, Facts, GivenUp, queue_alerts
 from judging.health.runner_alerts import runner_alerts
 from judging.health.work_alerts import work_alerts
@@ -26,10 +26,12 @@ def current_alerts(heaps: Sequence[waits.Heap] | None = None) -> list[Alert]:
     now = database_now()
     installation = Installation.read()
     waiting = waits.heaps() if heaps is None else heaps
+    running = queries.running()
     found = [
         *work_alerts(waiting, level=installation.level, now=now),
         *runner_alerts(now),
-        *queue_alerts(_facts(installation, now)),
+        *late_job_alerts(running, now),
+        *queue_alerts(_facts(installation, running, now)),
         *_of_receivers(),
     ]
     for find in ALERTS:
@@ -46,8 +48,7 @@ def is_a_contest_stopped() -> bool:
     return any(alert.stops_contest for alert in alerts)
 
 
-def _facts(installation: Installation, now: datetime) -> Facts:
-    running = queries.running()
+def _facts(installation: Installation, running: Sequence[Job], now: datetime) -> Facts:
     # A submission with a wrong language or none is its team's to mend. A broken package is not.
     faults = queries.given_up().exclude(result__infrastructure_failure=False, result__failure_reason__contains="language")
     by_problem = faults.order_by("lane__problem__slug").values_list("lane__problem__slug")
@@ -58,7 +59,7 @@ def _facts(installation: Installation, now: datetime) -> Facts:
         audit=_audit_facts(),
         pending=queries.pending_runners(),
         overdue=sum(_is_overdue(job, now) for job in running),
-        overtime=sum(_is_over_time(job, now) for job in running),
+        overtime=sum(is_over_time(job, now) and not is_of_team(job) for job in running),
         given_up=tuple(GivenUp(*row) for row in given_up[:MOST_PROBLEMS]),
         blame=blame.lately(),
     )
@@ -66,11 +67,6 @@ def _facts(installation: Installation, now: datetime) -> Facts:
 
 def _is_overdue(job: Job, now: datetime) -> bool:
     return job.lease_until is not None and job.lease_until <= now
-
-
-def _is_over_time(job: Job, now: datetime) -> bool:
-    limit = timedelta(seconds=settings.LIMITS.hard_limit(job.timeout))
-    return job.claimed_at is not None and job.claimed_at + limit < now
 
 
 def _audit_facts() -> AuditFacts:

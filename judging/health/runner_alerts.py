@@ -1,17 +1,21 @@
-"""The alerts about runners and pools: unwell, silent, paused, late or unequal ones."""
+"""The alerts about runners and pools: unwell, cloned, silent, paused, late or unequal ones."""
 
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from datetime import datetime, timedelta
 from typing import NamedTuple
+from uuid import UUID
 
 from django.conf import settings
 from django.db.models import Q, QuerySet
 
+from judging.files import blob_name
 from judging.health import queries
 from judging.health.alerts import Alert, Mend, shortened
-from judging.health.why_waiting import language_title
-from judging.text import listed
+from judging.health.coverage import covers_of, expected_work
+from judging.health.why_waiting import Obstacle, language_title
+from judging.models import ProblemVersion
+from judging.text import identifier, listed
 from runners.models import IS_FLEET, Runner, RunnerState, pools_of
 
 MOST_OF_A_KIND = 10
@@ -29,6 +33,7 @@ class Machine(NamedTuple):
 
 def runner_alerts(now: datetime) -> list[Alert]:
     found = [*_broken(now), *_silent(now), *_late_fleets(now), *_paused()]
+    found += [*_short(now), *_lost_packages(now), *_shared_keys(now)]
     return [*found, *unequal_pools(now).values()]
 
 
@@ -62,6 +67,55 @@ def _broken(now: datetime) -> Iterator[Alert]:
             "Install that compiler again. The runner notices it by itself.",
             Mend.RUNNERS,
             red=False,
+            row=str(runner.id),
+        )
+
+
+def _short(now: datetime) -> Iterator[Alert]:
+    runners = list(_present(now).exclude(shortages=[])[:MOST_OF_A_KIND])
+    if not runners:
+        return
+    covers = covers_of([work for work in expected_work() if work.is_running])
+    stopped = {cover.work.needs.strip() for cover in covers.values() if Obstacle.UNWELL in cover.obstacles}
+    for runner in runners:
+        yield Alert(
+            f"shortage {runner.id}",
+            f"{runner.name} cannot do all of its work. {' '.join(runner.shortages[:MOST_OF_A_KIND])}",
+            "",
+            Mend.RUNNERS,
+            red=not stopped.isdisjoint(runner.withdrawn),
+            row=str(runner.id),
+        )
+
+
+def _lost_packages(now: datetime) -> Iterator[Alert]:
+    """One alert for each package, however many runners miss it."""
+    reasons: dict[UUID | None, dict[str, str]] = defaultdict(dict)
+    for name, unfetched in _present(now).exclude(unfetched={}).values_list("name", "unfetched"):
+        for version_id, reason in unfetched.items():
+            reasons[identifier(version_id)][name] = reason
+    versions = ProblemVersion.objects.filter(id__in=list(reasons)).exclude(package=None).select_related("problem", "package").order_by("id")
+    for version in versions[:MOST_OF_A_KIND]:
+        assert version.package is not None
+        name, reason = next(iter(reasons[version.id].items()))
+        yield Alert(
+            f"package {version.id}",
+            f"The server does not deliver the package of {version.problem.slug}. {name} cannot fetch it: {reason.strip(' .')}.",
+            f"Check the file storage. If {blob_name(version.package.sha256)} is missing or damaged there, copy it from a backup.",
+            Mend.PROBLEMS,
+            row=str(version.problem_id),
+        )
+
+
+def _shared_keys(now: datetime) -> Iterator[Alert]:
+    """While two processes live, they take over from each other at every heartbeat."""
+    shared = _working().exclude(shared_with="").filter(process_heard_at__gt=now - settings.LIMITS.connected_within)
+    for runner in shared[:MOST_OF_A_KIND]:
+        yield Alert(
+            f"shared-key {runner.id}",
+            f"Two machines use one key: {' and '.join(sorted([runner.process_name, runner.shared_with]))}.",
+            "On the copy, delete the file “key” in the runner's state folder. Restart both runners, and approve the new key.",
+            Mend.RUNNERS,
             row=str(runner.id),
         )
 

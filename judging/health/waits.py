@@ -106,7 +106,7 @@ def explain(works: Iterable[Work]) -> dict[Work, Wait]:
     for lane, needs, problem_type, external, pools, features, causes, fits in rows:
         wanted = frozenset(features or ()) - {TESTS_TO_GENERATE}
         candidates = [
-            Candidate(runner.id, runner.name, fits[key], counted, wanted.difference(runner.features or ()))
+            Candidate(runner.id, runner.name, fits[key], counted, wanted.difference(runner.features or ()), bool(runner.broken_languages))
             for key, runner, counted in fleet
             if fits and key in fits
         ]

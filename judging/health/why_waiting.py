@@ -152,6 +152,7 @@ class Candidate:
     fits: str
     counted: frozenset[str]
     missing_features: frozenset[str] = frozenset()
+    lacks_compiler: bool = False
 
     @property
     def is_able(self) -> bool:
@@ -231,8 +232,11 @@ def _of_absent(obstacle: Obstacle, wait: Wait) -> str:
     approved = [each for each in wait.candidates if "approved" in each.counted]
     if obstacle is Obstacle.UNWELL:
         absent = [each for each in approved if each.fits == "unwell"]
-        is_whole = all("unwell" in each.counted for each in absent)
-        state = "unwell" if is_whole else "without a working compiler for this work"
+        state = "unable to judge this work"
+        if all("unwell" in each.counted for each in absent):
+            state = "unwell"
+        elif all(each.lacks_compiler for each in absent):
+            state = "without a working compiler for this work"
     else:
         absent = [each for each in approved if each.is_able or each.fits == "unwell"]
         state = "not connected"

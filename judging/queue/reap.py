@@ -23,7 +23,7 @@ from judging.queue.periodic import run_periodic
 from judging.queue.process_outcome import left_over, process
 from judging.queue.run_rejudgings import work_off
 from judging.queue.run_verifications import verify
-from judging.rules.failures import OUT_OF_TIME
+from judging.rules.failures import OUT_OF_TIME, OVER_LIMIT
 from judging.rules.job import JobRow
 from judging.rules.limits import Overdue, overdue
 from judging.rules.states import Cause, JobState, RecordType
@@ -171,7 +171,7 @@ def cancel_over_limit(locked: LockedThread, row: JobRow, *, actor: str) -> JobRo
         locked.move(row.id, RecordType.REQUEUED, actor=actor, cause=Cause.OPERATOR, token=str(row.token), reason=OUT_OF_TIME)
         return locked.returned(row.id, actor=actor)
     limit = settings.LIMITS.hard_limit(row.timeout)
-    reason = f"the run exceeded its limit of {limit} seconds"
+    reason = f"{OVER_LIMIT} of {limit} seconds"
     return locked.move(row.id, RecordType.CANCELLED, actor=actor, reason=reason, limit=limit)
 
 

@@ -6,6 +6,7 @@ from django.conf import settings
 
 from judging.queue.refusals import lock_by_lease
 from judging.rules.states import RecordType
+from runners.models import Runner
 
 
 def release(job: UUID, *, token: UUID | None, runner: UUID) -> None:
@@ -16,6 +17,10 @@ def release(job: UUID, *, token: UUID | None, runner: UUID) -> None:
     actor = f"runner:{runner}"
     with lock_by_lease(job, "release", token=token, runner=runner) as locked:
         row = locked.gate(job, token=token, runner=runner)
-        locked.move(job, RecordType.RELEASED, actor=actor, token=str(row.token), free=settings.LIMITS.free_releases)
+        free = settings.LIMITS.free_releases
+        if Runner.objects.filter(id=runner, withdrawn__contains=[str(row.version)]).exists():
+            # It does not get the job again, so this is no loop. Each runner of a pool may have to find a lost package by itself.
+            free = max(free, row.releases + 1)
+        locked.move(job, RecordType.RELEASED, actor=actor, token=str(row.token), free=free)
         locked.returned(job, actor=actor)
         locked.write()

@@ -6,6 +6,7 @@ from judging.rules.job import JobRow, Move
 from judging.rules.states import Cause, JobState, RecordType
 
 OUT_OF_TIME = "it gave way to other jobs, and so ran out of time"
+OVER_LIMIT = "the run exceeded its limit"
 LEASE_RAN_OUT = "the lease ran out"
 LONGEST = 500
 _LOST = {Cause.INFRASTRUCTURE, Cause.SILENT, Cause.UNDONE}

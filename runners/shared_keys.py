@@ -1,0 +1,28 @@
+"""Notice two machines that use one key, as after a virtual machine was cloned."""
+
+from datetime import timedelta
+from uuid import UUID
+
+from django.db.models import Case, F, TextField, Value, When
+
+from config.shared.database import Clock
+from runners.models import Runner
+
+TRAVEL_S = 5
+"""A process's last heartbeat may arrive so long after its successor has started."""
+LONGEST_UPTIME_S = 86_400
+
+
+def note_process(runner: UUID, *, process_id: str, name: str, uptime_s: float, address: str | None) -> None:
+    """Note the process that sent a heartbeat. Nothing is written while it is the same one.
+
+    The key is shared if another process was heard while this one ran. After a restart, the other was heard only before that.
+    """
+    running_for = timedelta(seconds=max(min(uptime_s, LONGEST_UPTIME_S) - TRAVEL_S, 0))
+    ran_beside = When(process_heard_at__gt=Clock() - running_for, then=F("process_name"))
+    Runner.objects.filter(id=runner).exclude(process_id=process_id).update(
+        shared_with=Case(ran_beside, default=Value(""), output_field=TextField()),
+        process_id=process_id,
+        process_name=f"{name} at {address}" if address else name,
+        process_heard_at=Clock(),
+    )
