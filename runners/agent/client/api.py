@@ -2,7 +2,9 @@
 
 import hashlib
 import math
+import secrets
 import threading
+import time
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
@@ -10,9 +12,10 @@ from typing import Any
 
 from runners.agent.client.http import SILENCE_S, Cancelled, Http
 from runners.agent.client.identity import Identity, read_fleet_token
-from runners.agent.client.responses import Answer, NotEnrolled, Unreachable, read
+from runners.agent.client.responses import Answer, MaybeForgotten, NotEnrolled, Refused, Unreachable, problem_of, read
 from runners.agent.errors import Interrupted
 from runners.agent.packages.sizes import max_package_bytes
+from runners.agent.watchdog import resting
 from runners.agent.worker.job import Claim, File, granted_s
 
 CLAIM_MARGIN_S = 15
@@ -38,9 +41,11 @@ class Api:
     """A runner's calls. Shakes hands by itself, and again whenever a token is not good any more.
 
     `renew_every_s` is how often a held job is to be renewed at least; `runner_id` what the server calls this runner.
+    `overdue_at` is when the server is about to cancel the held job for its length, by the monotonic clock.
     """
 
     renew_every_s = math.inf
+    overdue_at = math.inf
 
     def __init__(self, http: Http, identity: Identity) -> None:
         self._http = http
@@ -49,6 +54,8 @@ class Api:
         self._token: str | None = None
         self._shaking = threading.Lock()
         self._has_left = False
+        self._process_id = secrets.token_hex(8)
+        self._started_at = time.monotonic()
 
     def register(self, profile: Profile) -> str:
         """Register, signing when the server knows the key. Answers the state it is in. Raises Revoked, Refused, Unreachable."""
@@ -68,10 +75,16 @@ class Api:
         }
         if profile.fleet_token is not None:
             body["fleetToken"] = read_fleet_token(profile.fleet_token)
-        nonce = self._challenge()
+        try:
+            nonce = self._challenge()
+        except MaybeForgotten:
+            # If the server knows the key after all, it asks for a signature, and nothing is lost.
+            nonce = None
         if nonce is not None:
             body |= {"nonce": nonce, "signature": self._identity.sign(nonce)}
         registered = read(self._http.post("runner/register", body=body, token=None))
+        if not isinstance(registered.get("state"), str):
+            raise Unreachable("the answer to a registration without its state")
         self.runner_id = str(registered.get("runnerId", ""))
         return registered
 
@@ -82,6 +95,8 @@ class Api:
             raise Interrupted
         answer = self._http.post("runner/auth/challenge", body={"fingerprint": self._identity.fingerprint}, token=None)
         if answer.status == 404:
+            if problem_of(answer)[0] != "not_found":
+                raise MaybeForgotten("404 from a proxy or another program")
             return None
         nonce = read(answer).get("nonce")
         if not isinstance(nonce, str) or not nonce.isascii():
@@ -109,9 +124,10 @@ class Api:
 
     def _authorized(self, send: Callable[[str], Answer]) -> Answer:
         """Send with a token; once more with a fresh one when it is not good any more."""
-        token = self._token or self._fresh_token(None)
-        answer = send(token)
-        return send(self._fresh_token(token)) if answer.status == 401 else answer
+        with resting():
+            token = self._token or self._fresh_token(None)
+            answer = send(token)
+            return send(self._fresh_token(token)) if answer.status == 401 else answer
 
     def _post(self, path: str, body: Mapping[str, Any] | None, *, silence_s: float = SILENCE_S, files: Any = None) -> Answer:
         return self._authorized(lambda token: self._http.post(path, body=body, token=token, silence_s=silence_s, files=files))
@@ -151,6 +167,16 @@ class Api:
         """Say that the job arrived. Renews nothing. Raises LeaseLost."""
         read(self._post(f"runner/jobs/{claim.job_id}/progress", {"leaseToken": claim.lease_token}), about_job=True)
 
+    def is_answering(self, job_id: str, lease_token: str) -> bool:
+        """Return True if the server itself answers a small call about this job over REST, even with a refusal."""
+        try:
+            read(self._post(f"runner/jobs/{job_id}/progress", {"leaseToken": lease_token}, silence_s=SHORT_SILENCE_S))
+        except Unreachable:
+            return False
+        except Refused:
+            pass
+        return True
+
     def tell_tests(self, claim: Claim, *, done: int, tests: int, runs: Sequence[object] = ()) -> None:
         """Say how many tests are done, for those who wait for the verdict. Raises LeaseLost."""
         body = {"leaseToken": claim.lease_token, "testsDone": done, "tests": tests, "runs": list(runs)}
@@ -169,12 +195,17 @@ class Api:
             raise Unreachable("the answer to a report without the job's state")
         return taken
 
-    def heartbeat(self) -> None:
-        read(self._post("runner/heartbeat", None))
+    def heartbeat(self, name: str) -> None:
+        """Be seen. The process's id and age let the server notice two machines with one key."""
+        body = {"processId": self._process_id, "name": name, "uptimeSeconds": int(time.monotonic() - self._started_at)}
+        read(self._post("runner/heartbeat", body))
 
     def describe_machine(self, machine: Mapping[str, Any]) -> None:
         """Replace what the registration said of this machine."""
-        read(self._post("runner/machine", {"machine": dict(machine)}))
+        answer = self._post("runner/machine", {"machine": dict(machine)})
+        if answer.status in (404, 405):
+            raise Refused(answer.status, "", "there is no such call")
+        read(answer)
 
     def leave(self) -> None:
         """Sign off from the fleet. It gets one short try: otherwise the server forgets this runner some minutes later."""

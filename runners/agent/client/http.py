@@ -20,6 +20,7 @@ from runners.agent.client import tls
 from runners.agent.client.proxies import route_to
 from runners.agent.client.responses import Answer, Unreachable
 from runners.agent.errors import Interrupted
+from runners.agent.watchdog import waiting, working
 
 Cancelled = Callable[[], bool]
 ASK_EVERY_S = 0.2
@@ -187,6 +188,7 @@ class Http:
         """GET into a file. Raises Unreachable, Interrupted once cancelled, OSError for a full disk."""
         until = time.monotonic() + DOWNLOAD_S
         with (
+            waiting(),
             self._reached(),
             self._deadline.of(until),
             self._client.stream("GET", path, headers=_bearer(token), timeout=_patience(SILENCE_S)) as response,
@@ -225,7 +227,8 @@ def _into(target: Path, pieces: Iterator[bytes], max_bytes: int) -> Answer:
             if written > max_bytes:
                 raise Unreachable(f"a file of more than {max_bytes} bytes")
             digest.update(piece)
-            file.write(piece)
+            with working():
+                file.write(piece)
     return Answer(200, b"", sha256=digest.hexdigest())
 
 

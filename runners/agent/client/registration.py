@@ -82,7 +82,9 @@ class Enrolment:
         try:
             return self._api.register(self._profile)
         except Refused as error:
-            if error.code.startswith(RETRIED) or error.code == FLEET_FULL:
+            # A gateway can answer with a problem document too, but it does not judge a registration's content.
+            is_final = error.code.startswith("runner.") or error.status in (400, 413, 422)
+            if not is_final or error.code.startswith(RETRIED) or error.code == FLEET_FULL:
                 raise Unreachable(str(error)) from error
             remedy = REMEDIES.get(error.code, "check --name and --tags")
             raise Unavailable(f"the server refuses to register this runner: {error}", remedy) from error

@@ -13,9 +13,18 @@ MAX_RETRY_AFTER_S = 3600
 class Unreachable(AgentError):
     """No usable answer: a broken connection, 5xx, 429, or bytes that say nothing. Ask again later; never a verdict."""
 
-    def __init__(self, reason: str, retry_after_s: float | None = None) -> None:
+    def __init__(self, reason: str, retry_after_s: float | None = None, *, code: str = "") -> None:
         super().__init__(reason)
         self.retry_after_s = retry_after_s
+        self.code = code
+
+
+class MaybeForgotten(Unreachable):
+    """A challenge got a bare 404. That is a proxy, or another maker's server that does not know this key."""
+
+
+class Blocked(AgentError):
+    """One call fails again and again, although the server answers others."""
 
 
 class Refused(AgentError):
@@ -62,25 +71,26 @@ def read(answer: Answer, *, about_job: bool = False) -> dict[str, Any]:
     if 200 <= answer.status < 300:
         return _document(answer)
     if answer.status >= 500 or answer.status == 429:
-        raise Unreachable(f"{answer.status} {_problem(answer)[0]}", retry_after_s(answer.retry_after))
+        code, _ = problem_of(answer)
+        raise Unreachable(f"{answer.status} {code}", retry_after_s(answer.retry_after), code=code)
     if answer.status < 400:
         raise Unreachable(f"unexpected status {answer.status}")
     raise _refusal(answer, about_job=about_job)
 
 
 def _refusal(answer: Answer, *, about_job: bool) -> AgentError:
-    code, detail = _problem(answer)
+    code, detail = problem_of(answer)
+    if not code:
+        # A proxy, a captive portal, another program on the port.
+        return Unreachable(f"{answer.status} from a proxy or another program")
     if answer.status == 401:
         return Unreachable(f"the token is not accepted: {detail}")
     if code == "runner.revoked":
         return Revoked(detail)
     if code == "runner.notApproved":
         return NotEnrolled(detail)
-    if code in LOST or (about_job and answer.status == 404):
+    if code in LOST or (about_job and code == "not_found"):
         return LeaseLost(answer.status, code, detail)
-    if not code:
-        # Not ours: a proxy, a captive portal, another program on the port.
-        return Unreachable(f"{answer.status} without a code")
     return Refused(answer.status, code, detail)
 
 
@@ -94,15 +104,21 @@ def _document(answer: Answer) -> dict[str, Any]:
     return document
 
 
-def _problem(answer: Answer) -> tuple[str, str]:
-    """Code and sentence of a problem document; empty when it is none."""
+def problem_of(answer: Answer) -> tuple[str, str]:
+    """Return the code and sentence of the server's own problem document; empty for any other answer."""
     try:
         document = json.loads(answer.body)
     except (ValueError, RecursionError):
         return "", ""
     if not isinstance(document, dict):
         return "", ""
-    return str(document.get("code") or ""), str(document.get("detail") or document.get("title") or "")[:500]
+    code = document.get("code")
+    if not isinstance(code, str):
+        return "", ""
+    # Many gateways answer JSON with a `code` too.
+    if document.get("status") != answer.status and not code.startswith(("runner.", "job.")):
+        return "", ""
+    return code, str(document.get("detail") or document.get("title") or "")[:500]
 
 
 def retry_after_s(said: str | None) -> float | None:

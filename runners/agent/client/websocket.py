@@ -22,8 +22,9 @@ from runners.agent.client.api import Api, Profile
 from runners.agent.client.http import ASK_EVERY_S, CONNECT_S, Cancelled, Http
 from runners.agent.client.identity import Identity
 from runners.agent.client.proxies import route_to
-from runners.agent.client.responses import LeaseLost, NotEnrolled, Refused, Unreachable, retry_after_s
+from runners.agent.client.responses import Answer, LeaseLost, NotEnrolled, Refused, Unreachable, problem_of, retry_after_s
 from runners.agent.errors import Interrupted
+from runners.agent.watchdog import resting
 from runners.agent.worker.job import Claim
 
 log = logging.getLogger(__name__)
@@ -31,6 +32,8 @@ ANSWER_S = 15.0
 HELD_S = 90.0
 """A run can still be reported this long after the last answered heartbeat: the server waits as long."""
 BEAT_S = 1.0
+OVERDUE_S = 30.0
+"""After a job's own time: half of the grace that a server usually gives."""
 MAX_ANSWER_BYTES = 16 << 20
 REPORTED = ("verdict", "score", "maxScore", "extra", "props")
 
@@ -82,6 +85,9 @@ class ChannelApi(Api):
             case "job":
                 self._running = Claim.read(_document(answer.get("claim")), granted_s=HELD_S)
                 self._last_claim = self._running
+                timeout = answer.get("timeout")
+                if isinstance(timeout, int):
+                    self.overdue_at = time.monotonic() + timeout + OVERDUE_S
                 return self._running
             case "no_job":
                 return None
@@ -125,9 +131,11 @@ class ChannelApi(Api):
         if self._running is None or body.get("leaseToken") != self._running.lease_token:
             return self._report_other(job_id, body)
         if body.get("infrastructureFailure"):
-            taken = super().report(job_id, body)
-            with contextlib.suppress(Unreachable):
-                self._end("canceled", job_id)
+            # The watchdog reports too. If its worker got the job again in between, `canceled` would end it for good.
+            with resting(), self._one:
+                taken = super().report(job_id, body)
+                with contextlib.suppress(Unreachable):
+                    self._end("canceled", job_id)
             return taken
         return self._complete(job_id, body)
 
@@ -149,7 +157,7 @@ class ChannelApi(Api):
         return {}
 
     def _end(self, event: str, job_id: str, **members: Any) -> None:
-        with self._one:
+        with resting(), self._one:
             self._ask(event, job=job_id, **members)
             if self._running and self._running.job_id == job_id:
                 self._running = None
@@ -163,8 +171,8 @@ class ChannelApi(Api):
         **members: Any,
     ) -> dict[str, Any]:
         """Say something and hear the answer. Raises Unreachable, Refused, Interrupted."""
-        with self._one:
-            line = self._line or self._connect()
+        with resting(), self._one:
+            line = self._line or self._connect(is_idle=event == "ready")
             try:
                 line.send(json.dumps({"event": event, **members}))
                 return _document(json.loads(_receive(line, silence_s, cancelled)))
@@ -176,7 +184,7 @@ class ChannelApi(Api):
                 self._hang_up()
                 raise Unreachable(f"the channel: {type(error).__name__}: {error}"[:300]) from error
 
-    def _connect(self) -> ClientConnection:
+    def _connect(self, *, is_idle: bool) -> ClientConnection:
         """Open the line. Raises Refused when the key is not accepted, Unreachable."""
         headers = {"Authorization": f"Bearer {self._read_key()}", "User-Agent": f"{PRODUCT}/{VERSION}"}
         address = f"{self._server}/v0/runners/{self.runner_id}/channel"
@@ -195,12 +203,17 @@ class ChannelApi(Api):
             )
             self._line = self._open.enter_context(opened)
         except InvalidStatus as error:
-            if self._key is None and error.response.status_code in (401, 403):
+            response = error.response
+            code, _ = problem_of(Answer(response.status_code, bytes(response.body or b"")))
+            # A bare refusal may be a proxy's, so it is believed only while no job or result is at stake.
+            if response.status_code not in (401, 403) or not (is_idle or code == "unauthenticated"):
+                raise Unreachable(f"the channel: {response.status_code}", retry_after_s(response.headers.get("Retry-After"))) from error
+            if self._key is None:
                 # The first refusal makes the worker pause. Otherwise a proxy that refuses WebSockets would have it register in a loop.
                 if self._refused_key == self._given_key:
                     raise NotEnrolled("the server no longer accepts this member's channel key") from error
                 self._refused_key = self._given_key
-            raise _refusal(error) from error
+            raise Refused(response.status_code, "channel.key", "the channel key is not accepted; ask an operator for a new one") from error
         except InvalidProxy as error:
             # websockets is stricter than httpx, and its whole message would show the proxy's password.
             raise Unreachable(self._route.explain(f"the channel: {error.msg}")) from None
@@ -234,13 +247,6 @@ def _receive(line: ClientConnection, silence_s: float, cancelled: Cancelled) -> 
                 raise
         if cancelled():
             raise Interrupted
-
-
-def _refusal(error: InvalidStatus) -> Refused | Unreachable:
-    status = error.response.status_code
-    if status in (401, 403):
-        return Refused(status, "channel.key", "the channel key is not accepted; ask an operator for a new one")
-    return Unreachable(f"the channel: {status}", retry_after_s(error.response.headers.get("Retry-After")))
 
 
 def _document(value: object) -> dict[str, Any]:

@@ -111,7 +111,7 @@ class Agent:
         self._declaration = Declaration(self._api, _facts(settings), self._checkup.condition)
         profile = _profile(settings, self._declaration.document)
         self._enrolment = Enrolment(self._api, profile, fingerprint=identity.fingerprint, sleep=lambda delay: not self._drain.wait(delay))
-        self._prefetch = Prefetch(self._api, workshop, self._enrolment, self._drain)
+        self._prefetch = Prefetch(self._api, workshop, self._enrolment, self._drain, self._declaration.troubles)
         self._precompile = Precompile(workshop.bench.compiler, workshop.places, self._drain)
         outbox = Outbox(spool, self._api)
         self._workers = [
@@ -233,7 +233,7 @@ class Agent:
                 is_told = self._declaration.tell(enrolments=self._enrolment.times)
                 if time.monotonic() - beat_at >= HEARTBEAT_S:
                     beat_at = time.monotonic()
-                    self._api.heartbeat()
+                    self._api.heartbeat(self._settings.name)
                 is_heard = is_told
             if not is_heard:
                 self._stop.wait(HEARTBEAT_S)

@@ -46,8 +46,9 @@ class Keeper:
         return not self.lost() and time.monotonic() < self._until
 
     def lose(self) -> None:
-        """Another call learned that the lease is lost."""
+        """Stop renewing: another call learned that the lease is lost, or the job is given up."""
         self._lost.set()
+        self._done.set()
 
     def _keep(self) -> None:
         backoff = Backoff()

@@ -4,32 +4,33 @@ import contextlib
 import logging
 import threading
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass, replace
 from enum import StrEnum
 from functools import partial
 from pathlib import Path
 
 from runners.agent.client.api import Api
-from runners.agent.client.backoff import Backoff
+from runners.agent.client.backoff import NEEDED_REPEATS, REPEATS, Backoff, insist
 from runners.agent.client.registration import Enrolment
-from runners.agent.client.responses import LeaseLost, NotEnrolled, Refused, Revoked, Unreachable
+from runners.agent.client.responses import Blocked, LeaseLost, MaybeForgotten, NotEnrolled, Refused, Revoked, Unreachable
 from runners.agent.errors import AgentError, InfrastructureFailure, Interrupted, Unavailable
 from runners.agent.judging.judgement import Progress
 from runners.agent.machine.checkup import Checkup
 from runners.agent.machine.declaration import Declaration
 from runners.agent.packages.icpc.generating_plan import GENERATING_TYPE
 from runners.agent.running import RUN_TYPE
+from runners.agent.watchdog import Watchdog, resting, working
 from runners.agent.worker.give_way import Pauses
 from runners.agent.worker.job import Claim, File
-from runners.agent.worker.judge_job import Workshop
+from runners.agent.worker.judge_job import Workshop, failed
 from runners.agent.worker.lease import Keeper
 from runners.agent.worker.send_report import Courier, Delivered, Outbox
 from runners.agent.worker.spool import Finished
 from runners.agent.worker.tests_done import Teller
+from runners.agent.worker.troubles import HUNG
 
 log = logging.getLogger(__name__)
-FETCH_TRIES = 8
 UNWELL_LOOK_S = 1.0
 FIRST_LEASE_S = 60
 """Of a claim, until the first renewal: when its answer is lost, the job is soon another's."""
@@ -80,12 +81,21 @@ class Worker:
         self._stop = stop
         self._drain = drain or stop
         self._backoff = Backoff()
+        self._troubles = declaration.troubles
+        self._watchdog = Watchdog(on_hang=self._give_up, on_recovery=self._go_on, has_time=self._has_time)
+        self._held: list[tuple[Claim, Keeper]] = []
+        """The present job, after the one that gave way to it."""
+
         self.phase = Phase.CLAIMING
         self.worked_at = time.monotonic()
 
     def work(self, progress: Progress) -> None:
         """Until the agent stops. Raises Revoked, Unavailable, Interrupted."""
         self._enrolment.ensure(0)
+        with self._watchdog.watching():
+            self._take_turns(progress)
+
+    def _take_turns(self, progress: Progress) -> None:
         while not self._drain.is_set():
             seen = self._enrolment.times
             try:
@@ -104,7 +114,7 @@ class Worker:
 
     def _turn(self, progress: Progress) -> None:
         # The checkup tells of a spool that cannot be read.
-        with contextlib.suppress(OSError):
+        with working(), contextlib.suppress(OSError):
             self._outbox.resend()
         if not self._tell_condition():
             self._drain.wait(self._backoff.delay_s())
@@ -116,7 +126,28 @@ class Worker:
         if claim is None:
             return
         self._backoff.reset()
-        self._take(claim, progress)
+        with working():
+            self._take(claim, progress)
+
+    def _has_time(self) -> bool:
+        """Return False if the job is nearly overdue, or if what it waits for may be a worker that hangs."""
+        return time.monotonic() < self._api.overdue_at and not self._troubles.hung
+
+    def _give_up(self) -> None:
+        """Hand the jobs of this hanging worker to other runners. The watchdog's thread calls this."""
+        self._troubles.hung.add(self)
+        for claim, keeper in list(self._held):
+            keeper.lose()
+            # Without this report, the job comes back when its lease runs out.
+            with contextlib.suppress(AgentError):
+                self._tell_condition()
+                Courier(self._api, pause=self._sleep).deliver(failed(claim, "the runner made no progress with this job"))
+        # Last, because the worker may hang at the log's own file.
+        log.error("this machine is unwell. %s", HUNG)
+
+    def _go_on(self) -> None:
+        log.info("the worker no longer hangs")
+        self._troubles.hung.discard(self)
 
     def _tell_condition(self) -> bool:
         return self._declaration.tell(enrolments=self._enrolment.times)
@@ -153,6 +184,8 @@ class Worker:
         except Unreachable as error:
             log.warning("no claim: %s", error)
             self._drain.wait(self._backoff.delay_s(error.retry_after_s))
+            if isinstance(error, MaybeForgotten):
+                raise NotEnrolled from error
             return None
         except Refused as error:
             log.error("claim refused: %s", error)
@@ -173,11 +206,21 @@ class Worker:
             self._drain.wait(self._backoff.delay_s())
 
     def _sleep(self, seconds: float) -> bool:
-        return not self._stop.wait(seconds)
+        with resting():
+            return not self._stop.wait(seconds)
+
+    @contextlib.contextmanager
+    def _keeping(self, claim: Claim) -> Iterator[Keeper]:
+        with Keeper(self._api, claim, lease_s=self._habits.lease_s) as keeper:
+            self._held.append((claim, keeper))
+            try:
+                yield keeper
+            finally:
+                self._held.pop()
 
     def _hold(self, claim: Claim, progress: Progress) -> None:
         began = time.monotonic()
-        with Keeper(self._api, claim, lease_s=self._habits.lease_s) as keeper:
+        with self._keeping(claim) as keeper:
             finished = self._judge(claim, keeper, progress)
             if finished is None:
                 if not keeper.lost():
@@ -202,9 +245,11 @@ class Worker:
         return replace(failure, report=report)
 
     def _judge(self, claim: Claim, keeper: Keeper, progress: Progress) -> Finished | None:
-        """Return what to report; None when the job is lost or the agent stops."""
+        """Return what to report; None when the job is lost, its package cannot be fetched, or the agent stops."""
 
         def cancelled() -> bool:
+            # Whatever works on the job asks this many times a second.
+            self._watchdog.beat()
             return keeper.lost() or self._stop.is_set()
 
         try:
@@ -221,6 +266,11 @@ class Worker:
         except LeaseLost as error:
             log.info("job %s is not ours any more: %s", claim.job_id, error.code)
             keeper.lose()
+        except Blocked as error:
+            log.error("job %s waits until the server gives its package: %s", claim.job_id, error)
+            self._troubles.note_unfetched(claim.version_id, str(error))
+            # Before the release, or the job would come straight back.
+            self._tell_condition()
         except Interrupted:
             log.info("judging of job %s stopped", claim.job_id)
         return None
@@ -252,33 +302,37 @@ class Worker:
             log.warning("job %s: progress not said: %s", claim.job_id, error)
 
     def _fetcher(self, claim: Claim, cancelled: Callable[[], bool]) -> Callable[[File, Path], None]:
-        """Downloads that insist, within reason, and tell a lost lease from a lost file."""
+        """Downloads that insist, within reason, and tell a lost lease from a lost file. A package can raise Blocked."""
+        # A server that sends such a job ignores what is withheld, so giving it back would only use up its leases.
+        can_withhold = bool(claim.version_id) and claim.version_id not in self._troubles.withheld()
+        is_answering = partial(self._api.is_answering, claim.job_id, claim.lease_token)
+
+        def pause(seconds: float) -> bool:
+            return self._sleep(seconds) and not cancelled()
 
         def fetch(file: File, target: Path) -> None:
-            backoff, said = Backoff(), ""
-            for _ in range(FETCH_TRIES):
-                try:
-                    self._api.download(file, target, cancelled=cancelled)
-                except LeaseLost:
-                    self._say_it_arrived(claim)
-                    raise InfrastructureFailure(f"the server does not give the job's {file.role}") from None
-                except Refused as error:
-                    raise InfrastructureFailure(f"the server does not give the job's {file.role}: {error}") from error
-                except Unreachable as error:
-                    said = str(error)
-                    log.warning("job %s: %s not fetched: %s", claim.job_id, file.role, error)
-                    self._sleep(backoff.delay_s(error.retry_after_s))
-                else:
-                    return
-                if cancelled():
+            is_package = file.role == "package"
+            waits = is_package and can_withhold
+            download = partial(self._api.download, file, target, cancelled=cancelled)
+            what = f"job {claim.job_id}: {file.role} not fetched"
+            try:
+                if not insist(download, what=what, pause=pause, is_answering=is_answering, repeats=REPEATS if waits else NEEDED_REPEATS):
                     raise Interrupted
-            raise InfrastructureFailure(f"the job's {file.role} cannot be fetched: {said}")
+            except LeaseLost:
+                self._say_it_arrived(claim)
+                raise InfrastructureFailure(f"the server does not give the job's {file.role}") from None
+            except (Refused, Blocked) as error:
+                if waits and isinstance(error, Blocked):
+                    raise
+                raise InfrastructureFailure(f"the server does not give the job's {file.role}: {error}") from error
+            if is_package:
+                self._troubles.note_fetched(claim.version_id)
 
         return fetch
 
     def _courier(self, keeper: Keeper) -> Courier:
         """Insists while the lease lasts; a stopping agent leaves the rest to its next start."""
-        return Courier(self._api, pause=lambda delay: keeper.held() and self._sleep(delay))
+        return Courier(self._api, pause=lambda delay: keeper.held() and self._sleep(delay), on_unsent=self._troubles.note_unsent)
 
     def _release(self, claim: Claim) -> None:
         try:

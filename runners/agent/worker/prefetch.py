@@ -4,24 +4,32 @@ import logging
 import random
 import threading
 from collections.abc import Mapping
+from functools import partial
 from pathlib import Path
 from typing import Any
 
 from runners.agent.client.api import PACKAGES, Api
+from runners.agent.client.backoff import REPEATS, insist
 from runners.agent.client.registration import Enrolment
+from runners.agent.client.responses import Blocked, Refused
 from runners.agent.errors import AgentError, InfrastructureFailure, Interrupted
 from runners.agent.packages.formats import KINDS
 from runners.agent.worker.job import File, file_of
 from runners.agent.worker.judge_job import Workshop
+from runners.agent.worker.troubles import Troubles
 
 log = logging.getLogger(__name__)
 EVERY_S = 60.0
+LONGEST_PAUSE_S = 2.0
+RETRY_S = 20.0
+"""While a package cannot be fetched, its jobs wait for the next try."""
 
 
 class Prefetch:
     """Asks the server from time to time. A server that does not know the question is asked again, which costs it nothing."""
 
-    def __init__(self, api: Api, workshop: Workshop, enrolment: Enrolment, stop: threading.Event) -> None:
+    def __init__(self, api: Api, workshop: Workshop, enrolment: Enrolment, stop: threading.Event, troubles: Troubles) -> None:
+        self._troubles = troubles
         self._api = api
         self._enrolment = enrolment
         self._workshop = workshop
@@ -31,9 +39,12 @@ class Prefetch:
 
     def work(self) -> None:
         """Until the agent stops. A fleet that sees a contest start does not ask in one instant."""
-        while not self._stop.wait(random.uniform(0.5, 1.5) * EVERY_S):
+        while not self._stop.wait(random.uniform(0.5, 1.5) * self._every_s()):
             if self._enrolment.times and self._workshop.places.are_free():
                 self.look()
+
+    def _every_s(self) -> float:
+        return RETRY_S if self._troubles.unfetched() else EVERY_S
 
     def look(self) -> None:
         """Prepare what there is, up to the moment when a job comes."""
@@ -48,18 +59,42 @@ class Prefetch:
 
     def _prepare(self, problem_type: str, document: Mapping[str, Any]) -> None:
         file = file_of("package", "", document.get("fileId"), document.get("sha256"))
-        if file.sha256 in self._tried:
+        version = str(document.get("problemVersionId", ""))
+        has_failed = version in self._troubles.unfetched()
+        if file.sha256 in self._tried and not has_failed:
             return
+        fetch = partial(self._fetch, repeats=0 if has_failed else REPEATS)
         try:
-            self._workshop.prepare(problem_type, file, self._fetch, self._is_needed)
+            self._workshop.prepare(problem_type, file, fetch, self._is_needed)
             log.info("package %s is ready for its first submission", file.sha256[:8])
+        except Blocked as error:
+            self._troubles.note_unfetched(version, str(error))
+            return
+        except Refused as error:
+            # Its contest may have ended just now.
+            log.info("package %s not fetched: %s", file.sha256[:8], error)
+            return
         except InfrastructureFailure as failure:
             # A job that needs it will say so to the jury.
             log.warning("package %s: %s", file.sha256[:8], failure)
+        self._troubles.note_fetched(version)
         self._tried.add(file.sha256)
 
-    def _fetch(self, file: File, target: Path) -> None:
-        self._api.download(file, target, cancelled=self._is_needed, below=PACKAGES)
+    def _fetch(self, file: File, target: Path, *, repeats: int) -> None:
+        """Raises Blocked, Refused, Interrupted, and Unreachable if the server stops answering."""
+
+        def pause(seconds: float) -> bool:
+            # The package's place in the cache is locked meanwhile, and a job may need it.
+            return not self._stop.wait(min(seconds, LONGEST_PAUSE_S)) and not self._is_needed()
+
+        download = partial(self._api.download, file, target, cancelled=self._is_needed, below=PACKAGES)
+        what = f"package {file.sha256[:8]} not fetched"
+        if not insist(download, what=what, pause=pause, is_answering=self._is_answering, repeats=repeats):
+            raise Interrupted
+
+    def _is_answering(self) -> bool:
+        self._api.packages()
+        return True
 
     def _is_needed(self) -> bool:
         """Return True if the machine has something better to do."""

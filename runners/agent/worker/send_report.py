@@ -6,17 +6,23 @@ import time
 from collections.abc import Callable
 from dataclasses import dataclass
 from enum import StrEnum
+from functools import partial
 from pathlib import Path
 
 from runners.agent.client.api import Api
-from runners.agent.client.backoff import Backoff
-from runners.agent.client.responses import LeaseLost, Refused, Unreachable
+from runners.agent.client.backoff import NEEDED_REPEATS, REPEATS, insist
+from runners.agent.client.responses import Blocked, LeaseLost, Refused, Unreachable
 from runners.agent.errors import InfrastructureFailure, Interrupted
 from runners.agent.worker.job import Claim
 from runners.agent.worker.spool import Finished, Spool
 
 log = logging.getLogger(__name__)
 ALREADY_ATTACHED = "attempt.file.duplicate"
+UNSENT_REMEDY = "Check the server's storage, and the size of a request that its proxy allows."
+OWN_REFUSALS = (400, 401, 413, 422)
+"""The server refuses a report for its content, or for the channel's key. Other problem documents are a gateway's."""
+REPORT_REPEATS = 13
+"""With the pauses, about five minutes."""
 
 
 class Delivered(StrEnum):
@@ -26,7 +32,7 @@ class Delivered(StrEnum):
     """The server has it, now or since an earlier attempt."""
 
     DROPPED = "dropped"
-    """The job is another's now, or the server will never take this: nothing is left to do."""
+    """The job is another's now: nothing is left to do."""
 
     KEPT = "kept"
     """Not brought over in the time there was; it is still worth trying."""
@@ -34,87 +40,99 @@ class Delivered(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Courier:
-    """Sends results. `pause` waits and answers whether to go on: False once the time for this result is over."""
+    """Sends results. `pause` waits and answers whether to go on: False once the time for this result is over.
+
+    `on_unsent` is told in a sentence of each file that a report goes without.
+    """
 
     api: Api
     pause: Callable[[float], bool]
+    on_unsent: Callable[[str], None] = lambda _: None
 
     def deliver(self, finished: Finished) -> Delivered:
         """Raises NotEnrolled or Revoked when the key is not accepted any more."""
-        for role, data in finished.attachments.items():
-            if not self._attach(finished, role, data):
-                break
+        self._attach_all(finished)
         return self._report(finished)
 
     def attach_now(self, claim: Claim, role: str, data: bytes) -> None:
         """Upload and attach a file without which the result is useless. Raises LeaseLost, InfrastructureFailure, Interrupted."""
-
-        def send() -> None:
-            file_id = self.api.upload(role, data)
-            self.api.attach(claim.job_id, claim.lease_token, file_id=file_id, name=role)
-
         try:
-            if not self._insisting(send):
+            if not self._attach(claim, role, data, repeats=NEEDED_REPEATS):
                 raise Interrupted
         except LeaseLost:
             raise
-        except Refused as error:
-            # The first try may have arrived although its answer was lost.
-            if error.code != ALREADY_ATTACHED:
-                raise InfrastructureFailure(f"the server did not take {role}: {error}") from error
+        except (Refused, Blocked) as error:
+            raise InfrastructureFailure(f"the server did not take {role}: {error}") from error
 
-    def _attach(self, finished: Finished, role: str, data: bytes) -> bool:
-        """Upload and attach one file. The report follows even if the server refuses the file: the result matters more.
+    def _attach_all(self, finished: Finished) -> None:
+        """The report follows even if files are refused: the result matters more."""
+        repeats = REPEATS
+        for role, data in finished.attachments.items():
+            try:
+                if not self._attach(finished, role, data, repeats=repeats):
+                    return
+            except LeaseLost:
+                # Only the report's answer tells a lost lease from a result that had arrived already.
+                return
+            except (Refused, Blocked) as error:
+                what = f"Job {finished.job_id} was reported without its file {role} of {len(data):,} bytes"
+                sentence = f"{what}: {str(error)[:200].rstrip('.')}. {UNSENT_REMEDY}"
+                log.warning("%s", sentence)
+                self.on_unsent(sentence)
+                # The verdict has waited long enough.
+                repeats = 0
 
-        False when it is useless to send another.
-        """
+    def _attach(self, job: Claim | Finished, role: str, data: bytes, *, repeats: int) -> bool:
+        """Upload and attach one file. Returns and raises as `_insisting` does."""
 
         def send() -> None:
             file_id = self.api.upload(role, data)
-            self.api.attach(finished.job_id, finished.lease_token, file_id=file_id, name=role)
+            self.api.attach(job.job_id, job.lease_token, file_id=file_id, name=role)
 
         try:
-            return self._insisting(send)
-        except LeaseLost:
-            # Only the report's answer tells a lost lease from a result that had arrived already.
-            return False
+            return self._insisting(job, send, repeats=repeats)
         except Refused as error:
-            log.warning("job %s: %s not attached: %s", finished.job_id, role, error)
+            # The first try may have arrived although its answer was lost.
+            if error.code != ALREADY_ATTACHED:
+                raise
             return True
 
     def _report(self, finished: Finished) -> Delivered:
         body = {**finished.report, "leaseToken": finished.lease_token}
         try:
             return self._sent(finished, body)
-        except LeaseLost as error:
-            log.info("job %s: result dropped, %s", finished.job_id, error.code)
-            return Delivered.DROPPED
         except Refused as error:
             log.error("job %s: report refused: %s", finished.job_id, error)
             body = {"leaseToken": finished.lease_token, "infrastructureFailure": True, "failureReason": f"report refused: {error}"}
         try:
             return self._sent(finished, body)
         except Refused:
-            return Delivered.DROPPED
+            # The server takes such a report from any holder, so something else has answered.
+            return Delivered.KEPT
 
     def _sent(self, finished: Finished, body: dict[str, object]) -> Delivered:
         def send() -> None:
-            self.api.report(finished.job_id, body)
-
-        return Delivered.ACCEPTED if self._insisting(send) else Delivered.KEPT
-
-    def _insisting(self, send: Callable[[], None]) -> bool:
-        """Until it is done (True) or the time is over (False). Raises Refused."""
-        backoff = Backoff()
-        while True:
             try:
-                send()
-            except Unreachable as error:
-                log.warning("not delivered yet: %s", error)
-                if not self.pause(backoff.delay_s(error.retry_after_s)):
-                    return False
-            else:
-                return True
+                self.api.report(finished.job_id, body)
+            except Refused as error:
+                if isinstance(error, LeaseLost) or error.status in OWN_REFUSALS:
+                    raise
+                raise Unreachable(str(error)) from error
+
+        try:
+            is_sent = self._insisting(finished, send, repeats=REPORT_REPEATS)
+        except LeaseLost as error:
+            log.info("job %s: result dropped, %s", finished.job_id, error.code)
+            return Delivered.DROPPED
+        except Blocked:
+            # The lease now runs out, so another runner gets the job unless the kept result arrives first.
+            return Delivered.KEPT
+        return Delivered.ACCEPTED if is_sent else Delivered.KEPT
+
+    def _insisting(self, job: Claim | Finished, send: Callable[[], object], *, repeats: int) -> bool:
+        """Until it is done (True) or the time is over (False). Raises Refused, Blocked."""
+        is_answering = partial(self.api.is_answering, job.job_id, job.lease_token)
+        return insist(send, what="not delivered yet", pause=self.pause, is_answering=is_answering, repeats=repeats)
 
 
 AGAIN_AFTER_S = 30.0
@@ -155,13 +173,18 @@ class Outbox:
 
     def resend(self) -> None:
         """Try once each what waits, at the first call and then from time to time."""
-        for place in self._due():
-            finished = self._spool.get(place)
-            if finished is None:
-                self._spool.set_aside(place)
-                continue
-            end = self.send(place, finished, Courier(self._api, pause=lambda _: False))
-            log.info("job=%s result of an earlier attempt: %s", finished.job_id, end)
+        due = self._due()
+        try:
+            for place in due:
+                finished = self._spool.get(place)
+                if finished is None:
+                    self._spool.set_aside(place)
+                    continue
+                end = self.send(place, finished, Courier(self._api, pause=lambda _: False))
+                log.info("job=%s result of an earlier attempt: %s", finished.job_id, end)
+        finally:
+            with self._lock:
+                self._under_way -= set(due)
 
     def _due(self) -> list[Path]:
         with self._lock:

@@ -65,7 +65,9 @@ class Spool:
         """The result stored there; None when it is unreadable, which is logged."""
         try:
             document = json.loads((place / REPORT).read_bytes())
-            attachments = {path.name.removeprefix("role-"): path.read_bytes() for path in sorted(place.glob("role-*"))}
+            # The largest goes last: the courier stops at the first file that a proxy refuses.
+            paths = sorted(place.glob("role-*"), key=lambda path: path.stat().st_size)
+            attachments = {path.name.removeprefix("role-"): path.read_bytes() for path in paths}
             return Finished(document["jobId"], document["leaseToken"], document["report"], attachments)
         except (OSError, ValueError, KeyError, TypeError) as error:
             log.error("spooled result %s is unreadable: %s", place.name, error)

@@ -243,6 +243,9 @@ class FailingApi:
     def upload(self, name, data):
         return "file"
 
+    def is_answering(self, *job):
+        return True
+
     def attach(self, *job, **file):
         raise self.errors.pop(0)
 

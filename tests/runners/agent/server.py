@@ -42,6 +42,7 @@ class FakeServer:
         self.files, self.queue, self.held, self.results = {}, [], {}, {}
         self.attached, self.released, self.calls, self.faults = [], [], [], []
         self.leases, self.packages, self.told, self.runs = [], [], [], []
+        self.machines = []
         self.approve_new, self.lease_s, self.hurry = True, 600, False
         self.httpd = ThreadingHTTPServer(("127.0.0.1", 0), type("Bound", (Handler,), {"server_side": self}))
         self.httpd.daemon_threads = True
@@ -55,8 +56,8 @@ class FakeServer:
     # Called by tests.
 
     def misbehave(self, how, path="", times=1):
-        """`drop`, `garbage`, `surrogates`, `drip`, an endless head, a status, or a Problem, for the next requests whose
-        path holds `path`."""
+        """`drop`, `garbage`, `surrogates`, `drip`, an endless head, a status, a status with its body, or a Problem, for the next
+        requests whose path holds `path`."""
         with self.lock:
             self.faults += [(path, how)] * times
 
@@ -131,7 +132,7 @@ class FakeServer:
             r"runner/files/([^/]+)": self._download,
             r"runner/packages": lambda _: {"packages": self.packages},
             r"runner/packages/([^/]+)": self._download,
-            r"runner/machine": lambda _: None,
+            r"runner/machine": lambda body: self.machines.append(body["machine"]),
             r"runner/heartbeat": lambda _: None,
         }
         for pattern, call in routes.items():
@@ -308,6 +309,8 @@ class Handler(BaseHTTPRequestHandler):
             self._drip()
         elif how in ENDLESS_HEADS:
             self._drip_head(*ENDLESS_HEADS[how])
+        elif isinstance(how, tuple):
+            self._write(*how, "text/html", {})
         elif how == "html":
             self._write(403, b"<html>go away</html>", "text/html", {})
         else:

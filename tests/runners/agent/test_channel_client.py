@@ -9,7 +9,7 @@ from runners.agent.client.websocket import ChannelApi
 def test_no_heartbeat_follows_the_report(monkeypatch, tmp_path):
     job = {"event": "job", "claim": {"jobId": "j", "leaseToken": "t"}}
     line = Mock(recv=Mock(side_effect=[json.dumps(job), *['{"event": "ack"}'] * 3]))
-    monkeypatch.setattr(ChannelApi, "_connect", lambda self: line)
+    monkeypatch.setattr(ChannelApi, "_connect", lambda self, is_idle: line)
     api = ChannelApi(Mock(), Mock(), server="http://127.0.0.1", key=tmp_path / "key")
 
     claim = api.claim(lease_s=60, wait_s=1)

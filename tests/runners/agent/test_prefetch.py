@@ -7,6 +7,7 @@ from pathlib import Path
 
 import pytest
 
+from runners.agent.client import backoff
 from runners.agent.client.api import Api, Profile
 from runners.agent.client.http import Http
 from runners.agent.client.identity import load_identity
@@ -18,6 +19,7 @@ from runners.agent.sandbox import BoxSettings, open_box
 from runners.agent.worker.job import Claim
 from runners.agent.worker.judge_job import Workshop
 from runners.agent.worker.prefetch import Prefetch
+from runners.agent.worker.troubles import Troubles
 from tests.runners.agent.server import FakeServer, Problem
 from tests.support.judging import PLAIN, SUM, made_package, never, zipped
 
@@ -51,14 +53,19 @@ def workshop(tmp_path):
 
 
 @pytest.fixture
-def prefetch(server, workshop, tmp_path):
+def troubles():
+    return Troubles()
+
+
+@pytest.fixture
+def prefetch(server, workshop, troubles, tmp_path):
     http = Http(server.url)
     identity = load_identity(tmp_path / "key")
     api = Api(http, identity)
     profile = Profile("box", "test", "1", ("standard-io@1",), (), {})
     enrolment = Enrolment(api, profile, fingerprint=identity.fingerprint, sleep=lambda _: True)
     enrolment.ensure(0)
-    yield Prefetch(api, workshop, enrolment, threading.Event())
+    yield Prefetch(api, workshop, enrolment, threading.Event(), troubles)
     http.close()
 
 
@@ -105,6 +112,26 @@ def test_a_package_that_cannot_be_judged_is_tried_once_and_the_others_come(serve
 
     assert len(server.called("runner/packages/")) == 2
     assert len(list((workshop.cache.root / "entries").iterdir())) == 1
+
+
+@pytest.mark.slow
+def test_a_damaged_package_is_withheld_until_its_repair_and_the_later_ones_come(server, listed, prefetch, troubles, monkeypatch):
+    monkeypatch.setattr(backoff, "SHORTEST_S", 0.01)
+    content = listed(PLAIN, ())
+    listed(f"{PLAIN}# another\n", ())
+    damaged = server.packages[0]
+    damaged["problemVersionId"] = "v1"
+    server.files[damaged["fileId"]] = b"other bytes"
+
+    prefetch.look()
+
+    assert troubles.withheld() == ["v1"]
+    assert len(server.called(server.packages[1]["fileId"])) == 1
+
+    server.files[damaged["fileId"]] = content
+    prefetch.look()
+
+    assert troubles.unfetched() == {}
 
 
 @pytest.mark.slow
