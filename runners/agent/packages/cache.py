@@ -20,6 +20,7 @@ from typing import Self
 from runners.agent.errors import Interrupted
 from runners.agent.packages.manifest import Damaged, Manifest, write_manifest
 from runners.agent.sandbox.sweep import remove_tree
+from runners.agent.watchdog import waiting
 
 log = logging.getLogger(__name__)
 CAPACITY = 8 << 30
@@ -235,7 +236,8 @@ def _locked(path: Path, how: int) -> Iterator[bool]:
         fd = os.open(path, os.O_RDWR | os.O_CREAT | os.O_CLOEXEC, 0o600)
         try:
             try:
-                fcntl.flock(fd, how)
+                with waiting():
+                    fcntl.flock(fd, how)
             except BlockingIOError:
                 yield False
                 return
