@@ -94,7 +94,12 @@ def _lost_packages(now: datetime) -> Iterator[Alert]:
     for name, unfetched in _present(now).exclude(unfetched={}).values_list("name", "unfetched"):
         for version_id, reason in unfetched.items():
             reasons[identifier(version_id)][name] = reason
-    versions = ProblemVersion.objects.filter(id__in=list(reasons)).exclude(package=None).select_related("problem", "package").order_by("id")
+    versions = (
+        ProblemVersion.objects.filter(id__in=[key for key in reasons if key])
+        .exclude(package=None)
+        .select_related("problem", "package")
+        .order_by("id")
+    )
     for version in versions[:MOST_OF_A_KIND]:
         assert version.package is not None
         name, reason = next(iter(reasons[version.id].items()))

@@ -19,7 +19,7 @@ def release(job: UUID, *, token: UUID | None, runner: UUID) -> None:
         row = locked.gate(job, token=token, runner=runner)
         free = settings.LIMITS.free_releases
         if Runner.objects.filter(id=runner, withdrawn__contains=[str(row.version)]).exists():
-            # It does not get the job again, so this is no loop. Each runner of a pool may have to find a lost package by itself.
+            # It does not get the job again, so this cannot loop. Each runner of a pool may have to find a lost package by itself.
             free = max(free, row.releases + 1)
         locked.move(job, RecordType.RELEASED, actor=actor, token=str(row.token), free=free)
         locked.returned(job, actor=actor)

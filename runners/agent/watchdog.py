@@ -25,7 +25,7 @@ class Watchdog:
     """Calls `on_hang` when its thread makes no progress, and `on_recovery` when it goes on."""
 
     def __init__(self, *, on_hang: Callable[[], None], on_recovery: Callable[[], None], has_time: Callable[[], bool]) -> None:
-        """Without `has_time`, computing and waiting are no excuse."""
+        """A thread may compute or wait without a beat only while `has_time` returns True."""
         self.state = "resting"
         self._on_hang = on_hang
         self._on_recovery = on_recovery

@@ -9,6 +9,7 @@ from uuid import UUID
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 from prometheus_client import generate_latest
 
+from contests.demo.packages import package
 from judging import queue
 from judging.health.metrics import InstallationCollector
 from runners import authentication, keys
@@ -19,6 +20,8 @@ from runners.models import Runner
 from tests import factories
 from tests.factories import Box
 from tests.support.protocol import Api
+
+RIGHT = "import sys\nprint(sum(map(int, sys.stdin.read().split()[1:])))\n"
 
 
 def register(key: Ed25519PrivateKey, *, signs: bool = False, languages=("python3",), **members: Any) -> Any:
@@ -75,3 +78,10 @@ def metric(line: str) -> float | None:
 
 def demand(name: str = "cloud") -> float | None:
     return metric(f'assize_fleet_demand{{fleet="{name}"}}')
+
+
+def submission(waits_for):
+    """Return the job of a right program that begins only when a file exists."""
+    source = f"import os, time\nwhile not os.path.exists({str(waits_for)!r}):\n    time.sleep(0.05)\n{RIGHT}"
+    work = factories.work(package=factories.package(package("A")), config='{"limits":{"timeMs":30000}}')
+    return factories.submission(work, source=factories.stored_file(source.encode()), props='{"language":"python3"}').job

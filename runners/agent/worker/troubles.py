@@ -1,4 +1,4 @@
-"""What the workers meet besides the checkup's findings: a hang, and files that do not get through."""
+"""Keep what the workers meet besides the checkup's findings: a hang, and files that do not get through."""
 
 import threading
 import time

@@ -31,6 +31,7 @@ def test_the_packages_of_a_running_contest_are_listed_and_sent(api, contest):
     (found,) = listed(api)
     file = StoredFile.objects.get()
 
+    assert found.pop("problemVersionId") == str(ProblemVersion.objects.get(package=file).id)
     assert found == {"problemType": "standard-io@1", "fileId": str(file.id), "sha256": file.sha256, "sizeBytes": file.size_bytes}
     assert api.get(f"runner/packages/{file.id}").body == b"PK package"
 

@@ -7,24 +7,15 @@ import sys
 import pytest
 
 from config import launch
-from contests.demo.packages import package
 from judging import queue
 from judging.models import Delivery
 from runners.models import Runner
-from tests import factories
 from tests.support import ledger
-from tests.support.channel import serving, stored
+from tests.support.channel import stored
+from tests.support.fleets import submission
 from tests.support.patience import until
 
 pytestmark = [pytest.mark.slow, pytest.mark.languages("python3"), pytest.mark.server]
-
-RIGHT = "import sys\nprint(sum(map(int, sys.stdin.read().split()[1:])))\n"
-
-
-@pytest.fixture
-def site(fleet):
-    with serving() as served:
-        yield served
 
 
 @pytest.fixture
@@ -45,13 +36,6 @@ def start(site, fleet, tmp_path):
     for process in started:
         process.kill()
         process.wait()
-
-
-def submission(waits_for):
-    """Return the job of a right program that begins only when a file exists."""
-    source = f"import os, time\nwhile not os.path.exists({str(waits_for)!r}):\n    time.sleep(0.05)\n{RIGHT}"
-    work = factories.work(package=factories.package(package("A")), config='{"limits":{"timeMs":30000}}')
-    return factories.submission(work, source=factories.stored_file(source.encode()), props='{"language":"python3"}').job
 
 
 @pytest.mark.parametrize("transport", ["rest", "channel"])

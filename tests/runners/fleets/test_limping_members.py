@@ -10,13 +10,12 @@ from django.core.files.storage import default_storage
 from config import launch
 from judging.files import blob_name
 from judging.models import Job
-from tests.runners.fleets.test_agent import site, submission
 from tests.support import ledger
 from tests.support.channel import stored
+from tests.support.fleets import submission
 from tests.support.machines import alerts
 from tests.support.patience import until
 
-__all__ = ["site"]
 pytestmark = [pytest.mark.slow, pytest.mark.languages("python3"), pytest.mark.server]
 
 PROGRAM = """
