@@ -150,8 +150,10 @@ class Workshop:
         except Unjudgeable as failure:
             finished = unjudgeable(claim, failure)
         except Shortage as shortage:
+            # A server that sends another such job ignores what is withheld, and needs the report.
+            is_news = bool(claim.version_id) and claim.version_id not in self.shortages
             self.shortages[claim.version_id] = shortage
-            finished = failed(claim, str(shortage))
+            return replace(failed(claim, str(shortage)), does_not_fit=is_news)
         except InfrastructureFailure as failure:
             finished = failed(claim, str(failure))
         except AgentError:

@@ -222,6 +222,10 @@ class Worker:
         began = time.monotonic()
         with self._keeping(claim) as keeper:
             finished = self._judge(claim, keeper, progress)
+            if finished and finished.does_not_fit and self._tell_condition():
+                # Given back, it keeps its leases. Reports from a hall of like machines would use them all up.
+                log.error("job %s waits for another runner: %s", claim.job_id, finished.report["failureReason"])
+                finished = None
             if finished is None:
                 if not keeper.lost():
                     self._release(claim)

@@ -27,6 +27,9 @@ class Finished:
     suspects: frozenset[str] = frozenset()
     """Of a failure: the ids of the languages that the job used. They are not kept on disk."""
 
+    does_not_fit: bool = False
+    """Of a failure: this job showed that the machine cannot give its problem's limits."""
+
 
 @dataclass(frozen=True, slots=True)
 class Spool:

@@ -104,7 +104,7 @@ def test_under_each_lowered_hard_limit_programs_get_their_true_verdicts_or_wait(
     sandboxed(machine, "sound").start()
 
     assert verdicts(*receipts) == TRUE_VERDICTS
-    assert most_failures_of_a_job() <= 1
+    assert most_failures_of_a_job() == 0
 
 
 def test_a_runner_raises_its_soft_limits(lesson, machine):
@@ -174,7 +174,7 @@ def test_a_lone_runner_in_a_small_group_says_so_and_goes_on_after_the_repair(gro
     group.limit(resource, None)
 
     assert verdicts(*receipts) == TRUE_VERDICTS
-    assert most_failures_of_a_job() <= 1
+    assert most_failures_of_a_job() == 0
     until(lambda: not alerts())
 
 
