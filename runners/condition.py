@@ -8,6 +8,7 @@ from uuid import UUID
 
 from runners.agent.errors import Unavailable
 from runners.agent.judging.language_table import find_language
+from runners.agent.judging.languages import LIBRARIES, LONGEST_LIBRARIES
 from runners.agent.text import printable
 
 LONGEST_TEXT = 500
@@ -52,7 +53,8 @@ def _texts(value: object, *, longest: int) -> dict[str, str]:
     for name, text in list(value.items())[:MOST_ENTRIES]:
         language = _text(name, longest=LONGEST_NAME).lower()
         if language and isinstance(text, str):
-            found[language] = _text(text, longest=longest)
+            is_list = language.endswith(LIBRARIES)
+            found[language] = _text(text, longest=LONGEST_LIBRARIES if is_list else longest)
     return found
 
 

@@ -18,7 +18,7 @@ def offer_own_python(folder: Path) -> None:
     python = shlex.quote(str(program))
     language = {
         "version": f"{python} --version",
-        "compile": f"{python} -I -m py_compile {{source}}",
+        "compile": f"{python} -I -X int_max_str_digits=0 -m py_compile {{source}}",
         "run": f"{python} {{program}}",
         "sees": [str(program), str(Path(sys.base_prefix).resolve() / sys.platlibdir)],
     }

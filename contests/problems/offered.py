@@ -2,6 +2,7 @@
 
 from collections.abc import Collection, Sequence
 from contextlib import suppress
+from dataclasses import replace
 from functools import lru_cache
 
 from contests.errors import LanguageRefused
@@ -32,15 +33,20 @@ def allowed(contest: Activity) -> list[Language]:
 
 
 def offered(contest: Activity) -> list[Language]:
-    """Return the allowed languages that a machine can judge for a problem of the contest; all of them without such a machine."""
+    """Return the allowed languages that a machine can judge for a problem of the contest; all of them without such a machine.
+
+    Each has its note only if that holds for one of those machines.
+    """
     needs = {need_of(lane) for lane in Lane.objects.filter(assignment__round__activity=contest)}
-    machines = [
-        _languages_of(runner.machine) if runner.product == PRODUCT else None
+    runners = [
+        runner
         # A fleet stands for its members, however many there are.
         for runner in Runner.objects.filter(state=RunnerState.APPROVED, fleet=None)
         if any(Squad(frozenset(runner.problem_types), runner.external, runner.pools).takes(need) for need in needs)
     ]
-    return [language for language in allowed(contest) if not machines or any(had is None or language.id in had for had in machines)]
+    machines = [_languages_of(runner.machine) if runner.product == PRODUCT else None for runner in runners]
+    able = [language for language in allowed(contest) if not machines or any(had is None or language.id in had for had in machines)]
+    return [replace(one, note=one.note_with(runner.versions.get(one.id, "") for runner in runners)) for one in able]
 
 
 @lru_cache(maxsize=1000)  # each page with a form asks, and machines tell much more

@@ -77,6 +77,7 @@ class SubmitForm(forms.Form):
         problems = read_problem_set(viewer.contest) if self.is_bound else viewer.problem_set
         self.tasks = {task.slug: task for task in problems.assignments if viewer.access.shows_problem(task, at=viewer.now)}
         self.languages = problems.languages
+        self.noted_languages = [language for language in self.languages if language.note]
         self.versions = problems.versions
         self.initial["letters"] = letters_of(self.tasks.values())
         self._present_letters: dict[str, str | None] = {}

@@ -16,6 +16,7 @@ from judging.health.coverage import covers_of, expected_work
 from judging.health.why_waiting import Obstacle, language_title
 from judging.models import ProblemVersion
 from judging.text import identifier, listed
+from runners.agent.judging.languages import LIBRARIES
 from runners.models import IS_FLEET, Runner, RunnerState, pools_of
 
 MOST_OF_A_KIND = 10
@@ -182,7 +183,7 @@ def unequal_pools(now: datetime) -> dict[str, Alert]:
             pools[pool].append(Machine(name, versions, speed_ms))
     found = {}
     for pool, machines in sorted(pools.items()):
-        differences = [*_unequal_versions(machines), *_unequal_speeds(machines)]
+        differences = [*_unequal_versions(machines), *_unequal_libraries(machines), *_unequal_speeds(machines)]
         if differences:
             found[pool] = Alert(
                 f"unequal {pool}",
@@ -198,7 +199,8 @@ def _unequal_versions(machines: Sequence[Machine]) -> list[str]:
     holders: dict[str, dict[str, str]] = defaultdict(dict)
     for machine in machines:
         for language, version in machine.versions.items():
-            holders[language].setdefault(version, machine.name)
+            if not language.endswith(LIBRARIES):
+                holders[language].setdefault(version, machine.name)
     sentences = []
     for names in holders.values():
         if len(names) > 1:
@@ -206,6 +208,23 @@ def _unequal_versions(machines: Sequence[Machine]) -> list[str]:
             sentences.append(f"{listed(having)}.")
     # The standards of C++ share one compiler.
     return list(dict.fromkeys(sentences))
+
+
+def _unequal_libraries(machines: Sequence[Machine]) -> list[str]:
+    """Name what only some runners have. One that declares no list, as an older one, is left out."""
+    lists: dict[str, dict[frozenset[str], str]] = defaultdict(dict)
+    for machine in machines:
+        for key, text in machine.versions.items():
+            if key.endswith(LIBRARIES):
+                libraries = frozenset(text.split(", ")) - {""}
+                lists[key.removesuffix(LIBRARIES)].setdefault(libraries, machine.name)
+    sentences = []
+    for language, holders in sorted(lists.items()):
+        everything = frozenset().union(*holders)
+        for libraries, name in holders.items():
+            if lacking := sorted(everything - libraries):
+                sentences.append(f"In {language}, {name} lacks {listed(lacking)}.")
+    return sentences
 
 
 def _unequal_speeds(machines: Sequence[Machine]) -> list[str]:

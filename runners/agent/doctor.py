@@ -9,10 +9,11 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import TextIO
 
-from runners.agent.errors import InfrastructureFailure, Unavailable
+from runners.agent.errors import InfrastructureFailure, LanguageBroken, Unavailable
 from runners.agent.judging.compilation import Source, build
 from runners.agent.judging.language_table import languages
 from runners.agent.judging.languages import Language, Toolchains, find_toolchains
+from runners.agent.judging.libraries import prove_library
 from runners.agent.judging.trial_program import LIMITS, run_trial, source_name, version_line
 from runners.agent.sandbox import Box, BoxSettings, Cancelled, Command, open_box
 from runners.agent.sandbox.cgroup import NEEDED
@@ -123,12 +124,18 @@ def _language(box: Box, toolchains: Toolchains, language: Language, cancelled: C
             return Finding(what, False, f"does not compile: {built.log[:300]}", "reinstall its compiler")
         with contextlib.closing(built.program):
             fault, cpu_ms = run_trial(box, toolchains, built.program, cancelled)
+        if fault:
+            return Finding(what, False, fault, "reinstall its run time")
+        prove_library(box, toolchains, language, cancelled)
         version = version_line(box, toolchains, language, cancelled) or "no version"
+    except LanguageBroken as error:
+        return Finding(what, False, error.reason[:300], "reinstall its standard library")
     except InfrastructureFailure as error:
         return Finding(what, False, str(error), "see above")
-    if fault:
-        return Finding(what, False, fault, "reinstall its run time")
-    return Finding(what, True, f"{version}; compiles in {took:.1f} s, starts and ends in {cpu_ms} ms of CPU time")
+    said = f"{version}; compiles in {took:.1f} s, starts and ends in {cpu_ms} ms of CPU time"
+    if note := language.note_with([version]):
+        said += f"\n      teams read: {note}"
+    return Finding(what, True, said)
 
 
 @contextlib.contextmanager

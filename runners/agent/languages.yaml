@@ -12,6 +12,8 @@
 #   extensions     of its sources; any other one is a compilation error
 #   version        the command that says which version is installed
 #   compile        the command that makes a program of a source, or only checks the source
+#   lenient        flags for a second attempt if `compile` refuses a source, so that a new compiler takes what older ones took. Each
+#                  stands behind a regular expression with one group, and is used if the source has a match
 #   standard       the text for {standard} in `compile`
 #   keep           the file or folder that `compile` leaves; without it the source itself is what is run
 #   jar            true: `keep` is a folder of Java classes, of which the one with a main method is started
@@ -28,7 +30,14 @@
 #                  * stands for any text. Name more than one line: a checker may quote a line that only looks like a crash
 #   environ        environment variables for `compile` and `run`
 #   sees           files and folders outside /usr that the commands read; * stands for any part of a name
-#   try            a program for `doctor`, which prints the line that it reads
+#   try            a program that prints the line that it reads. While it fails, the language is withdrawn
+#   library        a program that uses the whole standard library, and prints the path of each of its files. While it fails, or one of
+#                  those files is empty, the language is withdrawn. It is run again only after one of them has changed.
+#                  A line such as `offers numpy 2.1.0` names a further library, in which runners may differ
+#   library_script commands for sh, in place of compiling and running `library`. "$@" is the `compile` command for it, or else for `try`.
+#                  The shipped ones begin by asking whether the compiler is of the kind that they know
+#   note           what teams read beside the language
+#   note_for       a regular expression with one group, for the versions that need the note; without it, all do
 #
 # In `compile`, `run` and `environ`: {source} is the source; {program} what is to be run; {main} the class to start, or the name of the
 # source without its extension; {memory} the memory limit in bytes, and {mib} in MiB; {stack} and {stack_kib} the same, but at most 1 GiB;
@@ -38,11 +47,28 @@ c:
   extensions: [.c]
   version: gcc --version
   compile: gcc -std={standard} -O2 -x c -pipe -fdiagnostics-color=never -o main {source} -lm
+  # From GCC 14 on, a missing declaration or a pointer of another type is an error.
+  lenient: {(.): -fpermissive}
   keep: main
   run: ./{program}
   try: |
     #include <stdio.h>
     int main(void) { char line[99]; if (fgets(line, 99, stdin)) fputs(line, stdout); return 0; }
+  library: |
+    #include <stdlib.h>
+    #include <math.h>
+    int main(int count, char **words) { return cbrt(count) > 9 || __builtin_popcountll(count) > 9; }
+  # The last filter leaves out the headers that are empty in musl.
+  library_script: &headers |
+    "$1" --version 2>&1 | grep -qE 'Free Software|clang version' || exit 0
+    headers="assert ctype errno fcntl fenv float inttypes iso646 limits locale malloc math memory pthread setjmp signal stdalign stdarg
+      stdbool stddef stdint stdio stdlib string strings sys/mman sys/resource sys/stat sys/time sys/types time unistd wchar wctype complex"
+    for name in $headers; do echo "#include <$name.h>"; done > all.h
+    printf '#ifndef __cplusplus\n#include <tgmath.h>\n#endif\n#ifdef __x86_64__\n#include <x86intrin.h>\n#endif\n' >> all.h
+    TMPDIR=. "$@" -w -include all.h -MD -MP -MF headers -Wl,--trace > linked
+    ./main
+    for name in atcoder/all boost/version.hpp gmp.h; do printf '#if __has_include(<%s>)\noffers %s\n#endif\n' $name $name; done | "$1" -E -P -x c -
+    sed -n 's/\\ / /g; s/:$//p' headers | cat - linked | grep -vE '/bits/(limits|mman|resource)\.h$'
   languages:
     c: {title: C, standard: gnu17, names: [gcc]}
     c11: {title: C 11, standard: gnu11, names: [c11-gcc, gnu11]}
@@ -52,12 +78,32 @@ cpp:
   extensions: [.cpp, .cc, .cxx, .c++, .cp, .C]
   version: g++ --version
   compile: g++ -std={standard} -O2 -x c++ -pipe -fdiagnostics-color=never -o main {source} -lm
+  # GCC 13 and 14 refuse `#pragma GCC target` above the allocator's header. And newer headers include fewer others.
+  # C's headers are preferred, because a `#define _GLIBCXX_DEBUG` must come before all of C++.
+  lenient:
+    '(GCC\s+target)': -include bits/allocator.h
+    '(int\w{1,9}_t|INT\w{1,9}_(?:MAX|MIN|C)|SIZE_MAX)\b': -include stdint.h
+    '(std::u?int)': -include cstdint
+    '\b(assert)\b': -include assert.h
   keep: main
   run: ./{program}
   out_of_memory: std::bad_alloc
   try: |
     #include <iostream>
     int main() { std::string line; std::getline(std::cin, line); std::cout << line << "\n"; }
+  library: |
+    #include <cassert>
+    #include <map>
+    #ifdef __GLIBCXX__
+    #include <bits/stdc++.h>
+    #include <ext/numeric>
+    #include <ext/pb_ds/assoc_container.hpp>
+    #include <ext/pb_ds/priority_queue.hpp>
+    #include <ext/pb_ds/tree_policy.hpp>
+    #include <ext/rope>
+    #endif
+    int main() { std::map<int, int> map; return map[0]; }
+  library_script: *headers
   languages:
     cpp: {title: C++, standard: gnu++20, names: [c++, cxx, g++]}
     cpp11: {title: C++ 11, standard: gnu++11, names: [c++11, cpp11-gcc, gnu++11, g++11]}
@@ -72,21 +118,66 @@ python:
   entry: [__main__.py, main.py]
   out_of_memory: MemoryError
   crash: "Traceback (most recent call last):\n  File"
+  environ: {PYTHONINTMAXSTRDIGITS: "0"}
   try: print(input())
+  library: |
+    from __future__ import print_function
+    import os, sys
+    if sys.version_info < (3, 8):
+        sys.exit()
+    sys.excepthook = lambda kind, error, trace: print(kind.__name__, error, file=sys.stderr)
+    import pkgutil, warnings
+    warnings.simplefilter("ignore")
+    # The names are fixed, so that a new module which a distribution leaves out is no damage.
+    needed = """_strptime abc argparse array ast asyncio atexit base64 binascii bisect calendar cmath cmd code codecs
+        collections collections.abc colorsys concurrent.futures configparser contextlib contextvars copy copyreg cProfile csv
+        dataclasses datetime decimal difflib dis doctest email.parser encodings encodings.ascii encodings.cp1252 encodings.latin_1
+        encodings.utf_16 enum errno fcntl filecmp fileinput fnmatch fractions functools gc getopt getpass gettext glob graphlib hashlib
+        heapq hmac html html.parser http.client inspect io ipaddress itertools json keyword linecache locale logging math mimetypes
+        mmap multiprocessing multiprocessing.pool numbers operator optparse pathlib pdb pickle platform pprint queue random re reprlib
+        resource runpy sched secrets select selectors shelve shlex shutil signal socket stat statistics string struct subprocess
+        sysconfig tarfile tempfile textwrap threading time timeit token tokenize tomllib traceback types typing unicodedata unittest
+        urllib.parse uuid warnings weakref xml.etree.ElementTree zipfile zoneinfo""".split()
+    since = {"graphlib": (3, 9), "zoneinfo": (3, 9), "tomllib": (3, 11)}
+    known = getattr(sys, "stdlib_module_names", None)
+    needed = [name for name in needed if sys.version_info >= since.get(name, ()) and (not known or name.split(".")[0] in known)]
+    for name in needed:
+        exec("from %s import *" % name, {})
+    files = {getattr(sys.modules[name], "__file__", None) for name in needed} - {None}
+    compiled = {getattr(getattr(sys.modules[name], "__spec__", None), "cached", None) for name in needed} - {None}
+    print(*files | compiled, sep="\n")
+    for folder in {os.path.dirname(file) for file in files} | {path for path in sys.path if path.endswith("lib-dynload")}:
+        for name in os.listdir(folder) if os.path.isdir(folder) else ():
+            if name.endswith((".py", ".so")) and not name.endswith(("__init__.py", "customize.py")):
+                print(os.path.join(folder, name))
+    for name in "bz2 ctypes gzip lzma sqlite3 ssl zlib".split():
+        try:
+            print("offers", __import__(name).__name__)
+        except Exception:
+            pass
+    sites = [path for path in sys.path if path.endswith("-packages") and os.access(path, os.R_OK)]
+    records = [name.lower().rpartition(".")[0] for site in sites for name in os.listdir(site) if name.endswith("-info")]
+    versions = dict(record.split("-")[:2] for record in reversed(records) if "-" in record)
+    print(*sites, sep="\n")
+    for module in pkgutil.iter_modules(sites):
+        if not module.name.startswith("_") and module.name not in ("pip", "pkg_resources", "setuptools", "wheel"):
+            print("offers", module.name, versions.get(module.name.lower(), ""))
   languages:
     python3:
       title: Python 3
       names: [python, py, py3, cpython, cpython3, python3-cpython]
       version: python3 --version
-      compile: python3 -I -m py_compile {source}
+      compile: python3 -I -X int_max_str_digits=0 -m py_compile {source}
       run: python3 {program}
+      note: In Python 3.12 and 3.13, a recursion through functools.cache or lru_cache fails after a few thousand calls. Use a dict instead.
+      note_for: ' 3\.(12|13)\b'
     pypy3:
       title: PyPy 3
       names: [pypy, python3-pypy]
       version: pypy3 --version
-      compile: pypy3 -I -m py_compile {source}
+      compile: pypy3 -I -X int_max_str_digits=0 -m py_compile {source}
       run: pypy3 {program}
-      environ: {PYPY_GC_MAX: "{mib}MB"}
+      environ: {PYTHONINTMAXSTRDIGITS: "0", PYPY_GC_MAX: "{mib}MB"}
       memory: 64
 
 java:
@@ -102,10 +193,33 @@ java:
   memory: 128
   out_of_memory: java.lang.OutOfMemoryError
   crash: "Exception in thread *\n\tat "
-  sees: [/etc/java*]
+  sees: [/etc/java*, /etc/crypto-policies]
   try: |
     public class main {
         public static void main(String[] a) { System.out.println(new java.util.Scanner(System.in).nextLine()); }
+    }
+  # A slim JDK has fewer modules. Its file `release` says which.
+  library: |
+    import java.nio.file.*;
+    public class main {
+        public static void main(String[] a) throws Exception {
+            Path home = Paths.get(System.getProperty("java.home")), release = home.resolve("release");
+            if (System.getProperty("java.version").startsWith("1.")) return;
+            Path modules = FileSystems.getFileSystem(java.net.URI.create("jrt:/")).getPath("/modules");
+            for (String line : Files.exists(release) ? Files.readAllLines(release) : new java.util.ArrayList<String>())
+                for (String name : line.startsWith("MODULES=") ? line.split("\"")[1].split(" ") : new String[0])
+                    if (!Files.exists(modules.resolve(name))) throw new Error("the module " + name + " is gone");
+            for (Object file : Files.walk(modules.resolve("java.base/java")).toArray())
+                if (file.toString().endsWith(".class"))
+                    Class.forName(file.toString().replaceAll("^/modules/java.base/|.class$", "").replace('/', '.'), false, null);
+            new java.security.SecureRandom().nextInt();
+            new java.util.zip.Deflater().end();
+            java.time.ZoneId.of("Europe/Paris").getRules();
+            for (Path module : Files.newDirectoryStream(modules, "java.*")) System.out.println("offers " + module.getFileName());
+            for (java.io.File file : home.resolve("lib").toFile().listFiles())
+                if (file.getName().matches(".*[.](so|dat)|modules")) System.out.println(file);
+            System.out.println(home.resolve("conf/security/java.security"));
+        }
     }
   languages:
     java: {title: Java, names: [openjdk, jdk]}
@@ -120,8 +234,15 @@ kotlin:
   memory: 128
   out_of_memory: java.lang.OutOfMemoryError
   crash: "Exception in thread *\n\tat "
-  sees: [/etc/java*]
+  sees: [/etc/java*, /etc/crypto-policies]
   try: fun main() { println(readLine()) }
+  library: |
+    fun main() {
+        java.security.SecureRandom().nextInt()
+        java.time.ZoneId.of("Europe/Paris").rules
+        val home = java.io.File(System.getProperty("java.home"))
+        home.resolve("lib").listFiles()!!.filter { it.extension in setOf("so", "dat") || it.name == "modules" }.forEach(::println)
+    }
   languages:
     kotlin: {title: Kotlin, names: [kt, kotlin-jvm]}
 
@@ -134,6 +255,7 @@ javascript:
   memory: 64
   out_of_memory: JavaScript heap out of memory
   crash: "\n\nNode.js v"
+  note: &typed_arrays Node.js frees a dropped typed array late, and until then it counts as memory. Reuse large ones with fill().
   try: process.stdout.write(require("fs").readFileSync(0))
   languages:
     javascript: {title: JavaScript, names: [js, node, nodejs]}
@@ -143,7 +265,7 @@ typescript:
   extensions: [.ts]
   version: tsc --version
   compile: >-
-    tsc --target es2022 --module commonjs --skipLibCheck --types node --outDir out
+    tsc --target es2022 --module commonjs --strict false --skipLibCheck --types node --outDir out
     --typeRoots /usr/local/lib/node_modules/@types,/usr/lib/node_modules/@types,/usr/share/nodejs/@types {source}
   keep: out
   run: node --max-old-space-size={mib} --stack-size={stack_kib} {program}/{main}.js
@@ -151,7 +273,11 @@ typescript:
   memory: 64
   out_of_memory: JavaScript heap out of memory
   crash: "\n\nNode.js v"
+  note: *typed_arrays
   try: process.stdout.write(require("fs").readFileSync(0))
+  library_script: |
+    "$1" --version | grep -q ^Version || exit 0
+    "$@" --listFiles
   languages:
     typescript: {title: TypeScript, names: [ts]}
 
@@ -168,6 +294,12 @@ csharp:
   crash: "Unhandled Exception:\n"
   sees: [/etc/mono]
   try: class main { static void Main() { System.Console.WriteLine(System.Console.ReadLine()); } }
+  library: |
+    using System; using System.Collections.Generic; using System.Linq; using System.Numerics;
+    class main { static void Main() {
+        foreach (var type in new[] { typeof(object), typeof(Enumerable), typeof(SortedSet<int>), typeof(BigInteger) })
+            Console.WriteLine(type.Assembly.Location);
+    } }
   languages:
     csharp: {title: "C#", names: ["c#", cs, mono, csharp-mono]}
 
@@ -186,6 +318,16 @@ go:
     package main
     import ("io"; "os")
     func main() { io.Copy(os.Stdout, os.Stdin) }
+  # Compiling all packages would take minutes, so the rarer ones are only read.
+  library: |
+    package main
+    import (_ "bufio"; _ "bytes"; _ "container/heap"; _ "container/list"; _ "container/ring"; _ "fmt"; _ "index/suffixarray"; _ "io/ioutil")
+    import (_ "log"; _ "math/big"; _ "math/cmplx"; _ "math/rand"; _ "regexp"; _ "sort"; _ "text/scanner"; _ "text/tabwriter")
+    func main() {}
+  library_script: |
+    "$1" version | grep -q '^go version' || exit 0
+    "$1" list -deps -f '{{range .GoFiles}}{{$.Dir}}/{{.}}{{"\n"}}{{end}}' std encoding/csv encoding/json hash/crc64 hash/fnv hash/maphash
+    "$@"
   languages:
     go: {title: Go, names: [golang]}
 
@@ -213,6 +355,10 @@ haskell:
   crash: CallStack
   sees: [/var/lib/ghc]
   try: main = getLine >>= putStrLn
+  library_script: |
+    folder=$("$1" --print-libdir) || exit 0
+    find "$folder/" -name '*.hi' -o -name '*.a'
+    find "$folder/" -name '*.dyn_hi' | sed 's/dyn_hi$/hi/' | xargs -r -d '\n' ls
   languages:
     haskell: {title: Haskell, names: [hs, ghc]}
 
@@ -226,6 +372,9 @@ ocaml:
   out_of_memory: Out of memory
   crash: Fatal error
   try: let () = print_endline (read_line ())
+  library_script: |
+    folder=$("$1" -where) || exit 0
+    find "$folder/" -maxdepth 1 -name 'stdlib*.cm[ix]' | sed 's/.$/i/; p; s/.$/x/' | xargs -r -d '\n' ls
   languages:
     ocaml: {title: OCaml, names: [ml, ocamlopt]}
 
@@ -241,6 +390,11 @@ pascal:
   out_of_memory: Runtime error 203
   sees: [/etc/fpc*]
   try: "var line: ansistring; begin readln(line); writeln(line); end."
+  library: uses classes, math, strings, sysutils, types; begin end.
+  library_script: |
+    "$1" -iV || exit 0
+    "$@" -vt > log || { tail -n 3 log; exit 1; }
+    sed -n 's/^Using unit path: //p' log | while read -r folder; do find "$folder" -maxdepth 1 -name '*.ppu' -o -name '*.o'; done
   languages:
     pascal: {title: Pascal, names: [pas, fpc, freepascal]}
 
@@ -255,5 +409,9 @@ ruby:
   out_of_memory: NoMemoryError
   crash: Error)
   try: puts gets
+  library: |
+    %w[date delegate forwardable monitor pp securerandom set singleton stringio strscan time timeout].each { |name| require name }
+    puts $LOADED_FEATURES.grep(%r{^/}), Dir[RbConfig::CONFIG["rubylibdir"] + "/*.rb"]
+    Gem::Specification.each { |gem| puts "offers #{gem.name} #{gem.version}" unless gem.default_gem? } if defined?(Gem)
   languages:
     ruby: {title: Ruby, names: [rb]}

@@ -80,6 +80,7 @@ document.addEventListener("DOMContentLoaded", () => {
     offerLanguages();
     const fitting = endings[name.slice(name.lastIndexOf(".")).toLowerCase()] ?? [];
     if (!fitting.includes(language.value)) language.value = offeredLanguages().find((id) => fitting.includes(id)) ?? "";
+    showNote();
   }
 
   function takeFiles() {
@@ -96,6 +97,11 @@ document.addEventListener("DOMContentLoaded", () => {
 
   function chooseLanguage(id) {
     if (offeredLanguages().includes(id)) language.value = id;
+    showNote();
+  }
+
+  function showNote() {
+    for (const note of form.querySelectorAll("[data-note-of]")) note.hidden = note.dataset.noteOf !== language.value;
   }
 
   // The list is written anew because Safari shows hidden options.
@@ -113,6 +119,7 @@ document.addEventListener("DOMContentLoaded", () => {
     // A problem's page has no menu of problems, unless its own problem is gone.
     if (!problem.value) form.querySelector("[data-problem]").hidden = false;
     button.textContent = problem.value ? `${button.dataset.to} ${problem.value}` : firstLabels.button;
+    showNote();
     colour();
   }
 
@@ -409,6 +416,7 @@ document.addEventListener("DOMContentLoaded", () => {
   file.addEventListener("change", takeFiles);
   problem.addEventListener("change", showTarget);
   language.addEventListener("change", () => {
+    showNote();
     colour();
     if (file.files.length) return;
     offerStarter();

@@ -15,6 +15,7 @@ from runners.agent.judging.compilation import Program, Source, build
 from runners.agent.judging.compiler import Compiler, Missed
 from runners.agent.judging.language_table import find_language
 from runners.agent.judging.languages import Language, Recipe, Toolchains
+from runners.agent.judging.libraries import prove_library
 from runners.agent.judging.verdicts import Verdict
 from runners.agent.packages.cache import Cache
 from runners.agent.sandbox import Box, Cancelled, Ended, Limits, Outcome
@@ -106,7 +107,7 @@ class Bench:
             return Program.load(kept, recipe.language)
 
     def prove(self, language: Language, cancelled: Cancelled) -> None:
-        """Compile the language's trial program anew, and run it. Raises LanguageBroken.
+        """Compile the language's trial program anew, run it, and check the library. Raises LanguageBroken.
 
         A kept program would prove nothing: a part of the compiler may have been deleted since.
         """
@@ -122,7 +123,7 @@ class Bench:
         self._run_trial(built.program, cancelled)
 
     def prove_running(self, language: Language, cancelled: Cancelled) -> None:
-        """Run the language's trial program, which is compiled only once. Raises InfrastructureFailure."""
+        """Run the language's trial program, which is compiled only once, and check the library. Raises InfrastructureFailure."""
         if not language.trial:
             return
         with tempfile.TemporaryDirectory() as folder:
@@ -137,6 +138,7 @@ class Bench:
             fault, _ = trial_program.run_trial(self.box, self.toolchains, program, cancelled)
         if fault:
             raise LanguageBroken(program.language.id, f"a trial program {fault}")
+        prove_library(self.box, self.toolchains, program.language, cancelled)
 
     def _key(self, recipe: Recipe) -> str:
         """Everything the program follows from: its files, its command, and the compilers by size and time."""

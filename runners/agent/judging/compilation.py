@@ -9,6 +9,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path, PurePosixPath
 from typing import Self
 
+from runners.agent.judging.class_files import main_rank
 from runners.agent.judging.details import LOG_CHARACTERS
 from runners.agent.judging.hidden_code import OwnCode
 from runners.agent.judging.judgement import RunLimits
@@ -23,9 +24,6 @@ COMPILE = Limits(cpu_ms=60_000, memory_bytes=2 << 30, output_bytes=512 << 20)
 PROGRAM_BYTES = 256 << 20
 ENVIRON = {"PATH": SEARCHED, "LC_ALL": "C.UTF-8", "HOME": HOME}
 """Of compilers, submissions and the jury's programs alike."""
-
-JAVA_25 = 69
-"""The version of its class files."""
 
 JAR = "main.jar"
 RUN = "run"
@@ -148,7 +146,17 @@ def _imported(language: Language, source: Source) -> list[str]:
 
 
 def _compile(box: Box, toolchains: Toolchains, language: Language, source: Source, cancelled: Cancelled) -> Built:
-    return run_compiler(box, compiler_command(toolchains, language, source), language, source, cancelled)
+    """Compile. If the compiler refuses, try the lenient flags: so they never change a program that passes without them."""
+    built = run_compiler(box, compiler_command(toolchains, language, source), language, source, cancelled)
+    if built.program or built.log.startswith(tuple(STOPPED.values())):
+        return built
+    text = b"\n".join(blob.read() for blob in source.files.values())
+    more = [flag for pattern, flags in language.lenient.items() if re.search(pattern.encode(), text) for flag in flags]
+    if not more:
+        return built
+    lenient = replace(source, flags=(*source.flags, *more))
+    again = run_compiler(box, compiler_command(toolchains, language, lenient), language, source, cancelled)
+    return again if again.program else built
 
 
 def compiler_command(toolchains: Toolchains, language: Language, source: Source) -> Command:
@@ -233,19 +241,15 @@ def _built(language: Language, source: Source, kept: Mapping[str, Blob], log: st
 
 def main_class(classes: Mapping[str, bytes], stem: str) -> str | None:
     """The class to start: the one called like the source, else `Main`, else the first that has a main method."""
-    able = [name.removesuffix(".class") for name in sorted(classes) if _has_main(classes[name])]
+    ranks = {name.removesuffix(".class"): main_rank(code) for name, code in sorted(classes.items())}
+    able = [name for name, rank in ranks.items() if rank]
     for wanted in (stem, "Main"):
         if wanted in able:
             return wanted  # A namesake in a package must not replace the problem's grader.
         for name in able:
             if PurePosixPath(name).name == wanted:
                 return name.replace("/", ".")
-    return able[0].replace("/", ".") if able else None
-
-
-def _has_main(code: bytes) -> bool:
-    """The constants of `main(String[])` are in the class file's pool: a length in two bytes, then the text. Java 25 runs `main()` too."""
-    return b"\x00\x04main" in code and (b"\x00\x16([Ljava/lang/String;)V" in code or int.from_bytes(code[6:8]) >= JAVA_25)
+    return max(able, key=ranks.__getitem__).replace("/", ".") if able else None
 
 
 def jar(classes: Mapping[str, bytes]) -> bytes:

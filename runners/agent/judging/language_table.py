@@ -18,11 +18,13 @@ SHIPPED = Path(__file__).parents[1] / "languages.yaml"
 VARIABLE = "ASSIZE_LANGUAGES"
 """Names the operator's file."""
 
-TEXTS = frozenset({"title", "standard", "keep", "named_by", "bad_names", "out_of_memory", "crash", "try"})
+TEXTS = frozenset({"title", "standard", "keep", "named_by", "bad_names", "out_of_memory", "crash", "try", "note_for"})
+FREE_TEXTS = frozenset({"library", "library_script", "note"})
+"""Of any length. An empty one takes back what the shipped table says."""
 LISTS = frozenset({"names", "extensions", "entry", "sees"})
 COMMANDS = frozenset({"version", "compile", "run"})
 REQUIRED = frozenset({"extensions", "version", "compile", "run"})
-KNOWN = TEXTS | LISTS | COMMANDS | {"jar", "finds_others", "memory", "environ"}
+KNOWN = TEXTS | FREE_TEXTS | LISTS | COMMANDS | {"jar", "finds_others", "memory", "environ", "lenient"}
 MOST_MIB = 1 << 16
 
 
@@ -74,6 +76,7 @@ def _language(family: str, name: str, said: Mapping[str, Any], reading: Reading)
     where = f"{family}.languages.{name}"
     members = reading.members(said, where, known=KNOWN, required=REQUIRED)
     texts = {key: reading.text(members[key], f"{where}.{key}") for key in TEXTS & members.keys()}
+    texts |= {key: str(members[key] or "") for key in FREE_TEXTS & members.keys()}
     lists = {
         key: tuple(reading.text(item, f"{where}.{key}") for item in reading.items(members[key], f"{where}.{key}"))
         for key in LISTS & members.keys()
@@ -104,7 +107,19 @@ def _language(family: str, name: str, said: Mapping[str, Any], reading: Reading)
         environ={str(key): str(value) for key, value in environ.items()},
         sees=lists.get("sees", ()),
         trial=texts.get("try", ""),
+        lenient=_flags_by_pattern(members.get("lenient") or {}, f"{where}.lenient", reading),
+        library=texts.get("library", ""),
+        library_script=texts.get("library_script", ""),
+        note=texts.get("note", ""),
+        note_for=_pattern(texts.get("note_for", ""), f"{where}.note_for", reading),
     )
+
+
+def _flags_by_pattern(value: Any, where: str, reading: Reading) -> dict[str, tuple[str, ...]]:
+    if not isinstance(value, Mapping):
+        reading.fault(where, "must be an object")
+        return {}
+    return {_pattern(str(pattern), where, reading): _words(flags, where, reading) for pattern, flags in value.items()}
 
 
 def _pattern(text: str, where: str, reading: Reading) -> str:

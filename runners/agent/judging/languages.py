@@ -4,6 +4,7 @@ Times are the same for all: an assignment that wants to give a slow language mor
 `overrideLimits`.
 """
 
+import re
 import shutil
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
@@ -12,6 +13,10 @@ from pathlib import Path
 SEARCHED = "/usr/local/bin:/usr/bin:/bin:/usr/local/go/bin"
 SEEN_INSIDE = "/usr/"
 """Tools that live elsewhere cannot be seen from inside the box, unless their language says so."""
+
+LIBRARIES = " libraries"
+"""Follows a language's id in a runner's `versions`, for the list of its further libraries."""
+LONGEST_LIBRARIES = 2000
 
 
 @dataclass(frozen=True, slots=True)
@@ -38,6 +43,11 @@ class Language:
     trial: str = ""
     bad_names: str = ""
     finds_others: bool = False
+    lenient: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
+    library: str = ""
+    library_script: str = ""
+    note: str = field(default="", compare=False)
+    note_for: str = ""
 
     @property
     def compiles_all(self) -> bool:
@@ -62,6 +72,12 @@ class Language:
     def is_listed(self, names: Iterable[str]) -> bool:
         """Return True if one of the names is its own or its family's."""
         return any(name.lower() == self.family or self.is_called(name) for name in names)
+
+    def note_with(self, versions: Iterable[str]) -> str:
+        """Return what teams must know, if it holds for every version or for one of these."""
+        if not self.note_for or any(re.search(self.note_for, version) for version in versions):
+            return self.note
+        return ""
 
     def crashed(self, errors: bytes) -> bool:
         """Return True if standard error shows a crash, with any exit code."""

@@ -1,6 +1,7 @@
 """Know which of this machine's languages work, and in which versions."""
 
 import contextlib
+import hashlib
 import logging
 import time
 from collections.abc import Collection
@@ -9,7 +10,8 @@ from pathlib import Path
 from runners.agent.errors import LanguageBroken
 from runners.agent.judging.checkers import Bench
 from runners.agent.judging.language_table import languages
-from runners.agent.judging.languages import Language, find_toolchains
+from runners.agent.judging.languages import LIBRARIES, LONGEST_LIBRARIES, Language, find_toolchains
+from runners.agent.judging.libraries import further_libraries, notice_change
 from runners.agent.judging.trial_program import short_version, version_line
 from runners.agent.sandbox import Cancelled
 from runners.agent.text import printable
@@ -51,11 +53,15 @@ class Compilers:
 
     def retry_broken(self, cancelled: Cancelled) -> None:
         for language in languages():
-            if language.id in self.broken and time.monotonic() >= self._retry_at[language.id]:
+            if language.id not in self.broken:
+                continue
+            if notice_change(language) or time.monotonic() >= self._retry_at[language.id]:
                 self._try(language, cancelled)
 
     def try_next_untried(self, cancelled: Cancelled) -> bool:
         """Try one more compiler, and read its version. Return False if none was left."""
+        if not self._untried:
+            self._untried = self._with_changed_library()
         if not self._untried:
             return False
         language = self._untried[0]
@@ -73,6 +79,12 @@ class Compilers:
         for sibling in self._siblings(language):
             if sibling.id not in self.broken:
                 self._try(sibling, cancelled)
+
+    def _with_changed_library(self) -> list[Language]:
+        """A job's own trial may have seen the change first, so the declared libraries are compared too."""
+        compilers = _one_of_each_compiler(self._bench.toolchains.languages.values())
+        working = [language for language in compilers if language.id not in self.broken]
+        return [each for each in working if notice_change(each) or _listed(each) != self.versions.get(each.id + LIBRARIES)]
 
     def _try(self, language: Language, cancelled: Cancelled) -> None:
         began = time.monotonic()
@@ -96,10 +108,24 @@ class Compilers:
         line = version_line(self._bench.box, self._bench.toolchains, language, cancelled)
         if version := short_version(language, line):
             self.versions = self.versions | {each.id: version for each in self._siblings(language)}
+        if (libraries := _listed(language)) is not None:
+            self.versions = self.versions | {language.id + LIBRARIES: libraries}
 
     def _siblings(self, language: Language) -> list[Language]:
         installed = self._bench.toolchains.languages.values()
         return [each for each in installed if _compiler_of(each) == _compiler_of(language)]
+
+
+def _listed(language: Language) -> str | None:
+    """Return "numpy 2.1.0, yaml", or None if it is not known. A digest stands for those that do not fit."""
+    libraries = further_libraries(language)
+    if libraries is None:
+        return None
+    text = ", ".join(libraries)
+    if len(text) <= LONGEST_LIBRARIES:
+        return text
+    fitting = text[: LONGEST_LIBRARIES - 20].rpartition(", ")[0]
+    return f"{fitting}, others {hashlib.sha256(text.encode(errors='replace')).hexdigest()[:8]}"
 
 
 def _compiler_of(language: Language) -> tuple[str, ...]:

@@ -236,6 +236,9 @@ def test_members_of_another_form_say_nothing_about_the_machine(hall_1, odd):
     assert columns == ("", [], {}, 1, None)
 
 
+MANY_LIBRARIES = ", ".join(f"library{number} 1.0" for number in range(30))
+
+
 @pytest.mark.parametrize(
     ("second", "difference"),
     [
@@ -254,6 +257,33 @@ def test_a_pool_whose_runners_differ_gets_a_note(hall_1, operator, second, diffe
 
     assert notes == ([f"The runners of the pool default differ. {difference}"] if difference else [])
     assert ("unequal" in words(operator.get("/admin/runners/pool/"))) is bool(difference)
+
+
+@pytest.mark.parametrize(
+    ("libraries", "difference"),
+    [
+        (f"{MANY_LIBRARIES}, numpy 2.1.0", ""),
+        (None, ""),
+        (MANY_LIBRARIES, "In python3, hall-2 lacks numpy 2.1.0."),
+        (f"{MANY_LIBRARIES}, numpy 1.24.2", "In python3, hall-1 lacks numpy 1.24.2. In python3, hall-2 lacks numpy 2.1.0."),
+    ],
+)
+def test_the_note_names_a_library_that_only_some_runners_have(hall_1, libraries, difference):
+    python = {"python3": "python3 3.11.2"}
+    describe(hall_1, versions=python | {"python3 libraries": f"{MANY_LIBRARIES}, numpy 2.1.0"})
+    reference_runner("hall-2", versions=python | {"python3 libraries": libraries})
+
+    assert alerts(red=False) == ([f"The runners of the pool default differ. {difference}"] if difference else [])
+
+
+@pytest.mark.parametrize(("version", "is_shown"), [("3.11.2", False), ("3.13.5", True), ("3.14.0", False)])
+def test_teams_read_a_languages_note_where_it_holds(lesson, hall_1, version, is_shown):
+    describe(hall_1, versions={"python3": f"python3 {version}"})
+
+    page = words(lesson.browser.get("/contests/school/languages"))
+
+    assert ("lru_cache" in page) is is_shown
+    assert "tries again with: -fpermissive" in page
 
 
 def test_teams_read_the_versions_of_their_own_runners(lesson, hall_1):

@@ -1,0 +1,133 @@
+"""A standard library that is gone or damaged withdraws its language. Only copies are damaged here."""
+
+import shutil
+import subprocess
+import tempfile
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from runners.agent.errors import LanguageBroken
+from runners.agent.judging import libraries
+from runners.agent.judging.checkers import Bench
+from runners.agent.judging.language_table import find_language, languages
+from runners.agent.judging.languages import find_toolchains
+from runners.agent.machine import compilers
+from runners.agent.packages.cache import Cache
+from tests.support import needs
+from tests.support.judging import never
+
+pytestmark = [pytest.mark.slow, pytest.mark.box]
+
+
+@pytest.fixture
+def folder():
+    """One that the sandbox's user can read."""
+    with tempfile.TemporaryDirectory(prefix="assize-library-", dir="/var/tmp") as name:
+        Path(name).chmod(0o755)
+        yield Path(name)
+
+
+@pytest.fixture
+def bench_of(box, tmp_path):
+    return lambda language: Bench(box, find_toolchains([language]), Cache(tmp_path / "cache").open())
+
+
+def asked(*command):
+    return subprocess.run(command, capture_output=True, text=True, check=True).stdout.strip()
+
+
+def own_python(folder):
+    """Return a Python with a copy of the library, and that copy."""
+    needs.languages("python3")
+    library = Path(asked(needs.PYTHON, "-c", "import sysconfig; print(sysconfig.get_path('stdlib'))"))
+    copy = folder / library.parent.name / library.name
+    shutil.copytree(library, copy, ignore=shutil.ignore_patterns("test", "tkinter", "config-*", "*-packages"))
+    (folder / "site-packages").mkdir()
+    python = find_language("python3")
+    environ = {**python.environ, "PYTHONHOME": str(folder), "PYTHONPATH": str(folder / "site-packages")}
+    return replace(python, environ=environ, sees=(str(folder),)), copy
+
+
+def own_cpp(folder):
+    """Return a C++ with copies of its headers and of a static library."""
+    needs.languages("cpp")
+    shown = subprocess.run(["g++", "-xc++", "-E", "-v", "-"], input="", capture_output=True, text=True, check=True).stderr
+    originals = [line.strip() for line in shown.splitlines() if line.startswith(" /") and "/c++/" in line and " -" not in line]
+    flags = ["-nostdinc++", f"-L{folder}"]
+    for number, original in enumerate(originals):
+        flags += ["-isystem", str(shutil.copytree(original, folder / str(number)))]
+    shutil.copy(asked("g++", "-print-libgcc-file-name"), folder)
+    cpp = find_language("cpp11")
+    return replace(cpp, compile=(*cpp.compile, *flags), sees=(str(folder),)), folder
+
+
+def remove(path):
+    path.unlink()
+
+
+def empty(path):
+    path.write_bytes(b"")
+
+
+def cut(path):
+    path.write_bytes(path.read_bytes()[: path.stat().st_size // 2])
+
+
+@pytest.mark.parametrize(
+    ("own", "name", "damage"),
+    [
+        (own_python, "heapq.py", remove),
+        (own_python, "fractions.py", empty),
+        (own_python, "statistics.py", cut),
+        (own_python, "json/__init__.py", empty),
+        (own_python, "concurrent/futures/thread.py", remove),
+        (own_cpp, "0/map", remove),
+        (own_cpp, "0/cstdio", empty),
+        (own_cpp, "libgcc.a", empty),
+    ],
+)
+def test_damage_is_found_before_and_after_the_first_trial_until_it_is_mended(bench_of, folder, own, name, damage):
+    language, library = own(folder)
+    bench, path = bench_of(language), library / name
+    sound = path.read_bytes()
+
+    damage(path)
+    with pytest.raises(LanguageBroken):
+        bench.prove(language, never)
+
+    path.write_bytes(sound)
+    bench.prove_running(language, never)
+
+    damage(path)
+    with pytest.raises(LanguageBroken):
+        bench.prove_running(language, never)
+
+
+@pytest.mark.parametrize("name", [one.id for one in languages() if one.id in {one.family, "python3", "pypy3"}])
+def test_a_sound_library_is_tried_only_once(box, toolchains, monkeypatch, name):
+    needs.languages(name)
+    libraries.prove_library(box, toolchains, find_language(name), never)
+    monkeypatch.setattr(libraries, "_run_trial", lambda *_: pytest.fail("it was tried again"))
+
+    libraries.prove_library(box, toolchains, find_language(name), never)
+
+
+def test_an_idle_runner_notices_a_new_library_and_then_damage(bench_of, folder):
+    python, library = own_python(folder)
+    known = compilers.Compilers(bench_of(python))
+    assert known.try_next_untried(never)
+    assert not known.try_next_untried(never)
+    assert "abacus" not in known.versions["python3 libraries"]
+
+    for name, text in {"abacus/__init__.py": "", "abacus-2.1.dist-info/METADATA": "Name: Abacus\nVersion: 2.1\n"}.items():
+        path = folder / "site-packages" / name
+        path.parent.mkdir()
+        path.write_text(text)
+    known.try_next_untried(never)
+    assert "abacus 2.1" in known.versions["python3 libraries"].split(", ")
+
+    empty(library / "bisect.py")
+    known.try_next_untried(never)
+    assert "bisect" in known.broken["python3"]
