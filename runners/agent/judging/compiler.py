@@ -130,7 +130,7 @@ class Compiler:
     def _key(self, language: Language, *inputs: object) -> str:
         """Return a digest of the inputs, and of all else that the compiler's result follows from."""
         installed = [_stamp(Path(path)) for path in (*(self.toolchains.paths[tool] for tool in language.tools), *INSTALLED)]
-        how = (language.compile, language.environ, language.sees, language.keep, language.jar, language.finds_others)
+        how = (language.compile, language.lenient, language.environ, language.sees, language.keep, language.jar, language.finds_others)
         edited = _stamp_below((*language.sees, *EDITED_BY_HAND))
         return hashlib.sha256(repr((VERSION, self.box.isolated, installed, edited, how, inputs)).encode()).hexdigest()
 
