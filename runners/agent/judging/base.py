@@ -9,6 +9,7 @@ from runners.agent.errors import InfrastructureFailure, Unjudgeable
 from runners.agent.judging.blame import interactor_first
 from runners.agent.judging.checkers import LIMITS, SPOKEN_CHARACTERS, Bench, Word, cms_result, cms_word, provokes, word_of
 from runners.agent.judging.compilation import Built, Program, Source
+from runners.agent.judging.compiler_flags import about_online_judge
 from runners.agent.judging.dialogue import SHORT_SECONDS, Dialogue, Ending, record
 from runners.agent.judging.evidence import Evidence
 from runners.agent.judging.file_names import class_with_main, compiled_name, source_name
@@ -138,7 +139,7 @@ class Trial:
 
 @contextlib.contextmanager
 def _readable(files: Mapping[str, Blob], language: Language) -> Iterator[tuple[dict[str, Blob], str]]:
-    """Give the files with sources and headers in UTF-8, and a line for the log about each encoding that was guessed."""
+    """Give the files with sources and headers in UTF-8, and a line for the log about each guessed encoding and each use of ONLINE_JUDGE."""
     converted, guesses = dict(files), ""
     with contextlib.ExitStack() as stack:
         for name, blob in files.items():
@@ -146,6 +147,7 @@ def _readable(files: Mapping[str, Blob], language: Language) -> Iterator[tuple[d
                 text, guessed = as_utf8(blob.read())
                 converted[name] = stack.enter_context(contextlib.closing(Blob.of(text)))
                 guesses += f"{name} is not UTF-8 and was read as {guessed}.\n" if guessed else ""
+                guesses += about_online_judge(name, text)
         yield converted, guesses
 
 

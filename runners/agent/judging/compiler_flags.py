@@ -1,5 +1,6 @@
-"""What a package's features add to a compiler's command."""
+"""What a package's features add to a compiler's command, and what none adds."""
 
+import re
 from collections.abc import Collection, Mapping
 
 from runners.agent.packages.features import EVAL_MACRO, OWN_HEADERS
@@ -18,6 +19,13 @@ FLAGS: Mapping[str, Mapping[str, tuple[str, ...]]] = {
     OWN_HEADERS: {"c": SEARCH_HERE, "cpp": SEARCH_HERE},
 }
 """By feature, and then by the family of languages."""
+
+
+def about_online_judge(name: str, text: bytes) -> str:
+    """Return a line for the compiler's log if a source relies on the macro that many other judges define."""
+    if not re.search(rb"\bONLINE_JUDGE\b", text) or re.search(rb"\bdefine[ \t]+ONLINE_JUDGE\b", text):
+        return ""
+    return f"{name} asks for ONLINE_JUDGE, which is not defined here. Code that is meant for your own computer runs here too.\n"
 
 
 def flags_for(features: Collection[str], family: str) -> tuple[str, ...]:
