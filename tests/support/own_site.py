@@ -43,6 +43,7 @@ FOR_TESTS = {
     "ASSIZE_JURY_STEPS",
     "ASSIZE_MACHINE_EXAMPLES",
     "ASSIZE_MACHINE_SEED",
+    "ASSIZE_OTHER_COMPILERS",
     "ASSIZE_PG_BIN",
 }
 """These stay. They say where a program is, or how to test."""

@@ -1,0 +1,129 @@
+"""Programs as teams write them, which newer compilers tend to refuse. CONTRIBUTING.md says how to try other compilers."""
+
+import os
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from runners.agent.judging import trial_program
+from runners.agent.judging.base import Trial
+from runners.agent.judging.checkers import Bench
+from runners.agent.judging.judgement import RunLimits, Submission
+from runners.agent.judging.language_table import find_language
+from runners.agent.judging.languages import SEARCHED, find_toolchains
+from runners.agent.packages.cache import Cache
+from runners.agent.sandbox.memfd import Blob, holding
+from tests.support.judging import never
+
+pytestmark = [pytest.mark.slow, pytest.mark.box]
+
+LIMITS = RunLimits(20_000, 256 << 20)
+CACHED_RECURSION = """import sys, functools
+sys.setrecursionlimit(10**6)
+@functools.lru_cache(None)
+def down(n): return max(down(n - 1), 0) if n else 7
+print(down(50000))"""
+LONG_INTEGERS = f"import math\nprint(len(str(math.factorial(2000))) - 5729 + int('1' * 5000) - {'1' * 5000})"
+
+# Each prints 7.
+HONEST = {
+    "c: a comparison of ints": """#include <stdio.h>
+        #include <stdlib.h>
+        int cmp(int *a, int *b) { return *a - *b; }
+        int main() { int a[] = {9, 7}; qsort(a, 2, sizeof(int), cmp); printf("%d", a[0]); }""",
+    "c: a function without its header": '#include <stdio.h>\nint main() { printf("%d", abs(-7)); }',
+    "c: no types and no returned value": '#include <stdio.h>\nshow(n) { printf("%d", n); return; }\nmain() { show(7); }',
+    "c: its own bool": '#include <stdio.h>\ntypedef enum { false, true } bool;\nint main() { printf("%d", 6 + true); }',
+    "cpp: a target above the headers": """#pragma GCC optimize("O3")
+        #ifdef __x86_64__
+        #pragma GCC target("avx2")
+        #endif
+        #include <bits/stdc++.h>
+        int main() { std::vector<int> v(7); std::cout << v.size(); }""",
+    "cpp: uint64_t without its header": "#include <iostream>\nint main() { uint64_t n = 7; std::cout << n; }",
+    "cpp17: uint64_t without its header": "#include <iostream>\nint main() { std::uint64_t n = 7; std::cout << n; }",
+    "cpp: assert from all headers": "#define _GLIBCXX_DEBUG\n#include <bits/stdc++.h>\nint main() { assert(1); std::cout << 7; }",
+    "cpp: its own uint64_t": '#include <cstdio>\nstruct uint64_t { int n; };\nint main() { printf("%d", uint64_t{7}.n); }',
+    "cpp: checked containers": "#define _GLIBCXX_DEBUG\n#include <vector>\n#include <cstdio>\n"
+    'int main() { std::__debug::vector<int> v = std::vector<int>(7); printf("%zu", v.size()); }',
+    "python3: long integers": LONG_INTEGERS,
+    "pypy3: long integers": LONG_INTEGERS,
+    "python3: a deep recursion with a dict": """import sys
+sys.setrecursionlimit(10**6)
+known = {0: 7}
+def down(n):
+    if n not in known: known[n] = max(down(n - 1), 0)
+    return known[n]
+print(down(50000))""",
+    "java: a class that only calls main": """class Again { void go() { Zed.main(null); } }
+        class Zed { static long big = 1L << 40; public static void main(String[] a) { System.out.println(7); } }""",
+    "java: a helper with a method called main": """class Helper { void main(String[] a) { System.out.println(1); } }
+        class Zed { public static void main(String... a) { Runnable r = () -> System.out.println((int) 7.5); r.run(); } }""",
+    "java: secure random numbers": """public class A {
+        public static void main(String[] a) { System.out.println(7 + new java.security.SecureRandom().nextInt(1)); } }""",
+    "javascript: a typed array that is used again": """const kept = new Float64Array(20e6).fill(1), again = new Float64Array(4e6);
+        for (let i = 0; i < 30; i++) again.fill(6);
+        console.log(kept[0] + again[0]);""",
+    "typescript: no strict types": "const a = [3, 4];\nfunction show(n) { console.log(n); }\nshow(a.pop() + a.pop());",
+}
+
+
+@pytest.fixture
+def trial_of(box, tmp_path):
+    """`trial_of("cpp")`: a trial and the language, with the other compilers if some are named."""
+
+    def made(name):
+        language, searched = find_language(name), SEARCHED
+        if other := os.environ.get("ASSIZE_OTHER_COMPILERS"):
+            language = replace(language, sees=(*language.sees, other), environ={**language.environ, "PATH": f"{other}/bin:{SEARCHED}"})
+            searched = str(Path(other, "bin"))
+        toolchains = find_toolchains([language], searched)
+        if not toolchains.languages:
+            pytest.skip(f"needs {' and '.join(language.tools)} in {searched}")
+        return Trial(box, toolchains, Bench(box, toolchains, Cache(tmp_path / "cache").open()), never), language
+
+    return made
+
+
+def compiled(trial, language, source):
+    with holding(text := Blob.of(source.encode())):
+        return trial.compile(language, Submission(text, f"x{language.extensions[0]}", language.id))
+
+
+def printed(trial, language, source):
+    built = compiled(trial, language, source)
+    assert built.program, built.log
+    outcome = trial.box.run(trial.start(built.program, LIMITS), never)
+    with holding(outcome.stdout, *built.program.files.values()):
+        return outcome.stdout.read().strip() or outcome.stderr
+
+
+@pytest.mark.parametrize("name", HONEST)
+def test_an_honest_program_passes(trial_of, name):
+    assert printed(*trial_of(name.partition(":")[0]), HONEST[name]) == b"7"
+
+
+@pytest.mark.parametrize("name", ["c", "cpp", "python3", "pypy3", "java", "typescript"])
+def test_a_sound_library_passes_and_a_wrong_program_does_not(trial_of, name):
+    built = compiled(*trial_of(name), "this is ( no program")
+
+    assert built.program is None
+    assert built.log
+
+
+def test_a_cached_recursion_passes_unless_teams_are_warned(trial_of):
+    trial, python = trial_of("python3")
+    version = trial_program.version_line(trial.box, trial.toolchains, python, never)
+
+    assert (printed(trial, python, CACHED_RECURSION) == b"7") is not bool(python.note_with([version]))
+
+
+@pytest.mark.parametrize(("opening", "is_explained"), [("", True), ("#define ONLINE_JUDGE\n", False)])
+@pytest.mark.parametrize("local", ["int unused;", '#include "debug.h"'])
+def test_the_log_explains_that_online_judge_is_not_defined(trial_of, opening, local, is_explained):
+    built = compiled(*trial_of("c"), f"{opening}#ifndef ONLINE_JUDGE\n{local}\n#endif\nint main() {{}}")
+    if built.program:
+        built.program.close()
+
+    assert ("x.c asks for ONLINE_JUDGE, which is not defined here." in built.log) is is_explained
