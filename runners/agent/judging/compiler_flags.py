@@ -1,4 +1,4 @@
-"""What a package's features add to a compiler's command, and what none adds."""
+"""Add the flags of a package's features to a compiler's command, and explain a macro that none adds."""
 
 import re
 from collections.abc import Collection, Mapping

@@ -30,7 +30,7 @@ Stamps = dict[str, tuple[int, int, int] | None]
 
 @dataclass(frozen=True, slots=True)
 class Survey:
-    """What the last trial of a language's library found."""
+    """The findings of a library's last trial."""
 
     stamps: Stamps
     is_whole: bool
@@ -57,7 +57,7 @@ def prove_library(box: Box, toolchains: Toolchains, language: Language, cancelle
     stamps = _stamps([*files, *map(os.path.dirname, files)])
     found = {path: stamp for path, stamp in stamps.items() if stamp}
     empty = [path for path, (_, size, _) in found.items() if size == 0 and os.path.isfile(path)]  # noqa: PTH113
-    # What changed during the trial may have been damaged after its turn.
+    # A file that changed during the trial may have been damaged after its turn.
     ended = time.time_ns()
     is_settled = not any(began <= changed_at <= ended for _, _, changed_at in found.values())
 

@@ -171,7 +171,7 @@ def test_languages_have_commands_and_problems_the_name_of_their_colour(cup):
     tool = Tool(cup.activity)
     python = tool.get("languages/python3")
 
-    assert python["compiler"] == {"command": "python3", "args": "-I -m py_compile {files}"}
+    assert python["compiler"] == {"command": "python3", "args": "-I -X int_max_str_digits=0 -m py_compile {files}"}
     assert python["runner"] == {"command": "python3", "args": "{files}"}
     assert tool.get("problems/sum")["color"] == "blue"
 

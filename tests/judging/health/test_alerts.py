@@ -283,7 +283,7 @@ def test_teams_read_a_languages_note_where_it_holds(lesson, hall_1, version, is_
     page = words(lesson.browser.get("/contests/school/languages"))
 
     assert ("lru_cache" in page) is is_shown
-    assert "tries again with: -fpermissive" in page
+    assert "tries again with: -include bits/allocator.h" in page
 
 
 def test_teams_read_the_versions_of_their_own_runners(lesson, hall_1):

@@ -183,6 +183,20 @@ def test_the_request_to_choose_a_language_goes_when_one_is_chosen(visit, lesson)
     expect(page.get_by_text("Choose the language.")).to_have_count(0)
 
 
+def test_a_languages_note_is_shown_while_it_is_chosen(visit, lesson):
+    page = visit()
+    log_in(page)
+    opened(page)
+    note = page.locator("[data-note-of=javascript]")
+
+    page.locator("#id_language").select_option("javascript")
+    expect(note).to_be_visible()
+    expect(note).to_contain_text("typed array")
+
+    page.locator("#id_language").select_option("python3")
+    expect(note).to_be_hidden()
+
+
 def test_a_team_that_sends_a_file_loads_neither_the_editor_nor_a_key(visit, contest):
     contest.at("running")
     page = visit()
