@@ -142,10 +142,12 @@ class Checkup:
         self._compilers.notice_changes(self._stop.is_set)
         self._compilers.retry_broken(self._stop.is_set)
         # The rest takes seconds. No verdict depends on it: each failure is checked before its report.
-        began = time.monotonic()
-        if self._is_needed() or began < self._next_trial_at:
+        if self._is_needed():
             return
         self._speed.measure_if_due()
+        began = time.monotonic()
+        if began < self._next_trial_at:
+            return
         if self._compilers.try_next_untried(self._is_needed):
             ended = time.monotonic()
             self._next_trial_at = ended + TRIAL_REST * (ended - began)
