@@ -126,7 +126,9 @@ def _language(box: Box, toolchains: Toolchains, language: Language, cancelled: C
             fault, cpu_ms = run_trial(box, toolchains, built.program, cancelled)
         if fault:
             return Finding(what, False, fault, "reinstall its run time")
-        prove_library(box, toolchains, language, cancelled)
+        # The standards of one compiler share its library.
+        alike = (one for one in toolchains.languages.values() if (one.family, one.tools) == (language.family, language.tools))
+        prove_library(box, toolchains, next(alike, language), cancelled)
         version = version_line(box, toolchains, language, cancelled) or "no version"
     except LanguageBroken as error:
         return Finding(what, False, error.reason[:300], "reinstall its standard library")

@@ -38,6 +38,7 @@ class Compilers:
         self._retry_at: dict[str, float] = {}
         self._stamps = _stamps(bench.toolchains.paths.values())
         self._untried = _one_of_each_compiler(bench.toolchains.languages.values())
+        self._unread = list(self._untried)
 
     def notice_changes(self, cancelled: Cancelled) -> None:
         """Take up the tools that were installed, and try those that were replaced or deleted."""
@@ -60,6 +61,10 @@ class Compilers:
 
     def try_next_untried(self, cancelled: Cancelled) -> bool:
         """Try one more compiler, and read its version. Return False if none was left."""
+        # The trials of all libraries take minutes, and the versions need not wait for them.
+        while self._unread:
+            self._read_version(self._unread[0], cancelled)
+            self._unread.pop(0)
         if not self._untried:
             self._untried = self._with_changed_library()
         if not self._untried:
@@ -101,8 +106,8 @@ class Compilers:
         if language.id in self.broken:
             log.info("%s works again", language.id)
             self.broken = {name: why for name, why in self.broken.items() if name != language.id}
-            if language.id not in self.versions:
-                self._untried.append(language)
+            if language in self._siblings(language)[:1]:
+                self._untried.append(language)  # The repair may have brought another version.
 
     def _read_version(self, language: Language, cancelled: Cancelled) -> None:
         line = version_line(self._bench.box, self._bench.toolchains, language, cancelled)
