@@ -5,25 +5,29 @@ import statistics
 import tempfile
 import time
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import TextIO
 
-from runners.agent.errors import InfrastructureFailure, LanguageBroken, Unavailable
+from runners.agent.errors import InfrastructureFailure, LanguageBroken, Shortage, Unavailable
 from runners.agent.judging.compilation import Source, build
 from runners.agent.judging.language_table import languages
 from runners.agent.judging.languages import Language, Toolchains, find_toolchains
 from runners.agent.judging.libraries import prove_library
 from runners.agent.judging.trial_program import LIMITS, run_trial, source_name, version_line
+from runners.agent.machine.checkup import SMALLEST_JOB
 from runners.agent.sandbox import Box, BoxSettings, Cancelled, Command, open_box
+from runners.agent.sandbox.bwrap import BwrapBox
 from runners.agent.sandbox.cgroup import NEEDED
 from runners.agent.sandbox.hierarchy import open_hierarchy
 from runners.agent.sandbox.memfd import Blob, holding
 from runners.agent.sandbox.seccomp import program
 from runners.agent.sandbox.selftest import prove_kernel
 from runners.agent.sandbox.sweep import remove_tree
+from runners.agent.sandbox.unsafe import UnsafeBox
 
 STARTS = 30
+USUAL_MIB = 256
 START_TARGET_MS = 10.0
 
 
@@ -73,6 +77,7 @@ def findings(settings: BoxSettings, cancelled: Cancelled) -> Iterator[Finding]:
         yield Finding("box", False, error.reason, error.remedy)
         return
     yield Finding("box", True, "isolated, self-test passed" if box.isolated else "UNSAFE: no isolation")
+    yield _limits(box)
     yield _cost(box, cancelled)
     toolchains = find_toolchains(languages())
     for language in languages():
@@ -89,6 +94,15 @@ def _tried(what: str, probe: Callable[[], str]) -> Finding:
 def _control_groups(settings: BoxSettings) -> str:
     hierarchy = open_hierarchy(settings.cgroup)
     return f"v{hierarchy.version}, {', '.join(NEEDED)}"
+
+
+def _limits(box: Box) -> Finding:
+    try:
+        if isinstance(box, BwrapBox | UnsafeBox):
+            box.require(replace(SMALLEST_JOB, memory_bytes=USUAL_MIB << 20), beside_others=True)
+    except Shortage as shortage:
+        return Finding("limits", False, str(shortage))
+    return Finding("limits", True, f"a program can have those of a problem with {USUAL_MIB} MiB")
 
 
 def _cost(box: Box, cancelled: Cancelled) -> Finding:
