@@ -1,5 +1,6 @@
 """Give a run the verdict that follows from its end alone, before its output is checked. Pure."""
 
+import re
 import signal
 
 from runners.agent.judging.judgement import RunLimits
@@ -16,6 +17,8 @@ TOO_MANY_PROCESSES: Bad = (Verdict.RUNTIME_ERROR, f"more than {PROCESSES} thread
 SEGMENTATION_FAULT = 128 + signal.SIGSEGV
 ITS_CAUSES = "a bad index or pointer, or arrays that are larger than the memory limit"
 """Such arrays end a program before it has used any memory."""
+DEAD_THREAD = re.compile(rb"^Exception in thread |^#<Thread:.* terminated with exception|^thread '.* panicked at", re.MULTILINE)
+"""What Java and Python, Ruby and Rust print. A traceback alone may be of an exception that the program caught."""
 
 
 def misbehaved(outcome: Outcome, limits: RunLimits) -> Bad | None:
@@ -44,7 +47,7 @@ def _crash(outcome: Outcome) -> Bad:
 
 def crashed_thread(outcome: Outcome, language: Language, limits: RunLimits) -> Bad | None:
     """Return the cause of a wrong answer, if a thread died. In Java and Python the program then still ends with 0."""
-    if not language.crashed(outcome.stderr):
+    if not DEAD_THREAD.search(outcome.stderr):
         return None
     if outcome.lacked_processes:
         return TOO_MANY_PROCESSES

@@ -156,7 +156,8 @@ def _compile(box: Box, toolchains: Toolchains, language: Language, source: Sourc
         return built
     lenient = replace(source, flags=(*source.flags, *more))
     again = run_compiler(box, compiler_command(toolchains, language, lenient), language, source, cancelled)
-    return again if again.program else built
+    # That was the compilation's repeat too.
+    return again if again.program else replace(built, is_doubtful=False)
 
 
 def compiler_command(toolchains: Toolchains, language: Language, source: Source) -> Command:

@@ -13,6 +13,7 @@ import xxhash
 
 from runners.agent.errors import InfrastructureFailure
 from runners.agent.sandbox.memfd import PIECE, Blob
+from runners.agent.watchdog import waiting
 
 NAME = "manifest.json"
 FOLDER = "folder"
@@ -117,6 +118,7 @@ def _stamp(path: Path) -> tuple[int, int]:
 def _sync(path: Path) -> None:
     fd = os.open(path, os.O_RDONLY | os.O_CLOEXEC)
     try:
-        os.fsync(fd)
+        with waiting():
+            os.fsync(fd)
     finally:
         os.close(fd)

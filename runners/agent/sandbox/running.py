@@ -4,6 +4,7 @@ import abc
 import contextlib
 from collections.abc import Callable, Sequence
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 
 from runners.agent.errors import InfrastructureFailure, Shortage
@@ -14,8 +15,10 @@ from runners.agent.sandbox.run import Cancelled, Command, Ended, Limits, Outcome
 from runners.agent.sandbox.watch import Watched, watch
 
 ATTEMPTS = 3
-ENOUGH_FOR_TOOLS = 1 << 30
-"""No honest compiler or checker needs more memory. A source can make one ask for more, which is no shortage of the machine."""
+ENOUGH_FOR_TOOLS = 384 << 20
+"""A usual source compiles in this much memory. One can make a compiler ask for more, which is no shortage of the machine."""
+SPARE_BYTES, SPARE_PROCESSES = 64 << 20, 32
+"""The agent takes more during a job than between two. Without this much to spare, a shortage would end and return for ever."""
 
 
 def until_decided(run: Callable[[], tuple[Outcome, ...]]) -> tuple[Outcome, ...]:
@@ -37,6 +40,10 @@ def _needed(limits: Limits) -> Limits:
     if limits.are_promised:
         return limits
     return replace(limits, memory_bytes=min(limits.memory_bytes, ENOUGH_FOR_TOOLS))
+
+
+def _with_spare(limits: Limits) -> Limits:
+    return replace(limits, memory_bytes=limits.memory_bytes + SPARE_BYTES, processes=limits.processes + SPARE_PROCESSES)
 
 
 class VesselBox(abc.ABC):
@@ -70,24 +77,32 @@ class VesselBox(abc.ABC):
 
     def require(self, limits: Limits, *, beside_others: bool) -> None:
         """Raise Shortage unless a run can have these limits: at all, or also `beside_others` that use the machine now."""
-
-        def shortage() -> str:
-            return ceilings.shortage(limits, self.groups, self.uid, beside_others=beside_others)
-
-        if sentence := shortage():
-            raise Shortage(sentence, lasts=lambda: bool(shortage()))
+        shortage = partial(ceilings.shortage, groups=self.groups, uid=self.uid, beside_others=beside_others)
+        if sentence := shortage(limits):
+            enough = _with_spare(limits) if beside_others else limits
+            raise Shortage(sentence, lasts=lambda: bool(shortage(enough)))
 
     def run_once(self, commands: Sequence[Command], cancelled: Cancelled) -> tuple[Outcome, ...]:
         for command in commands:
             if command.limits.are_promised:
                 self.require(command.limits, beside_others=False)
         try:
-            return self._run_once(commands, cancelled)
+            outcomes = self._run_once(commands, cancelled)
         except InfrastructureFailure:
             # Such as a run that was killed below its limit of memory.
             for command in commands:
                 self.require(_needed(command.limits), beside_others=True)
             raise
+
+        with contextlib.ExitStack() as undo:
+            for outcome in outcomes:
+                undo.callback(outcome.close)
+            for command, outcome in zip(commands, outcomes, strict=True):
+                # Not every kernel tells a run's group that a limit above it has refused a thread.
+                if command.limits.are_promised and (outcome.is_doubtful or outcome.lacked_processes):
+                    self.require(replace(command.limits, memory_bytes=0), beside_others=True)
+            undo.pop_all()
+        return outcomes
 
     def _run_once(self, commands: Sequence[Command], cancelled: Cancelled) -> tuple[Outcome, ...]:
         with contextlib.ExitStack() as stack:

@@ -190,6 +190,7 @@ WAITING_THREADS = """for (int i = 0; i < %d; i++) {
 System.out.println(number);
 """
 PYTHON_THREAD = "import threading\nthreading.Thread(target=lambda: [][0]).start()\n"
+CAUGHT = "import traceback\ntry: raise MemoryError\nexcept MemoryError: traceback.print_exc()\n"
 TOO_MANY = "more than 128 threads or processes"
 LARGE_ARRAYS = "larger than the memory limit"
 FILLS = "for (auto &row : a) for (auto &cell : row) cell = 1;"
@@ -204,6 +205,7 @@ FILLS = "for (auto &row : a) for (auto &cell : row) cell = 1;"
         ("java", IN_A_THREAD % "System.out.println(number); kept[5] = 1;", "Accepted", ""),
         ("java", IN_A_THREAD % (WAITING_THREADS % 200), "Runtime error", TOO_MANY),
         ("java", IN_A_THREAD % (WAITING_THREADS % 90), "Accepted", ""),
+        ("python3", CAUGHT, "Wrong answer", ""),
         ("python3", PYTHON_THREAD, "Runtime error", "a thread ended"),
         ("cpp", f"int main() {{ volatile int a[10000][10000]; {FILLS} }}", "Runtime error", LARGE_ARRAYS),
     ],

@@ -194,3 +194,15 @@ def test_no_program_makes_a_runner_unwell(group, lesson, machine):
         assert verdicts(send(task, source=source))[0] in possible
     assert (hall.row.fault, hall.row.withdrawn) == ("", hall.withdrawn_at_start)
     assert most_failures_of_a_job() == 0
+
+
+def test_a_source_that_takes_all_memory_of_a_small_runner_holds_up_nobody_else(group, lesson, machine):
+    group.limit("memory", 500 * MIB)
+    hall = started(sandboxed(machine, "hall-1"), "--cgroup", group.name)
+    task = problem(lesson, "B", 256)
+
+    endless = send(task, "c", '#include "/dev/zero"', "main.c")
+    until(lambda: most_failures_of_a_job() or Result.objects.filter(job=endless.job).exists(), 120)
+
+    assert verdicts(send(task)) == ["Accepted"]
+    assert hall.row.withdrawn == hall.withdrawn_at_start
