@@ -444,6 +444,10 @@ METRICS_TOKEN = os.environ.get("ASSIZE_METRICS_TOKEN", "").strip()
 # ASSIZE_ALERT_URLS: where alerts go, as addresses of Apprise. An address can hold commas, so only one before a scheme separates.
 _alert_urls = os.environ.get("ASSIZE_ALERT_URLS", "").strip(", \t\r\n")
 ALERT_URLS = re.split(r"[\s,]+(?=[A-Za-z][A-Za-z0-9+.-]*://)", _alert_urls) if _alert_urls else []
+# ASSIZE_PING_URL: an address that the site calls each minute while it can judge, for a service that notices when it stops.
+PING_URL = os.environ.get("ASSIZE_PING_URL", "").strip()
+if PING_URL and not PING_URL.startswith(("http://", "https://")):
+    raise ImproperlyConfigured("ASSIZE_PING_URL must begin with https:// or http://.")
 # ASSIZE_WEBHOOKS_ALLOW_PRIVATE: webhooks can lead to this machine and to private networks.
 WEBHOOKS_ALLOW_PRIVATE = switch("ASSIZE_WEBHOOKS_ALLOW_PRIVATE")
 # ASSIZE_PUBLIC_URL: how runners and teams reach this server, such as https://judge.example; else what each request says.

@@ -37,6 +37,8 @@ class Matter:
     permission: str = ""
     for_setup: bool = False
     names_runners: bool = False
+    detail: str = ""
+    """Follows `rest`, for readers who may follow the button. It can name runners."""
 
 
 @dataclass(frozen=True, slots=True)

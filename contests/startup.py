@@ -1,6 +1,7 @@
 """The app's periodic work and audited tables. Every command imports this, so keep it light."""
 
 from django.contrib.auth.models import Group
+from django.db.models import Q
 from django_otp.plugins.otp_totp.models import TOTPDevice
 
 from config.shared.registry import PERIODIC, Every, Periodic
@@ -13,14 +14,18 @@ from contests.problems.measured_limits import set_measured_limits
 from contests.problems.statements.upkeep import prepare_statements, remove_unused_statements
 from contests.submissions import retention
 from contests.submissions.export_files import remove_old_exports
+from contests.tasks.alerts import alerts_of_tasks
 from judging.health.alerts import ALERTS
 from judging.health.coverage import EXPECTED_WORK
 from judging.health.fleets import AWAITED_POOLS
+from judging.health.given_up import SETTLED
 from judging.ledger import covered
 from judging.text import many
 
 covered.TABLES += audited.TABLES
 ALERTS.add(alerts_of_contests)
+ALERTS.add(alerts_of_tasks)
+SETTLED.add(Q(submission__manual_verdict__isnull=False))
 EXPECTED_WORK.add(expected_work)
 AWAITED_POOLS.add(awaited_pools)
 

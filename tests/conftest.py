@@ -238,3 +238,9 @@ class Clock:
         with connection.cursor() as cursor:
             cursor.execute("SELECT judge_now()")
             return cursor.fetchone()[0]
+
+
+@pytest.fixture(autouse=True)
+def _no_recent_answers(monkeypatch):
+    """A test changes the site faster than pages expect."""
+    monkeypatch.setattr("judging.health.recent.LONGEST_SECONDS", 0)

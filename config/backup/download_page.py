@@ -24,6 +24,7 @@ from unfold.widgets import BASE_INPUT_CLASSES, UnfoldAdminRadioSelectWidget
 
 from config.backup import daily, stored
 from config.backup.failures import explained, lost_files
+from config.backup.history import last_backup_at
 from config.backup.write import write_backup
 from config.shared.pages.not_done import FormResponse
 
@@ -95,10 +96,8 @@ def page(request: HttpRequest) -> HttpResponseBase:
 
 def warning_facts(page: Context) -> Mapping[str, Any]:
     """Return what Health says of backups."""
-    last = stored.last_backup_at()
     return {
-        "last_backup": last,
-        "is_backup_late": stored.is_late(last),
+        "has_backup": last_backup_at() is not None,
         "may_download": may_download(page["request"]),
     }
 
@@ -107,7 +106,7 @@ def _history() -> dict[str, Any]:
     """Return the time of the last backup, and the newest downloads."""
     of_accounts = LogEntry.objects.filter(content_type=ContentType.objects.get_for_model(User))
     downloads = of_accounts.filter(change_message__startswith=DOWNLOADED).select_related("user")
-    return {"last": stored.last_backup_at(), "downloads": downloads[:DOWNLOADS_SHOWN]}
+    return {"last": last_backup_at(), "downloads": downloads[:DOWNLOADS_SHOWN]}
 
 
 def _download(request: HttpRequest, form: DownloadForm) -> FileResponse:

@@ -3,21 +3,19 @@
 import os
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
-from datetime import datetime, timedelta
+from datetime import datetime
 from pathlib import Path, PurePosixPath
 
 from django.conf import settings
 from django.core.files.base import ContentFile, File
 from django.core.files.storage import default_storage
-from django.utils import timezone
 
 from config.backup.archive import STORED_NAME, digest_of
+from config.backup.history import LAST_BACKUP, LAST_FAILURE
 from config.backup.postgres import Session, column
 from judging.files import run_outputs
 from judging.files.blobs import blob_name, local_path
 
-LAST_BACKUP = "last-backup"
-BACKUP_LATE = timedelta(days=2)
 ENTRY_BYTES = 512
 """A file's name and digest, in the ZIP's two headers and in the manifest."""
 _BLOB_SIZES = "SELECT max(size_bytes) FROM judging_storedfile GROUP BY sha256"
@@ -57,7 +55,7 @@ def put(name: str, content: File) -> None:
     default_storage.delete(name)
     default_storage.save(name, content)
     if path := local_path(name):
-        if name != LAST_BACKUP:
+        if name not in {LAST_BACKUP, LAST_FAILURE}:
             path.chmod(0o600)  # as an upload is
         with path.open("rb") as written:
             os.fsync(written.fileno())
@@ -72,15 +70,13 @@ def _give_to_site(paths: Iterable[Path]) -> None:
 
 
 def note_backup(made_at: datetime) -> None:
-    """Keep the time in the storage, which all servers share. The database may be of an earlier version, or read-only."""
     put(LAST_BACKUP, ContentFile(made_at.isoformat().encode()))
+    default_storage.delete(LAST_FAILURE)
 
 
-def last_backup_at() -> datetime | None:
-    with suppress(FileNotFoundError, ValueError), default_storage.open(LAST_BACKUP) as stream:
-        return datetime.fromisoformat(stream.read().decode())
-    return None
-
-
-def is_late(last_backup: datetime | None) -> bool:
-    return last_backup is None or timezone.now() - last_backup > BACKUP_LATE
+def note_failure(reason: str) -> None:
+    """Keep the reason for the alert, if the storage takes it."""
+    # A wrong data folder must not be made. Each kind of storage has its own exceptions.
+    with suppress(Exception):
+        if (folder := local_path("")) is None or folder.is_dir():
+            put(LAST_FAILURE, ContentFile(reason.encode()))

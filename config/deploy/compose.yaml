@@ -21,6 +21,7 @@ x-server: &server
     ASSIZE_PUBLIC_URL: https://${ASSIZE_HOST:?}
     ASSIZE_PROXIES: "1"
     ASSIZE_ALERT_URLS: ${ASSIZE_ALERT_URLS:-}
+    ASSIZE_PING_URL: ${ASSIZE_PING_URL:-}
   networks: [default, database]
   volumes:
     - data:/var/lib/assize

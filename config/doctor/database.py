@@ -9,14 +9,10 @@ from django.conf import settings
 from django.core import checks
 from django.db import connection
 from django.utils import timezone
-from django.utils.timesince import timesince
 
 from config.dev_postgres.binaries import OLDEST
 from contests.accounts.ownership import openid_accounts_with_password
 from judging.health import schema
-from judging.health.alerts import AUDIT_LATE, SWEEP_LATE
-from judging.ledger.audit import shown
-from judging.models import Installation
 from runners.agent.packages.validation import first_names
 
 Findings = Iterator[checks.CheckMessage]
@@ -91,24 +87,6 @@ def check_accounts() -> Findings:
     if logins := list(openid_accounts_with_password().values_list("username", flat=True)):
         remedy = "Unless you gave it yourself, reset each one's password under Users, with password-based authentication disabled."
         yield checks.Warning(f"A password opens these OpenID accounts too: {first_names(logins)}.", remedy, id="assize.openid")
-
-
-def check_reaper() -> Findings:
-    last, (now,) = Installation.read().last_sweep_at, _row("SELECT judge_now()")
-    if last is None or now - last > SWEEP_LATE:
-        when = f"last ran {timesince(last, now)} ago" if last else "has never run"
-        remedy = f"Start the site, or run `{settings.COMMAND} reap` every minute."
-        yield checks.Warning(f"The reaper {when}: jobs of lost runners do not return to the queue.", remedy, id="assize.reaper")
-
-
-def check_audit() -> Findings:
-    audits, (now,) = shown(), _row("SELECT judge_now()")
-    if audits.diverged:
-        remedy = f"Run `{settings.COMMAND} audit`, which names the place."
-        yield checks.Error("An audit found that the tables differ from the audit log.", remedy, id="assize.diverged")
-    elif audits.behind and (audits.newest is None or now - audits.newest.at > AUDIT_LATE):
-        remedy = f"Run `{settings.COMMAND} audit --since-mark` every hour."
-        yield checks.Warning("No audit has checked the latest verdicts.", remedy, id="assize.audit")
 
 
 def _row(query: str) -> Any:

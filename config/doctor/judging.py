@@ -1,26 +1,39 @@
-"""The alerts of judging, as findings."""
+"""The list of alerts, as findings."""
 
 from collections.abc import Iterator
 
 from django.core import checks
 
+from judging.health.alerts import MAINTENANCE, NO_SERVER, Alert
 from judging.health.current_alerts import current_alerts
 from judging.health.receivers import addresses
+from judging.health.server_alerts import disk_alerts
 
-OWN_CHECKS = frozenset({"reaper", "audit"})
+OWN_CHECKS = frozenset({"reaper", "audit", "worker", "backup"})
 """`doctor` lists these kinds of alert under their own names."""
 
 
+def finding_of(alert: Alert) -> checks.CheckMessage:
+    if alert.key == "audit diverged":
+        return checks.Error(alert.words, alert.remedy, id="assize.diverged")
+    level = checks.WARNING if alert.red or alert.kind in OWN_CHECKS else checks.INFO
+    # An operator runs `doctor` during an upgrade, with the site closed or stopped.
+    if alert.stops_contest and alert.key not in {MAINTENANCE, NO_SERVER}:
+        level = checks.ERROR
+    return checks.CheckMessage(level, alert.words, alert.remedy, id=f"assize.{alert.kind}")
+
+
+def check_kind(kind: str) -> list[checks.CheckMessage]:
+    return [finding_of(alert) for alert in current_alerts() if alert.kind == kind]
+
+
 def check_judging() -> Iterator[checks.CheckMessage]:
+    of_this_disk = {alert.key for alert in disk_alerts()}
     for alert in current_alerts():
-        if alert.kind in OWN_CHECKS:
-            continue
-        level = checks.WARNING if alert.red else checks.INFO
-        # An operator has chosen maintenance, and runs `doctor` during an upgrade.
-        if alert.stops_contest and alert.kind != "maintenance":
-            level = checks.ERROR
-        yield checks.CheckMessage(level, alert.words, alert.remedy, id=f"assize.{alert.kind}")
+        if alert.kind not in OWN_CHECKS and alert.key not in of_this_disk:
+            yield finding_of(alert)
     for address in addresses():
         if not address.name:
             finding = f"Address {address.number} of ASSIZE_ALERT_URLS is not one that Apprise knows."
-            yield checks.Warning(finding, "Correct it, and restart the site.", id="assize.alert_urls")
+            remedy = "Correct it, and restart the site. In a password, write # / ? @ as %23 %2F %3F %40."
+            yield checks.Warning(finding, remedy, id="assize.alert_urls")

@@ -1,6 +1,7 @@
 """Register the checks, each under the tag by which `doctor` lists it."""
 
 from collections.abc import Callable, Iterable
+from functools import partial
 from typing import Any
 
 from django.conf import settings
@@ -37,8 +38,8 @@ CHECKS: dict[str, Check] = {
     "files": storage.check_files,
     "proxy": proxy.check_proxy,
     "tasks": tasks.check_tasks,
-    "reaper": database.check_reaper,
-    "audit": database.check_audit,
+    "reaper": partial(judging.check_kind, "reaper"),
+    "audit": partial(judging.check_kind, "audit"),
     "judging": judging.check_judging,
     "backup": storage.check_backup,
 }

@@ -1,6 +1,5 @@
 """Checks of the disk, the stored files and the last backup."""
 
-import shutil
 from collections.abc import Iterator
 from uuid import uuid4
 
@@ -9,11 +8,13 @@ from django.core import checks
 from django.core.files.base import ContentFile
 from django.core.files.storage import default_storage
 from django.template.defaultfilters import filesizeformat
-from django.utils.timesince import timesince
+from django.utils import timezone
 
-from config.backup import stored
-from config.disk import NEARLY_FULL_BYTES
+from config.backup import history, stored
+from config.disk import least_room
+from config.doctor.judging import finding_of
 from judging.files.blobs import blob_name, local_path
+from judging.health.server_alerts import disk_alerts
 from judging.models import StoredFile
 
 LOW_BYTES = 2 * 1024**3
@@ -21,12 +22,12 @@ SAMPLE = 50
 
 
 def check_disk() -> Iterator[checks.CheckMessage]:
-    folders = [local_path(""), settings.DATA_DIR / "postgres", settings.DATA_DIR]
-    for folder in {folder.stat().st_dev: folder for folder in folders if folder and folder.exists()}.values():
-        if (free := shutil.disk_usage(folder).free) < LOW_BYTES:
-            level = checks.ERROR if free < NEARLY_FULL_BYTES else checks.WARNING
-            remedy = f"Make room there. `{settings.COMMAND} prune` removes unused uploads."
-            yield checks.CheckMessage(level, f"Only {filesizeformat(free)} are free in {folder}.", remedy, id="assize.disk")
+    """Advise more room than the alert demands: a backup or an upgrade needs it."""
+    free, folder = least_room(settings.DATA_DIR)
+    if alerts := list(disk_alerts()):
+        yield from (checks.Error(alert.words, alert.remedy, id="assize.disk") for alert in alerts)
+    elif free < LOW_BYTES:
+        yield checks.Warning(f"Only {filesizeformat(free)} are free in {folder}.", "Make room there.", id="assize.disk")
 
 
 def check_storage() -> Iterator[checks.CheckMessage]:
@@ -58,7 +59,7 @@ def check_files() -> Iterator[checks.CheckMessage]:
 
 
 def check_backup() -> Iterator[checks.CheckMessage]:
-    last = stored.last_backup_at()
-    if stored.is_late(last):
-        finding = f"The last backup is {timesince(last)} old." if last else "No backup has been made."
-        yield checks.Warning(finding, f"Run `{settings.COMMAND} backup FOLDER` daily, to another disk.", id="assize.backup")
+    if alerts := list(history.alerts_of_backups(timezone.now())):
+        yield from map(finding_of, alerts)
+    elif history.last_backup_at() is None:
+        yield checks.Warning("No backup has been made.", history.REMEDY, id="assize.backup")

@@ -7,6 +7,7 @@ from django.conf import settings
 from django.core import checks
 
 from contests.tasks import status
+from contests.tasks.alerts import NO_WORKER
 from judging.text import many
 
 LATE_AFTER = timedelta(minutes=10)
@@ -29,9 +30,7 @@ def check_tasks() -> Iterator[checks.CheckMessage]:
 
 def _check_worker() -> Iterator[checks.CheckMessage]:
     if not status.live_workers():
-        finding = "No worker is running: imports, statements, large exports and mail wait."
-        remedy = f"Start the site. If it runs, search its log for worker_ended, or run `{settings.COMMAND} work` to see the cause."
-        yield checks.Warning(finding, remedy, id="assize.worker")
+        yield checks.Warning(NO_WORKER.words, NO_WORKER.remedy, id="assize.worker")
         return
     for backlog in status.backlogs():
         if backlog.longest_wait < LATE_AFTER:

@@ -5,6 +5,7 @@ from collections.abc import Mapping
 
 from config.standalone.parts import Say
 from judging.health.incidents import news_for
+from judging.health.messages import begun_paragraphs, ended_paragraphs
 
 EVERY_SECONDS = 5
 
@@ -20,9 +21,9 @@ class AlertWatch:
         if time.monotonic() < self._due_at:
             return
         self._due_at = time.monotonic() + EVERY_SECONDS
-        news = news_for(self._told)
-        for incident in news.begun:
-            self._say(f"ALERT: {incident.words} {incident.remedy}".strip())
-        for words in news.ended:
-            self._say(f"Resolved: {words}")
-        self._told = news.told
+        news = news_for(self._told, {})
+        for paragraph in begun_paragraphs(news.begun):
+            self._say(f"ALERT: {paragraph}")
+        for paragraph in ended_paragraphs(news.ended):
+            self._say(paragraph)
+        self._told = news.added_to(self._told)

@@ -12,6 +12,10 @@ START_TAKES = timedelta(seconds=15)
 """A server's worker begins within this time, so a shorter wait is not worth a warning."""
 
 _WORKERS = "SELECT count(*) FROM procrastinate_workers WHERE last_heartbeat > now() - %s"
+_WORKERS_NOW = """
+SELECT count(*), count(*) FILTER (WHERE last_heartbeat > now() - %s), EXISTS (SELECT FROM judging_installation WHERE level = 'closed')
+FROM procrastinate_workers
+"""
 _WAITING = """
 SELECT queue_name, count(*), now() - min(greatest(scheduled_at, (SELECT max(at) FROM procrastinate_events WHERE job_id = job.id)))
 FROM procrastinate_jobs job WHERE status = 'todo' AND (scheduled_at IS NULL OR scheduled_at <= now()) GROUP BY queue_name
@@ -65,3 +69,11 @@ def why_tasks_wait() -> str:
     if is_overdue and not live_workers():
         return "No worker for background tasks is running. The server's log says why."
     return ""
+
+
+def is_worker_lost() -> bool:
+    """Return True if a worker hangs, or tasks wait without one."""
+    [(registered, live, is_closed)] = rows(_WORKERS_NOW, SILENT_AFTER)
+    if live or is_closed:
+        return False
+    return bool(registered) or any(backlog.longest_wait > START_TAKES for backlog in backlogs())

@@ -40,7 +40,8 @@ def alerts_of_webhooks(now: datetime) -> Iterator[Alert]:
 
 def _alert(webhook: Webhook, kind: str, words: str, remedy: str, *, since: datetime | None = None) -> Alert:
     page = reverse_lazy("admin:contests_webhook_change", args=[webhook.id])
-    return Alert(f"webhook-{kind} {webhook.id}", words, remedy, Mend.WEBHOOKS, since=since, address=page)
+    concerns = frozenset([webhook.activity_id] if webhook.activity_id else [])
+    return Alert(f"webhook-{kind} {webhook.id}", words, remedy, Mend.WEBHOOKS, since=since, address=page, concerns=concerns)
 
 
 def delete_old_messages() -> None:

@@ -13,13 +13,15 @@ from config.shared.database import database_now
 from judging.admin import reaper
 from judging.admin.charts import SECONDS, chart
 from judging.health import incidents, queries, receivers, waits
-from judging.health.alerts import Alert, Mend
+from judging.health.alerts import Alert, Mend, first_of_each_kind
 from judging.health.current_alerts import current_alerts
+from judging.health.recent import Recent
 from judging.health.why_waiting import WAITS_FOR, WaitsFor
 from judging.models import Problem
 from judging.text import many
 
 SEE = "judging.view_job"
+MOST_OF_A_KIND = 10
 ROUTES = {
     Mend.MAINTENANCE: "admin:judging_installation_changelist",
     Mend.REAPER: "reaper",
@@ -38,17 +40,17 @@ def callback(request: HttpRequest, context: dict[str, Any]) -> dict[str, Any]:
     """Return the facts of the dashboard, for accounts that may see jobs."""
     if not _may_see(request):
         return context | {"dashboard": False}
-    return context | {"dashboard": True, "receivers": receivers.with_rows()} | _live() | _tempo()
+    return context | {"dashboard": True, "receivers": receivers.with_rows()} | _LIVE.get(is_polled=False) | _TEMPO.get(is_polled=False)
 
 
 def live(request: HttpRequest) -> HttpResponse:
     """The part that is fetched every two seconds."""
-    return _part(request, "operators/queue/live.html", _live)
+    return _part(request, "operators/queue/live.html", _LIVE)
 
 
 def tempo(request: HttpRequest) -> HttpResponse:
     """The charts, fetched less often: they read a whole hour."""
-    return _part(request, "operators/queue/tempo.html", _tempo)
+    return _part(request, "operators/queue/tempo.html", _TEMPO)
 
 
 def health_mark(request: HttpRequest) -> Mark:
@@ -66,10 +68,10 @@ def _may_see(request: HttpRequest) -> bool:
     return site.has_permission(request) and request.user.has_perm(SEE) and site.limit(request) is None
 
 
-def _part(request: HttpRequest, template: str, facts: Any) -> HttpResponse:
+def _part(request: HttpRequest, template: str, facts: Recent[dict[str, Any]]) -> HttpResponse:
     if not _may_see(request):
         raise PermissionDenied
-    return TemplateResponse(request, template, facts())
+    return TemplateResponse(request, template, dict(facts.get(is_polled=True)))
 
 
 def urls() -> list[Any]:
@@ -87,8 +89,9 @@ def _live() -> dict[str, Any]:
     heaps = waits.heaps()
     kinds = waits.kinds(heaps)
     squads = queries.squads()
+    alerts = first_of_each_kind(current_alerts(heaps), MOST_OF_A_KIND)
     return {
-        "alerts": [(alert, _address(alert)) for alert in current_alerts(heaps)],
+        "alerts": [(alert, address_of(alert), more) for alert, more in alerts],
         "counts": queries.counts(),
         "waits": kinds,
         "stuck": STUCK,
@@ -101,11 +104,14 @@ def _live() -> dict[str, Any]:
     }
 
 
-def _address(alert: Alert) -> str:
+def address_of(alert: Alert) -> str:
+    """Return the page that mends it, or else its section of the manual."""
     if alert.address:
         return str(alert.address)
     if alert.mend is Mend.HEALTH:
-        return "#receivers"
+        return reverse("health") + "#receivers"
+    if alert.mend is Mend.SERVER:
+        return reverse("manual") + alert.manual_section
     if alert.mend is Mend.PROBLEMS and not admin.site.is_registered(Problem):
         return reverse(ROUTES[Mend.JOBS])
     if alert.row:
@@ -125,3 +131,6 @@ def _tempo() -> dict[str, Any]:
         "judged_total": sum(row.judged for row in minutes),
         "failed_total": sum(row.failed for row in minutes),
     }
+
+
+_LIVE, _TEMPO = Recent(_live), Recent(_tempo)

@@ -11,7 +11,7 @@ from judging import files
 from judging.api.base import ApiViewSet
 from judging.api.serializers import HealthSerializer, ReadySerializer
 from judging.errors import JudgingStopped, StorageUnavailable
-from judging.health.current_alerts import is_a_contest_stopped
+from judging.health.current_alerts import RECENT_ALERTS
 from judging.models import Installation, Maintenance
 
 DATABASE_SECONDS, STORAGE_SECONDS = 0.5, 0.25
@@ -54,7 +54,7 @@ class HealthViewSet(ApiViewSet):
     @extend_schema(operation_id="readJudgingHealth", responses=ReadySerializer)
     @action(detail=False)
     def judging(self, request: Request) -> Response:
-        """For uptime checks: 503 while a running contest cannot be judged. Operators read why on the page Health."""
-        if is_a_contest_stopped():
+        """For uptime checks: 503 while teams cannot submit, or a running contest cannot be judged. The page Health says why."""
+        if any(alert.stops_contest for alert in RECENT_ALERTS.get(is_polled=True)):
             raise JudgingStopped
         return Response(ReadySerializer({"status": "ok"}).data)

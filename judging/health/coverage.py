@@ -51,11 +51,13 @@ class Cover(NamedTuple):
     """Why no runner would claim a `work` now; no `obstacles` if one would.
 
     `is_offered`: an approved runner has what it needs, although it may be away, paused or unwell.
+    `lacks_limit`: the problem has no time limit. That is an obstacle only once a runner is there.
     """
 
     work: Work
     obstacles: tuple[Obstacle, ...]
     is_offered: bool
+    lacks_limit: bool = False
 
 
 Covers = dict[tuple[ExpectedWork, str], Cover]
@@ -73,7 +75,10 @@ def covers_of(expected: Collection[ExpectedWork]) -> Covers:
     samples = _samples({work.lane for work in expected})
     problems = [work for work in expected if work.lane in samples]
     found = ask(samples[work.lane].work for work in problems)
-    covers: Covers = {(work, ""): found[samples[work.lane].work] for work in problems}
+    covers: Covers = {}
+    for work in problems:
+        sample = samples[work.lane]
+        covers[work, ""] = found[sample.work]._replace(lacks_limit=sample.lacks_limit)
 
     declared = _declared_languages()
     asked = {}
@@ -107,6 +112,7 @@ class _Sample(NamedTuple):
 
     work: Work
     has_languages: bool
+    lacks_limit: bool
 
 
 def _samples(lanes: Collection[UUID]) -> dict[UUID, _Sample]:
@@ -129,7 +135,7 @@ def _samples(lanes: Collection[UUID]) -> dict[UUID, _Sample]:
         # A version that a runner withholds stands only for itself.
         own = version if str(version) in withheld else None
         kind = (problem_type, external, tuple(pools), paused_at is None, features, lacks_limit, own)
-        sample = _Sample(Work(lane, f"{version} "), problem_type in WITH_LANGUAGES)
+        sample = _Sample(Work(lane, f"{version} "), problem_type in WITH_LANGUAGES, bool(lacks_limit))
         samples[lane] = alike.setdefault(kind, sample)
     return samples
 

@@ -1,23 +1,25 @@
-"""The one list of what is wrong. Health, the mark, `doctor`, the metrics and messages all read it."""
+"""The one list of what is wrong. Health, the overviews, `doctor`, the metrics and messages all read it."""
 
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from datetime import datetime
 
-from django.db.models import Count, Max, Min
+from django.db.models import Min
 
 from config.shared.database import database_now
-from judging.health import blame, queries, receivers, waits
+from judging.health import blame, queries, receivers, server_alerts, waits
 from judging.health.alerts import ALERTS, Alert, Mend
-from judging.health.late_jobs import is_of_team, is_over_time, late_job_alerts
-from judging.health.queue_alerts import AuditFacts, Facts, GivenUp, queue_alerts
+from judging.health.coverage import ExpectedWork, covers_of, expected_work
+from judging.health.given_up import given_up_lately
+from judging.health.late_jobs import holding_alerts, is_of_team, is_over_time, late_job_alerts
+from judging.health.queue_alerts import AuditFacts, Facts, queue_alerts
+from judging.health.recent import Recent
 from judging.health.runner_alerts import runner_alerts
-from judging.health.work_alerts import work_alerts
+from judging.health.work_alerts import maintenance_alert, work_alerts
 from judging.ledger.audit import shown
-from judging.models import Incident, Installation, Job
+from judging.models import Incident, Installation, Job, Maintenance
 
-MOST_PROBLEMS = 10
 _THREAD = re.compile(r"\bthread ([0-9a-f-]{36}), record")
 
 
@@ -25,34 +27,41 @@ def current_alerts(heaps: Sequence[waits.Heap] | None = None) -> list[Alert]:
     """Return all alerts, the gravest first. Pass the `heaps` if they were read already."""
     now = database_now()
     installation = Installation.read()
-    waiting = waits.heaps() if heaps is None else heaps
+    incidents = Incident.objects.in_bulk()
+    expected = expected_work()
     running = queries.running()
-    found = [
-        *work_alerts(waiting, level=installation.level, now=now),
-        *runner_alerts(now),
+
+    # While no server answers, every runner seems dead.
+    found = list(server_alerts.no_server(installation, now))
+    found = found or _of_judging(installation, expected, heaps, now)
+    found += [
         *late_job_alerts(running, now),
-        *queue_alerts(_facts(installation, running, now)),
+        *queue_alerts(_facts(installation, expected, running, now)),
+        *server_alerts.of_machines(incidents),
         *_of_receivers(),
     ]
     for find in ALERTS:
         found += find(now)
-    began = dict(Incident.objects.values_list("key", "began_at"))
-    dated = [replace(alert, since=alert.since or began.get(alert.key, now)) for alert in found]
+
+    began = {key: incident.began_at for key, incident in incidents.items()}
+    dated = [alert if alert.since else replace(alert, since=began.get(alert.key, now)) for alert in found]
     return sorted(dated, key=lambda alert: (not alert.red, not alert.stops_contest))
 
 
-def is_a_contest_stopped() -> bool:
-    """Return True if a running contest cannot be judged. Only the alerts about work can say so."""
-    level = Installation.read().level
-    alerts = work_alerts(waits.heaps(), level=level, now=database_now())
-    return any(alert.stops_contest for alert in alerts)
+RECENT_ALERTS = Recent(current_alerts)
 
 
-def _facts(installation: Installation, running: Sequence[Job], now: datetime) -> Facts:
-    # A submission with a wrong language or none is its team's to mend. A broken package is not.
-    faults = queries.given_up().exclude(result__infrastructure_failure=False, result__failure_reason__contains="language")
-    by_problem = faults.order_by("lane__problem__slug").values_list("lane__problem__slug")
-    given_up = by_problem.annotate(jobs=Count("*"), first_at=Min("finished_at"), last_at=Max("finished_at"))
+def _of_judging(
+    installation: Installation, expected: Sequence[ExpectedWork], heaps: Sequence[waits.Heap] | None, now: datetime
+) -> list[Alert]:
+    covers = covers_of(expected)
+    if installation.level != Maintenance.OPEN:
+        return [maintenance_alert(installation.level, expected), *runner_alerts(covers, now)]
+    waiting = waits.heaps() if heaps is None else heaps
+    return [*work_alerts(expected, covers, waiting, now), *holding_alerts(waiting, now), *runner_alerts(covers, now)]
+
+
+def _facts(installation: Installation, expected: Sequence[ExpectedWork], running: Sequence[Job], now: datetime) -> Facts:
     return Facts(
         now=now,
         last_sweep_at=installation.last_sweep_at,
@@ -60,7 +69,7 @@ def _facts(installation: Installation, running: Sequence[Job], now: datetime) ->
         pending=queries.pending_runners(),
         overdue=sum(_is_overdue(job, now) for job in running),
         overtime=sum(is_over_time(job, now) and not is_of_team(job) for job in running),
-        given_up=tuple(GivenUp(*row) for row in given_up[:MOST_PROBLEMS]),
+        given_up=given_up_lately((work.lane for work in expected), now),
         blame=blame.lately(),
     )
 
@@ -88,7 +97,7 @@ def _of_receivers() -> Iterator[Alert]:
             yield Alert(
                 f"receiver {address.digest}",
                 f"Alerts do not reach address {address.number} of ASSIZE_ALERT_URLS.",
-                "Check the address and its service, then send a test.",
+                "Check the address, each of its recipients and its service, then send a test.",
                 Mend.HEALTH,
                 red=False,
                 since=receiver.failing_since,

@@ -2,68 +2,109 @@
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from datetime import timedelta
-
-from django.db.models import Q
+from datetime import datetime, timedelta
+from typing import NamedTuple
 
 from config.shared.database import Clock, database_now
-from judging.health.alerts import MAINTENANCE, SWEEP_LATE, Alert
+from judging.health.alerts import MAINTENANCE, NO_SERVER, SWEEP_LATE, Alert, kind_of
+from judging.health.endings import Endings
+from judging.health.server_alerts import this_host
+from judging.health.work_alerts import WORK_KINDS
 from judging.models import Incident, Installation
 from judging.transactions import one_transaction
 
 GRACE = timedelta(seconds=35)
 """A fault is told once it has been seen for so long. A runner retries within 30 seconds."""
+HOST_SILENT, HOST_GONE = timedelta(minutes=3), timedelta(hours=1)
+"""What a server has found on its machine becomes a note, and is then dropped, when it no longer says so."""
+COLUMNS = ("words", "cause", "remedy", "red", "stops_contest", "host")
+HIDDEN_BY_MAINTENANCE = WORK_KINDS | {"holding", "worker", "webhook-unsent"}
+
+
+class Ending(NamedTuple):
+    """The end of a red alert. `why_not_mended` is empty if it was."""
+
+    key: str
+    headline: str
+    why_not_mended: str = ""
 
 
 @dataclass(frozen=True, slots=True)
 class News:
-    """`ended` has the words of the incidents that are over. `told` is all that is known afterwards."""
+    """What a listener has not heard yet."""
 
     begun: Sequence[Incident]
-    ended: Sequence[str]
-    told: Mapping[str, str]
+    ended: Sequence[Ending]
 
     def __bool__(self) -> bool:
         return bool(self.begun or self.ended)
 
     @property
-    def lines(self) -> list[str]:
-        begun = [f"{incident.words} {incident.remedy}".strip() for incident in self.begun]
-        return [*begun, *(f"Resolved: {words}" for words in self.ended)]
+    def headlines(self) -> dict[str, str]:
+        """Of all that it is about, by the key."""
+        changes: list[Incident | Ending] = [*self.begun, *self.ended]
+        return {change.key: change.headline for change in changes}
+
+    def left_of(self, known: Mapping[str, str]) -> dict[str, str]:
+        """Return the known alerts that this is not about."""
+        changed = self.headlines
+        return {key: headline for key, headline in known.items() if key not in changed}
+
+    def added_to(self, told: Mapping[str, str]) -> dict[str, str]:
+        """Return what a listener knows after hearing this."""
+        return self.left_of(told) | {incident.key: incident.headline for incident in self.begun}
 
 
 def record(alerts: Sequence[Alert]) -> None:
-    """Make the table of incidents equal to these alerts."""
+    """Make the table of incidents equal to these alerts. Other servers keep those about their machines."""
     with one_transaction():
         # The update also makes two watches take turns.
         Installation.objects.get_or_create(id=1)
         Installation.objects.update(last_watch_at=Clock())
-        now = database_now()
-        stored = Incident.objects.in_bulk()
-        found = {alert.key: alert for alert in alerts}
+        now, own_hosts = database_now(), ["", this_host()]
+        stored = Incident.objects.filter(host__in=own_hosts).in_bulk()
+        found = {alert.key: alert for alert in alerts if alert.host in own_hosts}
         Incident.objects.filter(key__in=stored.keys() - found.keys()).delete()
-        for key, alert in found.items():
-            columns = {"words": alert.words, "remedy": alert.remedy, "red": alert.red}
-            known = stored.get(key)
-            if known is None or (alert.red and not known.red):
-                Incident.objects.update_or_create(key=key, defaults={**columns, "began_at": now})
-            elif any(getattr(known, name) != value for name, value in columns.items()):
-                Incident.objects.filter(key=key).update(**columns)
+
+        changed = [_incident(alert, stored.get(key), now) for key, alert in found.items() if _differs(alert, stored.get(key))]
+        updated = [*COLUMNS, "began_at", "seen_at"]
+        Incident.objects.bulk_create(changed, update_conflicts=True, unique_fields=["key"], update_fields=updated)
+
+        of_others = Incident.objects.exclude(host__in=own_hosts)
+        of_others.filter(seen_at__lt=now - HOST_GONE).delete()
+        of_others.filter(seen_at__lt=now - HOST_SILENT, red=True).update(red=False, stops_contest=False)
 
 
-def news_for(told: Mapping[str, str]) -> News:
-    """Return what has changed for a listener that knows these incidents, by key and words."""
-    found = Incident.objects.annotate(is_due=Q(began_at__lte=Clock() - GRACE))
-    lasting = {incident.key: incident for incident in found}
-    untold = [incident for key, incident in lasting.items() if incident.red and key not in told]
-    begun = [incident for incident in untold if incident.is_due]
-    over = told.keys() - lasting.keys()
-    # One fault may just have turned into another, and maintenance hides them all.
-    if len(begun) < len(untold) or MAINTENANCE in lasting:
-        over = set()
-    known = {key: words for key, words in told.items() if key not in over}
-    known |= {incident.key: incident.words for incident in begun}
-    return News(begun, [told[key] for key in sorted(over)], known)
+def _differs(alert: Alert, known: Incident | None) -> bool:
+    return bool(alert.host) or known is None or any(getattr(known, name) != getattr(alert, name) for name in COLUMNS)
+
+
+def _incident(alert: Alert, known: Incident | None, now: datetime) -> Incident:
+    began_at = known.began_at if known and (known.red or not alert.red) else now
+    columns = {name: getattr(alert, name) for name in COLUMNS}
+    return Incident(key=alert.key, began_at=began_at, seen_at=now, **columns)
+
+
+def news_for(told: Mapping[str, str], unsure: Mapping[str, str]) -> News:
+    """Return what has changed for a listener. It knows the `told` alerts as red, and the `unsure` ones perhaps."""
+    now, incidents = database_now(), Incident.objects.in_bulk()
+    red = {key: incident for key, incident in incidents.items() if incident.red}
+    untold = [incident for key, incident in red.items() if key not in told]
+    begun = [incident for incident in untold if incident.began_at <= now - GRACE]
+
+    over = {key: headline for key, headline in sorted({**told, **unsure}.items()) if key not in red}
+    # One fault may just have turned into another. Without a server, little can be known.
+    if len(begun) < len(untold) or NO_SERVER in incidents:
+        over = {}
+    if MAINTENANCE in incidents:
+        over = {key: headline for key, headline in over.items() if kind_of(key) not in HIDDEN_BY_MAINTENANCE}
+
+    endings = Endings(over, incidents, now)
+    ended = []
+    for key, headline in over.items():
+        why = "It is not mended, and stays on Health as a note." if key in incidents else endings.why_not_mended(key)
+        ended.append(Ending(key, headline, why))
+    return News(begun, ended)
 
 
 def red_count() -> int:

@@ -1,14 +1,19 @@
-"""The alerts about teams' jobs that take longer than their problem allows, or were cancelled for that."""
+"""The alerts about teams' jobs that take too long, were cancelled for that, or wait behind a long one."""
 
+from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from datetime import datetime, timedelta
 from typing import Any
+from uuid import UUID
 
 from django.conf import settings
-from django.db.models import F, OuterRef, QuerySet, Subquery
+from django.db.models import Exists, OuterRef, Q, Subquery
 
 from judging.health.alerts import Alert, Mend
+from judging.health.given_up import unsettled
 from judging.health.queue_alerts import FRESH
+from judging.health.waits import Heap
+from judging.health.why_waiting import Obstacle
 from judging.models import Delivery, Job
 from judging.models.submissions import PRIVATE_WORK
 from judging.rules.failures import OVER_LIMIT
@@ -17,26 +22,57 @@ from judging.text import listed, many
 from runners.agent.packages.icpc.generating_plan import GENERATING_TYPE
 
 MOST_JOBS = 100
+HELD_TOO_LONG = timedelta(seconds=90)
+"""A runner that gives way does so sooner: a program of the jury's runs for a minute at most."""
 
 
 def late_job_alerts(running: Sequence[Job], now: datetime) -> Iterator[Alert]:
-    late = [job.runner.name for job in running if job.runner and is_of_team(job) and is_over_time(job, now)]
+    late = [job for job in running if job.runner and is_of_team(job) and is_over_time(job, now)]
     if late:
+        names = listed(sorted(job.runner.name for job in late if job.runner))
         yield Alert(
             "late running",
-            f"{many(len(late), 'submission')} taking longer than the problem allows, on {listed(sorted(set(late)))}.",
+            f"{many(len(late), 'submission')} taking longer than the problem allows, on {names}.",
             "If the runner hangs, pause it and return its jobs to the queue.",
             Mend.JOBS,
             filter="state__exact=running",
+            concerns=frozenset(job.lane_id for job in late),
         )
-    cancelled = [job.runner_name or "a forgotten runner" for job in _cancelled(now) if is_of_team(job)]
-    if cancelled:
+    if cancelled := cancelled_by_the_clock(since=now - FRESH):
+        names = listed(sorted(job.runner_name or "a forgotten runner" for job in cancelled))
         yield Alert(
             "late cancelled",
-            f"{many(len(cancelled), 'submission')} cancelled for taking too long, on {listed(sorted(set(cancelled)))}.",
+            f"{many(len(cancelled), 'submission')} cancelled for taking too long, on {names}.",
             "Check the runner and the problem's longest run, then rejudge.",
             Mend.JOBS,
             filter="state__exact=cancelled",
+            concerns=frozenset(job.lane_id for job in cancelled),
+        )
+
+
+def holding_alerts(heaps: Sequence[Heap], now: datetime) -> Iterator[Alert]:
+    """Yield the runners that keep submissions waiting with a long job of the jury's. Older ones and other makers' do not give way."""
+    since = now - HELD_TOO_LONG
+    lanes: dict[UUID | None, set[UUID]] = defaultdict(set)
+    for heap in heaps:
+        is_held_up = heap.oldest_of_teams is not None and heap.oldest_of_teams < since
+        if is_held_up and heap.wait.first.obstacle is Obstacle.ALL_BUSY:
+            for candidate in (each for each in heap.wait.candidates if each.is_able):
+                lanes[candidate.id].add(heap.lane)
+
+    later = Delivery.objects.filter(runner=OuterRef("runner"), claimed_at__gt=OuterRef("claimed_at"))
+    gave_way = later.filter(Q(ended_at=None) | Q(ended_at__gt=since))
+    is_long = Q(priority=Priority.JURY) | Q(lane__problem_type=GENERATING_TYPE)
+    holding = Job.objects.filter(is_long, ~Exists(gave_way), state=JobState.RUNNING, runner__in=lanes, claimed_at__lt=since)
+    for job, runner, name, claimed_at in holding.values_list("id", "runner", "runner__name", "claimed_at"):
+        yield Alert(
+            f"holding {job}",
+            f"{name} is busy with one long job, and submissions wait for it.",
+            "Start another runner. If this one is older than Assize 0.4.0, upgrade it so that it gives way.",
+            Mend.JOBS,
+            since=claimed_at,
+            row=str(job),
+            concerns=frozenset(lanes[runner]),
         )
 
 
@@ -49,9 +85,9 @@ def is_over_time(job: Job, now: datetime) -> bool:
     return job.claimed_at is not None and job.claimed_at + limit < now
 
 
-def _cancelled(now: datetime) -> QuerySet[Any]:
-    """Return the jobs that the clock cancelled lately, and whose submissions have had no attempt since."""
-    jobs = Job.objects.filter(state=JobState.CANCELLED, finished_at__gt=now - FRESH, reason__startswith=OVER_LIMIT)
-    last = jobs.filter(attempt=F("submission__attempts"), submission__deleted_at=None)
+def cancelled_by_the_clock(*, since: datetime) -> list[Any]:
+    """Return the teams' jobs that were cancelled for their length, and whose submissions are still without a verdict."""
+    jobs = Job.objects.filter(state=JobState.CANCELLED, finished_at__gt=since, reason__startswith=OVER_LIMIT)
     lease = Delivery.objects.filter(job=OuterRef("id"), fence=OuterRef("fence"))
-    return last.annotate(runner_name=Subquery(lease.values("runner__name")[:1])).select_related("lane")[:MOST_JOBS]
+    named = unsettled(jobs).annotate(runner_name=Subquery(lease.values("runner__name")[:1]))
+    return [job for job in named.select_related("lane")[:MOST_JOBS] if is_of_team(job)]

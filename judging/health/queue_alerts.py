@@ -4,6 +4,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import NamedTuple
+from uuid import UUID
 
 from django.conf import settings
 
@@ -32,6 +33,7 @@ class GivenUp(NamedTuple):
     jobs: int
     first_at: datetime
     last_at: datetime
+    lanes: frozenset[UUID] = frozenset()
 
 
 @dataclass(frozen=True, slots=True)
@@ -105,13 +107,14 @@ def _of_failures(facts: Facts) -> Iterator[Alert]:
             row=str(each.id),
         )
     for each in facts.blame.problems:
-        words = f"Submissions to {each.name} get no verdict, whichever runner tries."
         yield Alert(
             f"problem {each.id}",
-            f"{words} The last reason: {shortened(each.reason)}",
+            f"Submissions to {each.name} get no verdict, whichever runner tries.",
             "Look at its package.",
             Mend.PROBLEMS,
             row=str(each.id),
+            cause=f"The last reason: {shortened(each.reason)}",
+            concerns=frozenset([each.id]),
         )
     for failed in facts.given_up:
         yield Alert(
@@ -119,10 +122,10 @@ def _of_failures(facts: Facts) -> Iterator[Alert]:
             f"{many(failed.jobs, 'job')} given up at {failed.problem}.",
             "Remove the cause, then choose Judge given-up jobs again.",
             Mend.JOBS,
-            # The jury may have settled them by hand.
             red=facts.now - failed.last_at < FRESH,
             since=failed.first_at,
             filter="state__exact=failed",
+            concerns=failed.lanes,
         )
 
 

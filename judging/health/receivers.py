@@ -1,9 +1,11 @@
 """The addresses of ASSIZE_ALERT_URLS, and sending a message to them with Apprise."""
 
+import textwrap
 import threading
 import time
 from collections.abc import Mapping
 from dataclasses import dataclass, field
+from enum import Enum, auto
 from typing import Any, Literal, NamedTuple
 
 import structlog
@@ -18,6 +20,16 @@ from judging.transactions import one_transaction
 log = structlog.get_logger()
 SEND_SECONDS = 15
 """For all addresses together. Apprise's own limits are for each step of a connection."""
+ROOM_FOR_MARKUP = 0.9
+"""Apprise adds escapes, and a service's limit counts them."""
+
+
+class Reached(Enum):
+    """How many of an address's recipients took a message."""
+
+    ALL = auto()
+    SOME = auto()
+    NONE = auto()
 
 
 class Message(NamedTuple):
@@ -53,16 +65,33 @@ class Address:
         is_server = "host" in service.template_tokens and ("." in host or host == "localhost")
         return f"{service.service_name} at {host}" if is_server else str(service.service_name)
 
-    def send(self, message: Message) -> bool:
-        """Return True if the service took the message."""
+    def send(self, message: Message) -> Reached:
+        """Send the message, in as many pieces as the service needs."""
         import apprise  # noqa: PLC0415 - slow, and most runs of `reap` send nothing
 
         service = self._service()
         if service is None:
-            return False
-        sender = apprise.Apprise(service)
-        kind = apprise.NotifyType(message.kind)
-        return bool(sender.notify(message.body, message.title, kind, body_format=apprise.NotifyFormat.TEXT))
+            return Reached.NONE
+        # Apprise calls it a failure if any one recipient refuses. But its plugins mark each that did not.
+        takers = []
+
+        def mark_delivered(recipient: object, per_message: bool = False) -> None:  # noqa: FBT001, FBT002 - Apprise's signature
+            if not per_message:
+                takers.append(recipient)
+
+        service.mark_delivered = mark_delivered
+
+        title = message.title if service.body_maxlen > 4 * len(message.title) else ""
+        room = int(service.body_maxlen * ROOM_FOR_MARKUP) - len(title)
+        kind, reached = apprise.NotifyType(message.kind), Reached.ALL
+        for piece in _pieces(message.body, room):
+            takers.clear()
+            if apprise.Apprise(service).notify(piece, title, kind, body_format=apprise.NotifyFormat.TEXT):
+                continue
+            if not takers:
+                return Reached.NONE
+            reached = Reached.SOME
+        return reached
 
     def _service(self) -> Any:
         import apprise  # noqa: PLC0415 - as above
@@ -70,6 +99,18 @@ class Address:
         # Without the logo's address, which would make the receiver fetch it from a third party.
         asset = apprise.AppriseAsset(app_id="Assize", app_desc="Assize", image_url_mask="", image_url_logo="")
         return apprise.Apprise.instantiate(self.url, asset=asset)
+
+
+def _pieces(text: str, room: int) -> list[str]:
+    """Split a text into pieces of at most `room` characters, between its lines where they fit."""
+    lines = [part for line in text.split("\n") for part in textwrap.wrap(line, room) or [""]]
+    pieces = [lines[0]]
+    for line in lines[1:]:
+        if len(pieces[-1]) + len(line) < room:
+            pieces[-1] += f"\n{line}"
+        else:
+            pieces.append(line)
+    return [piece.strip() for piece in pieces if piece.strip()]
 
 
 def addresses() -> list[Address]:
@@ -84,13 +125,12 @@ def with_rows() -> list[tuple[Address, Receiver]]:
     return [(address, rows.get(address.digest, Receiver(address.digest))) for address in listed]
 
 
-def deliver(messages: Mapping[Address, Message]) -> set[Address]:
-    """Send side by side, so that a dead receiver delays no other. Return those that took theirs."""
-    reached: set[Address] = set()
+def send_all(messages: Mapping[Address, Message]) -> dict[Address, Reached]:
+    """Send side by side, so that a dead receiver delays no other. This needs no database."""
+    reached = dict.fromkeys(messages, Reached.NONE)
 
     def send(address: Address) -> None:
-        if address.send(messages[address]):
-            reached.add(address)
+        reached[address] = address.send(messages[address])
 
     # Daemons, because a receiver can keep a connection open for ever.
     threads = [threading.Thread(target=send, args=[address], daemon=True) for address in messages]
@@ -99,10 +139,15 @@ def deliver(messages: Mapping[Address, Message]) -> set[Address]:
     deadline = time.monotonic() + SEND_SECONDS
     for thread in threads:
         thread.join(max(deadline - time.monotonic(), 0))
-    in_time = set(reached)
+    return dict(reached)
+
+
+def deliver(messages: Mapping[Address, Message]) -> dict[Address, Reached]:
+    """Send, and note for Health which addresses failed."""
+    reached = send_all(messages)
     for address in messages:
-        _note(address, is_reached=address in in_time)
-    return in_time
+        _note(address, is_reached=reached[address] is Reached.ALL)
+    return reached
 
 
 def send_test() -> list[Address]:
@@ -110,7 +155,7 @@ def send_test() -> list[Address]:
     message = Message("Assize: a test", "Alerts about judging will arrive here.")
     listed = addresses()
     reached = deliver(dict.fromkeys(listed, message))
-    return [address for address in listed if address not in reached]
+    return [address for address in listed if reached[address] is not Reached.ALL]
 
 
 def _note(address: Address, *, is_reached: bool) -> None:

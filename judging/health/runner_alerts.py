@@ -3,7 +3,7 @@
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from datetime import datetime, timedelta
-from typing import NamedTuple
+from typing import Any, NamedTuple
 from uuid import UUID
 
 from django.conf import settings
@@ -12,14 +12,13 @@ from django.db.models import Q, QuerySet
 from judging.files import blob_name
 from judging.health import queries
 from judging.health.alerts import Alert, Mend, shortened
-from judging.health.coverage import covers_of, expected_work
+from judging.health.coverage import Covers
 from judging.health.why_waiting import Obstacle, language_title
 from judging.models import ProblemVersion
 from judging.text import identifier, listed
 from runners.agent.judging.languages import LIBRARIES
 from runners.models import IS_FLEET, Runner, RunnerState, pools_of
 
-MOST_OF_A_KIND = 10
 LATELY = timedelta(minutes=30)
 """A runner that has been silent for longer was probably switched off on purpose."""
 UNEQUAL_SPEED = 1.5
@@ -32,10 +31,23 @@ class Machine(NamedTuple):
     speed_ms: float | None
 
 
-def runner_alerts(now: datetime) -> list[Alert]:
+def runner_alerts(covers: Covers, now: datetime) -> list[Alert]:
     found = [*_broken(now), *_silent(now), *_late_fleets(now), *_paused()]
-    found += [*_short(now), *_lost_packages(now), *_shared_keys(now)]
+    found += [*_short(covers, now), *_lost_packages(now), *_shared_keys(now)]
     return [*found, *unequal_pools(now).values()]
+
+
+def _about(runner: Runner, kind: str, headline: str, remedy: str, **details: Any) -> Alert:
+    """Return an alert that leads to the runner's page, and concerns its pools."""
+    return Alert(
+        f"{kind} {runner.id}",
+        headline,
+        remedy,
+        Mend.RUNNERS,
+        row=str(runner.id),
+        concerns=frozenset(runner.pools),
+        **details,
+    )
 
 
 def _working() -> QuerySet[Runner]:
@@ -49,44 +61,25 @@ def _present(now: datetime) -> QuerySet[Runner]:
 
 def _broken(now: datetime) -> Iterator[Alert]:
     is_broken = ~Q(fault="") | ~Q(broken_languages={})
-    for runner in _present(now).filter(is_broken).order_by("-fault", "name", "id")[:MOST_OF_A_KIND]:
+    for runner in _present(now).filter(is_broken).order_by("-fault", "name", "id"):
         if runner.fault:
-            yield Alert(
-                f"unwell {runner.id}",
-                f"{runner.name} is unwell, and claims nothing. {runner.fault}",
-                # A fault without a full stop ends with a command to copy, so nothing may follow it.
-                "After the repair it goes on by itself." if runner.fault.endswith(".") else "",
-                Mend.RUNNERS,
-                row=str(runner.id),
-            )
+            # A fault without a full stop ends with a command to copy, so nothing may follow it.
+            remedy = "After the repair it goes on by itself." if runner.fault.endswith(".") else ""
+            headline = f"{runner.name} is unwell, and claims nothing."
+            yield _about(runner, "unwell", headline, remedy, cause=runner.fault)
             continue
         titles = listed([language_title(language) for language in runner.broken_languages])
         reason = shortened(next(iter(runner.broken_languages.values())))
-        yield Alert(
-            f"compiler {runner.id}",
-            f"{runner.name} cannot judge {titles}: {reason}",
-            "Install that compiler again. The runner notices it by itself.",
-            Mend.RUNNERS,
-            red=False,
-            row=str(runner.id),
-        )
+        remedy = "Install that compiler again. The runner notices it by itself."
+        yield _about(runner, "compiler", f"{runner.name} cannot judge {titles}:", remedy, cause=reason, red=False)
 
 
-def _short(now: datetime) -> Iterator[Alert]:
-    runners = list(_present(now).exclude(shortages=[])[:MOST_OF_A_KIND])
-    if not runners:
-        return
-    covers = covers_of([work for work in expected_work() if work.is_running])
-    stopped = {cover.work.needs.strip() for cover in covers.values() if Obstacle.UNWELL in cover.obstacles}
-    for runner in runners:
-        yield Alert(
-            f"shortage {runner.id}",
-            f"{runner.name} cannot do all of its work. {' '.join(runner.shortages[:MOST_OF_A_KIND])}",
-            "",
-            Mend.RUNNERS,
-            red=not stopped.isdisjoint(runner.withdrawn),
-            row=str(runner.id),
-        )
+def _short(covers: Covers, now: datetime) -> Iterator[Alert]:
+    stopped = {cover.work.needs.strip() for (work, _), cover in covers.items() if work.is_running and Obstacle.UNWELL in cover.obstacles}
+    for runner in _present(now).exclude(shortages=[]):
+        headline = f"{runner.name} cannot do all of its work."
+        is_needed = not stopped.isdisjoint(runner.withdrawn)
+        yield _about(runner, "shortage", headline, "", cause=" ".join(runner.shortages), red=is_needed)
 
 
 def _lost_packages(now: datetime) -> Iterator[Alert]:
@@ -95,82 +88,62 @@ def _lost_packages(now: datetime) -> Iterator[Alert]:
     for name, unfetched in _present(now).exclude(unfetched={}).values_list("name", "unfetched"):
         for version_id, reason in unfetched.items():
             reasons[identifier(version_id)][name] = reason
-    versions = (
-        ProblemVersion.objects.filter(id__in=[key for key in reasons if key])
-        .exclude(package=None)
-        .select_related("problem", "package")
-        .order_by("id")
-    )
-    for version in versions[:MOST_OF_A_KIND]:
+    versions = ProblemVersion.objects.filter(id__in=[key for key in reasons if key]).exclude(package=None)
+    for version in versions.select_related("problem", "package").order_by("id"):
         assert version.package is not None
         name, reason = next(iter(reasons[version.id].items()))
         yield Alert(
             f"package {version.id}",
-            f"The server does not deliver the package of {version.problem.slug}. {name} cannot fetch it: {reason.strip(' .')}.",
+            f"The server does not deliver the package of {version.problem.slug}.",
             f"Check the file storage. If {blob_name(version.package.sha256)} is missing or damaged there, copy it from a backup.",
             Mend.PROBLEMS,
             row=str(version.problem_id),
+            cause=f"{name} cannot fetch it: {reason.strip(' .')}.",
+            concerns=frozenset([version.problem_id]),
         )
 
 
 def _shared_keys(now: datetime) -> Iterator[Alert]:
     """While two processes live, they take over from each other at every heartbeat."""
     shared = _working().exclude(shared_with="").filter(process_heard_at__gt=now - settings.LIMITS.connected_within)
-    for runner in shared[:MOST_OF_A_KIND]:
-        yield Alert(
-            f"shared-key {runner.id}",
-            f"Two machines use one key: {' and '.join(sorted([runner.process_name, runner.shared_with]))}.",
-            "On the copy, delete the file “key” in the runner's state folder. Restart both runners, and approve the new key.",
-            Mend.RUNNERS,
-            row=str(runner.id),
-        )
+    for runner in shared:
+        names = " and ".join(sorted([runner.process_name, runner.shared_with]))
+        remedy = "On the copy, delete the file “key” in the runner's state folder. Restart both runners, and approve the new key."
+        yield _about(runner, "shared-key", f"Two machines use one key: {names}.", remedy)
 
 
 def _silent(now: datetime) -> Iterator[Alert]:
     fell_silent = Q(last_seen_at__range=(now - LATELY, now - settings.LIMITS.silent_after))
-    # A fleet replaces its own members.
-    unheard = queries.with_contact(_working().filter(fell_silent, fleet=None))
-    for runner in unheard[:MOST_OF_A_KIND]:
+    for runner in queries.with_contact(_working().filter(fell_silent).exclude(IS_FLEET)):
         if not queries.answers(runner) and not queries.has_gone(runner):
-            yield Alert(
-                f"silent {runner.id}",
-                f"{runner.name} does not answer.",
-                "Check its computer and network, or pause it.",
-                Mend.RUNNERS,
-                red=False,
-                since=runner.last_seen_at,
-                row=str(runner.id),
-            )
+            remedy = "Check its computer and network, or pause it."
+            headline = f"{runner.name} does not answer."
+            yield _about(runner, "silent", headline, remedy, red=False, since=runner.last_seen_at)
 
 
 def _late_fleets(now: datetime) -> Iterator[Alert]:
     for fleet in Runner.objects.filter(IS_FLEET, member_due_at__lte=now).order_by("name"):
-        yield Alert(
-            f"fleet {fleet.id}",
-            f"The fleet {fleet.name} needs a runner, but no sound one has joined.",
-            "Check its autoscaler, and the log of a runner that tries to join.",
-            Mend.RUNNERS,
-            since=fleet.member_due_at,
-            row=str(fleet.id),
-        )
+        headline = f"The fleet {fleet.name} needs a runner, but no sound one has joined."
+        remedy = "Check its autoscaler, and the log of a runner that tries to join."
+        yield _about(fleet, "fleet", headline, remedy, since=fleet.member_due_at)
 
 
 def _paused() -> Iterator[Alert]:
     """A paused fleet stands for its members."""
     paused = Runner.objects.filter(state=RunnerState.APPROVED, paused_at__isnull=False, fleet__paused_at=None)
-    for runner in paused.order_by("-paused_at")[:MOST_OF_A_KIND]:
+    for runner in paused.order_by("-paused_at"):
         reason = shortened(runner.paused_reason)
         # The remedy follows, and an operator's note may have no full stop.
         stop = "." if reason[-1:].isalnum() else ""
-        yield Alert(
-            f"paused {runner.id}",
-            f"{runner.name} is paused. {reason}{stop}".strip(),
+        yield _about(
+            runner,
+            "paused",
+            f"{runner.name} is paused.",
             "Resume it when the cause is mended.",
-            Mend.RUNNERS,
+            cause=f"{reason}{stop}",
             # No person knows of a pause by the reaper yet.
             red=runner.paused_by == "system",
             since=runner.paused_at,
-            row=str(runner.id),
         )
 
 
@@ -187,10 +160,12 @@ def unequal_pools(now: datetime) -> dict[str, Alert]:
         if differences:
             found[pool] = Alert(
                 f"unequal {pool}",
-                f"The runners of the pool {pool} differ. {' '.join(differences)}",
+                f"The runners of the pool {pool} differ.",
                 "A verdict can depend on the runner. Make them alike, or retag one.",
                 Mend.POOLS,
                 red=False,
+                cause=" ".join(differences),
+                concerns=frozenset([pool]),
             )
     return found
 

@@ -2,12 +2,13 @@
 
 PAGE = "operate/troubles.html"
 KINDS_BY_SECTION = {
-    "submissions-wait": ("contest", "languages", "stuck", "slow"),
+    "submissions-wait": ("contest", "languages", "stuck", "slow", "holding"),
     "a-runner-takes-no-work": ("pending", "silent", "unwell", "compiler", "shortage", "shared-key", "fleet"),
     "judging-is-paused": ("paused", "maintenance", "external_off"),
     "a-problem-cannot-be-judged-or-run": ("no_limit", "no_tests", "trouble", "package"),
     "jobs-fail": ("failing", "problem", "overtime", "late", "given-up"),
     "verdicts-are-wrong-or-vary": ("unequal",),
+    "the-server-is-in-trouble": ("server", "database", "disk", "storage", "worker", "backup"),
     "the-reaper-has-stopped": ("reaper", "overdue"),
     "the-audit-warns": ("audit",),
     "alerts-do-not-arrive": ("receiver",),

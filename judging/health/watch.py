@@ -2,6 +2,7 @@
 
 import threading
 import time
+from collections.abc import Callable
 from datetime import timedelta
 
 import structlog
@@ -9,30 +10,35 @@ from django.conf import settings
 from django.db import connections
 from django.db.models import Q
 
+from config.db_backend.call import limited
 from config.shared.database import Clock
-from judging.health import incidents, receivers
-from judging.health.alerts import kind_of
+from judging.errors import StorageBusy, StorageUnavailable
+from judging.health import incidents, lost_database, receivers
 from judging.health.current_alerts import current_alerts
 from judging.health.incidents import News
-from judging.health.receivers import Address, Message
-from judging.health.troubles_page import section_for
+from judging.health.messages import message_of
+from judging.health.ping import ping_if_due
+from judging.health.receivers import Address, Reached
+from judging.health.server_alerts import note_server
 from judging.models import Installation, Receiver
 from judging.transactions import one_read, one_transaction
 
 log = structlog.get_logger()
 EVERY = timedelta(seconds=10)
-REST = 30
-"""A server rests for this many times as long as the list took, which is long on a huge site."""
-LONGEST_REST = timedelta(minutes=1)
+REST = 50
+"""A server makes the list again after this many times as long as it took, which is long on a huge site."""
+LONGEST_REST = timedelta(seconds=50)
+"""After this time it does so in any case: only it can look at its own disks."""
 RETRY = timedelta(seconds=50)
 """After this time a message that failed is sent again, also if its sender was killed."""
-LONGEST_TITLE = 120
+ANSWER_SECONDS = 5
 
 
 def watch() -> None:
     """Raises StorageBusy, StorageUnavailable."""
     note_alerts()
     tell_receivers()
+    ping_if_due()
 
 
 def note_alerts() -> None:
@@ -42,12 +48,13 @@ def note_alerts() -> None:
 
 
 def tell_receivers() -> None:
+    lost_database.note_return()
     news = {address: found for address in receivers.addresses() if (found := _take_turn(address))}
-    reached = receivers.deliver({address: _message(found) for address, found in news.items()})
-    for address in reached:
-        with one_transaction():
-            row = Receiver.objects.filter(digest=address.digest)
-            row.update(told=news[address].told, busy_until=None)
+    messages = {address: message_of(found) for address, found in news.items()}
+    for address, reached in receivers.deliver(messages).items():
+        # Sending again for one dead mailbox would flood the others.
+        if reached is not Reached.NONE:
+            _note_as_told(address, news[address])
 
 
 def _take_turn(address: Address) -> News | None:
@@ -58,21 +65,24 @@ def _take_turn(address: Address) -> News | None:
         receiver = Receiver.objects.select_for_update().filter(is_free, digest=address.digest).first()
         if receiver is None:
             return None
-        news = incidents.news_for(receiver.told)
+        news = incidents.news_for(receiver.told, receiver.unsure)
         if news:
-            Receiver.objects.filter(digest=address.digest).update(busy_until=Clock() + RETRY)
+            # If this process is killed, nobody knows whether the message arrived.
+            Receiver.objects.filter(digest=address.digest).update(
+                told=news.left_of(receiver.told),
+                unsure=receiver.unsure | news.headlines,
+                busy_until=Clock() + RETRY,
+            )
         return news
 
 
-def _message(news: News) -> Message:
-    lines = news.lines
-    first_sentence = lines[0].partition(". ")[0]
-    title = f"Assize: {first_sentence}"[:LONGEST_TITLE]
-    if settings.PUBLIC_URL:
-        lines.append(f"{settings.PUBLIC_URL}/admin/health/")
-        sections = dict.fromkeys(section_for(kind_of(incident.key)) for incident in news.begun)
-        lines += [f"Help: {settings.PUBLIC_URL}/manual/{section}" for section in sections]
-    return Message(title, "\n\n".join(lines), "failure" if news.begun else "success")
+def _note_as_told(address: Address, news: News) -> None:
+    with one_transaction():
+        receiver = Receiver.objects.select_for_update().get(digest=address.digest)
+        receiver.told = news.added_to(receiver.told)
+        receiver.unsure = news.left_of(receiver.unsure)
+        receiver.busy_until = None
+        receiver.save()
 
 
 class Watcher:
@@ -81,6 +91,8 @@ class Watcher:
     def __init__(self) -> None:
         self._stopped = threading.Event()
         self._thread: threading.Thread | None = None
+        self._listed_at = time.monotonic()
+        self._rest = EVERY
 
     def start(self) -> None:
         if settings.TICKER_SECONDS and self._thread is None:
@@ -93,23 +105,42 @@ class Watcher:
         self._thread = None
 
     def _work(self, stopped: threading.Event) -> None:
-        rest = EVERY
-        while not stopped.wait(rest.total_seconds()):
-            try:
-                took = _note_if_due()
-                rest = min(max(EVERY, took * REST), LONGEST_REST)
-                tell_receivers()
-            except Exception as error:
-                log.warning("watch_failed", error=repr(error))
-            finally:
-                connections.close_all()
+        # The first sign of life comes at once, or this server's own pages would say that none answers.
+        self._guarded(self._show_life)
+        while not stopped.wait(EVERY.total_seconds()):
+            self._guarded(self.look)
 
+    def _guarded(self, work: Callable[[], None]) -> None:
+        try:
+            work()
+        except Exception as error:
+            log.warning("watch_failed", error=repr(error))
+        finally:
+            connections.close_all()
 
-def _note_if_due() -> timedelta:
-    """Note the alerts, unless another process has just done so. Return how long that took."""
-    began = time.monotonic()
-    with one_read():
-        is_fresh = Installation.objects.filter(last_watch_at__gt=Clock() - EVERY * 0.9).exists()
-    if not is_fresh:
+    def look(self) -> None:
+        try:
+            self._show_life()
+            self._note_if_due()
+        except (StorageBusy, StorageUnavailable):
+            lost_database.tell_if_lasting()
+            raise
+        tell_receivers()
+        ping_if_due()
+
+    def _show_life(self) -> None:
+        # A frozen database would keep this thread waiting for as long as it is frozen.
+        with limited(ANSWER_SECONDS):
+            note_server()
+
+    def _note_if_due(self) -> None:
+        """Note the alerts, unless a process has just done so."""
+        began = time.monotonic()
+        with one_read():
+            is_fresh = Installation.objects.filter(last_watch_at__gt=Clock() - self._rest * 0.9).exists()
+        if is_fresh and began - self._listed_at < LONGEST_REST.total_seconds():
+            return
         note_alerts()
-    return timedelta(seconds=time.monotonic() - began)
+        self._listed_at = time.monotonic()
+        took = timedelta(seconds=self._listed_at - began)
+        self._rest = min(max(EVERY, took * REST), LONGEST_REST)

@@ -1,20 +1,22 @@
 """The alerts about work that no runner takes: that of contests first, then any other that waits."""
 
-from collections import defaultdict
+import functools
+from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 from uuid import UUID
 
 from judging.health.alerts import MAINTENANCE, Alert, Mend
-from judging.health.coverage import Cover, ExpectedWork, covers_of, expected_work
-from judging.health.waits import Heap, explain
-from judging.health.why_waiting import WAITS_FOR, Obstacle, Wait, WaitsFor, language_title, sentence
+from judging.health.coverage import Cover, Covers, ExpectedWork
+from judging.health.waits import Heap, Work, explain
+from judging.health.why_waiting import WAITS_FOR, Obstacle, WaitsFor, language_title, sentence
 from judging.models import Maintenance
 from judging.models.submissions import PRIVATE_WORK
 from judging.text import listed
 
 LONG_WAIT = timedelta(minutes=10)
+MOST_CAUSES = 2
 ABOUT_RUNNERS = frozenset(obstacle for obstacle, what in WAITS_FOR.items() if what in {WaitsFor.RUNNER, WaitsFor.LANGUAGE})
 REMEDIES = {
     Obstacle.NONE_CONNECTED: "Start a runner, or check its computer and network.",
@@ -23,8 +25,11 @@ REMEDIES = {
     Obstacle.NO_POOL: "Retag a runner into that pool, or the contest out of it.",
     Obstacle.NO_TYPE: "Start a runner, and approve it.",
     Obstacle.NO_FLAG: "Start a runner for this work, and approve it.",
+    Obstacle.EXTERNAL_OFF: "Switch it on.",
+    Obstacle.PAUSED: "Resume the queue.",
 }
 """The sentences of the other causes have their remedy."""
+WORK_KINDS = frozenset({"contest", "languages", "stuck", "slow", "no_limit", "no_tests", "external_off"})
 
 
 @dataclass(frozen=True, slots=True)
@@ -36,21 +41,37 @@ class Gap:
     obstacle: Obstacle
     cover: Cover
 
+    @property
+    def kind(self) -> str:
+        if self.obstacle is Obstacle.NO_LIMIT:
+            return "no_limit"
+        return "languages" if self.language else "contest"
 
-def work_alerts(heaps: Sequence[Heap], *, level: str, now: datetime) -> list[Alert]:
+    def holds_up(self, heap: Heap) -> bool:
+        return self.language in {"", heap.wait.language}
+
+
+def work_alerts(expected: Sequence[ExpectedWork], covers: Covers, heaps: Sequence[Heap], now: datetime) -> list[Alert]:
     """Return one alert for each fault. Waiting jobs add none to their contest's."""
-    expected = expected_work()
-    if level != Maintenance.OPEN:
-        return [_of_maintenance(level, expected)]
+    gaps = list(_gaps(covers))
+    gaps_by_lane: dict[UUID, list[Gap]] = defaultdict(list)
+    for gap in gaps:
+        gaps_by_lane[gap.work.lane].append(gap)
+
+    waiting: Counter[Gap] = Counter()
+    others = []
     # Private work that waits is cancelled soon, which has an alert of its own.
-    waiting = [heap for heap in heaps if heap.wait.need.problem_type not in PRIVATE_WORK]
-    gaps = list(_gaps(expected))
-    told = {(gap.work.lane, gap.language) for gap in gaps}
-    others = [heap for heap in waiting if not told & {(heap.lane, ""), (heap.lane, heap.wait.language)}]
-    return [*_of_gaps(gaps, expected, waiting), *_of_heaps(others, expected, now)]
+    for heap in (heap for heap in heaps if heap.wait.need.problem_type not in PRIVATE_WORK):
+        if holding := [gap for gap in gaps_by_lane[heap.lane] if gap.holds_up(heap)]:
+            waiting[holding[0]] += heap.depth
+        else:
+            others.append(heap)
+
+    problems = Counter(work.contest for work in expected)
+    return [*_of_gaps(gaps, waiting, problems), *_of_heaps(others, expected, problems, now)]
 
 
-def _of_maintenance(level: str, expected: Sequence[ExpectedWork]) -> Alert:
+def maintenance_alert(level: str, expected: Sequence[ExpectedWork]) -> Alert:
     is_closed = level == Maintenance.CLOSED
     stops_contest = any(work.is_running for work in expected)
     words = "Judging is stopping for maintenance: runners get no new submissions."
@@ -66,104 +87,127 @@ def _of_maintenance(level: str, expected: Sequence[ExpectedWork]) -> Alert:
     )
 
 
-def _gaps(expected: Sequence[ExpectedWork]) -> Iterator[Gap]:
-    for (work, language), cover in covers_of(expected).items():
+def _gaps(covers: Covers) -> Iterator[Gap]:
+    for (work, language), cover in covers.items():
         obstacle = next((each for each in cover.obstacles if each in ABOUT_RUNNERS), None)
         # Teams cannot choose a language that no approved runner has.
         if obstacle is not None and (cover.is_offered or not language):
             yield Gap(work, language, obstacle, cover)
+        # Another maker's runner may take it without one.
+        if cover.lacks_limit and cover.obstacles:
+            yield Gap(work, language, Obstacle.NO_LIMIT, cover)
 
 
-def _of_gaps(gaps: Sequence[Gap], expected: Sequence[ExpectedWork], heaps: Sequence[Heap]) -> Iterator[Alert]:
-    grouped: dict[tuple[UUID, bool], list[Gap]] = defaultdict(list)
+def _of_gaps(gaps: Sequence[Gap], waiting: Counter[Gap], problems: Counter[UUID]) -> Iterator[Alert]:
+    waits = explain(gap.cover.work for gap in gaps)
+
+    @functools.cache
+    def cause(obstacle: Obstacle, work: Work) -> str:
+        """Hundreds of contests can share one. It is empty if the problem was deleted just now."""
+        return sentence(obstacle, waits[work]) if work in waits else ""
+
+    grouped: dict[str, list[Gap]] = defaultdict(list)
     for gap in gaps:
-        grouped[gap.work.contest, bool(gap.language)].append(gap)
-    waits = explain(alike[0].cover.work for alike in grouped.values())
-    for (contest, is_of_languages), alike in grouped.items():
-        wait = waits.get(alike[0].cover.work)
-        if wait is None:  # Its problem was deleted just now.
-            continue
-        if is_of_languages:
-            yield _of_languages(alike, wait, heaps)
-        else:
-            problems = [work for work in expected if work.contest == contest]
-            yield _of_problems(alike, wait, is_whole=len(alike) == len(problems))
+        grouped[f"{gap.kind} {gap.work.contest}"].append(gap)
+    for key, alike in grouped.items():
+        first, works = alike[0], [gap.work for gap in alike]
+        causes = dict.fromkeys(cause(gap.obstacle, gap.cover.work) for gap in alike)
+        alert = Alert(
+            key,
+            _cannot_be_judged(works, problems),
+            REMEDIES.get(first.obstacle, ""),
+            Mend.RUNNERS,
+            stops_contest=any(work.is_running for work in works),
+            cause=" ".join(list(causes)[:MOST_CAUSES]),
+            concerns=frozenset(work.lane for work in works),
+            obstacle=first.obstacle,
+            waiting=sum(waiting[gap] for gap in alike),
+        )
+        if first.obstacle is Obstacle.NO_LIMIT:
+            alert = _of_limits(alert, works)
+        yield _of_languages(alert, alike) if first.language else alert
 
 
-def _of_problems(gaps: Sequence[Gap], wait: Wait, *, is_whole: bool) -> Alert:
-    first = gaps[0]
-    is_running = any(gap.work.is_running for gap in gaps)
-    what = first.work.title
-    if not is_whole:
-        what = f"{listed([gap.work.problem for gap in gaps])} of {what}"
-    fault = f"{what} cannot be judged." if is_running else f"{what} begins soon, and cannot be judged."
-    return Alert(
-        f"contest {first.work.contest}",
-        f"{fault} {sentence(first.obstacle, wait)}",
-        REMEDIES.get(first.obstacle, ""),
-        Mend.RUNNERS,
-        stops_contest=is_running,
-    )
+def _cannot_be_judged(works: Sequence[ExpectedWork], problems: Counter[UUID]) -> str:
+    if any(work.is_running for work in works):
+        return f"{_named(works, problems)} cannot be judged."
+    return f"{_named(works, problems)} begins soon, and cannot be judged."
 
 
-def _of_languages(gaps: Sequence[Gap], wait: Wait, heaps: Sequence[Heap]) -> Alert:
-    first = gaps[0]
-    lacking = {(gap.work.lane, gap.language) for gap in gaps}
-    waits = any((heap.lane, heap.wait.language) in lacking for heap in heaps)
-    is_broken = any(gap.obstacle is Obstacle.UNWELL for gap in gaps)
-    cause = sentence(first.obstacle, wait)
+def _named(works: Sequence[ExpectedWork], problems: Counter[UUID]) -> str:
+    """Return a contest's title, with the letters of these problems unless they are all that it has."""
+    letters = sorted({work.problem for work in works})
+    if len(letters) == problems[works[0].contest]:
+        return works[0].title
+    return f"{listed(letters)} of {works[0].title}"
+
+
+def _of_limits(alert: Alert, works: Sequence[ExpectedWork]) -> Alert:
+    headline = f"No time limit for {listed(work.problem for work in works)} of {works[0].title}."
+    remedy = "Set one in the contest's list of problems, and judging begins."
+    return replace(alert, headline=headline, cause="", remedy=remedy, mend=Mend.JOBS, filter="state__exact=queued", stops_contest=False)
+
+
+def _of_languages(alert: Alert, gaps: Sequence[Gap]) -> Alert:
+    work = gaps[0].work
     titles = listed([language_title(gap.language) for gap in gaps])
-    return Alert(
-        f"languages {first.work.contest}",
-        f"{first.work.title} cannot be judged in {titles}. {cause}",
-        REMEDIES.get(first.obstacle, ""),
-        Mend.RUNNERS,
+    is_broken = any(gap.obstacle is Obstacle.UNWELL for gap in gaps)
+    return replace(
+        alert,
+        headline=f"{work.title} cannot be judged in {titles}.",
         # A contest that allows every language must not raise an alarm for a spare runner's.
-        red=waits or is_broken or bool(first.work.languages),
-        stops_contest=waits and first.work.is_running,
+        red=bool(alert.waiting or is_broken or work.languages),
+        stops_contest=bool(alert.waiting and work.is_running),
     )
 
 
-def _of_heaps(heaps: Sequence[Heap], expected: Sequence[ExpectedWork], now: datetime) -> Iterator[Alert]:
-    contests = {work.lane: work for work in expected}
-    found: dict[str, Alert] = {}
+def _of_heaps(heaps: Sequence[Heap], expected: Sequence[ExpectedWork], problems: Counter[UUID], now: datetime) -> Iterator[Alert]:
+    works = {work.lane: work for work in expected}
+    grouped: dict[str, list[Heap]] = defaultdict(list)
     for heap in heaps:
-        alert = _of_heap(heap, contests.get(heap.lane), now)
-        # The longest wait is in front.
-        if alert is not None and alert.key not in found:
-            found[alert.key] = alert
-    yield from found.values()
+        place = works[heap.lane].contest if heap.lane in works else _pools_of(heap)
+        if kind := _kind_of(heap, now):
+            grouped[f"{kind} {place}"].append(heap)
+
+    # The longest wait is in front.
+    for key, alike in grouped.items():
+        of_contest = [works[heap.lane] for heap in alike if heap.lane in works]
+        subject = f"to {_named(of_contest, problems)}" if of_contest else f"in the pool {_pools_of(alike[0])}"
+        alert = _of_heap(key, f"Submissions {subject}", alike[0])
+        yield replace(
+            alert,
+            stops_contest=alert.kind == "stuck" and any(work.is_running for work in of_contest),
+            concerns=frozenset(heap.lane for heap in alike),
+            waiting=sum(heap.depth for heap in alike),
+        )
 
 
-def _of_heap(heap: Heap, work: ExpectedWork | None, now: datetime) -> Alert | None:
+def _pools_of(heap: Heap) -> str:
+    return ", ".join(sorted(heap.wait.need.pools))
+
+
+def _kind_of(heap: Heap, now: datetime) -> str:
+    """Return the kind of alert that waiting work deserves, if any."""
+    if heap.wait.lasting:
+        obstacle = heap.wait.lasting[0]
+        return "stuck" if obstacle in ABOUT_RUNNERS else obstacle.name.lower()
+    # A large rejudging or the jury's own programs may take their time.
+    is_slow = heap.oldest_of_teams is not None and now - heap.oldest_of_teams > LONG_WAIT
+    return "slow" if is_slow else ""
+
+
+def _of_heap(key: str, subject: str, heap: Heap) -> Alert:
+    if not heap.wait.lasting:
+        headline = f"{subject} have been waiting for more than ten minutes."
+        return Alert(key, headline, "Start more runners.", Mend.LANES, since=heap.oldest_of_teams)
+
     first = heap.wait.first
-    pools = ", ".join(sorted(heap.wait.need.pools))
-    subject = f"Submissions to {work.title}" if work else f"Submissions in the pool {pools}"
-    place = work.contest if work else pools
-    alert = Alert(
-        f"stuck {place}",
-        f"{subject} wait. {first.words}",
-        REMEDIES.get(first.obstacle, ""),
-        Mend.RUNNERS,
-        since=heap.oldest,
-        stops_contest=work is not None and work.is_running,
-    )
-    if first.obstacle in ABOUT_RUNNERS:
-        return alert
-    alert = replace(alert, key=f"{first.obstacle.name.lower()} {place}", stops_contest=False)
+    remedy = REMEDIES.get(first.obstacle, "")
+    alert = Alert(key, f"{subject} wait.", remedy, Mend.RUNNERS, since=heap.oldest, cause=first.words, obstacle=first.obstacle)
     if WAITS_FOR.get(first.obstacle) is WaitsFor.PROBLEM:
         return replace(alert, mend=Mend.JOBS, filter="state__exact=queued")
     if first.obstacle is Obstacle.EXTERNAL_OFF:
-        return replace(alert, remedy="Switch it on.", mend=Mend.MAINTENANCE)
+        return replace(alert, mend=Mend.MAINTENANCE)
     if first.obstacle is Obstacle.PAUSED:
-        return replace(alert, remedy="Resume the queue.", mend=Mend.LANES, red=False)
-    # A large rejudging or the jury's own programs may take their time.
-    if heap.oldest_of_teams is None or now - heap.oldest_of_teams <= LONG_WAIT:
-        return None
-    return Alert(
-        f"slow {place}",
-        f"{subject} have been waiting for more than ten minutes.",
-        "Start more runners.",
-        Mend.LANES,
-        since=heap.oldest_of_teams,
-    )
+        return replace(alert, mend=Mend.LANES, red=False)
+    return alert

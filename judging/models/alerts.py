@@ -11,6 +11,10 @@ class Incident(models.Model):
     remedy = models.TextField()
     red = models.BooleanField()
     began_at = models.DateTimeField()
+    cause = models.TextField(default="", db_default="", help_text="The end of the words.")
+    stops_contest = models.BooleanField(default=False, db_default=False)
+    host = models.TextField(default="", db_default="", help_text="The server that found it, if others cannot.")
+    seen_at = models.DateTimeField(null=True, help_text="When that server last found it.")
 
     class Meta:
         default_permissions = ()
@@ -18,6 +22,10 @@ class Incident(models.Model):
 
     def __str__(self) -> str:
         return self.words
+
+    @property
+    def headline(self) -> str:
+        return self.words.removesuffix(self.cause).rstrip()
 
 
 class Receiver(models.Model):
@@ -27,6 +35,11 @@ class Receiver(models.Model):
     told = models.JSONField(
         default=dict,
         help_text="The words of each incident whose beginning it has heard, by the key.",
+    )
+    unsure = models.JSONField(
+        default=dict,
+        db_default={},
+        help_text="The same for those whose last message may not have arrived.",
     )
     busy_until = models.DateTimeField(
         null=True,

@@ -29,6 +29,8 @@ class Installation(models.Model):
     last_work = models.CharField(max_length=200, blank=True, default="", db_default="", editable=False)
     last_reap_command_at = models.DateTimeField(null=True, editable=False)
     last_watch_at = models.DateTimeField(null=True, editable=False)
+    last_server_at = models.DateTimeField(null=True, editable=False)
+    last_ping_at = models.DateTimeField(null=True, editable=False)
 
     class Meta:
         verbose_name = "maintenance"

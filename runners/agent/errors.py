@@ -3,6 +3,8 @@
 from collections.abc import Callable, Sequence
 
 EXIT_FINE, EXIT_FAILED, EXIT_REFUSED, EXIT_REVOKED = 0, 1, 2, 3
+WRONG_LANGUAGE = "language"
+"""The code in a report's `extra.cause` for a submission whose language its problem cannot have."""
 
 
 class AgentError(Exception):
@@ -28,6 +30,10 @@ class Unjudgeable(InfrastructureFailure):
     def __init__(self, sentence: str, details: str = "") -> None:
         super().__init__(sentence)
         self.details = details
+
+
+class WrongLanguage(Unjudgeable):
+    """The submission names no language, or one that it cannot have. Its author must send it again."""
 
 
 class LanguageBroken(InfrastructureFailure):

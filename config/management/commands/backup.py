@@ -1,5 +1,6 @@
 """`assize backup`: the database and the files in one ZIP file."""
 
+import sys
 from argparse import ArgumentParser
 from pathlib import Path
 from typing import Any
@@ -10,7 +11,7 @@ from django.utils import timezone
 
 from config.backup import daily, leftovers
 from config.backup.failures import explained, lost_files
-from config.backup.stored import note_backup
+from config.backup.stored import note_backup, note_failure
 from config.backup.write import write_backup
 from config.launch import add_data_option
 from judging.management.output_file import output_file
@@ -34,6 +35,15 @@ class Command(BaseCommand):
     def handle(self, *, target: str, is_daily: bool, **_: Any) -> None:
         if is_daily and target != ".":
             raise CommandError("--daily chooses the folder itself. Leave out either it or the target.")
+        try:
+            self._back_up(target, is_daily=is_daily)
+        except CommandError as failure:
+            # A person at a terminal has read it.
+            if not sys.stderr.isatty():
+                note_failure(str(failure))
+            raise
+
+    def _back_up(self, target: str, *, is_daily: bool) -> None:
         with explained("No backup was written"):
             if is_daily and not daily.is_worth_making():
                 self.stdout.write("The site has no problem and no second account yet, so there is nothing to back up.")

@@ -7,7 +7,6 @@ from typing import Any
 
 from django.db.models import F, Prefetch, Q
 from django.http import HttpRequest, HttpResponse
-from django.utils.html import format_html
 
 from config.shared.admin import html
 from contests.access import EVERYTHING, is_frozen
@@ -52,7 +51,7 @@ def page(request: HttpRequest, viewer: Viewer) -> HttpResponse:
         return shown(request, "operators/overview/setup.html", viewer, viewer.contest.title, **_steps(request, viewer))
     is_to_finish = viewer.phase == "ended" and not viewer.is_only_practice
     checks = allowed(after_end(viewer), request.user) if is_to_finish else []
-    context = facts(viewer, public=is_public(request))
+    context = facts(viewer, public=is_public(request), is_polled="HX-Request" in request.headers)
     context["attention"] = _for_reader(request, viewer, context["attention"])
     context["machines"] = sight_of(request).of_the_site(context["machines"])
     if is_class(viewer.contest):
@@ -73,10 +72,12 @@ def _for_reader(request: HttpRequest, viewer: Viewer, attention: list[tuple[Matt
         return attention
     told = []
     for matter, taker in attention:
+        if matter.names_runners:
+            continue
         if may_open(request, matter.address):
             told.append((matter, taker))
-        elif not matter.names_runners:
-            told.append((replace(matter, rest=format_html("{} Tell the administrator.", matter.rest), button=""), taker))
+        else:
+            told.append((replace(matter, detail="Tell the administrator.", button=""), taker))
     return told
 
 
@@ -115,7 +116,7 @@ def colors(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     return HttpResponse(stylesheet(board.balloons), content_type="text/css", headers={"Cache-Control": "private, max-age=60"})
 
 
-def facts(viewer: Viewer, *, public: bool) -> dict[str, Any]:
+def facts(viewer: Viewer, *, public: bool, is_polled: bool = False) -> dict[str, Any]:
     """Return everything that the page shows."""
     contest, now = viewer.contest, viewer.now
     board = board_of(contest, EVERYTHING, now=now)
@@ -131,7 +132,7 @@ def facts(viewer: Viewer, *, public: bool) -> dict[str, Any]:
         "played": contest_time(board.played(now)),
         "lost": _lost(viewer),
         "frozen": is_frozen(contest, at=now),
-        "attention": [(line, taken.get(line.matter)) for line in lines(contest, board, now=now)],
+        "attention": [(line, taken.get(line.matter)) for line in lines(contest, board, now=now, is_polled=is_polled)],
         "problems": [(balloon, board.rows.totals["solved", balloon.id], tried[balloon.id]) for balloon in board.balloons],
         "ranked": board.teams,
         "board": seen,

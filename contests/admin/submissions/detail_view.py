@@ -173,6 +173,8 @@ def _waiting(request: HttpRequest, sent: ContestSubmission, job: Job | None, now
     cures = [cure for cure in found.cures if request.user.has_perm(cure.permission)]
     if not sight_of(request).sees_the_site:
         # The history, and the cause while it is judged, name the site's runners.
+        if found.names_runners:
+            found = Why(found.cause, "Tell the administrator.")
         return {"why": Why("It is being judged.") if job.state == JobState.RUNNING else found, "cures": cures}
     return {"why": found, "cures": cures, "history": list(history(sent.submission, job, sender_of(sent), now=now))}
 

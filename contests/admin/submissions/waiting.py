@@ -17,6 +17,7 @@ from judging.health.place_in_queue import waiting
 from judging.health.queries import need_of
 from judging.health.waits import in_thread, waits_of
 from judging.health.why_waiting import STEPPED_OVER, WAITS_FOR, Need, Obstacle, WaitsFor, strength
+from judging.health.work_alerts import ABOUT_RUNNERS
 from judging.models import Delivery, Job, Lane, Submission
 from judging.models.carried import was_carried_over
 from judging.rules.failures import LEASE_RAN_OUT
@@ -46,6 +47,8 @@ class Why:
     cause: str
     then: str | SafeString = ""
     cures: tuple[Cure, ...] = ()
+    names_runners: bool = False
+    """True if `then` does."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -120,39 +123,18 @@ def _spoken(place: int) -> str:
 
 def _why_queued(job: Job) -> Why:
     wait = waits_of([job])[job.id]
-    first, able = wait.reasons(in_thread(job))[0], wait.able
+    first = wait.reasons(in_thread(job))[0]
     obstacle = first.obstacle
-    if obstacle in STEPPED_OVER:
-        return Why("No runner can judge it now.", first.words, cures_of(obstacle, job.lane))
-    cause = cause_of(obstacle, getattr(job.lane, "assignment", job.lane.problem).slug, paused=able.paused)
+    if wait.lasting:
+        cures = cures_of(obstacle, job.lane)
+        return Why("No runner can judge it now.", first.words, cures, names_runners=obstacle in ABOUT_RUNNERS)
     if obstacle is Obstacle.ALL_BUSY:
         stands = waiting(job)
         soon = f" Verdicts come in about {stands.seconds} s at this pace." if stands.seconds else ""
-        before = f"It is {_spoken(stands.place or 1)} in line."
-        return Why(f"All {able.connected} runners that can judge it are busy." if able.connected > 1 else cause, before + soon)
-    if obstacle is Obstacle.IN_LINE:
-        return Why("It was just sent.", f"{many(able.idle, 'free runner')} can judge it and will take it at any moment.")
-    new = f" {many(able.pending, 'new runner')} could judge it, once you approve it." if able.pending else ""
-    return Why(cause, f"Nothing judges it until that changes.{new}" if obstacle in CURES else new.strip(), cures_of(obstacle, job.lane))
+        return Why(first.words, f"It is {_spoken(stands.place or 1)} in line.{soon}")
+    return Why(first.words)
 
 
-CAUSES = {
-    Obstacle.CLOSED: "Maintenance stops all judging.",
-    Obstacle.DRAINING: "Maintenance begins: runners finish what they judge and start nothing new.",
-    Obstacle.PAUSED: "Judging of problem {letter} is paused.",
-    Obstacle.EXTERNAL_OFF: "Problem {letter} is judged elsewhere, and judging elsewhere is switched off.",
-    Obstacle.SIBLING_RUNNING: "An earlier submission of this team to the problem is being judged; this one follows.",
-    Obstacle.BEHIND_SIBLING: "An earlier submission of this team to the problem is judged first.",
-    Obstacle.NO_TYPE: "No runner can judge problem {letter}.",
-    Obstacle.NO_FLAG: "No runner can judge problem {letter}.",
-    Obstacle.NO_POOL: "No runner of this contest's pools can judge problem {letter}.",
-    Obstacle.NONE_CONNECTED: "No runner that can judge problem {letter} answers.",
-    Obstacle.UNWELL: "The runners for problem {letter} have a broken computer or compiler.",
-    Obstacle.ALL_PAUSED: "{runners} that can judge problem {letter} {are} paused.",
-    Obstacle.ALL_BUSY: "The only runner that can judge it is busy.",
-    Obstacle.STARTING: "A fleet is starting a runner for it.",
-    Obstacle.IN_LINE: "A free runner takes it at any moment.",
-}
 CURES = {
     Obstacle.CLOSED: ("Open maintenance", MAINTENANCE, "judging.view_installation"),
     Obstacle.DRAINING: ("Open maintenance", MAINTENANCE, "judging.view_installation"),
@@ -167,12 +149,6 @@ CURES = {
     Obstacle.ALL_PAUSED: ("Open runners", RUNNERS, "runners.view_runner"),
 }
 """Where each lasting cause can be removed. A paused problem has a page of its own."""
-
-
-def cause_of(obstacle: Obstacle, *letters: str, paused: int) -> str:
-    """Return the sentence about one problem or several. `paused` is how many of the machines that can judge them are paused."""
-    named = " or ".join(filter(None, [", ".join(letters[:-1]), letters[-1]]))
-    return CAUSES[obstacle].format(letter=named, runners=many(paused, "runner"), are="is" if paused == 1 else "are")
 
 
 def cures_of(obstacle: Obstacle, lane: Lane) -> tuple[Cure, ...]:

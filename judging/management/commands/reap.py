@@ -10,6 +10,7 @@ from config.shared.registry import Every
 from judging import queue
 from judging.errors import Refusal
 from judging.files import collect_unattached
+from judging.health import lost_database
 from judging.health.watch import watch
 from judging.queue.batches import collected_failures, note_failure
 from judging.queue.periodic import run_periodic, run_step
@@ -34,6 +35,7 @@ class Command(BaseCommand):
             try:
                 self._sweep(done)
             except (Refusal, DatabaseError, InterfaceError) as error:
+                lost_database.tell_if_lasting()
                 raise CommandError(f"The reaper could not run: {error}") from error
             run_step("removing unused uploads", lambda: _collect(done))
             run_periodic(Every.MINUTE)

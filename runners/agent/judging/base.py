@@ -5,7 +5,7 @@ from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from pathlib import PurePosixPath
 
-from runners.agent.errors import InfrastructureFailure, Unjudgeable
+from runners.agent.errors import InfrastructureFailure, WrongLanguage
 from runners.agent.judging.blame import interactor_first
 from runners.agent.judging.checkers import LIMITS, SPOKEN_CHARACTERS, Bench, Word, cms_result, cms_word, provokes, word_of
 from runners.agent.judging.compilation import Built, Program, Source
@@ -166,9 +166,9 @@ def _in_box(limits: RunLimits) -> Limits:
 
 
 def known_language(identifier: str) -> Language:
-    """Return the language of that name. Raises Unjudgeable if the table has none."""
+    """Return the language of that name. Raises WrongLanguage if the table has none."""
     language = find_language(identifier)
     if language is None:
         known = ", ".join(language.id for language in languages())
-        raise Unjudgeable(f"The language {identifier[:100]!r} is not known here. These are: {known}.")
+        raise WrongLanguage(f"The language {identifier[:100]!r} is not known here. These are: {known}.")
     return language

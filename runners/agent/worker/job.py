@@ -8,7 +8,7 @@ from email.utils import parsedate_to_datetime
 from typing import Any, Self
 
 from runners.agent.client.responses import Unreachable
-from runners.agent.errors import InfrastructureFailure, Unjudgeable
+from runners.agent.errors import InfrastructureFailure, Unjudgeable, WrongLanguage
 from runners.agent.packages.archive import name_fault
 from runners.agent.running import INPUT_ROLE
 
@@ -95,7 +95,7 @@ class Claim:
         """The language's id; a guess could end in a compilation error that is not the author's. Raises Unjudgeable when there is none."""
         language = self.opaque("props").get("language")
         if not isinstance(language, str) or not language:
-            raise Unjudgeable("The submission names no language.")
+            raise WrongLanguage("The submission names no language.")
         return language
 
     @property

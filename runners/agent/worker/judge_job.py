@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any
 
 from runners.agent import GENERATION, VERSION
-from runners.agent.errors import AgentError, InfrastructureFailure, Invalid, Shortage, Unjudgeable
+from runners.agent.errors import WRONG_LANGUAGE, AgentError, InfrastructureFailure, Invalid, Shortage, Unjudgeable, WrongLanguage
 from runners.agent.generating.result import Attach, zipped_in_parts
 from runners.agent.generating.tests import generate_tests
 from runners.agent.judging.base import Trial
@@ -317,7 +317,10 @@ def unjudgeable(claim: Claim, failure: Unjudgeable) -> Finished:
     """A report that no machine can judge the job. A server that does not know this takes it for an ordinary failure."""
     finished = failed(claim, str(failure))
     attachments = {"log": printable(failure.details, 1 << 20).encode()} if failure.details else {}
-    return Finished(claim.job_id, claim.lease_token, {**finished.report, "unjudgeable": True}, attachments)
+    report = {**finished.report, "unjudgeable": True}
+    if isinstance(failure, WrongLanguage):
+        report["extra"] = {"cause": WRONG_LANGUAGE}
+    return Finished(claim.job_id, claim.lease_token, report, attachments)
 
 
 @contextlib.contextmanager

@@ -12,7 +12,7 @@ from django.core.files.storage import default_storage
 from django.core.management import CommandError
 from django.db import connection
 
-from config.backup import postgres, restore, stored
+from config.backup import history, postgres, restore, stored
 from config.backup.archive import verified
 from judging import queue
 from judging.files import run_outputs, uploads
@@ -235,7 +235,7 @@ def test_lost_files_fail_both_commands_but_the_rest_is_saved(file, elsewhere):
     with pytest.raises(CommandError, match=f"{missing}\n{damaged}"):
         run("backup", file)
 
-    assert stored.last_backup_at() is None
+    assert history.last_backup_at() is None
     with elsewhere():
         with pytest.raises(CommandError, match=f"{missing}\n{damaged}"):
             restored(file)

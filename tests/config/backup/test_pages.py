@@ -12,7 +12,7 @@ from django.core.management import CommandError
 from django.utils import timezone
 
 from config.admin_site import first_administrator
-from config.backup import daily, handover, stored
+from config.backup import daily, handover, history, stored
 from config.backup.archive import verified
 from config.standalone.restoring import restore_handed_over
 from contests.colleagues.invitations import invite
@@ -32,7 +32,7 @@ PASSWORD = "chalk and blackboard"
 @pytest.fixture(autouse=True)
 def _data_folder(settings, tmp_path):
     settings.DATA_DIR = tmp_path
-    default_storage.delete(stored.LAST_BACKUP)
+    default_storage.delete(history.LAST_BACKUP)
 
 
 @pytest.fixture
@@ -111,7 +111,7 @@ def test_a_download_that_lacks_a_file_says_so(teacher):
     assert "INCOMPLETE" in answer["Content-Disposition"]
     assert zipfile.is_zipfile(io.BytesIO(answer.getvalue()))
     assert "Missing or damaged in the storage: 1 file" in words(teacher.get(PAGE))
-    assert stored.last_backup_at() is None
+    assert history.last_backup_at() is None
 
 
 def test_three_daily_ones_are_kept_and_offered(teacher):
@@ -145,7 +145,7 @@ def test_a_new_site_makes_no_daily_one():
     run("backup", "--daily")
 
     assert daily.kept() == []
-    assert stored.last_backup_at() is None
+    assert history.last_backup_at() is None
 
 
 def send(client, page, content):

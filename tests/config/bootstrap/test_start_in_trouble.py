@@ -34,7 +34,7 @@ def fail_to_start(_):
     raise dev_postgres.Impossible("The embedded PostgreSQL did not start.")
 
 
-def test_a_disk_that_fills_up_is_named_once_before_and_once_when_it_is_full(disk, supervised):
+def test_a_disk_that_fills_up_is_named_once_when_it_is_full(disk, supervised):
     supervisor, said = supervised
 
     for megabytes in (1000, 199, 210, 190, 15, 0, 17, 0, 250, 250, 0):
@@ -42,7 +42,6 @@ def test_a_disk_that_fills_up_is_named_once_before_and_once_when_it_is_full(disk
         supervisor._check()
 
     assert [words.split(" /")[0] for words in said] == [
-        "Only 199 MB are free on the disk of",
         "THE DISK OF",
         "The disk has room again: 250 MB.",
         "THE DISK OF",

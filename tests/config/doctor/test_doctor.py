@@ -1,6 +1,5 @@
 """`doctor`, and `serve` on a database that needs `migrate`."""
 
-import shutil
 from contextlib import suppress
 from datetime import timedelta
 from io import StringIO
@@ -39,10 +38,10 @@ def test_following_the_remedies_ends_the_warnings(tmp_path):
     factories.submission()
     report(factories.claimed(factories.box()))
     before = run("doctor")
-    with pytest.raises(CommandError, match="tasks, reaper, audit, backup"):
+    with pytest.raises(CommandError, match="tasks, reaper, backup"):
         run("doctor", "--fail-level=WARNING")
 
-    for command in (["reap"], ["audit", "--since-mark"], ["backup", tmp_path]):
+    for command in (["reap"], ["backup", tmp_path]):
         assert f"manage.py {command[0]}" in before
         run(*command)
     assert "No worker is running" in before
@@ -115,9 +114,8 @@ def test_a_wrong_folder_a_broken_storage_and_a_full_disk_are_found(settings, tmp
     (tmp_path / "no folder").touch()
     store_in(settings, tmp_path / "no folder")
     assert "ERROR storage: A file cannot be written" in doctor()
-    full = shutil.disk_usage(tmp_path)._replace(free=1024)
-    monkeypatch.setattr(shutil, "disk_usage", lambda _: full)
-    assert "ERROR disk: Only 1.0 KB" in doctor()
+    monkeypatch.setattr("config.disk.free_bytes", lambda _: 1024)
+    assert "ERROR disk: The disk of" in doctor()
 
 
 def test_uncollected_static_files_are_found(settings, tmp_path):

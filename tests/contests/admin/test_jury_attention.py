@@ -37,26 +37,18 @@ def test_a_new_machine_that_could_judge_what_waits_is_allowed_from_there(cup, ju
     cup.sent(cup.ravens)
     factories.pending_box(name="judge-09")
 
-    assert "No runner can judge problem A. 1 submission waits. 1 new runner could judge it." in words(jury.get(OVERVIEW))
+    page = words(jury.get(OVERVIEW))
+
+    assert "Spring cup cannot be judged. 1 submission waits. No approved runner can judge" in page
+    assert "1 runner waiting for approval would match." in page
     assert "This key is new." in follow(jury, "Approve judge-09")
-
-
-def test_a_language_that_teams_used_and_no_machine_can_judge_leads_to_the_machines(cup, jury):
-    cup.sent(cup.ravens)
-    Runner.objects.filter(id=factories.box().id).update(name="judge-04", product="assize-agent", machine='{"languages": ["python3"]}')
-    before = words(jury.get(OVERVIEW))
-    Runner.objects.update(machine='{"languages": ["java"]}')
-
-    assert "No runner can judge" not in before
-    assert "No runner can judge Python 3. Teams have sent such programs." in words(jury.get(OVERVIEW))
-    assert "judge-04" in follow(jury, "Open runners")
 
 
 def test_a_paused_machine_is_resumed_from_there(cup, jury, clock):
     cup.sent(cup.ravens)
     Runner.objects.filter(id=factories.box().id).update(name="judge-04", last_seen_at=clock.now(), paused_at=clock.now())
 
-    assert "1 runner that can judge problem A is paused. 1 submission waits." in words(jury.get(OVERVIEW))
+    assert "Spring cup cannot be judged. 1 submission waits. 1 runner is paused" in words(jury.get(OVERVIEW))
     assert "Resume" in follow(jury, "Resume judge-04")
 
 
@@ -66,7 +58,7 @@ def test_two_paused_machines_are_named_as_paused_though_a_third_does_not_answer(
         Runner.objects.filter(id=factories.box().id).update(name=name, last_seen_at=clock.now(), paused_at=clock.now())
     factories.box(name="judge-06")
 
-    assert "2 runners that can judge problem A are paused. 1 submission waits." in words(jury.get(OVERVIEW))
+    assert "Spring cup cannot be judged. 1 submission waits. 2 runners are paused" in words(jury.get(OVERVIEW))
     listed = follow(jury, "Open the paused runners")
     assert "Resume the selected runners" in listed
     assert ("judge-04" in listed, "judge-05" in listed, "judge-06" in listed) == (True, True, False)
@@ -107,7 +99,7 @@ def test_a_machine_that_fell_silent_at_work_is_opened_from_there(cup, jury, cloc
     assert "judge-04 Ravens, A" in words(jury.get(OVERVIEW))
     clock.forward(seconds=46)
 
-    assert "Leases that it holds" in follow(jury, "Open judge-04")
+    assert "Leases that it holds" in follow(jury, "Open the runner")
 
 
 def test_what_a_machine_judges_for_others_is_not_told(cup, jury, clock):
@@ -137,6 +129,7 @@ def test_balloons_that_teams_wait_for_are_named_where_teams_have_seats(cup, jury
     cup.judged(cup.ravens, "Accepted")
     clock.forward(minutes=minutes)
     Runner.objects.update(last_seen_at=clock.now())
+    queue.sweep()
 
     page, told = words(jury.get(OVERVIEW)), (seat, minutes) == ("B 12", 11)
 
@@ -156,10 +149,10 @@ def test_a_printout_that_was_forgotten_is_named(cup, jury, clock):
     assert "2 printouts were not brought yet, the first for 11 min." in words(jury.get(OVERVIEW))
 
 
-def test_a_submission_in_a_language_that_the_machines_lack_says_where_to_install_it(cup, jury):
+def test_a_submission_in_a_language_that_the_machines_lack_says_where_to_install_it(cup, jury, clock):
     cup.sent(cup.ravens)
     factories.box(name="judge-04")
-    Runner.objects.update(languages=["java"], missing_languages=["python3"])
+    Runner.objects.update(languages=["java"], missing_languages=["python3"], last_seen_at=clock.now())
     job, admin = Job.objects.get(), factories.logged_in(factories.UserFactory(is_staff=True, is_superuser=True))
 
     for page in (OVERVIEW, f"{OVERVIEW}submissions/{job.submission_id}/", f"/admin/judging/job/{job.id}/change/"):

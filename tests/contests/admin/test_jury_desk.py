@@ -200,7 +200,7 @@ def test_a_silent_machine_is_named_with_what_happens_next(cup, jury, clock):
 
     assert re.search(r"judge-04 stopped answering \d+ s ago while it judged this submission\.", page)
     assert "No other runner can judge this problem now" in page
-    assert re.search(r"judge-04 has not answered for \d+ s\. It is judging Ravens's A\.", overview)
+    assert re.search(r"judge-04 does not answer\. It is judging Ravens's A\.", overview)
 
     other = factories.box()
     Runner.objects.filter(id=other.id).update(last_seen_at=clock.now())
@@ -212,11 +212,11 @@ def test_a_lost_machine_is_not_called_harmless_while_submissions_wait(cup, jury,
     box = factories.box()
     Runner.objects.filter(id=box.id).update(name="judge-04", product="assize-agent", last_seen_at=clock.now())
     clock.forward(seconds=200)
-    assert "It was judging nothing. Nobody waits because of it." in words(jury.get("/admin/contest/cup/"))
+    assert "judge-04 does not answer." in words(jury.get("/admin/contest/cup/"))
 
     cup.sent(cup.ravens)
 
-    assert "It was judging nothing. Submissions wait for a runner." in words(jury.get("/admin/contest/cup/"))
+    assert "1 submission waits. judge-04 is not connected" in words(jury.get("/admin/contest/cup/"))
 
 
 @pytest.mark.slow
@@ -227,7 +227,7 @@ def test_a_machine_that_came_back_with_a_new_key_is_not_lost(cup, jury, clock):
     clock.forward(seconds=200)
     Runner.objects.filter(id=new.id).update(last_seen_at=clock.now())
     # Two machines of one name that worked side by side.
-    assert "judge-04 has not answered" in words(jury.get("/admin/contest/cup/"))
+    assert "judge-04 does not answer" in words(jury.get("/admin/contest/cup/"))
 
     Runner.objects.filter(id=new.id).update(registered_at=clock.now())
 
@@ -237,7 +237,7 @@ def test_a_machine_that_came_back_with_a_new_key_is_not_lost(cup, jury, clock):
 
     same_as_old = Runner.objects.values("name", "product", "registered_at", "last_seen_at").get(id=old.id)
     Runner.objects.filter(id=factories.box().id).update(**same_as_old)
-    assert "2 runners do not answer" in words(jury.get("/admin/contest/cup/"))
+    assert words(jury.get("/admin/contest/cup/")).count("judge-04 does not answer") == 2
 
 
 def test_what_a_lost_machine_judged_is_told_after_its_lease_ran_out(cup, jury, clock):
@@ -251,7 +251,7 @@ def test_what_a_lost_machine_judged_is_told_after_its_lease_ran_out(cup, jury, c
     overview, page = words(jury.get("/admin/contest/cup/")), words(jury.get(page_of(sent)))
 
     assert "judge-04 silent" in overview
-    assert "It was judging Ravens's A, which was taken from it. Submissions wait for a runner." in overview
+    assert "1 submission waits. judge-04 is not connected" in overview
     assert "judge-04 did not answer any more, so the submission was taken from it." in page
     assert "Its reason" not in page
 
@@ -288,7 +288,7 @@ def test_problems_that_wait_for_the_same_reason_share_a_line(cup, jury):
         task = assign(round_, made.problem, slug=letter)
         factories.submission(replace(made, lane=task.lane))
 
-    assert "No runner can judge problem A, B or C. 3 submissions wait." in words(jury.get("/admin/contest/cup/"))
+    assert "Spring cup cannot be judged. 3 submissions wait." in words(jury.get("/admin/contest/cup/"))
 
 
 def test_a_submission_that_no_machine_can_judge_says_so(cup, jury):
@@ -296,7 +296,7 @@ def test_a_submission_that_no_machine_can_judge_says_so(cup, jury):
 
     page = words(jury.get(page_of(sent)))
 
-    assert "No runner can judge problem A." in page
+    assert "No runner can judge it now. No approved runner can judge" in page
     assert "Open runners" in page
 
 

@@ -215,7 +215,7 @@ def test_the_overview_of_a_running_contest_names_a_missing_limit_until_it_is_set
     page = client.get("/admin/contest/cup/")
     set_time_limit(assignments_of(contest).get(slug="B"), 2)
 
-    assert "No time limit for B." in words(page)
+    assert f"No time limit for B of {contest.title}." in words(page)
     assert links(page, "Open problems") == [PAGE]
     assert "No time limit" not in words(client.get("/admin/contest/cup/"))
 

@@ -73,7 +73,7 @@ def no_language(lesson, teacher):
     [
         (failed_generating, NOT_READY, "problem", "The tests could not be generated. Try again", "no_tests"),
         (lambda *given: dropped(*given, standard()), NOT_READY, "problem", "No approved runner can generate tests.", "no_tests"),
-        (no_limit, NOT_READY, "problem", "The problem has no time limit. Set one", "no_limit"),
+        (no_limit, NOT_READY, "problem", "Set one in the contest's list of problems", "no_limit"),
         (no_language, "Queued: this language cannot be judged now", "language", "No runner has Python", "no_language"),
     ],
 )
@@ -145,7 +145,7 @@ def test_a_running_contest_without_a_runner_says_so_before_anybody_submits(lesso
 
     page = teacher.get(OVERVIEW)
 
-    assert "No runner can judge problem A. The next submission will wait. 1 new runner could judge it." in words(page)
+    assert "Programming 1 cannot be judged. The next submission will wait. No approved runner can judge" in words(page)
     assert "Approve judge-09" in texts(page, "a.az-button")
 
 
@@ -160,7 +160,7 @@ def test_a_runner_that_does_not_give_way_is_named(lesson, teacher, clock):
     clock.forward(minutes=2)
     Runner.objects.update(last_seen_at=database_now() - timedelta(seconds=1))
 
-    assert "has been busy with one long job for 2 min" in words(teacher.get(OVERVIEW))
+    assert "is busy with one long job, and submissions wait for it" in words(teacher.get(OVERVIEW))
 
     queue.give_way(long.id, token=long.token, runner=long.runner)
     assert Job.objects.filter(state="queued").count() == 1

@@ -84,14 +84,14 @@ def test_who_takes_a_question_is_named_to_the_others_for_a_while(cup, jury, answ
 
 def test_an_alert_is_taken_too_and_only_by_who_may_act(cup, jury, answers):
     cup.sent(cup.ravens)
-    task = cup.activity.rounds.get().assignments.get()
+    matter = f"contest {cup.activity.id}"
     watcher = logged_in(StaffFactory())
 
-    assert watcher.post("/admin/contest/cup/take", {"matter": f"waiting {task.id}"}).status_code == 403
+    assert watcher.post("/admin/contest/cup/take", {"matter": matter}).status_code == 403
     assert answers.get("/admin/contest/cup/take").status_code == 405
-    jury.post("/admin/contest/cup/take", {"matter": f"waiting {task.id}"})
+    jury.post("/admin/contest/cup/take", {"matter": matter})
 
-    assert "No runner can judge problem A. 1 submission waits. chief is on it" in words(jury.get("/admin/contest/cup/"))
+    assert "Start a runner, and approve it. chief is on it" in words(jury.get("/admin/contest/cup/"))
 
 
 def test_a_message_is_read_by_its_team_alone(cup, jury):

@@ -167,7 +167,7 @@ def test_an_unwell_runner_gets_no_job_until_it_is_well(lesson, hall_1, operator)
         f"hall-1 is unwell, and claims nothing. {FULL}",
     ]
     assert f"unwell {FULL}" in words(operator.get("/admin/runners/runner/"))
-    assert "have a broken computer or compiler" in words(operator.get("/admin/contest/school/"))
+    assert "hall-1 is unwell, and the pool default has no other" in words(operator.get("/admin/contest/school/"))
     assert (metric('assize_runners{state="unwell"}'), metric('assize_pool_runners{pool="default"}')) == (1, 0)
 
     describe(hall_1)
@@ -366,3 +366,32 @@ def test_reap_finishes_its_steps_names_the_failed_one_and_fails(transactional_db
 
     assert (done, output.getvalue()) == ([1], "")
     assert Installation.read().last_watch_at is not None
+
+
+@pytest.mark.parametrize(
+    ("language", "reason", "extra", "is_red"),
+    [
+        ("python3", "The checker's language is not supported.", "", True),
+        ("python3", "The checker is not supported.", "", True),
+        ("cobol", "No such thing.", "", False),
+        ("", "No such thing.", "", False),
+        ("python3", "Send answers.", '{"cause":"language"}', False),
+    ],
+)
+def test_the_submissions_own_language_decides_whose_fault_it_is(lesson, hall_1, operator, *, language, reason, extra, is_red):
+    send(lesson.problem, language)
+    unjudgeable = Report(infrastructure_failure=True, unjudgeable=True, failure_reason=reason, extra=extra)
+    report(factories.claimed(hall_1.box), unjudgeable)
+
+    assert any("1 job given up" in each for each in alerts()) is is_red
+    assert ("Judge error on A" in words(operator.get("/admin/contest/school/"))) is is_red
+
+
+def test_the_overview_shows_an_unwell_runner_of_its_pools_and_no_other(hall_1, operator):
+    reference_runner("hall-2", fault=FULL)
+    reference_runner("elsewhere", tags=["other"], fault=FULL)
+    queue.sweep()
+
+    page = operator.get("/admin/contest/school/")
+
+    assert texts(page, ".az-task:has(> .az-bad) b") == ["hall-2 is unwell, and claims nothing."]

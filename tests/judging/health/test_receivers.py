@@ -1,20 +1,18 @@
 """One message when a fault begins, and one when it ends."""
 
 import threading
-from io import StringIO
 
 import pytest
-from django.core.management import call_command
 from django.db import connection
 
 from config.doctor.judging import check_judging
 from config.standalone import alert_watch
+from contests.models import Activity
 from judging import queue
 from judging.health import receivers
-from judging.health.receivers import Address
+from judging.health.receivers import Address, Reached
 from judging.health.watch import tell_receivers
 from judging.models import Maintenance, Receiver
-from runners.models import Runner
 from tests.support.alert_receiver import receiving
 from tests.support.machines import FULL, alerts, describe, fall_silent
 from tests.support.open_forms import OpenForm
@@ -22,26 +20,6 @@ from tests.support.patience import until
 from tests.support.reading import texts, words
 
 pytestmark = pytest.mark.slow
-
-
-@pytest.fixture
-def receiver(settings):
-    with receiving() as made:
-        settings.ALERT_URLS = [made.url]
-        yield made
-
-
-@pytest.fixture
-def minutes(clock):
-    """`minutes(2)`: cron runs twice. The runners that are named keep calling."""
-
-    def run(count, *alive):
-        for _ in range(count):
-            clock.forward(minutes=1)
-            Runner.objects.filter(id__in=[runner.box.id for runner in alive]).update(last_seen_at=clock.now())
-            call_command("reap", stdout=StringIO())
-
-    return run
 
 
 @pytest.mark.quick
@@ -207,3 +185,21 @@ def test_the_terminal_of_start_says_both(hall_1, minutes, monkeypatch):
         "ALERT: Programming 1 cannot be judged",
         "Resolved: Programming 1 cannot be judged",
     ]
+
+
+def test_an_address_with_one_dead_recipient_shows_on_health_and_gets_no_repeats(hall_1, receiver, minutes, monkeypatch):
+    send = Address.send
+    monkeypatch.setattr(Address, "send", lambda *arguments: send(*arguments) and Reached.SOME)
+
+    minutes(5)
+
+    assert len(receiver.messages) == 1
+    assert "Alerts do not reach address 1 of ASSIZE_ALERT_URLS." in alerts(red=False)
+
+
+def test_a_contest_that_ends_without_a_runner_is_not_called_mended(hall_1, receiver, minutes, clock):
+    minutes(2)
+    Activity.objects.update(closes_at=clock.now())
+    minutes(1)
+
+    assert receiver.messages[1:] == ["No longer an alert: Programming 1 cannot be judged. The contest is over, or was moved or deleted."]

@@ -2,8 +2,8 @@
 
 from config.launch import PROJECT
 from judging.health.incidents import News
+from judging.health.messages import message_of
 from judging.health.troubles_page import KINDS_BY_SECTION, section_for
-from judging.health.watch import _message
 from judging.models import Incident
 
 
@@ -23,9 +23,9 @@ def test_a_message_links_to_each_section_once(settings):
     keys = ["unwell 1", "unwell 2", "contest 3"]
     begun = [Incident(key=key, words="It is broken.", remedy="Mend it.") for key in keys]
 
-    message = _message(News(begun, ended=[], told={}))
+    message = message_of(News(begun, ended=[]))
 
-    assert message.body.split("\n\n")[3:] == [
+    assert message.body.split("\n\n")[2:] == [
         "https://judge.example.org/admin/health/",
         "Help: https://judge.example.org/manual/operate/troubles.html#a-runner-takes-no-work",
         "Help: https://judge.example.org/manual/operate/troubles.html#submissions-wait",

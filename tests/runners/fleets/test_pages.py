@@ -89,7 +89,7 @@ def test_a_fleet_at_zero_raises_no_alarm_until_it_fails_to_start(client, school,
     queue.sweep()
     overview = read(client, "jury_overview", "school")
     assert "cloud starting" in overview
-    assert "No runner that" not in overview
+    assert "cannot be judged" not in overview
     assert "no sound one has joined" not in read(client, "health")
 
     factories.submission()
@@ -98,7 +98,7 @@ def test_a_fleet_at_zero_raises_no_alarm_until_it_fails_to_start(client, school,
 
     assert "no sound one has joined" in read(client, "health")
     assert "no sound one has joined" in read(client, "admin:runners_runner_change", fleet.id)
-    assert "No runner that can judge problem A answers" in read(client, "jury_overview", "school")
+    assert "no sound one has joined" in read(client, "jury_overview", "school")
 
 
 def test_the_checklist_trusts_a_fleet_once_a_member_has_joined(client, school, fleet):

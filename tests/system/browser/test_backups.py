@@ -3,7 +3,7 @@
 import pytest
 from django.core.files.storage import default_storage
 
-from config.backup import stored
+from config.backup import history
 from tests.support.browser import PHONE
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
@@ -11,7 +11,7 @@ pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 
 def test_the_page_tells_of_a_download_without_a_reload(scene, visit, log_in, settings, tmp_path):
     settings.DATA_DIR = tmp_path
-    default_storage.delete(stored.LAST_BACKUP)
+    default_storage.delete(history.LAST_BACKUP)
     page = visit(PHONE)
     log_in(page, "/admin/health/")
     page.get_by_text("No backup has been made").wait_for()

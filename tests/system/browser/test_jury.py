@@ -36,7 +36,7 @@ def test_two_clicks_from_the_dashboard_to_why_a_team_waits(visit, log_in, shoot,
     page.get_by_role("link", name="Submissions").first.click()
     page.get_by_role("row", name="Ada").filter(has_text="Waiting").get_by_role("link").first.click()
 
-    page.get_by_text("No runner can judge problem C.").wait_for()
+    page.get_by_text("No runner can judge it now.").wait_for()
     shoot(page, "why-a-team-waits")
 
 

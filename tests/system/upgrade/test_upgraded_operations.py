@@ -4,7 +4,7 @@ import pytest
 from django.db import connection
 
 from contests.models import MessageState, Webhook
-from judging.health.receivers import Address
+from judging.health.receivers import Address, Reached
 from judging.health.watch import watch
 from judging.models import ApiToken, Incident
 from runners.models import Runner
@@ -78,7 +78,7 @@ def test_the_runner_is_still_unwell_and_the_receiver_hears_only_of_its_repair(re
 
     def send(_address, message):
         told.extend(line for line in message.body.splitlines() if "hall-2 is unwell" in line)
-        return True
+        return Reached.ALL
 
     # A receiver is known by its address, so no server on a free port can stand in for it.
     settings.ALERT_URLS = release.alert_urls

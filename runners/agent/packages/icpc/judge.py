@@ -9,7 +9,7 @@ from functools import partial
 from pathlib import PurePosixPath
 from typing import Any
 
-from runners.agent.errors import Interrupted, Invalid, Unjudgeable
+from runners.agent.errors import Interrupted, Invalid, WrongLanguage
 from runners.agent.judging.base import Trial, known_language
 from runners.agent.judging.checker_trial import Findings, try_checker
 from runners.agent.judging.compilation import Built, Program
@@ -102,7 +102,7 @@ class Judge(Trial):
     def _answers_judged(self, package: Package, over: Mapping[str, Any], submission: Submission) -> Judgement:
         """Judge answers that were sent instead of a program."""
         if submission.language != LANGUAGE:
-            raise Unjudgeable(f"Answers are sent in the language {LANGUAGE!r}, not {submission.language[:100]!r}.")
+            raise WrongLanguage(f"Answers are sent in the language {LANGUAGE!r}, not {submission.language[:100]!r}.")
         judgement = Judgement(TYPE, Verdict.ACCEPTED, package.max_score, package.configured(over).limits)
         try:
             with sent(submission) as answers, contextlib.ExitStack() as stack:

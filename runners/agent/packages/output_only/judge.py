@@ -6,7 +6,7 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any
 
-from runners.agent.errors import Interrupted, Invalid, Unjudgeable
+from runners.agent.errors import Interrupted, Invalid, WrongLanguage
 from runners.agent.judging.base import Trial
 from runners.agent.judging.checker_trial import Findings, gives_all, try_checker
 from runners.agent.judging.compare import compare_tokens
@@ -32,7 +32,7 @@ class Judge(Trial):
         """Raises InfrastructureFailure when there can be no verdict, Interrupted when told to stop."""
         config = package.configured(over)
         if submission.language != LANGUAGE:
-            raise Unjudgeable(f"Answers are sent as an archive, in the language {LANGUAGE!r}, not {submission.language[:100]!r}.")
+            raise WrongLanguage(f"Answers are sent as an archive, in the language {LANGUAGE!r}, not {submission.language[:100]!r}.")
         judgement = Judgement(TYPE, Verdict.ACCEPTED, config.max_score, config.allowance.limits)
         try:
             with opened(submission.source) as answers:

@@ -1,0 +1,106 @@
+"""The alerts that concern a contest, as lines of its overview. Nothing is found here: this only words them, and adds buttons."""
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from datetime import datetime
+from uuid import UUID
+
+from django.urls import reverse
+from django.utils.html import conditional_escape
+
+from contests.admin.shared.senders import sender
+from contests.admin.submissions.waiting import after_silence, cures_of
+from contests.matters import Matter, troubles_of
+from contests.models import Activity, Assignment
+from judging.admin.dashboard import address_of
+from judging.health.alerts import Alert, Mend, first_of_each_kind
+from judging.health.current_alerts import RECENT_ALERTS
+from judging.models import Job
+from judging.rules.states import JobState
+from judging.rules.wording import reworded
+from judging.text import many
+
+MOST_OF_A_KIND = 5
+WITHOUT_RUNNERS = frozenset({"maintenance", "storage", "package", "problem", "given-up"})
+"""The kinds of alert whose headline a colleague may read, beside those about waiting work. The others name runners or the site."""
+
+
+def fault_matters(contest: Activity, tasks: Sequence[Assignment], now: datetime, *, is_polled: bool) -> Iterator[Matter]:
+    """Yield the red alerts about the whole site, and all about this contest's problems and pools."""
+    lanes = [task.lane for task in tasks]
+    ours = {contest.id, *(each for lane in lanes for each in (lane.id, lane.problem_id, *lane.pools))}
+    # Troubles are worded for one contest below.
+    alerts = [alert for alert in RECENT_ALERTS.get(is_polled=is_polled) if alert.kind != "trouble"]
+    concerning = [alert for alert in alerts if alert.concerns & ours or (alert.red and not alert.concerns)]
+    for alert, more in first_of_each_kind(concerning, MOST_OF_A_KIND):
+        task = next((task for task in tasks if task.lane_id in alert.concerns), None)
+        matter = _matter(alert, contest, task, now)
+        yield matter
+        if more:
+            yield _more(matter, more)
+
+    for trouble in troubles_of(contest, now):
+        button = f"Open {trouble.mend.page}"
+        yield Matter(trouble.matter, trouble.bold, trouble.rest, button, str(trouble.address), red=trouble.red)
+
+
+def _matter(alert: Alert, contest: Activity, task: Assignment | None, now: datetime) -> Matter:
+    is_about_work = bool(alert.obstacle or alert.waiting)
+    matter = Matter(
+        alert.key[:100],
+        alert.headline,
+        _how_many_wait(alert.waiting) if is_about_work else "",
+        "Open the runner" if alert.mend is Mend.RUNNERS and alert.row else f"Open {alert.mend.page}",
+        address_of(alert),
+        alert.since,
+        red=alert.red,
+        names_runners=not is_about_work and alert.kind not in WITHOUT_RUNNERS,
+        detail=f"{alert.cause} {alert.remedy}".strip(),
+    )
+    if task and alert.obstacle and (cures := cures_of(alert.obstacle, task.lane)):
+        return replace(matter, button=cures[0].words, address=cures[0].address)
+    if task and alert.kind == "given-up":
+        return _with_its_submissions(matter, contest, task)
+    if alert.kind == "silent":
+        return _with_its_job(matter, contest, UUID(alert.row), now)
+    return matter
+
+
+def _more(last: Matter, count: int) -> Matter:
+    headline = f"And {count} more of this kind."
+    return Matter(f"more {last.matter}"[:100], headline, "", "Open Health", reverse("health"), red=last.red, names_runners=True)
+
+
+def _how_many_wait(count: int) -> str:
+    if not count:
+        return "The next submission will wait."
+    return f"{many(count, 'submission')} {'waits' if count == 1 else 'wait'}."
+
+
+def _with_its_submissions(matter: Matter, contest: Activity, task: Assignment) -> Matter:
+    """Lead to the first submission without a verdict. The alert counts those of all contests."""
+    failed = Job.objects.filter(state=JobState.FAILED, lane=task.lane_id).order_by().values("submission")
+    unjudged = contest.submissions.among(failed).filter(verdict=None, state=JobState.FAILED)
+    first = unjudged.select_related("team", "job").order_by("job__finished_at").first()
+    if first is None or first.job is None:
+        return matter
+    count = unjudged.count()
+    who = f"{count} submissions have" if count > 1 else f"{first.team.called if first.team else 'The jury'} has"
+    reason = reworded(first.job.reason) or "no runner could judge it"
+    return replace(
+        matter,
+        bold=f"Judge error on {task.slug}:",
+        rest=f"{reason.rstrip('.')}. {who} no verdict.",
+        detail="",
+        button=f"Open {first}",
+        address=reverse("jury_submission", args=[contest.slug, first.id]),
+    )
+
+
+def _with_its_job(matter: Matter, contest: Activity, runner_id: UUID, now: datetime) -> Matter:
+    held = Job.objects.filter(state=JobState.RUNNING, runner=runner_id, lane__assignment__round__activity=contest)
+    job = held.select_related("lane__assignment").annotate(sender=sender("submission_id")).first()
+    if job is None:
+        return matter
+    what = conditional_escape(f"It is judging {job.sender}'s {job.lane.assignment.slug}. ")
+    return replace(matter, rest=what + conditional_escape(after_silence(job, now=now)), detail="")

@@ -1,0 +1,21 @@
+"""The alert about the worker. Every command imports this, so keep it light."""
+
+from collections.abc import Iterator
+from datetime import datetime
+
+from django.conf import settings
+
+from contests.tasks import status
+from judging.health.alerts import Alert, Mend
+
+NO_WORKER = Alert(
+    "worker",
+    "No worker is running: imports, statements, large exports and mail wait.",
+    f"Restart the site. Search its log for worker_ended, or run “{settings.COMMAND} work” to see the cause.",
+    Mend.SERVER,
+)
+
+
+def alerts_of_tasks(_now: datetime) -> Iterator[Alert]:
+    if status.is_worker_lost():
+        yield NO_WORKER

@@ -1,0 +1,35 @@
+"""Let open pages and uptime checks share a recent answer, so that watching a large site is cheap."""
+
+import threading
+import time
+from collections.abc import Callable
+from typing import Generic, TypeVar
+
+T = TypeVar("T")
+
+CHEAP_SECONDS = 0.25
+"""A person who opens a page gets a new answer if it takes no longer than this."""
+KEPT_FOR = 40
+"""An answer is shared for this many times as long as it took."""
+SHORTEST_SECONDS, LONGEST_SECONDS = 1.0, 20.0
+
+
+class Recent(Generic[T]):
+    """One process's last answer of a function. Django's cache would copy it for each reader, which takes long too."""
+
+    def __init__(self, ask: Callable[[], T]) -> None:
+        self._ask = ask
+        self._lock = threading.Lock()
+        self._answer: T | None = None
+        self._at = self._took = 0.0
+
+    def get(self, *, is_polled: bool) -> T:
+        with self._lock:
+            began = time.monotonic()
+            lasts = min(max(self._took * KEPT_FOR, SHORTEST_SECONDS), LONGEST_SECONDS)
+            may_share = is_polled or self._took > CHEAP_SECONDS
+            if self._answer is None or not may_share or began - self._at >= lasts:
+                self._answer = self._ask()
+                self._at = time.monotonic()
+                self._took = self._at - began
+            return self._answer
