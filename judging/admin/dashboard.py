@@ -1,6 +1,7 @@
 """Health: whether judging is in order, at a glance. Its two live parts are fetched again by HTMX."""
 
 from typing import Any
+from uuid import uuid4
 
 from django.contrib import admin
 from django.core.exceptions import PermissionDenied
@@ -91,6 +92,8 @@ def _live() -> dict[str, Any]:
     squads = queries.squads()
     alerts = first_of_each_kind(current_alerts(heaps), MOST_OF_A_KIND)
     return {
+        # The pages that share this answer share its rendered alerts too.
+        "answer": uuid4(),
         "alerts": [(alert, address_of(alert), more) for alert, more in alerts],
         "counts": queries.counts(),
         "waits": kinds,

@@ -8,7 +8,7 @@ from typing import Any
 
 from django.conf import settings
 from django.db import connection
-from django.db.models import Case, Exists, F, Func, IntegerField, OuterRef, Q, QuerySet, Subquery, Value, When
+from django.db.models import Case, Count, Exists, F, Func, IntegerField, OuterRef, Q, QuerySet, Subquery, Value, When
 
 from config.shared.database import Clock, database_now
 from judging.health.why_waiting import Need, Squad
@@ -123,7 +123,13 @@ def _has_successor() -> Case:
         last_seen_at__gte=OuterRef("registered_at"),
     )
     is_single = Q(fleet=None, state=RunnerState.APPROVED) & ~IS_FLEET
-    return Case(When(is_single & Exists(later) & ~Exists(beside), then=True), default=False)
+    # Asked first and once: comparing each of a thousand runners with all others takes a second.
+    shared_names = Runner.objects.order_by().values("name").annotate(keys=Count("*")).filter(keys__gt=1).values("name")
+    return Case(
+        When(~Q(name__in=shared_names), then=False),
+        When(is_single & Exists(later) & ~Exists(beside), then=True),
+        default=False,
+    )
 
 
 def answers(runner: Any) -> bool:
