@@ -23,6 +23,8 @@ CRON_JOBS = {
 JOBS = CRON_JOBS | {"backup --daily": timedelta(days=1)}
 RETRY = timedelta(minutes=5)
 """A job that could not run is tried again after this time, or when it is due anyway."""
+LONGEST_SKIP = timedelta(hours=1)
+"""After this time a job runs even if it seems needless. `reap` also removes unused uploads, which no server does."""
 
 
 class Part:
@@ -62,9 +64,11 @@ class Part:
 class PeriodicJobs:
     """Runs cron's jobs, one at a time. A job's log tells when it last ran through, so a machine that was off catches up."""
 
-    def __init__(self, logs: Path, say: Say) -> None:
+    def __init__(self, logs: Path, say: Say, *, is_needless: Callable[[str], bool] = lambda _: False) -> None:
+        """`is_needless` says whether a job would find nothing to do now. Then its turn is skipped."""
         self._logs = logs
         self._say = say
+        self._is_needless = is_needless
         self._child: Child | None = None
         self._retry_at: dict[str, float] = {}
         self._failures: dict[str, str] = {}
@@ -72,7 +76,10 @@ class PeriodicJobs:
 
     def check(self) -> None:
         if self._child is None:
-            if job := next(filter(self._is_due, JOBS), None):
+            job = next(filter(self._is_due, JOBS), None)
+            if job and self._can_skip(job):
+                self._retry_at[job] = time.monotonic() + JOBS[job].total_seconds()
+            elif job:
                 self._start(job)
         elif self._child.exit_code is not None:
             ended, self._child = self._child, None
@@ -115,8 +122,14 @@ class PeriodicJobs:
     def _is_due(self, job: str) -> bool:
         if time.monotonic() < self._retry_at.get(job, 0):
             return False
+        return not self._ran_within(job, JOBS[job])
+
+    def _can_skip(self, job: str) -> bool:
+        return job not in self._failures and self._ran_within(job, LONGEST_SKIP) and self._is_needless(job)
+
+    def _ran_within(self, job: str, span: timedelta) -> bool:
         log = self._log(job)
-        return not log.exists() or abs(time.time() - log.stat().st_mtime) >= JOBS[job].total_seconds()
+        return log.exists() and abs(time.time() - log.stat().st_mtime) < span.total_seconds()
 
     def _log(self, job: str) -> Path:
         return self._logs / f"{job.replace(' --', '-')}.log"

@@ -21,6 +21,7 @@ from config.standalone.alert_watch import AlertWatch
 from config.standalone.disk_watch import DiskWatch
 from config.standalone.local_runner import LocalRunner, runner_of
 from config.standalone.logs import cut_if_long
+from config.standalone.needless_jobs import is_needless
 from config.standalone.network import LOOPBACK, Listener
 from config.standalone.own_python import offer_own_python
 from config.standalone.parts import ASSIZE, Part, PeriodicJobs, Say
@@ -89,7 +90,7 @@ class Supervisor:
         self._serve(self._urls()[0])
         if with_runner:
             self._judge()
-        self._parts.append(PeriodicJobs(self._logs, self._say))
+        self._parts.append(PeriodicJobs(self._logs, self._say, is_needless=is_needless))
 
     def _stop_parts(self) -> None:
         while self._parts:
