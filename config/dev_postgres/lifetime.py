@@ -64,7 +64,7 @@ def export(home: Path, *, durable: bool = True) -> None:
 def revive(home: Path) -> bool:
     """Start a durable server that this process holds again if it has died. Return whether it had. Raises Impossible."""
     place = _holds[named(home)].place
-    if server.accepts(place):
+    if server.lives(place):
         return False
     with _alone(home):
         server.start(place, durable=True)

@@ -27,7 +27,8 @@ SETTINGS = {
     "unix_socket_permissions": "0700",
     "max_connections": "200",
     "shared_buffers": "128MB",
-    "autovacuum_naptime": "5s",
+    # Each round starts a process for each database, also on an idle site. PostgreSQL's own minute is long for a busy queue.
+    "autovacuum_naptime": "20s",
     "idle_in_transaction_session_timeout": "30s",
     "jit": "off",
 }
@@ -106,6 +107,12 @@ def accepts(place: Place) -> bool:
         except OSError:
             return False
     return True
+
+
+def lives(place: Place) -> bool:
+    """As `accepts`, for a caller that asks often: PostgreSQL starts a process for each connection, so look for its own first."""
+    is_seen = _postmaster(place) is not None and place.socket.exists()
+    return is_seen or accepts(place)
 
 
 def _make_cluster(place: Place, binaries: Binaries, cluster: Path, *, durable: bool) -> None:

@@ -212,6 +212,19 @@ def test_a_killed_server_is_started_again_with_what_it_held(home, start):
 
 
 @pytest.mark.server
+def test_revive_connects_to_no_living_server_and_starts_a_killed_one(home, monkeypatch):
+    url = dev_postgres.ensure(home)
+    with monkeypatch.context() as patch:
+        patch.setattr(server, "accepts", lambda _: pytest.fail("PostgreSQL starts a process for each connection"))
+        assert not dev_postgres.revive(home)
+
+    os.kill(postmaster(home), signal.SIGKILL)
+
+    assert eventually(lambda: dev_postgres.revive(home))
+    assert ask(url, "SELECT 7") == 7
+
+
+@pytest.mark.server
 def test_a_pid_file_that_names_another_program_is_not_believed(home):
     dev_postgres.ensure(home, durable=False)
     cluster = next(reach(home).folder.glob("pg*"))
