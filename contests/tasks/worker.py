@@ -33,6 +33,7 @@ FAILURES_KEPT_HOURS = 7 * 24
 
 _HEARTBEAT = "UPDATE procrastinate_workers SET last_heartbeat = now() WHERE id = %s RETURNING id"
 _HELD = "SELECT id FROM procrastinate_jobs WHERE worker_id = %s AND status = 'doing'"
+_ANY_WAITING = "SELECT 1 FROM procrastinate_jobs WHERE status = 'todo' LIMIT 1"
 
 
 @dataclass(eq=False)
@@ -94,11 +95,15 @@ class Worker:
         if time.monotonic() >= self._next_heartbeat:
             self._heartbeat()
         self._end_attempts()
+        must_tidy = time.monotonic() >= self._next_tidying
+        # Most steps end here, and this look costs much less than trying to take a task.
+        if not (self._attempts or must_tidy or rows(_ANY_WAITING)):
+            return
         if status.is_paused():
             self._interrupt()
             return
         self._begin_attempts()
-        if time.monotonic() >= self._next_tidying:
+        if must_tidy:
             self._tidy()
 
     def _note_outage(self, error: Error) -> None:

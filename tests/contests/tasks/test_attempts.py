@@ -8,6 +8,7 @@ from django.db import transaction
 from contests.tasks import Queue, attempts, status, why_tasks_wait
 from contests.tasks.library import app, result_of
 from contests.tasks.tables import rows
+from contests.tasks.worker import Worker
 from judging.models import Installation, Maintenance
 from tests.support.sample_tasks import fail, lines, note_priority
 from tests.support.tasks import run_tasks, waiting_tasks
@@ -29,6 +30,23 @@ def test_a_task_is_kept_only_if_its_transaction_commits(tmp_path):
     assert run_tasks() == 1
     assert len(lines(tmp_path, "priority")) == 1
     assert rows("SELECT id FROM procrastinate_jobs") == []
+
+
+def test_an_idle_worker_asks_once_a_step_and_tries_a_new_task_in_the_next(monkeypatch, django_assert_num_queries):
+    tries = []
+    monkeypatch.setattr("contests.tasks.worker.HEARTBEAT_SECONDS", 3600)
+    monkeypatch.setattr("contests.tasks.worker.reset_queries", lambda: None)
+    worker = Worker()
+    worker.step()
+    monkeypatch.setattr(attempts, "take", lambda queues, **_: tries.append(queues))
+
+    with django_assert_num_queries(1):
+        worker.step()
+    assert tries == []
+
+    note_priority.defer(folder="any")
+    worker.step()
+    assert tries == [list(Queue)]
 
 
 @pytest.mark.parametrize(
