@@ -27,6 +27,9 @@ def set_measured_limits() -> None:
         state=VerificationState.DONE,
         settled_at__gt=Now() - FRESH_FOR,
     )
+    with one_read():
+        if not fresh.exists():
+            return
     measured = Assignment.objects.filter(problem__in=fresh.values("version__problem"))
     # One contest's measurement must not set a limit in another that shares the problem.
     others = Assignment.objects.filter(problem=OuterRef("problem")).exclude(id=OuterRef("id"))

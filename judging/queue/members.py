@@ -208,6 +208,9 @@ def forget_gone() -> int:
     limits = settings.LIMITS
     members = Runner.objects.filter(state=RunnerState.APPROVED, fleet__isnull=False)
     silent = members.filter(last_seen_at__lt=Clock() - limits.connected_within)
+    with one_read():
+        if not silent.exists():
+            return 0
     has_deadline = Q(member_due_at__isnull=False, last_seen_at__lt=F("member_due_at") - limits.member_gone)
     _set_deadlines(silent.filter(~has_deadline))
 
