@@ -14,6 +14,9 @@ MOVED = {
     "config.server.logins": "contests.serving.logins",
     "config.server.page_streams": "contests.serving.page_streams",
     "config.server.shared_pages": "contests.serving.shared_pages",
+    "config.shared.admin.actions": "config.shared.admin.earlier_names",
+    "config.shared.admin.base": "config.shared.admin.earlier_names",
+    "config.shared.admin.extending": "config.shared.admin.earlier_names",
     "contests.api.icpc": "contests.contest_api",
     "contests.joined_pdf": "contests.problems.joined_pdf",
     "contests.site.blanks": "config.shared.pages.blanks",
@@ -27,6 +30,16 @@ MOVED = {
     "runners.prepared": "config.shared.prepared",
 }
 """Each earlier name with the present one. A package takes its modules along."""
+
+ADMIN_NAMES = {
+    "Group": "Role",
+    "LedgerRecord": "Ledger",
+    "ProblemVersion": "Version",
+    "TOTPDevice": "SecondFactor",
+    "User": "Account",
+    "WebhookMessage": "Message",
+}
+"""The admins that 0.5.0 did not name after their models."""
 
 
 def present_name(name: str) -> str | None:
@@ -60,3 +73,10 @@ def keep_importable() -> None:
     finder: Any = MovedModules()
     # First, or Python would find a moved package's files and run them a second time.
     sys.meta_path.insert(0, finder)
+
+
+def keep_admin_name(admin_class: type) -> None:
+    """Let `JobAdmin` be imported as `JobPages`, which a feature for 0.5.0 subclasses."""
+    if admin_class.__module__.startswith(("contests.", "judging.", "runners.")):
+        name = admin_class.__name__.removesuffix("Admin")
+        vars(sys.modules[admin_class.__module__]).setdefault(f"{ADMIN_NAMES.get(name, name)}Pages", admin_class)

@@ -9,6 +9,7 @@ from config.shared.admin.side_bar import MENU, Group, MenuEntry
 from config.shared.contests import ANSWERS
 from config.shared.registry import COMPANIONS, METRICS, PANELS, SERVICES, WARM_UP, Panel
 from contests.admin.answers import WithContests
+from contests.admin.runners.pools import judged_in_pool
 from contests.models import Activity, Assignment, Operator, Organization, PersonalTime
 from contests.models.options import is_class
 from contests.models.practice import is_only_practice
@@ -27,7 +28,7 @@ SERVICES.add(OpenPages)
 WARM_UP.add(read_running_contests)
 METRICS.add(TaskCollector())
 
-PANELS.add(Panel("operators/pool", "operators/contest/in_pool.html"))
+PANELS.add(Panel("operators/pool", "operators/contest/in_pool.html", judged_in_pool))
 PANELS.add(Panel("operators/above runners", "operators/contest/reserve.html"))
 
 PERSONAL.add(lambda team: Submission.objects.filter(author=team))

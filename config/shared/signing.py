@@ -5,11 +5,17 @@ from contextlib import contextmanager
 from contextvars import ContextVar
 
 from django.db import connection
+from django.http import HttpRequest
 
 REASON_LENGTH = 500
 """The most characters of the reason that somebody gives for an act."""
 
 _signed: ContextVar[str] = ContextVar("signed", default="")
+
+
+def actor(request: HttpRequest) -> str:
+    """Return the ledger's name for the operator."""
+    return f"user:{request.user.pk}"
 
 
 @contextmanager

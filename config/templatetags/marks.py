@@ -71,8 +71,9 @@ def ask(context: template.Context, text: str, address: str, style: str = "button
 def acts(context: template.RequestContext, row: Model, *names: str) -> dict[str, Any]:
     """Show the buttons that this account may press for a row: those named, or all of `actions_detail` and the history."""
     page: Any = admin.site.get_model_admin(type(row))
+    actions = page.get_object_actions(context.request, row, names)
     contest = _contest_in(context)
-    buttons = [(act, contests().worded(act.method.title, contest)) for act in page.buttons(context.request, row, names)]
+    buttons = [(action, contests().worded(action.method.action.description, contest)) for action in actions]
     return {"row": row, "opts": page.opts, "acts": buttons, "with_history": not names}
 
 

@@ -7,7 +7,7 @@ from django.db.models import Exists, F, OuterRef, Q
 from django.http import HttpRequest
 from django.urls import Resolver404, ResolverMatch, resolve, reverse
 
-from config.shared.admin.actions import path_of_page
+from config.shared.admin.action_views import path_of_page
 from config.shared.admin.side_bar import Mark, item
 from config.shared.contests import MenuGroup
 from config.shared.database import Clock

@@ -10,6 +10,7 @@ from rest_framework.decorators import action
 from rest_framework.request import Request
 from rest_framework.response import Response
 
+from config.shared.confirmation import require_confirmed
 from config.shared.limit import is_for_single_contests
 from config.shared.signing import signed
 from contests import visibility
@@ -24,9 +25,9 @@ from contests.submissions.submit import participant_of
 from judging.api.base import PeopleViewSet, account, actor
 from judging.api.documents import TagsSerializer
 from judging.api.permissions import IsOperatorOfSite
-from judging.api.strict import require_confirmed
 from judging.errors import NotAllowed
 from judging.health.stranding import stranded_by
+from runners.admin.stranding import runners_lock
 from runners.pool_names import new_pool_warnings
 from runners.registration import clean_tags
 
@@ -101,10 +102,11 @@ class ActivityViewSet(PeopleViewSet):
         def change() -> object:
             return routing.retag_activity(activity.id, pools=said["tags"])
 
-        if "confirm" in said:
-            tags = clean_tags(said["tags"], limits=settings.LIMITS)
-            require_confirmed([*new_pool_warnings(tags), *stranded_by(change)], said["confirm"])
-        return Response({"tags": change()})
+        with runners_lock():
+            if "confirm" in said:
+                tags = clean_tags(said["tags"], limits=settings.LIMITS)
+                require_confirmed([*new_pool_warnings(tags), *stranded_by(change)], said["confirm"])
+            return Response({"tags": change()})
 
 
 def _document(request: Request, seen: visibility.Seen) -> Any:

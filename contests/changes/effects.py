@@ -1,11 +1,11 @@
 """The effects of a change on one contest, as an operator reads and confirms them. They can hold what users typed."""
 
-import hashlib
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from enum import Enum, auto
 from typing import NamedTuple, Self
 
+from config.shared.confirmation import digest_of
 from config.shared.limit import Limit, reaches
 from contests.changes.points import TeamChange, summary_of, words_for
 from contests.models import Activity
@@ -77,7 +77,7 @@ class Effects:
 
 def mark_of(effects: Sequence[Effects]) -> str:
     """Return a text that differs when the effects do."""
-    return hashlib.sha256(repr([one.identity for one in effects]).encode()).hexdigest()[:32]
+    return digest_of([one.identity for one in effects])
 
 
 def sentences_of(effects: Effects, *, limit: Limit | None, with_points: bool = True) -> Iterator[str]:

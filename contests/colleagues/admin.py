@@ -10,9 +10,10 @@ from django.urls import reverse
 from unfold.enums import ActionVariant
 from unfold.widgets import UnfoldAdminTextInputWidget
 
-from config.shared.admin.actions import Dialog, Said, Secret, act
-from config.shared.admin.extending import extend
-from contests.admin.contest.admin import ActivityPages
+from config.shared.admin.action_views import Secret
+from config.shared.admin.decorators import dialog_action
+from config.shared.admin.extensions import AdminExtension, register_extension
+from config.shared.admin.forms import ActionForm
 from contests.colleagues import invitations
 from contests.colleagues.invitations import INVITE, LIFETIME
 from contests.models import Activity
@@ -20,20 +21,20 @@ from contests.models.options import is_class
 from contests.site.accounts.forms import NameField
 
 
-class Inviting(Dialog):
+class InviteTeacherForm(ActionForm):
     """Ask for the colleague's name."""
 
     name = NameField()
 
-    def __init__(self, *given: Any, **about: Any) -> None:
-        super().__init__(*given, **about)
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
         self.fields["name"].widget = UnfoldAdminTextInputWidget()
         self.fields["name"].help_text = "For your list of teachers. Your colleague chooses a login and a password."
 
-    def refusal(self) -> str:
-        if not is_class(self.row):
+    def get_refusal(self) -> str:
+        if not is_class(self.obj):
             return "Only a class has teachers."
-        if self.row.practice_for_id:
+        if self.obj.practice_for_id:
             return "The teachers of the class also have its practice session. Add her there."
         sender: Any = self.request.user
         if not invitations.may_invite(sender):
@@ -41,90 +42,87 @@ class Inviting(Dialog):
         return ""
 
     def clean(self) -> dict[str, Any] | None:
-        if refusal := self.refusal():
+        if refusal := self.get_refusal():
             raise forms.ValidationError(refusal)
         return super().clean()
 
 
-class AboutOne(Dialog):
+class ChosenRowForm(ActionForm):
     """Confirm an act on the one of the class's `rows` that the address names as `which`."""
 
     def rows(self) -> QuerySet[Any]:
         raise NotImplementedError
 
     @property
-    def named(self) -> Any:
+    def object_name(self) -> Any:
         """Return the row; None if it is gone."""
         try:
             return forms.ModelChoiceField(self.rows()).clean(self.request.GET.get("which"))
         except forms.ValidationError:
             return None
 
-    def refusal(self) -> str:
-        return "" if self.named else "This is no longer in the list of teachers. Load the page again."
+    def get_refusal(self) -> str:
+        return "" if self.object_name else "This is no longer in the list of teachers. Load the page again."
 
     def clean(self) -> dict[str, Any]:
-        chosen = self.named
+        chosen = self.object_name
         if chosen is None:
-            raise forms.ValidationError(self.refusal())
+            raise forms.ValidationError(self.get_refusal())
         return {"chosen": chosen}
 
 
-class Removing(AboutOne):
+class RemoveTeacherForm(ChosenRowForm):
     def rows(self) -> QuerySet[Any]:
-        return self.row.colleagues.all()
+        return self.obj.colleagues.all()
 
 
-class Withdrawing(AboutOne):
+class WithdrawInvitationForm(ChosenRowForm):
     def rows(self) -> QuerySet[Any]:
-        return self.row.invitations.all()
+        return self.obj.invitations.all()
 
 
-@extend(Activity)
-class WithColleagues(ActivityPages):
+@register_extension(Activity)
+class ColleaguesExtension(AdminExtension):
     """Adds the acts on a class's teachers."""
 
     actions_detail = ["add_teacher", "withdraw_invitation", "remove_teacher"]
 
-    @act(
-        "Add a teacher",
-        permission=INVITE,
-        text=f"You get a link to send. Whoever opens it within {LIFETIME.days} days can do everything in this class, and sees no other. "
-        "It works once.",
-        submit="Make the link",
-        form=Inviting,
-        icon="person_add",
-        fits=is_class,
+    @dialog_action(
+        description="Add a teacher",
+        permissions=[INVITE],
+        help_text=f"You get a link to send. Whoever opens it within {LIFETIME.days} days can do everything in this class, and sees no "
+        "other. It works once.",
+        form_submit_text="Make the link",
+        form_class=InviteTeacherForm,
+        is_available=is_class,
     )
-    def add_teacher(self, request: HttpRequest, row: Activity, said: Said) -> Secret:
+    def add_teacher(self, request: HttpRequest, contest: Activity, form: InviteTeacherForm) -> Secret:
         sender: Any = request.user
-        token = invitations.invite(row, name=said["name"], by=sender)
+        token = invitations.invite(contest, name=form.cleaned_data["name"], by=sender)
         link = request.build_absolute_uri(settings.PUBLIC_URL + reverse("invitation", args=[token]))
-        return Secret(f"Send this link to {said['name']}.", link)
+        return Secret(f"Send this link to {form.cleaned_data['name']}.", link)
 
-    @act(
-        "Withdraw the link",
-        permission=INVITE,
-        text="The link no longer works.",
-        submit="Withdraw it",
-        form=Withdrawing,
-        icon="link_off",
+    @dialog_action(
+        description="Withdraw the link",
+        permissions=[INVITE],
+        help_text="The link no longer works.",
+        form_submit_text="Withdraw it",
+        form_class=WithdrawInvitationForm,
     )
-    def withdraw_invitation(self, request: HttpRequest, row: Activity, said: Said) -> str:
-        withdrawn, _ = row.invitations.filter(id=said["chosen"].id).delete()
+    def withdraw_invitation(self, request: HttpRequest, contest: Activity, form: WithdrawInvitationForm) -> str:
+        withdrawn, _ = contest.invitations.filter(id=form.cleaned_data["chosen"].id).delete()
         if not withdrawn:
             raise invitations.InvitationGone("Somebody has just used this link. Load the page again.")
-        return f"The link for {said['chosen'].name} no longer works."
+        return f"The link for {form.cleaned_data['chosen'].name} no longer works."
 
-    @act(
-        "Remove a teacher",
-        permission=INVITE,
-        text="This teacher can no longer open the class. Their problems, grades and comments stay.",
-        submit="Remove the teacher",
-        form=Removing,
-        icon="person_remove",
+    @dialog_action(
+        description="Remove a teacher",
+        permissions=[INVITE],
+        help_text="This teacher can no longer open the class. Their problems, grades and comments stay.",
+        form_submit_text="Remove the teacher",
+        form_class=RemoveTeacherForm,
         variant=ActionVariant.DANGER,
     )
-    def remove_teacher(self, request: HttpRequest, row: Activity, said: Said) -> str:
-        invitations.remove(said["chosen"])
-        return f"{said['chosen'].name} no longer teaches {row.title}."
+    def remove_teacher(self, request: HttpRequest, contest: Activity, form: RemoveTeacherForm) -> str:
+        invitations.remove(form.cleaned_data["chosen"])
+        return f"{form.cleaned_data['chosen'].name} no longer teaches {contest.title}."

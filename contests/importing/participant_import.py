@@ -4,7 +4,6 @@ A new account without a password is given a generated one.
 Only a login that the table names joins an account that exists. A login made up here always belongs to a new account.
 """
 
-import hashlib
 from collections.abc import Iterable, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
@@ -18,6 +17,7 @@ from django.core.exceptions import ValidationError
 from django.db import IntegrityError
 
 from config.shared.accounts.passwords import generate, hash_generated
+from config.shared.confirmation import digest_of
 from config.shared.limit import Limit, is_for_single_contests
 from contests.accounts import logins, ownership
 from contests.accounts.logins import Namesakes
@@ -49,7 +49,7 @@ def read(text: str) -> list[Line]:
 
 def mark_of(lines: Iterable[Line]) -> str:
     """PURE: by which one table as it was judged is told from another."""
-    return hashlib.sha256(repr([(each, each.password) for each in lines]).encode("utf-8", "backslashreplace")).hexdigest()
+    return digest_of([(each, each.password) for each in lines])
 
 
 def check(activity: UUID, lines: list[Line], *, only: Limit | None = None, allow_weak: bool = False) -> None:

@@ -5,8 +5,8 @@ from uuid import UUID
 from django.http import Http404, HttpRequest, HttpResponse, HttpResponseNotAllowed
 from django.shortcuts import redirect, render
 
-from config.shared.admin.actions import actor
 from config.shared.pages.not_done import complain
+from config.shared.signing import actor
 from contests.admin.shared.page import contest_page, shown
 from contests.admin.submissions.rows import contest_time
 from contests.models.options import has_balloons

@@ -6,21 +6,21 @@ from django.db.models import QuerySet
 from django.http import HttpRequest
 from unfold.contrib.filters.admin import DropdownFilter
 
-from config.shared.admin.extending import extend
+from config.shared.admin.extensions import AdminExtension, register_extension
 from contests.runs.upkeep import cancel_waiting
-from judging.admin.jobs import JobPages
-from judging.admin.lanes import LanePages
-from judging.models import Job, Lane
+from judging.admin.lanes import AFTER_PAUSING
+from judging.models import Job
 from judging.text import identifier
 from runners.agent.running import RUN_TYPE
 
 
-class Runs(DropdownFilter):
+class RunsFilter(DropdownFilter):
     """List teams' runs instead of all other jobs. A contest's overview links to its own, by its id."""
 
     title = "runs"
     all_option = ["", "hidden"]
     parameter_name = "runs"
+    shows_private_work = True
 
     def lookups(self, request: HttpRequest, model_admin: Any) -> list[tuple[str, str]]:
         asked = request.GET.get(self.parameter_name, "")
@@ -35,17 +35,10 @@ class Runs(DropdownFilter):
         return runs.filter(lane__runs_of__assignment__round__activity=contest) if contest else runs
 
 
-@extend(Job)
-class JobsOfRuns(JobPages):
-    list_filter: Any = [Runs]
-
-    def lists_private_work(self, request: HttpRequest) -> bool:
-        return bool(request.GET.get(Runs.parameter_name)) or super().lists_private_work(request)
+@register_extension(Job)
+class RunsExtension(AdminExtension):
+    list_filter = [RunsFilter]
 
 
-@extend(Lane)
-class LanesOfRuns(LanePages):
-    def after_pausing(self) -> None:
-        """The problem's runs wait in a queue of their own."""
-        super().after_pausing()
-        cancel_waiting()
+# The problem's runs wait in a queue of their own.
+AFTER_PAUSING.add(cancel_waiting)

@@ -1,10 +1,10 @@
 """Work out a change of times: the new schedule, its consequences, and whether the jury must confirm them. Pure."""
 
-import hashlib
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime
 
+from config.shared.confirmation import digest_of, is_confirmed
 from contests.access import Phase, has_ended, has_started
 from contests.errors import SentOutside, TimesRefused
 from contests.schedule import consequences
@@ -135,14 +135,14 @@ class Plan:
     @property
     def mark(self) -> str:
         """Return a text that differs when the warnings do."""
-        return hashlib.sha256(repr(self.warnings).encode()).hexdigest()[:16]
+        return digest_of(self.warnings)
 
     def is_confirmed_by(self, consent: Consent) -> bool:
         """Return True if the change can be saved without asking."""
         if self.change.is_dictated:
             return True
         if consent.seen:
-            return not self.warnings or consent.seen == self.mark
+            return is_confirmed(self.warnings, consent.seen)
         # Programs were never asked about anything else, and must keep working.
         return not self.stop_counting or consent.accepted_loss == len(self.stop_counting)
 

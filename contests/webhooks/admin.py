@@ -12,8 +12,11 @@ from unfold.enums import ActionVariant
 from unfold.widgets import UnfoldAdminSelectWidget, UnfoldAdminTextInputWidget
 
 from config.shared.admin import html
-from config.shared.admin.actions import Note, Said, Secret, act
-from config.shared.admin.base import FoundById, Watched, column
+from config.shared.admin.action_views import Secret
+from config.shared.admin.decorators import column, dialog_action
+from config.shared.admin.forms import NoteForm
+from config.shared.admin.options import ReadOnlyAdmin
+from config.shared.admin.search import SearchByIdMixin
 from contests.models import Activity, MessageState, Webhook, WebhookMessage
 from contests.models.webhooks import LONGEST_URL
 from contests.webhooks import managing
@@ -27,7 +30,7 @@ UNDELIVERED = ~Q(state=MessageState.DELIVERED)
 TONES = {MessageState.WAITING: "warn", MessageState.DELIVERED: "good", MessageState.FAILED: "bad"}
 
 
-class NewWebhook(Note):
+class AddWebhookForm(NoteForm):
     """Ask for the receiver's address, and whose verdicts it gets."""
 
     url = forms.CharField(
@@ -62,7 +65,7 @@ def _last_answer(message: WebhookMessage) -> object:
 
 
 @admin.register(Webhook)
-class WebhookPages(Watched):
+class WebhookAdmin(ReadOnlyAdmin):
     """The addresses that are told of verdicts."""
 
     change_form_template = "webhooks/webhook.html"
@@ -77,82 +80,76 @@ class WebhookPages(Watched):
     health = column("State", _health)
     added = column("Added", lambda row: html.moment(row.created_at))
 
-    def get_actions_list(self, request: HttpRequest) -> list[Any]:
-        """Offer *Add a webhook* only to those who may."""
-        return super().get_actions_list(request) if request.user.has_perm("contests.add_webhook") else []
-
-    def shown(self, request: HttpRequest, row: Webhook) -> dict[str, Any]:
-        undelivered = row.messages.filter(UNDELIVERED).values_list("state").annotate(Count("id"))
-        newest = row.messages.order_by("-id")[:MOST_SHOWN]
+    def get_object_context(self, request: HttpRequest, obj: Webhook) -> dict[str, Any]:
+        undelivered = obj.messages.filter(UNDELIVERED).values_list("state").annotate(Count("id"))
+        newest = obj.messages.order_by("-id")[:MOST_SHOWN]
         return {
-            "title": f"Webhook {row}",
-            "webhook": row,
-            "health": _health(row),
+            "title": f"Webhook {obj}",
+            "webhook": obj,
+            "health": _health(obj),
             "undelivered": dict(undelivered),
             "rows": [(message, _state(message), _last_answer(message)) for message in newest],
         }
 
-    @act(
-        "Add a webhook",
-        permission="contests.add_webhook",
-        text="The address is told of each verdict from now on, also during a freeze or an exam.",
-        submit="Add it and make its secret",
-        form=NewWebhook,
+    @dialog_action(
+        description="Add a webhook",
+        permissions=["contests.add_webhook"],
+        help_text="The address is told of each verdict from now on, also during a freeze or an exam.",
+        form_submit_text="Add it and make its secret",
+        form_class=AddWebhookForm,
         icon="webhook",
-        then="changelist",
     )
-    def register(self, request: HttpRequest, row: None, said: Said) -> Secret:
-        webhook, secret = managing.add_webhook(said["url"], said["activity"])
-        self.log_addition(request, webhook, f"Added. {said['reason']}".strip())
+    def register(self, request: HttpRequest, obj: None, form: AddWebhookForm) -> Secret:
+        webhook, secret = managing.add_webhook(form.cleaned_data["url"], form.cleaned_data["activity"])
+        self.log_addition(request, webhook, f"Added. {form.cleaned_data['reason']}".strip())
         return Secret(f"The webhook {webhook} is added. Its receiver checks signatures with this secret.", secret)
 
-    @act(
-        "Send again",
-        permission=CHANGE,
-        text="Every message that has not been delivered is sent now, with the same id, and is retried for another day.",
-        submit="Send them again",
-        form=Note,
+    @dialog_action(
+        description="Send again",
+        permissions=[CHANGE],
+        help_text="Every message that has not been delivered is sent now, with the same id, and is retried for another day.",
+        form_submit_text="Send them again",
+        form_class=NoteForm,
         icon="send",
-        fits=lambda row: row.messages.filter(UNDELIVERED).exists(),
+        is_available=lambda row: row.messages.filter(UNDELIVERED).exists(),
     )
-    def send_again(self, request: HttpRequest, row: Webhook, said: Said) -> str:
-        count = managing.send_again(row.id, row.messages.filter(UNDELIVERED))
+    def send_again(self, request: HttpRequest, webhook: Webhook, form: NoteForm) -> str:
+        count = managing.send_again(webhook.id, webhook.messages.filter(UNDELIVERED))
         return f"{many(count, 'message')} will be sent again."
 
-    @act(
-        "New secret",
-        permission=CHANGE,
-        text="The present secret stops at once. Messages that the receiver refuses until it has the new one are retried.",
-        submit="Make a new secret",
-        form=Note,
+    @dialog_action(
+        description="New secret",
+        permissions=[CHANGE],
+        help_text="The present secret stops at once. Messages that the receiver refuses until it has the new one are retried.",
+        form_submit_text="Make a new secret",
+        form_class=NoteForm,
         icon="key",
     )
-    def new_secret(self, request: HttpRequest, row: Webhook, said: Said) -> Secret:
-        return Secret(f"The webhook {row} has a new secret.", managing.replace_secret(row.id))
+    def new_secret(self, request: HttpRequest, webhook: Webhook, form: NoteForm) -> Secret:
+        return Secret(f"The webhook {webhook} has a new secret.", managing.replace_secret(webhook.id))
 
-    @act(
-        "Delete",
-        permission="contests.delete_webhook",
-        text="The address gets nothing more, not even the messages that wait. This cannot be undone.",
-        submit="Delete the webhook",
-        form=Note,
+    @dialog_action(
+        description="Delete",
+        permissions=["contests.delete_webhook"],
+        help_text="The address gets nothing more, not even the messages that wait. This cannot be undone.",
+        form_submit_text="Delete the webhook",
+        form_class=NoteForm,
         icon="delete",
         variant=ActionVariant.DANGER,
-        then="changelist",
+        redirect_to="changelist",
     )
-    def remove(self, request: HttpRequest, row: Webhook, said: Said) -> str:
-        managing.delete_webhook(row.id)
-        return f"The webhook {row} is deleted."
+    def remove(self, request: HttpRequest, webhook: Webhook, form: NoteForm) -> str:
+        managing.delete_webhook(webhook.id)
+        return f"The webhook {webhook} is deleted."
 
 
 @admin.register(WebhookMessage)
-class MessagePages(FoundById):
+class WebhookMessageAdmin(SearchByIdMixin, ReadOnlyAdmin):
     """What was sent to webhooks, the newest first."""
 
     change_form_template = "webhooks/message.html"
     list_display: Any = ["message", "receiver", "written", "standing", "answer"]
     list_filter: Any = [("state", ChoicesCheckboxFilter), "webhook"]
-    list_filter_submit = True
     also_found_by = ("submission",)
     search_help_text = "The id of a message or of a submission"
     when_empty = "A message is written when a verdict begins to count or changes."
@@ -167,18 +164,18 @@ class MessagePages(FoundById):
     def get_queryset(self, request: HttpRequest) -> QuerySet[WebhookMessage]:
         return super().get_queryset(request).select_related("webhook")
 
-    def shown(self, request: HttpRequest, row: WebhookMessage) -> dict[str, Any]:
-        attempts = [(datetime.fromisoformat(attempt["at"]), _answer(attempt)) for attempt in reversed(row.attempts)]
-        return {"title": str(row), "sent": row, "state": _state(row), "body": body_of(row), "attempts": attempts}
+    def get_object_context(self, request: HttpRequest, obj: WebhookMessage) -> dict[str, Any]:
+        attempts = [(datetime.fromisoformat(attempt["at"]), _answer(attempt)) for attempt in reversed(obj.attempts)]
+        return {"title": str(obj), "sent": obj, "state": _state(obj), "body": body_of(obj), "attempts": attempts}
 
-    @act(
-        "Send again",
-        permission=CHANGE,
-        text="The message is sent now, with the same id and payload. If that fails, it is retried for a day.",
-        submit="Send it again",
-        form=Note,
+    @dialog_action(
+        description="Send again",
+        permissions=[CHANGE],
+        help_text="The message is sent now, with the same id and payload. If that fails, it is retried for a day.",
+        form_submit_text="Send it again",
+        form_class=NoteForm,
         icon="send",
     )
-    def send_again(self, request: HttpRequest, row: WebhookMessage, said: Said) -> str:
-        managing.send_again(row.webhook_id, WebhookMessage.objects.filter(id=row.id))
+    def send_again(self, request: HttpRequest, message: WebhookMessage, form: NoteForm) -> str:
+        managing.send_again(message.webhook_id, WebhookMessage.objects.filter(id=message.id))
         return "The message will be sent again."

@@ -5,8 +5,8 @@ from typing import Any
 from django.db.models import Exists, OuterRef, QuerySet
 from django.http import HttpRequest
 
-from config.shared.admin.base import FEW
 from config.shared.admin.filters import SeenSelectFilter
+from config.shared.admin.search import FEW
 from judging.admin.actors import is_uuid
 from judging.models import Delivery
 

@@ -1,5 +1,6 @@
 """Lanes, which pages call queues: where work waits, who could judge it, and pausing one."""
 
+from collections.abc import Callable
 from typing import Any
 
 from django.contrib import admin
@@ -12,9 +13,12 @@ from unfold.decorators import display
 from unfold.enums import ActionVariant
 
 from config.shared.admin import html
-from config.shared.admin.actions import Note, Said, act
-from config.shared.admin.base import FoundById, column
+from config.shared.admin.decorators import column, dialog_action
+from config.shared.admin.forms import NoteForm, ReasonForm
+from config.shared.admin.options import ReadOnlyAdmin
+from config.shared.admin.search import SearchByIdMixin
 from config.shared.database import Clock
+from config.shared.hooks import Hook
 from judging import queue
 from judging.health import queries, waits
 from judging.health.queries import need_of
@@ -23,19 +27,17 @@ from judging.markup.json_preview import document
 from judging.models import Job, Lane, Thread
 from judging.rules.states import JobState
 
-
-def _paused(lane: Lane) -> bool:
-    return lane.paused_at is not None
+AFTER_PAUSING = Hook[Callable[[], object]]()
+"""Does at once what the next sweep would do about a paused queue."""
 
 
 @admin.register(Lane)
-class LanePages(FoundById):
+class LaneAdmin(SearchByIdMixin, ReadOnlyAdmin):
     """Every stream of work, those where something waits first."""
 
     change_form_template = "operators/queue/lane.html"
     list_display: Any = ["name", "waiting", "oldest", "in_pools", "able"]
     list_filter: Any = [("active", BooleanRadioFilter)]
-    list_filter_submit = True
     ordering = ["-active", "-id"]
     search_help_text = "The id of a queue, or how it begins"
     when_empty = "A queue is made for each problem of a contest. Add a problem to a contest to begin."
@@ -50,9 +52,10 @@ class LanePages(FoundById):
             oldest_at=Subquery(waits.annotate(at=Min("head_created_at")).values("at")),
         )
 
-    def complete(self, rows: list[Any]) -> None:
+    def prepare_objects(self, request: HttpRequest, objects: list[Any]) -> None:
+        super().prepare_objects(request, objects)
         fleet = queries.squads()
-        for row in rows:
+        for row in objects:
             row.able = strength(need_of(row), fleet)
 
     name = column("Queue", "queue/lane_cell")
@@ -67,47 +70,45 @@ class LanePages(FoundById):
         words = f"{lane.able.approved} approved, {lane.able.connected} connected, {lane.able.idle} free"
         return html.badge(words, tone)
 
-    def shown(self, request: HttpRequest, row: Any) -> dict[str, Any]:
+    def get_object_context(self, request: HttpRequest, obj: Any) -> dict[str, Any]:
         """One lane: its waiting jobs, the runners that may judge it, and why its oldest jobs wait."""
-        waiting = Job.objects.filter(lane=row, state=JobState.QUEUED).select_related("lane__problem", "submission", "thread")
+        waiting = Job.objects.filter(lane=obj, state=JobState.QUEUED).select_related("lane__problem", "submission", "thread")
         jobs = list(waiting.annotate(now=Clock()).order_by("priority", "place")[:50])
         why = waits.why(jobs)
         return {
-            "title": f"Queue of {row.private_work}s of {row.problem.slug}" if row.private_work else f"Queue of {row.problem.slug}",
-            "lane": row,
-            "need": need_of(row),
-            "able": strength(need_of(row), queries.squads()),
-            "config": document(row.config),
+            "title": f"Queue of {obj.private_work}s of {obj.problem.slug}" if obj.private_work else f"Queue of {obj.problem.slug}",
+            "lane": obj,
+            "need": need_of(obj),
+            "able": strength(need_of(obj), queries.squads()),
+            "config": document(obj.config),
             "waiting": [(job, why[job.id]) for job in jobs],
         }
 
-    def after_pausing(self) -> None:
-        """Do at once what the next sweep would do about a paused queue."""
-
-    @act(
-        "Pause",
-        permission="judging.pause_lane",
-        text="Runners get nothing more of this queue until it is resumed. They finish what they judge.",
-        submit="Pause the queue",
+    @dialog_action(
+        description="Pause",
+        permissions=["judging.pause_lane"],
+        help_text="Runners get nothing more of this queue until it is resumed. They finish what they judge.",
+        form_submit_text="Pause the queue",
         icon="pause",
         variant=ActionVariant.WARNING,
-        fits=lambda row: row.paused_at is None,
+        is_available=lambda row: row.paused_at is None,
     )
-    def pause(self, request: HttpRequest, row: Lane, said: Said) -> str:
-        queue.pause(row.id, reason=said["reason"])
-        self.after_pausing()
+    def pause(self, request: HttpRequest, lane: Lane, form: ReasonForm) -> str:
+        queue.pause(lane.id, reason=form.cleaned_data["reason"])
+        for work in AFTER_PAUSING:
+            work()
         return "The queue is paused."
 
-    @act(
-        "Resume",
-        permission="judging.pause_lane",
-        text="Runners get jobs of this queue again, in the same order as before.",
-        submit="Resume the queue",
-        form=Note,
+    @dialog_action(
+        description="Resume",
+        permissions=["judging.pause_lane"],
+        help_text="Runners get jobs of this queue again, in the same order as before.",
+        form_submit_text="Resume the queue",
+        form_class=NoteForm,
         icon="play_arrow",
         variant=ActionVariant.PRIMARY,
-        fits=_paused,
+        is_available=lambda lane: lane.paused_at is not None,
     )
-    def resume(self, request: HttpRequest, row: Lane, said: Said) -> str:
-        queue.resume(row.id)
+    def resume(self, request: HttpRequest, lane: Lane, form: NoteForm) -> str:
+        queue.resume(lane.id)
         return "The queue is resumed."

@@ -8,8 +8,10 @@ from django.http import HttpRequest
 from unfold.contrib.filters.admin import ChoicesDropdownFilter
 
 from config.shared.admin import html
-from config.shared.admin.base import FoundById, column
+from config.shared.admin.decorators import column
 from config.shared.admin.filters import MomentFilter, SeenSelectFilter
+from config.shared.admin.options import ReadOnlyAdmin
+from config.shared.admin.search import SearchByIdMixin
 from config.shared.database import Clock
 from judging.admin.actors import actors
 from judging.markup import pieces
@@ -21,7 +23,7 @@ STILL_HELD = "held"
 ENDINGS = ("reported", "released", "expired", "requeued", "failed", "cancelled")
 
 
-class OpenOrEnded(admin.SimpleListFilter):
+class OutcomeFilter(admin.SimpleListFilter):
     """Deliveries that go on, or that ended."""
 
     title = "outcome"
@@ -37,14 +39,13 @@ class OpenOrEnded(admin.SimpleListFilter):
 
 
 @admin.register(Delivery)
-class DeliveryPages(FoundById):
+class DeliveryAdmin(SearchByIdMixin, ReadOnlyAdmin):
     """Every time that a job was given to a runner."""
 
     change_form_template = "operators/queue/delivery.html"
     organization_path = "job__thread__organization"
     list_display: Any = ["number", "holder", "claimed", "ended", "how"]
-    list_filter: Any = [OpenOrEnded, ("runner", SeenSelectFilter)]
-    list_filter_submit = True
+    list_filter: Any = [OutcomeFilter, ("runner", SeenSelectFilter)]
     # Ids begin with their time, and this order has an index.
     ordering = ["-job_id", "-fence"]
     search_fields = ("token",)
@@ -64,22 +65,21 @@ class DeliveryPages(FoundById):
     ended = column("Until", "queue/until_cell")
     how = column("Outcome", pieces.lease_outcome)
 
-    def shown(self, request: HttpRequest, row: Any) -> dict[str, Any]:
+    def get_object_context(self, request: HttpRequest, obj: Any) -> dict[str, Any]:
         return {
-            "title": f"{pieces.job_name(row.job)}, lease {row.fence}",
-            "delivery": row,
-            "attachments": list(row.attachments.select_related("file")),
+            "title": f"{pieces.job_name(obj.job)}, lease {obj.fence}",
+            "delivery": obj,
+            "attachments": list(obj.attachments.select_related("file")),
         }
 
 
 @admin.register(LedgerRecord)
-class LedgerPages(FoundById):
+class LedgerRecordAdmin(SearchByIdMixin, ReadOnlyAdmin):
     """Every accepted move, newest first."""
 
     change_form_template = "operators/queue/record.html"
     list_display: Any = ["what", "when", "who", "about"]
     list_filter: Any = [("type", ChoicesDropdownFilter), ("at", MomentFilter)]
-    list_filter_submit = True
     ordering = ["-id"]
     search_fields = ("thread",)
     search_help_text = "The id of a thread or a job, or how it begins"
@@ -92,15 +92,15 @@ class LedgerPages(FoundById):
     who = column("By", lambda row: html.code(row.actor))
     about = column("Job", lambda row: html.short(row.job))
 
-    def shown(self, request: HttpRequest, row: Any) -> dict[str, Any]:
+    def get_object_context(self, request: HttpRequest, obj: Any) -> dict[str, Any]:
         readable = Submission.objects.exclude(is_private("lane"))
         return {
-            "title": f"Record {row.n}: {row.type}",
-            "record": row,
-            "by": actors([row.actor])[row.actor],
-            "job": Job.objects.filter(id=row.job).first(),
-            "submission": readable.filter(id=row.job).first() if row.type in OF_SUBMISSIONS else None,
-            "data": sorted((name, str(value)) for name, value in row.data.items()),
-            "after": bytes(row.after).hex(),
-            "hash": bytes(row.hash).hex(),
+            "title": f"Record {obj.n}: {obj.type}",
+            "record": obj,
+            "by": actors([obj.actor])[obj.actor],
+            "job": Job.objects.filter(id=obj.job).first(),
+            "submission": readable.filter(id=obj.job).first() if obj.type in OF_SUBMISSIONS else None,
+            "data": sorted((name, str(value)) for name, value in obj.data.items()),
+            "after": bytes(obj.after).hex(),
+            "hash": bytes(obj.hash).hex(),
         }

@@ -10,9 +10,10 @@ from django.http import HttpRequest, HttpResponse
 from django.template.response import TemplateResponse
 from unfold.enums import ActionVariant
 
-from config.shared.admin.actions import Note, Reason, Said, act, offered
-from config.shared.admin.base import Watched
+from config.shared.admin.decorators import dialog_action
+from config.shared.admin.forms import NoteForm, ReasonForm
 from config.shared.admin.html import spoken
+from config.shared.admin.options import ReadOnlyAdmin
 from config.shared.database import Clock
 from judging import queue
 from judging.errors import Refusal
@@ -22,29 +23,29 @@ from judging.rules.states import JobState
 from judging.text import listed, many
 
 MAINTAIN = "judging.maintain_installation"
-ELSEWHERE = ("sweep_now", "test_alerts")
-"""These buttons are on the pages Reaper and Health."""
+SWITCHES = ("drain", "close", "reopen", "external_on", "external_off")
+"""The other buttons are on the pages Reaper and Health."""
 
 
 class AlertNotSent(Refusal, code="alert.notSent"):
     """A receiver did not take the message."""
 
 
-class Draining(Reason):
+class StopJudgingForm(ReasonForm):
     """Why the installation drains or closes, and what still runs."""
 
-    readers = "Runners and programs that are turned away are told this."
+    reason_help_text = "Runners and programs that are turned away are told this."
 
-    def effects(self) -> Iterable[object]:
+    def get_summary(self) -> Iterable[object]:
         held = queries.counts().running
         yield f"{many(held, 'job')} still being judged."
         yield f"It closes by itself when nothing runs, or after {spoken(settings.LIMITS.drain.total_seconds())}."
 
 
-class Sweeping(Note):
+class RunReaperForm(NoteForm):
     """Say how many leases wait for the reaper."""
 
-    def effects(self) -> Iterable[object]:
+    def get_summary(self) -> Iterable[object]:
         over = Job.objects.filter(state=JobState.RUNNING, lease_until__lte=Clock()).count()
         yield f"{many(over, 'expired lease')} to end now."
 
@@ -54,18 +55,17 @@ def _is(*levels: Maintenance) -> Any:
 
 
 @admin.register(Installation)
-class InstallationPages(Watched):
+class InstallationAdmin(ReadOnlyAdmin):
     """One page about one row."""
 
-    actions_list = ["drain", "close", "reopen", "external_on", "external_off", *ELSEWHERE]
+    actions_list = [*SWITCHES, "sweep_now", "test_alerts"]
 
-    def subject(self, request: HttpRequest) -> Installation:
+    def get_list_action_object(self, request: HttpRequest) -> Installation:
         return Installation.read()
 
     def get_actions_list(self, request: HttpRequest) -> list[Any]:
         """Return the switches that would change something."""
-        switches = [action for action in super().get_actions_list(request) if action.method.__name__ not in ELSEWHERE]
-        return offered(switches, request, Installation.read())
+        return self.get_object_actions(request, Installation.read(), SWITCHES)
 
     def changelist_view(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> HttpResponse:
         """The installation's page, in the place of a list of one."""
@@ -87,73 +87,66 @@ class InstallationPages(Watched):
     ) -> HttpResponse:
         return self.changelist_view(request, extra_context)
 
-    @act(
-        "Finish, then stop",
-        permission=MAINTAIN,
-        text="Runners are given no new jobs. They finish and report what they hold; people and new runners are turned away.",
-        submit="Finish, then stop",
-        form=Draining,
+    @dialog_action(
+        description="Finish, then stop",
+        permissions=[MAINTAIN],
+        help_text="Runners are given no new jobs. They finish and report what they hold; people and new runners are turned away.",
+        form_submit_text="Finish, then stop",
+        form_class=StopJudgingForm,
         icon="water_drop",
         variant=ActionVariant.WARNING,
-        fits=_is(Maintenance.OPEN),
-        then="changelist",
+        is_available=_is(Maintenance.OPEN),
     )
-    def drain(self, request: HttpRequest, row: Installation, said: Said) -> str:
-        queue.switch_maintenance(Maintenance.DRAINING, reason=said["reason"])
+    def drain(self, request: HttpRequest, installation: Installation, form: StopJudgingForm) -> str:
+        queue.switch_maintenance(Maintenance.DRAINING, reason=form.cleaned_data["reason"])
         return "Runners finish what they judge; then judging stops."
 
-    @act(
-        "Close",
-        permission=MAINTAIN,
-        text="Teams, public and runners are turned away at once, also runners that judge something. This site stays open.",
-        submit="Close now",
-        form=Draining,
+    @dialog_action(
+        description="Close",
+        permissions=[MAINTAIN],
+        help_text="Teams, public and runners are turned away at once, also runners that judge something. This site stays open.",
+        form_submit_text="Close now",
+        form_class=StopJudgingForm,
         icon="lock",
         variant=ActionVariant.DANGER,
-        fits=_is(Maintenance.OPEN, Maintenance.DRAINING),
-        then="changelist",
+        is_available=_is(Maintenance.OPEN, Maintenance.DRAINING),
     )
-    def close(self, request: HttpRequest, row: Installation, said: Said) -> str:
-        queue.switch_maintenance(Maintenance.CLOSED, reason=said["reason"])
+    def close(self, request: HttpRequest, installation: Installation, form: StopJudgingForm) -> str:
+        queue.switch_maintenance(Maintenance.CLOSED, reason=form.cleaned_data["reason"])
         return "Closed."
 
-    @act(
-        "Reopen",
-        permission=MAINTAIN,
-        text="Runners are given jobs again, and everybody may come in.",
-        submit="Reopen",
-        form=Note,
+    @dialog_action(
+        description="Reopen",
+        permissions=[MAINTAIN],
+        help_text="Runners are given jobs again, and everybody may come in.",
+        form_submit_text="Reopen",
+        form_class=NoteForm,
         icon="lock_open",
         variant=ActionVariant.PRIMARY,
-        fits=_is(Maintenance.DRAINING, Maintenance.CLOSED),
-        then="changelist",
+        is_available=_is(Maintenance.DRAINING, Maintenance.CLOSED),
     )
-    def reopen(self, request: HttpRequest, row: Installation, said: Said) -> str:
-        queue.switch_maintenance(Maintenance.OPEN, reason=said["reason"])
+    def reopen(self, request: HttpRequest, installation: Installation, form: NoteForm) -> str:
+        queue.switch_maintenance(Maintenance.OPEN, reason=form.cleaned_data["reason"])
         return "Open."
 
-    @act(
-        "Run the reaper now",
-        permission=MAINTAIN,
-        text="It ends expired leases and returns their jobs to the queue, as it does by itself at least once a minute.",
-        submit="Run it",
-        form=Sweeping,
-        icon="cleaning_services",
-        then="changelist",
+    @dialog_action(
+        description="Run the reaper now",
+        permissions=[MAINTAIN],
+        help_text="It ends expired leases and returns their jobs to the queue, as it does by itself at least once a minute.",
+        form_submit_text="Run it",
+        form_class=RunReaperForm,
     )
-    def sweep_now(self, request: HttpRequest, row: Installation, said: Said) -> str:
+    def sweep_now(self, request: HttpRequest, installation: Installation, form: RunReaperForm) -> str:
         return f"Done: {queue.sweep().summary}."
 
-    @act(
-        "Send a test",
-        permission=MAINTAIN,
-        text="Every address of ASSIZE_ALERT_URLS gets a short message.",
-        submit="Send it",
-        form=Note,
-        icon="send",
-        then="changelist",
+    @dialog_action(
+        description="Send a test",
+        permissions=[MAINTAIN],
+        help_text="Every address of ASSIZE_ALERT_URLS gets a short message.",
+        form_submit_text="Send it",
+        form_class=NoteForm,
     )
-    def test_alerts(self, request: HttpRequest, row: Installation, said: Said) -> str:
+    def test_alerts(self, request: HttpRequest, installation: Installation, form: NoteForm) -> str:
         if not receivers.addresses():
             raise AlertNotSent("There is no address. Set ASSIZE_ALERT_URLS, and restart the site.")
         if missed := receivers.send_test():
@@ -161,30 +154,28 @@ class InstallationPages(Watched):
             raise AlertNotSent(f"The test did not reach address {numbers}. Try it with “apprise -vv -b test ADDRESS”.")
         return "Every address has taken the test."
 
-    @act(
-        "Judge elsewhere",
-        permission=MAINTAIN,
-        text="Problems that are judged elsewhere are judged: runners send the teams' programs to judges outside this installation.",
-        submit="Switch it on",
-        form=Note,
+    @dialog_action(
+        description="Judge elsewhere",
+        permissions=[MAINTAIN],
+        help_text="Problems that are judged elsewhere are judged: runners send the teams' programs to judges outside this installation.",
+        form_submit_text="Switch it on",
+        form_class=NoteForm,
         icon="public",
-        fits=lambda row: not row.external_judging,
-        then="changelist",
+        is_available=lambda row: not row.external_judging,
     )
-    def external_on(self, request: HttpRequest, row: Installation, said: Said) -> str:
+    def external_on(self, request: HttpRequest, installation: Installation, form: NoteForm) -> str:
         queue.switch_external(on=True)
         return "Judging elsewhere is on."
 
-    @act(
-        "Stop judging elsewhere",
-        permission=MAINTAIN,
-        text="Problems that are judged elsewhere wait. What is being judged is finished.",
-        submit="Switch it off",
-        form=Note,
+    @dialog_action(
+        description="Stop judging elsewhere",
+        permissions=[MAINTAIN],
+        help_text="Problems that are judged elsewhere wait. What is being judged is finished.",
+        form_submit_text="Switch it off",
+        form_class=NoteForm,
         icon="public_off",
-        fits=lambda row: row.external_judging,
-        then="changelist",
+        is_available=lambda row: row.external_judging,
     )
-    def external_off(self, request: HttpRequest, row: Installation, said: Said) -> str:
+    def external_off(self, request: HttpRequest, installation: Installation, form: NoteForm) -> str:
         queue.switch_external(on=False)
         return "Judging elsewhere is off."

@@ -11,9 +11,11 @@ from django.core.exceptions import PermissionDenied
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from unfold.widgets import UnfoldAdminSelectWidget
 
-from config.shared.admin.actions import Reason, Said, act, actor
-from config.shared.admin.base import FoundById
-from config.shared.admin.bulk_actions import ask_about_all, back_to, in_words, joint_act, listed
+from config.shared.admin.bulk_views import changelist_url, get_listed, render_listed_form
+from config.shared.admin.decorators import DialogTexts, dialog_action
+from config.shared.admin.forms import ReasonForm
+from config.shared.admin.options import BaseAdmin
+from config.shared.signing import actor
 from judging import queue
 from judging.errors import JobStateWrong, NotFound
 from judging.models import Job
@@ -26,7 +28,7 @@ PRIORITISE = "judging.cancel_job"
 SOONER_OR_LATER = "Runners get jobs of an earlier class first. Of one team's tries the older still goes first. What is over stays as it is."
 
 
-class Class(Reason):
+class PriorityForm(ReasonForm):
     """Why a job goes sooner or later, and in which class."""
 
     priority = forms.TypedChoiceField(
@@ -38,22 +40,21 @@ class Class(Reason):
     field_order = ("priority", "reason")
 
 
-class ClassOfMany(Class):
-    """The same of many: `row` is the jobs, or their ids."""
+class PriorityOfManyForm(PriorityForm):
+    """The same of many: `obj` is the jobs, or their ids."""
 
-    def __init__(self, *given: Any, **about: Any) -> None:
-        super().__init__(*given, **about)
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
         self.initial["priority"] = int(Priority.CONTEST)
 
     def clean(self) -> dict[str, Any]:
-        """Return what was said, about something."""
-        if not self.row:
+        if not self.obj:
             self.add_error(None, "There is nothing to change: nothing that is listed is waiting or held.")
         return super().clean() or {}
 
-    def effects(self) -> Iterable[object]:
+    def get_summary(self) -> Iterable[object]:
         """Yield how many are in which class now, and how many it is too late for."""
-        ids = [getattr(each, "id", each) for each in self.row]
+        ids = [getattr(each, "id", each) for each in self.obj]
         open_now = Job.objects.filter(id__in=ids, state__in=OPEN).values_list("priority", flat=True)
         classes = Counter(open_now)
         for value, name in PRIORITIES:
@@ -86,45 +87,51 @@ def is_open(job: Job) -> bool:
     return job.state in OPEN
 
 
-class Prioritising(FoundById):
+class PriorityActionsMixin(BaseAdmin):
     """The part of the jobs' pages that moves jobs to another class."""
 
     def get_custom_urls(self) -> Any:
         return (("prioritise-listed/", "judging_job_prioritise_listed", self.prioritise_listed),)
 
-    @act(
-        "Change priority",
-        permission=PRIORITISE,
-        text="The job moves to another class; within its thread its age still decides.",
-        submit="Change it",
-        form=Class,
+    @dialog_action(
+        description="Change priority",
+        permissions=[PRIORITISE],
+        help_text="The job moves to another class; within its thread its age still decides.",
+        form_submit_text="Change it",
+        form_class=PriorityForm,
         icon="low_priority",
-        fits=is_open,
+        is_available=is_open,
     )
-    def prioritise(self, request: HttpRequest, row: Job, said: Said) -> str:
-        queue.prioritise(row.id, said["priority"], by=actor(request), reason=said["reason"])
-        return f"The job is {said['priority'].name.lower()} now."
+    def prioritise(self, request: HttpRequest, job: Job, form: PriorityForm) -> str:
+        queue.prioritise(job.id, form.cleaned_data["priority"], by=actor(request), reason=form.cleaned_data["reason"])
+        return f"The job is {form.cleaned_data['priority'].name.lower()} now."
 
-    @joint_act("Change priority of the selected jobs", permission=PRIORITISE, text=SOONER_OR_LATER, submit="Change them", form=ClassOfMany)
-    def prioritise_many(self, request: HttpRequest, rows: list[Job], said: Said) -> str:
-        return move_all([row.id for row in rows], said["priority"], by=actor(request), reason=said["reason"])
+    @dialog_action(
+        description="Change priority of the selected jobs",
+        permissions=[PRIORITISE],
+        help_text=SOONER_OR_LATER,
+        form_submit_text="Change them",
+        form_class=PriorityOfManyForm,
+        all_at_once=True,
+    )
+    def prioritise_selected(self, request: HttpRequest, jobs: list[Job], form: PriorityOfManyForm) -> str:
+        return move_all([row.id for row in jobs], form.cleaned_data["priority"], by=actor(request), reason=form.cleaned_data["reason"])
 
     def prioritise_listed(self, request: HttpRequest, **kwargs: Any) -> HttpResponse:
         """Ask about every open job that the list shows under the filters of this address, and move them, the oldest first."""
         if not (self.has_view_permission(request) and request.user.has_perm(PRIORITISE)):
             raise PermissionDenied
-        found = listed(self, request).filter(state__in=OPEN).order_by("created_at", "id")
+        found = get_listed(self, request).filter(state__in=OPEN).order_by("created_at", "id")
         ids = list(found.values_list("id", flat=True)[: MOST_MOVED + 1])
         more, ids = len(ids) > MOST_MOVED, ids[:MOST_MOVED]
         posted = request.method == "POST"
-        said = ClassOfMany(request.POST if posted else None, request=request, row=ids)
+        form = PriorityOfManyForm(request.POST if posted else None, request=request, obj=ids)
         # Jobs come and go while the operator reads: the number shown is an upper bound for the jobs that are moved.
         moved = posted and len(ids) > _number(request.POST.get("counted"))
-        if posted and not moved and said.is_valid():
-            words = move_all(ids, said.cleaned_data["priority"], by=actor(request), reason=said.cleaned_data["reason"])
+        if posted and not moved and form.is_valid():
+            words = move_all(ids, form.cleaned_data["priority"], by=actor(request), reason=form.cleaned_data["reason"])
             messages.success(request, words)
-            return HttpResponseRedirect(back_to(self, request))
+            return HttpResponseRedirect(changelist_url(self, request))
         text = f"{SOONER_OR_LATER} These are the oldest {MOST_MOVED:,}; there are more, for another time." if more else SOONER_OR_LATER
-        asked = {"title": "Change the priority of what is listed", "text": text, "submit": "Change all of these"}
-        chosen = in_words([(name, request.GET[name]) for name in request.GET])
-        return ask_about_all(self, request, said, asked=asked, counted=len(ids), moved=moved, chosen=chosen)
+        texts = DialogTexts("Change the priority of what is listed", text, "Change all of these")
+        return render_listed_form(self, form, texts, counted=len(ids), moved=moved)

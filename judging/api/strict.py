@@ -3,7 +3,6 @@
 Calls of earlier releases ignore unknown members and ask nothing, so they use only `ConfirmMember`.
 """
 
-import hashlib
 from collections.abc import Mapping, Sequence
 from typing import Any
 
@@ -13,7 +12,6 @@ from rest_framework import exceptions, serializers
 from rest_framework.pagination import CursorPagination
 from rest_framework.request import Request
 
-from config.shared.errors import Unconfirmed
 from config.shared.signing import REASON_LENGTH
 from judging.errors import MalformedRequest
 from judging.text import storable
@@ -58,13 +56,6 @@ class FinalActSerializer(ActSerializer):
     """An act that cannot be undone, and so needs its reason."""
 
     reason = serializers.CharField(max_length=REASON_LENGTH)
-
-
-def require_confirmed(consequences: Sequence[str], confirmed: str | None) -> None:
-    """Raise Unconfirmed, unless there are no consequences or exactly these were confirmed."""
-    mark = hashlib.sha256(repr(list(consequences)).encode()).hexdigest()[:16]
-    if consequences and confirmed != mark:
-        raise Unconfirmed(consequences, mark=mark)
 
 
 class Cursors(CursorPagination):

@@ -1,4 +1,4 @@
-"""The operators' pages about keys, approval and pools. They call the queue's verbs, so they alone of `runners` import `judging`."""
+"""The operators' pages about keys, approval and pools. They call the queue's verbs, so they stand above `judging`."""
 
 import runners.admin.menu
 import runners.admin.pools

@@ -1,4 +1,4 @@
-"""The acts that only a fleet has: add it, replace its token, change its largest size."""
+"""The actions that only a fleet has: add it, replace its token, change its largest size."""
 
 from datetime import timedelta
 from typing import Any
@@ -7,19 +7,21 @@ from django import forms
 from django.http import HttpRequest
 from unfold.widgets import UnfoldAdminIntegerFieldWidget, UnfoldAdminTextInputWidget, UnfoldBooleanSwitchWidget
 
-from config.shared.admin.actions import Note, Said, Secret, act
+from config.shared.admin.action_views import Secret
+from config.shared.admin.decorators import dialog_action
+from config.shared.admin.forms import NoteForm
+from config.shared.admin.options import BaseAdmin
 from judging import queue
 from judging.queue.fleets import LARGEST_SIZE, OLD_TOKEN_LASTS, USUAL_SIZE
 from judging.text import many
-from runners.admin.pool_choice import PoolChoice
-from runners.admin.runner_actions import Keys
-from runners.admin.runner_dialogs import AboutRunners
+from runners.admin.forms import RunnerNameMixin
+from runners.admin.pool_choice import PoolChoiceMixin
 from runners.models import Runner, RunnerState
 
 HOW_TO_JOIN = "Save it in a file, and start each runner with --fleet-token FILE."
 
 
-class Sizing(Note):
+class FleetSizeForm(NoteForm):
     """Ask for a fleet's largest size."""
 
     max_members = forms.IntegerField(
@@ -32,7 +34,7 @@ class Sizing(Note):
     )
 
 
-class NewFleet(PoolChoice, Sizing):
+class AddFleetForm(PoolChoiceMixin, FleetSizeForm):
     """Ask for a fleet's name, size and pools."""
 
     name = forms.CharField(
@@ -41,21 +43,18 @@ class NewFleet(PoolChoice, Sizing):
     )
     field_order = ("name", "max_members")
 
-    def worn(self) -> list[str]:
-        return []
 
-
-class Resizing(Sizing, AboutRunners):
+class ResizeFleetForm(RunnerNameMixin, FleetSizeForm):
     """Ask for another largest size."""
 
     shows_stored_values = True
 
-    def __init__(self, *given: Any, **about: Any) -> None:
-        super().__init__(*given, **about)
-        self.initial["max_members"] = self.row.max_members
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.initial["max_members"] = self.obj.max_members
 
 
-class NewToken(Note, AboutRunners):
+class FleetTokenForm(RunnerNameMixin, NoteForm):
     """Ask whether the present token may still be used for a day."""
 
     at_once = forms.BooleanField(
@@ -70,48 +69,42 @@ def _is_live_fleet(row: Runner) -> bool:
     return row.is_fleet and row.state == RunnerState.APPROVED
 
 
-class Fleets(Keys):
-    """The runners' acts, and those of fleets."""
-
-    actions_list: Any = [*Keys.actions_list, "add_fleet"]
-    actions_detail: Any = ["resize_fleet", "fleet_token", *Keys.actions_detail]
-
-    @act(
-        "Add a fleet",
-        permission="runners.approve_runner",
-        text="Every runner that has the fleet's token is approved at once, and so can read submissions and tests.",
-        submit="Add it and make its token",
-        form=NewFleet,
-        icon="hub",
-        then="changelist",
+class FleetActionsMixin(BaseAdmin):
+    @dialog_action(
+        description="Add a fleet",
+        permissions=["runners.approve_runner"],
+        help_text="Every runner that has the fleet's token is approved at once, and so can read submissions and tests.",
+        form_submit_text="Add it and make its token",
+        form_class=AddFleetForm,
     )
-    def add_fleet(self, request: HttpRequest, row: None, said: Said) -> Secret:
-        fleet, token = queue.add_fleet(said["name"], tags=said["tags"], max_members=said["max_members"])
-        self.log_addition(request, Runner.objects.get(id=fleet), f"Added as a fleet. {said['reason']}".strip())
-        return Secret(f"This is the token of the fleet {said['name']}. {HOW_TO_JOIN}", token)
+    def add_fleet(self, request: HttpRequest, obj: None, form: AddFleetForm) -> Secret:
+        name = form.cleaned_data["name"]
+        fleet, token = queue.add_fleet(name, tags=form.cleaned_data["tags"], max_members=form.cleaned_data["max_members"])
+        self.log_addition(request, Runner.objects.get(id=fleet), f"Added as a fleet. {form.cleaned_data['reason']}".strip())
+        return Secret(f"This is the token of the fleet {name}. {HOW_TO_JOIN}", token)
 
-    @act(
-        "New token",
-        permission="runners.approve_runner",
-        text="Members stay. The present token admits runners for another 24 hours, so that you can hand out the new one.",
-        submit="Make a token",
-        form=NewToken,
+    @dialog_action(
+        description="New token",
+        permissions=["runners.approve_runner"],
+        help_text="Members stay. The present token admits runners for another 24 hours, so that you can hand out the new one.",
+        form_submit_text="Make a token",
+        form_class=FleetTokenForm,
         icon="vpn_key",
-        fits=_is_live_fleet,
+        is_available=_is_live_fleet,
     )
-    def fleet_token(self, request: HttpRequest, row: Runner, said: Said) -> Secret:
-        token = queue.replace_fleet_token(row.id, old_lasts=timedelta(0) if said["at_once"] else OLD_TOKEN_LASTS)
-        return Secret(f"The fleet {row.name} has a new token. {HOW_TO_JOIN}", token)
+    def fleet_token(self, request: HttpRequest, runner: Runner, form: FleetTokenForm) -> Secret:
+        token = queue.replace_fleet_token(runner.id, old_lasts=timedelta(0) if form.cleaned_data["at_once"] else OLD_TOKEN_LASTS)
+        return Secret(f"The fleet {runner.name} has a new token. {HOW_TO_JOIN}", token)
 
-    @act(
-        "Change size",
-        permission="runners.approve_runner",
-        text="Members beyond the new size stay until they leave.",
-        submit="Change the largest size",
-        form=Resizing,
+    @dialog_action(
+        description="Change size",
+        permissions=["runners.approve_runner"],
+        help_text="Members beyond the new size stay until they leave.",
+        form_submit_text="Change the largest size",
+        form_class=ResizeFleetForm,
         icon="unfold_more",
-        fits=_is_live_fleet,
+        is_available=_is_live_fleet,
     )
-    def resize_fleet(self, request: HttpRequest, row: Runner, said: Said) -> str:
-        queue.resize_fleet(row.id, max_members=said["max_members"])
-        return f"{row.name} can have {many(said['max_members'], 'member')} now."
+    def resize_fleet(self, request: HttpRequest, runner: Runner, form: ResizeFleetForm) -> str:
+        queue.resize_fleet(runner.id, max_members=form.cleaned_data["max_members"])
+        return f"{runner.name} can have {many(form.cleaned_data['max_members'], 'member')} now."

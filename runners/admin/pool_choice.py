@@ -8,8 +8,9 @@ from django import forms
 from django.conf import settings
 from unfold.widgets import UnfoldAdminCheckboxSelectMultipleWidget, UnfoldAdminTextInputWidget
 
+from config.shared.admin.confirmation import ConfirmWarningsMixin
 from judging.errors import Refusal
-from runners.admin.asking_first import AsksFirst
+from runners.admin.stranding import StrandingMixin
 from runners.models import Pool, Runner
 from runners.pool_names import new_pool_warnings
 from runners.registration import clean_tags
@@ -38,8 +39,8 @@ def pool_names(written: Iterable[str]) -> list[str]:
         raise forms.ValidationError(refusal.detail) from refusal
 
 
-class PoolChoice(AsksFirst):
-    """Choose pools. A subclass says which are `worn` now, and how to `retag` for a trial."""
+class PoolChoiceMixin(ConfirmWarningsMixin):
+    """Choose pools, which `cleaned_data` has as `tags`. A new name must be confirmed."""
 
     pools = forms.MultipleChoiceField(label="Pools", required=False, widget=UnfoldAdminCheckboxSelectMultipleWidget)
     more = forms.CharField(
@@ -50,32 +51,42 @@ class PoolChoice(AsksFirst):
     )
     shows_stored_values = True
 
-    def __init__(self, *given: Any, **about: Any) -> None:
-        super().__init__(*given, **about)
-        worn = self.worn()
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.initial["pools"] = self.get_current_pools()
         field: Any = self.fields["pools"]
-        field.choices = pool_choices(self.all_worn())
-        self.initial["pools"] = worn
+        field.choices = pool_choices(self.get_pools_in_use())
         self.fields["anyway"] = self.fields.pop("anyway")  # below the choices that it is about
 
-    def worn(self) -> list[str]:
-        return list(self.row.pools)
+    def get_current_pools(self) -> list[str]:
+        """Return those that are ticked at first."""
+        return []
 
-    def all_worn(self) -> list[str]:
-        return self.worn()
-
-    def retag(self, tags: list[str]) -> None:
-        """Give the row these pools. It is rolled back. A new runner leaves no work behind."""
+    def get_pools_in_use(self) -> list[str]:
+        return self.initial["pools"]
 
     def clean(self) -> dict[str, Any]:
-        """The tags as they would be kept. A new name, or work without a runner, must be confirmed."""
-        said: dict[str, Any] = super().clean() or {}
-        tags = pool_names([*said.get("pools", []), *str(said.get("more", "")).split(",")])
-        self.require_confirmation(lambda: [*self._new_names(tags), *self.stranded(lambda: self.retag(tags))])
-        return said | {"tags": tags}
+        cleaned_data: dict[str, Any] = super().clean() or {}
+        typed = cleaned_data.get("more", "").split(",")
+        return cleaned_data | {"tags": pool_names([*cleaned_data.get("pools", []), *typed])}
 
-    def _new_names(self, tags: list[str]) -> Iterable[str]:
-        return new_pool_warnings(tags, worn=self.all_worn()) if self.is_from_person else ()
+    def get_consequences(self) -> list[str]:
+        if not self.is_from_person:
+            return []
+        return list(new_pool_warnings(self.cleaned_data.get("tags", ()), worn=self.get_pools_in_use()))
+
+
+class RetagMixin(PoolChoiceMixin, StrandingMixin):
+    """Work that the new pools leave without a runner must be confirmed too."""
+
+    def retag(self, tags: list[str]) -> None:
+        """Give the object these pools. It is rolled back."""
+        raise NotImplementedError
+
+    def get_consequences(self) -> list[str]:
+        if "tags" not in self.cleaned_data:
+            return []
+        return [*super().get_consequences(), *self.get_stranded(lambda: self.retag(self.cleaned_data["tags"]))]
 
 
 def runner_choices(runners: Collection[Runner]) -> list[tuple[str, str]]:

@@ -1,34 +1,37 @@
 """The dialog that chooses which runners serve a pool."""
 
+from collections.abc import Callable, Iterable
 from typing import Any
 from uuid import UUID
 
 from django import forms
-from django.contrib import admin
 from unfold.widgets import UnfoldAdminCheckboxSelectMultipleWidget
 
-from config.shared.admin.actions import Note
-from config.shared.admin.bulk_actions import mark_of
-from config.shared.admin.confirmation import Seen
+from config.shared.admin.confirmation import ConfirmSummaryMixin
+from config.shared.admin.forms import NoteForm
+from config.shared.confirmation import digest_of
+from config.shared.hooks import Hook
 from judging import queue
-from runners.admin.asking_first import AsksFirst
 from runners.admin.pool_choice import pool_names, runner_choices
-from runners.models import DEFAULT_POOL, Pool, Runner, RunnerState
+from runners.admin.stranding import StrandingMixin
+from runners.models import DEFAULT_POOL, Runner, RunnerState
 
 MOST_RUNNERS = 500
+POOL_NOTES = Hook[Callable[[str], Iterable[str]]]()
+"""What an operator should know before choosing the runners of the pool of this name."""
 
 
-class Members(AsksFirst, Seen, Note):
+class PoolMembersForm(StrandingMixin, ConfirmSummaryMixin, NoteForm):
     """Tick the runners of a pool. `changes` in the cleaned data has each runner that joins or leaves, with its new tags."""
 
     runners = forms.TypedMultipleChoiceField(coerce=UUID, required=False, widget=UnfoldAdminCheckboxSelectMultipleWidget)
     field_order = ("runners", "anyway")
 
-    def __init__(self, *given: Any, **about: Any) -> None:
-        self.pool: str = about["row"].name
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        self.pool: str = kwargs["obj"].name
         self.offered = list(Runner.objects.filter(fleet=None).exclude(state=RunnerState.REVOKED).order_by("name", "id")[:MOST_RUNNERS])
         self.members = [runner.id for runner in self.offered if self.pool in runner.pools]
-        super().__init__(*given, **about)
+        super().__init__(*args, **kwargs)
         # An empty POST must not empty the pool.
         self.fields["seen"].required = True
         self.initial["runners"] = self.members
@@ -36,33 +39,32 @@ class Members(AsksFirst, Seen, Note):
         field.choices = runner_choices(self.offered)
 
     @property
-    def named(self) -> str:
+    def object_name(self) -> str:
         return self.pool
 
-    def mark(self) -> str:
-        return mark_of(self.members)
+    def get_digest(self) -> str:
+        return digest_of(self.members)
 
-    def refusal(self) -> str:
+    def get_refusal(self) -> str:
         return "" if self.offered else "There is no runner yet. Add one under Runners."
 
-    def effects(self) -> list[str]:
-        pages: Any = admin.site.get_model_admin(Pool)
-        return pages.notes_on(self.pool)
+    def get_summary(self) -> list[str]:
+        return [note for notes_on in POOL_NOTES for note in notes_on(self.pool)]
 
     def clean(self) -> dict[str, Any]:
-        """Return the changes. Refuses those that leave work without a runner until that is confirmed."""
-        said = super().clean()
+        cleaned_data = super().clean()
         if self.errors:
-            return said
-        moved = set(said["runners"]) ^ set(self.members)
+            return cleaned_data
+        moved = set(cleaned_data["runners"]) ^ set(self.members)
         changes = [(runner, self._new_tags(runner)) for runner in self.offered if runner.id in moved]
+        return cleaned_data | {"changes": changes}
 
-        def retag() -> None:
-            for runner, tags in changes:
-                queue.retag(runner.id, tags=tags)
+    def get_consequences(self) -> list[str]:
+        return [] if self.errors else self.get_stranded(self._retag)
 
-        self.require_confirmation(lambda: self.stranded(retag))
-        return said | {"changes": changes}
+    def _retag(self) -> None:
+        for runner, tags in self.cleaned_data["changes"]:
+            queue.retag(runner.id, tags=tags)
 
     def _new_tags(self, runner: Runner) -> list[str]:
         """Return a runner's tags after it has joined or left the pool. Raises ValidationError."""

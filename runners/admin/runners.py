@@ -1,4 +1,4 @@
-"""Runners: keys that wait for approval first, and what each runner is and holds."""
+"""The admin of runners: approve a key, retag, pause or revoke it, and see what it holds."""
 
 from typing import Any, cast
 from uuid import UUID
@@ -8,11 +8,15 @@ from django.core.exceptions import PermissionDenied
 from django.db.models import Case, F, Q, QuerySet, Sum, Value, When
 from django.http import FileResponse, Http404, HttpRequest, HttpResponse
 from django.template.response import TemplateResponse
-from unfold.contrib.filters.admin import BooleanRadioFilter, ChoicesCheckboxFilter, DropdownFilter
+from unfold.contrib.filters.admin import BooleanRadioFilter, ChoicesCheckboxFilter
+from unfold.enums import ActionVariant
 
 from config.shared.admin import html
-from config.shared.admin.base import column
+from config.shared.admin.decorators import DialogTexts, column, dialog_action
+from config.shared.admin.options import ReadOnlyAdmin
 from config.shared.database import Clock
+from config.shared.signing import actor
+from judging import queue
 from judging.admin.actors import actors
 from judging.files.file_responses import saved
 from judging.health import blame, fleets
@@ -20,82 +24,22 @@ from judging.health.queries import answers, with_contact
 from judging.markup.json_preview import document
 from judging.models import Delivery, Job, RunnerAttachment
 from judging.rules.states import JobState
-from runners.admin.fleet_actions import Fleets
+from judging.text import many
+from runners.admin import forms
+from runners.admin.filters import ConnectedFilter, FleetFilter, PausedFilter, PoolFilter
+from runners.admin.fleet_actions import FleetActionsMixin
 from runners.admin.performance import add_standing
-from runners.admin.pool_usage import serves
+from runners.admin.runner_actions import ChannelActionsMixin
 from runners.admin.setup import setup_for
+from runners.admin.stranding import revoke_after
 from runners.agent.judging.language_table import languages
-from runners.models import IS_FLEET, Pool, Runner, RunnerState
+from runners.models import Runner, RunnerState, pools_of
 
 MOST_DELIVERIES = 30
 MOST_PENDING = 20
 MOST_MEMBERS = 20
 APPROVE = "runners.approve_runner"
 READ_FILES = "judging.view_runnerattachment"
-
-
-class Connected(DropdownFilter):
-    """Runners that have been heard of lately, or not."""
-
-    title = "whether it answers"
-    parameter_name = "connected"
-
-    def lookups(self, request: HttpRequest, model_admin: Any) -> list[tuple[str, str]]:
-        return [("yes", "connected"), ("no", "not connected")]
-
-    def queryset(self, request: HttpRequest, queryset: QuerySet[Any]) -> QuerySet[Any]:
-        if not self.value():
-            return queryset
-        connected = [runner.id for runner in queryset.exclude(state=RunnerState.REVOKED) if answers(runner)]
-        return queryset.filter(id__in=connected) if self.value() == "yes" else queryset.exclude(id__in=connected)
-
-
-class Paused(DropdownFilter):
-    """Runners that are paused, or not."""
-
-    title = "whether it is paused"
-    parameter_name = "paused"
-
-    def lookups(self, request: HttpRequest, model_admin: Any) -> list[tuple[str, str]]:
-        return [("yes", "paused"), ("no", "not paused")]
-
-    def queryset(self, request: HttpRequest, queryset: QuerySet[Any]) -> QuerySet[Any]:
-        return queryset.filter(paused_at__isnull=self.value() == "no") if self.value() else queryset
-
-
-class InPool(DropdownFilter):
-    """Runners that serve a pool."""
-
-    title = "pool"
-    parameter_name = "pool"
-
-    def lookups(self, request: HttpRequest, model_admin: Any) -> list[tuple[str, str]]:
-        return [(name, name) for name in Pool.objects.values_list("name", flat=True)[:500]]
-
-    def queryset(self, request: HttpRequest, queryset: QuerySet[Any]) -> QuerySet[Any]:
-        pool = self.value()
-        if not pool:
-            return queryset
-        return queryset.filter(serves(pool))
-
-
-class InFleet(DropdownFilter):
-    """The members of one fleet. Without a choice, a fleet's row stands for its members."""
-
-    title = "members of a fleet"
-    parameter_name = "members"
-
-    def lookups(self, request: HttpRequest, model_admin: Any) -> list[tuple[str, str]]:
-        return [(name, name) for name in Runner.objects.filter(IS_FLEET).order_by("name").values_list("name", flat=True)]
-
-    def queryset(self, request: HttpRequest, queryset: QuerySet[Any]) -> QuerySet[Any]:
-        if self.value():
-            return queryset.filter(fleet__name=self.value())
-        if request.GET.get("q", "").strip():
-            return queryset
-        # An operator must be able to find the one member that was paused, or is unwell.
-        stands_out = Q(paused_alone=True) | ~Q(fault="") | ~Q(broken_languages={})
-        return queryset.filter(Q(fleet=None) | (stands_out & Q(state=RunnerState.APPROVED)))
 
 
 def _languages_of(runner: Runner) -> dict[str, list[str]]:
@@ -107,19 +51,136 @@ def _languages_of(runner: Runner) -> dict[str, list[str]]:
     return titles
 
 
+def _can_be_resumed(runner: Runner) -> bool:
+    is_fleet_paused = runner.fleet is not None and runner.fleet.paused_at is not None
+    return runner.state == RunnerState.APPROVED and runner.paused_at is not None and not is_fleet_paused
+
+
 @admin.register(Runner)
-class RunnerPages(Fleets):
+class RunnerAdmin(FleetActionsMixin, ChannelActionsMixin, ReadOnlyAdmin):
     """Every key that ever introduced itself and was not forgotten."""
 
     change_form_template = "operators/runners/detail.html"
     change_list_template = "operators/runners/list.html"
     list_before_template = "operators/runners/intro.html"
     list_display: Any = ["name_and_key", "standing", "pools", "speed", "failures", "done"]
-    list_filter: Any = [("state", ChoicesCheckboxFilter), Connected, Paused, InPool, InFleet, ("external", BooleanRadioFilter)]
-    list_filter_submit = True
+    list_filter: Any = [
+        ("state", ChoicesCheckboxFilter),
+        ConnectedFilter,
+        PausedFilter,
+        PoolFilter,
+        FleetFilter,
+        ("external", BooleanRadioFilter),
+    ]
     search_fields = ("name", "fingerprint")
     search_help_text = "A name or a fingerprint"
     when_empty = "Choose Add a runner. A new runner's key then waits here for your approval."
+    actions = ["approve", "retag", "pause", "resume"]
+    actions_list = ["add_for_channel", "add_fleet"]
+    actions_detail = ["resize_fleet", "fleet_token", "approve", "resume", "pause", "retag", "channel_key", "revoke", "forget"]
+
+    @dialog_action(
+        description="Approve",
+        permissions=["runners.approve_runner"],
+        help_text="From now on this key can claim jobs, and so read submissions and tests.",
+        form_submit_text="Approve this runner",
+        form_class=forms.ApproveRunnerForm,
+        icon="check",
+        variant=ActionVariant.PRIMARY,
+        is_available=lambda runner: runner.state == RunnerState.PENDING,
+        bulk=DialogTexts(
+            description="Approve the selected runners",
+            help_text="From now on these keys can claim jobs, and so read submissions and tests.",
+            form_submit_text="Approve these runners",
+        ),
+    )
+    def approve(self, request: HttpRequest, runner: Runner, form: forms.ApproveRunnerForm) -> str:
+        queue.approve(runner.id)
+        return f"{runner.name} is approved and may judge now."
+
+    @dialog_action(
+        description="Pause",
+        permissions=["runners.pause_runner"],
+        help_text="The runner is given no new jobs until it is resumed. It finishes what it holds.",
+        form_submit_text="Pause this runner",
+        form_class=forms.PauseRunnerForm,
+        icon="pause",
+        is_available=lambda runner: runner.state == RunnerState.APPROVED and runner.paused_at is None,
+        bulk=DialogTexts(
+            description="Pause the selected runners",
+            help_text="They are given no new jobs until they are resumed. They finish what they hold.",
+            form_submit_text="Pause these runners",
+        ),
+    )
+    def pause(self, request: HttpRequest, runner: Runner, form: forms.PauseRunnerForm) -> str:
+        queue.pause_runner(runner.id, reason=form.cleaned_data["reason"], by=actor(request))
+        return f"{runner.name} is paused."
+
+    @dialog_action(
+        description="Resume",
+        permissions=["runners.pause_runner"],
+        help_text="The runner is given jobs again. What it failed at before no longer counts against it.",
+        form_submit_text="Resume this runner",
+        form_class=forms.ResumeRunnerForm,
+        icon="play_arrow",
+        variant=ActionVariant.PRIMARY,
+        is_available=_can_be_resumed,
+        bulk=DialogTexts(
+            description="Resume the selected runners",
+            help_text="They are given jobs again.",
+            form_submit_text="Resume these runners",
+        ),
+    )
+    def resume(self, request: HttpRequest, runner: Runner, form: forms.ResumeRunnerForm) -> str:
+        queue.resume_runner(runner.id)
+        return f"{runner.name} is given jobs again."
+
+    @dialog_action(
+        description="Retag",
+        permissions=["runners.retag_runner"],
+        help_text="From now on the runner is given jobs of these pools. It finishes what it holds. Without any pool it serves default.",
+        form_submit_text="Retag this runner",
+        form_class=forms.RetagRunnerForm,
+        icon="sell",
+        is_available=lambda runner: runner.state != RunnerState.REVOKED and runner.fleet_id is None,
+        bulk=DialogTexts(
+            description="Retag the selected runners",
+            help_text="From now on all of them are given jobs of exactly these pools. They finish what they judge.",
+            form_submit_text="Retag these runners",
+        ),
+    )
+    def retag(self, request: HttpRequest, runner: Runner, form: forms.RetagRunnerForm) -> str:
+        kept = queue.retag(runner.id, tags=form.cleaned_data["tags"])
+        return f"{runner.name} serves {', '.join(pools_of(kept))} now."
+
+    @dialog_action(
+        description="Revoke",
+        permissions=["runners.revoke_runner"],
+        help_text="The runner with this key never judges again, unless it registers with a new key. This cannot be undone.",
+        form_submit_text="Revoke this runner",
+        form_class=forms.RevokeRunnerForm,
+        icon="key_off",
+        variant=ActionVariant.DANGER,
+        is_available=lambda runner: runner.state != RunnerState.REVOKED,
+    )
+    def revoke(self, request: HttpRequest, runner: Runner, form: forms.RevokeRunnerForm) -> str:
+        back = revoke_after(form.check_again, runner.id, by=actor(request), reason=form.cleaned_data["reason"])
+        return f"{runner.name} is revoked; {many(len(back), 'job')} went back to the queue."
+
+    @dialog_action(
+        description="Forget",
+        permissions=["runners.delete_runner"],
+        help_text="The revoked key's row is removed. What it judged keeps its id; if the key comes again it waits for approval.",
+        form_submit_text="Forget it",
+        form_class=forms.ForgetRunnerForm,
+        icon="delete",
+        variant=ActionVariant.DANGER,
+        is_available=lambda runner: runner.state == RunnerState.REVOKED,
+        redirect_to="changelist",
+    )
+    def forget(self, request: HttpRequest, runner: Runner, form: forms.ForgetRunnerForm) -> str:
+        queue.forget(runner.id)
+        return f"{runner.name} was forgotten."
 
     def get_custom_urls(self) -> Any:
         return (
@@ -158,10 +219,11 @@ class RunnerPages(Fleets):
         together = "".join(term.split()).lower()
         return queryset.filter(Q(name__icontains=term) | Q(fingerprint__startswith=together)) if term else queryset, False
 
-    def complete(self, rows: list[Any]) -> None:
+    def prepare_objects(self, request: HttpRequest, objects: list[Any]) -> None:
         """Add each row's state and performance, and to a fleet what its members have done."""
-        add_standing(rows)
-        for row in rows:
+        super().prepare_objects(request, objects)
+        add_standing(objects)
+        for row in objects:
             if row.is_fleet:
                 row.jobs_done += row.members.aggregate(done=Sum("jobs_done", default=0))["done"]
 
@@ -179,17 +241,17 @@ class RunnerPages(Fleets):
             response.template_name = "operators/runners/fleet.html"
         return cast("HttpResponse", response)
 
-    def shown(self, request: HttpRequest, row: Any) -> dict[str, Any]:
+    def get_object_context(self, request: HttpRequest, obj: Any) -> dict[str, Any]:
         """One runner: its key, what it declares and holds, what it did lately."""
-        self.complete([row])
-        shown = {
-            "title": row.name,
-            "runner": row,
-            "paused_by": actors([row.paused_by])[row.paused_by].name,
-            "machine": document(row.machine),
-            "attachments": list(row.attachments.select_related("file")),
+        self.prepare_objects(request, [obj])
+        context = {
+            "title": obj.name,
+            "runner": obj,
+            "paused_by": actors([obj.paused_by])[obj.paused_by].name,
+            "machine": document(obj.machine),
+            "attachments": list(obj.attachments.select_related("file")),
         }
-        return shown | (self._of_fleet(request, row) if row.is_fleet else self._of_runner(row))
+        return context | (self._of_fleet(request, obj) if obj.is_fleet else self._of_runner(obj))
 
     def _of_fleet(self, request: HttpRequest, row: Any) -> dict[str, Any]:
         members = list(self.get_queryset(request).filter(fleet=row)[:MOST_MEMBERS])

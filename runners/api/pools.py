@@ -11,17 +11,18 @@ from rest_framework.mixins import ListModelMixin
 from rest_framework.request import Request
 from rest_framework.response import Response
 
+from config.shared.confirmation import require_confirmed
 from judging import queue
 from judging.api.base import PeopleViewSet
 from judging.api.documents import Document
 from judging.api.fields import Instant
 from judging.api.permissions import IsOperatorOfSite
-from judging.api.strict import ConfirmMember, Paged, StrictSerializer, require_confirmed
+from judging.api.strict import ConfirmMember, Paged, StrictSerializer
 from judging.errors import MalformedRequest, NotFound
 from judging.health.stranding import stranded_by
-from judging.transactions import joint_transaction
 from runners.admin import pool_usage
 from runners.admin.pool_members import MOST_RUNNERS
+from runners.admin.stranding import runners_lock
 from runners.models import DEFAULT_POOL, Pool, Runner, RunnerState
 
 
@@ -75,28 +76,28 @@ class PoolViewSet(Paged, ListModelMixin, PeopleViewSet):
         row = Pool.objects.filter(uuid=pool).first()
         if row is None:
             raise NotFound
-        said = self.validated(request.data)
+        validated_data = self.validated(request.data)
 
         def change() -> None:
-            with joint_transaction():
-                for runner, pools in _new_pools(row.name, said):
-                    queue.retag(runner, tags=sorted(pools))
+            for runner, pools in _new_pools(row.name, validated_data):
+                queue.retag(runner, tags=sorted(pools))
 
-        require_confirmed(stranded_by(change), said.get("confirm"))
-        change()
-        self.note(row, f"Runners retagged: {len(said['add'])} joined, {len(said['remove'])} left.")
+        with runners_lock():
+            require_confirmed(stranded_by(change), validated_data.get("confirm"))
+            change()
+        self.note(row, f"Runners retagged: {len(validated_data['add'])} joined, {len(validated_data['remove'])} left.")
         _with_usage([row])
         return Response(PoolDocument(row).data)
 
 
-def _new_pools(pool: str, said: dict[str, Any]) -> list[tuple[UUID, frozenset[str]]]:
+def _new_pools(pool: str, validated_data: dict[str, Any]) -> list[tuple[UUID, frozenset[str]]]:
     """Lock the named runners, and return the pools of each afterwards. Raises MalformedRequest."""
     offered = Runner.objects.filter(fleet=None).exclude(state=RunnerState.REVOKED)
-    named = offered.filter(id__in=[*said["add"], *said["remove"]]).order_by("id")
+    named = offered.filter(id__in=[*validated_data["add"], *validated_data["remove"]]).order_by("id")
     runners = {runner.id: runner for runner in named.select_for_update(no_key=True)}
     changes = []
     for member in ("add", "remove"):
-        for id_ in said[member]:
+        for id_ in validated_data[member]:
             if id_ not in runners:
                 raise MalformedRequest(errors={member: [f"{id_} is unknown, revoked, or a member of a fleet."]})
             present = frozenset(runners[id_].pools)

@@ -12,16 +12,18 @@ from rest_framework.mixins import ListModelMixin
 from rest_framework.request import Request
 from rest_framework.response import Response
 
+from config.shared.confirmation import require_confirmed
 from judging import queue
 from judging.api.base import PeopleViewSet, actor
 from judging.api.documents import TagsSerializer
 from judging.api.permissions import IsOperatorOfSite
-from judging.api.strict import ActSerializer, FinalActSerializer, Paged, require_confirmed
+from judging.api.strict import ActSerializer, FinalActSerializer, Paged
 from judging.errors import NotFound, Refusal
 from judging.health.queries import with_contact
 from judging.health.stranding import stranded_by
 from runners import registration
 from runners.admin.pool_usage import serves
+from runners.admin.stranding import end_key, revoke_after, runners_lock
 from runners.api.serializers import (
     NewTagsSerializer,
     RevocationSerializer,
@@ -70,14 +72,15 @@ class ActsViewSet(Paged, PeopleViewSet):
     def pause(self, request: Request, runner: UUID) -> Response:
         """Give it no new jobs. It finishes what it holds."""
         self._require_approved(runner)
-        said = self.validated(request.data)
+        validated_data = self.validated(request.data)
 
         def change() -> None:
-            queue.pause_runner(runner, reason=said["reason"], by=actor(request))
+            queue.pause_runner(runner, reason=validated_data["reason"], by=actor(request))
 
-        require_confirmed(stranded_by(change), said.get("confirm"))
-        change()
-        return self._done(runner, f"Paused. {said['reason']}")
+        with runners_lock():
+            require_confirmed(stranded_by(change), validated_data.get("confirm"))
+            change()
+        return self._done(runner, f"Paused. {validated_data['reason']}")
 
     @extend_schema(request=None, responses=RunnerDocument)
     @action(detail=True, methods=["post"], required_permission="runners.pause_runner")
@@ -88,27 +91,30 @@ class ActsViewSet(Paged, PeopleViewSet):
         return self._done(runner, "Resumed.")
 
     def _revoke(self, runner: UUID, *, always_asks: bool) -> Response:
-        said = self.validated(self.request.data)
-        members = self._one(runner).members.values_list("id", flat=True)
-        if always_asks or "confirm" in said:
-            stranded = stranded_by(lambda: registration.revoke(runner, *members, reason=""))
-            require_confirmed(stranded, said.get("confirm"))
-        returned = queue.revoke(runner, by=actor(self.request), reason=said["reason"])
+        validated_data = self.validated(self.request.data)
         row = self._one(runner)
-        self.note(row, f"Revoked. {said['reason']}")
+
+        def check() -> None:
+            if always_asks or "confirm" in validated_data:
+                require_confirmed(stranded_by(lambda: end_key(runner)), validated_data.get("confirm"))
+
+        returned = revoke_after(check, row.id, by=actor(self.request), reason=validated_data["reason"])
+        row = self._one(runner)
+        self.note(row, f"Revoked. {validated_data['reason']}")
         return Response(RunnerRevoked({"runner": row, "returned": returned}).data)
 
     def _retag(self, runner: UUID, *, always_asks: bool) -> Response:
-        said = self.validated(self.request.data)
-        tags = registration.clean_tags(said["tags"], limits=settings.LIMITS)
+        validated_data = self.validated(self.request.data)
+        tags = registration.clean_tags(validated_data["tags"], limits=settings.LIMITS)
         row = self._one(runner)
 
         def change() -> list[str]:
             return queue.retag(runner, tags=tags)
 
-        if always_asks or "confirm" in said:
-            require_confirmed([*new_pool_warnings(tags), *stranded_by(change)], said.get("confirm"))
-        kept = change()
+        with runners_lock():
+            if always_asks or "confirm" in validated_data:
+                require_confirmed([*new_pool_warnings(tags), *stranded_by(change)], validated_data.get("confirm"))
+            kept = change()
         self.note(row, f"{row.name} serves {', '.join(pools_of(kept))} now.")
         return Response({"tags": kept})
 

@@ -26,3 +26,8 @@ def jury_routes_of(*features: str) -> dict[str, URLPattern]:
     """Return these features' routes below admin/contest/, by the rest of their patterns."""
     packages = tuple(f"contests.{feature}." for feature in features)
     return {rest: route for rest, route in routes_below("admin/contest/").items() if route.lookup_str.startswith(packages)}
+
+
+def bulk_action_names(model_admin) -> list[str]:
+    """Return the values that a list posts as `action`."""
+    return [model_admin.get_action(action)[1] for action in model_admin.actions or ()]

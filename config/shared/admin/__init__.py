@@ -1,1 +1,1 @@
-"""What all operators' pages are made of: lists, acts, dialogs and the side bar."""
+"""What all operators' pages are made of: base classes, actions, their forms, and the side bar."""

@@ -1,47 +1,96 @@
-"""The gravest acts ask for the password again: a session that was left open must not end a key or a result."""
+"""Mixins for a form that must be confirmed. A program has seen no dialog, so it is asked only what earlier releases asked."""
 
 from datetime import datetime, timedelta
+from functools import cached_property
 from typing import Any
 
 from django import forms
 from django.contrib.auth import authenticate
 from django.utils import timezone
-from unfold.widgets import UnfoldAdminPasswordWidget
+from unfold.widgets import UnfoldAdminPasswordWidget, UnfoldBooleanSwitchWidget
 
-from config.shared.admin.actions import Dialog, Reason
+from config.shared.admin.forms import ActionForm
+from config.shared.admin.merging import FORM_TOKEN
+from config.shared.confirmation import digest_of, is_confirmed
 
 CHANGED = "This changed since you saw it. It is shown as it is now: look again."
+PASSWORD_LASTS = timedelta(minutes=10)
+PASSWORD_GIVEN_AT = "sworn_at"
 
 
-class Seen(Dialog):
-    """A mark of the facts that the dialog showed. A program that posts without a mark has seen no dialog, and is not asked again."""
+class ConfirmWarningsMixin(ActionForm):
+    """Refuse a change with consequences until `anyway` is switched on for exactly those."""
+
+    anyway = forms.BooleanField(label="Do it anyway", required=False, widget=UnfoldBooleanSwitchWidget)
+    warns_on_opening = False
+    """True if the consequences follow from no field. The dialog then opens with them, and a program is not asked."""
+
+    def get_consequences(self) -> list[str]:
+        """Return a sentence for each. It is called after `clean`, also if a field has an error."""
+        raise NotImplementedError
+
+    @property
+    def is_from_person(self) -> bool:
+        return not self.is_bound or FORM_TOKEN in self.data
+
+    @cached_property
+    def warnings(self) -> list[str]:
+        """Return the consequences that the dialog shows. It posts their digest as `confirm`."""
+        return self.get_consequences() if self.warns_on_opening and not self.is_bound else []
+
+    @property
+    def warnings_digest(self) -> str:
+        return digest_of(self.warnings)
+
+    def full_clean(self) -> None:
+        super().full_clean()
+        if self.is_bound:
+            self.check_consequences()
+
+    def check_consequences(self) -> None:
+        """Add errors, unless the present consequences are the confirmed ones."""
+        anyway = self.cleaned_data.get("anyway")
+        if not self.is_from_person and (anyway or self.warns_on_opening):
+            return
+        self.warnings = self.get_consequences()
+        if is_confirmed(self.warnings, self.data.get("confirm") if anyway else None):
+            return
+        if anyway and "confirm" in self.data:
+            self.add_error(None, CHANGED)
+        # The switch comes back off: it was about other warnings.
+        self.data = self.data.copy()
+        self.data.pop("anyway", None)
+        self.add_warnings()
+
+    def add_warnings(self) -> None:
+        for warning in self.warnings:
+            self.add_error("anyway", warning)
+
+
+class ConfirmSummaryMixin(ActionForm):
+    """Refuse a form whose summary is no longer the one that it showed."""
 
     seen = forms.CharField(required=False, max_length=100, widget=forms.HiddenInput)
 
-    def __init__(self, *given: Any, **about: Any) -> None:
-        super().__init__(*given, **about)
-        self.initial["seen"] = self.mark() if self.data == {} else ""
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.initial["seen"] = self.get_digest() if self.data == {} else ""
 
-    def mark(self) -> str:
-        """By which one state of what is shown is told from another."""
+    def get_digest(self) -> str:
+        """Return the `digest_of` all that is shown."""
         raise NotImplementedError
 
     def clean(self) -> dict[str, Any]:
-        """Refuses what was seen otherwise, with the mark of what is shown now."""
-        said: dict[str, Any] = super().clean() or {}
-        if said.get("seen") and said["seen"] != (now := self.mark()):
+        cleaned_data: dict[str, Any] = super().clean() or {}
+        if cleaned_data.get("seen") and cleaned_data["seen"] != (digest := self.get_digest()):
             self.add_error(None, CHANGED)
-            self.data: Any = self.data.copy()
-            self.data["seen"] = now
-        return said
+            self.data = self.data.copy()
+            self.data["seen"] = digest
+        return cleaned_data
 
 
-SWORN_FOR = timedelta(minutes=10)
-SWORN_AT = "sworn_at"
-
-
-class Sworn(Reason):
-    """Why, and by whom: the password, unless it was given within the last minutes of this session."""
+class ConfirmPasswordMixin(ActionForm):
+    """Ask for the password, unless it was given within the last minutes: a session that was left open must not end a key or a result."""
 
     password = forms.CharField(
         label="Your password",
@@ -50,25 +99,22 @@ class Sworn(Reason):
         help_text="Asked again because this cannot be undone.",
     )
 
-    def __init__(self, *given: Any, **about: Any) -> None:
-        super().__init__(*given, **about)
-        if self._is_sworn():
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        # By this server's own clock: only convenience hangs on it.
+        given_at = self.request.session.get(PASSWORD_GIVEN_AT)
+        if given_at and timezone.now() - datetime.fromisoformat(given_at) < PASSWORD_LASTS:
             del self.fields["password"]
-
-    def _is_sworn(self) -> bool:
-        """By this server's own clock: only convenience hangs on it."""
-        at = self.request.session.get(SWORN_AT)
-        return at is not None and timezone.now() - datetime.fromisoformat(at) < SWORN_FOR
 
     def clean(self) -> dict[str, Any]:
         """Ask for the password as the login does, so that guesses are slowed down here too."""
-        said: dict[str, Any] = super().clean() or {}
-        password = said.pop("password", None)
+        cleaned_data: dict[str, Any] = super().clean() or {}
+        password = cleaned_data.pop("password", None)
         if password is None:
-            return said
+            return cleaned_data
         user = authenticate(self.request, username=self.request.user.get_username(), password=password)
         if user is None or user.pk != self.request.user.pk:
             self.add_error("password", "This is not your password.")
         else:
-            self.request.session[SWORN_AT] = timezone.now().isoformat()
-        return said
+            self.request.session[PASSWORD_GIVEN_AT] = timezone.now().isoformat()
+        return cleaned_data

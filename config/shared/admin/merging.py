@@ -87,11 +87,15 @@ class MergingForm(forms.BaseForm):
             self.data.pop(name, None)
 
 
+class MergingModelForm(MergingForm, forms.ModelForm):
+    """The base of each admin's own `form`."""
+
+
 class InlineForm(forms.ModelForm):
     """The same for a row in a list of Django's, whose fields post what they showed by themselves."""
 
-    def __init__(self, *given: Any, **more: Any) -> None:
-        super().__init__(*given, **more)
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
         for field in self.fields.values():
             field.show_hidden_initial = True
 

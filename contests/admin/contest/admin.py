@@ -12,22 +12,24 @@ from django.utils.safestring import SafeString
 from unfold.enums import ActionVariant
 
 from config.shared.admin import html
-from config.shared.admin.actions import Done, Said, act, actor
-from config.shared.admin.base import column
+from config.shared.admin.action_views import ActionResult
+from config.shared.admin.decorators import column, dialog_action
 from config.shared.admin.filters import SeenSelectFilter
+from config.shared.admin.options import BaseAdmin
 from config.shared.database import Clock, database_now
+from config.shared.signing import actor
 from contests.access import clock_start, has_ended, has_started, is_frozen, who_sees_the_scoreboard
-from contests.admin.contest.interruptions import GoingOn, Interrupting, TakingBack
+from contests.admin.contest.interruptions import AddInterruptionForm, EndInterruptionForm, RemoveInterruptionForm
 from contests.admin.contest.new_contest import new_contest
 from contests.admin.contest.plain_forms import TIMES, ActivityForm
-from contests.admin.contest.rounds import PartForm, RoundsOf, save_part
-from contests.admin.contest.times import ByMinutes, CountingLate, Ending, Revealing, Starting, Times
+from contests.admin.contest.rounds import PartForm, RoundInline, save_part
+from contests.admin.contest.times import AddMinutesForm, ChangeTimesForm, CountLateForm, EndNowForm, RevealForm, StartNowForm
 from contests.admin.contest.weeks import WeekForm
-from contests.admin.runners.pool_fields import Routed, Settled, ability, following
-from contests.admin.runners.reservation import GivingBack, Room, has_no_room, has_room
+from contests.admin.runners.pool_fields import PoolFieldsMixin, RetagContestForm, ability, following
+from contests.admin.runners.reservation import GiveRunnersBackForm, ReserveRunnersForm, has_room
 from contests.admin.shared.time_change import COUNT_PERMISSION, SavedChange
-from contests.admin.teams.erasing import Erasing, Removing
-from contests.admin.teams.team_sheet import Renewing, renew_all
+from contests.admin.teams.erasing import DeleteContestForm, EraseForm
+from contests.admin.teams.team_sheet import NewPasswordsForm, renew_all
 from contests.models import Activity
 from contests.models.contest_api import postponed
 from contests.models.options import is_class
@@ -39,6 +41,9 @@ from contests.submissions.erase import reset_rehearsal
 from judging.models import Lane
 from judging.text import many
 from runners.models import pools_of
+
+ADVANCED_ACTIONS = {"retag", "reserve", "give_back", "reset"}
+"""The actions that a contest's own pages do not offer, so that its form under Advanced does."""
 
 
 def _state(row: Activity, *, at: datetime) -> tuple[str, str]:
@@ -71,14 +76,13 @@ def _end_moved(saved: SavedChange) -> str:
 
 
 @admin.register(Activity)
-class ActivityPages(Settled):
+class ActivityAdmin(PoolFieldsMixin, BaseAdmin):
     """All contests and courses."""
 
     form = ActivityForm
     list_display: Any = ["name", "state", "opens", "closes"]
     list_display_links = None
     list_filter: Any = [("organization", SeenSelectFilter)]
-    list_filter_submit = True
     search_fields = ("title", "slug")
     contest_path = "pk"
     fields: Any = [
@@ -91,7 +95,7 @@ class ActivityPages(Settled):
         "demo",
     ]
     settled = ("slug", "organization", "pools", "priority", "grain")
-    inlines = [RoundsOf]
+    inlines = [RoundInline]
     when_empty = "A new contest needs a name and a start. Its problems and teams come next."
     actions_detail = [
         "change_times",
@@ -113,12 +117,9 @@ class ActivityPages(Settled):
         "remove",
     ]
 
-    def advanced(self) -> set[str]:
-        """Return the acts that the contest's own pages do not offer."""
-        return {"retag", "reserve", "give_back", "reset"}
-
     def get_actions_detail(self, request: HttpRequest, object_id: Any) -> list[Any]:
-        return [action for action in super().get_actions_detail(request, object_id) if action.method.__name__ in self.advanced()]
+        names = [name for name in self.actions_detail if name in ADVANCED_ACTIONS]
+        return self.get_object_actions(request, self.get_object(request, str(object_id)), names)
 
     def add_view(self, request: HttpRequest, form_url: str = "", extra_context: dict[str, Any] | None = None) -> HttpResponse:
         """Ask for the name and the times alone; the contest's own page then leads on."""
@@ -160,230 +161,215 @@ class ActivityPages(Settled):
         for row in formset.new_objects:
             row.save()
 
-    @act(
-        "Retag",
-        permission="contests.retag_activity",
-        text="Runners of these pools judge the $contest, from now on. $Parts with pools of their own keep them.",
-        submit="Retag this $contest",
-        form=Routed,
+    @dialog_action(
+        description="Retag",
+        permissions=["contests.retag_activity"],
+        help_text="Runners of these pools judge the $contest, from now on. $Parts with pools of their own keep them.",
+        form_submit_text="Retag this $contest",
+        form_class=RetagContestForm,
         icon="sell",
-        shared=True,
+        site_wide=True,
     )
-    def retag(self, request: HttpRequest, row: Activity, said: Said) -> str:
-        kept = routing.retag_activity(row.id, pools=said["tags"])
-        return f"{row.title} is judged in {', '.join(pools_of(kept))} now."
+    def retag(self, request: HttpRequest, contest: Activity, form: RetagContestForm) -> str:
+        kept = routing.retag_activity(contest.id, pools=form.cleaned_data["tags"])
+        return f"{contest.title} is judged in {', '.join(pools_of(kept))} now."
 
-    @act(
-        "Reserve runners",
-        permission="contests.reserve_room",
-        text="These runners judge this $contest and nothing else, from their next job on, until they are given back.",
-        submit="Reserve them",
-        form=Room,
-        shared=True,
+    @dialog_action(
+        description="Reserve runners",
+        permissions=["contests.reserve_room"],
+        help_text="These runners judge this $contest and nothing else, from their next job on, until they are given back.",
+        form_submit_text="Reserve them",
+        form_class=ReserveRunnersForm,
+        site_wide=True,
         icon="meeting_room",
-        fits=has_no_room,
+        is_available=lambda contest: not has_room(contest),
     )
-    def reserve(self, request: HttpRequest, row: Activity, said: Said) -> str:
-        reservation.reserve(row.id, runners=said["runners"], pool=said["pool"])
-        count = len(said["runners"])
-        return f"{count} runner{' judges' if count == 1 else 's judge'} only {row.title} now, as {said['pool']}."
+    def reserve(self, request: HttpRequest, contest: Activity, form: ReserveRunnersForm) -> str:
+        reservation.reserve(contest.id, runners=form.cleaned_data["runners"], pool=form.cleaned_data["pool"])
+        count = len(form.cleaned_data["runners"])
+        return f"{count} runner{' judges' if count == 1 else 's judge'} only {contest.title} now, as {form.cleaned_data['pool']}."
 
-    @act(
-        "Give runners back",
-        permission="contests.reserve_room",
-        text="The runners and the $contest get back the pools they had. Waiting jobs follow at once.",
-        submit="Give them back",
-        form=GivingBack,
-        shared=True,
+    @dialog_action(
+        description="Give runners back",
+        permissions=["contests.reserve_room"],
+        help_text="The runners and the $contest get back the pools they had. Waiting jobs follow at once.",
+        form_submit_text="Give them back",
+        form_class=GiveRunnersBackForm,
+        site_wide=True,
         icon="no_meeting_room",
-        fits=has_room,
+        is_available=has_room,
     )
-    def give_back(self, request: HttpRequest, row: Activity, said: Said) -> str:
-        pool = reservation.give_back(row.id)
+    def give_back(self, request: HttpRequest, contest: Activity, form: GiveRunnersBackForm) -> str:
+        pool = reservation.give_back(contest.id)
         return f"The runners of {pool} are back in their pools."
 
-    @act(
-        "Add a $part",
-        permission="contests.add_round",
-        text="A day or a week with its own problems and deadline. All $parts add up to one ranking.",
-        submit="Add it",
-        form=PartForm,
-        icon="add",
+    @dialog_action(
+        description="Add a $part",
+        permissions=["contests.add_round"],
+        help_text="A day or a week with its own problems and deadline. All $parts add up to one ranking.",
+        form_submit_text="Add it",
+        form_class=PartForm,
     )
-    def add_part(self, request: HttpRequest, row: Activity, said: Said) -> str:
-        return save_part(said)
+    def add_part(self, request: HttpRequest, contest: Activity, form: PartForm) -> str:
+        return save_part(form)
 
-    @act(
-        "Add a week",
-        permission="contests.add_round",
-        text="A week has its own problems and deadline. $Teams see its problems from its start on.",
-        submit="Add it",
-        form=WeekForm,
-        icon="add",
-        fits=is_class,
+    @dialog_action(
+        description="Add a week",
+        permissions=["contests.add_round"],
+        help_text="A week has its own problems and deadline. $Teams see its problems from its start on.",
+        form_submit_text="Add it",
+        form_class=WeekForm,
+        is_available=is_class,
     )
-    def add_week(self, request: HttpRequest, row: Activity, said: Said) -> str:
-        return save_part(said)
+    def add_week(self, request: HttpRequest, contest: Activity, form: WeekForm) -> str:
+        return save_part(form)
 
-    @act(
-        "Change times",
-        permission="contests.change_activity",
-        text="Everybody sees the new times at once. The minute of each submission is counted from the start that you save.",
-        submit="Save",
-        form=Times,
-        icon="schedule",
+    @dialog_action(
+        description="Change times",
+        permissions=["contests.change_activity"],
+        help_text="Everybody sees the new times at once. The minute of each submission is counted from the start that you save.",
+        form_class=ChangeTimesForm,
     )
-    def change_times(self, request: HttpRequest, row: Activity, said: Said) -> str:
-        saved: SavedChange = said["save"]()
+    def change_times(self, request: HttpRequest, contest: Activity, form: ChangeTimesForm) -> str:
+        saved = form.save()
         changed = saved.plan.after
         until = format_html("to {}", html.minute(changed.closes_at)) if changed.closes_at else "on, without an end"
         return saved.message(format_html("{} runs from {} {}.", changed.title, html.minute(clock_start(changed)), until))
 
-    @act(
-        "Start now",
-        permission="contests.change_activity",
-        text="The $contest starts at once.",
-        submit="Start now",
-        form=Starting,
-        icon="play_arrow",
-        fits=lambda row: not has_started(row, at=database_now()),
+    @dialog_action(
+        description="Start now",
+        permissions=["contests.change_activity"],
+        help_text="The $contest starts at once.",
+        form_submit_text="Start now",
+        form_class=StartNowForm,
+        is_available=lambda row: not has_started(row, at=database_now()),
     )
-    def start_now(self, request: HttpRequest, row: Activity, said: Said) -> SafeString:
-        return _until(said["save"](), "has started")
+    def start_now(self, request: HttpRequest, contest: Activity, form: StartNowForm) -> SafeString:
+        return _until(form.save(), "has started")
 
-    @act(
-        "Add minutes",
-        permission="contests.change_activity",
-        text="The $contest ends later, and so does each $part that is not over. A freeze that has not begun moves with the end.",
-        submit="Add them",
-        form=ByMinutes,
-        icon="more_time",
-        fits=lambda row: _is_running(row) and row.closes_at is not None,
+    @dialog_action(
+        description="Add minutes",
+        permissions=["contests.change_activity"],
+        help_text="The $contest ends later, and so does each $part that is not over. A freeze that has not begun moves with the end.",
+        form_submit_text="Add them",
+        form_class=AddMinutesForm,
+        is_available=lambda row: _is_running(row) and row.closes_at is not None,
     )
-    def extend(self, request: HttpRequest, row: Activity, said: Said) -> SafeString:
-        return _until(said["save"](), "goes on")
+    def extend(self, request: HttpRequest, contest: Activity, form: AddMinutesForm) -> SafeString:
+        return _until(form.save(), "goes on")
 
-    @act(
-        "End now",
-        permission="contests.change_activity",
-        text="What $teams send from now on does not count. Extra time runs from now.",
-        submit="End now",
-        form=Ending,
-        icon="stop",
+    @dialog_action(
+        description="End now",
+        permissions=["contests.change_activity"],
+        help_text="What $teams send from now on does not count. Extra time runs from now.",
+        form_submit_text="End now",
+        form_class=EndNowForm,
         variant=ActionVariant.DANGER,
-        fits=_is_running,
+        is_available=_is_running,
     )
-    def end_now(self, request: HttpRequest, row: Activity, said: Said) -> str:
-        saved: SavedChange = said["save"]()
-        return saved.message(f"{row.title} has ended.")
+    def end_now(self, request: HttpRequest, contest: Activity, form: EndNowForm) -> str:
+        saved = form.save()
+        return saved.message(f"{contest.title} has ended.")
 
-    @act(
-        "Add an interruption",
-        permission="contests.change_activity",
-        text="For a power cut, say. The $contest's clock stands still in between: what is sent then counts as sent when it stopped.",
-        submit="Take this time out",
-        form=Interrupting,
-        icon="pause_circle",
-        fits=lambda row: has_started(row, at=database_now()),
+    @dialog_action(
+        description="Add an interruption",
+        permissions=["contests.change_activity"],
+        help_text="For a power cut, say. The $contest's clock stands still in between: what is sent then counts as sent when it stopped.",
+        form_submit_text="Take this time out",
+        form_class=AddInterruptionForm,
+        is_available=lambda row: has_started(row, at=database_now()),
     )
-    def interrupt(self, request: HttpRequest, row: Activity, said: Said) -> str:
-        saved: SavedChange = said["save"]()
-        minutes = (said["ends_at"] - said["starts_at"]) // MINUTE
+    def interrupt(self, request: HttpRequest, contest: Activity, form: AddInterruptionForm) -> str:
+        saved = form.save()
+        minutes = (form.cleaned_data["ends_at"] - form.cleaned_data["starts_at"]) // MINUTE
         return saved.message(f"{many(minutes, 'minute')} do not count{_end_moved(saved)}.")
 
-    @act(
-        "Change when the clock goes on",
-        permission="contests.change_activity",
-        text="The power is back earlier than you thought, or later.",
-        submit="Save",
-        form=GoingOn,
-        icon="resume",
-        fits=lambda row: row.interruption_at(database_now()) is not None,
+    @dialog_action(
+        description="Change when the clock goes on",
+        permissions=["contests.change_activity"],
+        help_text="The power is back earlier than you thought, or later.",
+        form_class=EndInterruptionForm,
+        is_available=lambda row: row.interruption_at(database_now()) is not None,
     )
-    def go_on(self, request: HttpRequest, row: Activity, said: Said) -> SafeString:
-        saved: SavedChange = said["save"]()
-        return saved.message(format_html("The clock goes on at {}{}.", html.minute(said["ends_at"]), _end_moved(saved)))
+    def go_on(self, request: HttpRequest, contest: Activity, form: EndInterruptionForm) -> SafeString:
+        saved = form.save()
+        return saved.message(format_html("The clock goes on at {}{}.", html.minute(form.cleaned_data["ends_at"]), _end_moved(saved)))
 
-    @act(
-        "Take an interruption back",
-        permission="contests.change_activity",
-        text="Its time counts again, and places change at once.",
-        submit="Take it back",
-        form=TakingBack,
-        icon="play_circle",
-        fits=lambda row: row.interruptions.exists(),
+    @dialog_action(
+        description="Take an interruption back",
+        permissions=["contests.change_activity"],
+        help_text="Its time counts again, and places change at once.",
+        form_submit_text="Take it back",
+        form_class=RemoveInterruptionForm,
+        is_available=lambda row: row.interruptions.exists(),
     )
-    def take_back(self, request: HttpRequest, row: Activity, said: Said) -> str:
-        saved: SavedChange = said["save"]()
+    def take_back(self, request: HttpRequest, contest: Activity, form: RemoveInterruptionForm) -> str:
+        saved = form.save()
         return saved.message(f"Its time counts again{_end_moved(saved)}.")
 
-    @act(
-        "Count late submissions",
-        permission=COUNT_PERMISSION,
-        text="A deadline was extended after $teams had sent these. Each counts at the time it was sent, even beyond a limit of tries.",
-        submit="Count them",
-        form=CountingLate,
-        icon="more_time",
-        fits=store.has_late_submissions,
+    @dialog_action(
+        description="Count late submissions",
+        permissions=[COUNT_PERMISSION],
+        help_text="A deadline was extended after $teams had sent these. Each counts at the time it was sent, even beyond a limit of tries.",
+        form_submit_text="Count them",
+        form_class=CountLateForm,
+        is_available=store.has_late_submissions,
     )
-    def count_late(self, request: HttpRequest, row: Activity, said: Said) -> str:
-        counted = said["save"]().counted
+    def count_late(self, request: HttpRequest, contest: Activity, form: CountLateForm) -> str:
+        counted = form.save().counted
         return f"{many(counted, 'late submission')} {'counts' if counted == 1 else 'count'} now."
 
-    @act(
-        "New passwords for all $teams",
-        permission="contests.reset_team_password",
-        text="Each $team gets a new password, which you print. Passwords that were printed before no longer work, and $teams that are "
+    @dialog_action(
+        description="New passwords for all $teams",
+        permissions=["contests.reset_team_password"],
+        help_text="Each $team gets a new password, which you print. Passwords that were printed before no longer work, and $teams that are "
         "logged in have to log in again.",
-        submit="Make new passwords",
-        form=Renewing,
-        icon="print",
+        form_submit_text="Make new passwords",
+        form_class=NewPasswordsForm,
         variant=ActionVariant.DANGER,
-        is_long=True,
+        atomic=False,
     )
-    def print_passwords(self, request: HttpRequest, row: Activity, said: Said) -> Done:
-        return renew_all(request, row)
+    def print_passwords(self, request: HttpRequest, contest: Activity, form: NewPasswordsForm) -> ActionResult:
+        return renew_all(request, contest)
 
-    @act(
-        "Reveal the scoreboard",
-        permission="contests.change_activity",
-        text="The scoreboard shows the results of the freeze at once. This cannot be undone.",
-        submit="Reveal it",
-        form=Revealing,
-        icon="visibility",
-        fits=lambda row: is_frozen(row, at=database_now()),
+    @dialog_action(
+        description="Reveal the scoreboard",
+        permissions=["contests.change_activity"],
+        help_text="The scoreboard shows the results of the freeze at once. This cannot be undone.",
+        form_submit_text="Reveal it",
+        form_class=RevealForm,
+        is_available=lambda row: is_frozen(row, at=database_now()),
     )
-    def reveal(self, request: HttpRequest, row: Activity, said: Said) -> str:
-        said["save"]()
-        return worded(f"{who_sees_the_scoreboard(row, at=database_now())} the final scoreboard now.", row)
+    def reveal(self, request: HttpRequest, contest: Activity, form: RevealForm) -> str:
+        form.save()
+        return worded(f"{who_sees_the_scoreboard(contest, at=database_now())} the final scoreboard now.", contest)
 
-    @act(
-        "Delete the $contest",
-        permission="contests.add_activity",
-        text="For a $contest that was made by mistake: it goes with its $teams' places and its list of problems. The accounts and the "
+    @dialog_action(
+        description="Delete the $contest",
+        permissions=["contests.add_activity"],
+        help_text="For a $contest that was made by mistake: it goes with its $teams' places and its list of problems. The accounts and the "
         "problem library stay. A $contest with submissions cannot be deleted.",
-        submit="Delete it",
-        form=Removing,
-        icon="delete",
+        form_submit_text="Delete it",
+        form_class=DeleteContestForm,
         variant=ActionVariant.DANGER,
-        then="changelist",
+        redirect_to="changelist",
     )
-    def remove(self, request: HttpRequest, row: Activity, said: Said) -> str:
-        prepare.remove(row.id)
-        return f"{row.title} was deleted."
+    def remove(self, request: HttpRequest, contest: Activity, form: DeleteContestForm) -> str:
+        prepare.remove(contest.id)
+        return f"{contest.title} was deleted."
 
-    @act(
-        "Delete all submissions",
-        permission="judging.delete_submission",
-        text="Everything that was sent is deleted for ever, also what arrives at this moment. $Teams and problems stay. "
+    @dialog_action(
+        description="Delete all submissions",
+        permissions=["judging.delete_submission"],
+        help_text="Everything that was sent is deleted for ever, also what arrives at this moment. $Teams and problems stay. "
         "This cannot be undone.",
-        submit="Delete them all",
-        form=Erasing,
+        form_submit_text="Delete them all",
+        form_class=EraseForm,
         icon="restart_alt",
         variant=ActionVariant.DANGER,
-        fits=lambda row: row.demo,
-        is_long=True,
+        is_available=lambda row: row.demo,
+        atomic=False,
     )
-    def reset(self, request: HttpRequest, row: Activity, said: Said) -> str:
-        withdrawn = reset_rehearsal(row.id, by=actor(request), reason=said["reason"])
-        return f"{many(withdrawn, 'submission')} of {row.title} {'was' if withdrawn == 1 else 'were'} deleted."
+    def reset(self, request: HttpRequest, contest: Activity, form: EraseForm) -> str:
+        withdrawn = reset_rehearsal(contest.id, by=actor(request), reason=form.cleaned_data["reason"])
+        return f"{many(withdrawn, 'submission')} of {contest.title} {'was' if withdrawn == 1 else 'were'} deleted."

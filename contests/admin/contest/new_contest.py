@@ -12,10 +12,9 @@ from django.urls import reverse
 from django.utils import timezone
 from unfold.widgets import UnfoldAdminRadioSelectWidget
 
-from config.shared.admin.actions import actor
 from config.shared.pages.not_done import FormResponse
-from config.shared.signing import signed
-from contests.admin.contest.times import ContestTimes
+from config.shared.signing import actor, signed
+from contests.admin.contest.times import ContestTimesForm
 from contests.models import Activity
 from contests.models.options import ContestKind
 from contests.schedule import prepare
@@ -25,7 +24,7 @@ from contests.schedule.kinds import KINDS
 USUAL_LENGTH, USUAL_FREEZE = timedelta(hours=5), 60
 
 
-class NewContest(ContestTimes):
+class NewContestForm(ContestTimesForm):
     """Name and times, and the kind that sets the defaults."""
 
     kind = forms.ChoiceField(
@@ -46,8 +45,8 @@ class NewContest(ContestTimes):
     )
     field_order = ("title", "kind", "scoreboard")
 
-    def __init__(self, *given: Any, **about: Any) -> None:
-        super().__init__(*given, **about)
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
         tomorrow = timezone.localtime() + timedelta(days=1)
         start = tomorrow.replace(hour=10, minute=0, second=0, microsecond=0)
         self.initial = {"opens_at": start, "length": USUAL_LENGTH, "freeze": USUAL_FREEZE}
@@ -56,15 +55,15 @@ class NewContest(ContestTimes):
 
     def times(self) -> SetTimes:
         """Return the name and the times of a valid form."""
-        said = self.cleaned_data
-        end = said["opens_at"] + said["length"] if said["length"] else None
-        freeze = timedelta(minutes=said["freeze"]) if said["freeze"] else None
-        return SetTimes(said["opens_at"], end, freeze, title=said["title"])
+        cleaned_data = self.cleaned_data
+        end = cleaned_data["opens_at"] + cleaned_data["length"] if cleaned_data["length"] else None
+        freeze = timedelta(minutes=cleaned_data["freeze"]) if cleaned_data["freeze"] else None
+        return SetTimes(cleaned_data["opens_at"], end, freeze, title=cleaned_data["title"])
 
 
 def new_contest(request: HttpRequest, *, organization: UUID | None) -> HttpResponse:
     """Ask for name and times, make the contest in this person's time zone, and open its page."""
-    form = NewContest(request.POST or None, request=request, row=None)
+    form = NewContestForm(request.POST or None, request=request, obj=None)
     if not form.is_valid():
         frame = admin.site.each_context(request)
         return FormResponse(request, "operators/contest/new.html", {**frame, "title": "New contest or class", "form": form})

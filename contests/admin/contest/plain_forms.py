@@ -8,7 +8,7 @@ from django.http import HttpRequest
 from config.shared.admin.merging import refusal_of
 from config.shared.pages.not_done import note_question
 from contests.access import Window
-from contests.admin.runners.pool_fields import Pooled
+from contests.admin.runners.pool_fields import PoolsModelForm
 from contests.admin.shared.consequences import consequences_of, topics_of
 from contests.admin.shared.time_change import NO_PLAN, refusal_text
 from contests.changes.path import current_attempt
@@ -23,7 +23,7 @@ from judging.errors import Refusal
 TIMES = ("opens_at", "closes_at")
 
 
-class PlannedForm(Pooled):
+class PlannedForm(PoolsModelForm):
     """A form that plans its change under the contest's lock. Django validates and saves in one transaction, so the plan holds."""
 
     plan: Plan | None = None

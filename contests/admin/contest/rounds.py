@@ -10,15 +10,16 @@ from unfold.enums import ActionVariant
 from unfold.widgets import UnfoldAdminIntegerFieldWidget, UnfoldAdminTextInputWidget
 
 from config.shared.admin import html
-from config.shared.admin.actions import Note, Said, act
-from config.shared.admin.base import column
+from config.shared.admin.decorators import column, dialog_action
 from config.shared.admin.filters import SeenSelectFilter
+from config.shared.admin.forms import NoteForm
 from config.shared.admin.merging import InlineForm
+from config.shared.admin.options import BaseAdmin
 from config.shared.admin.time_fields import LengthField, MomentField
 from contests.access import Window
 from contests.admin.contest.plain_forms import RoundForm
-from contests.admin.runners.pool_fields import Routed, Settled, ability
-from contests.admin.shared.time_change import SavedChange, TimeChange, switch
+from contests.admin.runners.pool_fields import PoolFieldsMixin, RetagContestForm, ability
+from contests.admin.shared.time_change import TimeChangeForm, switch
 from contests.models import Activity, Round, WindowLength
 from contests.pools import routing
 from contests.schedule import store
@@ -33,8 +34,8 @@ from judging.transactions import remove_unused
 from runners.registration import note_pools
 
 
-class PartForm(TimeChange):
-    """A part's name and times. Its row is the part or, for a new one, the contest."""
+class PartForm(TimeChangeForm):
+    """A part's name and times. Its `obj` is the part or, for a new one, the contest."""
 
     title = forms.CharField(label="Name", max_length=200, widget=UnfoldAdminTextInputWidget({"placeholder": "Day 2"}))
     opens_at = MomentField(label="Start", required=False)
@@ -63,12 +64,12 @@ class PartForm(TimeChange):
     )
     offers_counting = True
 
-    def __init__(self, *given: Any, **about: Any) -> None:
-        row = about["row"]
-        self.part = row if isinstance(row, Round) else Round(activity=row)
-        self.shows_stored_values = self.part is row
-        super().__init__(*given, **about)
-        if self.part is not row:
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        obj = kwargs["obj"]
+        self.part = obj if isinstance(obj, Round) else Round(activity=obj)
+        self.shows_stored_values = self.part is obj
+        super().__init__(*args, **kwargs)
+        if self.part is not obj:
             self.fields.pop("count_late", None)
             self._ask_for_first_title()
         window = WindowLength.objects.filter(round=self.part.id).first()
@@ -81,7 +82,7 @@ class PartForm(TimeChange):
         """Show the part's terms of late work. A new part starts with those of the last one."""
         parts = self.contest.rounds.select_related("late_period").order_by("position")
         others = parts.exclude(id=self.part.id)
-        model = self.part if self.part is self.row else others.last()
+        model = self.part if self.part is self.obj else others.last()
         late = model.late_penalty if model else None
         if late:
             self.initial.update(late_days=late.days, late_percent=late.percent_per_day)
@@ -93,19 +94,19 @@ class PartForm(TimeChange):
 
     def clean(self) -> dict[str, Any]:
         """Ask for both numbers of late work, or for neither."""
-        said = self.cleaned_data
+        cleaned_data = self.cleaned_data
         if not {"late_days", "late_percent"} & self.errors.keys():
-            if said.get("late_days") and said.get("late_percent") is None:
+            if cleaned_data.get("late_days") and cleaned_data.get("late_percent") is None:
                 self.add_error("late_percent", "Enter what a late day costs. With 0 it costs nothing.")
-            elif said.get("late_percent") and not said.get("late_days"):
+            elif cleaned_data.get("late_percent") and not cleaned_data.get("late_days"):
                 self.add_error("late_days", "Enter for how many days late work counts, or empty both fields.")
         return super().clean()
 
-    def _late_penalty(self, said: Said) -> LatePenalty | Keep | None:
+    def _late_penalty(self, cleaned_data: dict[str, Any]) -> LatePenalty | Keep | None:
         """Return the terms that were typed. A client that does not know these fields leaves the terms as they are."""
         if "late_days" not in self.fields or "late_days" not in self.data:
             return KEEP
-        return LatePenalty(said["late_percent"], said["late_days"]) if said["late_days"] else None
+        return LatePenalty(cleaned_data["late_percent"], cleaned_data["late_days"]) if cleaned_data["late_days"] else None
 
     def _ask_for_first_title(self) -> None:
         """Ask what the first part is called and when it ends, if it has no name of its own and now gets a second beside it."""
@@ -132,34 +133,32 @@ class PartForm(TimeChange):
         return self.part.activity
 
     def proposed(self) -> Change | None:
-        if self.part is not self.row:
+        if self.part is not self.obj:
             return None
         minutes = WindowLength.objects.filter(round=self.part).values_list("minutes", flat=True).first()
         return SavePart(self.part.id, self.part.title, Window(self.part.opens_at, self.part.closes_at), minutes)
 
-    def describe(self, said: Said) -> Change:
-        minutes = said["length"] // MINUTE if said["length"] else None
-        period = Window(said["opens_at"], said["closes_at"])
+    def describe(self, cleaned_data: dict[str, Any]) -> Change:
+        minutes = cleaned_data["length"] // MINUTE if cleaned_data["length"] else None
+        period = Window(cleaned_data["opens_at"], cleaned_data["closes_at"])
         return SavePart(
             self.part.id,
-            said["title"],
+            cleaned_data["title"],
             period,
             minutes,
-            first_title=said.get("first_title", ""),
-            first_end=said.get("first_closes_at"),
-            late=self._late_penalty(said),
-            late_in_all_parts=said.get("late_in_all_parts", False),
-            extensions_stay=said.get("extensions_stay", False),
+            first_title=cleaned_data.get("first_title", ""),
+            first_end=cleaned_data.get("first_closes_at"),
+            late=self._late_penalty(cleaned_data),
+            late_in_all_parts=cleaned_data.get("late_in_all_parts", False),
+            extensions_stay=cleaned_data.get("extensions_stay", False),
         )
 
 
-def save_part(said: Said) -> str:
-    """Save what a valid PartForm gave, and return the message."""
-    saved: SavedChange = said["save"]()
-    return saved.message(f"{said['title']} was saved.")
+def save_part(form: PartForm) -> str:
+    return form.save().message(f"{form.cleaned_data['title']} was saved.")
 
 
-class RoundsOf(TabularInline):
+class RoundInline(TabularInline):
     """A contest's parts. Their times and pools change on each part's own page."""
 
     model = Round
@@ -173,13 +172,12 @@ class RoundsOf(TabularInline):
 
 
 @admin.register(Round)
-class RoundPages(Settled):
+class RoundAdmin(PoolFieldsMixin, BaseAdmin):
     """Parts of contests."""
 
     form = RoundForm
     list_display: Any = ["name", "opens", "closes", "in_pools"]
     list_filter: Any = [("activity", SeenSelectFilter)]
-    list_filter_submit = True
     list_select_related = ["activity"]
     autocomplete_fields = ["activity"]
     search_fields = ("title", "activity__title", "activity__slug")
@@ -212,40 +210,39 @@ class RoundPages(Settled):
     in_pools = column("Pools", lambda row: html.pools(routing.effective_pools(row), note="" if row.pools else "as the contest"))
     runners = column("Judged by", lambda row: ability(Lane.objects.filter(assignment__round=row)) if row.pk else html.NOTHING)
 
-    @act(
-        "Change",
-        permission="contests.change_round",
-        text="$Teams see it at once. A new length of the window also applies to $teams that have started.",
-        submit="Save",
-        form=PartForm,
+    @dialog_action(
+        description="Change",
+        permissions=["contests.change_round"],
+        help_text="$Teams see it at once. A new length of the window also applies to $teams that have started.",
+        form_class=PartForm,
         icon="edit",
     )
-    def adjust(self, request: HttpRequest, row: Round, said: Said) -> str:
-        return save_part(said)
+    def adjust(self, request: HttpRequest, part: Round, form: PartForm) -> str:
+        return save_part(form)
 
-    @act(
-        "Retag",
-        permission="contests.retag_round",
-        text="Runners of these pools judge this $part, from now on. With none it follows its $contest.",
-        submit="Retag this $part",
-        form=Routed,
+    @dialog_action(
+        description="Retag",
+        permissions=["contests.retag_round"],
+        help_text="Runners of these pools judge this $part, from now on. With none it follows its $contest.",
+        form_submit_text="Retag this $part",
+        form_class=RetagContestForm,
         icon="sell",
-        shared=True,
+        site_wide=True,
     )
-    def retag(self, request: HttpRequest, row: Round, said: Said) -> str:
-        kept = routing.retag_round(row.id, pools=said["tags"])
-        return f"{row.title} is judged in {', '.join(kept) or 'the pools of its contest'} now."
+    def retag(self, request: HttpRequest, part: Round, form: RetagContestForm) -> str:
+        kept = routing.retag_round(part.id, pools=form.cleaned_data["tags"])
+        return f"{part.title} is judged in {', '.join(kept) or 'the pools of its contest'} now."
 
-    @act(
-        "Delete",
-        permission="contests.add_round",
-        text="For a $part that was made by mistake. A $part with problems cannot be deleted.",
-        submit="Delete it",
-        form=Note,
+    @dialog_action(
+        description="Delete",
+        permissions=["contests.add_round"],
+        help_text="For a $part that was made by mistake. A $part with problems cannot be deleted.",
+        form_submit_text="Delete it",
+        form_class=NoteForm,
         icon="delete",
         variant=ActionVariant.DANGER,
-        then="changelist",
+        redirect_to="changelist",
     )
-    def remove(self, request: HttpRequest, row: Round, said: Said) -> str:
-        remove_unused(row)
-        return f"{row.title} was deleted."
+    def remove(self, request: HttpRequest, part: Round, form: NoteForm) -> str:
+        remove_unused(part)
+        return f"{part.title} was deleted."

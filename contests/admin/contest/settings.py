@@ -17,8 +17,7 @@ from unfold.widgets import (
     UnfoldBooleanSwitchWidget,
 )
 
-from config.shared.admin.actions import make_optional
-from config.shared.admin.dialog_wording import word_fields
+from config.shared.admin.forms import make_optional, word_fields
 from config.shared.admin.merging import MergingForm
 from config.shared.pages.not_done import with_form_status
 from config.shared.signing import REASON_LENGTH

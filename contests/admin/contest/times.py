@@ -11,11 +11,11 @@ from django.utils.safestring import SafeString
 from unfold.widgets import UnfoldAdminIntegerFieldWidget, UnfoldAdminTextInputWidget
 
 from config.shared.admin import html
-from config.shared.admin.actions import Dialog, Reason, Said
+from config.shared.admin.forms import ActionForm, ReasonForm
 from config.shared.admin.time_fields import LengthField, MomentField
 from config.shared.database import database_now
 from contests.access import clock_start, has_ended, has_started, is_frozen, who_sees_the_scoreboard
-from contests.admin.shared.time_change import TimeChange, switch
+from contests.admin.shared.time_change import TimeChangeForm, switch
 from contests.models import Activity, WindowLength, countdown_pause_of
 from contests.models.options import is_class
 from contests.schedule.contest_changes import KEEP, AddMinutes, EndNow, Keep, Reveal, SetTimes, StartNow
@@ -29,7 +29,7 @@ from judging.text import many
 MOST_MINUTES, MOST_ADDED, USUALLY_ADDED = 100_000, 1440, 15
 
 
-class ContestTimes(Dialog):
+class ContestTimesForm(ActionForm):
     """The fields for a contest's name, start, length and freeze."""
 
     title = forms.CharField(label="Name", max_length=200, widget=UnfoldAdminTextInputWidget)
@@ -44,8 +44,8 @@ class ContestTimes(Dialog):
         help_text="From then on it shows no new results. Empty: it never freezes.",
     )
 
-    def __init__(self, *given: Any, **about: Any) -> None:
-        super().__init__(*given, **about)
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
         self.fields["opens_at"].help_text = html.zone_name()
 
     def is_freeze_checked(self) -> bool:
@@ -63,7 +63,7 @@ class ContestTimes(Dialog):
         return minutes
 
 
-class Times(TimeChange, ContestTimes, Reason):
+class ChangeTimesForm(TimeChangeForm, ContestTimesForm, ReasonForm):
     """Other times for a contest. Before the start no reason is asked: nobody depends on them yet."""
 
     reveal = forms.IntegerField(
@@ -82,8 +82,8 @@ class Times(TimeChange, ContestTimes, Reason):
     offers_counting = True
     shows_stored_values = True
 
-    def __init__(self, *given: Any, **about: Any) -> None:
-        super().__init__(*given, **about)
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
         contest, now = self.contest, database_now()
         self.initial.update(_typed_for(contest))
         self.is_postponed = countdown_pause_of(contest) is not None
@@ -129,28 +129,28 @@ class Times(TimeChange, ContestTimes, Reason):
             return False
         return not self.has_started or self.has_frozen or "freeze" in self.changed_data
 
-    def describe(self, said: Said) -> Change:
-        contest, start = self.contest, said["opens_at"]
-        end = start + said["length"] if said["length"] else None
+    def describe(self, cleaned_data: dict[str, Any]) -> Change:
+        contest, start = self.contest, cleaned_data["opens_at"]
+        end = start + cleaned_data["length"] if cleaned_data["length"] else None
         is_start_kept, is_end_kept = start == clock_start(contest), end == contest.closes_at
         return SetTimes(
             # A contest without a start keeps having none.
             opens_at=contest.opens_at if is_start_kept else start,
             closes_at=end,
-            freeze=self._minutes("freeze", said, is_moved=not (is_start_kept and is_end_kept)),
-            reveal=self._minutes("reveal", said, is_moved=not is_end_kept),
-            title=said["title"],
-            parts_stay=said.get("parts_stay", False),
-            extensions_stay=said.get("extensions_stay", False),
+            freeze=self._minutes("freeze", cleaned_data, is_moved=not (is_start_kept and is_end_kept)),
+            reveal=self._minutes("reveal", cleaned_data, is_moved=not is_end_kept),
+            title=cleaned_data["title"],
+            parts_stay=cleaned_data.get("parts_stay", False),
+            extensions_stay=cleaned_data.get("extensions_stay", False),
         )
 
-    def _minutes(self, name: str, said: Said, *, is_moved: bool) -> timedelta | Keep | None:
+    def _minutes(self, name: str, cleaned_data: dict[str, Any], *, is_moved: bool) -> timedelta | Keep | None:
         """Return a field's minutes. It shows whole ones, so the exact time is kept while nothing about it changes."""
         if name not in self.fields:
             return KEEP
         if not is_moved and name not in self.changed_data:
             return KEEP
-        return None if said[name] is None else said[name] * MINUTE
+        return None if cleaned_data[name] is None else cleaned_data[name] * MINUTE
 
 
 def _has_dates_to_keep(contest: Activity) -> bool:
@@ -173,7 +173,7 @@ def _typed_for(contest: Activity) -> dict[str, Any]:
     return typed
 
 
-class ByMinutes(TimeChange, Reason):
+class AddMinutesForm(TimeChangeForm, ReasonForm):
     """The dialog that gives teams more minutes."""
 
     minutes = forms.IntegerField(
@@ -181,8 +181,8 @@ class ByMinutes(TimeChange, Reason):
     )
     offers_counting = True
 
-    def __init__(self, *given: Any, **about: Any) -> None:
-        super().__init__(*given, **about)
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
         if WindowLength.objects.filter(activity=self.contest).exists():
             self.fields["windows_too"] = switch("Give running windows the minutes too", "As extra time, which also outlasts End now.")
 
@@ -192,11 +192,11 @@ class ByMinutes(TimeChange, Reason):
     def proposed(self) -> Change:
         return AddMinutes(USUALLY_ADDED * MINUTE)
 
-    def describe(self, said: Said) -> Change:
-        return AddMinutes(said["minutes"] * MINUTE, windows_too=said.get("windows_too", False))
+    def describe(self, cleaned_data: dict[str, Any]) -> Change:
+        return AddMinutes(cleaned_data["minutes"] * MINUTE, windows_too=cleaned_data.get("windows_too", False))
 
 
-class FixedChange(TimeChange):
+class FixedChangeForm(TimeChangeForm):
     """A dialog whose change depends on no field."""
 
     change: Change
@@ -204,18 +204,18 @@ class FixedChange(TimeChange):
     def proposed(self) -> Change:
         return self.change
 
-    def describe(self, said: Said) -> Change:
+    def describe(self, cleaned_data: dict[str, Any]) -> Change:
         return self.change
 
 
-class Starting(FixedChange):
+class StartNowForm(FixedChangeForm):
     """The dialog that starts a contest now. A class keeps its deadlines, because homework is due on a date."""
 
     change: StartNow
 
-    def __init__(self, *given: Any, row: Activity, **about: Any) -> None:
-        self.change = StartNow(dates_stay=is_class(row) and _has_dates_to_keep(row))
-        super().__init__(*given, row=row, **about)
+    def __init__(self, *args: Any, obj: Activity, **kwargs: Any) -> None:
+        self.change = StartNow(dates_stay=is_class(obj) and _has_dates_to_keep(obj))
+        super().__init__(*args, obj=obj, **kwargs)
 
     def facts(self) -> Iterator[object]:
         problems = many(assignments_of(self.contest).count(), "problem")
@@ -227,13 +227,13 @@ class Starting(FixedChange):
             yield worded("The $contest keeps its length, and its $parts keep their places in it.", self.contest)
 
 
-class Ending(FixedChange, Reason):
+class EndNowForm(FixedChangeForm, ReasonForm):
     """The dialog that ends a contest now."""
 
     change = EndNow()
 
 
-class Revealing(FixedChange, Reason):
+class RevealForm(FixedChangeForm, ReasonForm):
     """The dialog that reveals the results of the freeze."""
 
     change = Reveal()
@@ -242,7 +242,7 @@ class Revealing(FixedChange, Reason):
         yield worded(f"{who_sees_the_scoreboard(self.contest, at=database_now())} the scoreboard.", self.contest)
 
 
-class CountingLate(FixedChange, Reason):
+class CountLateForm(FixedChangeForm, ReasonForm):
     """The dialog that counts the late submissions which lie before a deadline that was extended earlier."""
 
     change = KeepTimes()
@@ -251,16 +251,16 @@ class CountingLate(FixedChange, Reason):
         return super().clean() | {"count_late": True}
 
 
-def _shorter_ways(row: Activity) -> Iterator[SafeString]:
+def _shorter_ways(obj: Activity) -> Iterator[SafeString]:
     """Yield the buttons for what needs no reckoning, such as to start or to end now."""
     now = database_now()
-    begun, over = has_started(row, at=now), has_ended(row, at=now)
+    begun, over = has_started(obj, at=now), has_ended(obj, at=now)
     ways = {
         "start_now": ("Start now", not begun),
-        "extend": ("Add minutes", begun and not over and row.closes_at is not None),
+        "extend": ("Add minutes", begun and not over and obj.closes_at is not None),
         "interrupt": ("Stop the clock", begun and not over),
         "end_now": ("End now", begun and not over),
     }
     for name, (words, fits) in ways.items():
         if fits:
-            yield html.ask(words, reverse(f"admin:contests_activity_{name}", args=[row.id]))
+            yield html.ask(words, reverse(f"admin:contests_activity_{name}", args=[obj.id]))

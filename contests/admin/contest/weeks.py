@@ -19,12 +19,12 @@ NUMBERED = re.compile(r"(.*\D|)([0-9]{1,4})")
 class WeekForm(PartForm):
     """A class is made with one part that has no name. That becomes the first week, so it keeps the problems that are there."""
 
-    def __init__(self, *given: Any, row: Activity | Round, **about: Any) -> None:
-        # A preview makes the form again, from the row that is chosen here.
-        contest = row.activity if isinstance(row, Round) else row
+    def __init__(self, *given: Any, obj: Activity | Round, **about: Any) -> None:
+        # A preview makes the form again, from the obj that is chosen here.
+        contest = obj.activity if isinstance(obj, Round) else obj
         weeks = list(contest.rounds.order_by("position"))
         is_first = [week.title for week in weeks] == [ONLY_PART]
-        super().__init__(*given, row=weeks[0] if is_first else contest, **about)
+        super().__init__(*given, obj=weeks[0] if is_first else contest, **about)
         self.shows_stored_values = False
         self.fields["title"].widget.attrs.pop("placeholder")
         self.fields["length"].widget = forms.HiddenInput()

@@ -12,7 +12,7 @@ from unfold.widgets import (
     UnfoldAdminTextInputWidget,
 )
 
-from config.shared.admin.actions import Dialog, Reason
+from config.shared.admin.forms import ActionForm, ReasonForm
 from config.shared.admin.merging import FORM_TOKEN
 from config.shared.database import database_now
 from contests.access import has_started
@@ -56,28 +56,28 @@ def _seconds_field(**options: Any) -> forms.DecimalField:
     )
 
 
-class FirstLimitForm(Dialog):
+class FirstLimitForm(ActionForm):
     """The time limit of a problem that has none. It asks for no reason, since nothing could be judged until now."""
 
     seconds = _seconds_field()
 
-    def __init__(self, *given: Any, **about: Any) -> None:
-        super().__init__(*given, **about)
-        [listed] = [row for row in rows_of(self.row.round.activity) if row.task.id == self.row.id]
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        [listed] = [row for row in rows_of(self.obj.round.activity) if row.task.id == self.obj.id]
         self.needs_limit = listed.needs_limit
         self.initial["seconds"] = f"{listed.proposal.seconds or USUAL_SECONDS:g}"
         self.fields["seconds"].help_text = listed.proposal.reason
         self.fields["seconds"].widget.attrs["autofocus"] = True
 
-    def refusal(self) -> str:
-        return "" if self.needs_limit else f"Problem {self.row.slug} has a time limit. To change it, choose Change on its page."
+    def get_refusal(self) -> str:
+        return "" if self.needs_limit else f"Problem {self.obj.slug} has a time limit. To change it, choose Change on its page."
 
     def clean(self) -> None:
         if not self.needs_limit:
-            raise forms.ValidationError(self.refusal())
+            raise forms.ValidationError(self.get_refusal())
 
 
-class Adjusting(Reason):
+class AdjustProblemForm(ReasonForm):
     """One problem of a contest. Before the start no reason is asked."""
 
     letter = forms.SlugField(label="Letter", max_length=8, widget=UnfoldAdminTextInputWidget)
@@ -92,9 +92,9 @@ class Adjusting(Reason):
     field_order = ("letter", "color", "seconds", "tries", "points", "reason")
     shows_stored_values = True
 
-    def __init__(self, *given: Any, **about: Any) -> None:
-        super().__init__(*given, **about)
-        row: Assignment = self.row
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        row: Assignment = self.obj
         contest = row.round.activity
         if not has_balloons(contest):
             self.fields["color"].label = "Colour"
@@ -111,7 +111,7 @@ class Adjusting(Reason):
         if not has_started(contest, at=database_now()):
             del self.fields["reason"]
 
-    def effects(self) -> Iterable[object]:
+    def get_summary(self) -> Iterable[object]:
         """Return why the points cannot be set here, if they cannot."""
         return ["Its package says how many points it gives."] if self.has_own_points else []
 
@@ -119,11 +119,11 @@ class Adjusting(Reason):
         """A problem without a colour of its own gets none by being saved."""
         color: str = self.cleaned_data["color"]
         is_untouched = FORM_TOKEN in self.data and color.upper() == self.initial["color"].upper()
-        return self.row.color if is_untouched else color
+        return self.obj.color if is_untouched else color
 
     def clean_letter(self) -> str:
         """Refuse a letter that another problem of the contest has."""
         letter: str = self.cleaned_data["letter"]
-        if taken := already(letter, self.row.round, but=self.row.id):
+        if taken := already(letter, self.obj.round, but=self.obj.id):
             raise forms.ValidationError(taken)
         return letter

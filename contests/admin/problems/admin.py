@@ -3,7 +3,6 @@
 import json
 from typing import Any
 
-from django import forms
 from django.contrib import admin
 from django.http import HttpRequest
 from django.urls import reverse
@@ -11,14 +10,16 @@ from django.utils.html import format_html
 from unfold.enums import ActionVariant
 
 from config.shared.admin import html
-from config.shared.admin.actions import Note, Said, act
-from config.shared.admin.base import column
+from config.shared.admin.decorators import column, dialog_action
 from config.shared.admin.filters import SeenSelectFilter
-from contests.admin.problems.adjusting import Adjusting, FirstLimitForm, already
+from config.shared.admin.forms import NoteForm, ReasonForm
+from config.shared.admin.merging import MergingModelForm
+from config.shared.admin.options import BaseAdmin
+from contests.admin.problems.adjusting import AdjustProblemForm, FirstLimitForm, already
 from contests.admin.problems.moving import MoveForm
 from contests.admin.problems.statement_pdf import StatementPdfForm, save_pdf
 from contests.admin.runners.pool_fields import ability
-from contests.admin.shared.with_jury_page import WithJuryPage
+from contests.admin.shared.with_jury_page import JuryPageMixin
 from contests.models import Assignment
 from contests.pools import routing
 from contests.problems import hidden_output
@@ -32,7 +33,7 @@ from judging.transactions import one_transaction
 ROUND, PROBLEM = "round", "problem"
 
 
-class AssignmentForm(forms.ModelForm):
+class AssignmentForm(MergingModelForm):
     """Everything about a problem of a contest, with its configuration as JSON."""
 
     config = JsonField(label="Configuration", help_text="A JSON object laid over the package's own configuration, or nothing.", rows=12)
@@ -44,15 +45,15 @@ class AssignmentForm(forms.ModelForm):
 
     def clean(self) -> dict[str, Any]:
         """A pinned version must be one of this problem, and the letter must be free in all parts of the contest."""
-        said: dict[str, Any] = super().clean() or {}
-        part = said.get(ROUND) or getattr(self.instance, ROUND, None)
-        if part is not None and (taken := already(said.get("slug", ""), part, but=self.instance.id)):
+        cleaned_data: dict[str, Any] = super().clean() or {}
+        part = cleaned_data.get(ROUND) or getattr(self.instance, ROUND, None)
+        if part is not None and (taken := already(cleaned_data.get("slug", ""), part, but=self.instance.id)):
             self.add_error("slug", taken)
-        problem = said.get(PROBLEM) or getattr(self.instance, PROBLEM, None)
-        version: ProblemVersion | None = said.get("version")
+        problem = cleaned_data.get(PROBLEM) or getattr(self.instance, PROBLEM, None)
+        version: ProblemVersion | None = cleaned_data.get("version")
         if version is not None and problem is not None and version.problem_id != problem.id:
             self.add_error("version", "This version belongs to another problem.")
-        return said
+        return cleaned_data
 
 
 def indented(config: str) -> str:
@@ -64,7 +65,7 @@ def indented(config: str) -> str:
 
 
 @admin.register(Assignment)
-class AssignmentPages(WithJuryPage):
+class AssignmentAdmin(JuryPageMixin, BaseAdmin):
     """The problems of all contests."""
 
     form = AssignmentForm
@@ -74,7 +75,6 @@ class AssignmentPages(WithJuryPage):
         ("round", SeenSelectFilter),
         ("problem", SeenSelectFilter),
     ]
-    list_filter_submit = True
     list_select_related = ["round__activity", "problem", "version", "lane"]
     autocomplete_fields = [ROUND, PROBLEM, "version"]
     contest_path = "round__activity"
@@ -91,12 +91,12 @@ class AssignmentPages(WithJuryPage):
         "remove",
     ]
 
-    def jury_page(self, row: Assignment) -> str:
-        return reverse("jury_problem", args=[row.round.activity.slug, row.slug])
+    def get_jury_url(self, obj: Assignment) -> str:
+        return reverse("jury_problem", args=[obj.round.activity.slug, obj.slug])
 
-    def complete(self, rows: list[Any]) -> None:
+    def prepare_objects(self, request: HttpRequest, objects: list[Any]) -> None:
         fleet = queries.squads()
-        for row in rows:
+        for row in objects:
             row.fleet = fleet
 
     def get_readonly_fields(self, request: HttpRequest, obj: Any = None) -> Any:
@@ -104,14 +104,14 @@ class AssignmentPages(WithJuryPage):
 
     def save_model(self, request: HttpRequest, obj: Any, form: Any, change: Any) -> None:
         """Make a new one with its lane, or write what was edited; both by routing."""
-        said = form.cleaned_data
+        cleaned_data = form.cleaned_data
         if change:
             obj.save(update_fields=[name for name in form.changed_data if name not in {"config", "version"}])
-            routing.pin(obj.id, said["version"])
-            routing.configure(obj, config=said["config"])
+            routing.pin(obj.id, cleaned_data["version"])
+            routing.configure(obj, config=cleaned_data["config"])
             return
-        more = {name: said[name] for name in ("slug", "position", "version", "submission_limit", "config")}
-        made = routing.assign(said[ROUND], said[PROBLEM], **more)
+        more = {name: cleaned_data[name] for name in ("slug", "position", "version", "submission_limit", "config")}
+        made = routing.assign(cleaned_data[ROUND], cleaned_data[PROBLEM], **more)
         obj.__dict__.update(made.__dict__)
 
     name = column("Letter", lambda row: format_html("<strong>{}</strong>", row.slug))
@@ -120,97 +120,87 @@ class AssignmentPages(WithJuryPage):
     pinned = column("Version", lambda row: html.badge(f"pinned to v{row.version.number}", "info") if row.version else html.badge("newest"))
     judged_by = column("Judged by", lambda row: ability([row.lane], row.fleet))
 
-    @act(
-        "Change",
-        permission="contests.change_assignment",
-        text="$Teams see it at once. Another time limit holds for what is judged from now on.",
-        submit="Save",
-        form=Adjusting,
-        icon="edit",
+    @dialog_action(
+        description="Change",
+        permissions=["contests.change_assignment"],
+        help_text="$Teams see it at once. Another time limit holds for what is judged from now on.",
+        form_class=AdjustProblemForm,
     )
-    def adjust(self, request: HttpRequest, row: Assignment, said: Said) -> str:
-        problem_packages.adjust(row, said)
-        return f"Problem {said['letter']} was changed."
+    def adjust(self, request: HttpRequest, assignment: Assignment, form: AdjustProblemForm) -> str:
+        problem_packages.adjust(assignment, form.cleaned_data)
+        return f"Problem {form.cleaned_data['letter']} was changed."
 
-    @act(
-        "Set the limit",
-        permission="contests.change_assignment",
-        text="A program gets this much time for each test. Submissions wait until it is set.",
-        submit="Save",
-        form=FirstLimitForm,
-        icon="timer",
-        fits=lambda row: limits_of(present_version(row), row.lane.config).needs_time_limit,
+    @dialog_action(
+        description="Set the limit",
+        permissions=["contests.change_assignment"],
+        help_text="A program gets this much time for each test. Submissions wait until it is set.",
+        form_class=FirstLimitForm,
+        is_available=lambda row: limits_of(present_version(row), row.lane.config).needs_time_limit,
     )
-    def set_limit(self, request: HttpRequest, row: Assignment, said: Said) -> str:
-        seconds = float(said["seconds"])
+    def set_limit(self, request: HttpRequest, assignment: Assignment, form: FirstLimitForm) -> str:
+        seconds = float(form.cleaned_data["seconds"])
         with one_transaction():
-            problem_packages.set_time_limit(row, seconds)
-        return f"Problem {row.slug} has a time limit of {seconds:g} s."
+            problem_packages.set_time_limit(assignment, seconds)
+        return f"Problem {assignment.slug} has a time limit of {seconds:g} s."
 
-    @act(
-        "Hide output",
-        permission="contests.change_assignment",
-        text="$Teams no longer read what their programs print, in submissions or in runs. "
+    @dialog_action(
+        description="Hide output",
+        permissions=["contests.change_assignment"],
+        help_text="$Teams no longer read what their programs print, in submissions or in runs. "
         "Of the compiler's messages they learn only the line of the first error.",
-        submit="Hide it",
-        form=Note,
-        icon="visibility_off",
-        fits=lambda row: not hidden_output.hides_output(row.id, present_version(row)),
+        form_submit_text="Hide it",
+        form_class=NoteForm,
+        is_available=lambda row: not hidden_output.hides_output(row.id, present_version(row)),
     )
-    def hide_output(self, request: HttpRequest, row: Assignment, said: Said) -> str:
-        hidden_output.mark(row)
-        return f"Problem {row.slug} hides the output of programs."
+    def hide_output(self, request: HttpRequest, assignment: Assignment, form: NoteForm) -> str:
+        hidden_output.mark(assignment)
+        return f"Problem {assignment.slug} hides the output of programs."
 
-    @act(
-        "Show output",
-        permission="contests.change_assignment",
-        text="$Teams read what their programs print, also in earlier submissions. That can be the problem's included files.",
-        submit="Show it",
-        icon="visibility",
-        fits=lambda row: hidden_output.is_marked(row.id),
+    @dialog_action(
+        description="Show output",
+        permissions=["contests.change_assignment"],
+        help_text="$Teams read what their programs print, also in earlier submissions. That can be the problem's included files.",
+        form_submit_text="Show it",
+        is_available=lambda row: hidden_output.is_marked(row.id),
     )
-    def show_output(self, request: HttpRequest, row: Assignment, said: Said) -> str:
-        hidden_output.unmark(row)
-        if hidden_output.hides_output(row.id, present_version(row)):
-            return f"Problem {row.slug} still hides the output of programs, because its grader prints a secret token."
-        return f"Problem {row.slug} shows the output of programs."
+    def show_output(self, request: HttpRequest, assignment: Assignment, form: ReasonForm) -> str:
+        hidden_output.unmark(assignment)
+        if hidden_output.hides_output(assignment.id, present_version(assignment)):
+            return f"Problem {assignment.slug} still hides the output of programs, because its grader prints a secret token."
+        return f"Problem {assignment.slug} shows the output of programs."
 
-    @act(
-        "Move to another $part",
-        permission="contests.change_assignment",
-        text="The problem gets that $part's start and deadline. If the $part has begun, $teams see it at once.",
-        submit="Move it",
-        form=MoveForm,
-        icon="drive_file_move",
-        fits=lambda row: row.round.activity.rounds.count() > 1,
+    @dialog_action(
+        description="Move to another $part",
+        permissions=["contests.change_assignment"],
+        help_text="The problem gets that $part's start and deadline. If the $part has begun, $teams see it at once.",
+        form_submit_text="Move it",
+        form_class=MoveForm,
+        is_available=lambda row: row.round.activity.rounds.count() > 1,
     )
-    def move(self, request: HttpRequest, row: Assignment, said: Said) -> str:
-        saved = said["save"]()
-        message: str = saved.message(f"Problem {row.slug} is in {said['part'].title} now.")
+    def move(self, request: HttpRequest, assignment: Assignment, form: MoveForm) -> str:
+        saved = form.save()
+        message: str = saved.message(f"Problem {assignment.slug} is in {form.cleaned_data['part'].title} now.")
         return message
 
-    @act(
-        "Upload statement",
-        permission="contests.change_assignment",
-        text="$Teams of this $contest read this PDF in place of the package's statement, also after you replace the ZIP.",
-        submit="Save",
-        form=StatementPdfForm,
-        icon="picture_as_pdf",
-        is_long=True,
+    @dialog_action(
+        description="Upload statement",
+        permissions=["contests.change_assignment"],
+        help_text="$Teams of this $contest read this PDF in place of the package's statement, also after you replace the ZIP.",
+        form_class=StatementPdfForm,
+        atomic=False,
     )
-    def upload_pdf(self, request: HttpRequest, row: Assignment, said: Said) -> str:
-        save_pdf(row, said)
-        return f"The statement of problem {row.slug} was changed."
+    def upload_pdf(self, request: HttpRequest, assignment: Assignment, form: StatementPdfForm) -> str:
+        save_pdf(assignment, form.cleaned_data)
+        return f"The statement of problem {assignment.slug} was changed."
 
-    @act(
-        "Remove from the $contest",
-        permission="contests.add_assignment",
-        text="The problem stays in the library. A problem with submissions cannot be removed.",
-        submit="Remove it",
-        icon="delete",
+    @dialog_action(
+        description="Remove from the $contest",
+        permissions=["contests.add_assignment"],
+        help_text="The problem stays in the library. A problem with submissions cannot be removed.",
+        form_submit_text="Remove it",
         variant=ActionVariant.DANGER,
-        then="changelist",
+        redirect_to="changelist",
     )
-    def remove(self, request: HttpRequest, row: Assignment, said: Said) -> str:
-        problem_packages.remove(row)
-        return f"Problem {row.slug}, {row.problem.title}, was removed from the contest."
+    def remove(self, request: HttpRequest, assignment: Assignment, form: ReasonForm) -> str:
+        problem_packages.remove(assignment)
+        return f"Problem {assignment.slug}, {assignment.problem.title}, was removed from the contest."

@@ -1,6 +1,6 @@
 """The library: problems and their immutable versions."""
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from functools import partial
 from typing import Any
 
@@ -16,10 +16,15 @@ from unfold.enums import ActionVariant
 from unfold.widgets import UnfoldAdminFileFieldWidget, UnfoldAdminTextInputWidget, UnfoldBooleanSwitchWidget
 
 from config.shared.admin import html
-from config.shared.admin.actions import Note, Reason, Said, Secret, act, actor
-from config.shared.admin.base import Page, Watched, column
+from config.shared.admin.action_views import Secret
+from config.shared.admin.confirmation import ConfirmWarningsMixin
+from config.shared.admin.decorators import column, dialog_action
 from config.shared.admin.filters import SeenSelectFilter
-from contests.admin.problems.verifications import TONES, Verifying
+from config.shared.admin.forms import NoteForm, ReasonForm
+from config.shared.admin.merging import MergingModelForm
+from config.shared.admin.options import BaseAdmin, ReadOnlyAdmin
+from config.shared.signing import actor
+from contests.admin.problems.verifications import TONES, OwnHistoryMixin, VerifyVersionForm
 from contests.admin.shared.one_path import change_from
 from contests.admin.shared.page import sight_of
 from contests.admin.shared.row_contest import contests_changed_by
@@ -43,7 +48,7 @@ MOST_NOTES = 20
 MOST_VERIFICATIONS = 10
 
 
-class NewVersion(Reason):
+class NewVersionForm(ConfirmWarningsMixin, ReasonForm):
     """The package of a new version, looked over before anything is kept."""
 
     package = forms.FileField(
@@ -65,19 +70,20 @@ class NewVersion(Reason):
     """Set when the dialog comes back. A browser without our script has lost the file by then."""
     field_order = ("package", "image", "props", "reason", "anyway")
     facts: PackageFacts | None = None
+    faults: Sequence[str] = ()
     notes: tuple[str, ...] = ()
     """Oddities of the package that do not prevent judging."""
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        if self.row.problem_type == IMAGE_TYPE:
+        if self.obj.problem_type == IMAGE_TYPE:
             self.fields["package"].help_text = "A ZIP file, which the judge image finds as /judge/package.zip, or nothing."
         else:
             del self.fields["image"]
 
-    def effects(self) -> Iterable[object]:
+    def get_summary(self) -> Iterable[object]:
         """Yield the contests that get the new version."""
-        following = self.row.assignments.filter(version=None).values_list("round__activity__title", flat=True)
+        following = self.obj.assignments.filter(version=None).values_list("round__activity__title", flat=True)
         for title in sorted(set(following)):
             yield f"{title} shows the new statement and judges by the new tests at once."
         if len(following) > 1:
@@ -92,26 +98,29 @@ class NewVersion(Reason):
 
     def clean(self) -> dict[str, Any]:
         """Every fault of the package at once, each with its file and line; nothing is kept while there is one."""
-        said: dict[str, Any] = super().clean() or {}
-        said["notes"] = ()
-        said["facts"] = None
-        package = said.get("package")
-        if said.get("had_package") and package is None and "package" not in self.errors:
+        cleaned_data: dict[str, Any] = super().clean() or {}
+        package = cleaned_data.get("package")
+        if cleaned_data.get("had_package") and package is None and "package" not in self.errors:
             self.add_error("package", "Choose the ZIP file again.")
         self.data = self.data.copy()
         self.data["had_package"] = package is not None
-        if package is not None and not said.get("anyway"):
-            for words in self._faults(package):
-                self.add_error("package", words)
-            if "package" in self.errors:
-                self.add_error("anyway", "Nothing was kept.")
-            said["notes"] = self.notes
-            said["facts"] = self.facts
-        elif package is not None:
+        if package is None:
+            return cleaned_data
+        if self.is_from_person or not cleaned_data.get("anyway"):
+            self.faults = self._faults(package)
+        if self.facts is None and cleaned_data.get("anyway"):
             # Facts that were read after the commit would change points unasked.
-            said["facts"] = read_facts(package.file, self.row.problem_type)
-            package.seek(0)
-        return said
+            self.facts = read_facts(package.file, self.obj.problem_type)
+        package.seek(0)
+        return cleaned_data
+
+    def get_consequences(self) -> list[str]:
+        return list(self.faults)
+
+    def add_warnings(self) -> None:
+        for fault in self.warnings:
+            self.add_error("package", fault)
+        self.add_error("anyway", "Nothing was kept.")
 
     def _faults(self, package: UploadedFile) -> list[str]:
         content: Any = package.file
@@ -119,7 +128,7 @@ class NewVersion(Reason):
             return ["It is not a ZIP file, so it was not looked into."]
         found = [f"{one.file}{f':{one.line}' if one.line else ''}: {one.words}".removeprefix(": ") for one in faults(content)]
         # The reference runner's own reader knows what it will refuse. What it does not read can be broken.
-        looked = look_over(content, self.row.problem_type)
+        looked = look_over(content, self.obj.problem_type)
         content.seek(0)
         if looked is None:
             return found
@@ -131,13 +140,13 @@ class NewVersion(Reason):
 
     def _too_long(self, seconds: float) -> tuple[str, ...]:
         """Name a package whose tests do not fit into the problem's time: a submission that uses its limits would be cancelled."""
-        allowed = self.row.timeout_seconds
+        allowed = self.obj.timeout_seconds
         if seconds <= allowed:
             return ()
         return (f"All tests together may take {seconds:,.0f} s, but the problem allows {allowed:,} s for a whole run. Change one of them.",)
 
 
-class ProblemForm(forms.ModelForm):
+class ProblemForm(MergingModelForm):
     """A problem, with words beside what its author would have to guess."""
 
     class Meta:
@@ -159,15 +168,15 @@ class ProblemForm(forms.ModelForm):
 
     def clean_problem_type(self) -> str:
         """Refuse a kind that nothing judges: a slip of the pen would show only when the first team waits."""
-        said: str = self.cleaned_data["problem_type"].strip()
+        cleaned_data: str = self.cleaned_data["problem_type"].strip()
         known = {*KINDS, IMAGE_TYPE, *Runner.objects.annotate(kind=Func("problem_types", function="unnest")).values_list("kind", flat=True)}
-        if said not in known:
-            raise forms.ValidationError(f"No runner knows {said}. Known are {', '.join(sorted(known))}.")
-        return said
+        if cleaned_data not in known:
+            raise forms.ValidationError(f"No runner knows {cleaned_data}. Known are {', '.join(sorted(known))}.")
+        return cleaned_data
 
 
 @admin.register(Problem)
-class ProblemPages(Page):
+class ProblemAdmin(BaseAdmin):
     """The problems that contests choose from."""
 
     form = ProblemForm
@@ -199,55 +208,58 @@ class ProblemPages(Page):
             VersionFacts.objects.filter(version__problem=obj).delete()
             read_facts_after_commit(obj.id)
 
-    @act(
-        "New version",
-        permission="judging.add_problemversion",
-        text="What is sent from now on is judged by it, unless a $contest uses another version. Versions never change.",
-        submit="Publish it",
-        form=NewVersion,
+    @dialog_action(
+        description="New version",
+        permissions=["judging.add_problemversion"],
+        help_text="What is sent from now on is judged by it, unless a $contest uses another version. Versions never change.",
+        form_submit_text="Publish it",
+        form_class=NewVersionForm,
         icon="upload",
         variant=ActionVariant.PRIMARY,
-        is_long=True,
+        atomic=False,
     )
-    def publish(self, request: HttpRequest, row: Problem, said: Said) -> str:
-        package: UploadedFile | None = said["package"]
-        image: Any = said.get("image")
+    def publish(self, request: HttpRequest, problem: Problem, form: NewVersionForm) -> str:
+        package: UploadedFile | None = form.cleaned_data["package"]
+        image: Any = form.cleaned_data.get("image")
         name = (package.name if package else None) or "package.zip"
         kept = store(package.file, name=name, most_bytes=max_package_bytes()) if package and package.file else None
-        taken = archive.take(row.id, image.file, by=actor(request)) if image else None
-        add = partial(problem_versions.add_version, row.id, package=kept, props=said["props"], facts=said["facts"], image=taken)
-        made = change_from(request, contests_changed_by(row), add)
-        for note in said["notes"][:MOST_NOTES]:
+        taken = archive.take(problem.id, image.file, by=actor(request)) if image else None
+        props = form.cleaned_data["props"]
+        add = partial(problem_versions.add_version, problem.id, package=kept, props=props, facts=form.facts, image=taken)
+        made = change_from(request, contests_changed_by(problem), add)
+        for note in form.notes[:MOST_NOTES]:
             messages.warning(request, note)
-        if len(said["notes"]) > MOST_NOTES:
-            messages.warning(request, f"There are {len(said['notes']) - MOST_NOTES} more notes on the package.")
-        return f"{row.slug} has version {made.number} now."
+        if len(form.notes) > MOST_NOTES:
+            messages.warning(request, f"There are {len(form.notes) - MOST_NOTES} more notes on the package.")
+        return f"{problem.slug} has version {made.number} now."
 
-    @act(
-        "Key to push an image",
-        permission="judging.add_problemversion",
-        text="With this key, skopeo, podman or docker push the container image that judges the problem. Each push is its next version.",
-        submit="Make a key",
-        form=Note,
+    @dialog_action(
+        description="Key to push an image",
+        permissions=["judging.add_problemversion"],
+        help_text="With this key, skopeo, podman or docker push the container image that judges the problem. "
+        "Each push is its next version.",
+        form_submit_text="Make a key",
+        form_class=NoteForm,
         icon="vpn_key",
-        fits=lambda row: row.problem_type == IMAGE_TYPE,
+        is_available=lambda row: row.problem_type == IMAGE_TYPE,
     )
-    def image_key(self, request: HttpRequest, row: Problem, said: Said) -> Secret:
-        words = f"Push the image to {request.get_host()}/{row.id} with this key. It is good for 24 hours."
-        return Secret(words, tokens.mint_push(actor(request), problem=row.id))
+    def image_key(self, request: HttpRequest, problem: Problem, form: NoteForm) -> Secret:
+        words = f"Push the image to {request.get_host()}/{problem.id} with this key. It is good for 24 hours."
+        return Secret(words, tokens.mint_push(actor(request), problem=problem.id))
 
-    @act(
-        "Delete",
-        permission="judging.add_problem",
-        text="For a problem that was made by mistake: it goes with its versions. A problem that a $contest has used cannot be deleted.",
-        submit="Delete it",
+    @dialog_action(
+        description="Delete",
+        permissions=["judging.add_problem"],
+        help_text="For a problem that was made by mistake: it goes with its versions. "
+        "A problem that a $contest has used cannot be deleted.",
+        form_submit_text="Delete it",
         icon="delete",
         variant=ActionVariant.DANGER,
-        then="changelist",
+        redirect_to="changelist",
     )
-    def remove(self, request: HttpRequest, row: Problem, said: Said) -> str:
-        remove_unused(row, parts=[row.versions.all(), row.images.all()])
-        return f"{row.title} was deleted."
+    def remove(self, request: HttpRequest, problem: Problem, form: ReasonForm) -> str:
+        remove_unused(problem, parts=[problem.versions.all(), problem.images.all()])
+        return f"{problem.title} was deleted."
 
     name = column("Problem", lambda row: format_html("<strong>{}</strong>", row.slug), ordering="slug")
 
@@ -263,13 +275,12 @@ class ProblemPages(Page):
 
 
 @admin.register(ProblemVersion)
-class VersionPages(Verifying, Watched):
+class ProblemVersionAdmin(OwnHistoryMixin, ReadOnlyAdmin):
     """Versions, which never change."""
 
     change_form_template = "operators/problems/version.html"
     list_display: Any = ["name", "size", "made"]
     list_filter: Any = [("problem", SeenSelectFilter)]
-    list_filter_submit = True
     search_fields = ("problem__slug",)
     contest_path = "problem__assignments__round__activity"
     organization_path = "problem__organization"
@@ -284,13 +295,28 @@ class VersionPages(Verifying, Watched):
     size = column("Package", lambda row: f"{row.package.size_bytes:,} bytes" if row.package else "none")
     made = column("Made", lambda row: html.moment(row.created_at))
 
-    def shown(self, request: HttpRequest, row: Any) -> dict[str, Any]:
+    def get_object_context(self, request: HttpRequest, obj: Any) -> dict[str, Any]:
         """One version: its package by hash, its document, and how its own submissions fared."""
-        title = f"{row.problem.slug} v{row.number}"
-        found = verifications_of(row)
+        title = f"{obj.problem.slug} v{obj.number}"
+        found = verifications_of(obj)
         sight_of(request).redact_trials(trial for trial, _, _ in found)
         live = any(tone == "busy" for _, tone, _ in found)
-        return {"title": title, "version": row, "props": document(row.props), "verifications": found, "live": live}
+        return {"title": title, "version": obj, "props": document(obj.props), "verifications": found, "live": live}
+
+    @dialog_action(
+        description="Try the $jury's solutions",
+        permissions=["judging.verify_problemversion"],
+        help_text="The package's own submissions are judged after everything that $teams wait for, and compared with the verdicts that the "
+        "package expects. They count nowhere.",
+        form_submit_text="Try them",
+        form_class=VerifyVersionForm,
+        icon="fact_check",
+        variant=ActionVariant.PRIMARY,
+        is_available=lambda row: row.package_id is not None and row.problem.problem_type in KINDS,
+    )
+    def verify(self, request: HttpRequest, version: ProblemVersion, form: VerifyVersionForm) -> str:
+        verification.begin(version.id, by=actor(request), wanted=form.get_wanted())
+        return "The solutions are being tried: the result is listed below."
 
 
 def verifications_of(row: ProblemVersion) -> list[tuple[Any, str, str]]:

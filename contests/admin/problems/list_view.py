@@ -12,8 +12,8 @@ from django.template.response import TemplateResponse
 from django.urls import reverse
 from django.views.decorators.http import require_POST
 
-from config.shared.admin.actions import actor
 from config.shared.pages.not_done import complain
+from config.shared.signing import actor
 from contests.admin.problems.open_warnings import open_warnings
 from contests.admin.problems.rows import Row, incoming_of, rows_of, unused_points
 from contests.admin.shared.page import contest_page, note, shown

@@ -6,7 +6,7 @@ from django import forms
 from django.core.files.uploadedfile import UploadedFile
 from unfold.widgets import UnfoldAdminFileFieldWidget, UnfoldAdminTextInputWidget, UnfoldBooleanWidget
 
-from config.shared.admin.actions import Dialog, Said
+from config.shared.admin.forms import ActionForm
 from contests.models import Assignment
 from contests.problems.statements.pdf import pdf_fault
 from contests.problems.statements.sources import MAX_FILE_MB
@@ -14,7 +14,7 @@ from judging.files import store
 from judging.transactions import one_transaction
 
 
-class StatementPdfForm(Dialog):
+class StatementPdfForm(ActionForm):
     """A PDF to add, the earlier ones to remove, or both."""
 
     pdf = forms.FileField(label="PDF file", widget=UnfoldAdminFileFieldWidget)
@@ -28,9 +28,9 @@ class StatementPdfForm(Dialog):
         error_messages={"invalid": "Enter a code such as de or pt-BR."},
     )
 
-    def __init__(self, *given: Any, **about: Any) -> None:
-        super().__init__(*given, **about)
-        if names := ", ".join(self.row.statement_pdfs.values_list("file__name", flat=True)):
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        if names := ", ".join(self.obj.statement_pdfs.values_list("file__name", flat=True)):
             self.fields["remove"] = forms.BooleanField(label=f"Remove the uploaded {names}", required=False, widget=UnfoldBooleanWidget)
             self.fields["pdf"].required = self.is_bound and not self.data.get("remove")
             self.use_required_attribute = False
@@ -44,11 +44,11 @@ class StatementPdfForm(Dialog):
         return pdf or None
 
 
-def save_pdf(task: Assignment, said: Said) -> None:
-    pdf = said["pdf"]
+def save_pdf(task: Assignment, cleaned_data: dict[str, Any]) -> None:
+    pdf = cleaned_data["pdf"]
     file = store(pdf.file, name=pdf.name, mime_type="application/pdf", most_bytes=MAX_FILE_MB << 20) if pdf else None
     with one_transaction():
-        if said.get("remove"):
+        if cleaned_data.get("remove"):
             task.statement_pdfs.all().delete()
         if file:
-            task.statement_pdfs.update_or_create(language=said["language"].lower(), defaults={"file": file})
+            task.statement_pdfs.update_or_create(language=cleaned_data["language"].lower(), defaults={"file": file})

@@ -12,11 +12,13 @@ from unfold.enums import ActionVariant
 from unfold.widgets import UnfoldAdminTextareaWidget, UnfoldBooleanSwitchWidget
 
 from config.shared.admin import html
-from config.shared.admin.actions import Reason, Said, act, actor
-from config.shared.admin.base import FoundById, column
+from config.shared.admin.decorators import column, dialog_action
 from config.shared.admin.filters import SeenSelectFilter
+from config.shared.admin.forms import ReasonForm
+from config.shared.admin.options import BaseAdmin, ReadOnlyAdmin
+from config.shared.admin.search import SearchByIdMixin
 from config.shared.limit import is_for_single_contests
-from config.shared.signing import REASON_LENGTH
+from config.shared.signing import REASON_LENGTH, actor
 from contests.admin.shared.page import limit_in, sight_of
 from contests.problems.limits import limits_of
 from judging import verification
@@ -26,11 +28,10 @@ from judging.health import queries
 from judging.health.why_waiting import Need, strength
 from judging.json_documents import compact
 from judging.markup.json_preview import JsonField
-from judging.models import Lane, ProblemVersion, PromiseState, Verification, VerificationState
+from judging.models import Lane, PromiseState, Verification, VerificationState
 from judging.text import many
 from judging.verification import Preview, Wanted
-from runners.admin.pool_choice import PoolChoice
-from runners.agent.packages.formats import KINDS
+from runners.admin.pool_choice import PoolChoiceMixin
 from runners.models import DEFAULT_POOL
 
 TONES = {
@@ -49,7 +50,7 @@ ROW_TONES = {
 }
 
 
-class Verify(PoolChoice):
+class VerifyVersionForm(PoolChoiceMixin):
     """Ask for the pools and the configuration. The defaults are those of the problem's last use."""
 
     config = JsonField(label="Configuration", help_text="A JSON object laid over the package's own, as a $contest's is.")
@@ -64,9 +65,8 @@ class Verify(PoolChoice):
     )
     field_order = ("pools", "more", "config", "all_tests", "reason")
 
-    def __init__(self, *given: Any, **about: Any) -> None:
-        super().__init__(*given, **about)
-        del self.fields["anyway"]
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
         site: Any = admin.site
         if site.organization(self.request) is not None:
             # Machines are shared: accounts of one organization use the pools they were given.
@@ -75,28 +75,32 @@ class Verify(PoolChoice):
         self.initial["config"] = lane.config if lane else ""
 
     def _used_last(self) -> Lane | None:
-        lanes = Lane.objects.filter(problem=self.row.problem_id, verification=None)
+        lanes = Lane.objects.filter(problem=self.obj.problem_id, verification=None)
         limit = limit_in(self.request)
         if limit and is_for_single_contests(limit):
             lanes = lanes.filter(limit.on_contest("assignment__round__activity"))
         # The lanes of runs and of generated tests have other types.
-        return lanes.filter(problem_type=self.row.problem.problem_type).order_by("-id").first()
+        return lanes.filter(problem_type=self.obj.problem.problem_type).order_by("-id").first()
 
-    def worn(self) -> list[str]:
+    def get_current_pools(self) -> list[str]:
         lane = self._used_last()
         return list(lane.pools) if lane else [DEFAULT_POOL]
 
     def clean(self) -> dict[str, Any]:
-        """As any choice of pools; where there is none to make, those that are worn."""
-        said = super().clean()
-        return said if "pools" in self.fields else said | {"tags": self.worn()}
+        """As any choice of pools; where there is none to make, the present ones."""
+        cleaned_data = super().clean()
+        return cleaned_data if "pools" in self.fields else cleaned_data | {"tags": self.get_current_pools()}
 
-    def effects(self) -> Iterable[object]:
+    def get_wanted(self) -> Wanted:
+        data = self.cleaned_data
+        return Wanted(data["reason"], tuple(data["tags"]), data["config"], all_tests=data["all_tests"])
+
+    def get_summary(self) -> Iterable[object]:
         """Yield how many submissions in how many languages, and who could judge them; or why none can be."""
         config = self.data.get("config", "") if self.is_bound else self.initial["config"]
         try:
             config = compact(config or "{}", most_bytes=settings.LIMITS.opaque_bytes)
-            found = verification.preview(self.row, config=config, pools=tuple(self.initial["pools"]))
+            found = verification.preview(self.obj, config=config, pools=tuple(self.initial["pools"]))
         except Refusal as refusal:
             yield refusal.detail
             return
@@ -104,7 +108,7 @@ class Verify(PoolChoice):
         if not sight_of(self.request).sees_the_site:
             return
         pools = frozenset(self.initial["pools"])
-        able = strength(Need(self.row.problem.problem_type, self.row.problem.external, pools), queries.squads())
+        able = strength(Need(self.obj.problem.problem_type, self.obj.problem.external, pools), queries.squads())
         yield f"In {', '.join(sorted(pools))}: {many(able.connected, 'connected runner')}, {able.idle} free."
 
 
@@ -116,45 +120,24 @@ def in_words(found: Preview) -> str:
     return f"{told} {found.unknown} more in no language that is known here: not judged." if found.unknown else told
 
 
-class SharedByClasses:
+class OwnHistoryMixin(BaseAdmin):
     """Of the pages of what several classes can have. A colleague reads only her own lines of their history."""
 
     def history_view(self, request: HttpRequest, object_id: str, extra_context: Any = None) -> Any:
-        answer = super().history_view(request, object_id, extra_context)  # type: ignore[misc]
+        answer = super().history_view(request, object_id, extra_context)
         entries = getattr(answer, "context_data", {}).get("action_list")
         if entries and not sight_of(request).sees_the_site:
             entries.object_list = [entry for entry in entries if entry.user_id == request.user.pk]
         return answer
 
 
-class Verifying(SharedByClasses):
-    """The additions to the page of a version."""
-
-    @act(
-        "Try the $jury's solutions",
-        permission="judging.verify_problemversion",
-        text="The package's own submissions are judged after everything that $teams wait for, and compared with the verdicts that the "
-        "package expects. They count nowhere.",
-        submit="Try them",
-        form=Verify,
-        icon="fact_check",
-        variant=ActionVariant.PRIMARY,
-        fits=lambda row: row.package_id is not None and row.problem.problem_type in KINDS,
-    )
-    def verify(self, request: HttpRequest, row: ProblemVersion, said: Said) -> str:
-        wanted = Wanted(said["reason"], tuple(said["tags"]), said["config"], all_tests=said["all_tests"])
-        verification.begin(row.id, by=actor(request), wanted=wanted)
-        return "The solutions are being tried: the result is listed below."
-
-
 @admin.register(Verification)
-class VerificationPages(SharedByClasses, FoundById):
+class VerificationAdmin(OwnHistoryMixin, SearchByIdMixin, ReadOnlyAdmin):
     """Every time a version was judged against its own submissions."""
 
     change_form_template = "operators/problems/verification.html"
     list_display: Any = ["name", "now", "made"]
     list_filter: Any = [("state", ChoicesCheckboxFilter), ("version__problem", SeenSelectFilter)]
-    list_filter_submit = True
     list_select_related = ["version__problem", "lane"]
     contest_path = "version__problem__assignments__round__activity"
     organization_path = "version__problem__organization"
@@ -175,37 +158,36 @@ class VerificationPages(SharedByClasses, FoundById):
         sight_of(request).redact_trials([row] if row else [])
         return row
 
-    def shown(self, request: HttpRequest, row: Any) -> dict[str, Any]:
+    def get_object_context(self, request: HttpRequest, obj: Any) -> dict[str, Any]:
         """One verification: expected against found, submission by submission."""
-        found = verification.progress(row)
-        names = actors([row.by, row.settled_by])
+        found = verification.progress(obj)
+        names = actors([obj.by, obj.settled_by])
         return {
-            "title": f"Solutions of {row.version}",
-            "limit_ms": limits_of(row.version, row.lane.config).time_ms,
-            "verification": row,
-            "tone": TONES[VerificationState(row.state)],
-            "live": row.state in {VerificationState.WORKING, VerificationState.CANCELLING},
-            "by": names[row.by].name if row.by else "",
-            "pools": sight_of(request).of_the_site(row.lane.pools),
-            "settled_by": names[row.settled_by].name if row.settled_by else "",
+            "title": f"Solutions of {obj.version}",
+            "limit_ms": limits_of(obj.version, obj.lane.config).time_ms,
+            "verification": obj,
+            "tone": TONES[VerificationState(obj.state)],
+            "live": obj.state in {VerificationState.WORKING, VerificationState.CANCELLING},
+            "by": names[obj.by].name if obj.by else "",
+            "pools": sight_of(request).of_the_site(obj.lane.pools),
+            "settled_by": names[obj.settled_by].name if obj.settled_by else "",
             "found": found,
             "rows": [(each, ROW_TONES[PromiseState(each.item.state)]) for each in found.rows],
-            "config": row.lane.config,
+            "config": obj.lane.config,
         }
 
-    @act(
-        "Cancel",
-        permission="judging.verify_problemversion",
-        text="Nothing more is sent in, and what waits or is being judged is ended.",
-        submit="Stop trying them",
-        form=Reason,
+    @dialog_action(
+        description="Cancel",
+        permissions=["judging.verify_problemversion"],
+        help_text="Nothing more is sent in, and what waits or is being judged is ended.",
+        form_submit_text="Stop trying them",
         icon="block",
         variant=ActionVariant.DANGER,
-        fits=lambda row: row.state == VerificationState.WORKING,
+        is_available=lambda row: row.state == VerificationState.WORKING,
     )
-    def cancel(self, request: HttpRequest, row: Verification, said: Said) -> str:
+    def cancel(self, request: HttpRequest, obj: Verification, form: ReasonForm) -> str:
         sight = sight_of(request)
-        if not sight.sees_the_site and row.by != sight.actor:
+        if not sight.sees_the_site and obj.by != sight.actor:
             raise Refusal("Somebody else began this check. It may be for another class.")
-        verification.cancel(row.id, by=actor(request))
+        verification.cancel(obj.id, by=actor(request))
         return "No more solutions are tried."

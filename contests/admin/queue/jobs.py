@@ -7,17 +7,12 @@ from django.http import HttpRequest
 from django.utils.html import format_html
 
 from config.shared.admin import html
-from config.shared.admin.actions import Said, act, actor
-from config.shared.admin.base import column
-from config.shared.admin.bulk_actions import joint_act
-from config.shared.admin.extending import extend
+from config.shared.admin.decorators import column, dialog_action
+from config.shared.admin.extensions import AdminExtension, register_extension
 from config.shared.admin.filters import SeenSelectFilter
 from contests.admin.shared.senders import ACTIVITY, sender
-from contests.admin.submissions.rejudge_dialogs import EACH_AGAIN, REJUDGE, Rejudge, RejudgeMany, begin
+from contests.admin.submissions.rejudge_dialogs import EACH_AGAIN, REJUDGE, RejudgeForm, RejudgeManyForm
 from contests.pools.history import PoolHistory
-from judging import queue
-from judging.admin.jobs import JobPages
-from judging.admin.lanes import LanePages
 from judging.models import Job, Lane
 from judging.rules.states import JobState
 
@@ -29,47 +24,54 @@ def _pools_of(job: Any, history: PoolHistory) -> list[str]:
     return history.pools_at(job.lane, job.last_claimed_at or job.finished_at)
 
 
-@extend(Job)
-class JobsOfContests(JobPages):
-    list_display: Any = ["name", "now", "holder", "from_whom", "pools", "leases", "since"]
-    list_filter: Any = [("lane__problem", SeenSelectFilter), (f"lane__{ACTIVITY}", SeenSelectFilter)]
-    actions = ["rejudge_many", *JobPages.actions]
+@register_extension(Job)
+class ContestJobExtension(AdminExtension):
+    list_display = ["from_whom"]
+    list_display_before = "pools"
+    list_filter = [("lane__problem", SeenSelectFilter), (f"lane__{ACTIVITY}", SeenSelectFilter)]
+    actions = ["rejudge_selected"]
     actions_detail = ["rejudge"]
 
     from_whom = column("From", "shared/sender_cell")
 
-    def get_queryset(self, request: HttpRequest) -> QuerySet[Job]:
-        return super().get_queryset(request).select_related(f"lane__{ACTIVITY}").annotate(sender=sender("submission_id"))
+    def get_queryset(self, request: HttpRequest, queryset: QuerySet[Job]) -> QuerySet[Job]:
+        return queryset.select_related(f"lane__{ACTIVITY}").annotate(sender=sender("submission_id"))
 
-    def pools_of(self, jobs: list[Any]) -> list[list[str]]:
-        history = PoolHistory(job.lane for job in jobs)
-        return [_pools_of(job, history) for job in jobs]
+    def prepare_objects(self, request: HttpRequest, objects: list[Any]) -> None:
+        history = PoolHistory(job.lane for job in objects)
+        for job in objects:
+            job.pools = _pools_of(job, history)
 
-    @joint_act(
-        "Rejudge the submissions of the selected jobs", permission=REJUDGE, text=EACH_AGAIN, submit="Rejudge these", form=RejudgeMany
+    @dialog_action(
+        description="Rejudge the submissions of the selected jobs",
+        permissions=[REJUDGE],
+        help_text=EACH_AGAIN,
+        form_submit_text="Rejudge these",
+        form_class=RejudgeManyForm,
+        all_at_once=True,
     )
-    def rejudge_many(self, request: HttpRequest, rows: list[Job], said: Said) -> str:
-        made = begin(request, list(dict.fromkeys(row.submission_id for row in rows)), said, chosen=f"{len(rows)} ticked in the list")
+    def rejudge_selected(self, request: HttpRequest, jobs: list[Job], form: RejudgeManyForm) -> str:
+        made = form.begin(f"{len(jobs)} ticked in the list")
         return format_html("{} began.", html.link(made, "The rejudging"))
 
-    @act(
-        "Rejudge",
-        permission="judging.rejudge_submission",
-        text="The submission is judged again. If a runner judges it now, that is finished first.",
-        submit="Rejudge",
-        form=Rejudge,
+    @dialog_action(
+        description="Rejudge",
+        permissions=["judging.rejudge_submission"],
+        help_text="The submission is judged again. If a runner judges it now, that is finished first.",
+        form_submit_text="Rejudge",
+        form_class=RejudgeForm,
         icon="replay",
-        fits=lambda row: not row.lane.private_work,
+        is_available=lambda row: not row.lane.private_work,
     )
-    def rejudge(self, request: HttpRequest, row: Job, said: Said) -> str:
-        queue.rejudge(row.submission_id, by=actor(request), reason=said["reason"], urgent=said["urgent"], priority=said["priority"])
+    def rejudge(self, request: HttpRequest, job: Job, form: RejudgeForm) -> str:
+        form.save(job.submission_id)
         return "A new attempt was opened."
 
 
-@extend(Lane)
-class LanesOfContests(LanePages):
-    list_filter: Any = [("problem", SeenSelectFilter), (ACTIVITY, SeenSelectFilter)]
+@register_extension(Lane)
+class ContestLaneExtension(AdminExtension):
+    list_filter = [("problem", SeenSelectFilter), (ACTIVITY, SeenSelectFilter)]
     organization_path = f"{ACTIVITY}__organization"
 
-    def get_queryset(self, request: HttpRequest) -> QuerySet[Lane]:
-        return super().get_queryset(request).select_related(ACTIVITY)
+    def get_queryset(self, request: HttpRequest, queryset: QuerySet[Lane]) -> QuerySet[Lane]:
+        return queryset.select_related(ACTIVITY)

@@ -1,6 +1,5 @@
 """Rejudgings of many: how far each is, what it changes, and whether its results count."""
 
-import hashlib
 from dataclasses import replace
 from functools import cached_property
 from typing import Any
@@ -15,39 +14,43 @@ from unfold.contrib.filters.admin import ChoicesCheckboxFilter
 from unfold.enums import ActionVariant
 
 from config.shared.admin import html
-from config.shared.admin.actions import Dialog, Reason, Said, act, actor
-from config.shared.admin.base import FoundById, column
-from config.shared.admin.confirmation import Seen
+from config.shared.admin.confirmation import ConfirmSummaryMixin
+from config.shared.admin.decorators import column, dialog_action
+from config.shared.admin.forms import ActionForm, ReasonForm
+from config.shared.admin.options import ReadOnlyAdmin
+from config.shared.admin.search import SearchByIdMixin
+from config.shared.confirmation import digest_of
 from config.shared.limit import Limit
+from config.shared.signing import actor
 from contests.admin.rejudgings import views
 from contests.admin.rejudgings.effects import changed_scores
 from contests.admin.rejudgings.outdated import count_outdated, warning_of
-from contests.admin.shared.with_jury_page import WithJuryPage
+from contests.admin.shared.with_jury_page import JuryPageMixin
 from judging import rejudging
 from judging.models import Rejudging, RejudgingItem, RejudgingState
 from judging.text import many
 
 
-class Applying(Seen, Reason):
+class ApplyRejudgingForm(ConfirmSummaryMixin, ReasonForm):
     """Why, and what will be another verdict."""
 
     @cached_property
     def found(self) -> rejudging.Comparison:
         """Return what would change, asked once."""
-        found = rejudging.compare(self.row)
-        return replace(found, standings=changed_scores(self.row, found))
+        found = rejudging.compare(self.obj)
+        return replace(found, standings=changed_scores(self.obj, found))
 
     @cached_property
     def warning(self) -> str:
-        return warning_of(self.row)
+        return warning_of(self.obj)
 
-    def mark(self) -> str:
-        """A sum over every number that is shown, and over whose verdict changes to what."""
+    def get_digest(self) -> str:
+        """Cover every number that is shown, and whose verdict changes to what."""
         changes = [(each.submission.id, each.old, each.new) for each in self.found.changes]
         shown = (self.found.matrix, self.found.more, self.found.overtaken, self.found.standings, changes, self.warning)
-        return hashlib.sha256(repr(shown).encode()).hexdigest()
+        return digest_of(shown)
 
-    def effects(self) -> Any:
+    def get_summary(self) -> Any:
         found = self.found
         rows = found.rows()
         if self.warning:
@@ -61,13 +64,12 @@ class Applying(Seen, Reason):
 
 
 @admin.register(Rejudging)
-class RejudgingPages(WithJuryPage, FoundById):
+class RejudgingAdmin(JuryPageMixin, SearchByIdMixin, ReadOnlyAdmin):
     """Every decision to judge many again."""
 
     change_form_template = "operators/rejudgings/detail.html"
     list_display: Any = ["name", "now", "how", "made"]
     list_filter: Any = [("state", ChoicesCheckboxFilter)]
-    list_filter_submit = True
     organization_path = "organization"
     when_empty = "Filter the submissions or tick some, then rejudge them: it is listed here with its progress."
     actions_detail = ["begin_again", "apply", "undo", "cancel"]
@@ -77,76 +79,70 @@ class RejudgingPages(WithJuryPage, FoundById):
     how = column("How", "rejudgings/how_cell")
     made = column("Begun", lambda row: html.moment(row.created_at))
 
-    def within(self, limit: Limit) -> Q | None:
+    def get_limit_filter(self, limit: Limit) -> Q | None:
         """Leave out a rejudging that also has submissions outside the limit's contests."""
         if not limit.contests:
-            return super().within(limit)
+            return super().get_limit_filter(limit)
         items = RejudgingItem.objects.filter(rejudging=OuterRef("pk"))
         inside = limit.on_contest("submission__lane__assignment__round__activity")
         return Q(Exists(items.filter(inside)), ~Exists(items.exclude(inside)))
 
-    def shown(self, request: HttpRequest, row: Any) -> dict[str, Any]:
-        return {"title": f"Rejudging: {row.reason}"[:120], **views.facts_of(request, row, rejudging.compare(row))}
+    def get_object_context(self, request: HttpRequest, obj: Any) -> dict[str, Any]:
+        return {"title": f"Rejudging: {obj.reason}"[:120], **views.facts_of(request, obj, rejudging.compare(obj))}
 
-    def jury_page(self, row: Rejudging) -> str:
-        slugs = row.items.order_by().values_list("submission__lane__assignment__round__activity__slug", flat=True).distinct()[:2]
-        return reverse("jury_rejudging", args=[slugs[0], row.id]) if len(slugs) == 1 and slugs[0] else ""
+    def get_jury_url(self, obj: Rejudging) -> str:
+        slugs = obj.items.order_by().values_list("submission__lane__assignment__round__activity__slug", flat=True).distinct()[:2]
+        return reverse("jury_rejudging", args=[slugs[0], obj.id]) if len(slugs) == 1 and slugs[0] else ""
 
-    @act(
-        "Apply",
-        permission="judging.apply_rejudging",
-        text="The new results count from now on, all at once. A submission without a new verdict keeps the old one. You can undo this "
+    @dialog_action(
+        description="Apply",
+        permissions=["judging.apply_rejudging"],
+        help_text="The new results count from now on, all at once. A submission without a new verdict keeps the old one. You can undo this "
         "afterwards.",
-        submit="Apply the results",
-        form=Applying,
-        icon="done_all",
+        form_submit_text="Apply the results",
+        form_class=ApplyRejudgingForm,
         variant=ActionVariant.PRIMARY,
-        fits=lambda row: row.state == RejudgingState.OPEN,
+        is_available=lambda row: row.state == RejudgingState.OPEN,
     )
-    def apply(self, request: HttpRequest, row: Rejudging, said: Said) -> str:
-        applied = rejudging.apply(row.id, by=actor(request))
+    def apply(self, request: HttpRequest, obj: Rejudging, form: ApplyRejudgingForm) -> str:
+        applied = rejudging.apply(obj.id, by=actor(request))
         return f"The results of {many(applied, 'submission')} count now."
 
-    @act(
-        "Begin again",
-        permission="judging.rejudge_submission",
-        text="Its results are discarded. A new rejudging judges the same submissions with the present tests, and is on hold too.",
-        submit="Begin again",
-        form=Dialog,
-        icon="replay",
-        fits=lambda row: count_outdated(row) > 0,
+    @dialog_action(
+        description="Begin again",
+        permissions=["judging.rejudge_submission"],
+        help_text="Its results are discarded. A new rejudging judges the same submissions with the present tests, and is on hold too.",
+        form_submit_text="Begin again",
+        form_class=ActionForm,
+        is_available=lambda row: count_outdated(row) > 0,
     )
-    def begin_again(self, request: HttpRequest, row: Rejudging, said: Said) -> SafeString:
-        submissions = list(dict.fromkeys(row.items.order_by("id").values_list("submission", flat=True)))
-        wanted = rejudging.Wanted(row.reason, row.chosen, aside=True, repeats=row.repeats, organization=row.organization)
-        rejudging.cancel(row.id, by=actor(request))
+    def begin_again(self, request: HttpRequest, obj: Rejudging, form: ActionForm) -> SafeString:
+        submissions = list(dict.fromkeys(obj.items.order_by("id").values_list("submission", flat=True)))
+        wanted = rejudging.Wanted(obj.reason, obj.chosen, aside=True, repeats=obj.repeats, organization=obj.organization)
+        rejudging.cancel(obj.id, by=actor(request))
         new = Rejudging.objects.get(id=rejudging.begin(submissions, by=actor(request), wanted=wanted))
         return format_html("This rejudging was discarded. {}", html.link(new, "Open the new one"))
 
-    @act(
-        "Undo",
-        permission="judging.apply_rejudging",
-        text="The verdicts from before count again, all at once, and $teams see them. You can apply the new ones again.",
-        submit="Let the old verdicts count",
-        form=Reason,
-        icon="undo",
+    @dialog_action(
+        description="Undo",
+        permissions=["judging.apply_rejudging"],
+        help_text="The verdicts from before count again, all at once, and $teams see them. You can apply the new ones again.",
+        form_submit_text="Let the old verdicts count",
         variant=ActionVariant.WARNING,
-        fits=lambda row: row.state == RejudgingState.APPLIED,
+        is_available=lambda row: row.state == RejudgingState.APPLIED,
     )
-    def undo(self, request: HttpRequest, row: Rejudging, said: Said) -> str:
-        rejudging.undo(row.id, by=actor(request))
+    def undo(self, request: HttpRequest, obj: Rejudging, form: ReasonForm) -> str:
+        rejudging.undo(obj.id, by=actor(request))
         return "The verdicts from before count again."
 
-    @act(
-        "Discard",
-        permission="judging.rejudge_submission",
-        text="Nothing more of it is judged. Results that are on hold never count.",
-        submit="Discard the rejudging",
-        form=Reason,
-        icon="block",
+    @dialog_action(
+        description="Discard",
+        permissions=["judging.rejudge_submission"],
+        help_text="Nothing more of it is judged. Results that are on hold never count.",
+        form_submit_text="Discard the rejudging",
         variant=ActionVariant.DANGER,
-        fits=lambda row: row.state in {RejudgingState.WORKING, RejudgingState.OPEN},
+        is_available=lambda row: row.state in {RejudgingState.WORKING, RejudgingState.OPEN},
     )
-    def cancel(self, request: HttpRequest, row: Rejudging, said: Said) -> str:
-        rejudging.cancel(row.id, by=actor(request))
+    def cancel(self, request: HttpRequest, obj: Rejudging, form: ReasonForm) -> str:
+        rejudging.cancel(obj.id, by=actor(request))
         return "The rejudging was discarded. No more of it is judged."

@@ -14,8 +14,10 @@ from django.http import Http404, HttpRequest, HttpResponse
 from django.urls import reverse
 from unfold.widgets import UnfoldBooleanSwitchWidget
 
-from config.shared.admin.actions import Reason, actor, go
+from config.shared.admin.action_views import redirect_from_dialog
+from config.shared.admin.forms import ReasonForm
 from config.shared.pages.not_done import FormResponse
+from config.shared.signing import actor
 from contests.access import EVERYTHING
 from contests.admin.rejudgings.effects import Attempts, attempts_around, changed_cells, counts_already, rankings_around
 from contests.admin.rejudgings.outdated import count_outdated, warning_about
@@ -42,8 +44,8 @@ MOST_ROWS = 300
 MOST_LISTED = 100
 
 
-class RejudgeHere(Reason):
-    """Why these submissions are judged again. `row` is what was chosen: the ids of submissions."""
+class ContestRejudgeForm(ReasonForm):
+    """Why these submissions are judged again. `obj` is what was chosen: the ids of submissions."""
 
     aside = forms.BooleanField(
         label="On hold",
@@ -54,23 +56,23 @@ class RejudgeHere(Reason):
     )
     field_order = ("reason", "aside")
 
-    def __init__(self, *given: Any, contest: Activity, **about: Any) -> None:
+    def __init__(self, *args: Any, contest: Activity, **kwargs: Any) -> None:
         self.own_contest = contest
-        super().__init__(*given, **about)
+        super().__init__(*args, **kwargs)
         # Where no team has a verdict yet there is nothing to hold back.
-        self.initial["aside"] = Result.objects.filter(submission__in=self.row[:MOST_ROWS], verdict__gt="").exists()
+        self.initial["aside"] = Result.objects.filter(submission__in=self.obj[:MOST_ROWS], verdict__gt="").exists()
 
-    def effects(self) -> Iterator[object]:
+    def get_summary(self) -> Iterator[object]:
         """Yield how many submissions are judged again, and how many not and why."""
-        seen = rejudging.preview(self.row)
+        seen = rejudging.preview(self.obj)
         yield f"{many(seen.submissions - seen.waiting - seen.elsewhere, 'submission')} will be judged again."
         if seen.waiting:
             yield f"{seen.waiting} left out: they wait to be judged anyway."
         if seen.elsewhere:
             yield f"{seen.elsewhere} left out: another rejudging has them."
-            if warning := warning_about(self.row):
+            if warning := warning_about(self.obj):
                 yield warning
-        yield from manual_verdicts_among(self.row)
+        yield from manual_verdicts_among(self.obj)
 
 
 @contest_page("judging.rejudge_submission")
@@ -84,20 +86,20 @@ def begin(request: HttpRequest, viewer: Viewer) -> HttpResponse:
         address = f"{request.path}?{urlencode(chosen | {'problem': problem.lane_id})}"
         chosen["problem"] = problem.slug
     ids = list(narrowed(viewer, request).order_by("created_at").values_list("id", flat=True)[: rejudging.MOST + 1])
-    form = RejudgeHere(request.POST if request.method == "POST" else None, request=request, row=ids, contest=viewer.contest)
+    form = ContestRejudgeForm(request.POST if request.method == "POST" else None, request=request, obj=ids, contest=viewer.contest)
     refused = ""
     if form.is_valid():
-        said, organization = form.cleaned_data, organization_for(request)
+        cleaned_data, organization = form.cleaned_data, organization_for(request)
         words = ", ".join(chosen.values()) or f"all of {viewer.contest.title}"
-        wanted = rejudging.Wanted(said["reason"], words, aside=said["aside"], organization=organization)
+        wanted = rejudging.Wanted(cleaned_data["reason"], words, aside=cleaned_data["aside"], organization=organization)
         try:
             made = rejudging.begin(ids, by=actor(request), wanted=wanted)
-            return go(request, reverse("jury_rejudging", args=[viewer.contest.slug, made]))
+            return redirect_from_dialog(request, reverse("jury_rejudging", args=[viewer.contest.slug, made]))
         except Refusal as refusal:
             refused = refusal.detail
     what = f"problem {chosen['problem']}" if set(chosen) == {"problem"} else chosen.get("q") or "these submissions"
     dialog = {"title": f"Rejudge {what}", "text": refused, "submit": "Judge them again" if len(ids) != 1 else "Judge it again"}
-    return FormResponse(request, "operators/shared/dialog.html", {"dialog": dialog, "form": form, "row": ids, "dialog_address": address})
+    return FormResponse(request, "operators/shared/dialog.html", {"dialog": dialog, "form": form, "dialog_address": address})
 
 
 def rejudgings_of(contest: Activity) -> Any:

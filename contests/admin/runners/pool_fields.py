@@ -3,7 +3,6 @@
 from collections.abc import Iterable, Sequence
 from typing import Any
 
-from django import forms
 from django.contrib.admin.utils import flatten
 from django.db.models import QuerySet
 from django.http import HttpRequest
@@ -11,8 +10,9 @@ from django.utils.html import format_html
 from django.utils.safestring import SafeString
 
 from config.shared.admin import html
-from config.shared.admin.actions import Note
-from config.shared.admin.base import Page
+from config.shared.admin.forms import NoteForm
+from config.shared.admin.merging import MergingModelForm
+from config.shared.admin.options import BaseAdmin
 from config.shared.limit import is_for_single_contests
 from contests.models import Activity, Round
 from contests.pools import routing
@@ -20,14 +20,14 @@ from judging.health import queries
 from judging.health.why_waiting import Squad, strength
 from judging.models import Lane
 from judging.text import many
-from runners.admin.pool_choice import PoolChoice, pool_names
+from runners.admin.pool_choice import RetagMixin, pool_names
 from runners.models import pools_of
 from runners.registration import note_pools
 
 OF_THE_SITE = frozenset({"organization", "pools", "runners", "priority", "grain", "demo"})
 
 
-class Pooled(forms.ModelForm):
+class PoolsModelForm(MergingModelForm):
     """A new activity or round: its pools are kept as they are compared."""
 
     def clean_pools(self) -> list[str]:
@@ -35,32 +35,32 @@ class Pooled(forms.ModelForm):
         return pool_names(self.cleaned_data["pools"] or [])
 
 
-class Routed(Note, PoolChoice):
+class RetagContestForm(NoteForm, RetagMixin):
     """Other pools for an activity or a round, what follows them, and who would judge it."""
 
     @property
-    def named(self) -> str:
-        return str(self.row.title)
+    def object_name(self) -> str:
+        return str(self.obj.title)
 
-    def worn(self) -> list[str]:
+    def get_current_pools(self) -> list[str]:
         """Return the pools to tick. A part without any follows its contest, and a contest without any is in `default`."""
-        return list(self.row.pools) if isinstance(self.row, Round) else pools_of(self.row.pools)
+        return list(self.obj.pools) if isinstance(self.obj, Round) else pools_of(self.obj.pools)
 
     def lanes(self) -> QuerySet[Lane]:
         """The lanes that follow."""
-        return Lane.objects.filter(assignment__round=self.row) if isinstance(self.row, Round) else following(self.row)
+        return Lane.objects.filter(assignment__round=self.obj) if isinstance(self.obj, Round) else following(self.obj)
 
-    def effects(self) -> Iterable[object]:
+    def get_summary(self) -> Iterable[object]:
         """Yield how many streams of work follow, and what judges them now."""
         lanes = list(self.lanes())
         yield f"This moves {many(len(lanes), 'problem')} at once, waiting jobs included."
         yield format_html("Judged now by {}.", ability(lanes))
 
     def retag(self, tags: list[str]) -> None:
-        if isinstance(self.row, Round):
-            routing.retag_round(self.row.id, pools=tags)
+        if isinstance(self.obj, Round):
+            routing.retag_round(self.obj.id, pools=tags)
         else:
-            routing.retag_activity(self.row.id, pools=tags)
+            routing.retag_activity(self.obj.id, pools=tags)
 
 
 def following(activity: Activity) -> QuerySet[Lane]:
@@ -80,13 +80,14 @@ def ability(lanes: Iterable[Lane], fleet: Sequence[Squad] | None = None) -> Safe
     return html.badge(least + words, "good" if weakest.available else "bad")
 
 
-class Settled(Page):
+class PoolFieldsMixin(BaseAdmin):
     """A page whose rows keep what the lanes were made from; saving writes only what was edited.
 
     The pools may have been changed by their own dialog while a form was open: a whole row would put them back.
     """
 
     settled: tuple[str, ...] = ()
+    readonly_fields: Any = ["runners"]
 
     def get_fields(self, request: HttpRequest, obj: Any = None) -> Any:
         """Leave out for a colleague what decides about the site's runners."""
@@ -98,8 +99,8 @@ class Settled(Page):
     def get_readonly_fields(self, request: HttpRequest, obj: Any = None) -> Any:
         """Return what queues were made from, once there are any; the pools are named by those who may see them."""
         if obj and self.is_settled(obj):
-            return [*self.settled, "runners"]
-        return ["runners"] if self.organization(request) is None else ["pools", "runners"]
+            return [*self.settled, *self.readonly_fields]
+        return self.readonly_fields if self.organization(request) is None else ["pools", *self.readonly_fields]
 
     def is_settled(self, obj: Any) -> bool:
         """Return whether queues were made from this row."""

@@ -9,11 +9,11 @@ from uuid import UUID
 from django import forms
 from unfold.widgets import UnfoldAdminCheckboxSelectMultipleWidget, UnfoldAdminTextInputWidget
 
-from config.shared.admin.actions import Note
+from config.shared.admin.forms import NoteForm
 from contests.models import Activity, Reservation, ReservedRunner
 from contests.pools import reservation
-from runners.admin.asking_first import AsksFirst
 from runners.admin.pool_choice import pool_name, runner_choices
+from runners.admin.stranding import StrandingMixin
 from runners.models import Runner, RunnerState, pools_of
 
 MOST_MACHINES = 500
@@ -26,12 +26,7 @@ def has_room(row: Activity) -> bool:
     return hasattr(row, "reservation")
 
 
-def has_no_room(row: Activity) -> bool:
-    """The contrary."""
-    return not has_room(row)
-
-
-class Room(AsksFirst, Note):
+class ReserveRunnersForm(StrandingMixin, NoteForm):
     """Choose runners and a name for their pool, and warn of contests that would be left without a runner."""
 
     # The list of runners, on which this dialog opens, has a filter with the id "id_pool".
@@ -44,17 +39,17 @@ class Room(AsksFirst, Note):
     runners = forms.TypedMultipleChoiceField(label="Runners", coerce=UUID, widget=UnfoldAdminCheckboxSelectMultipleWidget)
     field_order = ("pool", "runners", "anyway")
 
-    def __init__(self, *given: Any, **about: Any) -> None:
-        super().__init__(*given, **about)
-        self.initial["pool"] = f"room-{self.row.slug.lower()}"[:64]
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.initial["pool"] = f"room-{self.obj.slug.lower()}"[:64]
         taken = ReservedRunner.objects.values("runner")
         free = Runner.objects.filter(state=RunnerState.APPROVED, fleet=None).exclude(id__in=taken).order_by("name", "id")
         self.machines = {row.id: row for row in free[:MOST_MACHINES]}
         field: Any = self.fields["runners"]
         field.choices = runner_choices(self.machines.values())
 
-    def effects(self) -> Iterable[object]:
-        own = self.row.rounds.exclude(pools=[]).count()
+    def get_summary(self) -> Iterable[object]:
+        own = self.obj.rounds.exclude(pools=[]).count()
         if own:
             yield f"Parts with pools of their own are not judged by these runners: {own}."
         yield "A runner that is judging finishes that first."
@@ -63,21 +58,19 @@ class Room(AsksFirst, Note):
         """Return the name in lower case. One that could not be typed as a tag is refused."""
         return pool_name(self.cleaned_data["pool"])
 
-    def clean(self) -> dict[str, Any]:
-        """Refuses a room in which its activity could not be judged, or for which others would wait, until it is confirmed."""
-        said: dict[str, Any] = super().clean() or {}
-        if said.get("runners") and "pool" in said:
-            reserve = partial(reservation.reserve, self.row.id, runners=said["runners"], pool=said["pool"])
-            only_unmatched = not self.is_from_person
-            self.require_confirmation(lambda: self.tried(reserve, within=LASTS, only_unmatched=only_unmatched))
-        return said
+    def get_consequences(self) -> list[str]:
+        """Return where this contest could not be judged, and which others would wait."""
+        runners, pool = self.cleaned_data.get("runners"), self.cleaned_data.get("pool")
+        if not runners or pool is None:
+            return []
+        return self.get_stranded(partial(reservation.reserve, self.obj.id, runners=runners, pool=pool), within=LASTS)
 
 
-class GivingBack(Note):
+class GiveRunnersBackForm(NoteForm):
     """List the pools and tags that are put back."""
 
-    def effects(self) -> Iterable[object]:
-        room = Reservation.objects.filter(activity=self.row).first()
+    def get_summary(self) -> Iterable[object]:
+        room = Reservation.objects.filter(activity=self.obj).first()
         if room is None:
             return
         kept = {each.runner: each.tags_before for each in room.runners.all()}

@@ -11,10 +11,9 @@ from django.http import Http404, HttpRequest, HttpResponse, StreamingHttpRespons
 from django.template.response import TemplateResponse
 from django.urls import Resolver404, resolve
 
-from config.shared.admin.actions import actor
 from config.shared.database import database_now
 from config.shared.limit import Limit
-from config.shared.signing import signed
+from config.shared.signing import actor, signed
 from contests.access import EVERYTHING, Role
 from contests.models import Activity
 from contests.operator_sight import OperatorSight

@@ -7,7 +7,7 @@ from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.views.decorators.http import require_POST
 
-from config.shared.admin.actions import actor
+from config.shared.signing import actor
 from contests.admin.shared.page import contest_page
 from contests.models import Activity, TakenMatter
 from contests.registry import CONTEST_MENU

@@ -13,9 +13,10 @@ from django.utils.safestring import SafeString
 from unfold.widgets import UnfoldBooleanSwitchWidget
 
 from config.shared.admin import html
-from config.shared.admin.actions import Dialog, Said, actor
+from config.shared.admin.forms import ActionForm
 from config.shared.admin.merging import refusal_of
 from config.shared.pages.not_done import note_question
+from config.shared.signing import actor
 from contests.admin.shared.consequences import consequences_of, late_but_in_time, topics_of
 from contests.changes.path import current_attempt
 from contests.errors import TimesRefused
@@ -67,8 +68,8 @@ def refusal_text(refusal: Refusal, contest: Activity) -> str:
     return format_html(text, html.minute(refusal.at)) if refusal.at else text
 
 
-class TimeChange(Dialog):
-    """A dialog that changes times. Its act calls `said["save"]()`, which returns a SavedChange.
+class TimeChangeForm(ActionForm):
+    """A dialog that changes times. Its action calls `form.save()`, which returns a SavedChange.
 
     The consequences follow what is typed. Those that can do harm are shown once more before saving, unless the dialog opened with them.
     """
@@ -79,8 +80,8 @@ class TimeChange(Dialog):
     """True if the change can extend a deadline past submissions that were late."""
     data: Any
 
-    def __init__(self, *given: Any, **about: Any) -> None:
-        super().__init__(*given, **about)
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
         self.described: Change | None = None
         self.shown: Plan | None = None
         if not self.is_bound:
@@ -92,10 +93,10 @@ class TimeChange(Dialog):
     @property
     def contest(self) -> Activity:
         """Return the contest whose times change."""
-        contest: Activity = self.row
+        contest: Activity = self.obj
         return contest
 
-    def describe(self, said: Said) -> Change:
+    def describe(self, cleaned_data: dict[str, Any]) -> Change:
         """Return the change that valid fields ask for."""
         raise NotImplementedError
 
@@ -140,12 +141,12 @@ class TimeChange(Dialog):
 
     def clean(self) -> dict[str, Any]:
         """Describe the change. A missing reason does not keep its consequences from being shown."""
-        said = super().clean() or {}
+        cleaned_data = super().clean() or {}
         if not set(self.errors) - {"reason"}:
-            self.described = self.describe(said)
+            self.described = self.describe(cleaned_data)
         if refusal_of(self.request) and (plan := self._plan_or_none(self.described)):
             self._ask_again(plan)
-        return said | {"save": self.save}
+        return cleaned_data
 
     def save(self, write: Callable[[Consent], Plan] | None = None) -> SavedChange:
         """Save the change, or `write` it where more belongs into its transaction. Raises a Refusal, which the dialog shows."""
@@ -186,7 +187,7 @@ class TimeChange(Dialog):
         self.data["accepted_loss"] = len(plan.stop_counting) or ""
         self.submit = "Save anyway" if plan.stop_counting or plan.has_side_effects else "Confirm"
 
-    def effects(self) -> Iterator[object]:
+    def get_summary(self) -> Iterator[object]:
         """Yield the facts, and the consequences of what was typed."""
         yield from self.facts()
         yield html.part("shared/consequences", sentences=self._sentences())
@@ -199,7 +200,7 @@ class TimeChange(Dialog):
 
     def _previewed(self) -> list[str]:
         """Return the consequences of the values in the address, or why they would be refused. A GET saves nothing."""
-        typed = type(self)(self.request.GET, request=self.request, row=self.row)
+        typed = type(self)(self.request.GET, request=self.request, obj=self.obj)
         if not typed.is_valid() and typed.described is None:
             return [str(error) for error in typed.errors.get(NON_FIELD_ERRORS, ())]
         assert typed.described is not None

@@ -12,18 +12,22 @@ from django.utils.html import format_html
 from unfold.enums import ActionVariant
 
 from config.shared.admin import html
-from config.shared.admin.actions import Reason, Said, act, actor
-from config.shared.admin.base import column
-from config.shared.admin.bulk_actions import ask_about_all, in_words, joint_act, listed, mark_of, reading_act
+from config.shared.admin.bulk_views import describe_filters, get_listed, render_listed_form
+from config.shared.admin.decorators import DialogTexts, column, dialog_action
 from config.shared.admin.filters import MomentFilter, SeenSelectFilter
+from config.shared.admin.forms import ReasonForm
+from config.shared.admin.options import ReadOnlyAdmin
+from config.shared.admin.search import SearchByIdMixin
+from config.shared.confirmation import digest_of
+from config.shared.signing import actor
 from contests.access import clock_start
 from contests.admin.shared.senders import ACTIVITY, in_contest, sender
-from contests.admin.shared.with_jury_page import WithJuryPage
+from contests.admin.shared.with_jury_page import JuryPageMixin
 from contests.admin.submissions import detail_view
 from contests.admin.submissions.download_zip import zipped
-from contests.admin.submissions.downloads import READ_SOURCE, Downloads
-from contests.admin.submissions.manual_verdict import SetVerdict, can_be_overruled
-from contests.admin.submissions.rejudge_dialogs import EACH_AGAIN, REJUDGE, Rejudge, RejudgeMany, begin
+from contests.admin.submissions.downloads import DownloadsMixin
+from contests.admin.submissions.manual_verdict import SetVerdictForm, can_be_overruled
+from contests.admin.submissions.rejudge_dialogs import EACH_AGAIN, REJUDGE, RejudgeForm, RejudgeManyForm
 from contests.admin.submissions.submission_filters import ByParticipant, Counted, LanguageWord, State, VerdictWord
 from contests.models import ContestSubmission, manual_verdict_of
 from contests.scoreboard.board import rules_of
@@ -37,10 +41,10 @@ from judging.models.submissions import is_private
 from judging.queue import exclude
 
 
-class LeavingOut(Reason):
+class ExcludeSubmissionForm(ReasonForm):
     """Why a submission does not count."""
 
-    readers = "The $team reads this beside the submission. Readers of the final results find it in the audit log."
+    reason_help_text = "The $team reads this beside the submission. Readers of the final results find it in the audit log."
 
 
 def _can_be_rejudged(row: Submission) -> bool:
@@ -48,7 +52,7 @@ def _can_be_rejudged(row: Submission) -> bool:
 
 
 @admin.register(Submission)
-class SubmissionPages(WithJuryPage, Downloads):
+class SubmissionAdmin(JuryPageMixin, DownloadsMixin, SearchByIdMixin, ReadOnlyAdmin):
     """Everything that was sent in."""
 
     change_form_template = "operators/submissions/detail.html"
@@ -65,14 +69,13 @@ class SubmissionPages(WithJuryPage, Downloads):
         ("lane__assignment__round", SeenSelectFilter),
         ByParticipant,
     ]
-    list_filter_submit = True
     search_help_text = "The id of a submission, its author or its thread, or how it begins"
     also_found_by = ("author", "thread")
     contest_path = f"lane__{ACTIVITY}"
     organization_path = "organization"
     when_empty = "Submissions appear here as teams send them. Reset the filters to see them all."
     list_before_template = "operators/submissions/listed.html"
-    actions = ["rejudge_many", "download_many"]
+    actions = ["rejudge_selected", "download_many"]
     actions_detail = ["rejudge", "set_verdict", "restore_verdict", "leave_out", "count_again", "withdraw"]
 
     def get_custom_urls(self) -> Any:
@@ -86,123 +89,122 @@ class SubmissionPages(WithJuryPage, Downloads):
         return found.select_related("manual_verdict").annotate(judged=in_contest(judged), sender=sender("id"))
 
     from_whom = column("From", "shared/sender_cell")
-    name = label = column("Submission", "submissions/name_cell")
+    name = get_object_label = column("Submission", "submissions/name_cell")
     attempt = column("Judged", "submissions/verdict_cell")
     sent = column("Sent", lambda row: html.moment(row.created_at))
 
-    def shown(self, request: HttpRequest, row: Any) -> dict[str, Any]:
-        sent = ContestSubmission.objects.select_related("team", "manual_verdict").get(id=row.id)
-        sent.submission = row
-        return {"title": f"Submission to {row.lane.problem.slug}", **detail_view.facts_of(request, sent)}
+    def get_object_context(self, request: HttpRequest, obj: Any) -> dict[str, Any]:
+        sent = ContestSubmission.objects.select_related("team", "manual_verdict").get(id=obj.id)
+        sent.submission = obj
+        return {"title": f"Submission to {obj.lane.problem.slug}", **detail_view.facts_of(request, sent)}
 
-    def jury_page(self, row: Submission) -> str:
-        task = getattr(row.lane, "assignment", None)
-        return reverse("jury_submission", args=[task.round.activity.slug, row.id]) if task else ""
+    def get_jury_url(self, obj: Submission) -> str:
+        task = getattr(obj.lane, "assignment", None)
+        return reverse("jury_submission", args=[task.round.activity.slug, obj.id]) if task else ""
 
-    @act(
-        "Rejudge without hold",
-        permission="judging.rejudge_submission",
-        text="The submission is judged again, and the new verdict counts at once. If a runner judges it now, that is finished first.",
-        submit="Rejudge",
-        form=Rejudge,
-        icon="replay",
-        fits=_can_be_rejudged,
+    @dialog_action(
+        description="Rejudge without hold",
+        permissions=["judging.rejudge_submission"],
+        help_text="The submission is judged again, and the new verdict counts at once. If a runner judges it now, that is finished first.",
+        form_submit_text="Rejudge",
+        form_class=RejudgeForm,
+        is_available=_can_be_rejudged,
     )
-    def rejudge(self, request: HttpRequest, row: Submission, said: Said) -> str:
-        queue.rejudge(row.id, by=actor(request), reason=said["reason"], urgent=said["urgent"], priority=said["priority"])
+    def rejudge(self, request: HttpRequest, submission: Submission, form: RejudgeForm) -> str:
+        form.save(submission.id)
         return "A new attempt was opened."
 
-    @joint_act("Rejudge the selected submissions", permission=REJUDGE, text=EACH_AGAIN, submit="Rejudge these", form=RejudgeMany)
-    def rejudge_many(self, request: HttpRequest, rows: list[Submission], said: Said) -> str:
-        made = begin(request, [row.id for row in rows], said, chosen=f"{len(rows)} ticked in the list")
+    @dialog_action(
+        description="Rejudge the selected submissions",
+        permissions=[REJUDGE],
+        help_text=EACH_AGAIN,
+        form_submit_text="Rejudge these",
+        form_class=RejudgeManyForm,
+        all_at_once=True,
+    )
+    def rejudge_selected(self, request: HttpRequest, submissions: list[Submission], form: RejudgeManyForm) -> str:
+        made = form.begin(f"{len(submissions)} ticked in the list")
         return format_html("{} began.", html.link(made, "The rejudging"))
 
     def rejudge_listed(self, request: HttpRequest, **kwargs: Any) -> HttpResponse:
         """Ask about everything that the list shows under the filters of this address, and begin its rejudging."""
         if not (self.has_view_permission(request) and request.user.has_perm(REJUDGE)):
             raise PermissionDenied
-        ids = list(listed(self, request).order_by("created_at").values_list("id", flat=True)[: rejudging.MOST + 1])
+        ids = list(get_listed(self, request).order_by("created_at").values_list("id", flat=True)[: rejudging.MOST + 1])
         posted = request.method == "POST"
-        said = RejudgeMany(request.POST if posted else None, request=request, row=ids)
-        seen = mark_of(ids)
+        form = RejudgeManyForm(request.POST if posted else None, request=request, obj=ids)
+        seen = digest_of(ids)
         moved = posted and request.POST.get("counted") != seen
-        chosen = in_words([(name, request.GET[name]) for name in request.GET])
-        if posted and not moved and said.is_valid():
+        if posted and not moved and form.is_valid():
             try:
-                return HttpResponseRedirect(html.page_of(begin(request, ids, said.cleaned_data, chosen=chosen)))
+                return HttpResponseRedirect(html.page_of(form.begin(describe_filters(request))))
             except Refusal as refusal:
-                said.add_error(None, refusal.detail)
-        asked = {"title": "Rejudge what is listed", "text": EACH_AGAIN, "submit": "Rejudge all of these"}
-        return ask_about_all(self, request, said, asked=asked, counted=len(ids), seen=seen, moved=moved, chosen=chosen)
+                form.add_error(None, refusal.detail)
+        texts = DialogTexts("Rejudge what is listed", EACH_AGAIN, "Rejudge all of these")
+        return render_listed_form(self, form, texts, counted=len(ids), seen=seen, moved=moved)
 
-    @reading_act("Download the sources of the selected submissions", permission=READ_SOURCE)
-    def download_many(self, request: HttpRequest, rows: list[Submission]) -> StreamingHttpResponse:
-        return zipped([row.id for row in rows])
+    @admin.action(description="Download the sources of the selected submissions", permissions=["source"])
+    def download_many(self, request: HttpRequest, queryset: QuerySet[Submission]) -> StreamingHttpResponse:
+        return zipped([submission.id for submission in queryset])
 
-    @act(
-        "Set verdict",
-        permission="judging.exclude_submission",
-        text="Your verdict counts at once and is marked as set by hand. No rejudging changes it. You can take it back later.",
-        submit="Set it",
-        form=SetVerdict,
-        icon="gavel",
-        fits=can_be_overruled,
+    @dialog_action(
+        description="Set verdict",
+        permissions=["judging.exclude_submission"],
+        help_text="Your verdict counts at once and is marked as set by hand. No rejudging changes it. You can take it back later.",
+        form_submit_text="Set it",
+        form_class=SetVerdictForm,
+        is_available=can_be_overruled,
     )
-    def set_verdict(self, request: HttpRequest, row: Submission, said: Said) -> str:
-        rulings.set_verdict(row.id, by=actor(request), **said)
-        return f"The verdict was set to {said['verdict']} by hand."
+    def set_verdict(self, request: HttpRequest, submission: Submission, form: SetVerdictForm) -> str:
+        rulings.set_verdict(submission.id, by=actor(request), **form.cleaned_data)
+        return f"The verdict was set to {form.cleaned_data['verdict']} by hand."
 
-    @act(
-        "Take back the $jury's verdict",
-        permission="judging.exclude_submission",
-        text="The verdict of the runners counts again.",
-        submit="Take it back",
-        icon="undo",
-        fits=lambda row: row.deleted_at is None and manual_verdict_of(row) is not None,
+    @dialog_action(
+        description="Take back the $jury's verdict",
+        permissions=["judging.exclude_submission"],
+        help_text="The verdict of the runners counts again.",
+        form_submit_text="Take it back",
+        is_available=lambda row: row.deleted_at is None and manual_verdict_of(row) is not None,
     )
-    def restore_verdict(self, request: HttpRequest, row: Submission, said: Said) -> str:
-        rulings.restore_verdict(row.id, by=actor(request))
+    def restore_verdict(self, request: HttpRequest, submission: Submission, form: ReasonForm) -> str:
+        rulings.restore_verdict(submission.id, by=actor(request))
         return "The verdict of the runners counts again."
 
-    @act(
-        "Do not count",
-        permission="judging.exclude_submission",
-        text="It no longer counts for the $team, and the scoreboard changes at once. You can count it again later.",
-        submit="Do not count it",
-        form=LeavingOut,
-        icon="person_off",
-        fits=lambda row: row.deleted_at is None and row.excluded_at is None,
+    @dialog_action(
+        description="Do not count",
+        permissions=["judging.exclude_submission"],
+        help_text="It no longer counts for the $team, and the scoreboard changes at once. You can count it again later.",
+        form_submit_text="Do not count it",
+        form_class=ExcludeSubmissionForm,
+        is_available=lambda row: row.deleted_at is None and row.excluded_at is None,
     )
-    def leave_out(self, request: HttpRequest, row: Submission, said: Said) -> str:
-        exclude.exclude(row.id, by=actor(request), reason=said["reason"])
+    def leave_out(self, request: HttpRequest, submission: Submission, form: ExcludeSubmissionForm) -> str:
+        exclude.exclude(submission.id, by=actor(request), reason=form.cleaned_data["reason"])
         return "The submission no longer counts."
 
-    @act(
-        "Count again",
-        permission="judging.exclude_submission",
-        text="The submission counts again, with the verdict it has.",
-        submit="Count it",
-        icon="person_add",
-        fits=lambda row: row.deleted_at is None and row.excluded_at is not None,
+    @dialog_action(
+        description="Count again",
+        permissions=["judging.exclude_submission"],
+        help_text="The submission counts again, with the verdict it has.",
+        form_submit_text="Count it",
+        is_available=lambda row: row.deleted_at is None and row.excluded_at is not None,
     )
-    def count_again(self, request: HttpRequest, row: Submission, said: Said) -> str:
-        exclude.include(row.id, by=actor(request), reason=said["reason"])
-        sent = ContestSubmission.objects.filter(id=row.id, contest__isnull=False).first()
+    def count_again(self, request: HttpRequest, submission: Submission, form: ReasonForm) -> str:
+        exclude.include(submission.id, by=actor(request), reason=form.cleaned_data["reason"])
+        sent = ContestSubmission.objects.filter(id=submission.id, contest__isnull=False).first()
         if sent and (side := outside_time(sent, rules_of(sent.contest, clock_start(sent.contest)), clock_start(sent.contest))):
             return f"The submission is no longer left out, but it still does not count: it was {side}."
         return "The submission counts again."
 
-    @act(
-        "Delete for ever",
-        permission="judging.delete_submission",
-        text="The submission no longer counts and will not be judged. If it is being judged, that is cancelled. "
+    @dialog_action(
+        description="Delete for ever",
+        permissions=["judging.delete_submission"],
+        help_text="The submission no longer counts and will not be judged. If it is being judged, that is cancelled. "
         "The $jury can still read its program. This cannot be undone.",
-        submit="Delete it for ever",
-        form=Reason,
-        icon="delete",
+        form_submit_text="Delete it for ever",
         variant=ActionVariant.DANGER,
-        fits=_can_be_rejudged,
+        is_available=_can_be_rejudged,
     )
-    def withdraw(self, request: HttpRequest, row: Submission, said: Said) -> str:
-        queue.delete_submission(row.id, by=actor(request), reason=said["reason"])
+    def withdraw(self, request: HttpRequest, submission: Submission, form: ReasonForm) -> str:
+        queue.delete_submission(submission.id, by=actor(request), reason=form.cleaned_data["reason"])
         return "The submission was deleted for ever."

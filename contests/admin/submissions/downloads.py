@@ -7,8 +7,8 @@ from django.core.exceptions import PermissionDenied
 from django.db.models import Q, QuerySet
 from django.http import FileResponse, Http404, HttpRequest
 
-from config.shared.admin.base import FoundById
-from config.shared.admin.bulk_actions import listed
+from config.shared.admin.bulk_views import get_listed
+from config.shared.admin.options import BaseAdmin
 from contests.admin.shared.page import Answer
 from contests.admin.submissions.background_export import STEP, Export, answer
 from contests.admin.submissions.download_zip import MOST_SUBMISSIONS, listed_sources
@@ -20,7 +20,7 @@ READ_SOURCE = "judging.view_submissionfile"
 AFTER = "after"
 
 
-class Downloads(FoundById):
+class DownloadsMixin(BaseAdmin):
     """The part of the submissions' pages that answers files."""
 
     def get_custom_urls(self) -> Any:
@@ -56,7 +56,7 @@ class Downloads(FoundById):
         step = asked.pop(STEP, [""])[-1]
         # The list takes every parameter for a filter.
         request.GET = cast("Any", asked)
-        found = listed(self, request).order_by("-created_at", "-id")
+        found = get_listed(self, request).order_by("-created_at", "-id")
         request.GET = given
         ids = [str(one) for one in older_than(found, after).values_list("id", flat=True)[: MOST_SUBMISSIONS + 1]]
         rest = ""
@@ -73,8 +73,11 @@ class Downloads(FoundById):
         )
         return answer(request, export, step=step)
 
+    def has_source_permission(self, request: HttpRequest) -> bool:
+        return self.has_view_permission(request) and request.user.has_perm(READ_SOURCE)
+
     def _must_read_sources(self, request: HttpRequest) -> None:
-        if not (self.has_view_permission(request) and request.user.has_perm(READ_SOURCE)):
+        if not self.has_source_permission(request):
             raise PermissionDenied
 
     def _may_read(self, request: HttpRequest, submission: UUID) -> None:

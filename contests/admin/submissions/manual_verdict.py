@@ -11,7 +11,7 @@ from django.urls import reverse
 from unfold.widgets import UnfoldAdminSelectWidget, UnfoldAdminTextInputWidget
 
 from config.shared.admin import html
-from config.shared.admin.actions import Reason
+from config.shared.admin.forms import ReasonForm
 from config.shared.database import database_now
 from contests.access import EVERYTHING
 from contests.models import ContestSubmission
@@ -34,25 +34,25 @@ def can_be_overruled(row: Submission) -> bool:
     return row.deleted_at is None and row.author is not None and hasattr(row.lane, "assignment")
 
 
-class SetVerdict(Reason):
+class SetVerdictForm(ReasonForm):
     """The verdict, the points where they decide, and the reason."""
 
-    readers = "The $team reads this beside the submission. Readers of the final results find it in the audit log."
+    reason_help_text = "The $team reads this beside the submission. Readers of the final results find it in the audit log."
     verdict = forms.ChoiceField(
         choices=[("", "Choose one"), *((word, word) for word in (ACCEPTED, *VERDICTS) if word != SKIPPED)], widget=UnfoldAdminSelectWidget
     )
     points = forms.CharField(required=False, max_length=2000, widget=UnfoldAdminTextInputWidget)
     field_order = ("verdict", "points", "reason")
 
-    def __init__(self, *given: Any, **about: Any) -> None:
-        super().__init__(*given, **about)
-        if not can_be_overruled(self.row):
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        if not can_be_overruled(self.obj):
             del self.fields["points"]
             return
-        board = board_of(self.row.lane.assignment.round.activity, EVERYTHING, now=database_now())
-        lane = str(self.row.lane_id)
+        board = board_of(self.obj.lane.assignment.round.activity, EVERYTHING, now=database_now())
+        lane = str(self.obj.lane_id)
         self.problem = board.problems[lane]
-        self.version = present_points([self.row.lane.assignment])[lane]
+        self.version = present_points([self.obj.lane.assignment])[lane]
         self.subtasks = self._subtask_points() if board.scoring is Scoring.SUBTASKS else []
         self.fields["points"].help_text = self._help()
         if not board.has_points:
@@ -64,9 +64,9 @@ class SetVerdict(Reason):
             return
         yield "This is for one submission only. Another one, even of the same program, can change the points again."
         gradebook = next(iter(GRADEBOOK), None)
-        if gradebook and self.row.author and self.request.user.has_perm("contests.change_participant"):
-            contest = self.row.lane.assignment.round.activity
-            address = reverse(gradebook.dialog, args=[contest.slug, self.row.author, self.row.lane_id])
+        if gradebook and self.obj.author and self.request.user.has_perm("contests.change_participant"):
+            contest = self.obj.lane.assignment.round.activity
+            address = reverse(gradebook.dialog, args=[contest.slug, self.obj.author, self.obj.lane_id])
             yield html.ask("Give a grade that stands instead", address, "link")
 
     def _subtask_points(self) -> list[float | None]:
@@ -77,7 +77,7 @@ class SetVerdict(Reason):
         facts = self.version.facts
         if facts is not None:
             return [] if facts.is_pass_fail else [subtask.points for subtask in facts.subtasks]
-        results = Result.objects.filter(submission__lane=self.row.lane_id, job__version=self._version_id)
+        results = Result.objects.filter(submission__lane=self.obj.lane_id, job__version=self._version_id)
         newest = results.exclude(verdict__in=["", *FREE]).exclude(max_score=PASS_FAIL).order_by("-created_at")
         for props in newest.values_list("props", flat=True)[:20]:
             if scores := points_of(props):
@@ -105,15 +105,15 @@ class SetVerdict(Reason):
         bounds = [format_points(points) for points in subtasks if points is not None]
         return f"{each}: at most {'+'.join(bounds)}." if len(bounds) == len(subtasks) else f"{each}."
 
-    def effects(self) -> Iterator[object]:
+    def get_summary(self) -> Iterator[object]:
         """Yield what is replaced, and whether it counts."""
         yield from self._way_to_grade()
-        sent = ContestSubmission.objects.only("by_hand", "verdict", "version").get(id=self.row.id)
+        sent = ContestSubmission.objects.only("by_hand", "verdict", "version").get(id=self.obj.id)
         if sent.by_hand:
             yield f"This replaces {sent.verdict}, which was also set by hand."
         if "points" in self.fields and len(self._with_points) > 1 and self._had_other_subtasks(sent):
             yield "It was judged by an earlier package with other subtasks. The points that you give are for the present ones."
-        if self.row.excluded_at:
+        if self.obj.excluded_at:
             yield "The submission does not count, whatever its verdict, until you choose Count again."
 
     def _had_other_subtasks(self, sent: ContestSubmission) -> bool:
@@ -140,23 +140,23 @@ class SetVerdict(Reason):
             each = f", or one for each of the {count} subtasks" if count > 1 else ""
             raise forms.ValidationError(f"Give one number{each}.")
         numbered = enumerate(zip(points, bounds, strict=True), start=1)
-        return [_within(given, bound, f"Subtask {number}") for number, (given, bound) in numbered]
+        return [_within(args, bound, f"Subtask {number}") for number, (args, bound) in numbered]
 
     def clean(self) -> dict[str, Any]:
         """Return the arguments of `set_verdict`, with the usual points where none were given."""
-        said: dict[str, Any] = super().clean() or {}
-        if not can_be_overruled(self.row):
+        cleaned_data: dict[str, Any] = super().clean() or {}
+        if not can_be_overruled(self.obj):
             raise forms.ValidationError("Only a team's submission to a contest can get a verdict by hand, and not once it is deleted.")
-        is_accepted = said.get("verdict") == ACCEPTED
-        if said.get("points") == []:
-            if said.get("verdict") == PARTIAL:
+        is_accepted = cleaned_data.get("verdict") == ACCEPTED
+        if cleaned_data.get("points") == []:
+            if cleaned_data.get("verdict") == PARTIAL:
                 self.add_error("points", "Say how many points this partial solution gets.")
             elif is_accepted and self.problem.worth is None:
                 self.add_error("points", "This problem has no highest score. Say how many points the solution gets.")
         # No share can be kept of nothing, so a problem of 0 points counts as pass-fail.
         max_score = PASS_FAIL if self.problem.worth == 0 else self.problem.worth
         usual = max_score if is_accepted and max_score else 0.0
-        return said | {"points": said.get("points") or [usual], "max_score": max_score, "version": self._version_id}
+        return cleaned_data | {"points": cleaned_data.get("points") or [usual], "max_score": max_score, "version": self._version_id}
 
 
 def _within(points: float, bound: float | None, subject: str) -> float:

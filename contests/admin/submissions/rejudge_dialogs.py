@@ -13,11 +13,12 @@ from unfold.widgets import (
     UnfoldBooleanSwitchWidget,
 )
 
-from config.shared.admin.actions import Reason, actor
+from config.shared.admin.forms import ReasonForm
+from config.shared.signing import actor
 from contests.admin.shared.page import limit_in, sight_of
 from contests.models import ContestSubmission
 from contests.models.options import is_class
-from judging import rejudging
+from judging import queue, rejudging
 from judging.models import Rejudging
 from judging.models.submissions import PRIORITIES
 from judging.rejudging import Wanted
@@ -32,7 +33,7 @@ EACH_AGAIN = (
 )
 
 
-class Rejudge(Reason):
+class RejudgeForm(ReasonForm):
     """Why it is judged again, and how soon."""
 
     mode = forms.ChoiceField(
@@ -56,8 +57,8 @@ class Rejudge(Reason):
     )
     field_order: Sequence[str] = ("mode", "priority", "reason")
 
-    def __init__(self, *given: Any, **about: Any) -> None:
-        super().__init__(*given, **about)
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
         if not sight_of(self.request).sees_the_site:
             # An earlier class of the queue would put her pupils before every running contest.
             del self.fields["mode"], self.fields["priority"]
@@ -65,17 +66,21 @@ class Rejudge(Reason):
             # The classes of the queue mean nothing to a teacher.
             self.fields["priority"].widget = forms.HiddenInput()
 
-    def effects(self) -> Iterable[object]:
-        return manual_verdicts_among([getattr(self.row, "submission_id", self.row.id)])
+    def get_summary(self) -> Iterable[object]:
+        return manual_verdicts_among([getattr(self.obj, "submission_id", self.obj.id)])
 
     def clean(self) -> dict[str, Any]:
         """The mode as the verb takes it."""
-        said: dict[str, Any] = super().clean() or {}
-        return said | {"urgent": said.get("mode") == URGENT, "priority": said.get("priority") or Priority.REJUDGE}
+        cleaned_data: dict[str, Any] = super().clean() or {}
+        return cleaned_data | {"urgent": cleaned_data.get("mode") == URGENT, "priority": cleaned_data.get("priority") or Priority.REJUDGE}
+
+    def save(self, submission: UUID) -> None:
+        options = {name: self.cleaned_data[name] for name in ("reason", "urgent", "priority")}
+        queue.rejudge(submission, by=actor(self.request), **options)
 
 
-class RejudgeMany(Rejudge):
-    """As Rejudge, of many at once: `row` is what was chosen: submissions, their ids, or jobs. What waits already is skipped."""
+class RejudgeManyForm(RejudgeForm):
+    """The same for many at once. `obj` is what was chosen: submissions, their ids, or jobs. What waits already is skipped."""
 
     aside = forms.BooleanField(
         label="Keep the results on hold until they are applied",
@@ -96,10 +101,10 @@ class RejudgeMany(Rejudge):
 
     def chosen(self) -> list[UUID]:
         """The ids of the submissions that were chosen, of jobs theirs."""
-        found = (getattr(each, "submission_id", getattr(each, "id", each)) for each in self.row)
+        found = (getattr(each, "submission_id", getattr(each, "id", each)) for each in self.obj)
         return list(dict.fromkeys(found))
 
-    def effects(self) -> Iterable[object]:
+    def get_summary(self) -> Iterable[object]:
         seen = rejudging.preview(self.chosen())
         yield f"{many(seen.submissions, 'submission')} chosen."
         if seen.running:
@@ -113,29 +118,17 @@ class RejudgeMany(Rejudge):
                 yield f"{count} skipped: {why}."
         yield from manual_verdicts_among(self.chosen())
 
-
-def begin(request: HttpRequest, submissions: Sequence[UUID], said: Any, *, chosen: str) -> Rejudging:
-    """Store the decision that the form asked for. Raises NothingChosen, TooManyChosen."""
-    wanted = wanted_by(said, chosen=chosen, organization=organization_for(request))
-    return Rejudging.objects.get(id=rejudging.begin(submissions, by=actor(request), wanted=wanted))
+    def begin(self, chosen: str) -> Rejudging:
+        """Store the decision, with a note of what was `chosen`. Raises NothingChosen, TooManyChosen."""
+        options = {name: self.cleaned_data[name] for name in ("reason", "urgent", "priority", "aside", "repeats")}
+        wanted = Wanted(chosen=chosen, organization=organization_for(self.request), **options)
+        return Rejudging.objects.get(id=rejudging.begin(self.chosen(), by=actor(self.request), wanted=wanted))
 
 
 def organization_for(request: HttpRequest) -> UUID | None:
     """Return the organization to which this operator's rejudgings belong, if the operator has one."""
     limit = limit_in(request)
     return limit.organization if limit and not limit.contests else None
-
-
-def wanted_by(said: Any, *, chosen: str, organization: UUID | None) -> Wanted:
-    return Wanted(
-        reason=said["reason"],
-        chosen=chosen,
-        urgent=said["urgent"],
-        priority=said["priority"],
-        aside=said["aside"],
-        repeats=said["repeats"],
-        organization=organization,
-    )
 
 
 def manual_verdicts_among(submissions: Sequence[UUID]) -> Iterator[str]:

@@ -7,7 +7,7 @@ from django.db.models.lookups import Exact
 from django.http import HttpRequest
 from unfold.contrib.filters.admin import DropdownFilter, FieldTextFilter, TextFilter
 
-from config.shared.admin.base import FEW
+from config.shared.admin.search import FEW
 from contests.admin.shared.senders import in_contest
 from contests.models import ManualVerdict, Participant
 from judging.models import Job, Result

@@ -11,15 +11,19 @@ from django.urls import reverse
 from unfold.enums import ActionVariant
 
 from config.shared.admin import html
-from config.shared.admin.actions import Done, Reason, Said, act, actor
-from config.shared.admin.base import column
+from config.shared.admin.action_views import ActionResult
+from config.shared.admin.decorators import column, dialog_action
 from config.shared.admin.filters import SeenSelectFilter
+from config.shared.admin.forms import ReasonForm
+from config.shared.admin.merging import MergingModelForm
+from config.shared.admin.options import BaseAdmin
+from config.shared.signing import actor
 from contests.accounts import team_passwords
-from contests.admin.shared.with_jury_page import WithJuryPage
-from contests.admin.teams.changing_team import PROFILE_FIELDS, Changing, refuse_control_characters
-from contests.admin.teams.erasing import ERASED, ErasingTeam
+from contests.admin.shared.with_jury_page import JuryPageMixin
+from contests.admin.teams.changing_team import PROFILE_FIELDS, ChangeTeamForm, refuse_control_characters
+from contests.admin.teams.erasing import ERASED, EraseTeamForm
 from contests.admin.teams.extra_time import ExtraTimeForm, save_extra_time
-from contests.admin.teams.team_sheet import Renewing, sheet
+from contests.admin.teams.team_sheet import NewPasswordsForm, sheet
 from contests.models import Participant, TeamProfile, disqualification_of
 from contests.models.options import is_class
 from contests.schedule.store import require_no_overtime
@@ -31,7 +35,7 @@ from judging.text import many
 from judging.transactions import one_transaction, remove_unused
 
 
-class TeamForm(forms.ModelForm):
+class TeamForm(MergingModelForm):
     def clean(self) -> dict[str, Any] | None:
         refuse_control_characters(self)
         return super().clean()
@@ -45,20 +49,19 @@ class TeamForm(forms.ModelForm):
         return number
 
 
-class Disqualifying(Reason):
+class DisqualifyTeamForm(ReasonForm):
     """Why a team is disqualified."""
 
-    readers = "The $team reads this. Other $teams do not."
+    reason_help_text = "The $team reads this. Other $teams do not."
 
 
 @admin.register(Participant)
-class ParticipantPages(WithJuryPage):
+class ParticipantAdmin(JuryPageMixin, BaseAdmin):
     """Each team with its account."""
 
     form = TeamForm
     list_display: Any = ["team", "affiliation", "account", "seat", "in_activity"]
     list_filter: Any = [("activity", SeenSelectFilter)]
-    list_filter_submit = True
     list_select_related = ["activity", "user"]
     autocomplete_fields = ["activity", "user"]
     contest_path = "activity"
@@ -76,17 +79,17 @@ class ParticipantPages(WithJuryPage):
     when_empty = "Teams are added from a table on the contest's page Teams."
     actions_detail = ["adjust", "extra_time", "new_password", "disqualify", "reinstate", "remove", "erase"]
 
-    def jury_page(self, row: Participant) -> str:
-        return reverse("jury_team", args=[row.activity.slug, row.id])
+    def get_jury_url(self, obj: Participant) -> str:
+        return reverse("jury_team", args=[obj.activity.slug, obj.id])
 
     def get_fields(self, request: HttpRequest, obj: Any = None) -> Any:
         """Leave to *Change* what needs a reason once the contest has started."""
         return ["number", "groups"] if obj else self.fields
 
-    def buttons(self, request: HttpRequest, row: Any, names: Sequence[str] = ()) -> list[Any]:
+    def get_object_actions(self, request: HttpRequest, obj: Any, names: Sequence[str] = ()) -> list[Any]:
         """A class disqualifies nobody, and has one way to remove a pupil."""
-        offered = {action.method.__name__: action for action in super().buttons(request, row, names)}
-        if row is not None and is_class(row.activity):
+        offered = {action.path: action for action in super().get_object_actions(request, obj, names)}
+        if obj is not None and is_class(obj.activity):
             offered.pop("disqualify", None)
             if "erase" in offered:
                 offered.pop("remove", None)
@@ -103,103 +106,94 @@ class ParticipantPages(WithJuryPage):
     team = column("Team", lambda row: row.called)
     in_activity = column("Contest", lambda row: html.link(row.activity, row.activity.title))
 
-    @act(
-        "Change",
-        permission="contests.change_participant",
-        text="The scoreboard shows the changes at once.",
-        submit="Save",
-        form=Changing,
-        icon="edit",
+    @dialog_action(
+        description="Change",
+        permissions=["contests.change_participant"],
+        help_text="The scoreboard shows the changes at once.",
+        form_class=ChangeTeamForm,
     )
-    def adjust(self, request: HttpRequest, row: Participant, said: Said) -> str:
-        own = {name: value for name, value in said.items() if name not in {"reason", *PROFILE_FIELDS}}
+    def adjust(self, request: HttpRequest, team: Participant, form: ChangeTeamForm) -> str:
+        own = {name: value for name, value in form.cleaned_data.items() if name not in {"reason", *PROFILE_FIELDS}}
         with one_transaction():
-            if not Participant.objects.filter(id=row.id).update(**own):
+            if not Participant.objects.filter(id=team.id).update(**own):
                 raise NotFound
-            profile = {name: said[name] for name in PROFILE_FIELDS if name in said and name in request.POST}
-            TeamProfile.objects.update_or_create(team=row, defaults=profile)
-        return f"{said['name']} was changed."
+            profile = {name: form.cleaned_data[name] for name in PROFILE_FIELDS if name in form.cleaned_data and name in request.POST}
+            TeamProfile.objects.update_or_create(team=team, defaults=profile)
+        return f"{form.cleaned_data['name']} was changed."
 
-    @act(
-        "Extra time",
-        permission="contests.change_participant",
-        text="This $team's deadline, and its window if it has one, end later.",
-        submit="Save",
-        form=ExtraTimeForm,
-        icon="more_time",
+    @dialog_action(
+        description="Extra time",
+        permissions=["contests.change_participant"],
+        help_text="This $team's deadline, and its window if it has one, end later.",
+        form_class=ExtraTimeForm,
     )
-    def extra_time(self, request: HttpRequest, row: Participant, said: Said) -> str:
-        return save_extra_time(row, said)
+    def extra_time(self, request: HttpRequest, team: Participant, form: ExtraTimeForm) -> str:
+        return save_extra_time(team, form)
 
-    @act(
-        "New password",
-        permission="contests.reset_team_password",
-        text="The $team gets a new password, which you see once. The old one no longer works, and a $team that is logged in has to log in "
-        "again.",
-        submit="Make a new password",
-        form=Renewing,
-        icon="key",
+    @dialog_action(
+        description="New password",
+        permissions=["contests.reset_team_password"],
+        help_text="The $team gets a new password, which you see once. The old one no longer works, and a $team that is logged in has "
+        "to log in again.",
+        form_submit_text="Make a new password",
+        form_class=NewPasswordsForm,
     )
-    def new_password(self, request: HttpRequest, row: Participant, said: Said) -> Done:
-        made = team_passwords.renew([row], only=self.limit(request))
-        return sheet(request, row.activity, f"{row.name} has a new password.", {row: made[row.id]})
+    def new_password(self, request: HttpRequest, team: Participant, form: NewPasswordsForm) -> ActionResult:
+        made = team_passwords.renew([team], only=self.limit(request))
+        return sheet(request, team.activity, f"{team.name} has a new password.", {team: made[team.id]})
 
-    @act(
-        "Disqualify",
-        permission="contests.change_participant",
-        text="The $team leaves every scoreboard at once, gets no award and can no longer submit. Its submissions and verdicts are kept, "
-        "and you can reinstate it.",
-        submit="Disqualify the $team",
-        form=Disqualifying,
-        icon="block",
+    @dialog_action(
+        description="Disqualify",
+        permissions=["contests.change_participant"],
+        help_text="The $team leaves every scoreboard at once, gets no award and can no longer submit. Its submissions and verdicts are "
+        "kept, and you can reinstate it.",
+        form_submit_text="Disqualify the $team",
+        form_class=DisqualifyTeamForm,
         variant=ActionVariant.DANGER,
-        fits=lambda row: disqualification_of(row) is None,
+        is_available=lambda row: disqualification_of(row) is None,
     )
-    def disqualify(self, request: HttpRequest, row: Participant, said: Said) -> str:
-        rulings.disqualify(row.id, by=actor(request), reason=said["reason"])
-        return f"{row.name} was disqualified."
+    def disqualify(self, request: HttpRequest, team: Participant, form: DisqualifyTeamForm) -> str:
+        rulings.disqualify(team.id, by=actor(request), reason=form.cleaned_data["reason"])
+        return f"{team.name} was disqualified."
 
-    @act(
-        "Reinstate",
-        permission="contests.change_participant",
-        text="The $team returns to the scoreboard with all its results, and can submit again.",
-        submit="Reinstate the $team",
-        icon="undo",
-        fits=lambda row: disqualification_of(row) is not None,
+    @dialog_action(
+        description="Reinstate",
+        permissions=["contests.change_participant"],
+        help_text="The $team returns to the scoreboard with all its results, and can submit again.",
+        form_submit_text="Reinstate the $team",
+        is_available=lambda row: disqualification_of(row) is not None,
     )
-    def reinstate(self, request: HttpRequest, row: Participant, said: Said) -> str:
-        rulings.reinstate(row.id, by=actor(request))
-        return f"{row.name} was reinstated."
+    def reinstate(self, request: HttpRequest, team: Participant, form: ReasonForm) -> str:
+        rulings.reinstate(team.id, by=actor(request))
+        return f"{team.name} was reinstated."
 
-    @act(
-        "Delete",
-        permission="contests.add_participant",
-        text="For a $team that was added by mistake. Its account stays. A $team that has sent something cannot be deleted.",
-        submit="Delete it",
-        icon="delete",
+    @dialog_action(
+        description="Delete",
+        permissions=["contests.add_participant"],
+        help_text="For a $team that was added by mistake. Its account stays. A $team that has sent something cannot be deleted.",
+        form_submit_text="Delete it",
         variant=ActionVariant.DANGER,
-        then="changelist",
+        redirect_to="changelist",
     )
-    def remove(self, request: HttpRequest, row: Participant, said: Said) -> str:
-        if row.submissions.exists():
-            raise StillUsed(f"{row.name} stays, because it has sent submissions.")
-        require_no_overtime(row)
-        remove_unused(row)
-        return f"{row.name} was deleted."
+    def remove(self, request: HttpRequest, team: Participant, form: ReasonForm) -> str:
+        if team.submissions.exists():
+            raise StillUsed(f"{team.name} stays, because it has sent submissions.")
+        require_no_overtime(team)
+        remove_unused(team)
+        return f"{team.name} was deleted."
 
-    @act(
-        "Erase",
-        permission="contests.delete_participant",
-        text="The $team is deleted for ever, with all that it has sent, also what arrives at this moment. This cannot be undone.",
-        submit="Erase the $team",
-        form=ErasingTeam,
-        icon="person_remove",
+    @dialog_action(
+        description="Erase",
+        permissions=["contests.delete_participant"],
+        help_text="The $team is deleted for ever, with all that it has sent, also what arrives at this moment. This cannot be undone.",
+        form_submit_text="Erase the $team",
+        form_class=EraseTeamForm,
         variant=ActionVariant.DANGER,
-        then="changelist",
-        is_long=True,
+        redirect_to="changelist",
+        atomic=False,
     )
-    def erase(self, request: HttpRequest, row: Participant, said: Said) -> str:
-        require_no_overtime(row)
-        with_account = said.get("with_account", False)
-        withdrawn = erase_participant(row.id, by=actor(request), reason=ERASED, with_account=with_account, only=self.limit(request))
-        return f"{row.name} was erased, with {many(withdrawn, 'submission')}."
+    def erase(self, request: HttpRequest, team: Participant, form: EraseTeamForm) -> str:
+        require_no_overtime(team)
+        with_account = form.cleaned_data.get("with_account", False)
+        withdrawn = erase_participant(team.id, by=actor(request), reason=ERASED, with_account=with_account, only=self.limit(request))
+        return f"{team.name} was erased, with {many(withdrawn, 'submission')}."

@@ -5,7 +5,7 @@ from typing import Any
 from django import forms
 from unfold.widgets import UnfoldAdminIntegerFieldWidget, UnfoldAdminTextInputWidget, UnfoldBooleanSwitchWidget
 
-from config.shared.admin.actions import Reason
+from config.shared.admin.forms import ReasonForm
 from config.shared.database import database_now
 from contests.access import has_started
 from contests.models import Participant
@@ -25,7 +25,7 @@ def refuse_control_characters(form: forms.BaseForm) -> None:
             form.add_error(name, "It has a control character, which may be invisible. Type it again.")
 
 
-class Changing(Reason):
+class ChangeTeamForm(ReasonForm):
     """Let a director change a team. Added minutes need a reason, which everybody reads below the scoreboard.
 
     After the contest has started, every other change needs a reason too.
@@ -77,8 +77,8 @@ class Changing(Reason):
 
     def __init__(self, *given: Any, **about: Any) -> None:
         super().__init__(*given, **about)
-        row: Participant = self.row
-        self.named = row.name
+        row: Participant = self.obj
+        self.object_name = row.name
         self.initial.update({name: getattr(row, name) for name in self.fields if name not in {"reason", *PROFILE_FIELDS}})
         if hasattr(row, "profile"):
             self.initial.update({name: getattr(row.profile, name) for name in PROFILE_FIELDS})

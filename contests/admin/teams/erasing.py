@@ -7,8 +7,8 @@ from django import forms
 from django.db.models import Count
 from unfold.widgets import UnfoldBooleanWidget
 
-from config.shared.admin.actions import Reason
-from config.shared.admin.confirmation import Sworn
+from config.shared.admin.confirmation import ConfirmPasswordMixin
+from config.shared.admin.forms import ReasonForm
 from contests.accounts.erasing import why_account_stays
 from contests.admin.shared.page import limit_in
 from contests.models import Activity
@@ -22,42 +22,42 @@ ERASED = "The team was erased."
 """The ledger's reason. It is public and never changes, so it must not be the operator's, who may name the person."""
 
 
-class Erasing(Sworn):
-    """Why, and by whom; `row` is the participant, or the activity that is emptied."""
+class EraseForm(ConfirmPasswordMixin, ReasonForm):
+    """Why, and by whom; `obj` is the participant, or the activity that is emptied."""
 
-    def effects(self) -> Iterator[object]:
-        numbers = self.row.submissions.existing().aggregate(count=Count("id"), judged=Count("verdict"))
+    def get_summary(self) -> Iterator[object]:
+        numbers = self.obj.submissions.existing().aggregate(count=Count("id"), judged=Count("verdict"))
         count, judged = numbers["count"], numbers["judged"]
         yield f"{many(count, 'submission')} {'is' if count == 1 else 'are'} deleted, {judged} of them with a verdict."
-        if isinstance(self.row, Activity) and self.row.personal_times.filter(started_at__isnull=False).exists():
-            yield worded("All $teams can start their windows again.", self.row)
-        contest = self.row if isinstance(self.row, Activity) else self.row.activity
+        if isinstance(self.obj, Activity) and self.obj.personal_times.filter(started_at__isnull=False).exists():
+            yield worded("All $teams can start their windows again.", self.obj)
+        contest = self.obj if isinstance(self.obj, Activity) else self.obj.activity
         published = contest.publications.filter(withdrawal=None).only("activity", "number").first()
         if published is not None and count:
             yield f"The final results, number {published.number}, are superseded by this."
 
 
-class ErasingTeam(Erasing):
+class EraseTeamForm(EraseForm):
     """Also offers to delete the account. A request without that field keeps it, as in earlier releases."""
 
-    readers = "Only operators read this. It is kept, so leave the name out."
+    reason_help_text = "Only operators read this. It is kept, so leave the name out."
     with_account = forms.BooleanField(required=False, initial=True, widget=UnfoldBooleanWidget)
     field_order = ["with_account"]
 
-    def __init__(self, *given: Any, **about: Any) -> None:
-        super().__init__(*given, **about)
-        self.teams = with_practice(self.row)
-        self.account_stays = why_account_stays(self.row.user, self.teams, only=limit_in(self.request))
-        self.fields["with_account"].label = f"Also delete the account {self.row.user.get_username()}"
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.teams = with_practice(self.obj)
+        self.account_stays = why_account_stays(self.obj.user, self.teams, only=limit_in(self.request))
+        self.fields["with_account"].label = f"Also delete the account {self.obj.user.get_username()}"
         if self.account_stays:
             del self.fields["with_account"]
 
-    def effects(self) -> Iterator[object]:
-        yield from super().effects()
+    def get_summary(self) -> Iterator[object]:
+        yield from super().get_summary()
         deleted = ["name", "programs", *(feature.what for feature in ERASING if feature.what)]
         yield f"What goes: its {', '.join(deleted[:-1])} and {deleted[-1]}."
         if self.account_stays:
-            yield f"The account {self.row.user.get_username()} stays, because {self.account_stays}."
+            yield f"The account {self.obj.user.get_username()} stays, because {self.account_stays}."
         stays = [words for feature in ERASING for words in feature.stays(self.teams)]
         for remainder in (*stays, *_in_words(remains_of(list(self.teams)))):
             yield f"What stays: {remainder}."
@@ -79,11 +79,9 @@ def _in_words(remains: Remains) -> Iterator[str]:
     yield "on the server's disk, deleted text that the database has not overwritten yet. No page and no new backup has it"
 
 
-class Removing(Reason):
+class DeleteContestForm(ReasonForm):
     """Name the contest that is deleted."""
 
     @property
-    def named(self) -> str:
-        """Return its title, for the heading."""
-        title: str = self.row.title
-        return title
+    def object_name(self) -> str:
+        return str(self.obj.title)

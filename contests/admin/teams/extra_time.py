@@ -8,11 +8,11 @@ from django.utils.html import format_html
 from unfold.widgets import UnfoldAdminIntegerFieldWidget
 
 from config.shared.admin import html
-from config.shared.admin.actions import Reason, Said
+from config.shared.admin.forms import ReasonForm
 from config.shared.admin.time_fields import MomentField
 from config.shared.database import database_now
 from contests.admin.shared.part_field import PartField, asks_for_part
-from contests.admin.shared.time_change import TimeChange, switch
+from contests.admin.shared.time_change import TimeChangeForm, switch
 from contests.models import Activity, Participant
 from contests.models.options import is_class
 from contests.schedule.part_changes import MOST_EXTRA_MINUTES, GiveExtraTime
@@ -24,7 +24,7 @@ from contests.standings.timetable import Part
 from judging.text import many
 
 
-class ExtraTimeForm(TimeChange, Reason):
+class ExtraTimeForm(TimeChangeForm, ReasonForm):
     """Ask for a new deadline or for minutes, and for the part if there are several."""
 
     until = MomentField(label="New deadline", required=False)
@@ -39,8 +39,8 @@ class ExtraTimeForm(TimeChange, Reason):
     from_now = switch("Count the minutes from now", "A $team whose time is over can work again for so long.")
     offers_counting = True
 
-    def __init__(self, *given: Any, **about: Any) -> None:
-        super().__init__(*given, **about)
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
         parts = self.contest.rounds.all()
         self.has_parts = len(parts) > 1
         each_part = worded("Each $part, also those that are added later", self.contest)
@@ -63,17 +63,17 @@ class ExtraTimeForm(TimeChange, Reason):
 
     def clean(self) -> dict[str, Any]:
         """Ask for exactly one of the two ways to say it."""
-        said = self.cleaned_data
+        cleaned_data = self.cleaned_data
         if not {"until", "minutes"} & self.errors.keys():
-            if said["until"] and (said["minutes"] is not None or said["from_now"]):
+            if cleaned_data["until"] and (cleaned_data["minutes"] is not None or cleaned_data["from_now"]):
                 self.add_error("until", "Give either a new deadline or minutes.")
-            elif not said["until"] and said["minutes"] is None:
+            elif not cleaned_data["until"] and cleaned_data["minutes"] is None:
                 self.add_error("until" if self["minutes"].is_hidden else "minutes", "This field is required.")
         return super().clean()
 
     @property
     def contest(self) -> Activity:
-        contest: Activity = self.row.activity
+        contest: Activity = self.obj.activity
         return contest
 
     def proposed(self) -> Change | None:
@@ -81,28 +81,29 @@ class ExtraTimeForm(TimeChange, Reason):
 
     def _nearest_part(self) -> Part | None:
         """Return the part whose deadline is nearest for this team. The jury most likely means that one."""
-        times, now = self.contest.timetable(self.row.id), database_now()
+        times, now = self.contest.timetable(self.obj.id), database_now()
         distances = {}
         for part in times.parts:
-            end = times.window(part, str(self.row.id)).end
+            end = times.window(part, str(self.obj.id)).end
             if end and not part.is_cancelled:
                 distances[part] = abs(end - now)
         return min(distances, key=distances.__getitem__, default=None)
 
     def facts(self) -> Iterator[str]:
         """Yield the extra time that the team has now, and its end in the part that concerns it most."""
-        for own in self.row.personal_times.filter(extra_minutes__gt=0).select_related("round"):
+        for own in self.obj.personal_times.filter(extra_minutes__gt=0).select_related("round"):
             where = f" in {own.round.title}" if own.round and self.has_parts else ""
-            yield f"{self.row.name} has {_in_words(own.extra_minutes)}{where} now."
+            yield f"{self.obj.name} has {_in_words(own.extra_minutes)}{where} now."
         part = self._nearest_part()
-        if part and (end := self.contest.timetable(self.row.id).window(part, str(self.row.id)).end):
+        if part and (end := self.contest.timetable(self.obj.id).window(part, str(self.obj.id)).end):
             where = f" in {part.title}" if self.has_parts else ""
             verb = "ends" if end > database_now() else "ended"
             yield format_html("The time{} {} at {}.", where, verb, html.minute(end))
 
-    def describe(self, said: Said) -> Change:
-        part = said.get("part")
-        return GiveExtraTime(self.row.id, said["minutes"] or 0, part.id if part else None, from_now=said["from_now"], until=said["until"])
+    def describe(self, cleaned_data: dict[str, Any]) -> Change:
+        part = cleaned_data["part"].id if cleaned_data.get("part") else None
+        minutes = cleaned_data["minutes"] or 0
+        return GiveExtraTime(self.obj.id, minutes, part, from_now=cleaned_data["from_now"], until=cleaned_data["until"])
 
 
 def _in_words(minutes: int) -> str:
@@ -111,13 +112,13 @@ def _in_words(minutes: int) -> str:
     return many(minutes, "extra minute")
 
 
-def save_extra_time(team: Participant, said: Said) -> str:
+def save_extra_time(team: Participant, form: ExtraTimeForm) -> str:
     """Save what a valid ExtraTimeForm gave, and return the message."""
-    part = said.get("part")
-    saved = said["save"]()
+    part = form.cleaned_data.get("part")
+    saved = form.save()
     times = saved.plan.after.timetable()
     given_in = times.part(part.id) if part else next(iter(times.parts), None)
-    minutes = times.extra(given_in, str(team.id)) // MINUTE if given_in else said["minutes"] or 0
+    minutes = times.extra(given_in, str(team.id)) // MINUTE if given_in else form.cleaned_data["minutes"] or 0
     where = ""
     if len(times.parts) > 1:
         where = f" in {part.title}" if part else worded(" in each $part", team.activity)

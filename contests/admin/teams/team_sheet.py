@@ -8,7 +8,8 @@ from django.http import HttpRequest
 from django.urls import reverse
 from django.utils.html import format_html
 
-from config.shared.admin.actions import Reason, Secret
+from config.shared.admin.action_views import Secret
+from config.shared.admin.forms import ReasonForm
 from contests.accounts.ownership import protected
 from contests.accounts.team_passwords import note_sheet, other_contests, renew, why_kept
 from contests.admin.shared.csv_table import csv_table
@@ -28,22 +29,22 @@ def teams_of(contest: Activity, *, logins: Iterable[str] | None = None) -> Query
     return found if logins is None else found.filter(user__username__in=list(logins))
 
 
-class Renewing(Reason):
+class NewPasswordsForm(ReasonForm):
     """Why a team, or every team of a contest, gets a new password."""
 
-    def refusal(self) -> str:
-        if not isinstance(self.row, Participant):
+    def get_refusal(self) -> str:
+        if not isinstance(self.obj, Participant):
             return ""
         only = limit_in(self.request)
-        reason = protected([self.row.user], only=only).get(self.row.user)
-        return why_kept(self.row.user, reason) if reason else ""
+        reason = protected([self.obj.user], only=only).get(self.obj.user)
+        return why_kept(self.obj.user, reason) if reason else ""
 
-    def effects(self) -> Iterator[object]:
+    def get_summary(self) -> Iterator[object]:
         """Yield whose password it is, which accounts keep theirs, and where else it changes."""
-        is_one = isinstance(self.row, Participant)
+        is_one = isinstance(self.obj, Participant)
         if is_one:
-            yield f"{self.row.called}, login {self.row.user.get_username()}"
-        teams = [self.row] if is_one else list(teams_of(self.row))
+            yield f"{self.obj.called}, login {self.obj.user.get_username()}"
+        teams = [self.obj] if is_one else list(teams_of(self.obj))
         only = limit_in(self.request)
         reasons = protected([team.user for team in teams], only=only)
         for account, reason in list(reasons.items())[:MOST_NAMED]:

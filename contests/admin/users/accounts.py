@@ -3,11 +3,10 @@
 from importlib import import_module
 from typing import Any
 
-from django import forms
 from django.conf import settings
 from django.contrib import admin
 from django.contrib.admin import RelatedFieldListFilter
-from django.contrib.auth.admin import GroupAdmin, UserAdmin
+from django.contrib.auth import admin as auth_admin
 from django.contrib.auth.models import Group, User
 from django.db.models import QuerySet
 from django.http import HttpRequest, HttpResponse
@@ -20,13 +19,14 @@ from unfold.forms import AdminPasswordChangeForm, UserChangeForm, UserCreationFo
 from unfold.widgets import UnfoldAdminCheckboxSelectMultipleWidget
 
 from config.shared.admin import html
-from config.shared.admin.actions import Reason, Said, act
-from config.shared.admin.base import Page, Watched, column
-from config.shared.admin.bulk_actions import joint_act
+from config.shared.admin.decorators import column, dialog_action
+from config.shared.admin.forms import ReasonForm
+from config.shared.admin.merging import MergingModelForm
+from config.shared.admin.options import BaseAdmin, ReadOnlyAdmin
 from config.shared.pages.not_done import with_form_status
 from contests.accounts import logins, ownership, registration
-from contests.admin.users.organizations import OwnerDialog
-from contests.admin.users.registration import DecisionDialog, RegistrationDialog, RegistrationFilter
+from contests.admin.users.organizations import OwnerForm
+from contests.admin.users.registration import DecisionForm, RegistrationFilter, RegistrationModeForm
 from contests.models import Registration
 from judging.text import many
 from judging.transactions import one_transaction
@@ -50,7 +50,7 @@ for model in (User, Group, TOTPDevice, StaticDevice):
         admin.site.unregister(model)
 
 
-class OneSpelling(forms.ModelForm):
+class UniqueLoginMixin(MergingModelForm):
     """Refuses a new login that another account has in any spelling."""
 
     def clean_username(self) -> str:
@@ -62,11 +62,11 @@ class OneSpelling(forms.ModelForm):
         return login
 
 
-class NewAccountForm(OneSpelling, UserCreationForm):
+class NewAccountForm(UniqueLoginMixin, UserCreationForm):
     """A new account."""
 
 
-class AccountForm(OneSpelling, UserChangeForm):
+class AccountForm(UniqueLoginMixin, UserChangeForm):
     """An account, with its rights in the words of this site."""
 
     class Meta(UserChangeForm.Meta):
@@ -87,8 +87,8 @@ class AccountForm(OneSpelling, UserChangeForm):
 class RoleFilter(RelatedFieldListFilter):
     """By role, under the name that the pages use."""
 
-    def __init__(self, *given: Any, **more: Any) -> None:
-        super().__init__(*given, **more)
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
         self.title = "role"
 
 
@@ -109,7 +109,7 @@ def _roles_of(user: Any) -> str:
 
 
 @admin.register(User)
-class AccountPages(UserAdmin, Page):
+class UserAdmin(auth_admin.UserAdmin, BaseAdmin):
     """Everybody who can log in: operators, and participants."""
 
     form = AccountForm
@@ -125,7 +125,8 @@ class AccountPages(UserAdmin, Page):
     ]
     readonly_fields = ["new_password", "last_login"]
     filter_horizontal = ["user_permissions"]
-    actions = ["decide_many", "set_owner_many"]
+    actions = ["decide", "set_owner"]
+    list_filter_submit = False
     actions_list = ["set_registration"]
     when_empty = "Nobody has an account yet."
 
@@ -160,49 +161,47 @@ class AccountPages(UserAdmin, Page):
         if form.instance.is_active:
             Registration.objects.filter(user=form.instance).update(awaits_approval=False)
 
-    @act(
-        "Registration",
-        permission="auth.add_user",
-        text="People make their own accounts on the login page. These have no role and take part in no contest yet.",
-        submit="Save",
-        form=RegistrationDialog,
+    @dialog_action(
+        description="Registration",
+        permissions=["auth.add_user"],
+        help_text="People make their own accounts on the login page. These have no role and take part in no contest yet.",
+        form_class=RegistrationModeForm,
         icon="how_to_reg",
-        then="changelist",
     )
-    def set_registration(self, request: HttpRequest, row: None, said: Said) -> str:
-        policy = registration.set_mode(said["mode"])
+    def set_registration(self, request: HttpRequest, obj: None, form: RegistrationModeForm) -> str:
+        policy = registration.set_mode(form.cleaned_data["mode"])
         self.log_change(request, policy, "Changed who may register.")
         return f"Who may register: {policy.get_mode_display()} {policy.code}".strip() + "."
 
-    @joint_act(
-        "Approve or decline",
-        permission="auth.change_user",
-        text="Only accounts that wait for approval are changed.",
-        submit="Save",
-        form=DecisionDialog,
+    @dialog_action(
+        description="Approve or decline",
+        permissions=["auth.change_user"],
+        help_text="Only accounts that wait for approval are changed.",
+        form_class=DecisionForm,
+        all_at_once=True,
     )
-    def decide_many(self, request: HttpRequest, rows: list[User], said: Said) -> str:
-        decided = registration.decide(rows, approved=said["decision"] == "approve")
+    def decide(self, request: HttpRequest, users: list[User], form: DecisionForm) -> str:
+        decided = registration.decide(users, approved=form.cleaned_data["decision"] == "approve")
         for account in decided:
-            self.log_change(request, account, f"Registration {said['decision']}d.")
-        return f"{many(len(decided), 'account')} {said['decision']}d."
+            self.log_change(request, account, f"Registration {form.cleaned_data['decision']}d.")
+        return f"{many(len(decided), 'account')} {form.cleaned_data['decision']}d."
 
-    @joint_act(
-        "Hand to an organizer",
-        permission="auth.change_user",
-        text="The limited operators of this organizer can then give these accounts new passwords, and so log in as them.",
-        submit="Save",
-        form=OwnerDialog,
+    @dialog_action(
+        description="Hand to an organizer",
+        permissions=["auth.change_user"],
+        help_text="The limited operators of this organizer can then give these accounts new passwords, and so log in as them.",
+        form_class=OwnerForm,
+        all_at_once=True,
     )
-    def set_owner_many(self, request: HttpRequest, rows: list[User], said: Said) -> str:
-        organization = said["organization"]
-        operators = [account for account in rows if account.is_staff or account.is_superuser]
-        handed = [account for account in rows if account not in operators]
+    def set_owner(self, request: HttpRequest, users: list[User], form: OwnerForm) -> str:
+        organization = form.cleaned_data["organization"]
+        operators = [account for account in users if account.is_staff or account.is_superuser]
+        handed = [account for account in users if account not in operators]
         with one_transaction():
             ownership.set_owner(handed, organization.id if organization else None)
         words = f"handed to {organization or 'no organizer'}."
         for account in handed:
-            self.log_change(request, account, f"Account {words} {said['reason']}")
+            self.log_change(request, account, f"Account {words} {form.cleaned_data['reason']}")
         if operators:
             words += f" Left out: {many(len(operators), 'operator')}."
         return f"{many(len(handed), 'account')} {words}"
@@ -219,7 +218,7 @@ def _password_page(user: User) -> str:
 
 
 @admin.register(Group)
-class RolePages(GroupAdmin, Page):  # type: ignore[misc]
+class GroupAdmin(auth_admin.GroupAdmin, BaseAdmin):  # type: ignore[misc]
     """Say what an account may do, by role."""
 
     actions: Any = None
@@ -236,7 +235,7 @@ class RolePages(GroupAdmin, Page):  # type: ignore[misc]
 
 
 @admin.register(TOTPDevice)
-class SecondFactorPages(Watched):
+class TOTPDeviceAdmin(ReadOnlyAdmin):
     """List the operators with a second factor. No page shows the secrets."""
 
     change_form_template = "operators/users/factor.html"
@@ -249,19 +248,18 @@ class SecondFactorPages(Watched):
     since = column("Since", lambda device: html.moment(device.created_at))
     used = column("Last used", lambda device: html.moment(device.last_used_at))
 
-    def shown(self, request: HttpRequest, row: Any) -> dict[str, Any]:
-        return {"title": f"Login code of {row.user}", "device": row}
+    def get_object_context(self, request: HttpRequest, obj: Any) -> dict[str, Any]:
+        return {"title": f"Login code of {obj.user}", "device": obj}
 
-    @act(
-        "Remove",
-        permission="otp_totp.delete_totpdevice",
-        text="The operator cannot log in until a new one is made on the server: for a phone that was lost.",
-        submit="Remove it",
-        form=Reason,
+    @dialog_action(
+        description="Remove",
+        permissions=["otp_totp.delete_totpdevice"],
+        help_text="The operator cannot log in until a new one is made on the server: for a phone that was lost.",
+        form_submit_text="Remove it",
         icon="delete",
         variant=ActionVariant.DANGER,
-        then="changelist",
+        redirect_to="changelist",
     )
-    def remove(self, request: HttpRequest, row: TOTPDevice, said: Said) -> str:
-        TOTPDevice.objects.filter(id=row.id).delete()
-        return f"The second factor of {row.user} was removed."
+    def remove(self, request: HttpRequest, device: TOTPDevice, form: ReasonForm) -> str:
+        TOTPDevice.objects.filter(id=device.id).delete()
+        return f"The second factor of {device.user} was removed."

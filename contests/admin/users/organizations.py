@@ -7,13 +7,13 @@ from django.contrib import admin
 from django.http import HttpRequest
 from unfold.widgets import UnfoldAdminSelectWidget
 
-from config.shared.admin.actions import Reason
-from config.shared.admin.base import Page
 from config.shared.admin.filters import SeenSelectFilter
+from config.shared.admin.forms import ReasonForm
+from config.shared.admin.options import BaseAdmin
 from contests.models import Operator, Organization
 
 
-class OwnerDialog(Reason):
+class OwnerForm(ReasonForm):
     """Ask which organization accounts belong to, and why."""
 
     organization = forms.ModelChoiceField(
@@ -23,7 +23,7 @@ class OwnerDialog(Reason):
 
 
 @admin.register(Organization)
-class OrganizationPages(Page):
+class OrganizationAdmin(BaseAdmin):
     """The organisers of contests."""
 
     list_display: Any = ["name", "slug"]
@@ -41,12 +41,11 @@ class OrganizationPages(Page):
 
 
 @admin.register(Operator)
-class OperatorPages(Page):
+class OperatorAdmin(BaseAdmin):
     """Operators' accounts that belong to one organization; an account that is not here sees every one."""
 
     list_display: Any = ["user", "organization"]
     list_filter: Any = [("organization", SeenSelectFilter)]
-    list_filter_submit = True
     list_select_related = ["user", "organization"]
     autocomplete_fields = ["user", "organization"]
     search_fields = ("user__username", "organization__name")

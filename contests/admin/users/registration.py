@@ -11,19 +11,19 @@ from django.db.models import QuerySet
 from django.http import HttpRequest
 from unfold.widgets import UnfoldAdminRadioSelectWidget
 
-from config.shared.admin.actions import Dialog
+from config.shared.admin.forms import ActionForm
 from contests.accounts.registration import policy
 from contests.models import RegistrationMode
 
 
-class RegistrationDialog(Dialog):
+class RegistrationModeForm(ActionForm):
     """Ask who may register."""
 
     mode = forms.ChoiceField(
         label="Who may register", choices=RegistrationMode.choices, initial=lambda: policy().mode, widget=UnfoldAdminRadioSelectWidget
     )
 
-    def effects(self) -> Iterator[object]:
+    def get_summary(self) -> Iterator[object]:
         """Yield the code, and the ways to an account that this choice does not close."""
         if code := policy().code:
             yield f"The registration code is {code}."
@@ -32,7 +32,7 @@ class RegistrationDialog(Dialog):
             yield f"So does {settings.OPENID['name']}. Its new accounts wait for approval if you ask for a code or for approval here."
 
 
-class DecisionDialog(Dialog):
+class DecisionForm(ActionForm):
     """Ask what becomes of waiting accounts."""
 
     decision = forms.ChoiceField(

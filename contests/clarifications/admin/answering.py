@@ -14,12 +14,14 @@ from django.utils.safestring import SafeString
 from unfold.widgets import UnfoldAdminSelectWidget, UnfoldAdminTextareaWidget, UnfoldBooleanWidget
 
 from config.shared.admin import html
-from config.shared.admin.actions import Dialog, Said, act, actor
-from config.shared.admin.base import Watched, column
+from config.shared.admin.decorators import column, dialog_action
 from config.shared.admin.filters import SeenSelectFilter
+from config.shared.admin.forms import ActionForm
+from config.shared.admin.options import ReadOnlyAdmin
+from config.shared.signing import actor
 from contests.access import started_now
 from contests.admin.menu import current_contest
-from contests.admin.shared.with_jury_page import WithJuryPage
+from contests.admin.shared.with_jury_page import JuryPageMixin
 from contests.clarifications import questions as clarifications
 from contests.clarifications.site import topics_in
 from contests.models import Activity, Clarification, WindowLength
@@ -63,7 +65,7 @@ def _who_waits(count: int) -> str:
     return f"{many(count, 'team')} have not started their windows, and will read it only when they start."
 
 
-class Answer(Dialog):
+class AnswerForm(ActionForm):
     """A ready answer or one's own words, to the team that asked or to all."""
 
     ready = forms.ChoiceField(choices=READY, required=False, label="Ready answer", widget=UnfoldAdminSelectWidget)
@@ -72,30 +74,30 @@ class Answer(Dialog):
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.waiting = clarifications.teams_yet_to_start(self.row.activity)
-        if self.waiting and self.row.about is None:
+        self.waiting = clarifications.teams_yet_to_start(self.obj.activity)
+        if self.waiting and self.obj.about is None:
             self.fields["before_start"] = _before_start_field()
 
     def clean(self) -> dict[str, Any]:
         """One of the two must say something."""
-        given = super().clean() or {}
-        given["said"] = given.get("text") or given.get("ready") or ""
-        if not given["said"].strip():
+        cleaned_data = super().clean() or {}
+        cleaned_data["answer"] = cleaned_data.get("text") or cleaned_data.get("ready") or ""
+        if not cleaned_data["answer"].strip():
             raise forms.ValidationError("Choose a ready answer or write one.")
-        return given
+        return cleaned_data
 
-    def effects(self) -> Iterable[object]:
+    def get_summary(self) -> Iterable[object]:
         """Yield the question, with who asks it about what, and who would read an answer to all only later."""
-        asker = self.row.team.called if self.row.team else "The jury"
-        about = f" about {self.row.about.slug}" if self.row.about else ""
-        yield format_html('<bdi class="az-team-name">{}</bdi>{}: {}', asker, about, _typed(self.row.question))
-        if self.waiting and self.row.about:
+        asker = self.obj.team.called if self.obj.team else "The jury"
+        about = f" about {self.obj.about.slug}" if self.obj.about else ""
+        yield format_html('<bdi class="az-team-name">{}</bdi>{}: {}', asker, about, _typed(self.obj.question))
+        if self.waiting and self.obj.about:
             yield "If you answer to all, a team reads it only once it can see this problem."
         elif self.waiting:
             yield f"If you answer to all: {_who_waits(self.waiting)}"
 
 
-class ChangeCategory(Dialog):
+class ChangeCategoryForm(ActionForm):
     """Another category or problem for a clarification."""
 
     category = forms.ChoiceField(widget=UnfoldAdminSelectWidget)
@@ -103,8 +105,8 @@ class ChangeCategory(Dialog):
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        problems = list(assignments_of(self.row.activity))
-        self.topics = topics_in(self.row.activity, problems)
+        problems = list(assignments_of(self.obj.activity))
+        self.topics = topics_in(self.obj.activity, problems)
         self.initial["letters"] = letters_of(problems)
         if self.is_bound:
             chosen = self.data.get("category", "")
@@ -116,19 +118,19 @@ class ChangeCategory(Dialog):
         reads_titles = may(self.request.user, JURY)
         choices = [(value, topic.label if reads_titles else topic.short_label) for value, topic in self.topics.items()]
         self.fields["category"].choices = choices  # type: ignore[attr-defined]
-        self.initial["category"] = self.row.about.slug if self.row.about else f".{self.row.category}"
+        self.initial["category"] = self.obj.about.slug if self.obj.about else f".{self.obj.category}"
 
     def clean_category(self) -> clarifications.Topic:
         return self.topics[self.cleaned_data["category"]]
 
 
-class Message(Dialog):
+class MessageForm(ActionForm):
     """A message that the jury sends without having been asked."""
 
     text = TypedText(label="Message")
 
 
-class Announcement(Dialog):
+class AnnouncementForm(ActionForm):
     """The text of an announcement to every team."""
 
     contest = forms.ModelChoiceField(Activity.objects.none(), label="$Contest", widget=UnfoldAdminSelectWidget)
@@ -153,7 +155,7 @@ class Announcement(Dialog):
         """Return the contest on whose page the dialog opened."""
         return current_contest(self.request)
 
-    def effects(self) -> Iterable[object]:
+    def get_summary(self) -> Iterable[object]:
         """Yield who reads it when."""
         if not self.waiting:
             yield worded("Every $team of the $contest sees this at once.", self.own_contest)
@@ -164,13 +166,12 @@ class Announcement(Dialog):
 
 
 @admin.register(Clarification)
-class ClarificationPages(WithJuryPage, Watched):
+class ClarificationAdmin(JuryPageMixin, ReadOnlyAdmin):
     """Questions, those without an answer first."""
 
     contest_path = "activity"
     list_display: Any = ["says", "sender", "subject_of", "asked", "answered"]
     list_filter: Any = [("activity", SeenSelectFilter)]
-    list_filter_submit = True
     list_select_related = ["activity", "about", "team"]
     ordering = ["answered_at", "-asked_at"]
     actions_list: Any = ["announce"]
@@ -178,51 +179,51 @@ class ClarificationPages(WithJuryPage, Watched):
     actions_row: Any = ["answer"]
     when_empty = "Nobody has asked anything yet."
 
-    def jury_page(self, row: Clarification) -> str:
-        return reverse("jury_clarifications", args=[row.activity.slug], query={"all": 1}, fragment=f"question-{row.id}")
+    def get_jury_url(self, obj: Clarification) -> str:
+        return reverse("jury_clarifications", args=[obj.activity.slug], query={"all": 1}, fragment=f"question-{obj.id}")
 
-    @act(
-        "Answer",
-        permission="contests.answer_clarification",
-        text="The $team sees the answer at once. It cannot be changed afterwards.",
-        submit="Answer",
-        form=Answer,
+    @dialog_action(
+        description="Answer",
+        permissions=["contests.answer_clarification"],
+        help_text="The $team sees the answer at once. It cannot be changed afterwards.",
+        form_submit_text="Answer",
+        form_class=AnswerForm,
         icon="reply",
-        fits=lambda row: row.answered_at is None,
-        then="changelist",
+        is_available=lambda row: row.answered_at is None,
+        redirect_to="changelist",
     )
-    def answer(self, request: HttpRequest, row: Clarification, said: Said) -> str:
-        clarifications.answer(row.id, said["said"], by=actor(request), to_all=said["to_all"], before_start=said.get("before_start", False))
+    def answer(self, request: HttpRequest, question: Clarification, form: AnswerForm) -> str:
+        answer, to_all = form.cleaned_data["answer"], form.cleaned_data["to_all"]
+        before_start = form.cleaned_data.get("before_start", False)
+        clarifications.answer(question.id, answer, by=actor(request), to_all=to_all, before_start=before_start)
         return "Answered."
 
-    @act(
-        "Change category",
-        permission="contests.answer_clarification",
-        text="$Teams see the change. An answer to all about a problem is hidden from $teams that cannot see the problem yet.",
-        submit="Change category",
-        form=ChangeCategory,
-        icon="label",
-        then="changelist",
+    @dialog_action(
+        description="Change category",
+        permissions=["contests.answer_clarification"],
+        help_text="$Teams see the change. An answer to all about a problem is hidden from $teams that cannot see the problem yet.",
+        form_submit_text="Change category",
+        form_class=ChangeCategoryForm,
+        redirect_to="changelist",
     )
-    def change_category(self, request: HttpRequest, row: Clarification, said: Said) -> str:
-        clarifications.change_topic(row.id, said["category"])
+    def change_category(self, request: HttpRequest, question: Clarification, form: ChangeCategoryForm) -> str:
+        clarifications.change_topic(question.id, form.cleaned_data["category"])
         # This sentence stays in the question's history, which helpers read too.
-        return f"The category is now {said['category'].short_label}."
+        return f"The category is now {form.cleaned_data['category'].short_label}."
 
-    @act(
-        "Announce",
-        permission="contests.answer_clarification",
-        text="A message to the $teams of a $contest. It cannot be changed afterwards.",
-        submit="Announce",
-        form=Announcement,
+    @dialog_action(
+        description="Announce",
+        permissions=["contests.answer_clarification"],
+        help_text="A message to the $teams of a $contest. It cannot be changed afterwards.",
+        form_submit_text="Announce",
+        form_class=AnnouncementForm,
         icon="campaign",
-        then="changelist",
     )
-    def announce(self, request: HttpRequest, row: None, said: Said) -> str:
-        before_start = said.get("before_start", False)
-        clarifications.announce(said["contest"], said["text"], by=actor(request), before_start=before_start)
-        waiting = 0 if before_start else clarifications.teams_yet_to_start(said["contest"])
-        return f"Announced. {_who_waits(waiting)}" if waiting else worded("Announced to all $teams.", said["contest"])
+    def announce(self, request: HttpRequest, obj: None, form: AnnouncementForm) -> str:
+        before_start = form.cleaned_data.get("before_start", False)
+        clarifications.announce(form.cleaned_data["contest"], form.cleaned_data["text"], by=actor(request), before_start=before_start)
+        waiting = 0 if before_start else clarifications.teams_yet_to_start(form.cleaned_data["contest"])
+        return f"Announced. {_who_waits(waiting)}" if waiting else worded("Announced to all $teams.", form.cleaned_data["contest"])
 
     says = column("Question", str)
     sender = column("Team", lambda row: row.team.name if row.team else "The jury, to all")

@@ -3,28 +3,27 @@
 from django.http import HttpRequest
 from unfold.enums import ActionVariant
 
-from config.shared.admin.actions import Said, act, actor
-from config.shared.admin.extending import extend
-from contests.admin.teams.admin import ParticipantPages
+from config.shared.admin.decorators import dialog_action
+from config.shared.admin.extensions import AdminExtension, register_extension
+from config.shared.signing import actor
 from contests.clarifications import questions as clarifications
-from contests.clarifications.admin.answering import Message
+from contests.clarifications.admin.answering import MessageForm
 from contests.models import Participant
 
 
-@extend(Participant)
-class MessagesToTeams(ParticipantPages):
+@register_extension(Participant)
+class MessageExtension(AdminExtension):
     actions_detail = ["message"]
 
-    @act(
-        "Message this $team",
-        permission="contests.answer_clarification",
-        text="This $team alone sees it, at once, among its $clarifications.",
-        submit="Send",
-        form=Message,
-        icon="chat",
+    @dialog_action(
+        description="Message this $team",
+        permissions=["contests.answer_clarification"],
+        help_text="This $team alone sees it, at once, among its $clarifications.",
+        form_submit_text="Send",
+        form_class=MessageForm,
         variant=ActionVariant.PRIMARY,
     )
-    def message(self, request: HttpRequest, row: Participant, said: Said) -> str:
+    def message(self, request: HttpRequest, team: Participant, form: MessageForm) -> str:
         """Tell one team something."""
-        clarifications.message(row, said["text"], by=actor(request))
-        return f"{row.called} sees your message."
+        clarifications.message(team, form.cleaned_data["text"], by=actor(request))
+        return f"{team.called} sees your message."

@@ -7,7 +7,7 @@ from django.http import HttpRequest, HttpResponse, HttpResponseNotAllowed
 from django.shortcuts import redirect
 from django.urls import reverse
 
-from config.shared.admin.actions import actor
+from config.shared.signing import actor
 from contests.admin.shared.page import contest_page, shown
 from contests.comments import changes
 from contests.comments.site.posted import posted_number, posted_place

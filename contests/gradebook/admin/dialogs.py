@@ -2,16 +2,18 @@
 
 from collections.abc import Callable
 from contextlib import suppress
+from typing import Any
 from uuid import UUID
 
 from django.contrib import messages
 from django.core.exceptions import PermissionDenied
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect
-from unfold.enums import ActionVariant
 
-from config.shared.admin.actions import Asking, Dialog, Said, actor
+from config.shared.admin.decorators import DialogTexts
+from config.shared.admin.forms import ActionForm
 from config.shared.pages.not_done import FormResponse
+from config.shared.signing import actor
 from contests.access import EVERYTHING
 from contests.admin.shared.one_path import post_as_one_change, show_effects
 from contests.admin.shared.page import contest_page, note
@@ -25,24 +27,17 @@ from contests.visibility import JURY
 from judging.errors import Refusal
 
 GRADING = "contests.change_participant"
-GRADE = Asking(
-    title="Grade",
-    permission=GRADING,
-    text="This counts in place of all submissions to the problem, also of later ones, until you take it back.",
-    submit="Save",
-    form=GradeForm,
-    variant=ActionVariant.DEFAULT,
+GRADE = DialogTexts(
+    description="Grade",
+    help_text="This counts in place of all submissions to the problem, also of later ones, until you take it back.",
 )
-TAKE_BACK = Asking(
-    title="Take the grade back",
-    permission=GRADING,
-    text="The submissions count again, and the note is deleted.",
-    submit="Take the grade back",
-    form=TakeBackForm,
-    variant=ActionVariant.DEFAULT,
+TAKE_BACK = DialogTexts(
+    description="Take the grade back",
+    help_text="The submissions count again, and the note is deleted.",
+    form_submit_text="Take the grade back",
 )
 
-Save = Callable[[HttpRequest, GradedCell, Said], str]
+Save = Callable[[HttpRequest, GradedCell, dict[str, Any]], str]
 """Writes a valid form, and returns the sentence that reports it."""
 
 
@@ -51,8 +46,8 @@ def grade(request: HttpRequest, viewer: Viewer, team: UUID, lane: UUID) -> HttpR
     """Ask for a cell's grade, and save it."""
     cell = _cell(request, viewer, team, lane)
     if request.method != "POST":
-        return _dialog(request, GRADE, GradeForm(request=request, row=cell))
-    return _post(request, cell, GRADE, _give)
+        return _dialog(request, GRADE, GradeForm(request=request, obj=cell))
+    return _post(request, cell, GRADE, GradeForm, _give)
 
 
 @contest_page(GRADING)
@@ -60,11 +55,11 @@ def take_back(request: HttpRequest, viewer: Viewer, team: UUID, lane: UUID) -> H
     """The dialog opens with its effects, so that one click confirms them."""
     cell = _cell(request, viewer, team, lane)
     if request.method == "POST":
-        return _post(request, cell, TAKE_BACK, _take_back)
+        return _post(request, cell, TAKE_BACK, TakeBackForm, _take_back)
     # Without a grade, the form says so.
     with suppress(Refusal):
         show_effects(request, find_effects([cell.contest.id], lambda: _take_back(request, cell, {})))
-    return _dialog(request, TAKE_BACK, TakeBackForm(request=request, row=cell))
+    return _dialog(request, TAKE_BACK, TakeBackForm(request=request, obj=cell))
 
 
 def _cell(request: HttpRequest, viewer: Viewer, team: UUID, lane: UUID) -> GradedCell:
@@ -79,16 +74,16 @@ def _cell(request: HttpRequest, viewer: Viewer, team: UUID, lane: UUID) -> Grade
     return GradedCell(contest, pupil, assignment, board.problems[str(lane)], board.has_points)
 
 
-def _post(request: HttpRequest, cell: GradedCell, asking: Asking, save: Save) -> HttpResponse:
+def _post(request: HttpRequest, cell: GradedCell, texts: DialogTexts, form_class: type[ActionForm], save: Save) -> HttpResponse:
     def ask_or_save() -> HttpResponse:
-        form = asking.form(request.POST, request=request, row=cell)
+        form = form_class(request.POST, request=request, obj=cell)
         if not form.is_valid():
-            return _dialog(request, asking, form)
+            return _dialog(request, texts, form)
         try:
             words = save(request, cell, form.cleaned_data)
         except Refusal as refusal:
             form.add_error(None, refusal.detail)
-            return _dialog(request, asking, form)
+            return _dialog(request, texts, form)
         messages.success(request, words)
         note(request, cell.team, words)
         return _way_back(request, cell)
@@ -103,22 +98,22 @@ def _way_back(request: HttpRequest, cell: GradedCell) -> HttpResponse:
     return redirect("jury_progress", cell.contest.slug)
 
 
-def _dialog(request: HttpRequest, asking: Asking, form: Dialog) -> HttpResponse:
-    return FormResponse(request, "operators/shared/dialog.html", asking.shown_with(form), is_done=form.is_preview())
+def _dialog(request: HttpRequest, texts: DialogTexts, form: ActionForm) -> HttpResponse:
+    return FormResponse(request, "operators/shared/dialog.html", texts.get_context(form), is_done=form.is_preview())
 
 
-def _give(request: HttpRequest, cell: GradedCell, said: Said) -> str:
-    points, title = said["points"], cell.assignment.problem.title
-    grades.give_grade(cell.team.id, cell.assignment.id, **said["grade"], note=said["note"], by=actor(request))
-    if said.get("whole_part"):
+def _give(request: HttpRequest, cell: GradedCell, cleaned_data: dict[str, Any]) -> str:
+    points, title = cleaned_data["points"], cell.assignment.problem.title
+    grades.give_grade(cell.team.id, cell.assignment.id, **cleaned_data["grade"], note=cleaned_data["note"], by=actor(request))
+    if cleaned_data.get("whole_part"):
         for other in cell.others_without_grade():
-            grades.give_grade(cell.team.id, other.id, points=None, max_score=None, note=said["note"], by=actor(request))
+            grades.give_grade(cell.team.id, other.id, points=None, max_score=None, note=cleaned_data["note"], by=actor(request))
             title += f", {other.problem.title}"
     if points is None:
         return f"{cell.team.name} is excused from {title}."
     return f"{cell.team.name} has {format_points(points)} point{'s' * (points != 1)} for {title}."
 
 
-def _take_back(request: HttpRequest, cell: GradedCell, _said: Said) -> str:
+def _take_back(request: HttpRequest, cell: GradedCell, _said: dict[str, Any]) -> str:
     grades.take_grade_back(cell.team.id, cell.assignment.id, by=actor(request))
     return f"The grade of {cell.team.name} for {cell.assignment.problem.title} was taken back."

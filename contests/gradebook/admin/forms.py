@@ -12,7 +12,7 @@ from django.utils.html import format_html
 from unfold.widgets import UnfoldAdminTextareaWidget, UnfoldAdminTextInputWidget, UnfoldBooleanSwitchWidget
 
 from config.shared.admin import html
-from config.shared.admin.actions import Dialog
+from config.shared.admin.forms import ActionForm
 from config.shared.database import database_now
 from contests.access import is_frozen
 from contests.models import Activity, Assignment, ManualGrade, Participant
@@ -49,31 +49,31 @@ class GradedCell:
         return list(others.exclude(grades__team=self.team))
 
 
-class CellDialog(Dialog):
-    """A dialog whose `row` is a GradedCell."""
+class CellForm(ActionForm):
+    """A dialog whose `obj` is a GradedCell."""
 
     row: GradedCell
 
     @cached_property
     def own_contest(self) -> Activity:
-        return self.row.contest
+        return self.obj.contest
 
-    def __init__(self, *given: Any, **about: Any) -> None:
-        super().__init__(*given, **about)
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
         # Read with each form: that of a change must see what another teacher has just saved.
-        self.grade = ManualGrade.objects.filter(team=self.row.team, assignment=self.row.assignment).first()
-        self.named = f"{self.row.team.name}, {self.row.assignment.problem.title}"
+        self.grade = ManualGrade.objects.filter(team=self.obj.team, assignment=self.obj.assignment).first()
+        self.object_name = f"{self.obj.team.name}, {self.obj.assignment.problem.title}"
 
-    def effects(self) -> Iterator[object]:
+    def get_summary(self) -> Iterator[object]:
         """Warn if this would move a frozen scoreboard: only a grade's latest points are kept."""
-        contest = self.row.contest
+        contest = self.obj.contest
         if self.grade is None or contest.freeze_at is None:
             return
         if self.grade.at < contest.freeze_at and is_frozen(contest, at=database_now()):
             yield LEAVES_FROZEN_SCOREBOARD
 
 
-class GradeForm(CellDialog):
+class GradeForm(CellForm):
     """Points or an excuse, and a note."""
 
     points = forms.CharField(required=False, max_length=20, widget=UnfoldAdminTextInputWidget({"inputmode": "decimal"}))
@@ -95,12 +95,12 @@ class GradeForm(CellDialog):
     )
     shows_stored_values = True
 
-    def __init__(self, *given: Any, **about: Any) -> None:
-        super().__init__(*given, **about)
-        has_weeks = is_class(self.row.contest) and self.row.assignment.round.title != ONLY_PART
-        if not (has_weeks and self.row.others_without_grade()):
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        has_weeks = is_class(self.obj.contest) and self.obj.assignment.round.title != ONLY_PART
+        if not (has_weeks and self.obj.others_without_grade()):
             del self.fields["whole_part"]
-        problem, grade = self.row.problem, self.grade
+        problem, grade = self.obj.problem, self.grade
         if problem.worth is not None:
             self.fields["points"].help_text = f"0 to {format_points(problem.worth)}. Nothing is deducted from them for late work."
         if grade is None:
@@ -109,15 +109,15 @@ class GradeForm(CellDialog):
         if grade.points is not None:
             self.initial["points"] = format_points(problem.points_for(grade.points, grade.max_score, by_hand=True))
 
-    def refusal(self) -> str:
-        if self.row.has_points:
+    def get_refusal(self) -> str:
+        if self.obj.has_points:
             return ""
         return "A grade by hand counts only where points alone decide the places. You can change that under Settings."
 
-    def effects(self) -> Iterator[object]:
+    def get_summary(self) -> Iterator[object]:
         """Yield the ways to the latest program, and to taking the grade back."""
-        yield from super().effects()
-        cell = self.row
+        yield from super().get_summary()
+        cell = self.obj
         sent = cell.contest.submissions.existing().filter(team=cell.team, lane=cell.assignment.lane_id)
         programs = list(sent.order_by("created_at", "id").only("contest", "created_at", "verdict"))
         if programs:
@@ -133,7 +133,7 @@ class GradeForm(CellDialog):
             yield format_html("Graded by hand at {}. {}", html.minute(self.grade.at), taking_back)
 
     def clean_points(self) -> float | None:
-        text, worth = self.cleaned_data["points"], self.row.problem.worth
+        text, worth = self.cleaned_data["points"], self.obj.problem.worth
         if not text:
             return None
         if not _POINTS.fullmatch(text):
@@ -144,28 +144,28 @@ class GradeForm(CellDialog):
         return points
 
     def clean(self) -> dict[str, Any]:
-        said = super().clean() or {}
-        if self.refusal():
-            raise forms.ValidationError(self.refusal())
-        if "points" not in said:
-            return said
-        said["excused"] |= said.get("whole_part", False)
-        if said["excused"] and said["points"] is not None:
+        cleaned_data = super().clean() or {}
+        if self.get_refusal():
+            raise forms.ValidationError(self.get_refusal())
+        if "points" not in cleaned_data:
+            return cleaned_data
+        cleaned_data["excused"] |= cleaned_data.get("whole_part", False)
+        if cleaned_data["excused"] and cleaned_data["points"] is not None:
             self.add_error("points", "Empty this field, or switch off Excused.")
-        elif not said["excused"] and said["points"] is None:
+        elif not cleaned_data["excused"] and cleaned_data["points"] is None:
             self.add_error("points", "Give points, or switch on Excused.")
-        return said | {"grade": self._to_store(said.get("points"))}
+        return cleaned_data | {"grade": self._to_store(cleaned_data.get("points"))}
 
     def _to_store(self, points: float | None) -> dict[str, float | None]:
         """Return points and highest score. Untouched points stay as stored, also if the problem's worth has changed since."""
         typed = None if points is None else format_points(points)
         if self.grade and typed == self.initial.get("points"):
             return {"points": self.grade.points, "max_score": self.grade.max_score}
-        return {"points": points, "max_score": self.row.problem.worth}
+        return {"points": points, "max_score": self.obj.problem.worth}
 
 
-class TakeBackForm(CellDialog):
+class TakeBackForm(CellForm):
     """It asks for nothing."""
 
-    def refusal(self) -> str:
+    def get_refusal(self) -> str:
         return "" if self.grade else "This cell has no grade by hand."

@@ -10,7 +10,7 @@ from django.core import signing
 from django.template.loader import render_to_string
 from unfold.widgets import UnfoldAdminFileFieldWidget, UnfoldBooleanWidget
 
-from config.shared.admin.actions import Dialog
+from config.shared.admin.forms import ActionForm
 from contests.admin.shared.consequences import effects_on_parts
 from contests.admin.shared.page import limit_in
 from contests.errors import PackageRefused
@@ -30,7 +30,7 @@ from judging.models import StoredFile
 CHOOSE = "Choose a ZIP file."
 
 
-class Importing(Dialog):
+class ImportPackageForm(ActionForm):
     """A ZIP, which becomes a drop. `kept` names what was read from it, signed, so that no other stored file can be named.
 
     That may hold passwords, so it is removed when it is refused or imported, and after a day if it is neither.
@@ -63,7 +63,7 @@ class Importing(Dialog):
         """Return what the button says: it saves only what was shown."""
         return "Import all of this" if self.data.get("kept") and not self.errors.get("file") else ""
 
-    def effects(self) -> Iterator[object]:
+    def get_summary(self) -> Iterator[object]:
         """Yield what the package holds."""
         yield from self.found
 
@@ -71,28 +71,28 @@ class Importing(Dialog):
         """Return True for a ZIP that came with this request, and is shown or still being read."""
         return "file" in self.request.FILES and self.lacks_only("kept")
 
-    def refusal(self) -> str:
+    def get_refusal(self) -> str:
         """Return the progress, while the ZIP is read."""
         return self.progress
 
     def clean(self) -> dict[str, Any]:
         """Have the package read. Refuse while it is being read or has a fault, and until its content was seen."""
-        said: dict[str, Any] = super().clean() or {}
+        cleaned_data: dict[str, Any] = super().clean() or {}
         self.data = self.data.copy()
         self.data["kept"] = ""
         if "file" in self.errors:
-            return said
+            return cleaned_data
         try:
-            return said | self._checked(said)
+            return cleaned_data | self._checked(cleaned_data)
         except PackageRefused as refusal:
             for fault in refusal.detail.splitlines():
                 self.add_error("file", fault)
-        return said
+        return cleaned_data
 
-    def _checked(self, said: dict[str, Any]) -> dict[str, Any]:
+    def _checked(self, cleaned_data: dict[str, Any]) -> dict[str, Any]:
         """Return the drop, its reading and its teams. Raises PackageRefused."""
-        kept = self._kept_file(said.get("kept") or "")
-        drop = self._drop(said, kept)
+        kept = self._kept_file(cleaned_data.get("kept") or "")
+        drop = self._drop(cleaned_data, kept)
         if drop.state in IN_PROGRESS:
             self._show_progress(drop)
             return {}
@@ -100,27 +100,27 @@ class Importing(Dialog):
         try:
             reading = reading_of(drop)
             only = limit_in(self.request)
-            lines, notes = import_contest.teams_in(reading.package, self.row, only=only)
+            lines, notes = import_contest.teams_in(reading.package, self.obj, only=only)
             refuse_faults(faults_of(lines))
-            if self._is_unseen(said, reading, was_shown=kept is not None and kept.id == drop.kept_id):
+            if self._is_unseen(cleaned_data, reading, was_shown=kept is not None and kept.id == drop.kept_id):
                 self._preview(reading, lines, notes)
                 self.add_error("kept", "This was not shown yet.")
         except PackageRefused:
             states.cancel_all([drop])
             raise
         self.data["kept"] = signing.dumps(str(drop.kept_id), salt=SALT)
-        if said.get("background") and said.get("past_start"):
+        if cleaned_data.get("background") and cleaned_data.get("past_start"):
             self._refuse_opening_parts(reading)
         return {"drop": drop, "reading": reading, "lines": lines}
 
     def _refuse_opening_parts(self, reading: ContestReading) -> None:
         """The page's preview was of the contest's own start, so it has not said that later parts open. A program is obeyed."""
-        if import_contest.plan_times(reading.package, self.row, past_start=True).has_side_effects:
+        if import_contest.plan_times(reading.package, self.obj, past_start=True).has_side_effects:
             self.fields["past_start"].widget = UnfoldBooleanWidget()
             self.add_error("past_start", "This start would open later parts. Set the times with Change times first.")
 
-    def _is_unseen(self, said: dict[str, Any], reading: ContestReading, *, was_shown: bool) -> bool:
-        if self.is_link or said.get("file"):
+    def _is_unseen(self, cleaned_data: dict[str, Any], reading: ContestReading, *, was_shown: bool) -> bool:
+        if self.is_link or cleaned_data.get("file"):
             return True
         # A program may confirm a dropped ZIP without asking for its preview, but not a guess that 0.3.0 did not make.
         guesses = [problem for problem in reading.problems.ready if problem.doubt and not problem.is_read_as_ever]
@@ -131,13 +131,13 @@ class Importing(Dialog):
             return StoredFile.objects.filter(id=UUID(signing.loads(token, salt=SALT))).first()
         return None
 
-    def _drop(self, said: dict[str, Any], kept: StoredFile | None) -> Drop:
+    def _drop(self, cleaned_data: dict[str, Any], kept: StoredFile | None) -> Drop:
         """Return the drop that the request names, or a new one of its ZIP. Raises PackageRefused."""
-        drops = self.row.drops.filter(purpose=DropPurpose.CONTEST)
-        in_background = bool(said.get("background"))
-        new = Drop(contest=self.row, user=self.request.user, purpose=DropPurpose.CONTEST)  # type: ignore[misc]
+        drops = self.obj.drops.filter(purpose=DropPurpose.CONTEST)
+        in_background = bool(cleaned_data.get("background"))
+        new = Drop(contest=self.obj, user=self.request.user, purpose=DropPurpose.CONTEST)  # type: ignore[misc]
         drop: Drop | None
-        if file := said.get("file"):
+        if file := cleaned_data.get("file"):
             new.name = file.name
             drop = receiving.receive(new, [receiving.Upload("contest.zip", file.file)], in_background=in_background)
         elif kept is None:
@@ -152,7 +152,7 @@ class Importing(Dialog):
     def _drop_in_address(self) -> Drop:
         if self.is_link:
             with suppress(ValueError, Drop.DoesNotExist):
-                return Drop.objects.get(contest=self.row, purpose=DropPurpose.CONTEST, id=UUID(self.request.GET.get("drop", "")))
+                return Drop.objects.get(contest=self.obj, purpose=DropPurpose.CONTEST, id=UUID(self.request.GET.get("drop", "")))
         raise PackageRefused(CHOOSE)
 
     def _refuse_ended(self, drop: Drop) -> None:
@@ -169,7 +169,7 @@ class Importing(Dialog):
             "drop": drop,
             "progress": progress_of(drop),
             "why_waiting": why_tasks_wait(),
-            "address": import_address(self.row, drop=str(drop.id)),
+            "address": import_address(self.obj, drop=str(drop.id)),
         }
         self.progress = render_to_string("importing/package_progress.html", context)
         self.add_error("kept", "This was not read yet.")
@@ -177,7 +177,7 @@ class Importing(Dialog):
     def _preview(self, reading: ContestReading, lines: list[Line], notes: list[str]) -> None:
         """Show what the package holds. Raises PackageRefused."""
         package, problems = reading.package, reading.problems
-        plan = import_contest.plan_times(package, self.row)
+        plan = import_contest.plan_times(package, self.obj)
         if package.rules.starts_at not in {None, plan.after.opens_at}:
             self.fields["past_start"].widget = UnfoldBooleanWidget()
         context = {
@@ -190,4 +190,4 @@ class Importing(Dialog):
         }
         summary = render_to_string("importing/package_preview.html", context)
         times = [*effects_on_parts(plan), *import_contest.unused_times(package, plan)]
-        self.found = [summary, *typed_work_in_danger(self.row, problems.ready), *times, *problems.notes, *notes, *package.notes]
+        self.found = [summary, *typed_work_in_danger(self.obj, problems.ready), *times, *problems.notes, *notes, *package.notes]

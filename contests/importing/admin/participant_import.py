@@ -9,7 +9,8 @@ from django.http import HttpRequest
 from django.template.loader import render_to_string
 from unfold.widgets import UnfoldAdminFileFieldWidget, UnfoldAdminSelectWidget, UnfoldAdminTextareaWidget
 
-from config.shared.admin.actions import Done, Reason
+from config.shared.admin.action_views import ActionResult
+from config.shared.admin.forms import ReasonForm
 from config.shared.database import database_now
 from contests.access import has_started
 from contests.admin.shared.page import limit_in
@@ -34,7 +35,7 @@ SEEN = "seen"
 MOST_SHOWN = 300
 
 
-class Roster(Reason):
+class ImportTeamsForm(ReasonForm):
     """A table, pasted or from files; then what it would do. Sent again as it was shown, it is saved."""
 
     table = forms.CharField(
@@ -64,13 +65,13 @@ class Roster(Reason):
     files: Any
     field_order = ("table", "file", "reason")
 
-    def __init__(self, *given: Any, **about: Any) -> None:
-        super().__init__(*given, **about)
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
         self.lines: list[Line] = []
         self.notes: list[str] = []
         self.data = self.data.copy()
         self.fields["file"].widget.attrs["multiple"] = True
-        if is_class(self.row):
+        if is_class(self.obj):
             self.fields["table"].widget.attrs["placeholder"] = "First name, Last name, Student ID, Email\nAda, Sample, 007, ada@example.org"
             self.fields["table"].help_text = (
                 "To add one pupil, type one line: first name, last name, student ID, email. "
@@ -78,63 +79,63 @@ class Roster(Reason):
             )
             self.fields["file"].help_text = "Excel or CSV."
         # Only teams that compete already could dispute that others join.
-        if not has_started(self.row, at=database_now()) or not Participant.objects.filter(activity=self.row).exists():
+        if not has_started(self.obj, at=database_now()) or not Participant.objects.filter(activity=self.obj).exists():
             del self.fields["reason"]
 
     @property
     def submit(self) -> str:
         """Return what the button says: it saves only what was shown."""
-        return f"Save {many(len(self.lines), worded('$team', self.row))}" if self.data.get("sure") and self.lines else ""
+        return f"Save {many(len(self.lines), worded('$team', self.obj))}" if self.data.get("sure") and self.lines else ""
 
     def is_preview(self) -> bool:
         """Return True for a table without faults that was sent to be shown."""
         return not self.request.POST.get("sure") and self.lacks_only("sure")
 
-    def effects(self) -> Iterable[object]:
+    def get_summary(self) -> Iterable[object]:
         if self.submit:
             yield "Nothing is saved yet. Look at the lines, then save them."
         yield from self.notes
         if joining := sum(line.joins for line in self.lines):
-            yield f"{many(joining, worded('$team', self.row))} will use an account that exists already. Look at the lines marked below."
+            yield f"{many(joining, worded('$team', self.obj))} will use an account that exists already. Look at the lines marked below."
         if doubled := sum(line.gets_second_account for line in self.lines):
-            yield f"{many(doubled, worded('$team', self.row))} will get a second account. To use the first, name it in a column Login."
+            yield f"{many(doubled, worded('$team', self.obj))} will get a second account. To use the first, name it in a column Login."
         if ordered := sorted(self.lines, key=lambda line: (not line.faults, not line.joins, not line.gets_second_account)):
-            has_affiliations = not is_class(self.row) or any(line.affiliation for line in ordered)
-            facts = {"lines": ordered[:MOST_SHOWN], "contest": self.row, "has_affiliations": has_affiliations}
+            has_affiliations = not is_class(self.obj) or any(line.affiliation for line in ordered)
+            facts = {"lines": ordered[:MOST_SHOWN], "contest": self.obj, "has_affiliations": has_affiliations}
             yield render_to_string("importing/teams_preview.html", facts)
         if len(ordered) > MOST_SHOWN:
             yield f"… and {len(ordered) - MOST_SHOWN} more lines."
 
     def clean(self) -> dict[str, Any]:
         """The lines. Refuses while one has a fault, and until they were seen."""
-        said: dict[str, Any] = super().clean() or {}
+        cleaned_data: dict[str, Any] = super().clean() or {}
         try:
-            self.lines = lines_of(self._with_choices(parse(self._text(said), is_class=is_class(self.row))))
+            self.lines = lines_of(self._with_choices(parse(self._text(cleaned_data), is_class=is_class(self.obj))))
         except PackageRefused as refusal:
             self.data["sure"] = ""
             raise forms.ValidationError(refusal.detail) from refusal
-        participant_import.check(self.row.id, self.lines, only=limit_in(self.request))
+        participant_import.check(self.obj.id, self.lines, only=limit_in(self.request))
         faulty = sum(bool(line.faults) for line in self.lines)
         if not self.lines:
             self.add_error("table", "There is no line in it.")
         elif faulty:
             self.add_error("table", f"{faulty} of {len(self.lines)} lines cannot be taken in. Nothing was kept.")
-        elif not said.get("sure") or self._was_another(said):
+        elif not cleaned_data.get("sure") or self._was_another(cleaned_data):
             self.add_error("sure", "These lines were not shown yet.")
         self.data[SEEN] = participant_import.mark_of(self.lines)
         self.data["sure"] = "" if faulty or not self.lines else "on"
-        return said | {"lines": self.lines}
+        return cleaned_data | {"lines": self.lines}
 
-    def _was_another(self, said: dict[str, Any]) -> bool:
+    def _was_another(self, cleaned_data: dict[str, Any]) -> bool:
         """Return whether the lines that were shown were others. A program that posts no mark was shown none."""
-        return SEEN in self.data and said.get(SEEN) != participant_import.mark_of(self.lines)
+        return SEEN in self.data and cleaned_data.get(SEEN) != participant_import.mark_of(self.lines)
 
-    def _text(self, said: dict[str, Any]) -> str:
+    def _text(self, cleaned_data: dict[str, Any]) -> str:
         """Return what was written, or the files, as a table. It is put into the form to be seen and sent again."""
         files = self.files.getlist("file")
         if sum(file.size for file in files) > MAX_FILES_MB << 20:
             raise PackageRefused(f"At most {MAX_FILES_MB} MB of files at once.")
-        found = read_files([(file.name, file.read()) for file in files] or [("The text", said.get("table", "").encode())])
+        found = read_files([(file.name, file.read()) for file in files] or [("The text", cleaned_data.get("table", "").encode())])
         if len(found.text.encode()) > MAX_TABLE_MB << 20:
             raise PackageRefused(f"At most {MAX_TABLE_MB} MB of text at once: divide the list.")
         if files:
@@ -170,7 +171,7 @@ class Roster(Reason):
         saves_at_once = self.data.get("sure") and SEEN not in self.data
         doubtful = None if saves_at_once else table.doubtful_row()
         guessed = [] if doubtful else table.columns
-        if is_class(self.row) and not table.has_headings and not saves_at_once:
+        if is_class(self.obj) and not table.has_headings and not saves_at_once:
             guessed = school_columns(table) or guessed
             if doubtful is table.rows[0] and is_a_pupil(table.rows[0]):
                 doubtful = None
@@ -179,7 +180,7 @@ class Roster(Reason):
         mark = hashlib.sha256(repr(dict(enumerate(first.cells))).encode()).hexdigest()[:8]
 
         label = "The first line" if first is table.rows[0] else f"Line {first.number}"
-        kinds = {"headings": "Headings", "team": worded("A $team", self.row)}
+        kinds = {"headings": "Headings", "team": worded("A $team", self.obj)}
         if doubtful:
             answer = self._ask(f"first_{mark}", label, {"": "Choose…", **kinds}, "")
         else:
@@ -195,7 +196,7 @@ class Roster(Reason):
 
     def _ask_columns(self, table: Table, first: Row, mark: str, *, guessed: list[str], has_headings: bool) -> None:
         cells, guesses, used = dict(enumerate(first.cells)), dict(enumerate(guessed)), table.used
-        choices = {"": "Choose…", **TITLES, "name": worded("$Team", self.row), "-": "Leave it out"}
+        choices = {"": "Choose…", **TITLES, "name": worded("$Team", self.obj), "-": "Leave it out"}
         table.columns = [""] * (used[-1] + 1)
         left_out = []
         for place in used:
@@ -216,7 +217,7 @@ class Roster(Reason):
         return str(self.data[name])
 
 
-def after_import(request: HttpRequest, contest: Activity, words: str, *, lines: list[Line], generated: Mapping[str, str]) -> Done:
+def after_import(request: HttpRequest, contest: Activity, words: str, *, lines: list[Line], generated: Mapping[str, str]) -> ActionResult:
     """Return what an import of teams did, with the sheet of its generated passwords if there are any."""
     if strangers := found_late(lines):
         words += f" {listed_logins(strangers)}: {FOUND_LATE}. If it is not your team's, delete the team and add it with another login."

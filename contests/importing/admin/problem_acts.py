@@ -2,59 +2,58 @@
 
 from django.http import HttpRequest
 
-from config.shared.admin.actions import Dialog, Said, act, actor
-from config.shared.admin.extending import extend
-from contests.admin.problems.admin import AssignmentPages
+from config.shared.admin.decorators import dialog_action
+from config.shared.admin.extensions import AdminExtension, register_extension
+from config.shared.admin.forms import ActionForm
+from config.shared.signing import actor
 from contests.admin.problems.rejudge_offer import offer_rejudging
 from contests.admin.shared.one_path import asking_in
 from contests.importing.admin.converting_again import ConvertAgainForm
-from contests.importing.admin.replacing import Replacing, replace_package
+from contests.importing.admin.replacing import ReplacePackageForm, replace_package
 from contests.importing.generating import jobs as generating
 from contests.importing.problems import converting_again
 from contests.models import Assignment
 
 
-@extend(Assignment)
-class ImportedProblems(AssignmentPages):
+@register_extension(Assignment)
+class ProblemImportExtension(AdminExtension):
     actions_detail = ["replace", "convert_again", "generate_again"]
 
-    @act(
-        "Replace ZIP",
-        permission="judging.add_problemversion",
-        text="Once the new package is read, it judges what $teams send. Earlier verdicts stay until you rejudge the problem.",
-        submit="Replace it",
-        form=Replacing,
-        icon="upload",
-        is_long=True,
+    @dialog_action(
+        description="Replace ZIP",
+        permissions=["judging.add_problemversion"],
+        help_text="Once the new package is read, it judges what $teams send. Earlier verdicts stay until you rejudge the problem.",
+        form_submit_text="Replace it",
+        form_class=ReplacePackageForm,
+        atomic=False,
     )
-    def replace(self, request: HttpRequest, row: Assignment, said: Said) -> str:
-        return replace_package(request, row, said["package"], in_background=said["background"])
+    def replace(self, request: HttpRequest, assignment: Assignment, form: ReplacePackageForm) -> str:
+        return replace_package(request, assignment, form.cleaned_data["package"], in_background=form.cleaned_data["background"])
 
-    @act(
-        "Convert again",
-        permission="judging.add_problemversion",
-        text="The kept original becomes a new version, which judges what $teams send from now on. Earlier verdicts stay until you rejudge.",
-        submit="Convert it again",
-        form=ConvertAgainForm,
-        icon="sync",
-        fits=lambda row: converting_again.wrong_conversion(row) is not None,
-        is_long=True,
+    @dialog_action(
+        description="Convert again",
+        permissions=["judging.add_problemversion"],
+        help_text="The kept original becomes a new version, which judges what $teams send from now on. "
+        "Earlier verdicts stay until you rejudge.",
+        form_submit_text="Convert it again",
+        form_class=ConvertAgainForm,
+        is_available=lambda row: converting_again.wrong_conversion(row) is not None,
+        atomic=False,
     )
-    def convert_again(self, request: HttpRequest, row: Assignment, said: Said) -> str:
+    def convert_again(self, request: HttpRequest, assignment: Assignment, form: ConvertAgainForm) -> str:
         with asking_in(request) as confirmed:
-            converting_again.convert_again(row, confirmed=confirmed)
-        offer_rejudging(request, row)
-        return f"Problem {row.slug} was converted again."
+            converting_again.convert_again(assignment, confirmed=confirmed)
+        offer_rejudging(request, assignment)
+        return f"Problem {assignment.slug} was converted again."
 
-    @act(
-        "Generate again",
-        permission="judging.add_problemversion",
-        text="A new job generates the tests and answers from the same package.",
-        submit="Generate again",
-        form=Dialog,
-        icon="sync",
-        fits=generating.has_failed,
+    @dialog_action(
+        description="Generate again",
+        permissions=["judging.add_problemversion"],
+        help_text="A new job generates the tests and answers from the same package.",
+        form_submit_text="Generate again",
+        form_class=ActionForm,
+        is_available=generating.has_failed,
     )
-    def generate_again(self, request: HttpRequest, row: Assignment, said: Said) -> str:
-        generating.generate_again(row, by=actor(request))
-        return f"The tests of problem {row.slug} are generated again."
+    def generate_again(self, request: HttpRequest, assignment: Assignment, form: ActionForm) -> str:
+        generating.generate_again(assignment, by=actor(request))
+        return f"The tests of problem {assignment.slug} are generated again."

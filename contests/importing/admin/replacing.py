@@ -10,7 +10,7 @@ from unfold.widgets import (
     UnfoldAdminFileFieldWidget,
 )
 
-from config.shared.admin.actions import Reason
+from config.shared.admin.forms import ReasonForm
 from contests.admin.shared.page import limit_in
 from contests.errors import PackageRefused
 from contests.importing.admin.drop_reports import replacement_result
@@ -20,17 +20,17 @@ from contests.models import Assignment, CandidateState, Drop, DropPurpose, DropS
 from contests.problems.sharing import contests_with
 
 
-class Replacing(Reason):
+class ReplacePackageForm(ReasonForm):
     """Another package for a problem. The page sends `background`; without it, the request waits until the package is read."""
 
     package = forms.FileField(label="ZIP file", widget=UnfoldAdminFileFieldWidget)
     background = forms.BooleanField(required=False, initial=True, widget=forms.HiddenInput)
     field_order = ("package", "reason")
 
-    def effects(self) -> Iterable[object]:
+    def get_summary(self) -> Iterable[object]:
         """Yield the other contests that have this problem."""
-        for other in contests_with(self.row.problem_id, only=limit_in(self.request)):
-            if other.id != self.row.round.activity_id:
+        for other in contests_with(self.obj.problem_id, only=limit_in(self.request)):
+            if other.id != self.obj.round.activity_id:
                 yield f"{other.title} keeps the old package. To change both, publish a new version in the library."
 
 

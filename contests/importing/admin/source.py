@@ -6,9 +6,9 @@ from django import forms
 from django.contrib import admin
 from unfold.widgets import UnfoldAdminSelectWidget
 
-from config.shared.admin.actions import Dialog, Said
+from config.shared.admin.forms import ActionForm
 from contests.admin.shared.part_field import PartField, asks_for_part
-from contests.admin.shared.time_change import TimeChange, switch
+from contests.admin.shared.time_change import TimeChangeForm, switch
 from contests.importing import copying
 from contests.models import Activity
 from contests.schedule.values import Change
@@ -16,23 +16,23 @@ from contests.site.wording import worded
 from judging.errors import Refusal
 
 
-class Source(Dialog):
+class SourceContestForm(ActionForm):
     """Another contest that this account may see."""
 
     source = forms.ModelChoiceField(Activity.objects.none(), label="$Contest", widget=UnfoldAdminSelectWidget)
 
-    def __init__(self, *given: Any, **about: Any) -> None:
-        super().__init__(*given, **about)
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
         pages: Any = admin.site.get_model_admin(Activity)
-        self.fields["source"].queryset = pages.get_queryset(self.request).exclude(id=self.row.id)  # type: ignore[attr-defined]
+        self.fields["source"].queryset = pages.get_queryset(self.request).exclude(id=self.obj.id)  # type: ignore[attr-defined]
 
 
-def takes_parts(said: Said) -> bool:
+def takes_parts(cleaned_data: dict[str, Any]) -> bool:
     """Return True if the source's parts come along. A part that was chosen for the problems overrides the switch."""
-    return bool(said["with_parts"] and not said.get("part") and said["source"].rounds.count() > 1)
+    return bool(cleaned_data["with_parts"] and not cleaned_data.get("part") and cleaned_data["source"].rounds.count() > 1)
 
 
-class ProblemSource(TimeChange, Source):
+class CopyProblemsForm(TimeChangeForm, SourceContestForm):
     """Also asks whether the parts come along, or which part gets the problems, and says which of them open now."""
 
     with_parts = switch(
@@ -41,21 +41,21 @@ class ProblemSource(TimeChange, Source):
         initial=True,
     )
 
-    def __init__(self, *given: Any, **about: Any) -> None:
-        super().__init__(*given, **about)
-        if asks_for_part(self.row.rounds.all(), self.data):
-            label = worded("Or into the $part", self.row)
-            self.fields["part"] = PartField(self.row.rounds.all(), label=label, required=False)
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        if asks_for_part(self.obj.rounds.all(), self.data):
+            label = worded("Or into the $part", self.obj)
+            self.fields["part"] = PartField(self.obj.rounds.all(), label=label, required=False)
 
     def clean(self) -> dict[str, Any]:
         """Refuse parts that cannot be copied, and ask for a part where it is open which one gets the problems."""
-        said = self.cleaned_data
-        if "source" in said and takes_parts(said):
+        cleaned_data = self.cleaned_data
+        if "source" in cleaned_data and takes_parts(cleaned_data):
             if not self.request.user.has_perm("contests.add_round"):
                 refusal = "Your account cannot add $parts. Switch off Its $parts come along."
-                raise forms.ValidationError(worded(refusal, self.row))
-        elif "part" in self.fields and "part" not in self.errors and not said.get("part"):
-            self.add_error("part", worded("Choose the $part that gets the problems.", self.row))
+                raise forms.ValidationError(worded(refusal, self.obj))
+        elif "part" in self.fields and "part" not in self.errors and not cleaned_data.get("part"):
+            self.add_error("part", worded("Choose the $part that gets the problems.", self.obj))
         try:
             return super().clean()
         except Refusal as refusal:
@@ -64,7 +64,7 @@ class ProblemSource(TimeChange, Source):
     def proposed(self) -> Change | None:
         return None
 
-    def describe(self, said: Said) -> Change:
-        if takes_parts(said):
-            return copying.parts_to_copy(self.contest, source=said["source"])
-        return copying.problems_to_copy(self.contest, source=said["source"], part=said.get("part"))
+    def describe(self, cleaned_data: dict[str, Any]) -> Change:
+        if takes_parts(cleaned_data):
+            return copying.parts_to_copy(self.contest, source=cleaned_data["source"])
+        return copying.problems_to_copy(self.contest, source=cleaned_data["source"], part=cleaned_data.get("part"))

@@ -11,13 +11,14 @@ from rest_framework.mixins import ListModelMixin
 from rest_framework.request import Request
 from rest_framework.response import Response
 
+from config.shared.confirmation import require_confirmed
 from contests.api.base import ContestViewSet, only_of
 from contests.importing import participant_import
 from contests.importing.teams.lines import Line, lines_of
 from contests.importing.teams.table import Row, Table
 from contests.models import Participant
 from judging.api.documents import Document
-from judging.api.strict import ConfirmMember, Paged, StrictSerializer, require_confirmed
+from judging.api.strict import ConfirmMember, Paged, StrictSerializer
 from judging.errors import MalformedRequest
 from judging.text import many
 

@@ -1,46 +1,37 @@
 """Publishing, among the acts on a contest."""
 
-from typing import Any
-
 from django.http import HttpRequest
 
 from config.shared.admin import html
-from config.shared.admin.actions import Said, act, actor
-from config.shared.admin.base import column
-from config.shared.admin.extending import extend
+from config.shared.admin.decorators import column, dialog_action
+from config.shared.admin.extensions import AdminExtension, register_extension
+from config.shared.signing import actor
 from contests import publishing
-from contests.admin.contest.admin import ActivityPages
+from contests.admin.contest.admin import ADVANCED_ACTIONS
 from contests.models import Activity
-from contests.publishing.admin.dialog import Publishing, latest
+from contests.publishing.admin.dialog import PublishResultsForm, latest
+
+ADVANCED_ACTIONS.add("publish")
 
 
-@extend(Activity)
-class PublishingContests(ActivityPages):
+@register_extension(Activity)
+class PublishExtension(AdminExtension):
     actions_detail = ["publish"]
+    readonly_fields = ["published"]
 
     published = column("Final results", lambda row: latest(row) if row.pk else html.NOTHING)
 
-    def advanced(self) -> set[str]:
-        return super().advanced() | {"publish"}
-
-    def get_fields(self, request: HttpRequest, obj: Any = None) -> Any:
-        return [*super().get_fields(request, obj), "published"]
-
-    def get_readonly_fields(self, request: HttpRequest, obj: Any = None) -> Any:
-        return [*super().get_readonly_fields(request, obj), "published"]
-
-    @act(
-        "Publish final results",
-        permission="contests.publish_results",
-        text="What counts now becomes a document that is never changed. $Teams can read it unless the scoreboard is hidden or frozen.",
-        submit="Publish them",
-        form=Publishing,
+    @dialog_action(
+        description="Publish final results",
+        permissions=["contests.publish_results"],
+        help_text="What counts now becomes a document that is never changed. $Teams can read it unless the scoreboard is hidden or frozen.",
+        form_submit_text="Publish them",
+        form_class=PublishResultsForm,
         icon="verified",
-        is_long=True,
+        atomic=False,
     )
-    def publish(self, request: HttpRequest, row: Activity, said: Said) -> str:
-        publishing.check_log(row.id)
-        made = publishing.publish(
-            row.id, by=actor(request), reason=said["reason"], seen=said["seen"], despite=said["despite"], medals=said["medals"]
-        )
-        return f"Results of {row.title} are published as number {made.number}."
+    def publish(self, request: HttpRequest, contest: Activity, form: PublishResultsForm) -> str:
+        publishing.check_log(contest.id)
+        options = {name: form.cleaned_data[name] for name in ("reason", "seen", "despite", "medals")}
+        made = publishing.publish(contest.id, by=actor(request), **options)
+        return f"Results of {contest.title} are published as number {made.number}."

@@ -11,8 +11,8 @@ from django.utils.safestring import SafeString
 from unfold.widgets import UnfoldAdminIntegerFieldWidget, UnfoldBooleanSwitchWidget
 
 from config.shared.admin import html
-from config.shared.admin.actions import Reason
-from config.shared.admin.confirmation import Seen
+from config.shared.admin.confirmation import ConfirmSummaryMixin
+from config.shared.admin.forms import ReasonForm
 from contests import publishing
 from contests.admin.shared.replaced import not_rejudged
 from contests.models import Activity
@@ -35,7 +35,7 @@ def medals_field(label: str, help_text: str = "") -> forms.IntegerField:
     )
 
 
-class Publishing(Seen, Reason):
+class PublishResultsForm(ConfirmSummaryMixin, ReasonForm):
     """Why they are final, beside what they rest on; what is not finished must be overridden by name."""
 
     despite_open = forms.BooleanField(
@@ -62,47 +62,47 @@ class Publishing(Seen, Reason):
     extra_bronze = medals_field("Extra bronze medals", "Tied $teams get the same medal. With no medals at all, there are no honors either.")
     field_order = ("despite_open", "despite_unjudged", "despite_unanswered", "gold", "silver", "bronze", "extra_bronze", "reason")
 
-    def __init__(self, *given: Any, **about: Any) -> None:
-        super().__init__(*given, **about)
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
         for each in set(Override) - set(self.ready.unfinished):
             del self.fields[f"despite_{each}"]
-        self.medals = proposed_medals(self.row)
+        self.medals = proposed_medals(self.obj)
         self.initial.update(asdict(self.medals))
-        if is_class(self.row):
+        if is_class(self.obj):
             for name in asdict(self.medals):
                 self.fields[name].widget = forms.HiddenInput()
 
     @cached_property
     def ready(self) -> Readiness:
         """Return what they rest on, asked once."""
-        return publishing.readiness(self.row)
+        return publishing.readiness(self.obj)
 
     def clean(self) -> dict[str, Any]:
         """Return what was said, with the medals and overrides as `publish` takes them."""
-        said = super().clean()
-        medals = replace(self.medals, **{name: said.get(name) or 0 for name in asdict(self.medals) if name in self.data})
-        return said | {"medals": medals, "despite": [each for each in Override if said.get(f"despite_{each}")]}
+        cleaned_data = super().clean()
+        medals = replace(self.medals, **{name: cleaned_data.get(name) or 0 for name in asdict(self.medals) if name in self.data})
+        return cleaned_data | {"medals": medals, "despite": [each for each in Override if cleaned_data.get(f"despite_{each}")]}
 
-    def mark(self) -> str:
+    def get_digest(self) -> str:
         """The sum of what would be published."""
         return self.ready.sum
 
-    def effects(self) -> Iterator[object]:
+    def get_summary(self) -> Iterator[object]:
         """How much was judged, what is still open or on hold, when the ledger was audited last, and where the medals end."""
         ready = self.ready
         yield f"{many(ready.judged, 'submission')} with a result, {ready.unjudged} without."
         yield f"{many(ready.open, 'job')} not over yet." if ready.open else "Every job is over."
-        for one in publishing.held_rejudgings(self.row):
-            yield html.part("publishing/operators/on_hold.html", contest=self.row, rejudging=one)
-        yield from _replaced(self.row)
+        for one in publishing.held_rejudgings(self.obj):
+            yield html.part("publishing/operators/on_hold.html", contest=self.obj, rejudging=one)
+        yield from _replaced(self.obj)
         yield from _audited(ready)
         yield worded(
             "Everybody who reads the results can download the $contest's audit log. It shows the reasons that the $jury gave for "
             "verdicts by hand, exclusions and rejudgings, and the reason below. If subtasks count, it can quote compilers' messages.",
-            self.row,
+            self.obj,
         )
-        if not is_class(self.row):
-            yield from cut_offs(self.row, self.medals)
+        if not is_class(self.obj):
+            yield from cut_offs(self.obj, self.medals)
 
 
 def _replaced(contest: Activity) -> Iterator[str]:

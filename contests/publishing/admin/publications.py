@@ -11,9 +11,11 @@ from django.utils.html import format_html
 from unfold.enums import ActionVariant
 
 from config.shared.admin import html
-from config.shared.admin.actions import Said, act, actor
-from config.shared.admin.base import Watched, column
+from config.shared.admin.decorators import column, dialog_action
 from config.shared.admin.filters import SeenSelectFilter
+from config.shared.admin.forms import ReasonForm
+from config.shared.admin.options import ReadOnlyAdmin
+from config.shared.signing import actor
 from contests import publishing
 from contests.models import Override, Publication
 from contests.publishing.admin.dialog import standing
@@ -30,14 +32,13 @@ def _stands(row: Publication) -> bool:
 
 
 @admin.register(Publication)
-class PublicationPages(Watched):
+class PublicationAdmin(ReadOnlyAdmin):
     """Every set of final results, the newest first."""
 
     change_form_template = "publishing/operators/publication.html"
     contest_path = "activity"
     list_display: Any = ["name", "published", "sum"]
     list_filter: Any = [("activity", SeenSelectFilter)]
-    list_filter_submit = True
     ordering = ["-at", "-id"]
     when_empty = "A contest's page publishes its final results, once it is over, everything is judged and an audit has proved it."
     actions_detail = ["withdraw"]
@@ -93,39 +94,39 @@ class PublicationPages(Watched):
             raise Http404
         return row
 
-    def shown(self, request: HttpRequest, row: Any) -> dict[str, Any]:
-        withdrawal = getattr(row, "withdrawal", None)
-        names = actors([row.by, *([withdrawal.by] if withdrawal else [])])
-        superseded = publishing.superseded(row)
+    def get_object_context(self, request: HttpRequest, obj: Any) -> dict[str, Any]:
+        withdrawal = getattr(obj, "withdrawal", None)
+        names = actors([obj.by, *([withdrawal.by] if withdrawal else [])])
+        superseded = publishing.superseded(obj)
         return {
-            "title": str(row),
-            "publication": row,
-            "contest": row.activity,
-            "by": names[row.by].name,
-            "despite": [Override(each).label for each in row.despite],
+            "title": str(obj),
+            "publication": obj,
+            "contest": obj.activity,
+            "by": names[obj.by].name,
+            "despite": [Override(each).label for each in obj.despite],
             "withdrawal": withdrawal,
             "withdrawn_by": names[withdrawal.by].name if withdrawal else "",
             "standing": standing(superseded),
             "is_outdated": bool(superseded),
-            "stem": _stem(row, superseded),
+            "stem": _stem(obj, superseded),
             "reads_ledger": request.user.has_perm(JURY),
-            "ranking": publishing.ranking_of(row.id),
-            "day_titles": day_titles(row),
+            "ranking": publishing.ranking_of(obj.id),
+            "day_titles": day_titles(obj),
         }
 
-    @act(
-        "Withdraw",
-        permission="contests.publish_results",
-        text="$Teams no longer see these results. They stay on record as they are, marked as withdrawn with your reason. "
+    @dialog_action(
+        description="Withdraw",
+        permissions=["contests.publish_results"],
+        help_text="$Teams no longer see these results. They stay on record as they are, marked as withdrawn with your reason. "
         "This cannot be undone; you can publish again.",
-        submit="Withdraw them",
+        form_submit_text="Withdraw them",
         icon="unpublished",
         variant=ActionVariant.DANGER,
-        fits=_stands,
+        is_available=_stands,
     )
-    def withdraw(self, request: HttpRequest, row: Publication, said: Said) -> str:
-        publishing.withdraw(row.id, by=actor(request), reason=said["reason"])
-        return f"Number {row.number} was withdrawn. Teams no longer see it."
+    def withdraw(self, request: HttpRequest, publication: Publication, form: ReasonForm) -> str:
+        publishing.withdraw(publication.id, by=actor(request), reason=form.cleaned_data["reason"])
+        return f"Number {publication.number} was withdrawn. Teams no longer see it."
 
 
 def _stem(row: Publication, superseded: str) -> str:

@@ -12,10 +12,10 @@ from django.shortcuts import render
 from django.urls import reverse
 from django.views.decorators.http import require_http_methods
 
-from config.shared.admin.actions import actor
 from config.shared.admin.merging import FORM_TOKEN
 from config.shared.pages.not_done import SHOWS_QUESTIONS, complain, with_form_status
 from config.shared.pages.refusals import typed_in
+from config.shared.signing import actor
 from contests.access import has_started
 from contests.admin.problems.rejudge_offer import offer_rejudging
 from contests.admin.shared.one_path import EFFECTS_SEEN, asking_in

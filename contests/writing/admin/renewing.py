@@ -10,9 +10,10 @@ from django.contrib.auth.models import User
 from django.http import HttpRequest
 from django.urls import reverse
 
-from config.shared.admin.actions import Dialog, Said, act, actor
-from config.shared.admin.extending import extend
-from contests.admin.problems.admin import AssignmentPages
+from config.shared.admin.decorators import dialog_action
+from config.shared.admin.extensions import AdminExtension, register_extension
+from config.shared.admin.forms import ActionForm
+from config.shared.signing import actor
 from contests.admin.problems.rejudge_offer import offer_rejudging
 from contests.admin.shared.one_path import asking_in
 from contests.admin.shared.page import limit_in
@@ -67,23 +68,23 @@ def renewal_matters(contest: Activity, now: datetime) -> Iterator[Matter]:
             )
 
 
-class RenewalForm(Dialog):
+class RenewalForm(ActionForm):
     """It asks for no reason, since the old driver is the reason."""
 
-    def __init__(self, *given: Any, **about: Any) -> None:
-        super().__init__(*given, **about)
-        self.version = present_version(self.row)
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.version = present_version(self.obj)
 
-    def effects(self) -> Iterator[object]:
+    def get_summary(self) -> Iterator[object]:
         """Yield what is corrected, and the other contests that have this problem."""
         yield f"Wrong until now: {OLD_DRIVER_FAULTS}"
         yield "The values of the model solution are computed again. Submissions wait for that."
-        for other in contests_with(self.row.problem_id, only=limit_in(self.request)):
-            if other.id != self.row.round.activity_id:
+        for other in contests_with(self.obj.problem_id, only=limit_in(self.request)):
+            if other.id != self.obj.round.activity_id:
                 yield f"{other.title} keeps the old one until you renew it there too."
 
-    def refusal(self) -> str:
-        return _why_not(self.row, self.version)
+    def get_refusal(self) -> str:
+        return _why_not(self.obj, self.version)
 
 
 def _why_not(assignment: Assignment, version: ProblemVersion | None) -> str:
@@ -94,34 +95,34 @@ def _why_not(assignment: Assignment, version: ProblemVersion | None) -> str:
     return ""
 
 
-@extend(Assignment)
-class RenewedProblems(AssignmentPages):
+@register_extension(Assignment)
+class RenewalExtension(AdminExtension):
     actions_detail = ["renew"]
 
-    @act(
-        "Renew",
-        permission=EDIT,
-        text="The same calls become a new version, which judges what $teams send from now on. Earlier verdicts stay until you rejudge.",
-        submit="Renew it",
-        form=RenewalForm,
-        icon="sync",
-        fits=needs_renewal,
-        is_long=True,
+    @dialog_action(
+        description="Renew",
+        permissions=[EDIT],
+        help_text="The same calls become a new version, which judges what $teams send from now on. "
+        "Earlier verdicts stay until you rejudge.",
+        form_submit_text="Renew it",
+        form_class=RenewalForm,
+        is_available=needs_renewal,
+        atomic=False,
     )
-    def renew(self, request: HttpRequest, row: Assignment, said: Said) -> str:
-        version = present_version(row)
-        if refusal := _why_not(row, version):
+    def renew(self, request: HttpRequest, assignment: Assignment, form: RenewalForm) -> str:
+        version = present_version(assignment)
+        if refusal := _why_not(assignment, version):
             raise PackageRefused(refusal)
         assert version is not None
         assert isinstance(request.user, User)
         opened = open_problem(version, "")
-        shown = shown_content(row, opened)
+        shown = shown_content(assignment, opened)
         assert shown.tests is not None
         renewed = replace(shown, tests=replace(shown.tests, has_old_driver=False))
         # A form of its own, so that no draft of the operator's ends.
-        draft = Draft(request.user, row.round.activity, row, opened.language, form=secrets.token_hex(8))
+        draft = Draft(request.user, assignment.round.activity, assignment, opened.language, form=secrets.token_hex(8))
         with asking_in(request) as confirmed:
             save_edit(draft, Edit(version, shown, renewed), confirmed=confirmed)
-        trials.try_written(row, by=actor(request))
-        offer_rejudging(request, row)
-        return f"Problem {row.slug} was renewed."
+        trials.try_written(assignment, by=actor(request))
+        offer_rejudging(request, assignment)
+        return f"Problem {assignment.slug} was renewed."

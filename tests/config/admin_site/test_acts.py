@@ -106,8 +106,8 @@ def test_every_act_has_a_dialog_and_a_permission_that_exists(admin):
     acts = [(page, name, getattr(page, name)) for _, page in pages() for name in act_names(page)]
 
     assert len(acts) > 15
-    assert [(page, name) for page, name, act in acts if not getattr(act, "dialog", None)] == []
-    assert [(page, name) for page, name, act in acts if getattr(act, "permission", None) not in permissions] == []
+    assert [(page, name) for page, name, act in acts if not hasattr(act, "dialog_action")] == []
+    assert [(page, name) for page, name, act in acts if not set() < set(act.dialog_action.permissions) <= permissions] == []
 
 
 def test_every_act_on_many_rows_has_a_dialog_and_a_permission(admin):
@@ -128,7 +128,7 @@ def test_every_act_on_many_rows_has_a_dialog_and_a_permission(admin):
         "decide_many",
         "set_owner_many",
     }
-    assert all(act.permission and (act.dialog or act.reads) for _, _, act in acts)
+    assert all(act.allowed_permissions if name == "download_many" else act.action.permissions for _, name, act in acts)
 
 
 def test_no_act_is_offered_without_its_dialog_on_any_page(client, scene):

@@ -2,7 +2,7 @@
 
 import pytest
 
-from config.shared.admin.actions import NO_REASON
+from config.shared.admin.forms import NO_REASON
 from config.shared.words import filled
 from contests.access import Role
 from contests.models import Activity, ContestOptions, Disqualification, Feedback, Participant

@@ -17,7 +17,7 @@ from tests import factories
 from tests.factories import OperatorFactory, PoolFactory
 from tests.support.doors import NAMES
 from tests.support.houses import OWNED, ROLES, said
-from tests.support.routes import jury_routes_of
+from tests.support.routes import bulk_action_names, jury_routes_of
 from tests.support.webhooks import some_message
 
 pytestmark = pytest.mark.django_db
@@ -189,7 +189,7 @@ def test_acts_on_many_take_theirs_as_what_is_made_up(world, role):
             continue
         row = getattr(theirs, OWNED[model._meta.label])
         new = made_up(row)
-        for act in ["delete_selected", *[act if isinstance(act, str) else act.__name__ for act in page.actions or ()]]:
+        for act in ["delete_selected", *bulk_action_names(page)]:
             ticked = {"action": act, **BODY}
             place = f"{model._meta.app_label}/{model._meta.model_name}/"
             answers = [post(client, place, ticked | {"_selected_action": [str(id_)]}) for id_ in (row.pk, new)]

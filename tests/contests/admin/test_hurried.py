@@ -63,7 +63,7 @@ def test_what_left_the_list_meanwhile_is_told_before_the_others_are_touched(clie
     assert "1 of those you ticked changed and left the list" in words(asked)
     assert not Job.objects.filter(state="cancelled").exists()
 
-    tick(client, [row.pk for row in asked.context["rows"]], query="state=queued", confirmed="1")
+    tick(client, [row.pk for row in asked.context["form"].objects], query="state=queued", confirmed="1")
     assert Job.objects.filter(state="cancelled").count() == 2
     assert Job.objects.get(id=held.id).state == "running"
 

@@ -14,6 +14,7 @@ from judging.models import AuditResult, Problem, ProblemVersion, StoredFile, Ver
 from runners.agent.packages.zip_reader import is_archive
 from tests import factories
 from tests.factories import LaneFactory
+from tests.support.open_forms import OpenForm
 from tests.support.reading import told, words
 
 pytestmark = [pytest.mark.django_db, pytest.mark.slow]
@@ -146,6 +147,24 @@ def test_a_package_with_faults_is_kept_when_somebody_insists(client):
     publish(client, problem, b"not a zip at all", anyway="on")
 
     assert ProblemVersion.objects.filter(problem=problem).count() == 2
+
+
+def test_insisting_keeps_no_package_whose_faults_were_not_shown(client):
+    problem = factories.work().problem
+    dialog = OpenForm(client, f"/admin/judging/problem/{problem.id}/publish/")
+    assert not dialog.send(package=SimpleUploadedFile("one.zip", zipped(anything="x")))
+
+    assert not dialog.send(package=SimpleUploadedFile("other.zip", b"not a zip"), anyway="on")
+    assert "It is not a ZIP file" in dialog.errors
+    assert dialog.send(package=SimpleUploadedFile("other.zip", b"not a zip"), anyway="on")
+
+
+def test_a_new_pool_for_the_jurys_solutions_is_asked_about(client):
+    version = factories.ProblemVersionFactory(package=factories.package(package("A")))
+    dialog = OpenForm(client, f"/admin/judging/problemversion/{version.id}/verify/")
+
+    assert not dialog.send(more="hal")
+    assert "There is no pool hal yet" in dialog.errors
 
 
 def test_properties_are_an_object(client):

@@ -29,7 +29,7 @@ from tests.factories import (
 )
 from tests.support.doors import NAMES
 from tests.support.reading import words
-from tests.support.routes import jury_routes, jury_routes_of
+from tests.support.routes import bulk_action_names, jury_routes, jury_routes_of
 from tests.support.webhooks import some_message
 
 pytestmark = pytest.mark.django_db
@@ -272,7 +272,9 @@ def test_the_table_names_every_page_and_every_act():
 
     assert set(PAGES) == set(SITE)
     assert {label: set(row) for label, row in ACTS.items()} == {label: names for label, names in acts.items() if names}
-    assert {label: set(row) for label, row in ON_MANY.items()} == {label: set(page.actions) for label, page in SITE.items() if page.actions}
+    assert {label: set(row) for label, row in ON_MANY.items()} == {
+        label: set(bulk_action_names(page)) for label, page in SITE.items() if page.actions
+    }
     assert {page.name for page in jury_routes_of("writing", "comments", "gradebook", "similarity").values()} <= set(OF_A_CLASS)
 
 

@@ -11,6 +11,7 @@ from django.db import connection
 from django.test.utils import CaptureQueriesContext
 from django.urls import reverse
 
+from config.shared.admin.bulk_views import has_nul
 from contests.pools import routing
 from judging import queue
 from tests import factories
@@ -61,7 +62,7 @@ def test_rows_have_an_order_in_lists_and_in_autocompletes(label, rf, admin):
 
 def look(page, request):
     """A list as a request asks for it, without its template."""
-    if page.unreadable(request):
+    if has_nul(request):
         return
     with contextlib.suppress(IncorrectLookupParameters, DisallowedModelAdminLookup):
         list(page.get_changelist_instance(request).result_list)

@@ -125,7 +125,9 @@ def test_an_administrator_may_do_every_act():
     user = StaffFactory(role="administrator")
     pages: list[Any] = list(django_admin.site._registry.values())
     acts = [
-        getattr(page, name).permission for page in pages for name in page._extract_action_names([*page.actions_list, *page.actions_detail])
+        getattr(page, name).dialog_action
+        for page in pages
+        for name in page._extract_action_names([*page.actions_list, *page.actions_detail])
     ]
 
-    assert [permission for permission in acts if not user.has_perm(permission)] == []
+    assert [act for act in acts if not user.has_perms(act.permissions)] == []

@@ -5,7 +5,7 @@ from datetime import datetime, timedelta
 import pytest
 from django.utils import timezone
 
-from config.shared.admin.confirmation import SWORN_AT
+from config.shared.admin.confirmation import PASSWORD_GIVEN_AT
 from config.shared.database import database_now
 from contests.access import EVERYTHING, Role, is_frozen
 from contests.models import Activity, Assignment, Clarification, ContestOptions, PersonalTime, Round
@@ -426,7 +426,7 @@ def test_a_team_stays_while_frozen_results_wait_for_its_extra_time(cup, client, 
     send(client, dialog("extra-time", cup.ravens), minutes=300)
     clock.forward(hours=3)
     session = client.session
-    session[SWORN_AT] = timezone.now().isoformat()
+    session[PASSWORD_GIVEN_AT] = timezone.now().isoformat()
     session.save()
 
     assert "wait for the extra time of Ravens" in words(send(client, dialog(way, cup.ravens)))

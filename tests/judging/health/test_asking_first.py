@@ -6,6 +6,7 @@ import pytest
 
 from config.shared.database import database_now
 from contests.models import Activity
+from judging import queue
 from judging.models import Lane, LedgerRecord
 from runners.models import Pool, Runner
 from runners.registration import note_pools
@@ -50,6 +51,43 @@ def test_taking_the_last_runner_away_asks_although_no_job_waits(hall_1, operator
 
     assert dialog.send(anyway="on", **{name: value for name, value in TYPED[act].items() if name in dialog.values})
     assert decisions() != before
+
+
+def test_anyway_confirms_only_the_warnings_that_were_shown(hall_1, operator):
+    second = reference_runner("hall-2")
+    dialog = OpenForm(operator, address_of(hall_1, "retag"))
+    assert not dialog.send(pools=[], more="finals")
+    assert STRANDED not in dialog.errors
+    queue.pause_runner(second.box.id, reason="")
+    before = decisions()
+
+    assert not dialog.send(anyway="on")
+
+    assert STRANDED in dialog.errors
+    assert "anyway" not in dialog.values
+    assert decisions() == before
+    assert dialog.send(anyway="on")
+
+
+@pytest.mark.parametrize("act", TYPED)
+def test_anyway_does_not_confirm_in_advance(hall_1, operator, act):
+    second = reference_runner("hall-2")
+    dialog = OpenForm(operator, address_of(hall_1, act))
+    queue.pause_runner(second.box.id, reason="")
+
+    assert not dialog.send(anyway="on", **TYPED[act])
+    assert STRANDED in dialog.errors
+
+
+def test_a_dialog_that_opens_with_its_warning_is_confirmed_at_once(hall_1, operator):
+    assert OpenForm(operator, address_of(hall_1, "pause")).send(anyway="on")
+
+
+def test_a_program_confirms_with_anyway_alone(lesson, hall_1, operator):
+    send(lesson.problem)
+
+    assert operator.post(address_of(hall_1, "retag"), {"pools": ["hall"]}).status_code == 422
+    assert operator.post(address_of(hall_1, "retag"), {"pools": ["hall"], "anyway": "on"}).status_code == 302
 
 
 @pytest.mark.parametrize("act", TYPED)

@@ -5,7 +5,7 @@ import re
 
 from django.contrib import admin
 
-from tests.support.routes import jury_routes
+from tests.support.routes import bulk_action_names, jury_routes
 from tests.system.jury import opening
 from tests.system.jury.steps import editing, grades, judging, late_work, open_pages, parts, publishing, removing, rulings, times
 
@@ -59,7 +59,7 @@ def post_routes(request) -> set[str]:
     """Return the names of the routes. An act on ticked rows is named as if it had a route. `request` is an administrator's."""
     found = {route.name for route in jury_routes() if _takes_post(route.callback)}
     for model, page in admin.site._registry.items():
-        acts = [*page._extract_action_names([*page.actions_list, *page.actions_detail]), *(page.actions or ())]
+        acts = [*page._extract_action_names([*page.actions_list, *page.actions_detail]), *bulk_action_names(page)]
         acts += ["add"] * page.has_add_permission(request) + ["change"] * page.has_change_permission(request)
         acts += ["delete"] * page.has_delete_permission(request)
         found |= {f"{model._meta.app_label}_{model._meta.model_name}_{name}" for name in acts}

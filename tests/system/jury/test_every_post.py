@@ -47,7 +47,7 @@ from tests.support.dropping import archive, drop_from_page, problem
 from tests.support.foreign_problems import dmoj_tests
 from tests.support.open_forms import form_with, posted, values_in
 from tests.support.queue import report
-from tests.support.reading import words
+from tests.support.reading import elements, words
 from tests.support.site import pdf
 from tests.support.standard_packages import standard
 from tests.support.tasks import run_tasks
@@ -82,6 +82,8 @@ class Operating:
     def post(self, address: str, values: dict[str, object], route: str = "") -> None:
         route = route or resolve(address.partition("?")[0]).url_name
         answer = self.client.post(address, posted(values))
+        if "anyway" in values and (shown := elements(answer, "[name=confirm]")):
+            answer = self.client.post(address, posted(values | {"confirm": shown[0]["value"]}))
         assert answer.status_code in {200, 302}, f"{route} answers {answer.status_code}: {words(answer)[-900:]}"
         self.routes.add(route)
         assert self._facts() == self.facts, route

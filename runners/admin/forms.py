@@ -1,6 +1,7 @@
-"""The dialogs about runners with their warnings, and the text of a runner's history."""
+"""The forms of the actions on runners."""
 
 from collections.abc import Iterable
+from contextlib import AbstractContextManager, nullcontext
 
 from django import forms
 from django.db.models import Q, QuerySet
@@ -8,9 +9,10 @@ from django.utils.html import format_html
 from unfold.widgets import UnfoldAdminTextInputWidget, UnfoldBooleanSwitchWidget
 
 from config.shared.admin import html
-from config.shared.admin.actions import Dialog, Note
-from config.shared.admin.confirmation import Sworn
+from config.shared.admin.confirmation import ConfirmPasswordMixin
+from config.shared.admin.forms import ActionForm, NoteForm, ReasonForm
 from judging import queue
+from judging.errors import Refusal
 from judging.files.images import IMAGE_TYPE
 from judging.health import waits
 from judging.health.why_waiting import Need, Squad
@@ -18,9 +20,8 @@ from judging.markup import pieces
 from judging.models import Job
 from judging.rules.states import JobState
 from judging.text import many
-from runners import registration
-from runners.admin.asking_first import AsksAtOnce
-from runners.admin.pool_choice import PoolChoice
+from runners.admin.pool_choice import PoolChoiceMixin, RetagMixin
+from runners.admin.stranding import StrandingMixin, end_key
 from runners.models import ChannelKey, Runner
 
 MOST_NAMED = 8
@@ -36,21 +37,14 @@ def _takes_any(runners: Iterable[Runner], need: Need) -> bool:
     return any(Squad(frozenset(runner.problem_types), runner.external, runner.pools).takes(need) for runner in runners)
 
 
-class AboutRunners(Dialog):
-    """A dialog about one runner or several."""
-
+class RunnerNameMixin(ActionForm):
     @property
-    def runners(self) -> list[Runner]:
-        """Those it is about."""
-        return self.row if isinstance(self.row, list) else [self.row]
-
-    @property
-    def named(self) -> str:
+    def object_name(self) -> str:
         """Return the name of the one runner that it is about, for the heading."""
-        return "" if isinstance(self.row, list) else self.row.name
+        return "" if isinstance(self.obj, list) else self.obj.name
 
 
-class Approval(AboutRunners):
+class ApproveRunnerForm(RunnerNameMixin, ActionForm):
     """Ask if the operator compared the fingerprints."""
 
     compared = forms.BooleanField(
@@ -59,11 +53,11 @@ class Approval(AboutRunners):
         error_messages={"required": "Compare the fingerprints first: anybody can register a key under any name."},
     )
 
-    def effects(self) -> Iterable[object]:
-        for runner in self.runners:
+    def get_summary(self) -> Iterable[object]:
+        for runner in self.objects:
             yield html.part("runners/name_cell", row=runner, whole_key=True)
         waiting = waits.kinds()
-        fitting = sum(_takes_any(self.runners, kind.need) for kind in waiting)
+        fitting = sum(_takes_any(self.objects, kind.need) for kind in waiting)
         if waiting:
             yield f"May take {_share(fitting, len(waiting))} now."
 
@@ -75,37 +69,44 @@ def _share(fitting: int, kinds: int) -> str:
     return f"{fitting} of the {kinds} kinds of work that wait" if fitting else "none of the work that waits"
 
 
-class Pausing(AsksAtOnce, Note, AboutRunners):
+class PauseRunnerForm(StrandingMixin, RunnerNameMixin, NoteForm):
     """Show the jobs that they still finish, and the work that no other runner could judge."""
 
-    def effects(self) -> Iterable[object]:
-        held = held_by(self.runners).count()
+    warns_on_opening = True
+
+    def get_summary(self) -> Iterable[object]:
+        held = held_by(self.objects).count()
         if held:
             yield f"{many(held, 'job')} being judged now, to be finished first."
 
-    def change(self) -> None:
-        for runner in self.runners:
+    def get_consequences(self) -> list[str]:
+        return self.get_stranded(self._pause)
+
+    def _pause(self) -> None:
+        for runner in self.objects:
             queue.pause_runner(runner.id, reason="")
 
 
-class Resuming(Note, AboutRunners):
+class ResumeRunnerForm(RunnerNameMixin, NoteForm):
     """Show why the runners were paused."""
 
-    def effects(self) -> Iterable[object]:
-        for runner in self.runners:
+    def get_summary(self) -> Iterable[object]:
+        for runner in self.objects:
             if runner.paused_reason:
                 yield format_html("{} was paused: {}", runner.name, runner.paused_reason)
 
 
-class Revocation(AsksAtOnce, Sworn, AboutRunners):
+class RevokeRunnerForm(StrandingMixin, ConfirmPasswordMixin, RunnerNameMixin, ReasonForm):
     """Ask why the key is revoked. Show the jobs that go back, and the work that no other runner could judge."""
 
-    def effects(self) -> Iterable[object]:
-        held = held_by(self.runners).select_related("lane__problem", "submission")
+    warns_on_opening = True
+
+    def get_summary(self) -> Iterable[object]:
+        held = held_by(self.objects).select_related("lane__problem", "submission")
         jobs = list(held.order_by("claimed_at")[: MOST_NAMED + 1])
-        if self.row.is_fleet:
+        if self.obj.is_fleet:
             yield "Its token and all its members are revoked too."
-        elif self.row.fleet_id:
+        elif self.obj.fleet_id:
             yield "This keeps nobody out: whoever has the fleet's token can join with a new key. Replace the token, or revoke the fleet."
         if not jobs:
             yield "It holds no lease now."
@@ -114,20 +115,29 @@ class Revocation(AsksAtOnce, Sworn, AboutRunners):
         if len(jobs) > MOST_NAMED:
             yield "… and more."
 
-    def change(self) -> None:
-        members = self.row.members.values_list("id", flat=True)
-        registration.revoke(self.row.id, *members, reason="")
+    def get_consequences(self) -> list[str]:
+        return self.get_stranded(lambda: end_key(self.obj.id))
+
+    @classmethod
+    def lock(cls) -> AbstractContextManager[object]:
+        """Leave it to `revoke_after`, which needs several transactions."""
+        return nullcontext()
+
+    def check_again(self) -> None:
+        self.check_consequences()
+        if self.errors:
+            raise Refusal("Nothing was saved.")
 
 
-class ChannelKeying(Note, AboutRunners):
+class ChannelKeyForm(RunnerNameMixin, NoteForm):
     """Say what becomes of the channel key that the runner has."""
 
-    def effects(self) -> Iterable[object]:
-        if ChannelKey.objects.filter(runner=self.row).exists():
+    def get_summary(self) -> Iterable[object]:
+        if ChannelKey.objects.filter(runner=self.obj).exists():
             yield "The key it has now no longer works: its connection is closed, and what it judges there goes back to the queue."
 
 
-class ChannelNewcomer(PoolChoice, Note):
+class AddChannelRunnerForm(PoolChoiceMixin, NoteForm):
     """Ask for the name of a runner that only uses the channel, for its problem types and its pools."""
 
     name = forms.CharField(max_length=128, widget=UnfoldAdminTextInputWidget)
@@ -139,9 +149,6 @@ class ChannelNewcomer(PoolChoice, Note):
     )
     field_order = ("name", "problem_types")
 
-    def worn(self) -> list[str]:
-        return []
-
     def clean_problem_types(self) -> list[str]:
         """At least one."""
         types = [word.strip() for word in str(self.cleaned_data["problem_types"]).split(",") if word.strip()]
@@ -150,31 +157,31 @@ class ChannelNewcomer(PoolChoice, Note):
         return types
 
 
-class Forgetting(Note, AboutRunners):
+class ForgetRunnerForm(RunnerNameMixin, NoteForm):
     """Confirm that a revoked key is forgotten."""
 
 
-class Retagging(PoolChoice, Note, AboutRunners):
+class RetagRunnerForm(RetagMixin, RunnerNameMixin, NoteForm):
     """The pools of a runner or of several; with none at all it serves `default`."""
 
-    def effects(self) -> Iterable[object]:
+    def get_summary(self) -> Iterable[object]:
         """Yield how many runners, what they hold, and how much of what waits they may take now."""
-        held = held_by(self.runners).count()
-        yield f"{many(len(self.runners), 'runner')}; {many(held, 'job')} being judged now, to be finished first."
+        held = held_by(self.objects).count()
+        yield f"{many(len(self.objects), 'runner')}; {many(held, 'job')} being judged now, to be finished first."
         waiting = waits.kinds()
-        fitting = sum(_takes_any(self.runners, kind.need) for kind in waiting)
+        fitting = sum(_takes_any(self.objects, kind.need) for kind in waiting)
         if waiting:
             yield f"With their present pools they can take {_share(fitting, len(waiting))}."
 
-    def worn(self) -> list[str]:
-        shared = set(self.all_worn()).intersection(*(runner.pools for runner in self.runners))
+    def get_current_pools(self) -> list[str]:
+        shared = set(self.get_pools_in_use()).intersection(*(runner.pools for runner in self.objects))
         return sorted(shared)
 
-    def all_worn(self) -> list[str]:
-        return sorted({tag for runner in self.runners for tag in runner.pools})
+    def get_pools_in_use(self) -> list[str]:
+        return sorted({tag for runner in self.objects for tag in runner.pools})
 
     def retag(self, tags: list[str]) -> None:
-        for runner in self.runners:
-            # The act refuses a member of a fleet, and goes on with the others.
+        for runner in self.objects:
+            # The action refuses a member of a fleet, and goes on with the others.
             if runner.fleet_id is None:
                 queue.retag(runner.id, tags=tags)

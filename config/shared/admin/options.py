@@ -1,9 +1,7 @@
-"""The base of the operators' pages. They do not edit fields that a verb owns, and they do not count large tables."""
+"""The two base classes of every `ModelAdmin`. They do not edit fields that a verb owns, and they do not count large tables."""
 
-import re
-from collections.abc import Callable, Sequence
-from functools import partial, reduce
-from operator import or_
+from collections.abc import Sequence
+from functools import partial
 from typing import Any
 from uuid import UUID
 
@@ -18,67 +16,43 @@ from django.db import models
 from django.db.models import Model, Q, QuerySet
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from unfold.admin import ModelAdmin
-from unfold.decorators import display
+from unfold.dataclasses import UnfoldAction
 from unfold.paginator import InfinitePaginator
 from unfold.views import ChangeList
 
 from config.shared.admin import html
-from config.shared.admin.actions import actor, offered
-from config.shared.admin.merging import MergingForm
+from config.shared.admin.action_views import ActionView
+from config.shared.admin.bulk_views import BulkActionView, has_nul
+from config.shared.admin.extensions import EXTENSIONS, AdminExtension
+from config.shared.admin.merging import MergingForm, MergingModelForm
 from config.shared.admin.time_fields import Moment, MomentField
 from config.shared.contests import contests
 from config.shared.limit import Limit
 from config.shared.pages.not_done import complain, with_form_status
-from config.shared.signing import sign
-
-HEX = frozenset("0123456789abcdef")
-LONGEST_ID = 32
-SUBMISSION_NUMBER = re.compile(r"[sS]([0-9]{1,15})")
-FEW = 2000
-"""As many rows as are looked up one by one, rather than met on a walk through the list's order."""
+from config.shared.signing import actor, sign
+from config.shared.words import filled
 
 
-def id_range(text: str) -> tuple[UUID, UUID] | None:
-    """The first and the last id that begin like this; None when no id can begin like this."""
-    digits = text.strip().strip("…").replace("-", "").lower()
-    if not 4 <= len(digits) <= LONGEST_ID or not set(digits) <= HEX:
-        return None
-    return UUID(digits.ljust(LONGEST_ID, "0")), UUID(digits.ljust(LONGEST_ID, "f"))
-
-
-MOMENTS: Any = {models.DateTimeField: {"form_class": MomentField, "widget": Moment}}
-
-
-def column(title: str, of: Callable[[Any], object] | str, *, ordering: str | None = None) -> Any:
-    """Return a column for `list_display`, which shows what `of` returns for a row, or the template that it names."""
-
-    @display(description=title, ordering=ordering)
-    def shown(_page: Any, row: Any) -> object:
-        return html.part(of, row=row) if isinstance(of, str) else of(row)
-
-    return shown
-
-
-class Listed(ChangeList):
+class PreparedChangeList(ChangeList):
     """One page of a list."""
 
     result_list: Any
 
     def get_results(self, request: HttpRequest) -> None:
-        """Let the list's own page add to the rows what is asked once for all of them."""
+        """Let the admin add to the rows what is asked once for all of them."""
         super().get_results(request)
         self.result_list = list(self.result_list)
-        self.model_admin.complete(self.result_list)
+        self.model_admin.prepare_objects(request, self.result_list)
 
 
 def _with_warning(request: HttpRequest, answer: HttpResponse) -> HttpResponse:
-    """Tell what `Page.message_user` has kept back."""
+    """Tell what `BaseAdmin.message_user` has kept back."""
     warning = getattr(request, "warning", None)
     return complain(request, [warning] if warning else [], then=answer, level=messages.WARNING)
 
 
-class Page(ModelAdmin):
-    """Any page of ours. `when_empty` says what to do next where there is nothing to show.
+class BaseAdmin(ModelAdmin):
+    """The admin of a model whose rows a form can edit. `when_empty` says what to do next where there is nothing to show.
 
     Lists are not counted: PostgreSQL would read the whole table to do it.
     """
@@ -87,11 +61,13 @@ class Page(ModelAdmin):
     show_full_result_count = False
     show_facets = ShowFacets.NEVER
     list_per_page = 50
-    # Acts on many rows are for those on the page, which the operator has seen.
+    # Actions on many rows are for those on the page, which the operator has seen.
     list_disable_select_all = True
     actions: Any = None
     when_empty = ""
-    formfield_overrides = MOMENTS
+    formfield_overrides: Any = {models.DateTimeField: {"form_class": MomentField, "widget": Moment}}
+    form: Any = MergingModelForm
+    list_filter_submit = True
     change_form_before_template = "operators/shared/row_question.html"
     contest_path: str | None = None
     """From a row to its contest. Without it, the page is closed to accounts that are limited to single contests."""
@@ -100,32 +76,38 @@ class Page(ModelAdmin):
     can_delete = False
     """Django's own delete asks for no reason, and most rows are referred to by others."""
 
+    def __init__(self, model: type[Model], admin_site: Any) -> None:
+        super().__init__(model, admin_site)
+        self.extensions: list[AdminExtension] = []
+        for extension_class in EXTENSIONS[model]:
+            extension_class(self).install()
+
     def changelist_view(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> HttpResponse:
         """The list, under its own name."""
-        if self.unreadable(request):
+        if has_nul(request):
             return HttpResponseRedirect(request.path)
         self._must_name_rows(request)
         title = {"title": str(self.opts.verbose_name_plural).capitalize()}
         return _with_warning(request, super().changelist_view(request, title | (extra_context or {})))
 
-    def changeform_view(self, request: HttpRequest, object_id: str | None = None, *more: Any, **options: Any) -> HttpResponse:
+    def changeform_view(self, request: HttpRequest, object_id: str | None = None, *args: Any, **kwargs: Any) -> HttpResponse:
         """Django's own form for a row, saved as one change of the contests that the row belongs to."""
-        view = partial(super().changeform_view, request, object_id, *more, **options)
+        view = partial(super().changeform_view, request, object_id, *args, **kwargs)
         changed = self._contests_changed(request, object_id) if request.method == "POST" else []
         return _with_warning(request, contests().post_as_one_change(request, changed, view))
 
-    def delete_view(self, request: HttpRequest, *more: Any, **options: Any) -> HttpResponse:
-        return _with_warning(request, super().delete_view(request, *more, **options))
+    def delete_view(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
+        return _with_warning(request, super().delete_view(request, *args, **kwargs))
 
-    def message_user(self, request: HttpRequest, message: Any, level: Any = messages.INFO, *more: Any, **options: Any) -> None:
+    def message_user(self, request: HttpRequest, message: Any, level: Any = messages.INFO, *args: Any, **kwargs: Any) -> None:
         """Django's admin warns when it did nothing: no row was ticked, or the row is gone."""
         if level == messages.WARNING and request.method == "POST":
             request.warning = str(message)  # type: ignore[attr-defined]
         else:
-            super().message_user(request, message, level, *more, **options)
+            super().message_user(request, message, level, *args, **kwargs)
 
-    def render_change_form(self, request: HttpRequest, context: dict[str, Any], *more: Any, **options: Any) -> HttpResponse:
-        return with_form_status(request, super().render_change_form(request, context, *more, **options))
+    def render_change_form(self, request: HttpRequest, context: dict[str, Any], *args: Any, **kwargs: Any) -> HttpResponse:
+        return with_form_status(request, super().render_change_form(request, context, *args, **kwargs))
 
     def render_delete_form(self, request: HttpRequest, context: dict[str, Any]) -> HttpResponse:
         return with_form_status(request, super().render_delete_form(request, context))
@@ -138,14 +120,15 @@ class Page(ModelAdmin):
             changed.update(contests().changed_by(row))
         return list(changed)
 
-    def get_form(self, request: HttpRequest, obj: Any = None, *more: Any, **options: Any) -> Any:
-        """Django's form, which saves only what its user changed."""
-        form = super().get_form(request, obj, *more, **options)
-        return type(form.__name__, (MergingForm, form), {"request": request, "shows_stored_values": obj is not None})
-
-    def unreadable(self, request: HttpRequest) -> bool:
-        """Return whether the question holds what PostgreSQL's text cannot."""
-        return any("\x00" in value for values in request.GET.lists() for value in values[1])
+    def get_form(self, request: HttpRequest, obj: Any = None, *args: Any, **kwargs: Any) -> Any:
+        """Tell the form what it needs to save only what its user changed. Django makes this class anew for each request."""
+        form = super().get_form(request, obj, *args, **kwargs)
+        if not issubclass(form, MergingForm):
+            # Another app's plain form would save a change that waits for its confirmation.
+            form = type(form.__name__, (MergingForm, form), {})
+        form.request = request
+        form.shows_stored_values = obj is not None
+        return form
 
     def _must_name_rows(self, request: HttpRequest) -> None:
         """Raise BadRequest for selections that no list of ours offers: a value that is not a key, or all pages at once."""
@@ -162,22 +145,24 @@ class Page(ModelAdmin):
         """The page's, else its model's, else the newest first: an autocomplete whose rows have no order shows some of them twice."""
         return super().get_ordering(request) or self.opts.ordering or ("-pk",)
 
-    def get_paginator(self, request: HttpRequest, queryset: QuerySet[Any], per_page: int, *more: Any, **options: Any) -> Any:
+    def get_paginator(self, request: HttpRequest, queryset: QuerySet[Any], per_page: int, *args: Any, **kwargs: Any) -> Any:
         """Count what happened to one row, which is little; lists of rows are not counted."""
         if getattr(queryset, "model", None) is LogEntry:
-            return Paginator(queryset, per_page, *more, **options)
-        return super().get_paginator(request, queryset, per_page, *more, **options)
+            return Paginator(queryset, per_page, *args, **kwargs)
+        return super().get_paginator(request, queryset, per_page, *args, **kwargs)
 
     def get_queryset(self, request: HttpRequest) -> QuerySet[Any]:
         """Return the rows that this account may see, in the list and on a row's own page."""
         found: QuerySet[Any] = super().get_queryset(request)
+        for extension in self.extensions:
+            found = extension.get_queryset(request, found)
         limit = self.limit(request)
         if limit is None:
             return found
-        inside = self.within(limit)
+        inside = self.get_limit_filter(limit)
         return found.none() if inside is None else found.filter(inside)
 
-    def within(self, limit: Limit) -> Q | None:
+    def get_limit_filter(self, limit: Limit) -> Q | None:
         """Return the condition for the rows that an account with this limit sees; None if the page is closed to it."""
         if self.organization_path and not limit.contests:
             return Q(**{self.organization_path: limit.organization})
@@ -199,22 +184,18 @@ class Page(ModelAdmin):
     def is_open_to(self, request: HttpRequest) -> bool:
         """Return whether this page is for accounts like this one at all."""
         limit = self.limit(request)
-        return limit is None or self.within(limit) is not None
+        return limit is None or self.get_limit_filter(limit) is not None
 
     def has_module_permission(self, request: HttpRequest) -> bool:
-        """As Django has it, where the page is open to the account."""
         return self.is_open_to(request) and bool(super().has_module_permission(request))
 
     def has_view_permission(self, request: HttpRequest, obj: Model | None = None) -> bool:
-        """As Django has it, where the page is open to the account."""
         return self.is_open_to(request) and bool(super().has_view_permission(request, obj))
 
     def has_add_permission(self, request: HttpRequest) -> bool:
-        """As Django has it, where the page is open to the account."""
         return self.is_open_to(request) and bool(super().has_add_permission(request))
 
     def has_change_permission(self, request: HttpRequest, obj: Model | None = None) -> bool:
-        """As Django has it, where the page is open to the account."""
         return self.is_open_to(request) and bool(super().has_change_permission(request, obj))
 
     def has_delete_permission(self, request: HttpRequest, obj: Model | None = None) -> bool:
@@ -222,11 +203,12 @@ class Page(ModelAdmin):
         return self.can_delete and bool(super().has_delete_permission(request, obj))
 
     def get_changelist(self, request: HttpRequest, **kwargs: Any) -> type[ChangeList]:
-        """Return ours, which calls `complete`."""
-        return Listed
+        return PreparedChangeList
 
-    def complete(self, rows: list[Any]) -> None:
-        """Add to the rows of a list's page what its columns need besides the row itself."""
+    def prepare_objects(self, request: HttpRequest, objects: list[Any]) -> None:
+        """Add to the objects of a page what its columns need, with a few queries for all of them."""
+        for extension in self.extensions:
+            extension.prepare_objects(request, objects)
 
     def get_field_queryset(self, db: Any, db_field: Any, request: HttpRequest) -> QuerySet[Any] | None:
         """Return what may be chosen in a form: rows that this account sees on their own page."""
@@ -252,29 +234,67 @@ class Page(ModelAdmin):
         sign(actor(request))
         return super().log_change(request, obj, message)
 
-    def label(self, row: Any) -> object:
-        """Return what a row is called where several are listed to be confirmed."""
-        return row
+    def get_object_label(self, obj: Any) -> object:
+        """Return what an object is called where the selected ones are listed."""
+        return obj
 
-    def subject(self, request: HttpRequest) -> Any:
-        """The row that acts without one are about, for the log; None when there is none."""
+    def get_list_action_object(self, request: HttpRequest) -> Any:
+        """Return the `obj` of the actions in `actions_list`, in whose history they are noted."""
         return None
 
+    def get_unfold_action(self, action: str) -> UnfoldAction:
+        """Give a `@dialog_action` its view and its button."""
+        method = getattr(self, action, None)
+        if not hasattr(method, "dialog_action"):
+            return super().get_unfold_action(action)
+        view = ActionView(self, method)
+        description = filled(view.action.description)
+        return UnfoldAction(
+            action_name=f"{self.opts.app_label}_{self.opts.model_name}_{action}",
+            method=view,
+            description=description,
+            path=action.replace("_", "-"),
+            icon=view.action.icon,
+            variant=view.action.variant,
+            dialog={"title": description},
+        )
+
+    def get_action(self, action: Any) -> Any:
+        """Give a `@dialog_action` its view for a selection. Programs post it as NAME_many."""
+        method = getattr(self, str(action), None)
+        if not hasattr(method, "dialog_action"):
+            return super().get_action(action)
+        view = BulkActionView(self, method)
+        return view, f"{action.removesuffix('_selected')}_many", filled(view.texts.description)
+
     def get_actions(self, request: HttpRequest) -> dict[str, Any]:
-        """The acts on many rows that this account may do; each checks it again when it runs."""
-        acts: dict[str, Any] = super().get_actions(request)
-        return {name: found for name, found in acts.items() if request.user.has_perm(found[0].permission)}
+        actions: dict[str, Any] = super().get_actions(request)
+        return {name: action for name, action in actions.items() if _is_offered(action[0], request)}
 
-    def get_actions_detail(self, request: HttpRequest, object_id: Any) -> list[Any]:
-        """The acts this account may do on this row as it stands."""
-        return self.buttons(request, self.get_object(request, str(object_id)))
+    def get_actions_list(self, request: HttpRequest) -> list[UnfoldAction]:
+        return [action for action in super().get_actions_list(request) if _is_offered(action.method, request)]
 
-    def buttons(self, request: HttpRequest, row: Any, names: Sequence[str] = ()) -> list[Any]:
-        return offered([self.get_unfold_action(name) for name in names or self.actions_detail], request, row)
+    def get_actions_detail(self, request: HttpRequest, object_id: Any) -> list[UnfoldAction]:
+        return self.get_object_actions(request, self.get_object(request, str(object_id)))
+
+    def get_object_actions(self, request: HttpRequest, obj: Any, names: Sequence[str] = ()) -> list[UnfoldAction]:
+        """Return the actions that this account may do on the object as it stands: of those named, or of `actions_detail`."""
+        if obj is None:
+            return []
+        actions = [self.get_unfold_action(name) for name in names or self._extract_action_names(self.actions_detail)]
+        permitted = self._filter_unfold_actions_by_permissions(request, actions, obj.pk)
+        return [action for action in permitted if _is_offered(action.method, request, obj)]
 
 
-class Watched(Page):
-    """A page about what the verbs own: it shows, and offers acts."""
+def _is_offered(view: Any, request: HttpRequest, obj: Any = None) -> bool:
+    """Django and Unfold check their own actions."""
+    if not isinstance(view, ActionView | BulkActionView):
+        return True
+    return view.is_offered(request) and (obj is None or view.action.is_available(obj))
+
+
+class ReadOnlyAdmin(BaseAdmin):
+    """The admin of a model that only verbs change. It shows a row in its `change_form_template`, and offers actions."""
 
     # Only the columns an index orders: sorting a million rows by another is a way to stop the site.
     sortable_by: Any = ()
@@ -292,44 +312,12 @@ class Watched(Page):
         self, request: HttpRequest, object_id: str, form_url: str = "", extra_context: dict[str, Any] | None = None
     ) -> HttpResponse:
         """One row's page, which is ours rather than a form."""
-        row = self.get_object(request, object_id)
-        shown = self.shown(request, row) if row is not None and self.has_view_permission(request, row) else {}
-        context = {**(extra_context or {}), **shown, "heading": shown.get("title")}
-        return super().change_view(request, object_id, form_url, context)
+        obj = self.get_object(request, object_id)
+        context = dict(extra_context or {})
+        if obj is not None and self.has_view_permission(request, obj):
+            context |= self.get_object_context(request, obj)
+        return super().change_view(request, object_id, form_url, {**context, "heading": context.get("title")})
 
-    def shown(self, request: HttpRequest, row: Any) -> dict[str, Any]:
-        """Return what this row's own template needs."""
+    def get_object_context(self, request: HttpRequest, obj: Any) -> dict[str, Any]:
+        """Return what the object's template needs."""
         return {}
-
-
-class FoundById(Watched):
-    """Lists that are searched by id, or by the id of what `also_found_by` names, whole or from its beginning."""
-
-    search_fields: Any = ("id",)
-    search_help_text = "An id, or how it begins"
-    id_name = "id"
-    also_found_by: tuple[str, ...] = ()
-    submission_path = ""
-    """From a row to its submission, in lists where s12 finds the rows of that submission."""
-
-    def get_search_results(self, request: HttpRequest, queryset: QuerySet[Any], search_term: str) -> tuple[QuerySet[Any], bool]:
-        """By ranges of ids; Django's own search would read every row as text.
-
-        Each range is looked up by itself, in its own index's order: asked together with the list's, the database walks that.
-        """
-        if not search_term.strip():
-            return queryset, False
-        named = SUBMISSION_NUMBER.fullmatch(search_term.strip())
-        if named and self.submission_path:
-            return queryset.filter(**{f"{self.submission_path}__number": int(named[1])}), False
-        ends = id_range(search_term)
-        if ends is None:
-            return queryset.none(), False
-        names = (self.id_name, *self.also_found_by)
-        ranges = [Q(**{f"{name}__gte": ends[0], f"{name}__lte": ends[1]}) for name in names]
-        rows = self.model._default_manager.all()
-        found = (rows.filter(each).order_by(name).values_list("pk", flat=True)[: FEW + 1] for name, each in zip(names, ranges, strict=True))
-        few = {id_ for each in found for id_ in each}
-        if len(few) <= FEW:
-            return queryset.filter(pk__in=few), False
-        return queryset.filter(reduce(or_, ranges)), False
