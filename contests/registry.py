@@ -45,6 +45,8 @@ class ContestPage:
     permission: str
     is_shown: Callable[[Activity], bool] = lambda _contest: True
     mark: Callable[[HttpRequest, Activity, datetime], Mark] | None = None
+    needs_teams: bool = False
+    """The side bar leaves it out until the contest has a team."""
 
 
 CONTEST_MENU = Hook[ContestPage]()

@@ -13,9 +13,9 @@ if not settings.FOR_RUNNERS:
     COMPANIONS.add(Watcher())
 
 MENU.add(MenuEntry(Group.JUDGING, 30, "Jobs", "gavel", Job))
+MENU.add(MenuEntry(Group.JUDGING, 35, "Health", "monitoring", Job, route="health", mark=health_mark))
 MENU.add(MenuEntry(Group.JUDGING, 40, "Leases", "timer", Delivery))
 MENU.add(MenuEntry(Group.JUDGING, 50, "Reaper", "cleaning_services", Installation, route="reaper"))
-MENU.add(MenuEntry(Group.JUDGING, 60, "Health", "monitoring", Job, route="health", mark=health_mark))
 MENU.add(MenuEntry(Group.ADVANCED, 10, "Queues", "alt_route", Lane))
 MENU.add(MenuEntry(Group.ADVANCED, 30, "Audit log", "receipt_long", LedgerRecord))
 MENU.add(MenuEntry(Group.ADVANCED, 200, "Maintenance", "build", Installation))

@@ -24,7 +24,7 @@ for piece in (html.badge, pieces.state_badge, html.moment, html.span, html.count
     register.simple_tag(piece)
 for tag in (html.minute, html.fingerprint, html.need, pieces.runner_link, pieces.lease_outcome, html.copyable):
     register.simple_tag(tag)
-for change in (html.spoken, html.page_of, pieces.with_warnings, document, shown, reworded):
+for change in (html.spoken, html.page_of, pieces.with_warnings, pieces.verdict_name, document, shown, reworded):
     register.filter(change)
 
 
@@ -45,12 +45,11 @@ def job_link(context: template.Context, job: Job) -> SafeString:
 
 
 @register.simple_tag(takes_context=True)
-def title_mark(context: template.Context) -> str:
-    """Return what stands before a page's title while there are alerts, so that its tab shows them."""
+def alerts(context: template.Context) -> str:
+    """Return how many alerts there are, such as "2 alerts", for the top bar and the tab's title."""
     request = context.get("request")
     health = next(entry for entry in MENU if entry.route == "health")
-    mark = health.mark(request) if health.mark and request else None
-    return f"({mark.text}) " if mark and mark.text else ""
+    return health.mark(request).text if health.mark and request else ""
 
 
 @register.simple_tag
@@ -73,8 +72,13 @@ def acts(context: template.RequestContext, row: Model, *names: str) -> dict[str,
     page: Any = admin.site.get_model_admin(type(row))
     actions = page.get_object_actions(context.request, row, names)
     contest = _contest_in(context)
-    buttons = [(action, contests().worded(action.method.action.description, contest)) for action in actions]
-    return {"row": row, "opts": page.opts, "acts": buttons, "with_history": not names}
+    # A dropdown among Unfold's `actions_detail` holds the rare ones.
+    rare = [name for entry in page.actions_detail if isinstance(entry, dict) and not names for name in entry["items"]]
+    buttons: dict[str, list[Any]] = {"acts": [], "folded": []}
+    for action in actions:
+        place = "folded" if action.method.method.__name__ in rare else "acts"
+        buttons[place].append((action, contests().worded(action.method.action.description, contest)))
+    return {"row": row, "opts": page.opts, "with_history": not names, **buttons}
 
 
 def _contest_in(context: template.Context) -> Any:

@@ -14,7 +14,7 @@ from config.shared.database import Clock
 from config.shared.limit import is_for_single_contests
 from contests.access import ended_now, started_now
 from contests.admin.shared.page import LAST, contests_of, limit_in
-from contests.models import Activity, ContestOptions
+from contests.models import Activity, ContestOptions, Participant
 from contests.models.options import ContestKind, is_class
 from contests.registry import CONTEST_MENU, ContestPage
 from contests.site.wording import worded
@@ -101,9 +101,13 @@ def _first_page(request: HttpRequest, contest: Activity) -> str | None:
 
 def _of_contest(request: HttpRequest, contest: Any) -> list[dict[str, Any]]:
     items = []
-    for page in _pages_of(request, contest):
+    pages = _pages_of(request, contest)
+    for page in pages:
         link = reverse(page.route, args=[contest.slug])
         is_active = request.path == link if page.route == "jury_overview" else request.path.startswith(link)
+        # A helper's login leads to the first page, so that one stays.
+        if page.needs_teams and not (contest.has_teams or is_active or page is pages[0]):
+            continue
         mark = page.mark(request, contest, contest.now) if page.mark else None
         items.append(item(worded(page.title, contest), page.icon, link, is_active=is_active, name=page.route, mark=mark))
     return items
@@ -146,6 +150,7 @@ def _found(request: HttpRequest) -> tuple[Activity | None, list[Activity]]:
     found = contests_of(request).annotate(
         now=Clock(),
         is_here=Q(slug=slug or ""),
+        has_teams=Exists(Participant.objects.filter(activity=OuterRef("id"))),
         is_over=ended_now(),
         is_running=started_now() & ~ended_now(),
         is_near=Q(closes_at__gt=Clock(), opens_at__lt=Clock() + SOON),

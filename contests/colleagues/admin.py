@@ -48,7 +48,7 @@ class InviteTeacherForm(ActionForm):
 
 
 class ChosenRowForm(ActionForm):
-    """Confirm an act on the one of the class's `rows` that the address names as `which`."""
+    """Confirm an action on the one of the class's `rows` that the address names as `which`."""
 
     def rows(self) -> QuerySet[Any]:
         raise NotImplementedError
@@ -83,7 +83,7 @@ class WithdrawInvitationForm(ChosenRowForm):
 
 @register_extension(Activity)
 class ColleaguesExtension(AdminExtension):
-    """Adds the acts on a class's teachers."""
+    """Adds the actions on a class's teachers."""
 
     actions_detail = ["add_teacher", "withdraw_invitation", "remove_teacher"]
 

@@ -26,8 +26,10 @@ def _only_prints(contest: Activity) -> bool:
     return not has_balloons(contest) and contest.printing
 
 
-CONTEST_MENU.add(ContestPage(60, "Balloons and printing", "celebration", "jury_balloons", DELIVER, _has_balloons, waiting.mark))
-CONTEST_MENU.add(ContestPage(60, "Printing", "print", "jury_balloons", DELIVER, _only_prints, waiting.mark))
+CONTEST_MENU.add(
+    ContestPage(60, "Balloons and printing", "celebration", "jury_balloons", DELIVER, _has_balloons, waiting.mark, needs_teams=True)
+)
+CONTEST_MENU.add(ContestPage(60, "Printing", "print", "jury_balloons", DELIVER, _only_prints, waiting.mark, needs_teams=True))
 PANELS.add(Panel("site/tabs", "onsite/tab.html"))
 MATTERS.add(waiting.matters)
 SETTINGS.add(OnsiteOptions)

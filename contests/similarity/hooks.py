@@ -3,4 +3,4 @@
 from contests.registry import CONTEST_MENU, ContestPage
 from contests.visibility import JURY
 
-CONTEST_MENU.add(ContestPage(80, "Similar programs", "difference", "jury_similar", JURY))
+CONTEST_MENU.add(ContestPage(80, "Similar programs", "difference", "jury_similar", JURY, needs_teams=True))

@@ -27,6 +27,6 @@ def joining_address(context: template.Context) -> str:
 
 @register.simple_tag
 def fresh_marks() -> str:
-    """Return the selectors of the side bar's marks, which a page takes from each of its refreshes."""
+    """Return the selectors of the marks in the side bar and the top bar, which a page takes from each of its refreshes."""
     routes = {page.route for page in CONTEST_MENU if page.mark}
-    return ",".join(f"#mark-{name}" for name in [*sorted(routes), "runners_runner", "health"])
+    return ",".join(f"#mark-{name}" for name in [*sorted(routes), "runners_runner", "health", "alerts"])

@@ -65,9 +65,9 @@ class LaneAdmin(SearchByIdMixin, ReadOnlyAdmin):
 
     @display(description="Runners")
     def able(self, lane: Any) -> SafeString:
-        """Return how many may judge it, and are connected and free."""
+        """Return how many may judge it, and are connected and idle."""
         tone = "bad" if lane.depth and not lane.able.available else "off" if not lane.able.approved else "good"
-        words = f"{lane.able.approved} approved, {lane.able.connected} connected, {lane.able.idle} free"
+        words = f"{lane.able.approved} approved, {lane.able.connected} connected, {lane.able.idle} idle"
         return html.badge(words, tone)
 
     def get_object_context(self, request: HttpRequest, obj: Any) -> dict[str, Any]:

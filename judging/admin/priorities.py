@@ -1,4 +1,4 @@
-"""Putting jobs into another class of priority: one, those that were ticked, or everything that is listed."""
+"""Give jobs another priority: one, those that were ticked, or everything that is listed."""
 
 from collections import Counter
 from collections.abc import Iterable, Sequence
@@ -25,14 +25,16 @@ from judging.rules.states import OPEN, Priority
 MOST_MOVED = 1000
 """At one go: each is a transaction of its own, while the operator waits for the page."""
 PRIORITISE = "judging.cancel_job"
-SOONER_OR_LATER = "Runners get jobs of an earlier class first. Of one team's tries the older still goes first. What is over stays as it is."
+SOONER_OR_LATER = (
+    "Runners get jobs of a higher priority first. Of one team's tries the older still goes first. What is over stays as it is."
+)
 
 
 class PriorityForm(ReasonForm):
     """Why a job goes sooner or later, and in which class."""
 
     priority = forms.TypedChoiceField(
-        label="Class, the first goes first",
+        label="Priority, the highest first",
         choices=PRIORITIES,
         coerce=lambda value: Priority(int(value)),
         widget=UnfoldAdminSelectWidget,
@@ -59,7 +61,7 @@ class PriorityOfManyForm(PriorityForm):
         classes = Counter(open_now)
         for value, name in PRIORITIES:
             if classes[value]:
-                yield f"{classes[value]} in the class {name} now."
+                yield f"{classes[value]} with the priority {name} now."
         if late := len(ids) - sum(classes.values()):
             yield f"{late} skipped: over already."
 
@@ -74,8 +76,8 @@ def move_all(jobs: Sequence[UUID], priority: Priority, *, by: str, reason: str) 
         except (JobStateWrong, NotFound):
             continue
     late = f" {len(jobs) - moved} skipped: over already." if moved < len(jobs) else ""
-    jobs_are = "1 job is" if moved == 1 else f"{moved} jobs are"
-    return f"{jobs_are} in the class {priority.name.lower()} now.{late}"
+    jobs_have = "1 job has" if moved == 1 else f"{moved} jobs have"
+    return f"{jobs_have} the priority {priority.name.lower()} now.{late}"
 
 
 def _number(text: str | None) -> int:
@@ -88,7 +90,7 @@ def is_open(job: Job) -> bool:
 
 
 class PriorityActionsMixin(BaseAdmin):
-    """The part of the jobs' pages that moves jobs to another class."""
+    """Change the priority of a job, of the selected ones, or of all that are listed."""
 
     def get_custom_urls(self) -> Any:
         return (("prioritise-listed/", "judging_job_prioritise_listed", self.prioritise_listed),)
@@ -96,7 +98,7 @@ class PriorityActionsMixin(BaseAdmin):
     @dialog_action(
         description="Change priority",
         permissions=[PRIORITISE],
-        help_text="The job moves to another class; within its thread its age still decides.",
+        help_text="The job gets another priority; within its thread its age still decides.",
         form_submit_text="Change it",
         form_class=PriorityForm,
         icon="low_priority",
@@ -104,7 +106,7 @@ class PriorityActionsMixin(BaseAdmin):
     )
     def prioritise(self, request: HttpRequest, job: Job, form: PriorityForm) -> str:
         queue.prioritise(job.id, form.cleaned_data["priority"], by=actor(request), reason=form.cleaned_data["reason"])
-        return f"The job is {form.cleaned_data['priority'].name.lower()} now."
+        return f"The job has the priority {form.cleaned_data['priority'].name.lower()} now."
 
     @dialog_action(
         description="Change priority of the selected jobs",

@@ -20,6 +20,12 @@ TONES = {
     RunnerState.APPROVED: "good",
     RunnerState.REVOKED: "bad",
 }
+VERDICT_NAMES = {"PolicyViolation": "Language not allowed"}
+"""The verdicts that the protocol does not spell in words."""
+
+
+def verdict_name(verdict: str) -> str:
+    return VERDICT_NAMES.get(verdict, verdict)
 
 
 def state_badge(state: str, label: str = "") -> SafeString:

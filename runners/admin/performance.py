@@ -17,7 +17,7 @@ RECENT = 200
 
 # Bounded by the index on (runner, claimed_at): a machine that judged a million jobs is read no further back.
 _RECORDS = f"""
-SELECT r.id, count(DISTINCT d.job_id), count(DISTINCT d.job_id) FILTER (WHERE d.failure <> ''),
+SELECT r.id, count(d.job_id), count(*) FILTER (WHERE d.failure <> ''), count(*) FILTER (WHERE d.failure <> '' AND d.ending = 'expired'),
     avg(extract(epoch FROM d.ended_at - d.claimed_at)::float) FILTER (WHERE d.ending = 'reported' AND d.failure = '')
 FROM unnest(%s::uuid[]) r (id) LEFT JOIN LATERAL (
     SELECT o.job_id, o.failure, o.ending, o.ended_at, o.claimed_at FROM judging_delivery o
@@ -28,13 +28,14 @@ GROUP BY r.id
 
 @dataclass(frozen=True, slots=True)
 class Performance:
-    """`failed` of its last `jobs` got no verdict from it; judging/health/blame.py says whose fault that was.
+    """`failed` of its last `leases` brought no verdict, the `expired` ones among them. judging/health/blame.py says whose fault that was.
 
     `seconds` is the mean time to a report. `speed` is a share of the fastest connected runner's.
     """
 
-    jobs: int
+    leases: int
     failed: int
+    expired: int
     seconds: float | None
     speed: float | None
 
@@ -54,12 +55,12 @@ def add_standing(runners: Sequence[Any]) -> None:
         records = {runner: record for runner, *record in cursor.fetchall()}
     least_ms = _least_ms() if any(runner.speed_ms for runner in runners) else None
     for runner in runners:
-        jobs, failed, seconds = records[runner.id]
+        leases, failed, expired, seconds = records[runner.id]
         speed = None
         if runner.speed_ms and least_ms:
             speed = least_ms / runner.speed_ms
         runner.standing = state_of(runner)
-        runner.performance = Performance(jobs, failed, seconds, speed)
+        runner.performance = Performance(leases, failed, expired, seconds, speed)
 
 
 def _least_ms() -> float | None:

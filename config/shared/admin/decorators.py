@@ -37,7 +37,7 @@ class dialog_action(DialogTexts):  # noqa: N801 - a decorator, as Django's `cach
     """Mark `method(self, request, obj, form)`, which is called once its form is valid. It returns a message, or raises a Refusal.
 
     Name the method in `actions_detail` for a row's page, in `actions` for the selected rows, or in both.
-    In `actions_list` it is about no row, and `obj` is None.
+    In `actions_list` it is about no row, and `obj` is None. Outside a selection, it can also return a `Secret` or a `Redirect`.
     """
 
     _: KW_ONLY

@@ -24,7 +24,7 @@ Done = ActionResult
 Made = Redirect
 Said = Mapping[str, Any]
 ARGUMENTS = {"fits": "is_available", "then": "redirect_to", "shared": "site_wide"}
-ATTRIBUTES = {"effects": "get_summary", "refusal": "get_refusal", "readers": "reason_help_text"}
+ATTRIBUTES = {"effects": "get_summary", "refusal": "get_refusal", "readers": "reason_help_text", "named": "object_name"}
 
 
 class Dialog(ActionForm):
@@ -52,6 +52,8 @@ class _ObjAsRow(ActionForm):
 
 
 class Page(BaseAdmin):
+    list_filter_submit = False
+
     def prepare_objects(self, request: HttpRequest, objects: list[Any]) -> None:
         if hasattr(self, "complete"):
             self.complete(objects)

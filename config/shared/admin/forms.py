@@ -18,7 +18,7 @@ NO_REASON = "No reason given."
 
 
 class ActionForm(MergingForm, forms.Form):
-    """The form of an action. `obj` is its object, the list of selected ones, or None."""
+    """The form of an action. `obj` is its object, the list of selected ones, or None. An `object_name` joins the heading."""
 
     def __init__(self, data: Any = None, files: Any = None, *, request: HttpRequest, obj: Any) -> None:
         self.request = request

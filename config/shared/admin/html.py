@@ -112,7 +112,7 @@ def copyable(text: str, name: str) -> SafeString:
 
 
 def ask(text: str, address: str, style: str = "button", label: str = "") -> SafeString:
-    """Return a link that opens an act's dialog. `label` is what a screen reader says, where the text alone is not enough.
+    """Return a link that opens an action's dialog. `label` is what a screen reader says, where the text alone is not enough.
 
     It says how HTMX swaps and waits, or it would do as the panel around it, which replaces itself every few seconds.
     """

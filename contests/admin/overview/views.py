@@ -192,7 +192,7 @@ def machines(viewer: Viewer) -> list[tuple[Runner, str, str]]:
         else:
             lately = runner.last_seen_at is not None and viewer.now - runner.last_seen_at < LATELY
             silent = ("silent", "alarm" if lately else "off")
-            state = ("paused", "off") if runner.paused_at else silent if away else ("free", "good")
+            state = ("paused", "off") if runner.paused_at else silent if away else ("idle", "good")
         found.append((runner, *state))
     return found
 

@@ -19,6 +19,7 @@ from contests.admin.problems.adjusting import AdjustProblemForm, FirstLimitForm,
 from contests.admin.problems.moving import MoveForm
 from contests.admin.problems.statement_pdf import StatementPdfForm, save_pdf
 from contests.admin.runners.pool_fields import ability
+from contests.admin.shared.page import sight_of
 from contests.admin.shared.with_jury_page import JuryPageMixin
 from contests.models import Assignment
 from contests.pools import routing
@@ -81,20 +82,16 @@ class AssignmentAdmin(JuryPageMixin, BaseAdmin):
     search_fields = ("slug", "problem__slug", "round__activity__slug")
     fields: Any = [ROUND, PROBLEM, ("slug", "position"), ("version", "submission_limit"), "config"]
     when_empty = "Drop the problems' ZIP files on the contest's page Problems."
-    actions_detail = [
-        "adjust",
-        "set_limit",
-        "move",
-        "upload_pdf",
-        "hide_output",
-        "show_output",
-        "remove",
-    ]
+    actions_detail = ["adjust", "set_limit", {"title": "More", "items": ["move", "upload_pdf", "hide_output", "show_output", "remove"]}]
 
     def get_jury_url(self, obj: Assignment) -> str:
         return reverse("jury_problem", args=[obj.round.activity.slug, obj.slug])
 
+    def get_list_display(self, request: HttpRequest) -> Any:
+        return [name for name in self.list_display if name != "judged_by" or sight_of(request).sees_the_site]
+
     def prepare_objects(self, request: HttpRequest, objects: list[Any]) -> None:
+        super().prepare_objects(request, objects)
         fleet = queries.squads()
         for row in objects:
             row.fleet = fleet
@@ -121,7 +118,7 @@ class AssignmentAdmin(JuryPageMixin, BaseAdmin):
     judged_by = column("Judged by", lambda row: ability([row.lane], row.fleet))
 
     @dialog_action(
-        description="Change",
+        description="Limits, letter and points",
         permissions=["contests.change_assignment"],
         help_text="$Teams see it at once. Another time limit holds for what is judged from now on.",
         form_class=AdjustProblemForm,

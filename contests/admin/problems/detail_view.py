@@ -9,7 +9,7 @@ from django.http import FileResponse, Http404, HttpRequest, HttpResponse
 from contests.access import EVERYTHING
 from contests.admin.problems import rows as problems
 from contests.admin.runners.pool_fields import ability
-from contests.admin.shared.page import contest_page, shown
+from contests.admin.shared.page import contest_page, shown, sight_of
 from contests.admin.submissions.rows import rows_of
 from contests.models import Assignment, ContestSubmission
 from contests.models.letters import named
@@ -48,7 +48,7 @@ def page(request: HttpRequest, viewer: Viewer, letter: str) -> HttpResponse:
         "row": row,
         "hides_output": hides_output(row.task.id, row.version),
         "problem": board.problems[row.balloon.id] if board.has_points else None,
-        "judged_by": ability([row.task.lane]),
+        "judged_by": ability([row.task.lane]) if sight_of(request).sees_the_site else "",
         "config": document(row.task.lane.config),
         "tried": sum(cell.judged > 0 for cell in cells),
         "solved": sum(cell.solved for cell in cells),

@@ -109,7 +109,7 @@ class VerifyVersionForm(PoolChoiceMixin):
             return
         pools = frozenset(self.initial["pools"])
         able = strength(Need(self.obj.problem.problem_type, self.obj.problem.external, pools), queries.squads())
-        yield f"In {', '.join(sorted(pools))}: {many(able.connected, 'connected runner')}, {able.idle} free."
+        yield f"In {', '.join(sorted(pools))}: {many(able.connected, 'connected runner')}, {able.idle} idle."
 
 
 def in_words(found: Preview) -> str:

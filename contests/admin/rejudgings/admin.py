@@ -27,6 +27,7 @@ from contests.admin.rejudgings.effects import changed_scores
 from contests.admin.rejudgings.outdated import count_outdated, warning_of
 from contests.admin.shared.with_jury_page import JuryPageMixin
 from judging import rejudging
+from judging.markup.pieces import verdict_name
 from judging.models import Rejudging, RejudgingItem, RejudgingState
 from judging.text import many
 
@@ -55,7 +56,7 @@ class ApplyRejudgingForm(ConfirmSummaryMixin, ReasonForm):
         rows = found.rows()
         if self.warning:
             yield self.warning
-        yield from (f"{count}: {old} → {new}" for old, new, count, changes in rows if changes)
+        yield from (f"{count}: {verdict_name(old)} → {verdict_name(new)}" for old, new, count, changes in rows if changes)
         yield f"Unchanged verdicts: {sum(count for _, _, count, changes in rows if not changes)}"
         if found.overtaken:
             yield f"{found.overtaken} {'was' if found.overtaken == 1 else 'were'} judged once more since, which counts instead."

@@ -165,6 +165,7 @@ def page(request: HttpRequest, viewer: Viewer, batch: UUID) -> HttpResponse:
     if board.has_points:
         compared = replace(compared, changes=_in_points(compared.changes, attempts, board), standings=list(changed_cells(before, after)))
     facts = facts_of(request, found, compared) | {
+        "hides_scores": not board.has_points and all(change.old.words != change.new.words for change in compared.changes),
         "moves": [(move, *move.times(board.scoring)) for move in moves[:MOST_ROWS]],
         "changing": sum(move.changes for move in moves),
         "staying": sum(not move.changes for move in moves),

@@ -25,7 +25,7 @@ def contest_of(row: Any) -> Activity | None:
 
 
 def contests_changed_by(row: Any) -> list[UUID]:
-    """Return every contest that an act on a row, or on a list of rows, can change."""
+    """Return every contest that an action on a row, or on a list of rows, can change."""
     rows = row if isinstance(row, list) else [row]
     if isinstance(row, Problem):
         found = Assignment.objects.filter(problem=row)

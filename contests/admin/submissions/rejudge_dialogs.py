@@ -39,7 +39,7 @@ class RejudgeForm(ReasonForm):
     mode = forms.ChoiceField(
         label="How soon",
         choices=[
-            (ORDINARY, "Ordinary: in its class, by default after everything that waits for its first verdict"),
+            (ORDINARY, "Ordinary: by its priority, by default after everything that waits for its first verdict"),
             (URGENT, "Urgent: before everything else"),
         ],
         initial=ORDINARY,
@@ -47,23 +47,23 @@ class RejudgeForm(ReasonForm):
     )
 
     priority = forms.TypedChoiceField(
-        label="Class of an ordinary one, the first goes first",
+        label="Priority",
         choices=[(value, name) for value, name in PRIORITIES if value != Priority.URGENT],
         coerce=lambda value: Priority(int(value)),
         initial=int(Priority.REJUDGE),
         required=False,
         widget=UnfoldAdminSelectWidget,
-        help_text="Whatever is in an earlier class goes before it. An urgent one goes before all classes.",
+        help_text="The highest is at the top of the list. An urgent rejudge goes before all.",
     )
     field_order: Sequence[str] = ("mode", "priority", "reason")
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         if not sight_of(self.request).sees_the_site:
-            # An earlier class of the queue would put her pupils before every running contest.
+            # A higher priority would put her pupils before every running contest.
             del self.fields["mode"], self.fields["priority"]
         elif is_class(self.own_contest):
-            # The classes of the queue mean nothing to a teacher.
+            # Priorities mean nothing to a teacher.
             self.fields["priority"].widget = forms.HiddenInput()
 
     def get_summary(self) -> Iterable[object]:

@@ -11,6 +11,7 @@ from contests.standings.compute import ACCEPTED, FREE
 from contests.standings.points import Problem, format_points
 from contests.visibility import counting_job, counting_result
 from judging.json_documents import read_object
+from judging.markup.pieces import VERDICT_NAMES
 from judging.models import Job, Result
 from judging.queue.tests_done import at_test
 from judging.rules.states import JobState
@@ -21,7 +22,7 @@ SHORT = {
     "Time limit exceeded": "Time limit",
     "Memory limit exceeded": "Memory limit",
     "Output limit exceeded": "Output limit",
-    "PolicyViolation": "Language not allowed",
+    **VERDICT_NAMES,
 }
 
 

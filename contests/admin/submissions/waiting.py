@@ -98,11 +98,11 @@ def after_silence(job: Job, *, now: datetime) -> str | SafeString:
     need = need_of(job.lane)
     able = strength(need, queries.squads())
     if able.idle:
-        free = f"{many(able.idle, 'other runner')} {'is' if able.idle == 1 else 'are'} free."
+        idle = f"{many(able.idle, 'other runner')} {'is' if able.idle == 1 else 'are'} idle."
         again = "If it stays silent, another runner starts again {}. You do not have to do anything. {}"
-        return format_html(again, _when(job.lease_until, now), free)
+        return format_html(again, _when(job.lease_until, now), idle)
     if able.connected:
-        again = "If it stays silent, the next runner that becomes free starts again, {} at the earliest. {}"
+        again = "If it stays silent, the next runner that becomes idle starts again, {} at the earliest. {}"
         return format_html(again, _when(job.lease_until, now), f"Now {many(able.connected, 'other runner')} can judge it, all busy.")
     if able.at_zero:
         return format_html("If it stays silent, a new member of a fleet starts again, {} at the earliest.", _when(job.lease_until, now))

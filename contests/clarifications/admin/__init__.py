@@ -1,4 +1,4 @@
-"""The jury's pages and acts of clarifications."""
+"""The jury's pages and actions of clarifications."""
 
 import contests.clarifications.admin.answering
 import contests.clarifications.admin.messages

@@ -1,4 +1,4 @@
-"""A message to one team, among the acts on it."""
+"""A message to one team, among the actions on it."""
 
 from django.http import HttpRequest
 from unfold.enums import ActionVariant

@@ -1,4 +1,4 @@
-"""The jury's pages and acts of importing."""
+"""The jury's pages and actions of importing."""
 
-import contests.importing.admin.contest_acts
-import contests.importing.admin.problem_acts
+import contests.importing.admin.contest_actions
+import contests.importing.admin.problem_actions

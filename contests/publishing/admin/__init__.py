@@ -1,4 +1,4 @@
-"""The jury's pages and acts of publishing."""
+"""The jury's pages and actions of publishing."""
 
-import contests.publishing.admin.contest_acts
+import contests.publishing.admin.contest_actions
 import contests.publishing.admin.publications

@@ -400,6 +400,16 @@ def test_a_helper_s_role_sees_its_page_and_nothing_else(running, role, title, ad
     assert client.get(DESK).status_code == 403
 
 
+def test_pages_about_teams_enter_the_side_bar_with_the_first_team(client, contest):
+    def titles():
+        return {item["title"] for group in client.get(DESK).context["sidebar_navigation"] for item in group["items"]}
+
+    before = titles()
+    ParticipantFactory(activity=contest)
+
+    assert titles() - before == {"Balloons and printing", "Similar programs"}
+
+
 def test_the_search_finds_a_team_a_problem_and_a_machine(client, running):
     factories.box(name="judge-04")
     session = client.session

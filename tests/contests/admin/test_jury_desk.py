@@ -205,7 +205,7 @@ def test_a_silent_machine_is_named_with_what_happens_next(cup, jury, clock):
     other = factories.box()
     Runner.objects.filter(id=other.id).update(last_seen_at=clock.now())
     assert "another runner starts again" in words(jury.get(page_of(sent)))
-    assert "1 other runner is free." in words(jury.get(page_of(sent)))
+    assert "1 other runner is idle." in words(jury.get(page_of(sent)))
 
 
 def test_a_lost_machine_is_not_called_harmless_while_submissions_wait(cup, jury, clock):

@@ -28,7 +28,8 @@ def opened(client, row, address):
 def test_a_problem_has_one_page_and_a_form(client):
     page = opened(client, Assignment.objects.get(), "problems/A/")
 
-    assert set(texts(page, BUTTONS)) >= {"Change", "Replace ZIP", "Remove from the contest"}
+    assert set(texts(page, BUTTONS)) >= {"Limits, letter and points", "Replace ZIP", "Remove from the contest"}
+    assert texts(page, ".az-folded [hx-get]") == ["Upload statement", "Hide output", "Remove from the contest"]
     assert "Judged by" in words(page)
     assert elements(client.get(links(page, "Edit the configuration")[0]), "[name=config]")
 

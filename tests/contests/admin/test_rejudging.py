@@ -109,7 +109,7 @@ def test_a_class_is_chosen_in_the_dialog(client, box):
 
     batch = Rejudging.objects.get()
     assert Job.objects.get(attempt=2).priority == 1
-    assert "Class contest" in words(page_of(client, batch))
+    assert "Priority contest" in words(page_of(client, batch))
 
 
 def test_one_submission_is_rejudged_in_the_class_that_was_chosen(client, box):
@@ -134,7 +134,7 @@ def test_progress_matrix_and_scores_are_shown(client, box):
     first, _ = judged(box, "Accepted", "Wrong answer")
     begin(client, aside="on")
     batch = Rejudging.objects.get()
-    assert "2 attempts wanted" in words(page_of(client, batch))
+    assert "Priority rejudge Waiting 2" in words(page_of(client, batch))
     queue.work_off()
     judge(box, "<i>Partial</i>", 0.5)
 

@@ -69,7 +69,7 @@ def test_she_opens_all_of_her_class_and_nothing_of_the_site(scene, client):
     for route, address in addresses(scene.ours).items():
         answer = scene.colleague.get(address, {"s": "theirs"} if route == "search/" else {}, follow=True)
         is_at_home = answer.request["PATH_INFO"] == "/admin/contest/ours-cup/"
-        if secrets := re.findall(r"theirs[ -]\w+|secret-runner", unpacked(answer.getvalue())):
+        if secrets := re.findall(r"theirs[ -]\w+|secret-runner|\d runners?, \d connected", unpacked(answer.getvalue())):
             wrong[address] = secrets
         if route.startswith("contest/") and answer["Content-Type"].startswith("text/html") and not answer.streaming:
             linked |= {link for link in links(answer) if link.startswith("/admin/")}

@@ -38,10 +38,10 @@ def test_ticked_ones_are_counted_before_and_moved_together(client, three):
     asked = words(client.post(LIST, ticked))
     client.post(LIST, ticked | SAID | {"confirmed": "1"})
 
-    assert "2 in the class contest now." in asked
+    assert "2 with the priority contest now." in asked
     assert "1 skipped: over already." in asked
     assert classes(three) == [2, 2, 1]
-    assert told(client) == ["2 jobs are in the class practice now. 1 skipped: over already."]
+    assert told(client) == ["2 jobs have the priority practice now. 1 skipped: over already."]
     assert set(LedgerRecord.objects.filter(type="prioritised").values_list("data__reason", flat=True)) == {"practice can wait"}
 
 

@@ -53,7 +53,7 @@ def test_every_reader_hears_of_a_dead_last_runner_although_no_job_waits(hall_1, 
     health, other_page = operator.get("/admin/health/"), operator.get("/admin/runners/pool/")
     assert NOT_CONNECTED in words(health)
     assert "Start a runner, or check its computer and network." in words(health)
-    assert texts(other_page, "#mark-health") == ["1 alert"]
+    assert texts(other_page, "#mark-health") == texts(other_page, "#mark-alerts a") == ["1 alert"]
     assert texts(other_page, "title")[0].startswith("(1 alert) ")
     assert [finding.msg for finding in check_judging() if finding.level == checks.ERROR] == [NOT_CONNECTED]
     assert (metric('assize_alerts{severity="critical"}'), metric("assize_contest_stopped")) == (1, 1)

@@ -208,6 +208,21 @@ def test_a_reference_runner_that_was_killed_is_not_called_connected(client, cloc
     assert not is_connected(client, box)
 
 
+def test_a_job_that_expired_once_counts_as_one_of_two_leases(client, clock):
+    box = factories.box()
+    factories.submission()
+    queue.claim(box.id, lease_seconds=60)
+    clock.forward(seconds=61)
+    queue.sweep()
+    clock.forward(seconds=600)
+    job = factories.claimed(box).row
+    queue.report(job.id, queue.Report(verdict="PolicyViolation"), token=job.token, runner=box.id)
+
+    assert "1 job done 1 of 2 leases expired " in words(client.get(f"/admin/runners/runner/{box.id}/change/"))
+    for address in ("/admin/judging/job/", f"/admin/judging/job/{job.id}/change/"):
+        assert "Language not allowed" in words(client.get(address))
+
+
 def test_a_machine_whose_lease_ran_out_is_not_connected_until_it_speaks_again(client, clock):
     box = factories.box()
     Runner.objects.filter(id=box.id).update(last_seen_at=Now())
@@ -286,7 +301,7 @@ def test_a_runner_whose_failures_stand_out_is_suggested_for_a_look(client):
     page = words(client.get(reverse("admin:runners_runner_change", args=[box.id])))
 
     assert "It brought no verdict for 10 jobs within an hour" in page
-    assert "10 of 10 last jobs without a verdict" in page
+    assert "10 of 10 leases expired or failed" in page
 
 
 def test_a_paused_runner_is_given_nothing_until_it_is_resumed(client, admin):

@@ -65,7 +65,7 @@ def test_a_version_is_verified_by_the_pool_and_its_summary_is_seen_live(visit, l
 
     dialog = asked(page, "Try the jury's solutions")
     dialog.get_by_text("2 submissions in 1 language: 2 python3.").wait_for()
-    assert dialog.get_by_text("In default: 1 connected runner, 1 free.").is_visible()
+    assert dialog.get_by_text("In default: 1 connected runner, 1 idle.").is_visible()
     shoot(page, "verify-a-version")
     answer(dialog, "Try them", reason="new tests")
     told(page, "The solutions are being tried")

@@ -217,7 +217,7 @@ def test_rejudging_what_a_filter_finds(visit, log_in, shoot, scene):
     assert page.get_by_label("Keep the results on hold until they are applied").is_checked()
     page.get_by_label("Reason").fill("The tests were wrong")
     page.get_by_role("button", name="Rejudge all of these").click()
-    page.get_by_text("1 attempt wanted").wait_for()
+    page.get_by_role("heading", name="Request").wait_for()
     queue.work_off()
     _judge_the_rejudged(scene)
     queue.work_off()

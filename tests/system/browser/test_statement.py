@@ -32,6 +32,7 @@ def test_the_director_uploads_a_pdf(visit, drop, log_in, shoot):
     page = visit()
     log_in(page, "/admin/contest/cup/problems/B/")
 
+    page.get_by_text("More", exact=True).click()
     page.get_by_text("Upload statement").click()
     page.locator("[name=pdf]").set_input_files({"name": "b.pdf", "mimeType": "application/pdf", "buffer": pdf("B")})
     shoot(page, "upload-statement")

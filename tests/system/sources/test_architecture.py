@@ -147,3 +147,9 @@ def test_tests_import_nothing_from_a_conftest_or_another_test():
     pattern = re.compile(r"^\s*from tests\S*\.(conftest|test_\w+) import", re.MULTILINE)
 
     assert [path.name for path in (PROJECT / "tests").rglob("*.py") if pattern.search(path.read_text())] == []
+
+
+def test_no_code_of_ours_uses_the_admins_earlier_names():
+    earlier = re.compile(r"(from|import) config\.shared\.admin\.(actions|base|extending|earlier_names)\b")
+
+    assert [path for path in SOURCES if earlier.search(path.read_text())] == []

@@ -1,4 +1,4 @@
-"""The acts of importing and copying on a contest."""
+"""The actions of importing and copying on a contest."""
 
 from functools import partial
 

@@ -1,4 +1,4 @@
-"""The acts of importing on a problem of a contest."""
+"""The actions of importing on a problem of a contest."""
 
 from django.http import HttpRequest
 

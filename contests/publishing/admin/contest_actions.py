@@ -1,4 +1,4 @@
-"""Publishing, among the acts on a contest."""
+"""Publishing, among the actions on a contest."""
 
 from django.http import HttpRequest
 
