@@ -12,7 +12,7 @@ def digest_of(consequences: object) -> str:
 
 
 def is_confirmed(consequences: object, digest: str | None) -> bool:
-    """Return True if there are no consequences, or the digest is of exactly these."""
+    """Return True if there are no consequences, or the digest matches them."""
     return not consequences or digest == digest_of(consequences)
 
 

@@ -18,7 +18,7 @@ from runners.models import DEFAULT_POOL, Runner, RunnerState
 
 MOST_RUNNERS = 500
 POOL_NOTES = Hook[Callable[[str], Iterable[str]]]()
-"""What an operator should know before choosing the runners of the pool of this name."""
+"""Each gets a pool's name, and returns notes for the dialog that chooses its runners."""
 
 
 class PoolMembersForm(StrandingMixin, ConfirmSummaryMixin, NoteForm):

@@ -1,1 +1,1 @@
-"""What all operators' pages are made of: base classes, actions, their forms, and the side bar."""
+"""The parts of all operators' pages: base classes, actions, their forms, and the side bar."""

@@ -24,7 +24,7 @@ from config.shared.signing import actor, signed
 
 @dataclass(frozen=True, slots=True)
 class Secret:
-    """What an action made that is shown this once and kept nowhere.
+    """A key or password that an action made. It is shown once, and kept nowhere.
 
     `slips` are passwords to be printed, each with whose it is, under a heading and with the address to log in at. The text
     can be saved as a file of the name `file_name`.
@@ -57,7 +57,7 @@ ActionResult = str | Secret | Redirect
 
 
 class BaseActionView:
-    """What the views for one object and for a selection share. `method` is bound to the admin, or to an extension of it."""
+    """The base of the views for one object and for a selection. `method` is bound to the admin, or to an extension of it."""
 
     def __init__(self, model_admin: Any, method: Any) -> None:
         self.model_admin = model_admin
@@ -115,13 +115,12 @@ class ActionView(BaseActionView):
         """Return the object as the admin's own queryset has it. Raises PermissionDenied, Http404."""
         if not self.has_permission(request):
             raise PermissionDenied
-        if object_id is None:
-            obj = self.model_admin.get_list_action_object(request)
-        elif (obj := self.model_admin.get_object(request, object_id)) is None:
+        obj = None
+        if object_id is not None and (obj := self.model_admin.get_object(request, object_id)) is None:
             raise Http404
         if not (self.model_admin.has_view_permission(request, obj) and self.is_open_to(request)):
             raise PermissionDenied
-        return obj
+        return obj or self.model_admin.get_list_action_object(request)
 
     def post(self, request: HttpRequest, obj: Model | None, object_id: str | None) -> HttpResponse:
         with self.action.form_class.lock():

@@ -38,7 +38,7 @@ class BulkActionView(BaseActionView):
             form = self.action.form_class(request.POST, request=request, obj=objects)
             if _count_gone(request, objects) or not form.is_valid():
                 return self.render(request, form)
-            # What one object refuses keeps no other back.
+            # A refusal of one object does not stop the others.
             targets = [objects] if self.action.all_at_once else objects
             refusals = [self.try_to_perform(request, target, form) for target in targets]
         back = HttpResponseRedirect(request.get_full_path())

@@ -68,7 +68,7 @@ class ConfirmWarningsMixin(ActionForm):
 
 
 class ConfirmSummaryMixin(ActionForm):
-    """Refuse a form whose summary is no longer the one that it showed."""
+    """Refuse a form whose summary has changed since it was shown."""
 
     seen = forms.CharField(required=False, max_length=100, widget=forms.HiddenInput)
 

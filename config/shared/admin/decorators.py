@@ -48,7 +48,7 @@ class dialog_action(DialogTexts):  # noqa: N801 - a decorator, as Django's `cach
     """For Unfold's header. The buttons of `{% acts %}` have none."""
     variant: ActionVariant = ActionVariant.DEFAULT
     is_available: Callable[[Any], bool] = lambda obj: True
-    """Whether a row in this state shows the button. The method must still refuse what it cannot do."""
+    """Says if a row in this state shows the button. The method must still refuse what it cannot do."""
     bulk: DialogTexts | None = None
     """Other texts for a selection."""
     all_at_once: bool = False

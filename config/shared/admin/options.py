@@ -272,7 +272,8 @@ class BaseAdmin(ModelAdmin):
         return {name: action for name, action in actions.items() if _is_offered(action[0], request)}
 
     def get_actions_list(self, request: HttpRequest) -> list[UnfoldAction]:
-        return [action for action in super().get_actions_list(request) if _is_offered(action.method, request)]
+        actions = super().get_actions_list(request) if self.is_open_to(request) else []
+        return [action for action in actions if _is_offered(action.method, request)]
 
     def get_actions_detail(self, request: HttpRequest, object_id: Any) -> list[UnfoldAction]:
         return self.get_object_actions(request, self.get_object(request, str(object_id)))
