@@ -49,6 +49,11 @@ class Endings:
             return "Submissions are still without a verdict."
         return ""
 
+    def good_news(self, key: str) -> str:
+        """Return how to say that this fault was mended, if there is a better way than to repeat it."""
+        title = self._contests.get(subject_of(key)) if kind_of(key) == "contest" else None
+        return f"{title} is judged again." if title else ""
+
     def _of_runner(self, kind: str, subject: str) -> str:
         runner = self._runners.get(identifier(subject))
         if runner is None or runner.state == RunnerState.REVOKED:
@@ -79,8 +84,8 @@ class Endings:
         return queries.with_contact(Runner.objects.all()).in_bulk(list(ids))
 
     @cached_property
-    def _contests(self) -> set[str]:
-        return {str(work.contest) for work in expected_work()}
+    def _contests(self) -> dict[str, str]:
+        return {str(work.contest): work.title for work in expected_work()}
 
 
 def _is_still_damaged(version_id: str) -> bool:

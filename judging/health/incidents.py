@@ -103,7 +103,8 @@ def news_for(told: Mapping[str, str], unsure: Mapping[str, str]) -> News:
     ended = []
     for key, headline in over.items():
         why = "It is not mended, and stays on Health as a note." if key in incidents else endings.why_not_mended(key)
-        ended.append(Ending(key, headline, why))
+        words = headline if why else endings.good_news(key) or headline
+        ended.append(Ending(key, words, why))
     return News(begun, ended)
 
 

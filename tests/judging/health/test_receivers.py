@@ -31,7 +31,7 @@ def test_cron_alone_tells_once_of_a_dead_runner_and_once_of_its_return(hall_1, r
     minutes(2)
     minutes(2, hall_1)
 
-    assert [message.partition(".")[0] for message in receiver.messages[1:]] == ["Resolved: Programming 1 cannot be judged"]
+    assert [message.partition(".")[0] for message in receiver.messages[1:]] == ["Resolved: Programming 1 is judged again"]
 
 
 def test_a_fault_that_is_seen_only_once_is_not_told(hall_1, receiver, minutes):
@@ -183,7 +183,7 @@ def test_the_terminal_of_start_says_both(hall_1, minutes, monkeypatch):
 
     assert [line.partition(".")[0] for line in said] == [
         "ALERT: Programming 1 cannot be judged",
-        "Resolved: Programming 1 cannot be judged",
+        "Resolved: Programming 1 is judged again",
     ]
 
 

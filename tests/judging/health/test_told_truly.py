@@ -20,7 +20,7 @@ from tests.support.queue import report
 from tests.support.reading import texts
 
 pytestmark = pytest.mark.slow
-FAULT = re.compile(r"lab-\d+ is unwell|given up|Judge error|cannot be judged")
+FAULT = re.compile(r"lab-\d+ is unwell|given up|Judge error|cannot be judged|judged again")
 GIVEN_UP, STOPPED = "given up", "cannot be judged"
 
 
@@ -30,7 +30,8 @@ class Killed(BaseException):
 
 def faults_in(lines):
     found = {fault for line in lines for fault in FAULT.findall(line)}
-    return {GIVEN_UP if fault == "Judge error" else fault for fault in found}
+    other_words = {"Judge error": GIVEN_UP, "judged again": STOPPED}
+    return {other_words.get(fault, fault) for fault in found}
 
 
 class Listener:

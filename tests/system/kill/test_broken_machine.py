@@ -200,5 +200,5 @@ def test_two_servers_send_one_message_for_a_killed_runner_and_none_for_a_restart
 
     assert [message.partition(".")[0] for message in receiver.messages] == [
         "Programming 1 cannot be judged",
-        "Resolved: Programming 1 cannot be judged",
+        "Resolved: Programming 1 is judged again",
     ]
