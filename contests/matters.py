@@ -38,7 +38,7 @@ class Matter:
     for_setup: bool = False
     names_runners: bool = False
     detail: str = ""
-    """Follows `rest`, for readers who may follow the button. It can name runners."""
+    """Follows `rest`, for readers who see the whole site. It can name runners."""
 
 
 @dataclass(frozen=True, slots=True)

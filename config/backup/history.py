@@ -15,6 +15,7 @@ from django.utils.timesince import timesince
 from judging.errors import StorageUnavailable
 from judging.files.blobs import storage
 from judging.health.alerts import Alert, Mend, shortened
+from judging.models import Incident
 
 LAST_BACKUP = "last-backup"
 LAST_FAILURE = "last-backup-failure"
@@ -36,12 +37,15 @@ def _read(name: str) -> str:
 
 def alerts_of_backups(now: datetime) -> Iterator[Alert]:
     """A site that has never made a backup is only reminded, on Health and by `doctor`."""
+    page = reverse_lazy("backups")
     try:
         with storage():
             failure, last = _read(LAST_FAILURE), last_backup_at()
-    except StorageUnavailable:  # It has an alert of its own.
+    except StorageUnavailable:
+        # The storage has an alert of its own, and mends no backup by being away.
+        for known in Incident.objects.filter(key="backup"):
+            yield Alert(known.key, known.headline, known.remedy, Mend.BACKUPS, address=page, cause=known.cause)
         return
-    page = reverse_lazy("backups")
     if failure:
         remedy = f"Remove the cause, and run “{settings.COMMAND} backup” again."
         yield Alert("backup", "The last backup failed.", remedy, Mend.BACKUPS, address=page, cause=shortened(failure))

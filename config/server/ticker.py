@@ -22,7 +22,8 @@ def start() -> None:
         # A thread for each, so that slow upkeep delays no sweep.
         _repeat(settings.TICKER_SECONDS, "judging.queue.sweep_if_due", period)
         _repeat(UPKEEP_SECONDS, "judging.queue.periodic.run_periodic", Every.MINUTE)
-        _repeat(LIFE_SECONDS, "judging.health.server_alerts.note_server")
+        if not settings.FOR_RUNNERS:
+            _repeat(LIFE_SECONDS, "judging.health.server_alerts.note_server")
 
 
 def _repeat(seconds: int, verb: str, *arguments: object) -> None:

@@ -1,6 +1,7 @@
 """Tell a fault that was mended from one that has only left the list."""
 
 import hashlib
+import os
 from collections.abc import Collection, Mapping
 from datetime import datetime
 from functools import cached_property
@@ -15,6 +16,7 @@ from judging.health.alerts import kind_of, subject_of
 from judging.health.coverage import expected_work
 from judging.health.given_up import given_up
 from judging.health.late_jobs import cancelled_by_the_clock
+from judging.health.queue_alerts import FRESH
 from judging.health.work_alerts import WORK_KINDS
 from judging.models import Incident, ProblemVersion
 from judging.text import identifier
@@ -24,6 +26,8 @@ RUNNER_KINDS = frozenset({"unwell", "shortage", "shared-key", "fleet", "paused"}
 STOPPAGES = ("contest", "stuck", "paused")
 """The kinds of alert that stand for the others about the same work."""
 REPLACED = "Another alert about these submissions has taken its place."
+MOST_HASHED = 50 << 20
+"""Of a larger package only the size is checked, because a transaction waits meanwhile."""
 
 
 class Endings:
@@ -40,7 +44,7 @@ class Endings:
         if kind in RUNNER_KINDS:
             return self._of_runner(kind, subject)
         if kind in WORK_KINDS:
-            return self._of_work(subject)
+            return self._of_work(kind, subject)
         if kind == "problem":
             return "Few jobs have failed at it in the last hour, or few were tried."
         if kind == "package" and _is_still_damaged(subject):
@@ -64,14 +68,22 @@ class Endings:
             return "The runner no longer answers."
         return ""
 
-    def _of_work(self, subject: str) -> str:
+    def _of_work(self, kind: str, subject: str) -> str:
         if identifier(subject) is None:
             # It was about a pool. Its jobs count for their contest from an hour before the start.
-            is_stopped = any(kind_of(key) in {"contest", "stuck"} for key in self._incidents)
+            is_stopped = any(kind_of(key) in {"contest", "stuck", kind} for key in self._incidents)
             return REPLACED if is_stopped or f"paused {subject}" in self._incidents else ""
         if subject not in self._contests:
             return "The contest is over, or was moved or deleted."
-        return REPLACED if any(f"{kind} {subject}" in self._incidents for kind in STOPPAGES) else ""
+        if any(f"{stoppage} {subject}" in self._incidents for stoppage in STOPPAGES):
+            return REPLACED
+
+        languages = self._incidents.get(f"languages {subject}")
+        if kind in {"slow", "stuck"} and languages and languages.red:
+            return REPLACED
+        if kind == "languages" and Runner.objects.filter(state=RunnerState.REVOKED, revoked_at__gt=self._now - FRESH).exists():
+            return "A runner was removed. Teams cannot choose a language that no runner has."
+        return ""
 
     def _lacks_verdicts(self, kind: str, subject: str) -> bool:
         if kind == "given-up":
@@ -94,6 +106,8 @@ def _is_still_damaged(version_id: str) -> bool:
         return False
     try:
         with open_file(version.package) as file:
+            if version.package.size_bytes > MOST_HASHED:
+                return file.seek(0, os.SEEK_END) != version.package.size_bytes
             digest = hashlib.file_digest(file, "sha256")  # type: ignore[call-overload]
     except (OSError, StorageUnavailable):
         return True

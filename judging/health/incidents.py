@@ -90,7 +90,8 @@ def news_for(told: Mapping[str, str], unsure: Mapping[str, str]) -> News:
     now, incidents = database_now(), Incident.objects.in_bulk()
     red = {key: incident for key, incident in incidents.items() if incident.red}
     untold = [incident for key, incident in red.items() if key not in told]
-    begun = [incident for incident in untold if incident.began_at <= now - GRACE]
+    watched_at = Installation.read().last_watch_at if untold else None
+    begun = [incident for incident in untold if _has_lasted(incident, watched_at)]
 
     over = {key: headline for key, headline in sorted({**told, **unsure}.items()) if key not in red}
     # One fault may just have turned into another. Without a server, little can be known.
@@ -106,6 +107,12 @@ def news_for(told: Mapping[str, str], unsure: Mapping[str, str]) -> News:
         words = headline if why else endings.good_news(key) or headline
         ended.append(Ending(key, words, why))
     return News(begun, ended)
+
+
+def _has_lasted(incident: Incident, watched_at: datetime | None) -> bool:
+    """A fault must be seen again. Its age alone could mean that nobody has looked since."""
+    seen_at = incident.seen_at if incident.host else watched_at
+    return seen_at is not None and seen_at - incident.began_at >= GRACE
 
 
 def red_count() -> int:

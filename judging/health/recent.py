@@ -24,6 +24,9 @@ class Recent(Generic[T]):
         self._at = self._took = 0.0
 
     def get(self, *, is_polled: bool) -> T:
+        # While one request waits for a hanging storage, the others must not queue behind it.
+        if is_polled and self._answer is not None and self._lock.locked():
+            return self._answer
         with self._lock:
             began = time.monotonic()
             lasts = min(max(self._took * KEPT_FOR, SHORTEST_SECONDS), LONGEST_SECONDS)

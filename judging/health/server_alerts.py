@@ -43,8 +43,8 @@ def of_machines(incidents: Mapping[str, Incident]) -> Iterator[Alert]:
     host = this_host()
     yield from disk_alerts(is_known=f"disk {host}" in incidents)
 
-    # Trying a storage that was never used would make its folder, perhaps as the wrong user.
-    if drafts_folder().is_dir() and (trouble := storage_trouble(within=STORAGE_SECONDS)):
+    is_worth_trying = f"storage {host}" in incidents or _was_storage_used()
+    if is_worth_trying and (trouble := storage_trouble(within=STORAGE_SECONDS)):
         headline = f"Teams cannot submit to the server {host}."
         yield Alert(f"storage {host}", headline, "", Mend.SERVER, stops_contest=True, cause=trouble, host=host)
 
@@ -62,10 +62,22 @@ def of_machines(incidents: Mapping[str, Incident]) -> Iterator[Alert]:
             )
 
 
+def _was_storage_used() -> bool:
+    """Trying one that was never used would make its folder, perhaps as the wrong user."""
+    try:
+        drafts_folder().stat()
+    except OSError as error:
+        return not isinstance(error, FileNotFoundError)
+    return True
+
+
 def disk_alerts(*, is_known: bool = False) -> Iterator[Alert]:
     """This needs no database."""
     host = this_host()
-    free, folder = least_room(settings.DATA_DIR)
+    try:
+        free, folder = least_room(settings.DATA_DIR)
+    except OSError:  # A disk that is gone shows as a fault of the storage or the database.
+        return
     if free < NEARLY_FULL_BYTES * (RELIEF if is_known else 1):
         yield Alert(
             f"disk {host}",

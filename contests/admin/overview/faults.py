@@ -21,7 +21,7 @@ from judging.rules.wording import reworded
 from judging.text import many
 
 MOST_OF_A_KIND = 5
-WITHOUT_RUNNERS = frozenset({"maintenance", "storage", "package", "problem", "given-up"})
+WITHOUT_RUNNERS = frozenset({"maintenance", "package", "problem", "given-up"})
 """The kinds of alert whose headline a colleague may read, beside those about waiting work. The others name runners or the site."""
 
 
@@ -35,6 +35,9 @@ def fault_matters(contest: Activity, tasks: Sequence[Assignment], now: datetime,
     for alert, more in first_of_each_kind(concerning, MOST_OF_A_KIND):
         task = next((task for task in tasks if task.lane_id in alert.concerns), None)
         matter = _matter(alert, contest, task, now)
+        if alert.waiting and not alert.concerns <= ours:
+            # It counts other contests' submissions too.
+            matter = replace(matter, rest="")
         yield matter
         if more:
             yield _more(matter, more)

@@ -75,7 +75,7 @@ def _for_reader(request: HttpRequest, viewer: Viewer, attention: list[tuple[Matt
         if matter.names_runners:
             continue
         if may_open(request, matter.address):
-            told.append((matter, taker))
+            told.append((replace(matter, detail=""), taker))
         else:
             told.append((replace(matter, detail="Tell the administrator.", button=""), taker))
     return told

@@ -11,7 +11,7 @@ from contests.models import Activity
 from judging import queue
 from judging.health import receivers
 from judging.health.receivers import Address, Reached
-from judging.health.watch import tell_receivers
+from judging.health.watch import note_alerts, tell_receivers
 from judging.models import Maintenance, Receiver
 from tests.support.alert_receiver import receiving
 from tests.support.machines import FULL, alerts, describe, fall_silent
@@ -78,6 +78,9 @@ def test_maintenance_calls_no_fault_over(hall_1, receiver, minutes):
 def test_of_two_servers_only_one_sends(hall_1, receiver, minutes, clock):
     minutes(1)
     clock.forward(seconds=40)
+    tell_receivers()
+    assert receiver.messages == [], "nobody has seen it a second time"
+    note_alerts()
     receiver.answering.clear()
 
     def first_server():

@@ -21,6 +21,7 @@ from judging.files import uploads
 from judging.health import incidents, lost_database, recent, server_alerts
 from judging.health.watch import tell_receivers, watch
 from tests.support.machines import alerts, fall_silent
+from tests.support.operating import store_in
 
 pytestmark = pytest.mark.slow
 UPTIME_CHECK = "/api/v1/health/judging"
@@ -172,3 +173,15 @@ def test_uptime_checks_and_open_pages_share_a_recent_answer(hall_1, operator, mo
     # A person who opens a page gets a new answer, and the others share that.
     assert b"cannot be judged" in operator.get("/admin/contest/school/").content
     assert Client().get(UPTIME_CHECK).status_code == 503
+
+
+def test_a_storage_that_cannot_even_be_looked_at_is_an_alert_and_mends_no_backup(hall_1, receiver, minutes, settings, tmp_path):
+    stored.note_failure("No room.")
+    minutes(2, hall_1)
+    (tmp_path / "no folder").touch()
+    store_in(settings, tmp_path / "no folder")
+
+    minutes(2, hall_1)
+
+    assert Client().get(UPTIME_CHECK).status_code == 503
+    assert [words.partition(" to the")[0] for words in beginnings(receiver)] == ["The last backup failed", "Teams cannot submit"]
