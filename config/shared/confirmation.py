@@ -16,7 +16,7 @@ def is_confirmed(consequences: object, digest: str | None) -> bool:
     return not consequences or digest == digest_of(consequences)
 
 
-def require_confirmed(consequences: Sequence[str], digest: str | None) -> None:
-    """Raise Unconfirmed, which is the API's 409."""
-    if not is_confirmed(consequences, digest):
+def require_confirmed(consequences: Sequence[str], confirmed: str | None) -> None:
+    """Raise Unconfirmed, which is the API's 409, unless `confirmed` is their digest."""
+    if not is_confirmed(consequences, confirmed):
         raise Unconfirmed(consequences, mark=digest_of(consequences))

@@ -76,8 +76,10 @@ def acts(context: template.RequestContext, row: Model, *names: str) -> dict[str,
     rare = [name for entry in page.actions_detail if isinstance(entry, dict) and not names for name in entry["items"]]
     buttons: dict[str, list[Any]] = {"acts": [], "folded": []}
     for action in actions:
-        place = "folded" if action.method.method.__name__ in rare else "acts"
-        buttons[place].append((action, contests().worded(action.method.action.description, contest)))
+        # Unfold's own `@action` leaves the method as it is, and has no declaration of ours.
+        method, declared = getattr(action.method, "method", action.method), getattr(action.method, "action", action)
+        place = "folded" if method.__name__ in rare else "acts"
+        buttons[place].append((action, contests().worded(declared.description, contest)))
     return {"row": row, "opts": page.opts, "with_history": not names, **buttons}
 
 

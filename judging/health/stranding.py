@@ -56,11 +56,13 @@ def stranded_by(
             lost[problem, language] = later
     sentences = list(_of_contests(lost, expected))
     named = {(work.lane, language) for work, language in lost}
+    of_waiting = set()
     for work in waiting:
         is_named = (work.lane, "") in named or (work.lane, work.language) in named
         if not is_named and is_worse(work.lane, waiting_before[work], waiting_after[work]):
-            sentences.append(_of_waiting(lanes[work.lane]))
-    return list(dict.fromkeys(sentences))
+            of_waiting.add(_of_waiting(lanes[work.lane]))
+    # A confirmation holds for the sentences in their order, and the queue's own order changes with each claim.
+    return list(dict.fromkeys([*sentences, *sorted(of_waiting)]))
 
 
 def _is_among(cover: Cover, obstacles: frozenset[Obstacle]) -> bool:

@@ -81,13 +81,19 @@ def revoke(runner: UUID, *, by: str, reason: str) -> list[UUID]:
     The key ends in a transaction of its own, before its jobs are taken: from that commit on no claim can
     hand it another. A crash in between leaves the jobs to the sweep, which takes back what a revoked runner holds.
     """
+    concerned = end_key(runner, reason=reason)
+    with one_read():
+        held = list(Job.objects.filter(runner__in=concerned, state=JobState.RUNNING).values_list("id", "runner"))
+    return [job for job, holder in held if _take_back(job, runner=holder, by=by)]
+
+
+def end_key(runner: UUID, *, reason: str = "") -> list[UUID]:
+    """Do the first step of `revoke`. Return the runner with its members."""
     with one_transaction():
         concerned = _lock_with_members(runner)
         registration.revoke(*concerned, reason=storable(reason))
         announce(*map(Concerns, concerned))
-    with one_read():
-        held = list(Job.objects.filter(runner__in=concerned, state=JobState.RUNNING).values_list("id", "runner"))
-    return [job for job, holder in held if _take_back(job, runner=holder, by=by)]
+    return concerned
 
 
 def _take_back(job: UUID, *, runner: UUID, by: str) -> bool:

@@ -18,10 +18,11 @@ from judging.health import waits
 from judging.health.why_waiting import Need, Squad
 from judging.markup import pieces
 from judging.models import Job
+from judging.queue.runners import end_key
 from judging.rules.states import JobState
 from judging.text import many
 from runners.admin.pool_choice import PoolChoiceMixin, RetagMixin
-from runners.admin.stranding import StrandingMixin, end_key
+from runners.admin.stranding import StrandingMixin
 from runners.models import ChannelKey, Runner
 
 MOST_NAMED = 8

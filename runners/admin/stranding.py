@@ -12,10 +12,8 @@ from judging import queue
 from judging.errors import Refusal, StorageBusy, StorageUnavailable
 from judging.health.coverage import SOON
 from judging.health.stranding import stranded_by
-from judging.text import storable
+from judging.queue.runners import end_key
 from judging.transactions import joint_transaction
-from runners import registration
-from runners.models import Runner
 
 
 @contextmanager
@@ -25,11 +23,6 @@ def runners_lock() -> Iterator[None]:
         with connection.cursor() as cursor:
             cursor.execute("SELECT pg_advisory_xact_lock(hashtextextended('change runners', 0))")
         yield
-
-
-def end_key(runner: UUID, *, reason: str = "") -> None:
-    members = Runner.objects.filter(fleet=runner).values_list("id", flat=True)
-    registration.revoke(runner, *members, reason=storable(reason))
 
 
 def revoke_after(check: Callable[[], object], runner: UUID, *, by: str, reason: str) -> list[UUID]:

@@ -21,9 +21,10 @@ from judging.api.strict import ActSerializer, FinalActSerializer, Paged
 from judging.errors import NotFound, Refusal
 from judging.health.queries import with_contact
 from judging.health.stranding import stranded_by
+from judging.queue.runners import end_key
 from runners import registration
 from runners.admin.pool_usage import serves
-from runners.admin.stranding import end_key, revoke_after, runners_lock
+from runners.admin.stranding import revoke_after, runners_lock
 from runners.api.serializers import (
     NewTagsSerializer,
     RevocationSerializer,

@@ -54,6 +54,13 @@ class _ObjAsRow(ActionForm):
 class Page(BaseAdmin):
     list_filter_submit = False
 
+    def get_limit_filter(self, limit: Any) -> Any:
+        # Ignoring a page's own narrower limit would show a colleague more.
+        return self.within(limit)
+
+    def within(self, limit: Any) -> Any:
+        return super().get_limit_filter(limit)
+
     def prepare_objects(self, request: HttpRequest, objects: list[Any]) -> None:
         if hasattr(self, "complete"):
             self.complete(objects)
