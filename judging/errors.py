@@ -158,7 +158,7 @@ class ServerMaintenance(Refusal, code="server.maintenance", status=HTTPStatus.SE
 
 
 class JudgingStopped(Refusal, code="judging.stopped", status=HTTPStatus.SERVICE_UNAVAILABLE):
-    """A running contest cannot be judged."""
+    """Teams cannot submit, or a running contest cannot be judged."""
 
     retry_after = 30
 

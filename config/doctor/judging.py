@@ -5,9 +5,11 @@ from collections.abc import Iterator
 from django.core import checks
 
 from judging.health.alerts import MAINTENANCE, NO_SERVER, Alert
+from judging.health.coverage import expected_work
 from judging.health.current_alerts import current_alerts
 from judging.health.receivers import addresses
 from judging.health.server_alerts import disk_alerts
+from judging.models import Installation, Maintenance
 
 OWN_CHECKS = frozenset({"reaper", "audit", "worker", "backup"})
 """`doctor` lists these kinds of alert under their own names."""
@@ -17,10 +19,17 @@ def finding_of(alert: Alert) -> checks.CheckMessage:
     if alert.key == "audit diverged":
         return checks.Error(alert.words, alert.remedy, id="assize.diverged")
     level = checks.WARNING if alert.red or alert.kind in OWN_CHECKS else checks.INFO
-    # An operator runs `doctor` during an upgrade, with the site closed or stopped.
-    if alert.stops_contest and alert.key not in {MAINTENANCE, NO_SERVER}:
+    if alert.stops_contest and not _is_chosen(alert):
         level = checks.ERROR
     return checks.CheckMessage(level, alert.words, alert.remedy, id=f"assize.{alert.kind}")
+
+
+def _is_chosen(alert: Alert) -> bool:
+    """An operator runs `doctor` during an upgrade, with the site closed or stopped."""
+    if alert.key == NO_SERVER:
+        is_open = Installation.read().level == Maintenance.OPEN
+        return not (is_open and any(work.is_running for work in expected_work()))
+    return alert.key == MAINTENANCE
 
 
 def check_kind(kind: str) -> list[checks.CheckMessage]:

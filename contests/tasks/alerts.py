@@ -11,7 +11,7 @@ from judging.health.alerts import Alert, Mend
 NO_WORKER = Alert(
     "worker",
     "No worker is running: imports, statements, large exports and mail wait.",
-    f"Restart the site. Search its log for worker_ended, or run “{settings.COMMAND} work” to see the cause.",
+    f"It has ended or hangs, so restart the site. If that does not help, run “{settings.COMMAND} work” to see the cause.",
     Mend.SERVER,
 )
 

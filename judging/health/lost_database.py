@@ -56,7 +56,7 @@ def note_return() -> None:
         with one_transaction():
             receiver, _ = Receiver.objects.select_for_update().get_or_create(digest=address.digest)
             if _unmark(address.digest):
-                receiver.unsure[KEY] = HEADLINE
+                receiver.unsure[KEY] = "The database answers again."
                 receiver.save(update_fields=["unsure"])
 
 

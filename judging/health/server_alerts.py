@@ -46,7 +46,8 @@ def of_machines(incidents: Mapping[str, Incident]) -> Iterator[Alert]:
     is_worth_trying = f"storage {host}" in incidents or _was_storage_used()
     if is_worth_trying and (trouble := storage_trouble(within=STORAGE_SECONDS)):
         headline = f"Teams cannot submit to the server {host}."
-        yield Alert(f"storage {host}", headline, "", Mend.SERVER, stops_contest=True, cause=trouble, host=host)
+        remedy = "Make room there, or repair it. The site goes on by itself."
+        yield Alert(f"storage {host}", headline, remedy, Mend.SERVER, stops_contest=True, cause=trouble, host=host)
 
     for incident in incidents.values():
         if incident.host not in {"", host}:

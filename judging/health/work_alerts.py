@@ -14,6 +14,7 @@ from judging.health.why_waiting import WAITS_FOR, Obstacle, WaitsFor, language_t
 from judging.models import Maintenance
 from judging.models.submissions import PRIVATE_WORK
 from judging.text import listed
+from runners.models import Runner
 
 LONG_WAIT = timedelta(minutes=10)
 MOST_CAUSES = 2
@@ -99,7 +100,11 @@ def _gaps(covers: Covers) -> Iterator[Gap]:
 
 
 def _of_gaps(gaps: Sequence[Gap], waiting: Counter[Gap], problems: Counter[UUID]) -> Iterator[Alert]:
+    if not gaps:
+        return
     waits = explain(gap.cover.work for gap in gaps)
+    reports = Runner.objects.exclude(unfetched={}).values_list("unfetched", flat=True)
+    unfetched = {version for report in reports for version in report}
 
     @functools.cache
     def cause(obstacle: Obstacle, work: Work) -> str:
@@ -125,6 +130,9 @@ def _of_gaps(gaps: Sequence[Gap], waiting: Counter[Gap], problems: Counter[UUID]
         )
         if first.obstacle is Obstacle.NO_LIMIT:
             alert = _of_limits(alert, works)
+        elif all(gap.obstacle is Obstacle.UNWELL and gap.cover.work.needs.strip() in unfetched for gap in alike):
+            # The runners are sound, and the package has an alert with the remedy.
+            alert = replace(alert, cause="The runners do not get its package from the server.", remedy="")
         yield _of_languages(alert, alike) if first.language else alert
 
 

@@ -47,6 +47,7 @@ def test_a_lost_package_is_one_alert_and_costs_no_lease_however_many_runners_mee
         assert queue.claim(runner.box.id) is Nothing.WANT_OF_WORK
 
     assert Job.objects.values_list("state", "deliveries").get(id=job) == ("queued", 0)
+    assert alerts()[0].endswith("The runners do not get its package from the server.")
     assert alerts()[1:] == [f"The server does not deliver the package of {version.problem.slug}. hall-1 cannot fetch it: 503."]
     ledger.equal()
 

@@ -14,6 +14,7 @@ from django.test import Client
 from config import disk
 from config.backup import stored
 from config.db_backend import availability
+from config.doctor.judging import check_judging
 from contests.tasks.tables import rows
 from contests.tasks.worker import Worker
 from judging.errors import StorageUnavailable
@@ -107,6 +108,7 @@ def test_cron_says_that_no_server_answers_and_blames_no_runner(hall_1, receiver,
 
     assert beginnings(receiver) == ["No server answers, so nobody can submit"]
     assert "hall-1" not in receiver.messages[0]
+    assert [finding.id for finding in check_judging() if finding.is_serious()] == ["assize.server"]
 
 
 def test_a_lasting_loss_of_the_database_is_told_once_and_a_restart_is_not(hall_1, receiver, monkeypatch, settings):
@@ -123,7 +125,7 @@ def test_a_lasting_loss_of_the_database_is_told_once_and_a_restart_is_not(hall_1
     assert receiver.messages == []
 
     away_for(60)
-    assert [words.partition(",")[0] for words in beginnings(receiver)] == ["The database is away", "Resolved: The database is away"]
+    assert [words.partition(",")[0] for words in beginnings(receiver)] == ["The database is away", "Resolved: The database answers again"]
     assert list(settings.DATA_DIR.glob("database-away-*")) == []
 
 

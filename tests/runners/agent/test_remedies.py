@@ -11,6 +11,7 @@ from runners.agent.errors import Unavailable
 from runners.agent.machine.checkup import LONGEST_FAULT, Checkup
 from runners.agent.sandbox import cgroup, remedies, selftest, systemd
 from runners.agent.sandbox.bwrap import BwrapBox
+from runners.agent.sandbox.cgroup import Hierarchy2
 from runners.condition import LONGEST_TEXT, condition
 
 INSTALLER = Path(__file__).parents[3] / "config/deploy/install-runner.sh"
@@ -66,7 +67,7 @@ def test_the_self_test_names_the_bubblewrap_that_was_refused(ubuntu):
     put_program(bwrap, "[ $1 = --version ] && echo 0.9.0 && exit; echo 'setting up uid map: Permission denied' >&2")
 
     with pytest.raises(Unavailable, match="uid map") as refusal:
-        selftest.prove(BwrapBox(str(bwrap), None, "x", None))
+        selftest.prove(BwrapBox(str(bwrap), Hierarchy2(ubuntu), "x", None))
 
     assert f'"{bwrap}"' in paste(refusal.value.remedy, ubuntu)
 
