@@ -109,7 +109,7 @@ def _shared_keys(now: datetime) -> Iterator[Alert]:
     for runner in shared:
         names = " and ".join(sorted([runner.process_name, runner.shared_with]))
         remedy = "On the copy, delete the file “key” in the runner's state folder. Restart both runners, and approve the new key."
-        yield _about(runner, "shared-key", f"Two machines use one key: {names}.", remedy)
+        yield _about(runner, "shared-key", f"Two computers use one key: {names}.", remedy)
 
 
 def _silent(now: datetime) -> Iterator[Alert]:

@@ -2,9 +2,10 @@
 
 import abc
 import contextlib
+import time
 from collections.abc import Callable, Sequence
 from dataclasses import replace
-from functools import partial
+from functools import lru_cache, partial
 from pathlib import Path
 
 from runners.agent.errors import InfrastructureFailure, Shortage
@@ -34,6 +35,12 @@ def until_decided(run: Callable[[], tuple[Outcome, ...]]) -> tuple[Outcome, ...]
         for outcome in outcomes:
             outcome.close()
     raise InfrastructureFailure(f"machine overloaded: a run hardly got a processor, {ATTEMPTS} times")
+
+
+@lru_cache(maxsize=16)
+def _fits(limits: Limits, groups: tuple[Path, ...], uid: int | None, _second: int) -> bool:
+    """Look once a second: a look for each short test would add a fiftieth to its time."""
+    return not ceilings.shortage(limits, groups, uid, beside_others=False)
 
 
 def _needed(limits: Limits) -> Limits:
@@ -84,7 +91,7 @@ class VesselBox(abc.ABC):
 
     def run_once(self, commands: Sequence[Command], cancelled: Cancelled) -> tuple[Outcome, ...]:
         for command in commands:
-            if command.limits.are_promised:
+            if command.limits.are_promised and not _fits(command.limits, self.groups, self.uid, int(time.monotonic())):
                 self.require(command.limits, beside_others=False)
         try:
             outcomes = self._run_once(commands, cancelled)

@@ -101,7 +101,7 @@ def test_acts_on_many_reach_only_ours(houses):
 
     archive = client.post("/admin/judging/submission/", ticked | {"action": "download_many"})
     asked = client.post("/admin/judging/submission/", ticked | said)
-    client.post("/admin/judging/submission/", said | {"_selected_action": [row.pk for row in asked.context["rows"]]})
+    client.post("/admin/judging/submission/", said | {"_selected_action": [row.pk for row in asked.context["form"].objects]})
 
     assert b"theirs" not in b"".join(archive.streaming_content)
     assert b"theirs" not in asked.content

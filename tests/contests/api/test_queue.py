@@ -124,13 +124,13 @@ def test_an_empty_or_mistyped_filter_does_not_list_everything(script, query, mem
 
 
 @pytest.mark.parametrize(
-    ("reason", "unjudgeable", "is_teams_mistake"),
-    [("No language.", True, True), ("No language.", False, False), ("The problem's package is not valid.", True, False)],
+    ("props", "unjudgeable", "is_teams_mistake"),
+    [({}, True, True), ({}, False, False), ({"language": "python3"}, True, False)],
 )
-def test_only_a_fault_of_the_site_is_an_alert(script, contest, student, *, reason, unjudgeable, is_teams_mistake):
-    student.post(contest.sending, **program(props=json.dumps({})))
+def test_only_a_fault_of_the_site_is_an_alert(script, contest, student, *, props, unjudgeable, is_teams_mistake):
+    student.post(contest.sending, **program(props=json.dumps(props)))
     box = factories.box()
-    failure = Report(infrastructure_failure=True, unjudgeable=unjudgeable, failure_reason=reason)
+    failure = Report(infrastructure_failure=True, unjudgeable=unjudgeable, failure_reason="No language.")
     while Job.objects.get().state != "failed":
         Runner.objects.update(paused_at=None)
         job = factories.claimed(box).row

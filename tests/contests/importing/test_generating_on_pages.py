@@ -10,7 +10,7 @@ from django.core.management import call_command
 from django.urls import reverse
 from django.utils import timezone
 
-from contests.api.packages import packages_for
+from contests.api.packages import versions_for
 from contests.importing.copying import copy_problems
 from contests.importing.generating.building import build_version
 from contests.importing.problems import prepare_one
@@ -133,7 +133,7 @@ def test_submissions_wait_for_the_tests_and_keep_their_order(contest, problem):
     first, second, runner = send(problem), send(problem), judge()
     queue.sweep()
     assert not isinstance(queue.claim(runner.id), queue.ClaimedJob)
-    assert packages_for(runner.runner) == []
+    assert versions_for(runner.runner) == []
 
     generate()
 

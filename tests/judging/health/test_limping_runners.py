@@ -56,7 +56,7 @@ def test_a_lost_package_is_one_alert_and_costs_no_lease_however_many_runners_mee
 def test_two_machines_with_one_key_are_named_until_one_stops(hall_1, clock):
     beat(hall_1, "hall-1", uptime=3000)
     beat(hall_1, "copy", uptime=15)
-    assert alerts() == ["Two machines use one key: copy at 127.0.0.1 and hall-1 at 127.0.0.1."]
+    assert alerts() == ["Two computers use one key: copy at 127.0.0.1 and hall-1 at 127.0.0.1."]
 
     for _ in range(3):
         clock.forward(seconds=41)

@@ -183,7 +183,10 @@ def test_a_storage_that_cannot_even_be_looked_at_is_an_alert_and_mends_no_backup
     (tmp_path / "no folder").touch()
     store_in(settings, tmp_path / "no folder")
 
-    minutes(2, hall_1)
+    # Other steps of the reaper need the storage.
+    for _ in range(2):
+        with pytest.raises(CommandError, match="remove_old_exports; the log"):
+            minutes(1, hall_1)
 
     assert Client().get(UPTIME_CHECK).status_code == 503
     assert [words.partition(" to the")[0] for words in beginnings(receiver)] == ["The last backup failed", "Teams cannot submit"]

@@ -24,7 +24,7 @@ MEMBERS = ["jobId", "leaseToken", "files", "props", "config", "packageFileId", "
 
 
 def answer(status, code="x"):
-    return Answer(status, b'{"code": "%s", "detail": "why"}' % code.encode())
+    return Answer(status, b'{"status": %d, "code": "%s", "detail": "why"}' % (status, code.encode()))
 
 
 @pytest.mark.parametrize(
@@ -40,7 +40,8 @@ def answer(status, code="x"):
         (answer(401, "unauthenticated"), Unreachable),
         (answer(429, "rate.limited"), Unreachable),
         (answer(503, "server.maintenance"), Unreachable),
-        (Answer(404, b"<html>"), LeaseLost),
+        (Answer(404, b"<html>"), Unreachable),
+        (Answer(404, b'{"code": "not_found"}'), Unreachable),
         (Answer(403, b"<html>"), Unreachable),
         (Answer(302, b""), Unreachable),
         (Answer(200, b"[1]"), Unreachable),

@@ -114,4 +114,4 @@ def test_a_copied_state_folder_is_noticed_and_a_restart_is_not(start, fleet, tmp
     shutil.copy(tmp_path / "one" / "key", tmp_path / "copy")
     start("copy", often)
 
-    until(lambda: alerts() == ["Two machines use one key: copy at 127.0.0.1 and one at 127.0.0.1."], 60)
+    until(lambda: alerts() == ["Two computers use one key: copy at 127.0.0.1 and one at 127.0.0.1."], 60)

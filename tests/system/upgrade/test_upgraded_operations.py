@@ -2,8 +2,10 @@
 
 import pytest
 from django.db import connection
+from django.db.models import F
 
 from contests.models import MessageState, Webhook
+from judging.health.incidents import GRACE
 from judging.health.receivers import Address, Reached
 from judging.health.watch import watch
 from judging.models import ApiToken, Incident
@@ -93,6 +95,8 @@ def test_the_runner_is_still_unwell_and_the_receiver_hears_only_of_its_repair(re
 
     repaired = post(showing(release.unwell_bearer), "runner/machine", machine={"fault": ""})
     assert repaired.status_code == 204
+    # An ending waits for the faults that have just begun.
+    Incident.objects.update(began_at=F("began_at") - GRACE)
     watch()
 
     # The other lines are about the contests that only this runner can judge.
