@@ -73,7 +73,8 @@ def acts(context: template.RequestContext, row: Model, *names: str) -> dict[str,
     actions = page.get_object_actions(context.request, row, names)
     contest = _contest_in(context)
     # A dropdown among Unfold's `actions_detail` holds the rare ones.
-    rare = [name for entry in page.actions_detail if isinstance(entry, dict) and not names for name in entry["items"]]
+    dropdowns = [entry for entry in page.actions_detail if isinstance(entry, dict)]
+    rare = [] if names else [name for dropdown in dropdowns for name in dropdown["items"]]
     buttons: dict[str, list[Any]] = {"acts": [], "folded": []}
     for action in actions:
         # Unfold's own `@action` leaves the method as it is, and has no declaration of ours.

@@ -45,7 +45,11 @@ def offered(contest: Activity) -> list[Language]:
         if any(Squad(frozenset(runner.problem_types), runner.external, runner.pools).takes(need) for need in needs)
     ]
     machines = [_languages_of(runner.machine) if runner.product == PRODUCT else None for runner in runners]
-    able = [language for language in allowed(contest) if not machines or any(had is None or language.id in had for had in machines)]
+
+    def is_installed(language: Language) -> bool:
+        return not machines or any(had is None or language.id in had for had in machines)
+
+    able = filter(is_installed, allowed(contest))
     return [replace(one, note=one.note_with(runner.versions.get(one.id, "") for runner in runners)) for one in able]
 
 

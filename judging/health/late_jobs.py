@@ -57,7 +57,8 @@ def holding_alerts(heaps: Sequence[Heap], now: datetime) -> Iterator[Alert]:
     for heap in heaps:
         is_held_up = heap.oldest_of_teams is not None and heap.oldest_of_teams < since
         if is_held_up and heap.wait.first.obstacle is Obstacle.ALL_BUSY:
-            for candidate in (each for each in heap.wait.candidates if each.is_able):
+            able = [candidate for candidate in heap.wait.candidates if candidate.is_able]
+            for candidate in able:
                 lanes[candidate.id].add(heap.lane)
 
     later = Delivery.objects.filter(runner=OuterRef("runner"), claimed_at__gt=OuterRef("claimed_at"))

@@ -62,8 +62,10 @@ def work_alerts(expected: Sequence[ExpectedWork], covers: Covers, heaps: Sequenc
     waiting: Counter[Gap] = Counter()
     others = []
     # Private work that waits is cancelled soon, which has an alert of its own.
-    for heap in (heap for heap in heaps if heap.wait.need.problem_type not in PRIVATE_WORK):
-        if holding := [gap for gap in gaps_by_lane[heap.lane] if gap.holds_up(heap)]:
+    public = [heap for heap in heaps if heap.wait.need.problem_type not in PRIVATE_WORK]
+    for heap in public:
+        holding = [gap for gap in gaps_by_lane[heap.lane] if gap.holds_up(heap)]
+        if holding:
             waiting[holding[0]] += heap.depth
         else:
             others.append(heap)

@@ -66,7 +66,8 @@ def register_extension(model: type[Model]) -> Callable[[E], E]:
 
     def register(extension_class: E) -> E:
         extension = extension_class(admin.site.get_model_admin(model))
-        if taken := sorted(name for name in extension.get_names() if hasattr(extension.model_admin, name)):
+        taken = sorted(name for name in extension.get_names() if hasattr(extension.model_admin, name))
+        if taken:
             raise ImproperlyConfigured(f"The admin of {model.__name__} has {', '.join(taken)} already. Choose another name.")
         extension.install()
         EXTENSIONS[model].append(extension_class)

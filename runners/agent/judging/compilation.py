@@ -151,7 +151,10 @@ def _compile(box: Box, toolchains: Toolchains, language: Language, source: Sourc
     if built.program or built.log.startswith(tuple(STOPPED.values())):
         return built
     text = b"\n".join(blob.read() for blob in source.files.values())
-    more = [flag for pattern, flags in language.lenient.items() if re.search(pattern.encode(), text) for flag in flags]
+    more: list[str] = []
+    for pattern, flags in language.lenient.items():
+        if re.search(pattern.encode(), text):
+            more += flags
     if not more:
         return built
     lenient = replace(source, flags=(*source.flags, *more))

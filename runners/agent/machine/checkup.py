@@ -162,7 +162,7 @@ class Checkup:
 
     def _fault_of_limits(self) -> str:
         try:
-            # What a team's program takes at this moment is no fault of the machine.
+            # Do not count a running program's share against the machine.
             self._box.require(SMALLEST_JOB, beside_others=self._workshop.places.are_free())
         except Shortage as shortage:
             return str(shortage)

@@ -112,7 +112,8 @@ def own_folders() -> tuple[Path, ...]:
     folders = []
     for line in Path("/proc/self/cgroup").read_text().splitlines():
         _, controllers, path = line.split(":", 2)
-        if mount := mounts.controllers.get(controllers) if controllers else mounts.unified:
+        mount = mounts.controllers.get(controllers) if controllers else mounts.unified
+        if mount:
             folders.append(mount / path.lstrip("/"))
     return tuple(folders)
 

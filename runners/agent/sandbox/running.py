@@ -17,7 +17,7 @@ from runners.agent.sandbox.watch import Watched, watch
 
 ATTEMPTS = 3
 ENOUGH_FOR_TOOLS = 384 << 20
-"""A usual source compiles in this much memory. One can make a compiler ask for more, which is no shortage of the machine."""
+"""A usual source compiles in this much memory. One can make a compiler ask for more, which is not a shortage of the machine."""
 SPARE_BYTES, SPARE_PROCESSES = 64 << 20, 32
 """The agent takes more during a job than between two. Without this much to spare, a shortage would end and return for ever."""
 
