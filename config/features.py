@@ -16,5 +16,6 @@ FEATURES = [
     "contests.contest_api",
     "contests.shadow",
     "contests.webhooks",
+    "contests.opinions",
 ]
 """Panels at one place of a page stand in this order."""

@@ -448,6 +448,8 @@ ALERT_URLS = re.split(r"[\s,]+(?=[A-Za-z][A-Za-z0-9+.-]*://)", _alert_urls) if _
 PING_URL = os.environ.get("ASSIZE_PING_URL", "").strip()
 if PING_URL and not PING_URL.startswith(("http://", "https://")):
     raise ImproperlyConfigured("ASSIZE_PING_URL must begin with https:// or http://.")
+# ASSIZE_SECOND_OPINIONS: idle runners judge again what others have judged.
+SECOND_OPINIONS = switch("ASSIZE_SECOND_OPINIONS", default=True)
 # ASSIZE_WEBHOOKS_ALLOW_PRIVATE: webhooks can lead to this machine and to private networks.
 WEBHOOKS_ALLOW_PRIVATE = switch("ASSIZE_WEBHOOKS_ALLOW_PRIVATE")
 # ASSIZE_PUBLIC_URL: how runners and teams reach this server, such as https://judge.example; else what each request says.

@@ -73,6 +73,16 @@ TABLES = (
         label="'of number ' || p.number",
         decides=False,
     ),
+    # In a thread of its own, so that no contest's anchor or published ledger has it.
+    Covered(
+        "opinion",
+        "contests_opinion r",
+        thread="r.result_id",
+        key="r.id",
+        form=WHOLE,
+        label="r.verdict",
+        decides=False,
+    ),
 )
 
 

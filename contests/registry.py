@@ -57,6 +57,9 @@ MATTERS = Hook[Callable[[Activity, datetime], Iterable[Matter]]]()
 FINAL_CHECKS: Hook[Callable[[Viewer], Iterable[Check]]] = Hook()
 """What is left to do after the end."""
 
+BEFORE_PUBLISHING = Hook[Callable[[HttpRequest, Activity], Iterable[str]]]()
+"""Further lines for the dialog that publishes the results."""
+
 
 class SettingsGroup(Enum):
     """The headings of a contest's settings, in their order."""

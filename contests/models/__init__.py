@@ -12,6 +12,7 @@ from contests.models.drops import CandidateState, Drop, DropCandidate, DropPurpo
 from contests.models.external_ids import AssignmentProfile, GroupProfile
 from contests.models.logins import LoginAddress
 from contests.models.onsite import DeliveredBalloon, Printout
+from contests.models.opinions import Opinion, VerdictCheck
 from contests.models.options import ContestOptions, options_of
 from contests.models.personal_time import PersonalTime, WindowLength
 from contests.models.practice import PracticeCopy, PracticeProblem
@@ -64,6 +65,7 @@ __all__ = [
     "ManualVerdict",
     "MessageState",
     "Operator",
+    "Opinion",
     "Organization",
     "Override",
     "Participant",
@@ -90,6 +92,7 @@ __all__ = [
     "SubmissionKind",
     "TakenMatter",
     "TeamProfile",
+    "VerdictCheck",
     "VersionOrigin",
     "Webhook",
     "WebhookMessage",

@@ -83,3 +83,8 @@ DO $$ BEGIN IF to_regclass('contests_manualgrade') IS NOT NULL THEN
     CREATE CONSTRAINT TRIGGER changes_are_recorded AFTER INSERT OR UPDATE OR DELETE ON contests_manualgrade
         DEFERRABLE INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION contest_record_row('grade', 'team_id', 'note');
 END IF; END $$;
+DO $$ BEGIN IF to_regclass('contests_opinion') IS NOT NULL THEN
+    DROP TRIGGER IF EXISTS changes_are_recorded ON contests_opinion;
+    CREATE CONSTRAINT TRIGGER changes_are_recorded AFTER INSERT OR UPDATE OR DELETE ON contests_opinion
+        DEFERRABLE INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION contest_record_row('opinion', 'result_id');
+END IF; END $$;

@@ -56,6 +56,12 @@ def _former_members(ids: set[UUID]) -> dict[UUID, Actor]:
     }
 
 
+def with_members(runner: UUID) -> list[UUID]:
+    """Return a runner's id. For a fleet, add those of all members that it has had."""
+    records = LedgerRecord.objects.filter(thread=runner, data__table=FLEET_MEMBER.name)
+    return [runner, *records.order_by().values_list("job", flat=True).distinct()]
+
+
 def _actor(word: str, kind: str, id_: str, runners: dict[UUID, Actor], users: dict[Any, Any]) -> Actor:
     if kind == "runner" and is_uuid(id_):
         return runners.get(UUID(id_)) or Actor(f"runner {id_[-12:]} (forgotten)")

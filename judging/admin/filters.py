@@ -1,18 +1,19 @@
 """Filter by the runner that holds or has held the work."""
 
 from typing import Any
+from uuid import UUID
 
 from django.db.models import Exists, OuterRef, QuerySet
 from django.http import HttpRequest
 
 from config.shared.admin.filters import SeenSelectFilter
 from config.shared.admin.search import FEW
-from judging.admin.actors import is_uuid
+from judging.admin.actors import is_uuid, with_members
 from judging.models import Delivery
 
 
 class JudgedBy(SeenSelectFilter):
-    """Submissions of which a runner holds or has held an attempt."""
+    """Submissions of which a runner, or any member of a fleet, holds or has held an attempt."""
 
     path = "job__submission"
 
@@ -27,10 +28,11 @@ class JudgedBy(SeenSelectFilter):
             return queryset
         if not is_uuid(runner):
             return queryset.none()
-        lately = list(Delivery.objects.filter(runner=runner).order_by("-claimed_at").values_list(self.path, "claimed_at")[: FEW + 1])
+        deliveries = Delivery.objects.filter(runner__in=with_members(UUID(runner)))
+        lately = list(deliveries.order_by("-claimed_at").values_list(self.path, "claimed_at")[: FEW + 1])
         if len(lately) <= FEW:
             return queryset.filter(id__in={id_ for id_, _ in lately})
-        held = Exists(Delivery.objects.filter(**{self.path: OuterRef("id")}, runner=runner))
+        held = Exists(deliveries.filter(**{self.path: OuterRef("id")}))
         return queryset.filter(held, created_at__lte=lately[0][1])
 
 

@@ -38,6 +38,7 @@ class Mend(StrEnum):
     CONTEST = "contest"
     LANES = "lanes"
     JOBS = "jobs"
+    SUBMISSION = "submission"
     LEDGER = "ledger"
     HEALTH = "health"
     WEBHOOKS = "webhooks"
@@ -56,6 +57,7 @@ _PAGES = {
     Mend.PROBLEMS: "the problem library",
     Mend.CONTEST: "problems",
     Mend.LANES: "queues",
+    Mend.SUBMISSION: "the submission",
     Mend.LEDGER: "the audit log",
     Mend.HEALTH: "the addresses",
     Mend.SERVER: "the manual",

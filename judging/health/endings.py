@@ -22,7 +22,7 @@ from judging.models import Incident, ProblemVersion
 from judging.text import identifier
 from runners.models import Runner, RunnerState
 
-RUNNER_KINDS = frozenset({"unwell", "shortage", "shared-key", "fleet", "paused"})
+RUNNER_KINDS = frozenset({"unwell", "shortage", "shared-key", "fleet", "paused", "verdicts"})
 STOPPAGES = ("contest", "stuck", "paused")
 """The kinds of alert that stand for the others about the same work."""
 REPLACED = "Another alert about these submissions has taken its place."

@@ -7,7 +7,7 @@ KINDS_BY_SECTION = {
     "judging-is-paused": ("paused", "maintenance", "external_off"),
     "a-problem-cannot-be-judged-or-run": ("no_limit", "no_tests", "trouble", "package"),
     "jobs-fail": ("failing", "problem", "overtime", "late", "given-up"),
-    "verdicts-are-wrong-or-vary": ("unequal",),
+    "verdicts-are-wrong-or-vary": ("verdicts", "unequal"),
     "the-server-is-in-trouble": ("server", "database", "disk", "storage", "worker", "backup"),
     "the-reaper-has-stopped": ("reaper", "overdue"),
     "the-audit-warns": ("audit",),

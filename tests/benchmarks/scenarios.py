@@ -18,6 +18,7 @@ from tests.benchmarks.imports import imports
 from tests.benchmarks.last_hour import last_hour
 from tests.benchmarks.measure import Figure
 from tests.benchmarks.opening import opening
+from tests.benchmarks.opinions import opinions
 from tests.benchmarks.overload import overload
 from tests.benchmarks.pages import pages
 from tests.benchmarks.pairs import pairs
@@ -48,6 +49,7 @@ SCENARIOS = {
     "rarer-judging": Scenario("Java, a checker, a dialogue and a large input, against the same", rarer_judging, needs_database=False),
     "compiling": Scenario("compilers with their precompiled files, against without", compiling, needs_database=False),
     "runs": Scenario("from Run to the output, alone and for a whole class, against compiling and running bare", runs),
+    "opinions": Scenario("a team's wait for its verdict, and claims with reports, with second opinions against without", opinions),
     "claims": Scenario("the claim as the queue grows, against a bare SKIP LOCKED claim", claims),
     "pairs": Scenario("claims and reports over HTTP, against half the rate of a view that only authenticates", pairs),
     "waits": Scenario("waiting claims and work that trickles in, against a raw ASGI handler waiting the same way", waits),

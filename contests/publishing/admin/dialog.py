@@ -20,6 +20,7 @@ from contests.models.options import is_class
 from contests.publishing import Override, Readiness
 from contests.publishing.admin.cut_offs import cut_offs
 from contests.publishing.medals import proposed_medals
+from contests.registry import BEFORE_PUBLISHING
 from contests.scoreboard.board import assignments_of
 from contests.site.wording import worded
 from judging.models import present_versions
@@ -95,6 +96,8 @@ class PublishResultsForm(ConfirmSummaryMixin, ReasonForm):
         for one in publishing.held_rejudgings(self.obj):
             yield html.part("publishing/operators/on_hold.html", contest=self.obj, rejudging=one)
         yield from _replaced(self.obj)
+        for lines_of in BEFORE_PUBLISHING:
+            yield from lines_of(self.request, self.obj)
         yield from _audited(ready)
         yield worded(
             "Everybody who reads the results can download the $contest's audit log. It shows the reasons that the $jury gave for "

@@ -12,7 +12,7 @@ from typing import Any
 
 from runners.agent.client.http import SILENCE_S, Cancelled, Http
 from runners.agent.client.identity import Identity, read_fleet_token
-from runners.agent.client.responses import Answer, MaybeForgotten, NotEnrolled, Refused, Unreachable, problem_of, read
+from runners.agent.client.responses import Answer, MaybeForgotten, NotEnrolled, Refused, Unreachable, problem_of, read, retry_after_s
 from runners.agent.errors import Interrupted
 from runners.agent.packages.sizes import max_package_bytes
 from runners.agent.watchdog import resting
@@ -20,7 +20,7 @@ from runners.agent.worker.job import Claim, File, granted_s
 
 CLAIM_MARGIN_S = 15
 SHORT_SILENCE_S = 5
-PACKAGES = "runner/packages"
+PACKAGES, OPINIONS = "runner/packages", "runner/opinions"
 
 
 @dataclass(frozen=True, slots=True)
@@ -230,6 +230,22 @@ class Api:
         """Return the packages that this runner may fetch without a job, as the server describes them. Raises Refused, Unreachable."""
         found = read(self._authorized(lambda token: self._http.get(PACKAGES, token=token))).get("packages")
         return found if isinstance(found, list) else []
+
+    def ask_for_opinion(self) -> tuple[Claim | None, float | None]:
+        """Return a judged program to judge again, or else the seconds until it is worth asking. It comes without a lease."""
+        answer = self._post(f"{OPINIONS}/ask", None, silence_s=SHORT_SILENCE_S)
+        if answer.status in (404, 405):
+            raise Refused(answer.status, "", "there is no such call")
+        document = read(answer)
+        if answer.status == 204:
+            return None, retry_after_s(answer.retry_after)
+        as_job = {**document, "jobId": document.get("resultId"), "leaseToken": ""}
+        return Claim.read(as_job, granted_s=0), None
+
+    def give_opinion(self, claim: Claim, opinion: Mapping[str, Any]) -> None:
+        """It is sent once: the server would count a repeat as another run."""
+        body = {**opinion, "submissionId": claim.submission_id}
+        read(self._post(f"{OPINIONS}/{claim.job_id}/report", body))
 
     def download(self, file: File, target: Path, *, cancelled: Cancelled = lambda: False, below: str = "runner/files") -> None:
         """Fetch a file and check it. Raises Interrupted once cancelled.

@@ -40,6 +40,7 @@ from runners.agent.sandbox.reopening import ReopeningBox
 from runners.agent.worker.judge_job import Workshop
 from runners.agent.worker.log import Bars
 from runners.agent.worker.loop import Habits, Phase, Worker
+from runners.agent.worker.opinions import Opinions
 from runners.agent.worker.precompile import Precompile
 from runners.agent.worker.prefetch import Prefetch
 from runners.agent.worker.send_report import Outbox
@@ -50,6 +51,8 @@ HEARTBEAT_S = 15.0
 TELL_S = 1.0
 CLAIM_LANDS_S, JOB_STOPS_S = 2.0, 10.0
 POLL_S = 0.1
+IDLE_AFTER_S = 1.0
+"""A worker that has just reported may have its next job on the way."""
 BANNER = """
   !!!  --unsafe: submissions run WITHOUT isolation, as this user, on this machine's files and network.
   !!!  For a demonstration with trusted programs only. Every result says `isolated: false`.
@@ -113,6 +116,7 @@ class Agent:
         self._enrolment = Enrolment(self._api, profile, fingerprint=identity.fingerprint, sleep=lambda delay: not self._drain.wait(delay))
         self._prefetch = Prefetch(self._api, workshop, self._enrolment, self._drain, self._declaration.troubles)
         self._precompile = Precompile(workshop.bench.compiler, workshop.places, self._drain)
+        self._opinions = Opinions(self._api, workshop, is_idle=self._is_idle, stop=self._drain)
         outbox = Outbox(spool, self._api)
         self._workers = [
             Worker(
@@ -141,7 +145,8 @@ class Agent:
             ]
             others = [threading.Thread(target=work, daemon=True) for work in (self._beat, self._prefetch.work)]
             # These start programs, which must have ended before the agent does.
-            helpers = [threading.Thread(target=work, daemon=True) for work in (self._precompile.work, self._checkup.work)]
+            with_programs = (self._precompile.work, self._checkup.work, self._opinions.work)
+            helpers = [threading.Thread(target=work, daemon=True) for work in with_programs]
             for thread in (*threads, *others, *helpers):
                 thread.start()
             # Python runs a signal's handler only in this thread, which is not woken if another one got the signal.
@@ -155,12 +160,19 @@ class Agent:
         self._sign_off()
         return self._code
 
+    def _idle_s(self) -> float | None:
+        """Return the seconds since the last job; None while a worker has one."""
+        if any(worker.phase is not Phase.CLAIMING for worker in self._workers):
+            return None
+        return time.monotonic() - max(worker.worked_at for worker in self._workers)
+
+    def _is_idle(self) -> bool:
+        is_ready = bool(self._enrolment.times) and not self._checkup.fault
+        return is_ready and (self._idle_s() or 0) >= IDLE_AFTER_S
+
     def _drain_if_idle(self) -> None:
-        most_s = self._settings.exit_when_idle_s
-        if most_s is None or any(worker.phase is not Phase.CLAIMING for worker in self._workers):
-            return
-        worked_at = max(worker.worked_at for worker in self._workers)
-        if time.monotonic() - worked_at >= most_s:
+        most_s, idle_s = self._settings.exit_when_idle_s, self._idle_s()
+        if most_s is not None and idle_s is not None and idle_s >= most_s:
             log.info("no job for %d seconds: ending", most_s)
             self._drain.set()
 

@@ -64,7 +64,15 @@ PAGES = {
     "otp_totp.TOTPDevice": ("A", "", ""),
 }
 ACTS = {
-    "judging.Job": {"rejudge": "ACJ", "give_back": "AC", "prioritise": "AC", "cancel": "AC", "void": "AC", "judge_given_up": "ACJ"},
+    "judging.Job": {
+        "rejudge": "ACJ",
+        "give_back": "AC",
+        "prioritise": "AC",
+        "cancel": "AC",
+        "void": "AC",
+        "judge_given_up": "ACJ",
+        "rejudge_work": "AC",
+    },
     "judging.Submission": {
         "rejudge": "ACJ",
         "set_verdict": "AC",
@@ -94,6 +102,7 @@ ACTS = {
         "resume": "AC",
         "retag": "AC",
         "revoke": "AC",
+        "rejudge_work": "AC",
         "channel_key": "A",
         "forget": "A",
         "add_for_channel": "A",

@@ -142,6 +142,9 @@ OF_MACHINES = {
     "api/v1/runner/jobs/<str:job>/files",
     "api/v1/runner/files/<str:file>",
     "api/v1/runner/packages/<str:file>",
+    # In tests/contests/opinions/test_asking.py.
+    "api/v1/runner/opinions/<str:result>/files/<str:file>",
+    "api/v1/runner/opinions/<str:result>/report",
     "v2/<str:problem>/manifests/<reference:reference>",
     "v2/<str:problem>/blobs/<reference:digest>",
     "v2/<str:problem>/blobs/uploads/",

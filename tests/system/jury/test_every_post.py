@@ -162,6 +162,7 @@ def _queue(jury: Operating) -> None:
     jury.tick("judging_submission", "rejudge_many", cup.accepted)
     jury.tick("judging_job", "rejudge_many", cup.accepted.jobs.first())
     jury.send("judging_submission_rejudge_listed")
+    jury.send("judging_job_rejudge_work", cup.accepted.jobs.get(attempt=1), days="1", anyway="on")
     ticked = {"action": "download_many", "_selected_action": cup.accepted.pk}
     jury.post(reverse("admin:judging_submission_changelist"), ticked, "judging_submission_download_many")
 
@@ -173,6 +174,7 @@ def _runners(jury: Operating) -> None:
     for act in ("pause", "resume", "retag"):
         jury.send(f"runners_runner_{act}", first, anyway="on")
         jury.tick("runners_runner", f"{act}_many", second, anyway="on")
+    jury.send("runners_runner_rejudge_work", second, days="1", anyway="on")
     jury.send("runners_runner_channel_key", first)
     jury.send("runners_runner_add_for_channel", name="lab", problem_types="icpc@1")
     jury.send("runners_runner_add_fleet", name="cloud", more="cloud", anyway="on")

@@ -131,6 +131,32 @@ def break_machine(reader, terminal, page, runner):
     until(lambda: page.request.get("/api/v1/health/judging").ok, pause=0.5)
 
 
+def catch_disagreement(reader, terminal, page, runner):
+    terminal.run(reader.code("sh"))
+    runner.wait_for("Runtime error")
+    careless = terminal.start(reader.code("sh"))
+    careless.wait_for("waiting for approval of key")
+    page.goto("/admin/runners/runner/")
+    page.get_by_role("button", name="Approve hall-2").click()
+    dialog = page.get_by_role("dialog")
+    dialog.get_by_label("I have compared the fingerprint").check()
+    with page.expect_navigation():
+        dialog.get_by_role("button", name="Approve this runner").click()
+
+    until(lambda: "hall-1 and hall-2 disagree" in page.request.get("/api/v1/alerts").text(), 300, pause=2)
+    open_page(reader, page, "Health")
+    alert = page.locator(".az-alarm").filter(has_text="hall-1 and hall-2 disagree about 1 verdict")
+    alert.get_by_text(reader.label("Open the submission")).click()
+    expect(row_of(page.locator("#opinions"), "hall-2")).to_have_text(re.compile(r"Accepted\s.*\s10$"), use_inner_text=True)
+    reader.picture("disagreement", page.locator("#opinions"))
+
+    dialog = reader.open_dialog(page, "Pause hall-2 and rejudge its work")
+    with page.expect_navigation():
+        reader.press(dialog, "Pause and rejudge")
+    expect(page.get_by_text("hall-2 is paused.").first).to_be_visible()
+    careless.stop()
+
+
 def revoke_key(reader, page):
     open_page(reader, page, "Runners")
     page.locator("#result_list").get_by_role("link", name=reader.label("hall-1")).click()
@@ -156,6 +182,7 @@ def test_a_new_operator_approves_retags_reaps_and_revokes(terminal, open_window,
     reap_job(reader, terminal, page)
     runner = judge_again(reader, terminal, page)
     break_machine(reader, terminal, page, runner)
+    catch_disagreement(reader, terminal, page, runner)
     revoke_key(reader, page)
 
     assert runner.process.wait(120) == EXIT_REVOKED

@@ -1,0 +1,1 @@
+"""Idle runners check each other's verdicts. No verdict changes by that."""

@@ -1,0 +1,131 @@
+"""The calls with which an idle runner of ours gets a program, and gives its opinion."""
+
+from http import HTTPStatus
+from typing import Any
+from uuid import UUID
+
+from django.http import HttpResponseBase
+from drf_spectacular.utils import extend_schema
+from rest_framework import serializers
+from rest_framework.decorators import action
+from rest_framework.request import Request
+from rest_framework.response import Response
+
+from contests.models.opinions import Opinion
+from contests.opinions.checking import Case, add_opinion
+from contests.opinions.choosing import asked_of, choose_for
+from judging.api.base import ProtocolViewSet, path_id
+from judging.api.fields import Flag, Id, Number, Opaque, StorableText, Text, finite
+from judging.api.files import DOWNLOAD, sent
+from judging.api.serializers import AnswerSerializer, ClaimedFileSerializer, RequestSerializer
+from judging.errors import NotFound
+from judging.models import Maintenance, Result, StoredFile, Submission
+from runners.models import Runner, RunnerState
+
+SHORTEST_PAUSE_SECONDS = 10
+
+
+class OpinionRequestSerializer(AnswerSerializer):
+    """A program to judge, with the members of a claimed job. It has no lease, and does not tell the first verdict."""
+
+    resultId = serializers.UUIDField(source="result.id")
+    submissionId = serializers.UUIDField(source="submission.id")
+    problemType = Text(source="result.job.lane.problem_type")
+    problemVersionId = serializers.UUIDField(source="result.job.version_id")
+    packageFileId = Text(source="result.job.version.package.id", default="")
+    packageSha256 = Text(source="result.job.version.package.sha256", default="")
+    files = ClaimedFileSerializer(many=True)
+    props = Opaque(source="submission.props")
+    config = Opaque(source="result.job.lane.config")
+
+
+class OpinionSerializer(RequestSerializer):
+    """What the runner made of the program."""
+
+    submissionId = Id(source="submission")
+    verdict = StorableText(max_length=64, default="", help_text="None if it could not be judged.")
+    score = Number(default=None, validators=[finite])
+    maxScore = Number(source="max_score", default=None, validators=[finite])
+    nearLimit = Flag(source="is_near_limit", default=False)
+    timeLimitMs = Number(source="time_limit", default=None)
+    memoryLimitBytes = Number(source="memory_limit", default=None)
+
+
+class OpinionViewSet(ProtocolViewSet):
+    """Second opinions on the verdicts of other runners."""
+
+    lookup_url_kwarg = "result"
+    shut_at = frozenset({Maintenance.DRAINING, Maintenance.CLOSED})
+
+    @extend_schema(
+        operation_id="askForOpinion",
+        request=None,
+        responses={200: OpinionRequestSerializer, 204: None},
+    )
+    @action(detail=False, methods=["post"])
+    def ask(self, request: Request) -> Response:
+        """Hand a judged program to a runner that has nothing to do. With 204, `Retry-After` says when to ask again."""
+        chosen = choose_for(self.caller.runner)
+        if chosen is None:
+            # However many runners are idle, together they ask in vain about once a second.
+            runners = Runner.objects.filter(state=RunnerState.APPROVED).count()
+            pause = max(SHORTEST_PAUSE_SECONDS, runners)
+            return Response(status=HTTPStatus.NO_CONTENT, headers={"Retry-After": str(pause)})
+        submission = Submission.objects.get(id=chosen.submission)
+        answer = {"result": chosen.result, "submission": submission, "files": _files_of(submission)}
+        return Response(OpinionRequestSerializer(answer).data)
+
+    @extend_schema(operation_id="downloadForOpinion", responses=DOWNLOAD)
+    @action(detail=True, url_path="files/<str:file>")
+    def files(self, request: Request, result: str, file: str) -> HttpResponseBase:
+        """Send the package, or a file of the program."""
+        checked = self._result(result)
+        version = checked.job.version
+        if version.package_id == path_id(file):
+            return sent(request, version.package)
+        of_programs = Submission.objects.filter(id__in=_programs_of(checked)).values("files__file")
+        return sent(request, StoredFile.objects.filter(id__in=of_programs, id=path_id(file)).first())
+
+    @extend_schema(operation_id="giveOpinion", responses={204: None})
+    @action(detail=True, methods=["post"], serializer_class=OpinionSerializer)
+    def report(self, request: Request, result: str) -> Response:
+        """Store an opinion. Each call counts as one run, so do not repeat it."""
+        checked = self._result(result)
+        validated_data = self.validated(request.data)
+        submission = validated_data.pop("submission")
+        if submission not in _programs_of(checked):
+            raise NotFound
+        limits = {
+            "timeMs": validated_data.pop("time_limit"),
+            "memoryBytes": validated_data.pop("memory_limit"),
+        }
+        opinion = Opinion(result=checked, runner_id=self.caller.runner.id, **validated_data)
+        if submission != checked.submission_id:
+            opinion.solution_id = submission
+        add_opinion(opinion, limits=limits)
+        return Response(status=HTTPStatus.NO_CONTENT)
+
+    def _result(self, text: str) -> Result:
+        """Raises NotFound, also once the submission was deleted or judged again."""
+        result = asked_of(self.caller.runner, path_id(text))
+        if result is None:
+            raise NotFound
+        return result
+
+
+def _programs_of(result: Result) -> list[UUID]:
+    """Return the team's submission, and the jury's solutions that can break a tie about it."""
+    return [result.submission_id, *Case(result).solutions]
+
+
+def _files_of(submission: Submission) -> list[dict[str, Any]]:
+    return [
+        {
+            "name": item.name,
+            "fileName": item.file_name,
+            "fileId": item.file_id,
+            "sha256": item.file.sha256,
+            "sizeBytes": item.file.size_bytes,
+        }
+        for item in submission.files.select_related("file")
+    ]

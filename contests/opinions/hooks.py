@@ -1,0 +1,94 @@
+"""What the jury sees of second opinions: on a submission's page, and before publishing."""
+
+from collections import Counter, defaultdict
+from collections.abc import Iterator
+from typing import Any
+
+from django.conf import settings
+from django.http import HttpRequest
+from django.template import Context
+from django.urls import reverse
+
+from config.shared.registry import PANELS, Panel
+from contests.admin.shared.page import sight_of
+from contests.models import Activity, Assignment
+from contests.models.opinions import DISAGREEMENTS, Finding, VerdictCheck
+from contests.opinions.alerts import names_of
+from contests.opinions.checking import Case
+from contests.registry import BEFORE_PUBLISHING
+from contests.standings.points import format_points
+from judging.text import listed, many
+from runners.models import Runner, RunnerState, pools_of
+
+
+def _opinions(page: Context) -> dict[str, Any]:
+    """Return the check of the attempt that counts, with what each runner made of the program."""
+    if page["job"] is None or not sight_of(page["request"]).sees_the_site:
+        return {}
+    checks = VerdictCheck.objects.select_related("result").exclude(finding=Finding.ASKED)
+    check = checks.filter(result__job=page["job"]).first()
+    if check is None:
+        return {}
+
+    evidence = Case(check.result).evidence
+    first = evidence.first.runner_id
+    names = names_of(run.runner_id for run in evidence.runs)
+    runs: Counter[tuple[str, str, str]] = Counter()
+    for run in evidence.runs:
+        points = "" if run.score is None else format_points(run.score)
+        runs[names[run.runner_id], run.verdict, points] += 1
+
+    buttons = []
+    present = Runner.objects.in_bulk(check.suspects)
+    for runner in check.suspects:
+        if runner in present:
+            address = reverse("admin:runners_runner_rejudge_work", args=[runner])
+            buttons.append((names[runner], address))
+        elif runner == first:
+            address = reverse("admin:judging_job_rejudge_work", args=[check.result.job_id])
+            buttons.append((names[runner], address))
+    return {
+        "finding": check.finding,
+        "confirmed_by": listed(names[one] for one in evidence.runs_for if one != first),
+        "suspects": listed(sorted(names[runner] for runner in check.suspects)),
+        "is_upheld": first not in check.suspects,
+        "is_near_limit": any(run.is_near_limit for run in evidence.runs),
+        "runs": [(*outcome, count) for outcome, count in runs.items()],
+        "buttons": buttons,
+    }
+
+
+PANELS.add(Panel("operators/submission", "opinions/panel.html", _opinions))
+
+
+@BEFORE_PUBLISHING.add
+def _what_was_checked(request: HttpRequest, contest: Activity) -> Iterator[str]:
+    judged = contest.submissions.counting().exclude(result=None).order_by("number")
+    numbers = dict(judged.values_list("result", "number"))
+    checks = VerdictCheck.objects.filter(result__submission__lane__assignment__round__activity=contest)
+    rows = checks.order_by("found_at").values_list("result", "result__runner", "finding", "suspects")
+    found: dict[str, list[str]] = defaultdict(list)
+    for result, first, finding, suspects in rows:
+        is_upheld = finding == Finding.DECIDED and first not in suspects
+        if result in numbers:
+            found[Finding.CONFIRMED if is_upheld else finding].append(f"s{numbers[result]}")
+
+    confirmed = len(found[Finding.CONFIRMED])
+    if not confirmed and not settings.SECOND_OPINIONS:
+        yield "No verdict was confirmed: second opinions are switched off."
+    elif not confirmed and sight_of(request).sees_the_site and _runners_of(contest) < 2:
+        yield "No verdict could be confirmed: that takes a second runner."
+    else:
+        yield f"Confirmed by a second runner: {confirmed} of {many(len(numbers), 'verdict')}."
+    disputed = [name for finding in DISAGREEMENTS for name in found[finding]]
+    if disputed:
+        yield f"Runners disagree about {listed(disputed, most=20)}."
+    if found[Finding.UNSTEADY]:
+        yield f"Unsteady, so another run may give another verdict: {listed(found[Finding.UNSTEADY])}."
+
+
+def _runners_of(contest: Activity) -> int:
+    of_problems = Assignment.objects.filter(round__activity=contest).values_list("lane__pools", flat=True)
+    pools = {pool for some in of_problems for pool in some}
+    approved = Runner.objects.filter(state=RunnerState.APPROVED, max_members=None, external=False)
+    return sum(not pools.isdisjoint(pools_of(tags)) for tags in approved.values_list("tags", flat=True))

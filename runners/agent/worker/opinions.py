@@ -1,0 +1,103 @@
+"""Judge again what other runners have judged, while this one has nothing to do.
+
+The workers keep their claims open meanwhile, so a job waits for nothing: its arrival stops the opinion.
+"""
+
+import json
+import logging
+import random
+import threading
+from collections import Counter
+from collections.abc import Callable
+from dataclasses import replace
+from pathlib import Path
+from typing import Any
+
+from runners.agent.client.api import OPINIONS, Api
+from runners.agent.client.responses import Refused
+from runners.agent.errors import AgentError, Interrupted
+from runners.agent.judging.near_limit import is_near_limit
+from runners.agent.judging.places import Places
+from runners.agent.worker.job import Claim, File
+from runners.agent.worker.judge_job import Workshop
+from runners.agent.worker.spool import Finished
+
+log = logging.getLogger(__name__)
+BETWEEN_S = 1.0
+"""Many programs take their random numbers from the second on the clock, and would look steady within one."""
+AFTER_FAILURE_S, AFTER_REFUSAL_S = 30.0, 600.0
+
+
+class Opinions:
+    """`is_idle` says that no worker has had a job for a moment."""
+
+    def __init__(
+        self,
+        api: Api,
+        workshop: Workshop,
+        *,
+        is_idle: Callable[[], bool],
+        stop: threading.Event,
+    ) -> None:
+        self._api = api
+        # What an opinion meets must not withhold a problem from jobs, or keep packages from being fetched.
+        places = Places(workshop.places.most)
+        self._workshop = replace(workshop, places=places, missed=Counter(), shortages={})
+        self._is_idle = is_idle
+        self._stop = stop
+
+    def work(self) -> None:
+        """Until the agent stops."""
+        pause_s = BETWEEN_S
+        while not self._stop.wait(pause_s + random.uniform(0, BETWEEN_S / 2)):
+            pause_s = self.look() if self._is_idle() else BETWEEN_S
+
+    def look(self) -> float:
+        """Give one opinion if the server wants one. Return the seconds until the next look."""
+        try:
+            claim, pause_s = self._api.ask_for_opinion()
+        except Refused:
+            # An older server, or another maker's.
+            return AFTER_REFUSAL_S
+        except AgentError:
+            return AFTER_FAILURE_S
+        if claim is None:
+            return max(pause_s or AFTER_FAILURE_S, BETWEEN_S)
+
+        try:
+            self._give(claim)
+        except Interrupted:
+            log.debug("the opinion on submission %s stopped for other work", claim.submission_id)
+        except AgentError as error:
+            log.info("no opinion on submission %s: %s", claim.submission_id, error)
+            return AFTER_FAILURE_S
+        return BETWEEN_S
+
+    def _give(self, claim: Claim) -> None:
+        def fetch(file: File, target: Path) -> None:
+            below = f"{OPINIONS}/{claim.job_id}/files"
+            self._api.download(file, target, cancelled=self._is_needed, below=below)
+
+        finished = self._workshop.work(claim, fetch, self._is_needed, lambda _done, _total: None)
+        opinion = _opinion(finished)
+        self._api.give_opinion(claim, opinion)
+        log.debug("opinion on submission %s: %s", claim.submission_id, opinion)
+
+    def _is_needed(self) -> bool:
+        return self._stop.is_set() or not self._is_idle()
+
+
+def _opinion(finished: Finished) -> dict[str, Any]:
+    """Return what the server compares. Nothing of the program or its output is among it."""
+    if "details" not in finished.attachments:
+        return {}
+    details = json.loads(finished.attachments["details"])
+    limits = details["limits"]
+    return {
+        "verdict": finished.report["verdict"],
+        "score": finished.report["score"],
+        "maxScore": finished.report.get("maxScore"),
+        "nearLimit": is_near_limit(details["tests"], limits),
+        "timeLimitMs": limits["timeMs"],
+        "memoryLimitBytes": limits["memoryBytes"],
+    }

@@ -1,0 +1,179 @@
+"""Who is asked for an opinion, on which verdict, and that nobody else notices."""
+
+from datetime import timedelta
+
+import pytest
+from django.db import connection
+from django.urls import reverse
+
+from config.shared.database import database_now
+from contests.models import Activity, Opinion
+from contests.pools.routing import assign, configure
+from contests.submissions.erase import erase_participant
+from judging import queue
+from judging.ledger.audit import audit
+from judging.models import AuditResult, Job, LedgerRecord, Maintenance, Submission
+from tests import factories
+from tests.support.checker import checked, publish
+from tests.support.protocol import refused
+from tests.support.reading import texts, words
+from tests.support.soundness import assert_sound
+
+pytestmark = pytest.mark.slow
+
+
+def publishing(jury, hall):
+    return words(jury.get(reverse("admin:contests_activity_publish", args=[hall.lesson.contest.id])))
+
+
+@pytest.mark.quick
+def test_another_runner_confirms_a_verdict_once_and_the_ledger_has_it(hall, jury):
+    first = hall.runner("hall-1")
+    sent = hall.judged(first)
+    assert first.ask() is None
+    assert "No verdict could be confirmed: that takes a second runner." in publishing(jury, hall)
+
+    second, third = hall.runner("hall-2"), hall.runner("hall-3")
+    asked = second.ask()
+    assert "Accepted" not in str(asked)
+    assert third.ask() is None
+    assert second.answer(asked).status_code == 204
+
+    assert [runner.ask() for runner in (first, second, third)] == [None] * 3
+    page = jury.get(reverse("jury_submission", args=["school", sent.id]))
+    assert texts(page, "#opinions") == ["This verdict was confirmed by hall-2."]
+    assert "Confirmed by a second runner: 1 of 1 verdict." in publishing(jury, hall)
+    record = LedgerRecord.objects.get(data__table="opinion")
+    assert (record.actor, record.data["now"]["verdict"]) == (f"runner:{second.id}", "Accepted")
+    assert_sound()
+
+
+def test_an_opinion_that_was_changed_behind_the_ledger_is_found(hall):
+    hall.judged(hall.runner("hall-1"))
+    hall.idle(hall.runner("hall-2"))
+    with connection.cursor() as cursor:
+        cursor.execute("ALTER TABLE contests_opinion DISABLE TRIGGER changes_are_recorded")
+        try:
+            Opinion.objects.update(verdict="Wrong answer")
+        finally:
+            cursor.execute("ALTER TABLE contests_opinion ENABLE TRIGGER changes_are_recorded")
+    assert audit().result is AuditResult.DIVERGED
+
+
+def test_teams_the_queue_and_published_results_know_nothing_of_opinions(hall, few_repeats, tmp_path):
+    liar, sound = hall.runner("hall-1", lambda _: "Accepted"), hall.runner("hall-2")
+    sent = [hall.judged(liar, source) for source in ("right", "wrong")]
+    addresses = ["/contests/school", "/contests/school/scoreboard", f"/contests/school/submissions/{sent[1].id}"]
+    addresses += [f"/api/v1/activities/school/submissions/{sent[1].id}"]
+
+    def seen():
+        pages = [hall.lesson.browser.get(address, follow=True) for address in addresses]
+        assert [page.status_code for page in pages] == [200] * len(addresses)
+        threads = LedgerRecord.objects.exclude(data__table="opinion").values_list("thread", "n")
+        return [*map(words, pages[2:]), texts(pages[1], "table"), list(Job.objects.values()), list(threads)]
+
+    before = seen()
+    hall.idle(liar, sound)
+
+    assert Opinion.objects.count() > 2
+    assert seen() == before
+    assert hall.judged(sound).number == sent[1].number + 1
+    assert "DIFFERENT" not in checked(publish(hall.lesson.contest), tmp_path).upper()
+    assert '"opinion"' not in (tmp_path / "ledger.jsonl").read_text()
+
+
+def test_running_contests_go_first_then_the_runner_checked_least_then_the_newest(hall):
+    busy, rare = hall.runner("busy"), hall.runner("rare")
+    over = assign(factories.RoundFactory(), hall.lesson.problem.problem, slug="A")
+    of_rare = hall.judged(rare)
+    of_busy = [hall.judged(busy) for _ in range(2)]
+    ended = hall.judged(rare, problem=over)
+    Activity.objects.filter(id=over.round.activity_id).update(closes_at=database_now() - timedelta(seconds=1))
+
+    idle = hall.runner("idle")
+    order = [idle.ask()["submissionId"] for _ in range(4)]
+
+    assert order == [str(one.id) for one in (of_busy[1], of_rare, of_busy[0], ended)]
+
+
+def test_a_dropped_opinion_goes_to_another_runner_but_a_failed_one_not_to_the_same(hall, clock):
+    hall.judged(hall.runner("hall-1"))
+    second, third = hall.runner("hall-2"), hall.runner("hall-3")
+    assert second.give_opinion(verdict=None)
+    clock.forward(minutes=3)
+    assert second.ask() is None
+    assert third.ask() is not None
+    clock.forward(minutes=3)
+    assert third.give_opinion()
+
+
+@pytest.mark.parametrize(
+    "declared",
+    [{"product": "other"}, {"tags": ["finals"]}, {"languages": ["cpp"]}, {"external": True}, {"problemTypes": ["run@1"]}],
+)
+def test_only_a_runner_of_ours_that_could_claim_the_job_is_asked_or_reads_the_program(hall, declared):
+    sent = hall.judged(hall.runner("hall-1"))
+    other = hall.runner("other", **declared)
+    assert other.ask() is None
+
+    asked = hall.runner("hall-2").ask()
+    address = f"runner/opinions/{asked['resultId']}"
+    refused(other.api.get(f"{address}/files/{sent.files.get().file_id}"), 404, "not_found")
+    refused(other.answer(asked, verdict="Accepted"), 404, "not_found")
+
+
+def test_a_runner_reads_and_reports_only_what_belongs_to_the_check(hall):
+    first, second = hall.runner("hall-1"), hall.runner("hall-2")
+    other = hall.judged(first, "another")
+    hall.judged(first)
+    asked = second.ask()
+    files = f"runner/opinions/{asked['resultId']}/files"
+
+    assert second.api.get(f"{files}/{asked['packageFileId']}").status_code == 200
+    refused(second.api.get(f"{files}/{other.files.get().file_id}"), 404, "not_found")
+    refused(second.api.get(f"runner/opinions/{other.results.get().id}/files/{other.files.get().file_id}"), 404, "not_found")
+    refused(second.answer(asked | {"submissionId": str(other.id)}, verdict="Accepted"), 404, "not_found")
+
+
+CHANGES = {
+    "a new time limit": lambda hall, sent, runner: configure(hall.lesson.problem, config='{"limits":{"timeMs":5}}'),
+    "a rejudge": lambda hall, sent, runner: queue.rejudge(sent.id, by="user:1", reason="again"),
+    "erasing": lambda hall, sent, runner: erase_participant(hall.lesson.ada.id, by="user:1", reason="asked"),
+    "a paused runner": lambda hall, sent, runner: queue.pause_runner(runner.id, reason=""),
+    "a paused queue": lambda hall, sent, runner: queue.pause(sent.lane_id, reason="wait"),
+}
+
+
+@pytest.mark.parametrize("change", CHANGES)
+def test_no_opinion_is_wanted_or_taken_after(hall, change):
+    first, second = hall.runner("hall-1"), hall.runner("hall-2")
+    unchecked, sent = hall.judged(first), hall.judged(first)
+    asked = second.ask()
+    for one in (unchecked, sent)[change == "erasing" :]:
+        CHANGES[change](hall, Submission.objects.get(id=one.id), second)
+
+    assert second.ask() is None
+    refused(second.answer(asked, verdict="Wrong answer"), 404, "not_found")
+    assert_sound()
+
+
+def test_erasing_a_team_leaves_no_file_of_a_checked_program(hall):
+    sent = hall.judged(hall.runner("hall-1"), "right, by Ada")
+    file = sent.files.get().file
+    hall.idle(hall.runner("hall-2"))
+    erase_participant(hall.lesson.ada.id, by="user:1", reason="asked")
+    assert not type(file).objects.filter(sha256=file.sha256).exists()
+    assert_sound()
+
+
+def test_the_setting_and_maintenance_switch_opinions_off(hall, jury, settings):
+    hall.judged(hall.runner("hall-1"))
+    second = hall.runner("hall-2")
+    settings.SECOND_OPINIONS = False
+    answer = second.api.post("runner/opinions/ask")
+    assert (answer.status_code, answer["Retry-After"]) == (204, "10")
+    assert "second opinions are switched off" in publishing(jury, hall)
+
+    settings.SECOND_OPINIONS = True
+    queue.switch_maintenance(Maintenance.DRAINING, reason="upgrade")
+    assert second.api.post("runner/opinions/ask").status_code == 503

@@ -1,0 +1,161 @@
+"""Runners that disagree: who is named, what the jury sees, and the button that has their work judged again."""
+
+from itertools import cycle
+
+import pytest
+from django.urls import reverse
+
+from contests.models import ContestSubmission, Opinion
+from judging import queue, rejudging, verification
+from judging.health.current_alerts import current_alerts
+from judging.models import Job, Rejudging
+from judging.verification.start import Wanted
+from runners.models import Runner
+from tests.support.dialogs import filled
+from tests.support.fleets import Fleet
+from tests.support.reading import attributes, texts, words
+from tests.support.runs import SUM
+from tests.support.soundness import assert_sound
+
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("few_repeats")]
+
+
+def accept_all(_source):
+    return "Accepted"
+
+
+def alerts():
+    return [(alert.red, alert.words) for alert in current_alerts() if alert.kind == "verdicts"]
+
+
+def page_of(jury, sent):
+    return jury.get(reverse("jury_submission", args=["school", sent.id]))
+
+
+def verdict_of(sent):
+    return ContestSubmission.objects.get(id=sent.id).verdict
+
+
+def press_the_button(jury, sent):
+    [address] = attributes(page_of(jury, sent), "#opinions a", "hx-get")
+    answer = jury.post(address, filled(jury.get(address)))
+    assert answer.status_code == 302, words(answer)
+    queue.work_off()
+    return Rejudging.objects.get()
+
+
+@pytest.mark.parametrize("declared", [{}, {"product": "other"}])
+def test_a_third_runner_tells_who_is_wrong_and_one_button_has_its_work_judged_again(hall, jury, declared):
+    liar = hall.runner("liar", accept_all, **declared)
+    sound = [hall.runner("hall-1"), hall.runner("hall-2")]
+    right, wrong, of_another = hall.judged(liar), hall.judged(liar, "wrong"), hall.judged(sound[0])
+    hall.idle(*sound, liar)
+
+    named = [(True, f"liar gives wrong verdicts. It misjudges s{wrong.number}, each time that it is repeated.")]
+    assert alerts() == named
+    assert "liar gave a wrong verdict. It counts until you rejudge it." in words(page_of(jury, wrong))
+    assert "liar gives wrong verdicts." in words(jury.get(reverse("jury_overview", args=["school"])))
+    dialog = words(jury.get(reverse("admin:contests_activity_publish", args=[hall.lesson.contest.id])))
+    assert f"2 of 3 verdicts. Runners disagree about s{wrong.number}." in dialog
+
+    batch = press_the_button(jury, wrong)
+    assert {item.submission for item in batch.items.all()} == {right, wrong} != {of_another}
+    assert liar.api.post("runner/jobs/claim", {}).status_code == 204
+    sound[0].judge()
+    sound[1].judge()
+    assert (verdict_of(wrong), alerts()) == ("Accepted", named)
+
+    rejudging.apply(batch.id, by="user:1")
+    assert (verdict_of(wrong), alerts()) == ("Wrong answer", [])
+    assert_sound()
+
+
+def test_a_runner_whose_opinions_are_wrong_is_named_until_it_is_paused(hall, jury):
+    sound = [hall.runner("hall-1"), hall.runner("hall-2")]
+    liar = hall.runner("liar", lambda _: "Wrong answer")
+    sent = hall.judged(sound[0])
+    hall.idle(liar, *sound)
+
+    assert [words.split(".")[0] for _, words in alerts()] == ["liar gives wrong verdicts"]
+    assert "The verdict stands, confirmed by hall-2." in words(page_of(jury, sent))
+    queue.pause_runner(liar.id, reason="")
+    assert alerts() == []
+    queue.resume_runner(liar.id)
+    assert alerts() == []
+
+
+def test_two_runners_alone_are_both_named_until_a_third_decides(hall, jury, clock):
+    liar, sound = hall.runner("liar", accept_all), hall.runner("hall-1")
+    sent = hall.judged(liar, "wrong")
+    hall.idle(sound, liar)
+    assert alerts() == []
+
+    clock.forward(seconds=31)
+    assert [words.split(".")[0] for _, words in alerts()] == ["hall-1 and liar disagree about 1 verdict"]
+    assert len(texts(page_of(jury, sent), "#opinions a")) == 2
+
+    hall.idle(hall.runner("hall-2"))
+    assert [words.split(".")[0] for _, words in alerts()] == ["liar gives wrong verdicts"]
+
+
+@pytest.mark.parametrize("tried_by", ["liar", "hall-1", "another maker's liar"])
+def test_the_jurys_solutions_tell_which_of_two_runners_is_wrong(hall, tried_by):
+    solutions = {"submissions/accepted/a.py": "# right", "submissions/wrong_answer/b.py": "# wrong"}
+    problem = hall.lesson.add(SUM | solutions)
+    declared = {"product": "other"} if "maker" in tried_by else {}
+    liar, sound = hall.runner("liar", accept_all, **declared), hall.runner("hall-1")
+    verification.begin(problem.problem.versions.get().id, by="user:1", wanted=Wanted("try"))
+    queue.verify()
+    while Job.objects.filter(state="queued").exists():
+        (sound if tried_by == "hall-1" else liar).judge()
+    queue.verify()
+
+    hall.judged(liar, "wrong", problem=problem)
+    hall.idle(sound, liar)
+
+    assert [words.split(".")[0] for _, words in alerts()] == ["liar gives wrong verdicts"]
+
+
+def test_a_program_that_varies_is_unsteady_and_nobody_is_blamed(hall, jury):
+    coin = cycle(["Accepted", "Wrong answer", "Wrong answer"])
+    runners = [hall.runner(name, lambda _: next(coin)) for name in ("hall-1", "hall-2")]
+    sent = hall.judged(runners[0])
+    hall.idle(*runners)
+
+    assert alerts() == []
+    assert "This program is unsteady. Its verdict varies from run to run." in words(page_of(jury, sent))
+    assert "unsteady" not in words(hall.lesson.browser.get(f"/contests/school/submissions/{sent.id}"))
+
+
+def test_a_first_run_near_the_limit_is_unsteady_although_its_runner_cannot_repeat_it(hall, jury):
+    sent = hall.judged(hall.runner("other", product="other"), props={"timeMs": 950})
+    hall.idle(hall.runner("hall-1", lambda _: "Time limit exceeded"))
+
+    assert (alerts(), Opinion.objects.count()) == ([], 1)
+    assert "This program is unsteady. It ends near a limit." in words(page_of(jury, sent))
+
+
+def test_only_two_other_runners_repeat_a_disagreement(hall):
+    hall.judged(hall.runner("liar", accept_all, product="other"), "wrong")
+    hall.idle(*(hall.runner(f"hall-{number}") for number in range(5)))
+    assert Opinion.objects.values("runner_id").distinct().count() == 2
+
+
+def test_the_work_of_a_member_that_has_left_is_found_and_judged_again(hall, jury):
+    fleet = Fleet.add()
+    sound = [hall.runner("hall-1"), hall.runner("hall-2")]
+    member = type(sound[0])(fleet.join(name="pod-7"), accept_all)
+    sent = [hall.judged(member, source) for source in ("right", "wrong")]
+    hall.judged(sound[0])
+    assert member.api.post("runner/leave").status_code == 204
+    assert not Runner.objects.filter(id=member.id).exists()
+    hall.idle(*sound)
+
+    assert [words.split(".")[0] for _, words in alerts()] == ["pod-7 (was in cloud) gives wrong verdicts"]
+    of_fleet = jury.get(reverse("admin:judging_submission_changelist"), {"jobs__runner__id__exact": fleet.id})
+    assert set(of_fleet.context["cl"].result_list) == set(sent)
+    job_page = jury.get(reverse("admin:judging_job_change", args=[sent[0].jobs.get().id]))
+    [others] = attributes(job_page, "a[href*=runner__id__exact]", "href")
+    assert {job.submission for job in jury.get(others).context["cl"].result_list} == set(sent)
+
+    assert {item.submission for item in press_the_button(jury, sent[1]).items.all()} == set(sent)

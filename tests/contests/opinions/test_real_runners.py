@@ -1,0 +1,69 @@
+"""Second opinions by real runners in the sandbox, against a real server."""
+
+import time
+from contextlib import ExitStack
+
+import pytest
+
+from contests.models import Opinion, VerdictCheck
+from judging.health.current_alerts import current_alerts
+from judging.models import Job
+from tests import factories
+from tests.support.channel import serving
+from tests.support.patience import until
+from tests.support.runs import ADD, SUM
+from tests.system.kill.machines import Machine, verdicts
+
+pytestmark = [pytest.mark.slow, pytest.mark.server, pytest.mark.box]
+
+
+@pytest.fixture
+def machine(hall):
+    with ExitStack() as stack:
+        site = stack.enter_context(serving())
+
+        def make(name):
+            made = Machine(stack, site, name)
+            made.options = []
+            return made
+
+        yield make
+
+
+def send(hall, source, problem=None):
+    problem = problem or hall.lesson.problem
+    work = factories.Work(problem.problem, problem.problem.versions.get(), problem.lane)
+    file = factories.stored_file(source.encode())
+    return factories.submission(work, source=file, author=hall.lesson.ada.id, props='{"language":"python3"}')
+
+
+def headlines():
+    return [alert.headline for alert in current_alerts() if alert.kind == "verdicts"]
+
+
+@pytest.mark.timeout(400)
+def test_two_sound_runners_find_the_one_wrong_verdict_of_a_third(hall, machine):
+    liar = hall.runner("liar", lambda _: "Accepted", product="other")
+    wrong = hall.judged(liar, "print(0)")
+    hall.judged(liar, ADD)
+    machine("hall-1").start()
+    machine("hall-2").start()
+
+    until(headlines, 300, pause=1)
+
+    assert headlines() == ["liar gives wrong verdicts."]
+    findings = VerdictCheck.objects.values_list("result__submission", "finding")
+    assert {(sent == wrong.id, finding) for sent, finding in findings} == {(True, "decided"), (False, "confirmed")}
+
+
+@pytest.mark.timeout(400)
+def test_a_long_opinion_stops_for_a_job_and_does_not_keep_a_runner_from_exiting(hall, machine):
+    patient = hall.lesson.add(SUM | {"problem.yaml": SUM["problem.yaml"].replace("time_limit: 1", "time_limit: 300")})
+    hall.judged(hall.runner("other", lambda _: "Accepted", product="other"), "import time; time.sleep(800)", problem=patient)
+    runner = machine("hall-1").start("--exit-when-idle", "20")
+    until(VerdictCheck.objects.exists, 60)
+    time.sleep(1)  # only to be inside the test; nothing below depends on it
+
+    assert verdicts(send(hall, ADD)) == ["Accepted"]
+    assert runner.process.wait(120) == 0
+    assert (Job.objects.count(), Opinion.objects.count()) == (2, 0)
