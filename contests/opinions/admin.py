@@ -23,6 +23,7 @@ from contests.opinions.alerts import names_of
 from judging import queue, rejudging
 from judging.admin.actors import with_members
 from judging.models import Delivery, Job, Rejudging
+from judging.rejudging.start import TooManyChosen
 from judging.rules.states import JobState
 from judging.text import many
 from runners.admin.stranding import StrandingMixin
@@ -90,6 +91,8 @@ class RejudgeWorkForm(StrandingMixin, NoteForm):
         """Raises TooManyChosen, and has then changed nothing."""
         name, reason = self.object_name, self.cleaned_data["reason"] or REASON
         submissions = self.work_of(self.cleaned_data["days"])
+        if len(submissions) > rejudging.MOST:
+            raise TooManyChosen(f"That is over {rejudging.MOST:,} submissions. Choose a shorter time.")
         wanted = rejudging.Wanted(reason, chosen=f"the work of {name}", aside=True)
         begun = None
         if submissions:

@@ -1,14 +1,15 @@
 """The steady disagreements that nobody has dealt with, as one red alert for each runner."""
 
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
 from datetime import datetime, timedelta
 from typing import NamedTuple
 from uuid import UUID
 
 from django.urls import reverse_lazy
 
-from contests.models import ContestSubmission
+from contests.models import ContestSubmission, SubmissionKind
 from contests.models.opinions import Finding, VerdictCheck
 from judging.health.alerts import Alert, Mend
 from judging.text import listed, many
@@ -20,14 +21,15 @@ REMEDY = "Choose Pause and rejudge its work. Then look at that computer, and app
 
 
 class Dispute(NamedTuple):
-    """A steady disagreement, and the submission that it is about."""
+    """A steady disagreement, and what has become of its submission."""
 
     check: VerdictCheck
-    submission: ContestSubmission
+    number: int
+    contest: UUID | None
+    verdict_counts: bool
 
-    @property
-    def verdict_counts(self) -> bool:
-        return self.submission.result_id == self.check.result_id
+
+ByRunner = dict[UUID, list[Dispute]]
 
 
 def alerts_of_opinions(now: datetime) -> Iterator[Alert]:
@@ -38,31 +40,18 @@ def alerts_of_opinions(now: datetime) -> Iterator[Alert]:
     runners = Runner.objects.in_bulk(suspects)
     names = names_of(suspects)
 
-    proved: dict[UUID, list[Dispute]] = defaultdict(list)
-    tied: dict[UUID, list[Dispute]] = defaultdict(list)
-    for dispute in disputes:
-        check = dispute.check
-        first = check.result.runner_id
-        dealt_with = {one for one in check.suspects if _was_dealt_with(runners.get(one), check)}
-        if check.finding == Finding.DECIDED:
-            # A pause does not mend the verdict that it gave, and one that has left gives no more.
-            for runner in check.suspects:
-                is_at_work = runner in runners and runner not in dealt_with
-                if is_at_work or (runner == first and dispute.verdict_counts):
-                    proved[runner].append(dispute)
-        elif first and dispute.verdict_counts and dealt_with <= {first}:
-            tied[first].append(dispute)
-
+    proved = _proved_wrong(disputes, runners)
     for runner, its_disputes in proved.items():
         headline = f"{names[runner]} gives wrong verdicts."
         yield _alert(runner, headline, "It misjudges", its_disputes)
-    for runner, ties in tied.items():
-        # A runner that is wrong elsewhere explains its ties too.
-        unexplained = [tie for tie in ties if proved.keys().isdisjoint(tie.check.suspects)]
-        if unexplained and unexplained[0].check.found_at < now - TIE_BREAK and runner not in proved:
-            both = listed(sorted(names[one] for one in unexplained[0].check.suspects))
-            headline = f"{both} disagree about {many(len(unexplained), 'verdict')}."
-            yield _alert(runner, headline, "A third runner would tell which of them misjudges", unexplained)
+
+    # A runner that is wrong elsewhere explains its ties too.
+    unexplained = [one for one in disputes if proved.keys().isdisjoint(one.check.suspects)]
+    for runner, ties in _open_ties(unexplained, runners).items():
+        if ties[0].check.found_at < now - TIE_BREAK:
+            named = {names[one] for tie in ties for one in tie.check.suspects}
+            headline = f"{listed(sorted(named))} disagree about {many(len(ties), 'verdict')}."
+            yield _alert(runner, headline, "A third runner would tell which of them misjudges", ties)
 
 
 def _disputes() -> list[Dispute]:
@@ -70,10 +59,42 @@ def _disputes() -> list[Dispute]:
     checks = list(steady.select_related("result").defer("result__props").order_by("found_at"))
     if not checks:
         return []
-    sent = ContestSubmission.objects.among(steady.values("result__submission")).existing()
-    submissions = sent.select_related("contest").only("number", "result", "contest__slug").in_bulk()
-    found = [check for check in checks if check.result.submission_id in submissions]
-    return [Dispute(check, submissions[check.result.submission_id]) for check in found]
+    sent = ContestSubmission.objects.among(steady.values("result__submission"))
+    rows = {row.id: row for row in sent.values_list("id", "number", "contest", "result", "kind", named=True)}
+    disputes = []
+    for check in checks:
+        row = rows[check.result.submission_id]
+        counts = row.result == check.result_id and row.kind != SubmissionKind.DELETED
+        disputes.append(Dispute(check, row.number, row.contest, counts))
+    return disputes
+
+
+def _proved_wrong(disputes: Sequence[Dispute], runners: Mapping[UUID, Runner]) -> ByRunner:
+    """Keep a runner for as long as it goes on judging, or its wrong verdict counts."""
+    proved: ByRunner = defaultdict(list)
+    for dispute in disputes:
+        check = dispute.check
+        for runner in check.suspects if check.finding == Finding.DECIDED else ():
+            is_at_work = runner in runners and not _was_dealt_with(runners[runner], check)
+            if is_at_work or (runner == check.result.runner_id and dispute.verdict_counts):
+                proved[runner].append(dispute)
+    return proved
+
+
+def _open_ties(disputes: Sequence[Dispute], runners: Mapping[UUID, Runner]) -> ByRunner:
+    """Group ties by a runner that disagrees with the verdict. To pause that one is to decide for the verdict."""
+    ties: ByRunner = defaultdict(list)
+    speakers: dict[frozenset[UUID], UUID] = {}
+    for dispute in disputes:
+        check = dispute.check
+        if check.finding != Finding.TIED or not dispute.verdict_counts:
+            continue
+        others = [runner for runner in check.suspects if runner != check.result.runner_id]
+        if not any(_was_dealt_with(runners.get(runner), check) for runner in others):
+            # Two runners that doubt each other's verdicts are one alert.
+            speaker = speakers.setdefault(frozenset(check.suspects), others[0])
+            ties[speaker].append(dispute)
+    return ties
 
 
 def _was_dealt_with(runner: Runner | None, check: VerdictCheck) -> bool:
@@ -86,18 +107,22 @@ def _was_dealt_with(runner: Runner | None, check: VerdictCheck) -> bool:
 
 
 def _alert(runner: UUID, headline: str, cause: str, disputes: Sequence[Dispute]) -> Alert:
-    submissions = [dispute.submission for dispute in disputes]
-    first = submissions[0]
-    return Alert(
+    numbers = listed(f"s{dispute.number}" for dispute in disputes)
+    alert = Alert(
         f"verdicts {runner}",
         headline,
         REMEDY,
-        Mend.SUBMISSION,
+        Mend.RUNNERS,
         since=disputes[0].check.found_at,
-        address=reverse_lazy("jury_submission", args=[first.contest.slug, first.id]),
-        cause=f"{cause} {listed(map(str, submissions))}, each time that it is repeated.",
-        concerns=frozenset(submission.contest_id for submission in submissions),
+        row=str(runner),
+        cause=f"{cause} {numbers}, each time that it is repeated.",
+        concerns=frozenset(dispute.contest for dispute in disputes if dispute.contest),
     )
+    shown = next((dispute for dispute in disputes if dispute.verdict_counts), None)
+    if shown is None:
+        return alert
+    address = reverse_lazy("admin:judging_submission_change", args=[shown.check.result.submission_id])
+    return replace(alert, mend=Mend.SUBMISSION, address=address)
 
 
 def names_of(runners: Iterable[UUID]) -> dict[UUID, str]:

@@ -1,5 +1,6 @@
 """The calls with which an idle runner of ours gets a program, and gives its opinion."""
 
+import time
 from http import HTTPStatus
 from typing import Any
 from uuid import UUID
@@ -22,7 +23,9 @@ from judging.errors import NotFound
 from judging.models import Maintenance, Result, StoredFile, Submission
 from runners.models import Runner, RunnerState
 
-SHORTEST_PAUSE_SECONDS = 10
+IDLE_PAUSE_SECONDS, LONGEST_PAUSE_SECONDS = 10, 600
+SHARE_OF_A_THREAD = 0.2
+"""All runners together keep the server so busy with choosing, at most."""
 
 
 class OpinionRequestSerializer(AnswerSerializer):
@@ -64,16 +67,19 @@ class OpinionViewSet(ProtocolViewSet):
     )
     @action(detail=False, methods=["post"])
     def ask(self, request: Request) -> Response:
-        """Hand a judged program to a runner that has nothing to do. With 204, `Retry-After` says when to ask again."""
+        """Hand a judged program to a runner that has nothing to do. `Retry-After` says when to ask again."""
+        began = time.monotonic()
         chosen = choose_for(self.caller.runner)
+        pause = _pause_after(time.monotonic() - began)
         if chosen is None:
-            # However many runners are idle, together they ask in vain about once a second.
-            runners = Runner.objects.filter(state=RunnerState.APPROVED).count()
-            pause = max(SHORTEST_PAUSE_SECONDS, runners)
-            return Response(status=HTTPStatus.NO_CONTENT, headers={"Retry-After": str(pause)})
+            headers = {"Retry-After": str(max(pause, IDLE_PAUSE_SECONDS))}
+            return Response(status=HTTPStatus.NO_CONTENT, headers=headers)
+
         submission = Submission.objects.get(id=chosen.submission)
         answer = {"result": chosen.result, "submission": submission, "files": _files_of(submission)}
-        return Response(OpinionRequestSerializer(answer).data)
+        # Few runners repeat a disagreement, and the alert waits for them.
+        headers = {"Retry-After": str(0 if chosen.is_repeat else pause)}
+        return Response(OpinionRequestSerializer(answer).data, headers=headers)
 
     @extend_schema(operation_id="downloadForOpinion", responses=DOWNLOAD)
     @action(detail=True, url_path="files/<str:file>")
@@ -111,6 +117,12 @@ class OpinionViewSet(ProtocolViewSet):
         if result is None:
             raise NotFound
         return result
+
+
+def _pause_after(seconds: float) -> int:
+    """Return the pause after a choice that took so long. It grows with the site, and when the server is busy."""
+    runners = Runner.objects.filter(state=RunnerState.APPROVED).count()
+    return min(int(seconds * runners / SHARE_OF_A_THREAD), LONGEST_PAUSE_SECONDS)
 
 
 def _programs_of(result: Result) -> list[UUID]:

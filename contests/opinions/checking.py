@@ -11,11 +11,12 @@ from config.shared.signing import signed
 from contests.models.opinions import Finding, Opinion, VerdictCheck
 from contests.opinions.rules import Evidence, agree
 from contests.submissions.details import tests_of
+from judging.errors import StorageUnavailable
 from judging.json_documents import read_object
 from judging.models import PromiseState, Result, VerificationItem
 from judging.transactions import one_transaction
 from judging.verification.expected import has_demands, not_kept
-from runners.agent.judging.near_limit import is_near_limit
+from runners.agent.judging.near_limit import OVER_A_LIMIT, is_near_limit
 
 MOST_SOLUTIONS = 10
 MEGABYTE = 2**20
@@ -66,9 +67,13 @@ class Case:
         for solution, runner in trials.exclude(verdict="").values_list("submission", "runner"):
             kept[solution][runner] = self.solutions[solution].state == PromiseState.KEPT
         for one in self.opinions:
-            if one.solution_id in self.solutions and one.verdict and not one.is_near_limit:
-                item = self.solutions[one.solution_id]
-                kept[one.solution_id][one.runner_id] = _keeps_promise(item, one.verdict)
+            item = self.solutions.get(one.solution_id) if one.solution_id else None
+            if item is None or item.submission_id is None or not one.verdict:
+                continue
+            # The trial may have had other limits, and one run does not show that it is steady.
+            may_be_timing = one.verdict != item.found and {one.verdict, item.found} & {*OVER_A_LIMIT}
+            if not may_be_timing:
+                kept[item.submission_id][one.runner_id] = _keeps_promise(item, one.verdict)
         return kept
 
 
@@ -113,14 +118,19 @@ def add_opinion(opinion: Opinion, *, limits: Mapping[str, Any]) -> None:
 
 
 def _was_near_limit(result: Result, limits: Mapping[str, Any]) -> bool:
-    """Ask of the first run, which its runner may not be able to repeat. Raises StorageUnavailable."""
+    """Ask of the first run, which its runner may not be able to repeat."""
+    try:
+        reported = tests_of(result.job)
+    except StorageUnavailable:
+        # A lost file must not hide the disagreement.
+        reported = []
     tests = [
         {
             "status": test.status,
             "timeMs": test.time_ms,
             "memoryBytes": (test.megabytes or 0) * MEGABYTE,
         }
-        for test in tests_of(result.job)
+        for test in reported
     ]
     whole = {**read_object(result.props), "status": result.verdict}
     return is_near_limit(tests or [whole], limits)

@@ -40,6 +40,7 @@ class Request(NamedTuple):
 
     result: Result
     submission: UUID
+    is_repeat: bool = False
 
 
 def choose_for(runner: Runner) -> Request | None:
@@ -111,16 +112,15 @@ def _judgeable_by(runner: Runner) -> QuerySet[Result]:
 
 def _repeats(runner: Runner) -> Iterator[Request]:
     """Yield the work on disagreements, the oldest first: one that is settled says more than many that are open."""
-    is_open = Q(finding__in=[Finding.DOUBTED, Finding.TIED])
-    is_own = Q(finding=Finding.DECIDED, result__runner=runner.id)
-    checks = VerdictCheck.objects.filter(is_open | is_own, found_at__gt=Clock() - RECENT)
+    undecided = VerdictCheck.objects.filter(finding__in=[Finding.DOUBTED, Finding.TIED])
+    checks = undecided.filter(found_at__gt=Clock() - RECENT)
     ids = list(checks.exclude(finished__contains=[runner.id]).values_list("result", flat=True))
     results = _judgeable_by(runner).filter(id__in=ids).order_by("verdict_check__found_at")
     for result in results[:MOST_DISAGREEMENTS]:
         case = Case(result)
         submission = case.work_for(runner.id)
         if submission and _has_room(case, runner.id):
-            yield Request(result, submission)
+            yield Request(result, submission, is_repeat=True)
 
 
 def _has_room(case: Case, runner: UUID) -> bool:

@@ -22,11 +22,11 @@ from runners.models import Runner, RunnerState, pools_of
 
 
 def _opinions(page: Context) -> dict[str, Any]:
-    """Return the check of the attempt that counts, with what each runner made of the program."""
-    if page["job"] is None or not sight_of(page["request"]).sees_the_site:
+    """Return the check of the verdict that counts, with what each runner made of the program."""
+    if page["sent"].result_id is None or not sight_of(page["request"]).sees_the_site:
         return {}
     checks = VerdictCheck.objects.select_related("result").exclude(finding=Finding.ASKED)
-    check = checks.filter(result__job=page["job"]).first()
+    check = checks.filter(result=page["sent"].result_id).first()
     if check is None:
         return {}
 
@@ -70,8 +70,8 @@ def _what_was_checked(request: HttpRequest, contest: Activity) -> Iterator[str]:
     found: dict[str, list[str]] = defaultdict(list)
     for result, first, finding, suspects in rows:
         is_upheld = finding == Finding.DECIDED and first not in suspects
-        if result in numbers:
-            found[Finding.CONFIRMED if is_upheld else finding].append(f"s{numbers[result]}")
+        if result in numbers and not is_upheld:
+            found[finding].append(f"s{numbers[result]}")
 
     confirmed = len(found[Finding.CONFIRMED])
     if not confirmed and not settings.SECOND_OPINIONS:

@@ -15,6 +15,7 @@ STEADY = 10
 """Equal runs on each of two runners. A program that tosses a coin splits them so twice in a million."""
 UNANSWERED = 50
 """Equal runs against a runner that does not repeat its own, such as another maker's."""
+MOST_FAILURES = 3
 
 
 def agree(one: Opinion, other: Opinion) -> bool:
@@ -87,14 +88,11 @@ class Evidence:
         """Return True if another run of the team's program on this runner could change the finding."""
         finding, _ = self.conclusion
         failures = [one for one in self.opinions if not one.verdict and one.solution_id is None]
-        if any(one.runner_id == runner for one in failures):
+        if sum(one.runner_id == runner for one in failures) >= MOST_FAILURES:
             return False
         lacks_runs = self.runs_for[runner] + self.runs_against[runner] < STEADY
         if finding is Finding.DOUBTED:
             return lacks_runs or runner in self.runs_against
-        if finding is Finding.DECIDED:
-            # A runner that was too busy to answer can still show that the program varies.
-            return lacks_runs and runner == self.first.runner_id
         return lacks_runs and finding is Finding.TIED
 
     def _varies(self) -> bool:

@@ -53,10 +53,13 @@ def _median_wait(address: str, folder: Path, checked: str, waits: int, *, is_on:
         "ASSIZE_SECOND_OPINIONS": str(int(is_on)),
     }
     checks = VerdictCheck.objects.count()
-    with serving(address, **site) as server:
-        with runs._runner(f"http://127.0.0.1:{server.port}", folder, is_isolated=runs._has_sandbox(folder)):
-            # The first job fetches the package.
-            seconds = [_wait() for _ in range(waits + 1)][1:]
+    is_isolated = runs._has_sandbox(folder)
+    with (
+        serving(address, **site) as server,
+        runs._runner(f"http://127.0.0.1:{server.port}", folder, is_isolated=is_isolated),
+    ):
+        # The first job fetches the package.
+        seconds = [_wait() for _ in range(waits + 1)][1:]
     if is_on != (VerdictCheck.objects.count() > checks):
         raise RuntimeError("the runner did not follow the setting")
     return statistics.median(seconds)

@@ -232,15 +232,16 @@ class Api:
         return found if isinstance(found, list) else []
 
     def ask_for_opinion(self) -> tuple[Claim | None, float | None]:
-        """Return a judged program to judge again, or else the seconds until it is worth asking. It comes without a lease."""
+        """Return a judged program to judge again if there is one, and the seconds to wait before asking again."""
         answer = self._post(f"{OPINIONS}/ask", None, silence_s=SHORT_SILENCE_S)
         if answer.status in (404, 405):
             raise Refused(answer.status, "", "there is no such call")
         document = read(answer)
+        pause_s = retry_after_s(answer.retry_after)
         if answer.status == 204:
-            return None, retry_after_s(answer.retry_after)
+            return None, pause_s
         as_job = {**document, "jobId": document.get("resultId"), "leaseToken": ""}
-        return Claim.read(as_job, granted_s=0), None
+        return Claim.read(as_job, granted_s=0), pause_s
 
     def give_opinion(self, claim: Claim, opinion: Mapping[str, Any]) -> None:
         """It is sent once: the server would count a repeat as another run."""

@@ -13,6 +13,9 @@ class Places:
         self.changed = threading.Condition()
         """Notified when a job begins or ends."""
 
+        self.gives_opinion = False
+        """A second opinion takes no place, because it stops for any job."""
+
         self._jobs = 0
 
     @contextlib.contextmanager
@@ -37,6 +40,10 @@ class Places:
     def are_free(self) -> bool:
         """Return True if no job is being judged."""
         return self._jobs == 0
+
+    def are_unused(self) -> bool:
+        """Return True if the machine can be measured: it runs no program of a job or an opinion."""
+        return self.are_free() and not self.gives_opinion
 
     def each(self) -> int:
         """Return how many tests each job may run at once now. One is always allowed."""

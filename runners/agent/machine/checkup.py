@@ -144,7 +144,8 @@ class Checkup:
         # The rest takes seconds. No verdict depends on it: each failure is checked before its report.
         if self._is_needed():
             return
-        self._speed.measure_if_due()
+        if self._workshop.places.are_unused():
+            self._speed.measure_if_due()
         began = time.monotonic()
         if began < self._next_trial_at:
             return
@@ -163,7 +164,7 @@ class Checkup:
     def _fault_of_limits(self) -> str:
         try:
             # Do not count a running program's share against the machine.
-            self._box.require(SMALLEST_JOB, beside_others=self._workshop.places.are_free())
+            self._box.require(SMALLEST_JOB, beside_others=self._workshop.places.are_unused())
         except Shortage as shortage:
             return str(shortage)
         return ""

@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Any
 
 from runners.agent.client.api import OPINIONS, Api
-from runners.agent.client.responses import Refused
+from runners.agent.client.responses import Refused, Unreachable
 from runners.agent.errors import AgentError, Interrupted
 from runners.agent.judging.near_limit import is_near_limit
 from runners.agent.judging.places import Places
@@ -40,6 +40,7 @@ class Opinions:
         stop: threading.Event,
     ) -> None:
         self._api = api
+        self._places = workshop.places
         # What an opinion meets must not withhold a problem from jobs, or keep packages from being fetched.
         places = Places(workshop.places.most)
         self._workshop = replace(workshop, places=places, missed=Counter(), shortages={})
@@ -48,9 +49,9 @@ class Opinions:
 
     def work(self) -> None:
         """Until the agent stops."""
-        pause_s = BETWEEN_S
-        while not self._stop.wait(pause_s + random.uniform(0, BETWEEN_S / 2)):
-            pause_s = self.look() if self._is_idle() else BETWEEN_S
+        pause_s = 0.0
+        while not self._stop.wait(max(pause_s, BETWEEN_S) + random.uniform(0, BETWEEN_S / 2)):
+            pause_s = self.look() if self._is_idle() else 0
 
     def look(self) -> float:
         """Give one opinion if the server wants one. Return the seconds until the next look."""
@@ -62,26 +63,33 @@ class Opinions:
         except AgentError:
             return AFTER_FAILURE_S
         if claim is None:
-            return max(pause_s or AFTER_FAILURE_S, BETWEEN_S)
+            return pause_s or AFTER_FAILURE_S
 
         try:
-            self._give(claim)
+            opinion = self._judge(claim)
+            self._api.give_opinion(claim, opinion)
+            log.debug("opinion on submission %s: %s", claim.submission_id, opinion)
         except Interrupted:
             log.debug("the opinion on submission %s stopped for other work", claim.submission_id)
         except AgentError as error:
             log.info("no opinion on submission %s: %s", claim.submission_id, error)
-            return AFTER_FAILURE_S
-        return BETWEEN_S
+        return pause_s or 0
 
-    def _give(self, claim: Claim) -> None:
+    def _judge(self, claim: Claim) -> dict[str, Any]:
+        """Return the opinion; an empty one if the program cannot be judged here. Raises Interrupted."""
+
         def fetch(file: File, target: Path) -> None:
             below = f"{OPINIONS}/{claim.job_id}/files"
             self._api.download(file, target, cancelled=self._is_needed, below=below)
 
-        finished = self._workshop.work(claim, fetch, self._is_needed, lambda _done, _total: None)
-        opinion = _opinion(finished)
-        self._api.give_opinion(claim, opinion)
-        log.debug("opinion on submission %s: %s", claim.submission_id, opinion)
+        self._places.gives_opinion = True
+        try:
+            return _opinion(self._workshop.work(claim, fetch, self._is_needed, lambda *_: None))
+        except (Refused, Unreachable):
+            # Unless the server hears of it, this runner is asked for the same program again and again.
+            return {}
+        finally:
+            self._places.gives_opinion = False
 
     def _is_needed(self) -> bool:
         return self._stop.is_set() or not self._is_idle()

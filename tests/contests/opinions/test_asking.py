@@ -78,7 +78,7 @@ def test_teams_the_queue_and_published_results_know_nothing_of_opinions(hall, fe
     assert Opinion.objects.count() > 2
     assert seen() == before
     assert hall.judged(sound).number == sent[1].number + 1
-    assert "DIFFERENT" not in checked(publish(hall.lesson.contest), tmp_path).upper()
+    assert checked(publish(hall.lesson.contest), tmp_path).startswith("equal")
     assert '"opinion"' not in (tmp_path / "ledger.jsonl").read_text()
 
 
@@ -171,7 +171,8 @@ def test_the_setting_and_maintenance_switch_opinions_off(hall, jury, settings):
     second = hall.runner("hall-2")
     settings.SECOND_OPINIONS = False
     answer = second.api.post("runner/opinions/ask")
-    assert (answer.status_code, answer["Retry-After"]) == (204, "10")
+    assert answer.status_code == 204
+    assert int(answer["Retry-After"]) >= 10
     assert "second opinions are switched off" in publishing(jury, hall)
 
     settings.SECOND_OPINIONS = True

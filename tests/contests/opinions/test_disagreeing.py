@@ -6,7 +6,9 @@ import pytest
 from django.urls import reverse
 
 from contests.models import ContestSubmission, Opinion
+from contests.submissions.erase import erase_participant
 from judging import queue, rejudging, verification
+from judging.admin.dashboard import address_of
 from judging.health.current_alerts import current_alerts
 from judging.models import Job, Rejudging
 from judging.verification.start import Wanted
@@ -34,6 +36,14 @@ def page_of(jury, sent):
 
 def verdict_of(sent):
     return ContestSubmission.objects.get(id=sent.id).verdict
+
+
+def try_solutions(problem, *, by):
+    verification.begin(problem.problem.versions.get().id, by="user:1", wanted=Wanted("try"))
+    queue.verify()
+    while Job.objects.filter(state="queued").exists():
+        by.judge()
+    queue.verify()
 
 
 def press_the_button(jury, sent):
@@ -87,11 +97,12 @@ def test_a_runner_whose_opinions_are_wrong_is_named_until_it_is_paused(hall, jur
 def test_two_runners_alone_are_both_named_until_a_third_decides(hall, jury, clock):
     liar, sound = hall.runner("liar", accept_all), hall.runner("hall-1")
     sent = hall.judged(liar, "wrong")
+    hall.judged(sound, "wrong")
     hall.idle(sound, liar)
     assert alerts() == []
 
     clock.forward(seconds=31)
-    assert [words.split(".")[0] for _, words in alerts()] == ["hall-1 and liar disagree about 1 verdict"]
+    assert [words.split(".")[0] for _, words in alerts()] == ["hall-1 and liar disagree about 2 verdicts"]
     assert len(texts(page_of(jury, sent), "#opinions a")) == 2
 
     hall.idle(hall.runner("hall-2"))
@@ -104,16 +115,39 @@ def test_the_jurys_solutions_tell_which_of_two_runners_is_wrong(hall, tried_by):
     problem = hall.lesson.add(SUM | solutions)
     declared = {"product": "other"} if "maker" in tried_by else {}
     liar, sound = hall.runner("liar", accept_all, **declared), hall.runner("hall-1")
-    verification.begin(problem.problem.versions.get().id, by="user:1", wanted=Wanted("try"))
-    queue.verify()
-    while Job.objects.filter(state="queued").exists():
-        (sound if tried_by == "hall-1" else liar).judge()
-    queue.verify()
+    try_solutions(problem, by=sound if tried_by == "hall-1" else liar)
 
     hall.judged(liar, "wrong", problem=problem)
     hall.idle(sound, liar)
 
     assert [words.split(".")[0] for _, words in alerts()] == ["liar gives wrong verdicts"]
+
+
+def test_a_jurys_solution_that_is_too_slow_once_blames_nobody(hall, clock):
+    problem = hall.lesson.add(SUM | {"submissions/accepted/a.py": "# slow"})
+    liar = hall.runner("liar", accept_all)
+    sound = hall.runner("hall-1", lambda source: "Time limit exceeded" if "slow" in source else "Wrong answer")
+    try_solutions(problem, by=liar)
+    hall.judged(liar, "wrong", problem=problem)
+    hall.idle(sound, liar)
+
+    clock.forward(seconds=31)
+    assert [words.split(".")[0] for _, words in alerts()] == ["hall-1 and liar disagree about 1 verdict"]
+
+
+def test_the_alert_outlasts_a_repair_while_the_verdict_counts_and_erasing_while_the_runner_judges(hall):
+    liar = hall.runner("liar", accept_all)
+    hall.judged(liar, "wrong")
+    hall.idle(hall.runner("hall-1"), hall.runner("hall-2"))
+    liar.verdict_for = lambda _: "Wrong answer"
+    hall.idle(liar)
+    assert len(alerts()) == 1
+
+    erase_participant(hall.lesson.ada.id, by="user:1", reason="a rehearsal")
+    [alert] = [alert for alert in current_alerts() if alert.kind == "verdicts"]
+    assert address_of(alert) == reverse("admin:runners_runner_change", args=[liar.id])
+    queue.pause_runner(liar.id, reason="")
+    assert alerts() == []
 
 
 def test_a_program_that_varies_is_unsteady_and_nobody_is_blamed(hall, jury):
