@@ -1,4 +1,4 @@
-"""Second opinions: an idle runner judges again what another has judged. They are no jobs, so the queue and contests never meet one."""
+"""Second opinions of idle runners. They are not jobs, so the queue and contests never meet one."""
 
 from django.contrib.postgres.fields import ArrayField
 from django.db import models
@@ -8,7 +8,7 @@ from runners.keys import new_id
 
 
 class Finding(models.TextChoices):
-    """What the opinions on one verdict show so far. `contests/opinions/rules.py` decides."""
+    """The state of a check. `contests/opinions/rules.py` decides."""
 
     ASKED = "asked"
     """No other runner has given an opinion yet."""
@@ -17,7 +17,7 @@ class Finding(models.TextChoices):
     DOUBTED = "doubted"
     """One disagrees. The runners repeat it, which leads to one of the three below."""
     UNSTEADY = "unsteady"
-    """The program's verdict varies, or it ends near a limit. No runner is to blame."""
+    """The program's verdict varies, or it ends near a limit. Nobody is blamed."""
     TIED = "tied"
     """Runners disagree steadily, and nothing tells which is wrong. More opinions can lead to DECIDED."""
     DECIDED = "decided"
@@ -59,7 +59,7 @@ class VerdictCheck(models.Model):
 
 
 class Opinion(models.Model):
-    """What one runner made of the program, once. The ledger records it, in a thread with the result's id.
+    """One run of the program on one runner. The ledger records it, in a thread with the result's id.
 
     It holds nothing of the program or its output, so erasing a team leaves it as it leaves the verdict.
     """

@@ -1,4 +1,4 @@
-"""The steady disagreements that nobody has dealt with, as one red alert for each runner."""
+"""Raise a red alert for each runner in a steady disagreement, until an operator has acted."""
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -82,7 +82,7 @@ def _proved_wrong(disputes: Sequence[Dispute], runners: Mapping[UUID, Runner]) -
 
 
 def _open_ties(disputes: Sequence[Dispute], runners: Mapping[UUID, Runner]) -> ByRunner:
-    """Group ties by a runner that disagrees with the verdict. To pause that one is to decide for the verdict."""
+    """Group ties by a runner that disagrees with the verdict. Pausing that runner ends them."""
     ties: ByRunner = defaultdict(list)
     speakers: dict[frozenset[UUID], UUID] = {}
     for dispute in disputes:

@@ -43,7 +43,7 @@ class OpinionRequestSerializer(AnswerSerializer):
 
 
 class OpinionSerializer(RequestSerializer):
-    """What the runner made of the program."""
+    """The result of one run."""
 
     submissionId = Id(source="submission")
     verdict = StorableText(max_length=64, default="", help_text="None if it could not be judged.")

@@ -25,7 +25,7 @@ MOST_RECENT = 10_000
 MOST_CANDIDATES, FIRST_CANDIDATES = 1000, 20
 MOST_DISAGREEMENTS = 5
 RESERVED = timedelta(minutes=2)
-"""Then another runner may be asked. There is no lease: an opinion that is given twice does no harm."""
+"""Then another runner may be asked. An opinion that is given twice does no harm."""
 PANEL = 2
 """So many runners besides the first repeat a disagreement. Many with one run each would prove nothing."""
 
@@ -56,7 +56,7 @@ def choose_for(runner: Runner) -> Request | None:
 
     with one_read():
         candidates = _unchecked(runner)
-    # Whether a runner can judge one costs much to ask, and one of the first usually fits.
+    # The check of a runner's abilities is costly, and one of the first usually passes it.
     for some in (candidates[:FIRST_CANDIDATES], candidates[FIRST_CANDIDATES:]):
         with one_read():
             fitting = _judgeable_by(runner).in_bulk(some)

@@ -1,4 +1,4 @@
-"""What the jury sees of second opinions: on a submission's page, and before publishing."""
+"""Show second opinions to the jury: on a submission's page, and before publishing."""
 
 from collections import Counter, defaultdict
 from collections.abc import Iterator
