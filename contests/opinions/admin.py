@@ -1,8 +1,8 @@
 """The button that pauses a runner, and has others judge its work again."""
 
-from collections.abc import Iterable
 from datetime import timedelta
 from functools import cached_property
+from typing import Any, cast
 from uuid import UUID
 
 from django import forms
@@ -29,7 +29,7 @@ from judging.text import many
 from runners.admin.stranding import StrandingMixin
 from runners.models import Runner, RunnerState
 
-REASON = "A runner may have given wrong verdicts."
+REASON = "A runner may have given wrong verdicts"
 PERIODS = {1: "The last 24 hours", 7: "The last 7 days", 36_500: "All of it"}
 """By their days."""
 
@@ -39,13 +39,20 @@ class RejudgeWorkForm(StrandingMixin, NoteForm):
 
     warns_on_opening = True
     days = forms.TypedChoiceField(
-        label="Its work of",
+        label="How far back",
         choices=PERIODS,
         coerce=int,
         initial=7,
         widget=UnfoldAdminRadioSelectWidget,
     )
     field_order = ("days", "anyway", "reason")
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        counted = []
+        for days, period in PERIODS.items():
+            counted.append((days, f"{period}: {many(len(self.work_of(days)), 'submission')}"))
+        cast("forms.ChoiceField", self.fields["days"]).choices = counted
 
     @cached_property
     def runner_id(self) -> UUID | None:
@@ -62,10 +69,6 @@ class RejudgeWorkForm(StrandingMixin, NoteForm):
         super().clean()
         if self.get_refusal():
             raise forms.ValidationError(self.get_refusal())
-
-    def get_summary(self) -> Iterable[object]:
-        for days, period in PERIODS.items():
-            yield f"{period}: {many(len(self.work_of(days)), 'submission')}."
 
     def get_consequences(self) -> list[str]:
         return self.get_stranded(self.pause)

@@ -43,7 +43,7 @@ def alerts_of_opinions(now: datetime) -> Iterator[Alert]:
     proved = _proved_wrong(disputes, runners)
     for runner, its_disputes in proved.items():
         headline = f"{names[runner]} gives wrong verdicts."
-        yield _alert(runner, headline, "It misjudges", its_disputes)
+        yield _alert(runner, headline, "Its other work may not be checked yet.", its_disputes)
 
     # A runner that is wrong elsewhere explains its ties too.
     unexplained = [one for one in disputes if proved.keys().isdisjoint(one.check.suspects)]
@@ -51,7 +51,7 @@ def alerts_of_opinions(now: datetime) -> Iterator[Alert]:
         if ties[0].check.found_at < now - TIE_BREAK:
             named = {names[one] for tie in ties for one in tie.check.suspects}
             headline = f"{listed(sorted(named))} disagree about {many(len(ties), 'verdict')}."
-            yield _alert(runner, headline, "A third runner would tell which of them misjudges", ties)
+            yield _alert(runner, headline, "A third runner would tell which is wrong.", ties)
 
 
 def _disputes() -> list[Dispute]:
@@ -106,7 +106,7 @@ def _was_dealt_with(runner: Runner | None, check: VerdictCheck) -> bool:
     return runner.resumed_at is not None and runner.resumed_at > check.found_at
 
 
-def _alert(runner: UUID, headline: str, cause: str, disputes: Sequence[Dispute]) -> Alert:
+def _alert(runner: UUID, headline: str, outlook: str, disputes: Sequence[Dispute]) -> Alert:
     numbers = listed(f"s{dispute.number}" for dispute in disputes)
     alert = Alert(
         f"verdicts {runner}",
@@ -115,7 +115,7 @@ def _alert(runner: UUID, headline: str, cause: str, disputes: Sequence[Dispute])
         Mend.RUNNERS,
         since=disputes[0].check.found_at,
         row=str(runner),
-        cause=f"{cause} {numbers}, each time that it is repeated.",
+        cause=f"Repeated runs of {numbers} show that. {outlook}",
         concerns=frozenset(dispute.contest for dispute in disputes if dispute.contest),
     )
     shown = next((dispute for dispute in disputes if dispute.verdict_counts), None)

@@ -5,6 +5,7 @@ from http import HTTPStatus
 from typing import Any
 from uuid import UUID
 
+from django.conf import settings
 from django.http import HttpResponseBase
 from drf_spectacular.utils import extend_schema
 from rest_framework import serializers
@@ -12,6 +13,7 @@ from rest_framework.decorators import action
 from rest_framework.request import Request
 from rest_framework.response import Response
 
+from config.shared.database import Clock
 from contests.models.opinions import Opinion
 from contests.opinions.checking import Case, add_opinion
 from contests.opinions.choosing import asked_of, choose_for
@@ -21,11 +23,11 @@ from judging.api.files import DOWNLOAD, sent
 from judging.api.serializers import AnswerSerializer, ClaimedFileSerializer, RequestSerializer
 from judging.errors import NotFound
 from judging.models import Maintenance, Result, StoredFile, Submission
-from runners.models import Runner, RunnerState
+from runners.models import Runner
 
-IDLE_PAUSE_SECONDS, LONGEST_PAUSE_SECONDS = 10, 600
-SHARE_OF_A_THREAD = 0.2
-"""All runners together keep the server so busy with choosing, at most."""
+IDLE_PAUSE_SECONDS = 10
+SHARE_OF_A_THREAD, ASKS_A_SECOND = 0.2, 2
+"""All runners together may keep the server so busy with choosing, and may always ask so often."""
 
 
 class OpinionRequestSerializer(AnswerSerializer):
@@ -121,8 +123,9 @@ class OpinionViewSet(ProtocolViewSet):
 
 def _pause_after(seconds: float) -> int:
     """Return the pause after a choice that took so long. It grows with the site, and when the server is busy."""
-    runners = Runner.objects.filter(state=RunnerState.APPROVED).count()
-    return min(int(seconds * runners / SHARE_OF_A_THREAD), LONGEST_PAUSE_SECONDS)
+    seen_since = Clock() - settings.LIMITS.connected_within
+    runners = Runner.objects.filter(paused_at=None, last_seen_at__gt=seen_since).count()
+    return int(runners * min(seconds / SHARE_OF_A_THREAD, 1 / ASKS_A_SECOND))
 
 
 def _programs_of(result: Result) -> list[UUID]:

@@ -1,4 +1,4 @@
-"""Show second opinions to the jury: on a submission's page, and before publishing."""
+"""Show second opinions to the jury: on the pages of a submission and a runner, and before publishing."""
 
 from collections import Counter, defaultdict
 from collections.abc import Iterator
@@ -9,14 +9,17 @@ from django.http import HttpRequest
 from django.template import Context
 from django.urls import reverse
 
+from config.shared.database import database_now
 from config.shared.registry import PANELS, Panel
 from contests.admin.shared.page import sight_of
 from contests.models import Activity, Assignment
 from contests.models.opinions import DISAGREEMENTS, Finding, VerdictCheck
-from contests.opinions.alerts import names_of
+from contests.opinions.alerts import alerts_of_opinions, names_of
 from contests.opinions.checking import Case
 from contests.registry import BEFORE_PUBLISHING
 from contests.standings.points import format_points
+from judging.admin.dashboard import address_of
+from judging.health.alerts import subject_of
 from judging.text import listed, many
 from runners.models import Runner, RunnerState, pools_of
 
@@ -58,7 +61,14 @@ def _opinions(page: Context) -> dict[str, Any]:
     }
 
 
+def _alert_of_runner(page: Context) -> dict[str, Any]:
+    alerts = {subject_of(alert.key): alert for alert in alerts_of_opinions(database_now())}
+    alert = alerts.get(str(page["runner"].id))
+    return {"alert": alert, "address": address_of(alert)} if alert else {}
+
+
 PANELS.add(Panel("operators/submission", "opinions/panel.html", _opinions))
+PANELS.add(Panel("operators/runner", "opinions/runner.html", _alert_of_runner))
 
 
 @BEFORE_PUBLISHING.add

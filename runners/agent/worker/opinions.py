@@ -7,6 +7,7 @@ import json
 import logging
 import random
 import threading
+import time
 from collections import Counter
 from collections.abc import Callable
 from dataclasses import replace
@@ -24,7 +25,10 @@ from runners.agent.worker.spool import Finished
 
 log = logging.getLogger(__name__)
 BETWEEN_S = 1.0
-"""Many programs take their random numbers from the second on the clock, and would look steady within one."""
+"""From the start of one opinion to the next.
+
+Many programs take their random numbers from the second on the clock, and would look steady within one.
+"""
 AFTER_FAILURE_S, AFTER_REFUSAL_S = 30.0, 600.0
 
 
@@ -49,9 +53,11 @@ class Opinions:
 
     def work(self) -> None:
         """Until the agent stops."""
-        pause_s = 0.0
-        while not self._stop.wait(max(pause_s, BETWEEN_S) + random.uniform(0, BETWEEN_S / 2)):
-            pause_s = self.look() if self._is_idle() else 0
+        pause_s = BETWEEN_S
+        while not self._stop.wait(pause_s + random.uniform(0, BETWEEN_S / 2)):
+            began = time.monotonic()
+            wanted_s = self.look() if self._is_idle() else 0
+            pause_s = max(wanted_s, began + BETWEEN_S - time.monotonic())
 
     def look(self) -> float:
         """Give one opinion if the server wants one. Return the seconds until the next look."""

@@ -61,10 +61,11 @@ def test_a_third_runner_tells_who_is_wrong_and_one_button_has_its_work_judged_ag
     right, wrong, of_another = hall.judged(liar), hall.judged(liar, "wrong"), hall.judged(sound[0])
     hall.idle(*sound, liar)
 
-    named = [(True, f"liar gives wrong verdicts. It misjudges s{wrong.number}, each time that it is repeated.")]
+    named = [(True, f"liar gives wrong verdicts. Repeated runs of s{wrong.number} show that. Its other work may not be checked yet.")]
     assert alerts() == named
     assert "liar gave a wrong verdict. It counts until you rejudge it." in words(page_of(jury, wrong))
     assert "liar gives wrong verdicts." in words(jury.get(reverse("jury_overview", args=["school"])))
+    assert "liar gives wrong verdicts." in words(jury.get(reverse("admin:runners_runner_change", args=[liar.id])))
     dialog = words(jury.get(reverse("admin:contests_activity_publish", args=[hall.lesson.contest.id])))
     assert f"2 of 3 verdicts. Runners disagree about s{wrong.number}." in dialog
 
