@@ -5,7 +5,9 @@ from typing import Any
 
 from django.conf import settings
 from django.db import models
+from django.dispatch import receiver
 
+from config.shared.accounts.passwords import hash_renewed
 from config.shared.database import Clock
 from runners.keys import new_id
 
@@ -52,7 +54,18 @@ class ApiToken(models.Model):
 
 def password_mark_of(account: Any) -> str:
     """Return a text that differs whenever the password is set, even to an earlier one."""
-    return hashlib.sha256(account.password.encode()).hexdigest()
+    return _mark_of(account.password)
+
+
+def _mark_of(password_hash: str) -> str:
+    return hashlib.sha256(password_hash.encode()).hexdigest()
+
+
+@receiver(hash_renewed)
+def _keep_tokens(*, account: Any, old_hash: str, **_: Any) -> None:
+    """The password is the same, so its tokens go on."""
+    tokens = ApiToken.objects.filter(user=account, password_mark=_mark_of(old_hash))
+    tokens.update(password_mark=password_mark_of(account))
 
 
 def revoke_tokens(**condition: Any) -> int:

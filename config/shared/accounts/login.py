@@ -1,13 +1,15 @@
 """Log in by name and password, with one policy for every page and API."""
 
 from collections.abc import Callable
+from functools import partial
 from typing import Any
 
 from django.conf import settings
 from django.contrib.auth.backends import ModelBackend
-from django.contrib.auth.hashers import make_password
+from django.contrib.auth.hashers import check_password, make_password
 from django.contrib.auth.models import AnonymousUser, User
 from django.core.exceptions import ValidationError
+from django.db import transaction
 from django.http import HttpRequest, HttpResponse
 from django.utils.functional import SimpleLazyObject
 from django.utils.translation import gettext
@@ -18,7 +20,7 @@ from django_otp.plugins.otp_totp.models import TOTPDevice
 
 from config.shared.accounts import demo_passwords
 from config.shared.accounts.guessing import Guesser, remember_browser
-from config.shared.accounts.passwords import is_generated
+from config.shared.accounts.passwords import hash_renewed, is_generated
 from config.shared.contests import contests
 
 TOTP_DIGITS = 6
@@ -103,10 +105,19 @@ def _is_right(request: HttpRequest, username: str, account: User | None, passwor
         raise ValidationError(gettext(refusal))
     if account is None or is_generated(account.password):
         make_password(password)  # takes as long as checking one, so that time does not tell which accounts there are
-    elif account.check_password(password):
+    elif check_password(password, account.password, setter=partial(_renew_hash, account)):
         return True
     guesser.note_wrong(password)
     return False
+
+
+def _renew_hash(account: User, password: str) -> None:
+    """Store a hash with today's costs, unless the password has been changed meanwhile."""
+    old_hash, new_hash = account.password, make_password(password)
+    with transaction.atomic():
+        if User.objects.filter(id=account.pk, password=old_hash).update(password=new_hash):
+            account.password = new_hash
+            hash_renewed.send(User, account=account, old_hash=old_hash)
 
 
 def _is_shown_now(account: User | None, otp_token: str) -> bool:
