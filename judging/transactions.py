@@ -55,6 +55,15 @@ def joint_transaction() -> Iterator[None]:
 
 
 @contextmanager
+def slow_transaction() -> Iterator[None]:
+    """Provide a joint transaction that may store files or hash passwords between two statements."""
+    with joint_transaction():
+        with connection.cursor() as cursor:
+            cursor.execute("SET LOCAL idle_in_transaction_session_timeout = '10min'")
+        yield
+
+
+@contextmanager
 def one_statement() -> Iterator[None]:
     """One statement that is a durable transaction by itself: its COMMIT needs no round trip. It nests in no transaction.
 

@@ -12,6 +12,7 @@ from uuid import UUID
 from django.conf import settings
 
 from config.shared.database import Clock, prepared_cursor
+from config.shared.turns import take_turn
 from runners import keys
 from runners.errors import Unauthenticated
 from runners.models import ChannelKey, Runner, RunnerState, Transport
@@ -106,6 +107,7 @@ def slug_of(name: str, *, most: int, otherwise: str) -> str:
 def _free_slug(runner: Runner) -> str:
     """The runner's name as a slug; with a part of its id when another runner has that already."""
     slug = slug_of(runner.name, most=50, otherwise="runner")
+    take_turn(f"runner {slug}")
     # Members of different fleets can arrive with one name in the same moment.
     is_shared = runner.fleet_id is not None or Runner.objects.filter(slug=slug).exists()
     return f"{slug}-{runner.id.hex[-8:]}" if is_shared else slug

@@ -8,10 +8,11 @@ from collections import defaultdict
 from collections.abc import Collection, Iterable
 
 from django.contrib.auth.models import User
-from django.db import IntegrityError, connection
+from django.db import IntegrityError
 from django.db.models import F, Func, Q, TextField
 
 from config.shared.accounts.login_keys import MAX_TYPED, key_of
+from config.shared.turns import take_turn
 from judging.text import storable
 
 STORED_KEY = Func(F("username"), function="login_key", output_field=TextField())
@@ -80,5 +81,4 @@ def claim(accounts: Collection[User]) -> None:
 
 def lock() -> None:
     """Keep other transactions from taking a login until this one ends."""
-    with connection.cursor() as cursor:
-        cursor.execute("SELECT pg_advisory_xact_lock(hashtextextended('logins', 0))")
+    take_turn("logins")

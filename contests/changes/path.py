@@ -11,8 +11,9 @@ from dataclasses import dataclass, field
 from typing import TypeVar
 from uuid import UUID
 
-from django.db import connection, transaction
+from django.db import transaction
 
+from config.shared.turns import take_turn
 from contests.changes.effects import Effects, Topic, mark_of
 from contests.changes.trial import Trial, read_trial
 from contests.scoreboard.changes import write_records
@@ -23,7 +24,6 @@ from judging.transactions import joint_transaction, one_read
 T = TypeVar("T")
 MOST_ATTEMPTS = 4
 """Each further one means that another request changed the contest while the effects were worked out."""
-TAKE_TURNS = "SELECT pg_advisory_xact_lock(hashtextextended(%s, 0))"
 
 
 class EffectsUnconfirmed(Refusal, code="contest.effectsUnconfirmed"):
@@ -96,9 +96,8 @@ def _turn(contests: Collection[UUID], attempt: Attempt) -> Iterator[None]:
     token = _attempt.set(attempt)
     try:
         with joint_transaction():
-            with connection.cursor() as cursor:
-                for contest in sorted(contests):
-                    cursor.execute(TAKE_TURNS, [f"change {contest}"])
+            for contest in sorted(contests):
+                take_turn(f"change {contest}")
             yield
     finally:
         _attempt.reset(token)

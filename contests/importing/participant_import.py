@@ -19,6 +19,7 @@ from django.db import IntegrityError
 from config.shared.accounts.passwords import generate, hash_generated
 from config.shared.confirmation import digest_of
 from config.shared.limit import Limit, is_for_single_contests
+from config.shared.turns import take_turn
 from contests.accounts import logins, ownership
 from contests.accounts.logins import Namesakes
 from contests.errors import RosterMoved
@@ -28,6 +29,7 @@ from contests.importing.teams.lines import Line, lines_of
 from contests.importing.teams.table import parse
 from contests.models import Activity, GroupProfile, Participant, Registration, TeamProfile
 from contests.models.external_ids import VALID_ID
+from contests.models.teams import SCHOOL_FIELDS, profile_of
 from judging.errors import NotFound
 from judging.transactions import one_transaction
 
@@ -35,6 +37,9 @@ MOST_PASSWORDS = 1000
 """In one table: hashing one takes 25 ms of a processor, while the operator waits for the page."""
 
 HASHED_AT_ONCE = 4
+TEAM_COLUMNS = ("name", "affiliation", "seat", "groups", "ranked")
+PROFILE_COLUMNS = ("external_id", *SCHOOL_FIELDS)
+"""Those that a list can change for a team that takes part already."""
 
 NEEDS_PASSWORD = "new account, gets a generated password"
 REGISTERED = "uses an account that somebody registered: check that it is this team's"
@@ -202,6 +207,26 @@ def take_in(activity: UUID, lines: list[Line], *, only: Limit | None = None) -> 
         raise RosterMoved from error
 
 
+def hash_passwords(lines: list[Line]) -> None:
+    """Hash the passwords of new accounts. That takes long, so call it before `lock_teams`."""
+    unhashed = [line for line in lines if line.password and not line.password_hash]
+    namesakes = Namesakes(line.login for line in unhashed)
+    new = [line for line in unhashed if line.made_up or not namesakes.meant_by(line.login)]
+    # Hashing lets other threads run.
+    with ThreadPoolExecutor(HASHED_AT_ONCE) as pool:
+        hashes = pool.map(make_password, [line.password for line in new])
+        for line, password_hash in zip(new, hashes, strict=True):
+            line.password_hash = password_hash
+
+
+def lock_teams(activity: UUID) -> None:
+    """Keep the numbers and logins that `check` finds free from others, until the transaction ends."""
+    # Joining with a code takes its number under this lock.
+    Activity.objects.select_for_update(no_key=True).filter(id=activity).first()
+    # Made-up logins, such as team17, are shared by all contests.
+    take_turn("lists of teams")
+
+
 def accounts_of(lines: list[Line], *, only: Limit | None) -> Accounts:
     """Find the accounts of a table, and hash the passwords of new ones. That takes long, so call it before the transaction.
 
@@ -221,11 +246,10 @@ def accounts_of(lines: list[Line], *, only: Limit | None) -> Accounts:
                 line.note = FOUND_LATE
     new = [line for line in lines if line.login not in known]
     generated = {line.login: generate() for line in new if not line.password}
-    # Hashing lets other threads run.
-    with ThreadPoolExecutor(HASHED_AT_ONCE) as pool:
-        slow = [line for line in new if line.password]
-        hashed = dict(zip((line.login for line in slow), pool.map(make_password, [line.password for line in slow]), strict=True))
-    return Accounts(known, hashed | {login: hash_generated(password) for login, password in generated.items()}, generated)
+    hash_passwords(new)
+    hashed = {line.login: line.password_hash for line in new if line.password}
+    hashed |= {login: hash_generated(password) for login, password in generated.items()}
+    return Accounts(known, hashed, generated)
 
 
 def add_teams(activity: UUID, lines: list[Line], accounts: Accounts) -> int:
@@ -233,14 +257,17 @@ def add_teams(activity: UUID, lines: list[Line], accounts: Accounts) -> int:
 
     Raises IntegrityError if another request changes the same teams or takes one of the logins, maybe only when the transaction ends.
     """
+    lock_teams(activity)
     _number(activity, lines)
     keep_group_ids(activity, lines)
-    placed = [_place(activity, line, accounts.known.get(line.login), accounts.hashed) for line in lines]
-    made = list(User.objects.filter(username__in=list(accounts.hashed)))
+    new = [User(username=login, password=hashed) for login, hashed in accounts.hashed.items()]
+    made = User.objects.bulk_create(new)
+    users = {**accounts.known, **{account.username: account for account in made}}
+    added = _place(activity, lines, users)
     organization = Activity.objects.filter(id=activity).values_list("organization", flat=True).first()
     ownership.set_owner(made, organization)
     logins.claim(made)
-    return sum(placed)
+    return added
 
 
 def found_late(lines: list[Line]) -> list[str]:
@@ -274,17 +301,33 @@ def _number(activity: UUID, lines: list[Line]) -> None:
         line.number_of_team = line.number_of_team or next(free)
 
 
-def _place(activity: UUID, line: Line, user: User | None, hashed: Mapping[str, str]) -> bool:
-    """One line's account and place; whether the place is new."""
-    user = user or User.objects.create(username=line.login, password=hashed[line.login])
-    said: dict[str, object] = {"name": line.name, "number": line.number_of_team, "affiliation": line.affiliation, "seat": line.seat}
-    said |= {"groups": line.groups, "ranked": line.ranked}
-    team, is_new = Participant.objects.get_or_create(activity_id=activity, user=user, defaults=said)
-    if is_new and line.profile:
-        TeamProfile.objects.create(team=team, **line.profile)
-    if line.school:
-        profile, _ = TeamProfile.objects.get_or_create(team=team)
-        TeamProfile.objects.filter(team=team).update(**_lacking(profile, line))
-    if external_id := line.api.get("external_id"):
-        TeamProfile.objects.update_or_create(team=team, defaults={"external_id": external_id})
-    return is_new
+def _place(activity: UUID, lines: list[Line], users: Mapping[str, User]) -> int:
+    """Give each line's account a place unless it has one, and return how many places are new."""
+    there = Participant.objects.filter(activity=activity, user__in=users.values())
+    teams = {team.user_id: team for team in there.select_related("profile")}
+    new, profiles = [], []
+    for line in lines:
+        user = users[line.login]
+        team = teams.get(user.pk)
+        if team:
+            profile = profile_of(team)
+            changes = _lacking(profile, line)
+        else:
+            columns = {name: getattr(line, name) for name in TEAM_COLUMNS}
+            team = Participant(activity_id=activity, user=user, number=line.number_of_team, **columns)
+            new.append(team)
+            profile = TeamProfile()
+            changes = {**line.school, **line.profile}
+        if external_id := line.api.get("external_id"):
+            changes["external_id"] = external_id
+        if changes:
+            stored = {name: getattr(profile, name) for name in PROFILE_COLUMNS}
+            profiles.append(TeamProfile(team=team, **stored | changes))
+    Participant.objects.bulk_create(new)
+    TeamProfile.objects.bulk_create(
+        profiles,
+        update_conflicts=True,
+        unique_fields=["team"],
+        update_fields=PROFILE_COLUMNS,
+    )
+    return len(new)

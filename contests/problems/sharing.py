@@ -1,11 +1,11 @@
 """Keep contests apart. They may share a problem of the library until one of them changes it: that one gets a copy first."""
 
-from itertools import count
 from uuid import UUID
 
 from django.utils.text import slugify
 
 from config.shared.limit import Limit, reaches
+from config.shared.turns import take_slug
 from contests.models import Activity, Assignment, VersionOrigin
 from contests.models.external_ids import keep_problem_id, problem_ids
 from judging.models import FactsSupplement, Lane, Problem, ProblemVersion, VersionFacts
@@ -14,10 +14,10 @@ SLUG_LENGTH = 56
 
 
 def free_slug(organization: UUID | None, name: str) -> str:
-    """Return a short name that no problem of this library has."""
-    slug = slugify(name)[:SLUG_LENGTH] or "problem"
-    taken = set(Problem.objects.filter(organization=organization, slug__startswith=slug).values_list("slug", flat=True))
-    return slug if slug not in taken else next(free for number in count(2) if (free := f"{slug}-{number}") not in taken)
+    """Return a short name that is free in this library until the transaction ends."""
+    wanted = slugify(name)[:SLUG_LENGTH] or "problem"
+    library = Problem.objects.filter(organization=organization)
+    return take_slug(wanted, among=library, subject=f"library {organization}")
 
 
 def contests_with(problem: UUID, *, only: Limit | None = None) -> list[Activity]:

@@ -4,6 +4,7 @@ from uuid import UUID
 
 from django.utils.text import slugify
 
+from config.shared.turns import take_slug
 from contests.models import Activity, Assignment, Round
 from contests.schedule.contest_changes import Reveal, SetTimes
 from contests.schedule.kinds import Kind
@@ -30,12 +31,9 @@ def create(times: SetTimes, *, organization: UUID | None, time_zone: str, kind: 
 
 
 def free_slug(title: str) -> str:
-    """Return an address made of a contest's name that no other contest has."""
+    """Return an address made of a contest's name. It stays free until the transaction ends."""
     wanted = slugify(title)[:56].strip("-") or "contest"
-    taken = set(Activity.objects.filter(slug__startswith=wanted).values_list("slug", flat=True))
-    return (
-        wanted if wanted not in taken else next(name for number in range(2, len(taken) + 3) if (name := f"{wanted}-{number}") not in taken)
-    )
+    return take_slug(wanted, among=Activity.objects.all(), subject="addresses of contests")
 
 
 def reveal(contest: UUID) -> None:

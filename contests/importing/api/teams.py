@@ -21,6 +21,7 @@ from judging.api.documents import Document
 from judging.api.strict import ConfirmMember, Paged, StrictSerializer
 from judging.errors import MalformedRequest
 from judging.text import many
+from judging.transactions import joint_transaction
 
 MOST_TEAMS = 1000
 MOST_GROUPS = 20
@@ -36,7 +37,11 @@ class NewTeamSerializer(StrictSerializer):
     number = serializers.IntegerField(required=False, min_value=1, max_value=99_999)
     affiliation = serializers.CharField(required=False, max_length=200)
     seat = serializers.CharField(required=False, max_length=64)
-    groups = serializers.ListField(child=serializers.CharField(max_length=200), required=False, max_length=MOST_GROUPS)
+    groups = serializers.ListField(
+        child=serializers.CharField(max_length=200, allow_blank=True),
+        required=False,
+        max_length=MOST_GROUPS,
+    )
 
 
 class NewTeamsSerializer(StrictSerializer):
@@ -100,15 +105,18 @@ class TeamViewSet(Paged, ListModelMixin, ContestViewSet):
     def create(self, request: Request, slug: str) -> Response:
         """Add teams. One whose login takes part already stays as it is."""
         contest, only = self.contest, only_of(request)
-        said = self.validated(request.data, NewTeamsSerializer)
-        lines = lines_of(_as_table(said["teams"]))
-        participant_import.check(contest.id, lines, only=only)
-        faults = {f"teams.{line.number - 1}": line.faults for line in lines if line.faults}
-        if faults:
-            raise MalformedRequest(errors=faults)
-        require_confirmed(_doubts(lines), said.get("confirm"))
+        validated_data = self.validated(request.data, NewTeamsSerializer)
+        lines = lines_of(_as_table(validated_data["teams"]))
+        participant_import.hash_passwords(lines)
+        with joint_transaction():
+            participant_import.lock_teams(contest.id)
+            participant_import.check(contest.id, lines, only=only)
+            faults = {f"teams.{line.number - 1}": line.faults for line in lines if line.faults}
+            if faults:
+                raise MalformedRequest(errors=faults)
+            require_confirmed(_doubts(lines), validated_data.get("confirm"))
+            added, generated = participant_import.take_in(contest.id, lines, only=only)
 
-        added, generated = participant_import.take_in(contest.id, lines, only=only)
         stored = self.get_queryset().filter(user__username__in=[line.login for line in lines])
         by_login = {team.user.username: team for team in stored}
         answer = {"added": added, "teams": [by_login[line.login] for line in lines]}

@@ -11,6 +11,7 @@ from pathlib import PurePosixPath
 from typing import IO
 
 from config.shared.database import database_now
+from config.shared.turns import take_turn
 from contests.errors import PackageRefused
 from contests.importing.drops import states
 from contests.importing.drops.running import STALLED_AFTER, import_drops, resume_if_stalled
@@ -20,7 +21,7 @@ from contests.problems import packages
 from judging.errors import Refusal
 from judging.files import clean_name
 from judging.models import StoredFile
-from judging.transactions import one_transaction
+from judging.transactions import one_transaction, slow_transaction
 from runners.agent.packages.zip_reader import is_archive
 
 ARCHIVE_SUFFIXES = {".zip", ".7z", ".rar", ".tar", ".gz", ".tgz", ".bz2", ".xz", ".zst"}
@@ -48,8 +49,11 @@ def receive_files(uploads: Sequence[Upload], *, like: Drop, in_background: bool)
         else:
             loose.append(upload)
     if loose:
-        name = loose[0].name if len(loose) == 1 else _name_of_loose_files(loose, like.contest)
-        drop = receive(_named(like, name), loose, in_background=in_background)
+        with slow_transaction():
+            # Two uploads with one made-up name would replace each other's problem.
+            take_turn(f"loose files {like.contest_id}")
+            name = loose[0].name if len(loose) == 1 else _name_of_loose_files(loose, like.contest)
+            drop = receive(_named(like, name), loose, in_background=in_background)
         # One of them may have been dropped alone before.
         states.dismiss_refusals(drop.contest_id, [upload.name for upload in loose], before=drop)
         drops.append(drop)

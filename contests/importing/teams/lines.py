@@ -59,6 +59,7 @@ class Line:
     """The cells of API_TITLES."""
     warnings: list[str] = field(default_factory=list)
     """Warnings about cells that look wrong but may be meant. A team can call itself #REF!."""
+    password_hash: str = field(repr=False, default="")
 
     @property
     def details(self) -> list[str]:

@@ -236,13 +236,13 @@ def test_a_hostile_file_is_told_by_its_faults(client, activity, raw, fault):
 
 def test_two_operators_who_take_in_one_table_at_once_make_its_accounts_once(activity, monkeypatch):
     met = threading.Barrier(2, timeout=60)
-    place = participant_import._place
+    place = participant_import.add_teams
 
     def together(*given):
         met.wait()
         return place(*given)
 
-    monkeypatch.setattr(participant_import, "_place", together)
+    monkeypatch.setattr(participant_import, "add_teams", together)
 
     def one(_):
         try:
