@@ -84,17 +84,21 @@ class TokenLogin(BaseAuthentication):
         token = api_token_of(request._request)
         if token is None:
             return None
-        account = token.user
-        # `may` and `limit_of` read these two.
-        account.is_verified = lambda: token.has_second_factor
-        account.contest_of_token = token.contest
         tokens.note_use(token, token.now)
         _note_address(request._request, token)
-        return account, token
+        return account_of(token), token
 
     def authenticate_header(self, request: Request) -> str:
         """Return what makes a refusal a 401. DRF asks only the first class."""
-        return "Bearer" if shows_api_token(request.META) else "Session"
+        return "Bearer" if shows_api_token(request.META) else "Bearer, Session"
+
+
+def account_of(token: ApiToken) -> Any:
+    """Return a token's account, with the two facts that `may` and `limit_of` read."""
+    account: Any = token.user
+    account.is_verified = lambda: token.has_second_factor
+    account.contest_of_token = token.contest
+    return account
 
 
 def shows_api_token(meta: Mapping[str, Any]) -> bool:

@@ -2,6 +2,7 @@
 
 from collections.abc import Sequence
 from contextlib import ExitStack
+from functools import partial
 from http import HTTPStatus
 from typing import Any
 from uuid import UUID
@@ -19,6 +20,7 @@ from rest_framework.viewsets import GenericViewSet
 from config.shared.contests import contests
 from config.shared.signing import signed
 from judging.api.authentication import RunnerBearer, SessionLogin, TokenLogin, standing
+from judging.api.idempotency import answer_once
 from judging.api.parsers import IgnoreAccept, IgnoreContentType, PeoplesParser, Renderer, RunnersParser
 from judging.api.permissions import IsApprovedRunner
 from judging.api.throttling import TokenThrottle
@@ -74,6 +76,9 @@ class ProtocolViewSet(ApiViewSet):
     permission_classes = [IsApprovedRunner]
     parser_classes = [RunnersParser]
     content_negotiation_class = IgnoreContentType
+    credentials_hint = (
+        "It takes `Authorization: Bearer` with a runner's token from POST /api/v1/runner/auth/token, and no account's API token."
+    )
 
     def maintenance(self, request: Request) -> tuple[str, str]:
         """Return the same, and find who calls in the same round trip."""
@@ -90,10 +95,13 @@ class ProtocolViewSet(ApiViewSet):
 class PeopleViewSet(ApiViewSet):
     authentication_classes = [TokenLogin, SessionLogin]
     permission_classes: Sequence[type[BasePermission]] = [IsAuthenticated]
+    credentials_hint = "It takes `Authorization: Bearer` with an API token from /account/tokens, or a login's cookie."
     throttle_classes = [TokenThrottle]
     shut_at = frozenset({Maintenance.DRAINING, Maintenance.CLOSED})
     required_permission = ""
     """For `IsOperator`. An action can name its own."""
+    creating_actions: Sequence[str] = ("create",)
+    """These honour `Idempotency-Key`. With one, the whole action is one transaction."""
 
     def dispatch(self, request: Any, *args: Any, **kwargs: Any) -> Any:
         with ExitStack() as self.until_answered:
@@ -107,6 +115,10 @@ class PeopleViewSet(ApiViewSet):
             _require_terms(token, request, slug=kwargs.get("slug"))
         if token or self.required_permission:
             self.until_answered.enter_context(signed(actor(request)))
+        if self.action in self.creating_actions:
+            create = partial(getattr(self, self.action), request, *args, **kwargs)
+            # DRF looks for the method's handler next.
+            self.post = lambda *_, **__: answer_once(request, create, caller=actor(request))
 
     def note(self, row: Model, words: str, flag: int = CHANGE) -> None:
         """Keep an act in the history of its row, as the pages do."""

@@ -7,15 +7,23 @@ from collections.abc import Callable
 from http import HTTPStatus
 from typing import Any
 
-import msgspec
 import structlog
-from django.core.exceptions import DisallowedHost, PermissionDenied, RequestDataTooBig, SuspiciousOperation
+from django.conf import settings
+from django.core.exceptions import (
+    DisallowedHost,
+    PermissionDenied,
+    RequestDataTooBig,
+    SuspiciousOperation,
+    TooManyFilesSent,
+)
 from django.db import InterfaceError, OperationalError
-from django.http import Http404, HttpRequest, HttpResponse, UnreadablePostError
+from django.http import Http404, HttpRequest, HttpResponse, JsonResponse, UnreadablePostError
+from django.urls import resolve, reverse
 from django.views.decorators.csrf import csrf_exempt
 from rest_framework import exceptions
 from rest_framework.views import set_rollback
 
+from judging.api.parsers import Renderer
 from judging.errors import (
     MalformedJson,
     MalformedRequest,
@@ -95,6 +103,9 @@ def refusal_of(error: Exception, *, path: str = "") -> Refusal:
         return storage_refusal(error)
     if isinstance(error, exceptions.ValidationError):
         return MalformedRequest(errors=_member_errors(error.detail))
+    if isinstance(error, TooManyFilesSent):
+        sentence = f"Send at most {settings.DATA_UPLOAD_MAX_NUMBER_FILES} files at once."
+        return MalformedRequest(sentence, errors={"": [sentence]})
     for kinds, refusal in _TRANSLATED:
         if isinstance(error, kinds):
             return refusal()
@@ -104,7 +115,7 @@ def refusal_of(error: Exception, *, path: str = "") -> Refusal:
 
 def problem(refusal: Refusal, *, challenge: str | None = None) -> HttpResponse:
     """The response that tells a refusal; `challenge` is what a 401 asks for."""
-    response = HttpResponse(msgspec.json.encode(refusal.document()), status=refusal.status, content_type=MEDIA_TYPE)
+    response = HttpResponse(Renderer().render(refusal.document()), status=refusal.status, content_type=MEDIA_TYPE)
     if refusal.retry_after is not None:
         response["Retry-After"] = str(refusal.retry_after)
     if challenge and refusal.status == HTTPStatus.UNAUTHORIZED:
@@ -117,11 +128,23 @@ def answer(error: Exception, context: dict[str, Any]) -> HttpResponse:
     set_rollback()
     view, request = context.get("view"), context.get("request")
     refusal = refusal_of(error, path=request.path if request is not None else "")
+    if view is not None:
+        refusal.detail = _with_cause(refusal.detail, error, view)
     challenge = view.get_authenticate_header(request) if view is not None else None
     response = problem(refusal, challenge=challenge)
     if refusal.status == HTTPStatus.METHOD_NOT_ALLOWED and view is not None:
         response["Allow"] = ", ".join(view.allowed_methods)
     return response
+
+
+def _with_cause(detail: str, error: Exception, view: Any) -> str:
+    """Return a refusal's sentence with what the view knows of its cause."""
+    if isinstance(error, exceptions.NotAuthenticated):
+        return f"{detail} {getattr(view, 'credentials_hint', '')}".strip()
+    if isinstance(error, exceptions.UnsupportedMediaType):
+        return f"{detail} Send {view.parser_classes[0].media_type}."
+    # Only the parser of forms raises this.
+    return storable(str(error.detail)) if isinstance(error, exceptions.ParseError) else detail
 
 
 def _member_errors(detail: Any) -> dict[str, list[str]]:
@@ -145,8 +168,16 @@ def _member_errors(detail: Any) -> dict[str, list[str]]:
 
 @csrf_exempt
 def unknown_route(request: HttpRequest, *_: str) -> HttpResponse:
-    """Whatever stands under the prefix and nowhere else."""
-    return problem(NotFound("There is nothing at this address."))
+    """Answer whatever stands under the prefix and nowhere else. The root names the description."""
+    path = request.path_info
+    docs = request.build_absolute_uri(reverse("docs"))
+    if path.removesuffix("/") == PREFIX and request.method in ("GET", "HEAD"):
+        return JsonResponse({"docs": docs, "schema": request.build_absolute_uri(reverse("schema"))})
+    # No redirect: the runner protocol forbids them.
+    meant = path.rstrip("/") if path.endswith("/") else f"{path}/"
+    is_known = resolve(meant).func is not unknown_route
+    hint = f"Did you mean {storable(meant)}?" if is_known else f"{docs} describes every call."
+    return problem(NotFound(f"There is nothing at this address. {hint}"))
 
 
 class ProblemDetails:

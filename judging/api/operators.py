@@ -24,6 +24,7 @@ class AttemptViewSet(PeopleViewSet):
     permission_classes = [IsOperator]
     lookup_url_kwarg = "submission"
     lookup_value_converter = "uuid"
+    creating_actions = ("rejudge",)
 
     @extend_schema(responses={201: JobOpened})
     @action(detail=True, methods=["post"], serializer_class=RejudgeSerializer, required_permission="judging.rejudge_submission")
@@ -59,6 +60,7 @@ class MaintenanceViewSet(PeopleViewSet):
     required_permission = "judging.maintain_installation"
     serializer_class = LevelSerializer
     shut_at = frozenset()
+    creating_actions = ()
 
     @extend_schema(responses={200: MaintenanceDocument})
     def create(self, request: Request) -> Response:

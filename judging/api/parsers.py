@@ -36,11 +36,18 @@ def body_of(request: Request, *, most_bytes: int) -> bytes:
 
 class PeoplesParser(BaseParser):
     media_type = "application/json"
+    most_bytes = PEOPLES_BODY_BYTES
 
     def parse(self, stream: Any, media_type: Any = None, parser_context: Any = None) -> Any:
         try:
-            body = body_of(stream, most_bytes=PEOPLES_BODY_BYTES)
-            return json.loads(body.decode(), parse_constant=json_documents.refuse_constant)
+            body = body_of(stream, most_bytes=self.most_bytes)
+            # Windows tools write a byte order mark, or UTF-16.
+            text = body.decode(json.detect_encoding(body))
+            return json.loads(text, parse_constant=json_documents.refuse_constant)
+        except UnicodeDecodeError as error:
+            raise MalformedJson(f"The body is not UTF-8, from byte {error.start} on.") from error
+        except json.JSONDecodeError as error:
+            raise MalformedJson(f"The body is not JSON: {error}.") from error
         except (ValueError, RecursionError, UnreadablePostError) as error:
             raise MalformedJson from error
 

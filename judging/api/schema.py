@@ -11,6 +11,7 @@ from drf_spectacular.utils import OpenApiParameter
 from rest_framework import serializers
 
 from judging.api.errors import MEDIA_TYPE
+from judging.api.idempotency import KEY
 
 
 class ProblemSerializer(serializers.Serializer):
@@ -41,8 +42,10 @@ class Schema(AutoSchema):
 
     def _usual_errors(self) -> set[int]:
         statuses = {400, 405, 500, 503}
-        if self.method == "POST":
+        if self.method != "GET":
             statuses |= {409, 413} if "{" in self.path else {413}
+        if self._takes_key():
+            statuses |= {409, 422}
         if "{" in self.path:
             statuses |= {404}
         if self.view.authentication_classes:
@@ -54,7 +57,11 @@ class Schema(AutoSchema):
     def get_override_parameters(self) -> list[Any]:
         # Runners' routes take any text for an id, so that the token is checked first.
         ids = [name for name in ("job", "file") if f"{{{name}}}" in self.path]
-        return [OpenApiParameter(name, UUID, OpenApiParameter.PATH) for name in ids]
+        parameters = [OpenApiParameter(name, UUID, OpenApiParameter.PATH) for name in ids]
+        return [*parameters, KEY] if self._takes_key() else parameters
+
+    def _takes_key(self) -> bool:
+        return self.view.action in getattr(self.view, "creating_actions", ())
 
 
 class RunnerBearerScheme(OpenApiAuthenticationExtension):

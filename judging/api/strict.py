@@ -22,12 +22,35 @@ CURSOR_PARAMETERS = ("cursor", "pageSize")
 
 
 class StrictSerializer(serializers.Serializer):
-    """Refuses a member that it does not know: that is a typing mistake."""
+    """Refuses a member that it does not know: that is a typing mistake.
+
+    An optional member that is empty counts as absent, as an empty cell of a table does.
+    """
 
     def to_internal_value(self, data: Any) -> Any:
         if isinstance(data, Mapping) and (unknown := _unknown(data, known=list(self.fields))):
             raise serializers.ValidationError(unknown)
+        # DRF treats the empty members of a form itself.
+        if type(data) is dict:
+            for name, value in data.items():
+                _refuse_long_list(self.fields[name], value)
+            empty = [name for name in data if _counts_as_absent(self.fields[name], data[name])]
+            data = {name: value for name, value in data.items() if name not in empty}
         return super().to_internal_value(data)
+
+
+def _counts_as_absent(field: serializers.Field, value: object) -> bool:
+    if field.required or field.allow_null:
+        return False
+    return value is None or (isinstance(value, str) and not value.strip())
+
+
+def _refuse_long_list(field: serializers.Field, value: object) -> None:
+    """DRF checks every item before it counts them, and then names only the items' faults."""
+    most = field.max_length if isinstance(field, serializers.ListField) else None
+    if most and isinstance(value, list) and len(value) > most:
+        sentence = f"Send at most {most} at once, not {len(value)}."
+        raise serializers.ValidationError({str(field.field_name): [sentence]})
 
 
 def _unknown(given: Mapping[str, Any], *, known: Sequence[str]) -> dict[str, list[str]]:

@@ -1,6 +1,7 @@
 """The tables of judging. Constraints hold the rules of docs/develop/queue.md in the database, too."""
 
 from judging.models.alerts import Incident, Receiver
+from judging.models.answers import KeptAnswer
 from judging.models.facts import FactsSupplement, VersionFacts, facts_of
 from judging.models.images import ImageBlob, JudgeImage
 from judging.models.installation import Installation, Maintenance

@@ -60,6 +60,7 @@ class PoolViewSet(Paged, ListModelMixin, PeopleViewSet):
 
     permission_classes = [IsOperatorOfSite]
     required_permission = "runners.view_pool"
+    shut_at = frozenset()
     serializer_class = PoolDocument
     filterset_class = PoolFilter
     queryset = Pool.objects.all()

@@ -64,6 +64,8 @@ class ActsViewSet(Paged, PeopleViewSet):
     filterset_class = RunnerFilter
     lookup_url_kwarg = "runner"
     lookup_value_converter = "uuid"
+    # Machines are serviced during maintenance.
+    shut_at = frozenset()
 
     def get_queryset(self) -> Any:
         return with_contact(super().get_queryset())

@@ -192,12 +192,14 @@ def test_an_attempt_is_cancelled_under_its_own_submission_only(contest, student,
 @pytest.mark.parametrize("level", ["draining", "closed"])
 def test_in_maintenance_people_are_sent_away_until_an_operator_opens_again(contest, student, admin, level):
     closed = post(admin, "maintenance", {"level": level, "reason": "new disks"})
-    paths = [f"{API}/activities", f"{contest.url}/submissions", f"{API}/runners"]
+    paths = [f"{API}/activities", f"{contest.url}/submissions"]
+    serviced = [admin.get(f"{API}/runners"), admin.get(f"{API}/pools"), post(admin, f"runners/{factories.box().id}/resume")]
     away = [client.get(path) for path in paths for client in (student, admin)] + [student.post(contest.sending, **program())]
     opened = post(admin, "maintenance", {"level": "open"})
 
     assert (closed.status_code, closed.json()["level"], closed.json()["reason"]) == (200, level, "new disks")
     assert {(answer.status_code, answer.json()["code"], answer["Retry-After"]) for answer in away} == {(503, "server.maintenance", "30")}
+    assert {answer.status_code for answer in serviced} == {200}
     assert away[0].json()["detail"] == "new disks"
     assert opened.json() == {"level": "open", "reason": ""}
     assert student.post(contest.sending, **program()).status_code == 201

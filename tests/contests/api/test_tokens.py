@@ -4,6 +4,7 @@ import io
 from datetime import timedelta
 
 import pytest
+from django.contrib.auth.hashers import PBKDF2PasswordHasher
 from django.contrib.auth.models import User
 from django.core.management import CommandError, call_command
 from django.test import Client, RequestFactory
@@ -81,6 +82,18 @@ def test_an_account_with_a_second_factor_must_show_it(ada, settings):
     assert browser.get(PAGE)["Location"].startswith("/admin/login/")
 
 
+@pytest.mark.slow
+def test_a_login_that_renews_an_old_hash_ends_no_token(ada):
+    ada.password = PBKDF2PasswordHasher().encode(PASSWORD, "an-old-salt", iterations=1)
+    ada.save()
+    script = program_of(ada)
+
+    assert post(Client(), "identity/login", email="ada", password=PASSWORD).status_code == 200
+
+    assert User.objects.get().password.startswith("argon2")
+    assert script.get(ME).status_code == 200
+
+
 def _expire(user):
     ApiToken.objects.update(expires_at=database_now())
 
@@ -138,7 +151,7 @@ def test_a_token_opens_no_page_and_goes_before_a_cookie(ada):
 
     script.force_login(ada)
     assert post(script, "maintenance", level="closed").json()["code"] == "token.readOnly"
-    assert Client().get(ME)["WWW-Authenticate"] == "Session"
+    assert Client().get(ME)["WWW-Authenticate"] == "Bearer, Session"
 
 
 @pytest.mark.slow

@@ -1,0 +1,97 @@
+"""Honour the header Idempotency-Key: a repeated request gets the first answer, and makes nothing.
+
+Submissions have the queue's own keys, which its ledger proves (judging/queue/submit.py).
+"""
+
+import base64
+import hashlib
+import json
+from collections.abc import Callable
+from http import HTTPStatus
+from typing import Any
+
+from cryptography.fernet import Fernet
+from django.http import QueryDict
+from django.utils.crypto import salted_hmac
+from drf_spectacular.utils import OpenApiParameter
+from rest_framework.request import Request
+from rest_framework.response import Response
+
+from config.shared.database import Clock
+from config.shared.turns import take_turn
+from judging.api.parsers import Renderer
+from judging.errors import MalformedRequest, Refusal
+from judging.models import KeptAnswer
+from judging.text import storable
+from judging.transactions import slow_transaction
+
+HEADER = "Idempotency-Key"
+KEY_LENGTH = 200
+KEY = OpenApiParameter(
+    HEADER,
+    str,
+    OpenApiParameter.HEADER,
+    description="A request that repeats it makes nothing new.",
+)
+
+
+class KeyOfOtherRequest(Refusal, code="key.reused", status=HTTPStatus.UNPROCESSABLE_ENTITY):
+    """This Idempotency-Key was used for another request to this address. Choose a new one."""
+
+
+def key_of(request: Request) -> str | None:
+    """Return the request's key, or None. Raises MalformedRequest for one that is too long."""
+    key = storable(request.headers.get(HEADER, "").strip())
+    if len(key) > KEY_LENGTH:
+        raise MalformedRequest(errors={HEADER: [f"at most {KEY_LENGTH} characters"]})
+    return key or None
+
+
+def answer_once(request: Request, create: Callable[[], Response], *, caller: str) -> Response:
+    """Call `create`, unless this caller has had an answer for the request's key at this address.
+
+    The answer is stored in one transaction with what was made. A refusal stores nothing.
+    """
+    key = key_of(request)
+    if key is None:
+        return create()
+    secret = json.dumps([caller, request.path, key])
+    digest = salted_hmac("idempotency digest", secret, algorithm="sha256").hexdigest()
+    cipher_key = salted_hmac("idempotency cipher", secret, algorithm="sha256").digest()
+    cipher = Fernet(base64.urlsafe_b64encode(cipher_key))
+    fingerprint = _fingerprint(request.data)
+
+    with slow_transaction():
+        take_turn(digest)
+        kept = KeptAnswer.objects.filter(digest=digest).first()
+        if kept is None:
+            response = create()
+            answer = [fingerprint, response.status_code, response.get("Location"), response.data]
+            encrypted = cipher.encrypt(Renderer().render(answer))
+            KeptAnswer.objects.create(digest=digest, encrypted=encrypted, created_at=Clock())
+            return response
+
+    first_fingerprint, status, location, data = json.loads(cipher.decrypt(bytes(kept.encrypted)))
+    if first_fingerprint != fingerprint:
+        raise KeyOfOtherRequest
+    headers = {"Location": location} if location else {}
+    return Response(data, status=status, headers=headers | {"Idempotent-Replayed": "true"})
+
+
+def _fingerprint(body: Any) -> str:
+    """Return a digest of what a body asks for. A form's boundary differs at each attempt."""
+    if isinstance(body, QueryDict):
+        body = dict(body.lists())
+    if isinstance(body, dict):
+        # A script that starts over sends the request without its confirmation first.
+        body = {name: value for name, value in body.items() if name != "confirm"}
+    written = json.dumps(body, sort_keys=True, default=_described_file)
+    return hashlib.sha256(written.encode()).hexdigest()
+
+
+def _described_file(upload: Any) -> list[str]:
+    digest = hashlib.sha256()
+    for chunk in upload.chunks():
+        digest.update(chunk)
+    upload.seek(0)
+    return [upload.name, digest.hexdigest()]

@@ -1,0 +1,27 @@
+"""The answers that the API keeps for requests with an Idempotency-Key."""
+
+from datetime import timedelta
+
+from django.db import models
+
+from config.shared.database import Clock
+
+KEPT_FOR = timedelta(days=1)
+
+
+class KeptAnswer(models.Model):
+    """An answer can have passwords and names. So it is encrypted with its key, which is kept nowhere."""
+
+    digest = models.CharField(primary_key=True, max_length=64, help_text="Of caller, address and key.")
+    encrypted = models.BinaryField()
+    created_at = models.DateTimeField()
+
+    class Meta:
+        default_permissions = ()
+
+    def __str__(self) -> str:
+        return self.digest
+
+
+def forget_old_answers() -> None:
+    KeptAnswer.objects.filter(created_at__lt=Clock() - KEPT_FOR).delete()
