@@ -18,8 +18,9 @@ from contests.accounts.logins import account_named
 from contests.contest_api.keys import find_key
 from contests.models import ApiKey
 from judging.errors import RateLimited, Unauthenticated
+from judging.models import ApiToken
 
-Login = ApiKey | User | None
+Login = ApiKey | ApiToken | User | None
 
 REMEMBERED_SECONDS = 60
 """A client that polls would otherwise keep a processor busy with hashing its password."""
@@ -28,7 +29,7 @@ NOTED_SECONDS = 600
 WRONG = "Wrong name or password. A tool needs a key from the contest's settings as its password."
 
 
-def login_of(request: HttpRequest) -> Login:
+def login_of(request: HttpRequest) -> ApiKey | User | None:
     """Return None for a request without credentials. Raises Unauthenticated, RateLimited."""
     header = request.headers.get("Authorization")
     if not header:
@@ -44,7 +45,7 @@ def _credentials(header: str) -> tuple[str, str]:
     except ValueError:
         raw = b""
     if scheme.lower() != "basic" or b":" not in raw or b"\0" in raw:
-        raise Unauthenticated("This API takes HTTP basic authentication only.")
+        raise Unauthenticated("This API takes HTTP basic authentication, or `Bearer` with an API token.")
     try:
         text = raw.decode()
     except UnicodeDecodeError:

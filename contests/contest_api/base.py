@@ -11,17 +11,18 @@ from rest_framework.permissions import SAFE_METHODS
 from rest_framework.request import Request
 from rest_framework.response import Response
 
-from contests.contest_api.authentication import login_of
+from contests.contest_api.authentication import Login, login_of
 from contests.contest_api.formats import Document
 from contests.contest_api.readers import Reader, reader_of
 from contests.contest_api.versions import CURRENT, Version
 from contests.contest_api.view import View, current_view
-from judging.api.authentication import refuse_other_sites
+from judging.api.authentication import TokenLogin, refuse_other_sites
 from judging.api.base import ApiViewSet
 from judging.api.errors import refusal_of
 from judging.api.parsers import body_of
+from judging.api.throttling import TokenThrottle
 from judging.errors import MalformedRequest, NotAllowed, ServerMaintenance
-from judging.models import Maintenance
+from judging.models import ApiToken, Maintenance
 from judging.text import storable
 
 T = TypeVar("T")
@@ -33,7 +34,9 @@ class ContestApiView(ApiViewSet):
     """Sessions open nothing here. The standard has its own schemas, so the views are not in ours."""
 
     schema = None
+    authentication_classes = [TokenLogin]
     permission_classes = []
+    throttle_classes = [TokenThrottle]
 
     def dispatch(self, request: HttpRequest, *args: Any, version: Version = CURRENT, **kwargs: Any) -> Any:
         self.version = version
@@ -43,7 +46,10 @@ class ContestApiView(ApiViewSet):
         super().initial(request, *args, **kwargs)
         # A browser repeats basic credentials by itself, as it does cookies.
         refuse_other_sites(request._request)
-        self.login = login_of(request._request)
+        token = request.auth if isinstance(request.auth, ApiToken) else None
+        self.login: Login = token or login_of(request._request)
+        if token and request.method not in SAFE_METHODS:
+            raise NotAllowed("An API token only reads here. Write with a key, or a team's password.")
         if self.version.is_read_only and request.method not in SAFE_METHODS:
             raise NotAllowed(f"Version {self.version.name} is for reading only. Write to the address without a version.")
 

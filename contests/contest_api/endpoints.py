@@ -18,7 +18,7 @@ from contests.contest_api.feed.open_feeds import HeldFeed
 from contests.contest_api.feed.pages import Cursor, cursor_of, read_all
 from contests.contest_api.feed.update import feed_of, update
 from contests.contest_api.formats import Document
-from contests.contest_api.readers import contests_of
+from contests.contest_api.readers import contests_of, operated_with
 from contests.contest_api.setup import ProblemEntry
 from contests.contest_api.writing.clarifications import NewClarification, post_clarification
 from contests.contest_api.writing.submissions import post_submission
@@ -29,6 +29,7 @@ from contests.problems.statements.contents import extract_again
 from contests.scoreboard.board import rules_of
 from judging.errors import MalformedRequest, NotFound
 from judging.files import open_file
+from judging.models import ApiToken
 
 NDJSON = "application/x-ndjson"
 
@@ -42,8 +43,9 @@ class Contests(ContestApiView):
     def list(self, request: Request) -> HttpResponse:
         found = []
         is_jury = isinstance(self.login, ApiKey) and self.login.role != KeyRole.PUBLIC
+        operated = set(operated_with(self.login)) if isinstance(self.login, ApiToken) else set()
         for row in contests_of(self.login):
-            sees_teams = is_jury or not row.scoreboard_hidden
+            sees_teams = is_jury or row in operated or not row.scoreboard_hidden
             has_guests = sees_teams and row.participants.filter(ranked=False, disqualification=None).exists()
             data = contest.contest_document(row, rules_of(row, clock_start(row)), has_guests=has_guests)
             data = self.version.translated("contest", data)

@@ -1,17 +1,25 @@
 """Decide which contests a login may read, and as which audience."""
 
 from collections import defaultdict
-from collections.abc import Collection
-from dataclasses import dataclass, field
+from collections.abc import Collection, Iterator
+from contextlib import suppress
+from dataclasses import dataclass, field, replace
 from uuid import UUID
 
 from django.contrib.auth.models import User
 from django.db.models import Q, QuerySet
 
+from config.shared.database import database_now
+from config.shared.limit import may
 from contests.contest_api.authentication import Login
 from contests.contest_api.view import JURY, PUBLIC, Audience
 from contests.models import Activity, ApiKey, KeyRole, Participant, PersonalTime
+from contests.visibility import JURY as SEES_SUBMISSIONS
+from contests.visibility import limit_of
+from judging.api.authentication import account_of
+from judging.api.tokens import why_ended
 from judging.errors import NotAllowed, NotFound, Unauthenticated
+from judging.models import ApiToken
 
 TEAM = "team"
 CAPABILITIES: dict[str, tuple[str, ...]] = {
@@ -19,6 +27,11 @@ CAPABILITIES: dict[str, tuple[str, ...]] = {
     KeyRole.JUDGE: ("post_clar",),
     KeyRole.ADMIN: ("contest_start", "contest_thaw", "post_clar"),
 }
+READS_AS_ANALYST = (
+    *("judging.view_submission", "judging.view_submissionfile", "judging.view_attachment"),
+    *("contests.view_participant", "contests.view_assignment", "contests.view_clarification"),
+)
+"""The permissions of the pages that tell what an analyst's key reads."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -32,10 +45,12 @@ class Reader:
     key: UUID | None = None
     team: UUID | None = None
     password_hash: str = field(default="", repr=False)
+    token: UUID | None = None
+    """The API token with which an operator or a team reads."""
 
     @property
     def capabilities(self) -> tuple[str, ...]:
-        return CAPABILITIES.get(self.role, ())
+        return () if self.token else CAPABILITIES.get(self.role, ())
 
     @property
     def actor(self) -> str:
@@ -54,20 +69,36 @@ def contests_of(login: Login) -> QuerySet[Activity]:
 
 
 def _own(login: Login) -> Q:
+    if isinstance(login, ApiToken):
+        own = _own(login.user) | Q(id__in=operated_with(login))
+        return own & Q(id=login.contest) if login.contest else own
     if isinstance(login, User):
         return Q(id__in=Participant.objects.filter(user=login).values("activity"))
     return Q(id=login.activity_id) if login else Q(public=True)
 
 
+def operated_with(token: ApiToken) -> QuerySet[Activity]:
+    """Return the contests whose submissions a token reads as the jury."""
+    account = account_of(token)
+    if not may(account, SEES_SUBMISSIONS):
+        return Activity.objects.none()
+    limit = limit_of(account)
+    return Activity.objects.filter(limit.on_contest() if limit else Q())
+
+
 def reader_of(login: Login, slug: str) -> Reader:
     """Raises NotFound, for a private contest as for an unknown one, and NotAllowed for a disqualified team."""
-    found = Activity.objects.filter(_own(login) if isinstance(login, ApiKey) else _own(login) | Q(public=True), slug=slug).first()
+    is_for_one = isinstance(login, ApiKey) or (isinstance(login, ApiToken) and login.contest)
+    known = _own(login) if is_for_one else _own(login) | Q(public=True)
+    found = Activity.objects.filter(known, slug=slug).first()
     if found is None:
         raise NotFound("There is no such contest, or it needs another login.")
     if found.closes_at is None:
         raise NotFound("The Contest API serves only contests that have an end.")
     if isinstance(login, ApiKey):
         return _key_reader(login)
+    if isinstance(login, ApiToken):
+        return _token_reader(login, found)
     team = found.participants.filter(user=login).values_list("id", flat=True).first() if login else None
     readers = _team_readers([team]) if team else {Reader(found.id)}
     if not readers:
@@ -79,7 +110,29 @@ def still_allowed(readers: Collection[Reader]) -> set[Reader]:
     """Return those who would be the same reader if they asked again now."""
     keys = ApiKey.objects.filter(id__in=[one.key for one in readers if one.key])
     public = contests_of(None).filter(id__in=[one.contest for one in readers if not one.name]).values_list("id", flat=True)
-    return {*map(_key_reader, keys), *_team_readers([one.team for one in readers if one.team]), *map(Reader, public)} & set(readers)
+    teams = _team_readers([one.team for one in readers if one.team])
+    allowed = {*map(_key_reader, keys), *teams, *map(Reader, public), *_token_readers(readers)}
+    return allowed & set(readers)
+
+
+def _token_reader(token: ApiToken, contest: Activity) -> Reader:
+    """Return the token's account as a reader. Raises NotAllowed, rather than give a juror the frozen view."""
+    if not operated_with(token).filter(id=contest.id).exists():
+        reader = reader_of(token.user, contest.slug)
+        return replace(reader, token=token.id, password_hash="") if reader.team else reader
+    if lacking := [name for name in READS_AS_ANALYST if not may(token.user, name)]:
+        raise NotAllowed(f"To read here as the jury, this account also needs: {', '.join(lacking)}.")
+    return Reader(contest.id, JURY, KeyRole.ANALYST, token.user.get_username(), token=token.id)
+
+
+def _token_readers(readers: Collection[Reader]) -> Iterator[Reader]:
+    """Yield what those with a token that still works would be now."""
+    for token_id, contest in {(one.token, one.contest) for one in readers if one.token}:
+        token = ApiToken.objects.select_related("user").filter(id=token_id).first()
+        slug = Activity.objects.filter(id=contest).values_list("slug", flat=True).first()
+        if token and slug and not why_ended(token, database_now()):
+            with suppress(NotFound, NotAllowed):
+                yield reader_of(token, slug)
 
 
 def _key_reader(key: ApiKey) -> Reader:

@@ -45,4 +45,4 @@ def account(view: View, reader: Reader) -> Document:
         raise NotFound("This request has no login for this contest.")
     team = view.setup.team_ids.get(reader.team) if reader.team else None
     kind = None if reader.role == KeyRole.PUBLIC else reader.role
-    return without_nulls(id=str(reader.key or reader.team), username=reader.name, team_id=team) | {"type": kind}
+    return without_nulls(id=str(reader.key or reader.team or reader.token), username=reader.name, team_id=team) | {"type": kind}
