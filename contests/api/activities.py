@@ -1,42 +1,52 @@
-"""List contests, make one, and join one."""
+"""List contests; make, change, end, delete or join one."""
 
+from functools import partial
 from http import HTTPStatus
 from typing import Any
 from uuid import UUID
 
 from django.conf import settings
+from django.contrib.admin.models import DELETION
 from drf_spectacular.utils import extend_schema
 from rest_framework.decorators import action
+from rest_framework.permissions import IsAuthenticated
 from rest_framework.request import Request
 from rest_framework.response import Response
 
-from config.shared.confirmation import require_confirmed
+from config.shared.confirmation import digest_of, require_confirmed
+from config.shared.errors import Unconfirmed
 from config.shared.limit import is_for_single_contests
 from config.shared.signing import signed
 from contests import visibility
 from contests.accounts.login_addresses import note_login
-from contests.api.base import is_operator, only_of
-from contests.api.new_contest import NewActivitySerializer
+from contests.api.base import ContestViewSet, is_operator, only_of
+from contests.api.changes import change_if_confirmed, change_times
+from contests.api.new_contest import ActivityChangeSerializer, NewActivitySerializer, new_times
 from contests.api.responses import ActivityList, ActivityWithRounds, EnrolmentDocument
+from contests.models import Assignment
 from contests.pools import routing
 from contests.schedule import prepare
+from contests.schedule.contest_changes import EndNow
 from contests.schedule.parts import start_window
 from contests.submissions.submit import participant_of
-from judging.api.base import PeopleViewSet, account, actor
+from judging.api.base import account, actor
 from judging.api.documents import TagsSerializer
 from judging.api.permissions import IsOperatorOfSite
+from judging.api.strict import ActSerializer
 from judging.errors import NotAllowed
 from judging.health.stranding import stranded_by
+from judging.text import many
 from runners.admin.stranding import runners_lock
 from runners.pool_names import new_pool_warnings
 from runners.registration import clean_tags
 
-VIEW = "contests.view_activity"
+VIEW, CHANGE, ADD = "contests.view_activity", "contests.change_activity", "contests.add_activity"
 
 
-class ActivityViewSet(PeopleViewSet):
+class ActivityViewSet(ContestViewSet):
     """Contests and courses."""
 
+    permission_classes = [IsAuthenticated]
     lookup_url_kwarg = "slug"
     lookup_value_converter = "slug"
 
@@ -50,7 +60,7 @@ class ActivityViewSet(PeopleViewSet):
     def create(self, request: Request) -> Response:
         """Make a contest. It needs an operator who is not limited to single contests."""
         only = only_of(request)
-        if not is_operator(request, "contests.add_activity") or is_for_single_contests(only):
+        if not is_operator(request, ADD) or is_for_single_contests(only):
             raise NotAllowed
         said = self.validated(request.data, NewActivitySerializer)
         with signed(actor(request)):
@@ -64,6 +74,45 @@ class ActivityViewSet(PeopleViewSet):
         """One with its rounds; with the problems of the rounds that have begun, for those who take part."""
         seen = visibility.look_into(account(request), slug, everything=is_operator(request, VIEW), only=only_of(request))
         return Response(_document(request, seen))
+
+    @extend_schema(request=ActivityChangeSerializer, responses=ActivityWithRounds)
+    def partial_update(self, request: Request, slug: str) -> Response:
+        """Give it another title or other times."""
+        self.require(CHANGE)
+        contest = self.contest
+        asked = self.validated(request.data, ActivityChangeSerializer)
+        change_times(request, contest, partial(new_times, asked=asked), confirm=asked.get("confirm", ""))
+        self.note(contest, f"Title or times changed. {asked['reason']}")
+        return self.retrieve(request, slug)
+
+    @extend_schema(request=ActSerializer, responses=ActivityWithRounds)
+    @action(detail=True, methods=["post"])
+    def end(self, request: Request, slug: str) -> Response:
+        """End it now. What teams send from now on does not count."""
+        self.require(CHANGE)
+        contest = self.contest
+        asked = self.validated(request.data, ActSerializer)
+        change_times(request, contest, lambda _: EndNow(), confirm=asked.get("confirm", ""))
+        self.note(contest, f"{contest.title} has ended. {asked['reason']}")
+        return self.retrieve(request, slug)
+
+    @extend_schema(parameters=[ActSerializer], responses={204: None})
+    def destroy(self, request: Request, slug: str) -> Response:
+        """Delete one without submissions. Its teams' accounts and the library's problems stay."""
+        self.require(ADD)
+        contest = self.contest
+        asked = self.validated(request.query_params, ActSerializer)
+
+        def change() -> Unconfirmed | None:
+            teams = contest.participants.count()
+            problems = Assignment.objects.filter(round__activity=contest).count()
+            prepare.remove(contest.id)
+            sentence = f"{contest.title} goes with {many(teams, 'team')} and {many(problems, 'problem')}."
+            return Unconfirmed([sentence], mark=digest_of(sentence)) if teams or problems else None
+
+        change_if_confirmed(request, contest, change, confirm=asked.get("confirm", ""))
+        self.note(contest, f"{contest.title} was deleted. {asked['reason']}", DELETION)
+        return Response(status=HTTPStatus.NO_CONTENT)
 
     @extend_schema(request=None, responses=ActivityWithRounds)
     @action(detail=True, methods=["post"], url_path="rounds/<int:number>/start")

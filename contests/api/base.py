@@ -1,17 +1,23 @@
 """Tell the viewsets of contests what the account may see."""
 
+import html
 import math
 from functools import cached_property
 
 from django.conf import settings
+from django.utils.html import strip_tags
+from django.utils.safestring import SafeString
 from rest_framework.request import Request
 
+from config.shared.database import database_now
 from config.shared.limit import Limit, may
-from contests.models import Activity
-from contests.visibility import limit_of
+from contests.accounts.ownership import protected
+from contests.models import Activity, Assignment, Participant
+from contests.submissions.submit import assignment_of
+from contests.visibility import JURY, limit_of, own_limit_of
 from judging.api.base import PeopleViewSet, account
 from judging.api.permissions import IsOperator
-from judging.errors import MalformedRequest, NotFound
+from judging.errors import MalformedRequest, NotAllowed, NotFound
 
 
 class ContestViewSet(PeopleViewSet):
@@ -28,6 +34,36 @@ class ContestViewSet(PeopleViewSet):
         if found is None:
             raise NotFound
         return found
+
+    def require(self, permission: str) -> None:
+        """Raise NotAllowed unless an operator with this permission asks."""
+        if not is_operator(self.request, permission):
+            raise NotAllowed
+
+    def problem(self, letter: str) -> Assignment:
+        """Raises NotFound."""
+        return assignment_of(self.contest, letter, at=database_now())
+
+
+class ForTeamViewSet(ContestViewSet):
+    """An operator's calls in the name of the team that the address names."""
+
+    # An operator with this permission can already log in as the team.
+    required_permission = "contests.reset_team_password"
+
+    @cached_property
+    def team(self) -> Participant:
+        """Raises NotFound, NotAllowed."""
+        self.require(JURY)
+        teams = self.contest.participants.select_related("user", "disqualification")
+        team = teams.filter(id=self.kwargs["team"]).first()
+        if team is None:
+            raise NotFound
+        # Any operator can add any login to a contest. That must not let her act in its name.
+        operator = account(self.request)
+        if not operator.is_superuser and protected([team.user], only=own_limit_of(operator)):
+            raise NotAllowed("This team's account is not yours to manage.")
+        return team
 
 
 def is_operator(request: Request, permission: str) -> bool:
@@ -53,3 +89,8 @@ def asked_wait(request: Request) -> float | None:
         raise MalformedRequest(errors={"waitSeconds": ["a number of seconds"]})
     most: float = settings.LIMITS.wait_max.total_seconds()
     return min(seconds, most)
+
+
+def plain_text(text: str) -> str:
+    """Return a page's sentence without its markup. Other text can be what a user typed, and stays."""
+    return html.unescape(strip_tags(text)) if isinstance(text, SafeString) else text

@@ -1,15 +1,18 @@
-"""Read a new contest: its name, its kind and its times."""
+"""Read a new contest, or a change of one: its name, its kind and its times."""
 
-from datetime import timedelta
+from datetime import datetime, timedelta
 from typing import Any
 from zoneinfo import available_timezones
 
 from rest_framework import serializers
 
 from config.shared.database import database_now
-from contests.schedule.contest_changes import SetTimes
+from contests.access import clock_start, is_frozen
+from contests.models import Activity
+from contests.models.options import is_class
+from contests.schedule.contest_changes import KEEP, Keep, SetTimes
 from contests.schedule.kinds import KINDS
-from judging.api.strict import StrictSerializer
+from judging.api.strict import ActSerializer, StrictSerializer
 from judging.text import has_control_character
 
 MOST_MINUTES = 100_000
@@ -25,10 +28,21 @@ class Moment(serializers.DateTimeField):
         return super().enforce_timezone(value)
 
 
+class Title(serializers.CharField):
+    def __init__(self, **kwargs: Any) -> None:
+        super().__init__(max_length=200, **kwargs)
+
+    def to_internal_value(self, data: Any) -> str:
+        title = super().to_internal_value(data)
+        if has_control_character(title):
+            raise serializers.ValidationError("It has a control character or a line break.")
+        return title
+
+
 class NewActivitySerializer(StrictSerializer):
     """A contest with one round. Its `slug` is made of its title."""
 
-    title = serializers.CharField(max_length=200)
+    title = Title()
     kind = serializers.ChoiceField(choices=list(KINDS), default="icpc", help_text="It sets defaults and words.")
     opensAt = Moment(required=False, help_text="Without it, the contest starts now.")
     closesAt = Moment(required=False, help_text="Without it, the contest never ends.")
@@ -40,11 +54,6 @@ class NewActivitySerializer(StrictSerializer):
     )
     timeZone = serializers.CharField(default="UTC", help_text="In which its pages show times, such as Europe/Oslo.")
 
-    def validate_title(self, title: str) -> str:
-        if has_control_character(title):
-            raise serializers.ValidationError("It has a control character or a line break.")
-        return title
-
     def validate_timeZone(self, name: str) -> str:
         if name not in available_timezones():
             raise serializers.ValidationError("This is no time zone's name.")
@@ -54,13 +63,51 @@ class NewActivitySerializer(StrictSerializer):
         """Return the arguments of `prepare.create`."""
         start = attrs.get("opensAt") or database_now().replace(microsecond=0)
         end = attrs.get("closesAt")
-        if end is not None and end <= start:
-            raise serializers.ValidationError({"closesAt": "It must start before it ends."})
         freeze = timedelta(minutes=attrs["freezeMinutes"]) if "freezeMinutes" in attrs else None
-        if freeze and (end is None or freeze >= end - start):
-            raise serializers.ValidationError({"freezeMinutes": "The freeze must be shorter than the contest."})
+        _check_times(start, end, freeze)
         return {
             "times": SetTimes(start, end, freeze, title=attrs["title"]),
             "kind": KINDS[attrs["kind"]],
             "time_zone": attrs["timeZone"],
         }
+
+
+class ActivityChangeSerializer(ActSerializer):
+    """What is absent stays as it is, but a freeze moves with the end."""
+
+    title = Title(required=False)
+    opensAt = Moment(required=False)
+    closesAt = Moment(required=False, allow_null=True, help_text="With null, it never ends.")
+    freezeMinutes = serializers.IntegerField(
+        required=False,
+        allow_null=True,
+        min_value=1,
+        max_value=MOST_MINUTES,
+        help_text="With null, the scoreboard never freezes.",
+    )
+
+
+def new_times(contest: Activity, asked: dict[str, Any]) -> SetTimes:
+    """Return the change that an ActivityChangeSerializer asks for, with the defaults of its dialog."""
+    end = asked.get("closesAt", contest.closes_at)
+    freeze: timedelta | Keep | None = KEEP
+    if "freezeMinutes" in asked:
+        if is_frozen(contest, at=database_now()):
+            raise serializers.ValidationError({"freezeMinutes": "The scoreboard is frozen already."})
+        freeze = asked["freezeMinutes"] and timedelta(minutes=asked["freezeMinutes"])
+    _check_times(asked.get("opensAt", clock_start(contest)), end, freeze)
+    return SetTimes(
+        asked.get("opensAt", contest.opens_at),
+        end,
+        freeze,
+        title=asked.get("title", ""),
+        parts_stay=is_class(contest),
+        extensions_stay=is_class(contest),
+    )
+
+
+def _check_times(start: datetime, end: datetime | None, freeze: timedelta | Keep | None) -> None:
+    if end is not None and end <= start:
+        raise serializers.ValidationError({"closesAt": "It must start before it ends."})
+    if isinstance(freeze, timedelta) and (end is None or freeze >= end - start):
+        raise serializers.ValidationError({"freezeMinutes": "The freeze must be shorter than the contest."})

@@ -2,6 +2,7 @@
 
 import json
 import re
+from codecs import BOM_UTF8
 from typing import Any
 
 from django.conf import settings
@@ -14,8 +15,10 @@ from rest_framework.request import Request
 
 from contests.api.multipart import Part, Unreadable, boundary_of, parts
 from contests.errors import FileName, LanguageRefused
+from contests.models import Assignment
 from contests.problems.languages import TYPES
-from contests.problems.offered import ANSWERS
+from contests.problems.offered import ANSWERS, offered, taken_by
+from contests.site.languages import guessed
 from contests.submissions.sources import MAX_FILES, Source, main_first
 from judging import json_documents
 from judging.errors import (
@@ -27,6 +30,7 @@ from judging.errors import (
     RequestMalformed,
 )
 from judging.files.uploads import NAME_LENGTH
+from judging.models import present_version
 from runners.agent.judging.language_table import find_language, languages
 
 FRAMING_BYTES = 64 * 1024
@@ -53,7 +57,10 @@ class Files(Parts):
 class ProgramSerializer(serializers.Serializer):
     """A program: files, or pasted code with its name."""
 
-    language = Parts(required=False, help_text="Such as `python3` or `cpp`. A language in `props` goes first.")
+    language = Parts(
+        required=False,
+        help_text="Such as `python3`. One in `props` goes first. Without both, the file's name tells.",
+    )
     props = Parts(required=False, help_text="A JSON object, for the problem's type to read.")
     file = Files(required=False, help_text="Up to ten times. `fileName` and `sha256` are about the first.")
     code = Parts(required=False, help_text="Pasted source, instead of a file.")
@@ -63,18 +70,32 @@ class ProgramSerializer(serializers.Serializer):
     def validate(self, attrs: dict[str, list[Part]]) -> dict[str, Any]:
         """Return `sources`, the main one first, and `props` as compact JSON."""
         first, *others = _sources(attrs["file"] + attrs["code"])
-        props = json_documents.compact(_field(attrs["props"], "props") or None, most_bytes=settings.LIMITS.opaque_bytes)
+        sent_props = _field(attrs["props"], "props").removeprefix(BOM_UTF8)
+        props = json_documents.compact(sent_props or None, most_bytes=settings.LIMITS.opaque_bytes)
+        name = _name(first, text_of(attrs["fileName"], "fileName"))
+        sources = [Source(name, first.content, _sha256(text_of(attrs["sha256"], "sha256")))]
+        sources += [Source(_name(part), part.content) for part in others]
+        sources = checked_sources(sources)
+        assignment = self.context["assignment"]
+        problem_type = assignment.lane.problem_type
         language = text_of(attrs["language"], "language").strip()
-        problem_type = self.context["problem_type"]
+        # `props` belong to their sender, so they get no guess.
+        if not language and not props and problem_type in TYPES:
+            language = _guessed_language(sources[0].name, assignment)
         if not json_documents.read_object(props).get("language"):
             if language:
                 props = _with_language(props, language, problem_type=problem_type)
             elif problem_type in TYPES and self.context.get("needs_language"):
                 raise LanguageRefused("Name the program's language.", errors={"language": ["This member is required."]})
-        name = _name(first, text_of(attrs["fileName"], "fileName"))
-        sources = [Source(name, first.content, _sha256(text_of(attrs["sha256"], "sha256")))]
-        sources += [Source(_name(part), part.content) for part in others]
-        return {"sources": checked_sources(sources), "props": props}
+        return {"sources": sources, "props": props}
+
+
+def _guessed_language(file_name: str, assignment: Assignment) -> str:
+    """Return the language that the page would choose for this file; empty if its ending tells none."""
+    taken = taken_by(assignment, present_version(assignment), offered(assignment.round.activity))
+    # One that is not taken is then refused by its name.
+    found = ANSWERS if taken == [ANSWERS] else guessed(file_name, [*taken, *languages()])
+    return found.id if found else ""
 
 
 def _with_language(props: str, language: str, *, problem_type: str) -> str:

@@ -61,6 +61,7 @@ class SubmissionDocument(Judged):
     compilerMessage = serializers.SerializerMethodField()
     subtasks = serializers.SerializerMethodField()
     tests = serializers.SerializerMethodField()
+    failedTest = serializers.SerializerMethodField()
     feedbackUnavailable = serializers.SerializerMethodField()
     attempts = AttemptDocument(many=True)
 
@@ -85,6 +86,12 @@ class SubmissionDocument(Judged):
     def get_tests(self, sent: ContestSubmission) -> Any:
         """Those that the level of feedback shows. Lists do not tell."""
         return TestDocument(getattr(self.context.get("feedback"), "tests", ()), many=True).data or None
+
+    def get_failedTest(self, sent: ContestSubmission) -> int | None:
+        """The number of the first failed test, if the level of feedback shows it. Lists do not tell."""
+        feedback = self.context.get("feedback")
+        is_told = feedback and shows_verdict(sent) and not sent.by_hand
+        return feedback.report.failed_test if is_told else None
 
     def get_withheld(self, sent: ContestSubmission) -> bool | None:
         """Present while an exam hides the result."""

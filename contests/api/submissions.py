@@ -12,8 +12,7 @@ from rest_framework.request import Request
 from rest_framework.response import Response
 
 from contests.access import EVERYTHING, Phase, Role, clock_start, feedback_for
-from contests.accounts.ownership import protected
-from contests.api.base import ContestViewSet, asked_wait, is_operator, only_of
+from contests.api.base import ForTeamViewSet, asked_wait, is_operator, only_of
 from contests.api.new_submission import ProgramSerializer, form_of
 from contests.api.submission_responses import SubmissionDocument, SubmissionList
 from contests.errors import NotEnrolled
@@ -30,20 +29,18 @@ from contests.submissions import submit
 from contests.submissions.feedback import feedback_on
 from contests.submissions.simplified import SIMPLIFIED
 from contests.submissions.sources import store_sources
-from contests.visibility import PAGE, activity_of, is_open, one_of, own_limit_of, page_before, queued_job, submissions_in
+from contests.visibility import PAGE, activity_of, is_open, one_of, page_before, queued_job, submissions_in
 from judging.api.base import PeopleViewSet, account, actor
-from judging.errors import MalformedRequest, NotAllowed, NotFound, StorageUnavailable
+from judging.api.idempotency import KEY, key_of
+from judging.errors import MalformedRequest, NotFound, StorageUnavailable
 from judging.health.place_in_queue import waiting
 from judging.models import present_version
 from judging.notify import Poll
 from judging.queue import Receipt
-from judging.text import storable
 
 VIEW = "judging.view_submission"
 READ_REPORT = ("judging.view_attachment", "judging.view_submissionfile")
 """The tests are in an attachment, and a compiler quotes the program."""
-KEY_LENGTH = 200
-KEY = OpenApiParameter("Idempotency-Key", str, OpenApiParameter.HEADER, description="The same one sends in only once.")
 WAIT = OpenApiParameter("waitSeconds", float, description="Answer when it is judged, or after this long at most.")
 BEFORE = OpenApiParameter("before", UUID, description="The last submission of the page before.")
 
@@ -57,6 +54,7 @@ SENDING = extend_schema(
 
 class NewSubmissionViewSet(PeopleViewSet):
     serializer_class = ProgramSerializer
+    creating_actions = ()  # The queue keeps the keys.
 
     @SENDING
     def create(self, request: Request, slug: str, problem: str) -> Response:
@@ -69,37 +67,26 @@ class NewSubmissionViewSet(PeopleViewSet):
         return _answer(receipt, _told(sent, evidence=False), slug=slug)
 
 
-class TeamsSubmissionViewSet(ContestViewSet):
+class TeamsSubmissionViewSet(ForTeamViewSet):
     serializer_class = ProgramSerializer
-    # An operator with this permission can already log in as the team.
-    required_permission = "contests.reset_team_password"
+    creating_actions = ()  # The queue keeps the keys.
 
     @SENDING
     def create(self, request: Request, slug: str, team: UUID, problem: str) -> Response:
         """Send a program in for a team, under the rules and limits of the team's own submissions."""
         arrived = submit.arrival(request.META)
-        if not is_operator(request, VIEW):
-            raise NotAllowed
-        teams = self.contest.participants.select_related("user", "disqualification")
-        participant = teams.filter(id=team).first()
-        if participant is None:
-            raise NotFound
-        # Any operator can add any login to a contest. That must not let her act in its name.
-        operator = account(request)
-        if not operator.is_superuser and protected([participant.user], only=own_limit_of(operator)):
-            raise NotAllowed("This team's account is not yours to manage.")
-        receipt = _send(request, participant, problem, arrived=arrived, needs_language=True)
+        receipt = _send(request, self.team, problem, arrived=arrived, needs_language=True)
         [sent] = _for_operator(request, [one_of(submissions_in(self.contest), receipt.submission)])
         return _answer(receipt, _told(sent, evidence=True), slug=slug)
 
 
 def _send(request: Request, team: Participant, problem: str, *, arrived: datetime, needs_language: bool = False) -> Receipt:
-    """The released call takes a program without a language, which then fails."""
+    """The released call takes a program whose language is unknown, which then fails."""
     assignment = submit.assignment_of(team.activity, problem, at=arrived, team=team.id)
-    key = _key(request)
+    key = key_of(request)
     # Before the body is read: what is refused stores nothing.
     submit.admit(team, assignment, key=key, at=arrived)
-    context = {"problem_type": assignment.lane.problem_type, "needs_language": needs_language}
+    context = {"assignment": assignment, "needs_language": needs_language}
     form = ProgramSerializer(data={"parts": form_of(request)}, context=context)
     form.is_valid(raise_exception=True)
     props = form.validated_data["props"]
@@ -239,14 +226,6 @@ def _own(request: Request, slug: str) -> OwnSubmissions:
         return OwnSubmissions.of(submit.participant_of(account(request).pk, slug))
     except NotEnrolled:
         raise NotFound from None
-
-
-def _key(request: Request) -> str | None:
-    """The idempotency key, None when there is none. Raises MalformedRequest for one that is too long."""
-    key = storable(request.headers.get("Idempotency-Key", "").strip())
-    if len(key) > KEY_LENGTH:
-        raise MalformedRequest(errors={"Idempotency-Key": [f"at most {KEY_LENGTH} characters"]})
-    return key or None
 
 
 def _before(request: Request) -> UUID | None:

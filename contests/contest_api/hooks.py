@@ -58,5 +58,6 @@ def _stays(teams: Collection[Participant]) -> Iterator[str]:
 
 UPLOADERS.add(Uploader(PREFIXES, _sender))
 PANELS.add(Panel("operators/settings", "contest_api/on_settings.html"))
+PANELS.add(Panel("site/terminal", "contest_api/terminal.html"))
 ERASING.add(Erasing(with_teams=_empty_feeds, stays=_stays))
 EARLIER_NAMES["contests.admin.results.package.members"] = package.members

@@ -12,6 +12,7 @@ from django.utils.translation import gettext as _
 
 from config.shared.database import Clock
 from config.shared.prepared import Parameter, prepared
+from config.shared.signing import signer
 from contests.errors import NotEnrolled, ProblemUnknown
 from contests.models import Assignment, Participant
 from contests.models.runs import Run, RunLane
@@ -87,7 +88,7 @@ def start_run(team: Participant, problem: Runnable, *, files: Sequence[SourceFil
             props=json.dumps(props, separators=(",", ":")),
             thread_key=f"{thread_prefix(team.id)}{lane}",
         )
-        submit_within(new, actor=f"user:{team.user_id}")
+        submit_within(new, actor=signer() or f"user:{team.user_id}")
         Run.objects.create(submission_id=new.id, team=team, created_at=Clock())
     return new.id
 

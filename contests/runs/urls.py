@@ -2,7 +2,13 @@
 
 from django.urls import include, path
 
+from contests.runs.api import RunViewSet, TeamsRunViewSet
 from contests.runs.site import views
+from judging.api.base import Router
+
+router = Router()
+router.register("activities/<slug:slug>/runs", RunViewSet, basename="api-run")
+router.register("activities/<slug:slug>/teams/<uuid:team>/runs", TeamsRunViewSet, basename="teams-run")
 
 OF_A_CONTEST = [
     path("/runs", views.start, name="start_run"),
@@ -11,4 +17,5 @@ OF_A_CONTEST = [
 
 urlpatterns = [
     path("contests/<slug:slug>", include(OF_A_CONTEST)),
+    path("api/v1/", include(router.urls)),
 ]

@@ -127,6 +127,8 @@ def languages(request: HttpRequest, slug: str) -> HttpResponse:
     versions = compiler_versions(viewer.contest)
     shown = [(language, versions.get(language.id), *commands(language)) for language in offered(viewer.contest)]
     context = {"commands": shown, "most": settings.LIMITS.submission_bytes // 1000}
+    sending = reverse("new-submission-list", kwargs={"slug": slug, "problem": "A"})
+    context["submit_address"] = request.build_absolute_uri(sending)
     return render(request, "site/languages.html", context | viewer.page_facts)
 
 

@@ -206,6 +206,11 @@ def viewer_of(request: HttpRequest, slug: str) -> Viewer:
     return _viewer(contest, Role.TEAM, team)
 
 
+def viewer_as(team: Participant) -> Viewer:
+    """Return the reader that this team is on its own pages."""
+    return _viewer(team.activity, Role.TEAM, team)
+
+
 @prepared
 def _teams(contest: Parameter, account: Parameter) -> QuerySet[Participant]:
     return Participant.objects.filter(activity=contest, user=account).select_related("disqualification").order_by()

@@ -24,6 +24,8 @@ class TeamReport:
     tests: Sequence[Test] = ()
     subtasks: Sequence[Subtask] = ()
     allowed: FeedbackAccess = field(default_factory=FeedbackAccess)
+    failed_test: int | None = None
+    """The number of the first failed test, if the team may know it."""
 
 
 def report_of(sent: ContestSubmission, secrecy: Secrecy, *, has_points: bool) -> TeamReport:
@@ -40,7 +42,10 @@ def report_of(sent: ContestSubmission, secrecy: Secrecy, *, has_points: bool) ->
     allowed = secrecy.feedback
     readable = [test for test in details.tests if (allowed.samples if test.is_sample else allowed.tests)]
     tests = _that_ran(readable, None if has_points else props.get("failedTest"))
-    return TeamReport(job, compilation, tests, details.subtasks if allowed.subtasks else (), allowed)
+    subtasks = details.subtasks if allowed.subtasks else ()
+    failed = props.get("failedTest")
+    names_test = allowed.first_failed and type(failed) is int
+    return TeamReport(job, compilation, tests, subtasks, allowed, failed if names_test else None)
 
 
 def _reported_job(sent: ContestSubmission, sight: Sight) -> Job | None:

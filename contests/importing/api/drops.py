@@ -19,7 +19,7 @@ from contests.admin.problems.rows import rows_of
 from contests.api.base import ContestViewSet
 from contests.errors import DropDecided
 from contests.importing.drops import states
-from contests.importing.drops.receiving import Upload, receive_files
+from contests.importing.drops.receiving import Upload, receive, receive_files
 from contests.importing.drops.running import confirm_and_import
 from contests.models import CandidateState, Drop, DropCandidate, DropPurpose, DropState
 from contests.models.drops import IN_PROGRESS
@@ -28,10 +28,10 @@ from judging.api.documents import Document
 from judging.api.fields import Instant
 from judging.api.parsers import PeoplesParser
 from judging.api.strict import ConfirmMember, Paged, StrictSerializer
-from judging.errors import MalformedRequest, NotAllowed, NotFound
+from judging.errors import MalformedRequest, NotFound
 from judging.transactions import joint_transaction
 
-VIEW, ADD = "contests.view_assignment", "contests.add_assignment"
+VIEW = "contests.view_assignment"
 MOST_FILES = 100
 MOST_CHOSEN = 10_000
 EFFECTS_UNTOLD = "It changes points, or shows secret tests or a model solution."
@@ -46,6 +46,16 @@ class NewDropsSerializer(StrictSerializer):
         max_length=MOST_FILES,
     )
     round = serializers.IntegerField(required=False, help_text="The `position` of the round, if there are several.")
+    replaces = serializers.SlugField(
+        required=False,
+        max_length=64,
+        help_text="The letter of the problem that this one ZIP replaces, also after the start.",
+    )
+
+    def validate(self, attrs: dict[str, Any]) -> dict[str, Any]:
+        if "replaces" in attrs and (len(attrs["package"]) > 1 or "round" in attrs):
+            raise serializers.ValidationError({"replaces": "Send it with one ZIP, and without `round`."})
+        return attrs
 
 
 class DropAnswerSerializer(StrictSerializer):
@@ -79,6 +89,8 @@ class CandidateDocument(Document):
 
     def get_reason(self, candidate: DropCandidate) -> str | None:
         """Why it is refused, or would be."""
+        if candidate.reason.endswith("choose Replace ZIP."):
+            return f"{candidate.reason} A script sends the problem's letter as `replaces`."
         return candidate.reason or None
 
     def get_questions(self, candidate: DropCandidate) -> list[str] | None:
@@ -142,19 +154,21 @@ class DropViewSet(Paged, ListModelMixin, ContestViewSet):
 
     @extend_schema(request=NewDropsSerializer, responses={202: DropsMade, 415: None})
     def create(self, request: Request, slug: str) -> Response:
-        """Store files, and import their problems in the background. A file of the same name replaces its problem."""
+        """Store files, and import their problems in the background. Until the start, a file replaces its namesake."""
         contest = self.contest
-        self._require(ADD)
-        said = self.validated(request.data, NewDropsSerializer)
-        like = Drop(
-            contest=contest,
-            user=account(request),
-            actor=actor(request),
-            purpose=DropPurpose.PROBLEMS,
-            part_id=self._part(said.get("round")),
-        )
-        uploads = [Upload(file.name, file.file) for file in said["package"]]
-        drops = receive_files(uploads, like=like, in_background=True)
+        validated_data = self.validated(request.data, NewDropsSerializer)
+        letter = validated_data.get("replaces")
+        purpose = DropPurpose.REPLACEMENT if letter else DropPurpose.PROBLEMS
+        like = Drop(contest=contest, user=account(request), actor=actor(request), purpose=purpose)
+        self.require(like.permission)
+        uploads = [Upload(file.name, file.file) for file in validated_data["package"]]
+        if letter:
+            like.replaces_id = self.problem(letter).id
+            like.name = uploads[0].name
+            drops = [receive(like, uploads, in_background=True)]
+        else:
+            like.part_id = self._part(validated_data.get("round"))
+            drops = receive_files(uploads, like=like, in_background=True)
         stored = self.get_queryset().filter(id__in=[drop.id for drop in drops])
         made = DropsMade({"drops": stored}, context=self.get_serializer_context())
         return Response(made.data, status=HTTPStatus.ACCEPTED)
@@ -170,7 +184,7 @@ class DropViewSet(Paged, ListModelMixin, ContestViewSet):
     def confirm(self, request: Request, slug: str, drop: UUID) -> Response:
         """Answer the questions of a drop that is `asking`."""
         row = self._one(drop)
-        self._require(row.permission)
+        self.require(row.permission)
         said = self.validated(request.data)
         with joint_transaction():
             # Under the lock, the questions stay those that were confirmed.
@@ -186,7 +200,7 @@ class DropViewSet(Paged, ListModelMixin, ContestViewSet):
     def cancel(self, request: Request, slug: str, drop: UUID) -> Response:
         """Import nothing more of it. The problems that it has added stay."""
         row = self._one(drop)
-        self._require(row.permission)
+        self.require(row.permission)
         states.cancel(row)
         self.note(self.contest, f"Import of {row.name} cancelled.")
         return self.retrieve(request, slug, drop)
@@ -196,10 +210,6 @@ class DropViewSet(Paged, ListModelMixin, ContestViewSet):
         if found is None:
             raise NotFound
         return found
-
-    def _require(self, permission: str) -> None:
-        if not self.request.user.has_perm(permission):
-            raise NotAllowed
 
     def _part(self, position: int | None) -> UUID | None:
         parts = dict(self.contest.rounds.values_list("position", "id"))

@@ -27,6 +27,7 @@ from judging.models import present_versions
 from judging.text import many
 
 LATER = {"required": "Tick this, or publish later."}
+PROVISIONAL = "The results will be provisional: $teams read that they are not final."
 
 
 def medals_field(label: str, help_text: str = "") -> forms.IntegerField:
@@ -41,19 +42,19 @@ class PublishResultsForm(ConfirmSummaryMixin, ReasonForm):
 
     despite_open = forms.BooleanField(
         label="Publish although the $contest still takes submissions",
-        help_text="The document says so. Publish again when it is over: uploads can arrive for half a minute after the end.",
+        help_text=f"{PROVISIONAL} Publish again when it is over: uploads can arrive for half a minute after the end.",
         widget=UnfoldBooleanSwitchWidget,
         error_messages=LATER,
     )
     despite_unjudged = forms.BooleanField(
         label="Publish although not everything has a verdict",
-        help_text="The document says so, and shows those submissions without a verdict.",
+        help_text=f"{PROVISIONAL} To avoid that, first rejudge those submissions, or choose Do not count for each.",
         widget=UnfoldBooleanSwitchWidget,
         error_messages=LATER,
     )
     despite_unanswered = forms.BooleanField(
         label="Publish although a $clarification has no answer",
-        help_text="The document says so, and the results are shown as not final.",
+        help_text=PROVISIONAL,
         widget=UnfoldBooleanSwitchWidget,
         error_messages=LATER,
     )

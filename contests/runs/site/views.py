@@ -70,7 +70,7 @@ def result(request: HttpRequest, slug: str, run: UUID) -> HttpResponse:
     """Show a run to the team that started it. For everybody else it does not exist."""
     if not request.user.is_authenticated:
         raise LoginNeeded
-    jobs = _own_jobs(run, request.user.pk, slug)
+    jobs = own_jobs(run, request.user.pk, slug)
     if not jobs:
         raise Http404
     job = jobs[0]
@@ -91,7 +91,7 @@ def result(request: HttpRequest, slug: str, run: UUID) -> HttpResponse:
 
 
 @prepared
-def _own_jobs(run: Parameter, account: Parameter, slug: Parameter) -> QuerySet[Job]:
+def own_jobs(run: Parameter, account: Parameter, slug: Parameter) -> QuerySet[Job]:
     own = Run.objects.filter(submission=run, team__user=account, team__activity__slug=slug).values("submission")
     jobs = Job.objects.filter(submission__in=own, submission__deleted_at=None, lane__runs_of__isnull=False)
     return jobs.select_related("result", "version", "lane__runs_of")

@@ -29,15 +29,22 @@ def test_no_body_is_an_error_of_ours(contest, admin, name):
         "activities/SPRING/teams",
         "activities/SPRING/drops",
         "activities/SPRING/tags",
+        "activities/SPRING/end",
+        "activities/SPRING/rejudgings",
+        "activities/SPRING/problems/A/check",
         "activities/SPRING/problems/A/submissions",
         "runners/0199b1b2-0000-7000-8000-000000000000/revoke",
         "submissions/0199b1b2-0000-7000-8000-000000000000/rejudge",
     ]
 
+    calls = [("POST", path) for path in paths] + [("PATCH", "activities/SPRING"), ("PATCH", "activities/SPRING/problems/A")]
+
     answers = {
-        (path, kind): admin.generic("POST", f"/api/v1/{path}", BODIES[name], content_type=kind).status_code
-        for path in paths
-        for kind in TYPES
+        (path, kind, key): admin.generic(
+            method, f"/api/v1/{path}", BODIES[name], content_type=kind, headers={"Idempotency-Key": key}
+        ).status_code
+        for method, path in calls
+        for kind, key in [*((kind, "") for kind in TYPES), ("application/json", "a key")]
     }
 
     assert {call: status for call, status in answers.items() if status >= 500} == {}

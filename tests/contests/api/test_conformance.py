@@ -12,6 +12,9 @@ from schemathesis.checks import not_a_server_error
 from schemathesis.specs.openapi.checks import response_schema_conformance
 
 from config.wsgi import application
+from contests.models import Participant
+from judging import rejudging
+from judging.models import Rejudging, Submission
 from tests.support.conformance import ids_of_their_own
 from tests.support.contests import account, send
 
@@ -31,6 +34,7 @@ def everybody(contest, student):
     send(student, contest)
     User.objects.filter(username="student").update(is_staff=True, is_superuser=True)
     account("admin")
+    rejudging.begin([Submission.objects.get().id], by="user:1", wanted=rejudging.Wanted("Why not", aside=True))
     return {name: morsel.value for name, morsel in student.cookies.items()}
 
 
@@ -46,6 +50,9 @@ def everybody(contest, student):
 def test_whatever_comes_is_answered_as_described(case, everybody):
     case.path_parameters.update({name: "SPRING" for name in ("slug",) if name in case.path_parameters})
     case.path_parameters.update({name: "A" for name in ("problem",) if name in case.path_parameters})
+    for name, model in (("team", Participant), ("batch", Rejudging)):
+        if name in case.path_parameters:
+            case.path_parameters[name] = str(model.objects.earliest("id").id)
 
     answer = case.call(cookies=everybody)
 

@@ -16,7 +16,7 @@ from django.test.utils import CaptureQueriesContext
 from django.urls import URLResolver, get_resolver
 
 from contests.models import Drop
-from judging import queue
+from judging import queue, rejudging
 from judging.channel import tokens
 from judging.notify import Poll
 from tests import factories
@@ -30,7 +30,25 @@ pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
 
 # Each address with what may be asked there. {ours:…} is known to the caller, the others are theirs or made up.
 DOORS = {
-    "api/v1/activities/<slug:slug>": ["GET {slug}"],
+    "api/v1/activities/<slug:slug>": ["GET {slug}", "PATCH {slug}", "DELETE {slug}"],
+    "api/v1/activities/<slug:slug>/end": ["POST {slug}/end"],
+    "api/v1/activities/<slug:slug>/languages": ["GET {slug}/languages"],
+    "api/v1/activities/<slug:slug>/ranking": ["GET {slug}/ranking"],
+    "api/v1/activities/<slug:slug>/problems": ["GET {slug}/problems"],
+    "api/v1/activities/<slug:slug>/problems/<slug:problem>": [
+        "GET {slug}/problems/A",
+        "PATCH {slug}/problems/A",
+        "GET ours-cup/problems/{problem}",
+    ],
+    "api/v1/activities/<slug:slug>/problems/<slug:problem>/check": ["POST {slug}/problems/A/check"],
+    "api/v1/activities/<slug:slug>/rejudgings": ["POST {slug}/rejudgings"],
+    "api/v1/activities/<slug:slug>/rejudgings/<uuid:batch>": ["GET {slug}/rejudgings/{batch}", "GET ours-cup/rejudgings/{batch}"],
+    "api/v1/activities/<slug:slug>/rejudgings/<uuid:batch>/apply": ["POST ours-cup/rejudgings/{batch}/apply"],
+    "api/v1/activities/<slug:slug>/rejudgings/<uuid:batch>/discard": ["POST ours-cup/rejudgings/{batch}/discard"],
+    "api/v1/activities/<slug:slug>/runs": ["POST {slug}/runs"],
+    "api/v1/activities/<slug:slug>/runs/<uuid:run>": ["GET {slug}/runs/{submission}", "GET ours-cup/runs/{submission}"],
+    "api/v1/activities/<slug:slug>/teams/<uuid:team>/runs": ["POST {slug}/teams/{team}/runs", "POST ours-cup/teams/{team}/runs"],
+    "api/v1/activities/<slug:slug>/teams/<uuid:team>/runs/<uuid:run>": ["GET ours-cup/teams/{team}/runs/{submission}"],
     "api/v1/activities/<slug:slug>/enrolment": ["POST {slug}/enrolment"],
     "api/v1/activities/<slug:slug>/enrollment": ["POST {slug}/enrollment"],
     "api/v1/activities/<slug:slug>/tags": ["POST {slug}/tags"],
@@ -214,6 +232,7 @@ def test_theirs_and_a_made_up_one_are_one_answer(both, kind):
         "library": theirs.problem.id,
         "webhook": some_message(theirs.participant).webhook_id,
         "team": theirs.participant.id,
+        "batch": rejudging.begin([theirs.submission.id], by="user:1", wanted=rejudging.Wanted("Why not", aside=True)),
         "drop": Drop.objects.create(contest=theirs.activity, purpose="problems", state="asking", created_at=theirs.activity.created_at).id,
     }
     made_up = {name: "madeup-cup" if isinstance(value, str) else uuid4() for name, value in exists.items()}

@@ -173,13 +173,16 @@ def test_a_token_gets_from_every_address_at_most_what_its_account_gets(cup, role
         # Logging in and out needs no rights.
         acts = [address for address in writable if "/identity/" not in address]
         assert {scripts[kind].post(address).status_code for address in acts} <= expected, kind
+        for method in ("patch", "delete"):
+            changes = peoples_addresses(sent, method, **ids)
+            assert {scripts[kind].generic(method.upper(), address).status_code for address in changes} <= expected, kind
 
 
 def test_a_token_opens_no_page(cup):
     sent = cup.judged(cup.ravens, "Accepted")
     Activity.objects.update(public=False)
     script = program_of(UserFactory(superuser=True))
-    pages = [address for address in [*site_addresses(sent), *jury_addresses(sent)] if not address.startswith("/api/v1/")]
+    pages = [address for address in [*site_addresses(sent), *jury_addresses(sent)] if not address.startswith("/api/")]
 
     opened = {page for page in pages if script.get(page).status_code == 200}
 

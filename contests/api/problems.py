@@ -1,0 +1,137 @@
+"""Read a contest's problems as their list shows them, set their limits, and check their warnings."""
+
+from drf_spectacular.utils import extend_schema, extend_schema_serializer
+from rest_framework import serializers
+from rest_framework.decorators import action
+from rest_framework.request import Request
+from rest_framework.response import Response
+
+from config.shared.confirmation import require_confirmed
+from contests.admin.problems.rows import Row, rows_of
+from contests.api.base import ContestViewSet
+from contests.api.changes import change_if_confirmed
+from contests.errors import ProblemUnknown
+from contests.problems import packages
+from contests.problems.review import mark_checked
+from judging.api.documents import Document
+from judging.api.fields import finite
+from judging.api.strict import ActSerializer
+from runners.agent.packages.harmless_settings import MAX_SECONDS
+
+VIEW, CHANGE = "contests.view_assignment", "contests.change_assignment"
+MOST_TRIES = 10_000
+
+
+class ProblemLimitsSerializer(ActSerializer):
+    """What is absent stays as it is."""
+
+    timeLimitSeconds = serializers.FloatField(
+        source="seconds",
+        required=False,
+        allow_null=True,
+        min_value=0.1,
+        max_value=MAX_SECONDS,
+        validators=[finite],
+        help_text="With null, the package's own holds. Earlier verdicts stay until a rejudging.",
+    )
+    submissionLimit = serializers.IntegerField(
+        source="tries",
+        required=False,
+        allow_null=True,
+        min_value=1,
+        max_value=MOST_TRIES,
+        help_text="A team's tries. With null, there is no limit.",
+    )
+
+
+class ProblemReview(Document):
+    """A problem as the jury sees it."""
+
+    slug = serializers.CharField(source="task.slug", help_text="Its letter.")
+    title = serializers.CharField(source="task.problem.title")
+    submissionLimit = serializers.IntegerField(source="task.submission_limit")
+    timeLimitSeconds = serializers.SerializerMethodField()
+    proposedSeconds = serializers.FloatField(
+        source="proposal.seconds",
+        help_text="The time limit that the jury's solutions suggest.",
+    )
+    fault = serializers.SerializerMethodField()
+    attention = serializers.SerializerMethodField()
+    warnings = serializers.ListField(source="urgent_notes", child=serializers.CharField())
+    notes = serializers.ListField(source="plain_notes", child=serializers.CharField())
+
+    def get_timeLimitSeconds(self, row: Row) -> float | None:
+        return row.statement.time_ms / 1000 if row.statement.time_ms else None
+
+    def get_fault(self, row: Row) -> str | None:
+        """Why it cannot be judged yet."""
+        return row.fault or None
+
+    def get_attention(self, row: Row) -> str | None:
+        """Why the pages do not call it ready."""
+        return row.warning or None
+
+
+@extend_schema_serializer(many=False)
+class ProblemList(Document):
+    """All problems of a contest, in their order."""
+
+    problems = ProblemReview(many=True)
+
+
+class ProblemViewSet(ContestViewSet):
+    required_permission = VIEW
+    lookup_url_kwarg = "problem"
+    lookup_value_converter = "slug"
+
+    @extend_schema(operation_id="activities_problems_list", responses=ProblemList)
+    def list(self, request: Request, slug: str) -> Response:
+        """The problems, with their limits and open warnings."""
+        return Response(ProblemList({"problems": rows_of(self.contest)}).data)
+
+    @extend_schema(responses=ProblemReview)
+    def retrieve(self, request: Request, slug: str, problem: str) -> Response:
+        """One problem, by its letter."""
+        return Response(ProblemReview(self._row(problem)).data)
+
+    @extend_schema(request=ProblemLimitsSerializer, responses=ProblemReview)
+    def partial_update(self, request: Request, slug: str, problem: str) -> Response:
+        """Set its time limit, or its number of tries."""
+        self.require(CHANGE)
+        assignment = self.problem(problem)
+        asked = self.validated(request.data, ProblemLimitsSerializer)
+
+        def change() -> None:
+            present = self.problem(problem)
+            stored = {
+                "letter": present.slug,
+                "color": present.color,
+                "points": present.points,
+                "tries": present.submission_limit,
+                "seconds": packages.time_limit(present),
+            }
+            packages.adjust(present, stored | asked)
+
+        change_if_confirmed(request, assignment, change, confirm=asked.get("confirm", ""))
+        self.note(assignment, f"Problem {problem} was changed. {asked['reason']}")
+        return self.retrieve(request, slug, problem)
+
+    @extend_schema(request=ActSerializer, responses=ProblemReview)
+    @action(detail=True, methods=["post"])
+    def check(self, request: Request, slug: str, problem: str) -> Response:
+        """Mark its open warnings as checked. They are the `consequences` to confirm."""
+        self.require(CHANGE)
+        row = self._row(problem)
+        asked = self.validated(request.data, ActSerializer)
+        require_confirmed(row.urgent_notes, asked.get("confirm"))
+        if row.urgent_notes:
+            mark_checked(row.task, row.warnings)
+            self.note(self.contest, f"Warnings of problem {problem} checked. {asked['reason']}")
+        return self.retrieve(request, slug, problem)
+
+    def _row(self, letter: str) -> Row:
+        assignment = self.problem(letter)
+        for row in rows_of(self.contest):
+            if row.task.id == assignment.id:
+                return row
+        raise ProblemUnknown

@@ -1,0 +1,256 @@
+"""A script corrects a problem, rejudges it, changes and ends its contest, and reads the ranking."""
+
+from datetime import timedelta
+
+import pytest
+from django.core.files.uploadedfile import SimpleUploadedFile
+
+from config.shared.database import database_now
+from contests.access import Feedback
+from contests.models import Activity, ContestOptions, Participant
+from judging import queue
+from judging.models import LedgerRecord, Submission
+from judging.queue import Report
+from judging.queue.run_rejudgings import work_off
+from tests import factories
+from tests.factories import StaffFactory, UserFactory, logged_in
+from tests.support.contests import multipart
+from tests.support.dropping import archive, problem
+from tests.support.reading import texts
+from tests.support.tasks import run_tasks
+from tests.support.tokens import post, program_of
+
+pytestmark = pytest.mark.slow
+COURSE = "activities/course"
+ADDRESS = f"/api/v1/{COURSE}"
+
+
+@pytest.fixture
+def script(transactional_db):
+    """An administrator's token for one running contest, which has problem A and the Otters."""
+    account = UserFactory(superuser=True)
+    now = database_now()
+    post(program_of(account), "activities", title="Course", opensAt=now - timedelta(hours=1), closesAt=now + timedelta(hours=4))
+    made = program_of(account, contest=Activity.objects.get().id)
+    upload(made, problem("Sum"))
+    post(made, f"{COURSE}/teams", teams=[{"name": "Otters"}])
+    made.box = factories.box(problem_types=("icpc@1",))
+    return made
+
+
+def patch(script, path="", **members):
+    return script.patch(f"{ADDRESS}{path}", members, content_type="application/json")
+
+
+def upload(script, files, **fields) -> dict:
+    answer = script.post(f"{ADDRESS}/drops", {"package": SimpleUploadedFile("sum.zip", archive(files)), **fields})
+    assert answer.status_code == 202, answer.text
+    run_tasks()
+    [candidate] = script.get(f"{ADDRESS}/drops/{answer.json()['drops'][0]['id']}").json()["candidates"]
+    return candidate
+
+
+def submit(script, name="sum.py"):
+    team = Participant.objects.get()
+    return script.post(f"{ADDRESS}/teams/{team.id}/problems/A/submissions", **multipart(("file", "print(3)", name)))
+
+
+def judge(script, verdict, props=""):
+    job = factories.claimed(script.box).row
+    queue.report(job.id, Report(verdict=verdict, props=props), token=job.token, runner=script.box.id)
+
+
+def best_row(script, query="") -> dict:
+    return script.get(f"{ADDRESS}/ranking{query}").json()["rows"][0]
+
+
+def corrected() -> dict:
+    files = problem("Sum")
+    answer = max(name for name in files if name.endswith(".ans"))
+    return files | {answer: "4\n"}
+
+
+def rejudged(script, verdict) -> str:
+    begun = post(script, f"{COURSE}/rejudgings", problem="A")
+    assert (begun.status_code, begun.json()["pending"]) == (201, 1)
+    work_off()
+    judge(script, verdict)
+    return f"{COURSE}/rejudgings/{begun.json()['id']}"
+
+
+def test_a_corrected_test_changes_the_ranking_once_its_rejudging_is_applied(script):
+    submit(script)
+    judge(script, "Accepted")
+    assert "`replaces`" in upload(script, corrected())["reason"]
+    assert upload(script, corrected(), replaces="A")["state"] == "replaced"
+
+    path = rejudged(script, "Wrong answer")
+    held = script.get(f"/api/v1/{path}").json()
+    asked = post(script, f"{path}/apply")
+
+    assert (held["state"], held["pending"]) == ("open", 0)
+    assert held["verdicts"] == [{"old": "Accepted", "new": "Wrong answer", "count": 1}]
+    assert asked.status_code == 409
+    assert "Otters" in " ".join(asked.json()["consequences"])
+    assert best_row(script) == {
+        "rank": 1,
+        "teamId": str(Participant.objects.get().id),
+        "name": "Otters",
+        "solved": 1,
+        "timeSeconds": 3600,
+        "problems": [{"problem": "A", "solved": True, "tries": 1, "pending": 0}],
+    }
+    assert post(script, f"{path}/apply", confirm=asked.json()["confirm"]).json()["state"] == "applied"
+    assert best_row(script)["solved"] == 0
+
+
+def test_a_rejudging_that_is_out_of_date_says_so_and_can_be_discarded(script):
+    submit(script)
+    judge(script, "Accepted")
+    path = rejudged(script, "Accepted")
+    upload(script, corrected(), replaces="A")
+
+    asked = post(script, f"{path}/apply").json()
+
+    assert asked["consequences"] == ["The tests or the time limit changed after it judged 1 submission."]
+    assert post(script, f"{path}/discard").json()["state"] in ("cancelling", "cancelled")
+    assert post(script, f"{path}/apply", confirm=asked["confirm"]).status_code == 409
+
+
+def test_limits_are_set_one_by_one_and_taken_back(script):
+    own = script.get(f"{ADDRESS}/problems/A").json()["timeLimitSeconds"]
+
+    assert patch(script, "/problems/A", timeLimitSeconds=2.5).json()["timeLimitSeconds"] == 2.5
+    both = patch(script, "/problems/A", submissionLimit=3).json()
+    assert (both["timeLimitSeconds"], both["submissionLimit"]) == (2.5, 3)
+    assert patch(script, "/problems/A", timeLimitSeconds=None).json()["timeLimitSeconds"] == own
+    for wrong in (0, "nan", 1e9):
+        assert list(patch(script, "/problems/A", timeLimitSeconds=wrong).json()["errors"]) == ["timeLimitSeconds"]
+    assert patch(script, "/problems/B", submissionLimit=3).status_code == 404
+
+
+def test_a_problem_without_a_time_limit_is_named_and_gets_one(script):
+    files = {"1.in": "5 2\n", "1.out": "3\n", "statement.md": "# Minus\nSubtract."}
+    script.post(f"{ADDRESS}/drops", {"package": SimpleUploadedFile("minus.zip", archive(files))})
+    run_tasks()
+
+    faults = [one.get("fault") for one in script.get(f"{ADDRESS}/problems").json()["problems"]]
+
+    assert faults == [None, "needs a time limit"]
+    assert "fault" not in patch(script, "/problems/B", timeLimitSeconds=1).json()
+
+
+def test_warnings_are_checked_only_after_they_were_read(script):
+    warnings = script.get(f"{ADDRESS}/problems/A").json()["warnings"]
+
+    asked = post(script, f"{COURSE}/problems/A/check").json()
+    checked = post(script, f"{COURSE}/problems/A/check", confirm=asked["confirm"]).json()
+
+    assert asked["consequences"] == warnings != []
+    assert checked["warnings"] == []
+    assert f"Checked: {warnings[0]}" in checked["notes"]
+
+
+def test_times_that_leave_a_submission_out_are_asked_about_in_plain_text(script):
+    submit(script)
+    judge(script, "Accepted")
+    before = script.get(ADDRESS).json()
+    renamed = patch(script, title="<b>Cup</b> & more").json()
+    earlier = database_now() - timedelta(minutes=30)
+
+    asked = patch(script, closesAt=earlier).json()
+
+    assert renamed == before | {"title": "<b>Cup</b> & more"}
+    assert "will stop counting" in " ".join(asked["consequences"])
+    assert "<time" not in " ".join(asked["consequences"])
+    assert Activity.objects.get().closes_at > earlier
+    assert patch(script, closesAt=earlier, confirm=asked["confirm"]).status_code == 200
+    assert best_row(script)["solved"] == 0
+    assert LedgerRecord.objects.filter(thread=Activity.objects.get().id).latest("n").actor == script.token.actor
+
+
+def test_wrong_times_name_their_member(script):
+    wrong = {"closesAt": "2001-01-01T00:00:00Z", "freezeMinutes": 600, "opensAt": "tomorrow", "kind": "class"}
+
+    assert {name: list(patch(script, **{name: value}).json()["errors"]) for name, value in wrong.items()} == {
+        name: [name] for name in wrong
+    }
+
+
+def test_the_ranking_has_the_freezes_results_unless_the_public_one_is_asked_for(script):
+    assert patch(script, freezeMinutes=250).status_code == 200
+    submit(script)
+    judge(script, "Accepted")
+
+    asked = post(script, f"{COURSE}/end").json()
+    ended = post(script, f"{COURSE}/end", confirm=asked["confirm"])
+
+    assert asked["consequences"]
+    assert ended.status_code == 200
+    assert Activity.objects.get().closes_at <= database_now()
+    assert [best_row(script, query)["solved"] for query in ("", "?board=public")] == [1, 0]
+    assert [script.get(f"{ADDRESS}/ranking?{query}").status_code for query in ("bord=public", "group=none")] == [400, 404]
+    assert list(patch(script, freezeMinutes=None).json()["errors"]) == ["freezeMinutes"]
+    assert post(script, f"{COURSE}/end").status_code == 409
+
+
+def test_a_contest_is_deleted_after_a_question(script):
+    asked = script.delete(ADDRESS).json()
+
+    assert asked["consequences"] == ["Course goes with 1 team and 1 problem."]
+    assert Activity.objects.exists()
+    assert script.delete(f"{ADDRESS}?confirm={asked['confirm']}").status_code == 204
+    assert not Activity.objects.exists()
+
+
+def test_a_contest_with_submissions_stays(script):
+    submit(script)
+
+    assert script.delete(ADDRESS).json()["code"] == "row.stillUsed"
+
+
+def test_an_operator_who_may_only_look_changes_nothing(script):
+    submit(script)
+    judge(script, "Accepted")
+    path = rejudged(script, "Wrong answer")
+    rights = ("contests.view_activity", "contests.view_assignment", "judging.view_rejudging", "judging.view_submission")
+
+    for reader in (program_of(StaffFactory(permissions=rights)), program_of(Participant.objects.get().user)):
+        acts = [f"{COURSE}/end", f"{COURSE}/problems/A/check", f"{COURSE}/rejudgings", f"{path}/apply", f"{path}/discard"]
+        answers = [post(reader, act) for act in acts]
+        answers += [patch(reader, title="x"), patch(reader, "/problems/A", submissionLimit=1), reader.delete(ADDRESS)]
+        answers.append(reader.post(f"{ADDRESS}/drops", {"package": SimpleUploadedFile("a.zip", b"x"), "replaces": "A"}))
+
+        assert {answer.status_code for answer in answers} == {403}
+
+
+def test_the_language_is_that_of_the_files_name_among_those_listed(script):
+    ContestOptions.objects.update(languages=["python3"])
+
+    listed = program_of(Participant.objects.get().user).get(f"{ADDRESS}/languages").json()["languages"]
+
+    assert [(one["id"], one["extensions"][0]) for one in listed] == [("python3", ".py")]
+    assert [submit(script, name).status_code for name in ("A.py", "A.cpp", "A")] == [201, 422, 422]
+    assert Submission.objects.get(author__isnull=False).props == '{"type":"icpc@1","language":"python3"}'
+
+
+def test_the_line_on_a_teams_page_submits(script):
+    user = Participant.objects.get().user
+    [curl, other] = texts(logged_in(user).get("/contests/course/languages"), "#terminal ~ ul pre")
+
+    sent = program_of(user).post(curl.split()[-1], **multipart(("file", "print(3)", "A.py")))
+
+    assert curl.endswith("-F file=@A.py http://testserver/api/v1/activities/course/problems/A/submissions")
+    assert other == "submit --url http://testserver/ --contest course A.py"
+    assert sent.status_code == 201
+    assert "python3" in Submission.objects.get(id=sent.json()["id"]).props
+
+
+@pytest.mark.parametrize(("level", "told"), [(Feedback.FIRST_FAILED, 3), (Feedback.VERDICT, None), (Feedback.EXAM, None)])
+def test_a_team_learns_the_first_failed_test_where_its_page_names_it(script, level, told):
+    ContestOptions.objects.update(feedback=level)
+    address = submit(script)["Location"]
+    judge(script, "Wrong answer", '{"failedTest":3,"tests":5}')
+
+    assert program_of(Participant.objects.get().user).get(address).json().get("failedTest") == told
+    assert script.get(address).json()["failedTest"] == 3

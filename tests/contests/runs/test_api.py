@@ -1,0 +1,69 @@
+"""A script tries a program, as the buttons on a problem's page do."""
+
+import pytest
+
+from contests.models import ContestOptions
+from contests.runs.limits import LIMITS
+from judging.notify import Poll
+from tests.factories import UserFactory
+from tests.support.runs import ADD
+from tests.support.tokens import post, program_of
+
+pytestmark = pytest.mark.slow
+RUNS = "activities/school/runs"
+
+
+def start(script, path=RUNS, **members):
+    return post(script, path, **{"problem": "A", "language": "python3", "code": ADD, **members})
+
+
+def test_a_call_waits_for_the_output_on_own_input(lesson):
+    script, poll = program_of(lesson.ada.user), Poll()
+
+    started = start(script, f"{RUNS}?waitSeconds=20", input="20 22")
+    waiting = script.get(started["Location"], **{"asgi.scope": {"assize.poll": poll}})
+    test = {"status": "Finished", "timeMs": 7, "output": {"text": "<42>\n", "size": 5}}
+    lesson.report(lesson.runner.claim(), {"compilation": {"status": "ok"}, "tests": [test]})
+    [execution] = script.get(started["Location"]).json()["executions"]
+
+    assert started.status_code == 303
+    assert waiting.json() == {"id": started.json()["id"], "state": "queued"}
+    assert (str(poll.awaiting), poll.wait_seconds) == (started.json()["id"], 20)
+    assert (execution["status"], execution["output"], execution["timeMs"]) == ("Finished", "<42>\n", 7)
+
+
+def test_a_compilers_message_is_plain_text(lesson):
+    script = program_of(lesson.ada.user)
+    address = start(script)["Location"]
+    compilation = {"status": "failed", "log": "/box/a.py:1: <stdio.h> & co"}
+    lesson.report(lesson.runner.claim(), {"sourceName": "a.py", "compilation": compilation})
+
+    result = script.get(address).json()
+
+    assert (result["compilerMessage"], result["executions"]) == ("a.py:1: <stdio.h> & co", [])
+
+
+def test_the_pages_limits_hold(lesson):
+    script = program_of(lesson.ada.user)
+    longest = {"code": "#" * LIMITS.run_source_bytes, "input": "\n" * LIMITS.run_input_bytes}
+
+    for member, text in longest.items():
+        assert "kB" in start(script, **{member: text + "1"}).json()["detail"]
+    assert start(script, language="cobol").json()["code"] == "run.refused"
+    assert start(script, problem="Z").status_code == 404
+    assert start(script, **longest).status_code == 201
+    assert start(script).json()["code"] == "run.unfinished"
+    ContestOptions.objects.update(runs=False)
+    assert start(program_of(lesson.bob.user)).json()["detail"] == "You cannot run programs for this problem now."
+
+
+def test_a_run_is_read_only_by_its_team_or_in_its_name(lesson):
+    operator = program_of(UserFactory(superuser=True))
+    for_ada, for_bob = (f"activities/school/teams/{team.id}/runs" for team in (lesson.ada, lesson.bob))
+    run = start(operator, for_ada).json()["id"]
+    lesson.finish()
+    ada, bob = (program_of(team.user) for team in (lesson.ada, lesson.bob))
+
+    asked = [(operator, for_ada), (ada, RUNS), (operator, for_bob), (bob, RUNS), (bob, for_ada)]
+
+    assert [script.get(f"/api/v1/{path}/{run}").status_code for script, path in asked] == [200, 200, 404, 404, 403]
