@@ -81,7 +81,8 @@ class ActivityViewSet(ContestViewSet):
         self.require(CHANGE)
         contest = self.contest
         asked = self.validated(request.data, ActivityChangeSerializer)
-        change_times(request, contest, partial(new_times, asked=asked), confirm=asked.get("confirm", ""))
+        describe = partial(new_times, asked=asked)
+        change_times(request, contest, describe, confirm=asked.get("confirm", ""))
         self.note(contest, f"Title or times changed. {asked['reason']}")
         return self.retrieve(request, slug)
 
@@ -107,7 +108,8 @@ class ActivityViewSet(ContestViewSet):
             teams = contest.participants.count()
             problems = Assignment.objects.filter(round__activity=contest).count()
             prepare.remove(contest.id)
-            sentence = f"{contest.title} goes with {many(teams, 'team')} and {many(problems, 'problem')}."
+            lost = f"{many(teams, 'team')} and {many(problems, 'problem')}"
+            sentence = f"{contest.title} goes with {lost}."
             return Unconfirmed([sentence], mark=digest_of(sentence)) if teams or problems else None
 
         change_if_confirmed(request, contest, change, confirm=asked.get("confirm", ""))

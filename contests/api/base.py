@@ -2,11 +2,13 @@
 
 import html
 import math
+from collections.abc import Sequence
 from functools import cached_property
 
 from django.conf import settings
 from django.utils.html import strip_tags
 from django.utils.safestring import SafeString
+from rest_framework.permissions import BasePermission
 from rest_framework.request import Request
 
 from config.shared.database import database_now
@@ -23,7 +25,7 @@ from judging.errors import MalformedRequest, NotAllowed, NotFound
 class ContestViewSet(PeopleViewSet):
     """An operator's calls about the contest that the address names."""
 
-    permission_classes = [IsOperator]
+    permission_classes: Sequence[type[BasePermission]] = [IsOperator]
 
     @cached_property
     def contest(self) -> Activity:
@@ -92,5 +94,5 @@ def asked_wait(request: Request) -> float | None:
 
 
 def plain_text(text: str) -> str:
-    """Return a page's sentence without its markup. Other text can be what a user typed, and stays."""
+    """Return a page's sentence without its markup. Other text stays: a user may have typed it."""
     return html.unescape(strip_tags(text)) if isinstance(text, SafeString) else text

@@ -1,4 +1,4 @@
-"""Make a script's change as a dialog makes it. One 409 has the dialog's own warnings, and the effects."""
+"""Make a script's change as a dialog does. One 409 has the dialog's warnings and the effects."""
 
 from collections.abc import Callable
 

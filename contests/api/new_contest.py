@@ -73,7 +73,7 @@ class NewActivitySerializer(StrictSerializer):
 
 
 class ActivityChangeSerializer(ActSerializer):
-    """What is absent stays as it is, but a freeze moves with the end."""
+    """An absent member keeps its value, but a freeze moves with the end."""
 
     title = Title(required=False)
     opensAt = Moment(required=False)
@@ -88,12 +88,12 @@ class ActivityChangeSerializer(ActSerializer):
 
 
 def new_times(contest: Activity, asked: dict[str, Any]) -> SetTimes:
-    """Return the change that an ActivityChangeSerializer asks for, with the defaults of its dialog."""
+    """Return the change that an ActivityChangeSerializer asks for, with its dialog's defaults."""
     end = asked.get("closesAt", contest.closes_at)
     freeze: timedelta | Keep | None = KEEP
     if "freezeMinutes" in asked:
         if is_frozen(contest, at=database_now()):
-            raise serializers.ValidationError({"freezeMinutes": "The scoreboard is frozen already."})
+            raise serializers.ValidationError({"freezeMinutes": "The freeze has begun already."})
         freeze = asked["freezeMinutes"] and timedelta(minutes=asked["freezeMinutes"])
     _check_times(asked.get("opensAt", clock_start(contest)), end, freeze)
     return SetTimes(
@@ -110,4 +110,5 @@ def _check_times(start: datetime, end: datetime | None, freeze: timedelta | Keep
     if end is not None and end <= start:
         raise serializers.ValidationError({"closesAt": "It must start before it ends."})
     if isinstance(freeze, timedelta) and (end is None or freeze >= end - start):
-        raise serializers.ValidationError({"freezeMinutes": "The freeze must be shorter than the contest."})
+        sentence = "The freeze must be shorter than the contest."
+        raise serializers.ValidationError({"freezeMinutes": sentence})

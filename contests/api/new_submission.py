@@ -59,7 +59,7 @@ class ProgramSerializer(serializers.Serializer):
 
     language = Parts(
         required=False,
-        help_text="Such as `python3`. One in `props` goes first. Without both, the file's name tells.",
+        help_text="Such as `python3`. One in `props` goes first. Else the file's ending tells.",
     )
     props = Parts(required=False, help_text="A JSON object, for the problem's type to read.")
     file = Files(required=False, help_text="Up to ten times. `fileName` and `sha256` are about the first.")
@@ -91,11 +91,12 @@ class ProgramSerializer(serializers.Serializer):
 
 
 def _guessed_language(file_name: str, assignment: Assignment) -> str:
-    """Return the language that the page would choose for this file; empty if its ending tells none."""
+    """Return the language that the page would choose for this file, or an empty text."""
     taken = taken_by(assignment, present_version(assignment), offered(assignment.round.activity))
     # One that is not taken is then refused by its name.
-    found = ANSWERS if taken == [ANSWERS] else guessed(file_name, [*taken, *languages()])
-    return found.id if found else ""
+    if found := guessed(file_name, [*taken, *languages()]):
+        return found.id
+    return ANSWERS.id if taken == [ANSWERS] else ""
 
 
 def _with_language(props: str, language: str, *, problem_type: str) -> str:

@@ -1,4 +1,4 @@
-"""Read a contest's problems as their list shows them, set their limits, and check their warnings."""
+"""Read a contest's problems as the jury does, set their limits, and check their warnings."""
 
 from drf_spectacular.utils import extend_schema, extend_schema_serializer
 from rest_framework import serializers
@@ -23,7 +23,7 @@ MOST_TRIES = 10_000
 
 
 class ProblemLimitsSerializer(ActSerializer):
-    """What is absent stays as it is."""
+    """An absent member keeps its value."""
 
     timeLimitSeconds = serializers.FloatField(
         source="seconds",

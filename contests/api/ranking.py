@@ -20,7 +20,11 @@ from judging.api.strict import StrictSerializer
 
 
 class RankingQuery(StrictSerializer):
-    board = serializers.ChoiceField(["jury", "public"], required=False, help_text="`public`: as teams see it.")
+    board = serializers.ChoiceField(
+        ["jury", "public"],
+        required=False,
+        help_text="`public`: as teams see it.",
+    )
     group = serializers.CharField(required=False, help_text="Rank only the teams of this group.")
 
 
@@ -57,7 +61,11 @@ class Ranking(Document):
 class RankingViewSet(ContestViewSet):
     required_permission = JURY
 
-    @extend_schema(operation_id="activities_ranking_retrieve", parameters=[RankingQuery], responses=Ranking)
+    @extend_schema(
+        operation_id="activities_ranking_retrieve",
+        parameters=[RankingQuery],
+        responses=Ranking,
+    )
     def list(self, request: Request, slug: str) -> Response:
         """The ranking now, with the results of the freeze."""
         contest = self.contest

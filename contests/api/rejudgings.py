@@ -38,7 +38,7 @@ class NewRejudgingSerializer(StrictSerializer, WithReasonSerializer):
 
 
 class VerdictCount(Document):
-    """How many submissions had one verdict, and have another or the same."""
+    """The number of submissions with this old and this new verdict."""
 
     old = serializers.CharField()
     new = serializers.CharField()
@@ -53,7 +53,7 @@ class RejudgingDocument(Document):
     total = serializers.IntegerField()
     pending = serializers.IntegerField()
     skipped = serializers.DictField(child=serializers.IntegerField(), help_text="By the reason.")
-    outdated = serializers.IntegerField(help_text="Results from tests or a limit that have changed since.")
+    outdated = serializers.IntegerField(help_text="Results from earlier tests or limits.")
     verdicts = VerdictCount(many=True)
 
 
@@ -95,7 +95,8 @@ class RejudgingViewSet(ContestViewSet):
         def change() -> Unconfirmed | None:
             outdated = count_outdated(row)
             rejudging.apply(batch, by=actor(request))
-            sentence = f"The tests or the time limit changed after it judged {many(outdated, 'submission')}."
+            judged = many(outdated, "submission")
+            sentence = f"The tests or the time limit changed after it judged {judged}."
             return Unconfirmed([sentence], mark=digest_of(sentence)) if outdated else None
 
         change_if_confirmed(request, row, change, confirm=asked.get("confirm", ""))
@@ -129,6 +130,7 @@ class RejudgingViewSet(ContestViewSet):
         row = self._one(batch)
         progress = rejudging.progress(row)
         matrix = rejudging.compare(row).matrix
+        verdicts = [{"old": old, "new": new, "count": n} for (old, new), n in matrix.items()]
         members = {
             "id": row.id,
             "state": row.state,
@@ -136,6 +138,6 @@ class RejudgingViewSet(ContestViewSet):
             "pending": progress.waiting + progress.queued + progress.running,
             "skipped": progress.skipped,
             "outdated": count_outdated(row),
-            "verdicts": [{"old": old, "new": new, "count": count} for (old, new), count in matrix.items()],
+            "verdicts": verdicts,
         }
         return RejudgingDocument(members).data

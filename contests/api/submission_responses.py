@@ -88,10 +88,11 @@ class SubmissionDocument(Judged):
         return TestDocument(getattr(self.context.get("feedback"), "tests", ()), many=True).data or None
 
     def get_failedTest(self, sent: ContestSubmission) -> int | None:
-        """The number of the first failed test, if the level of feedback shows it. Lists do not tell."""
+        """The first failed test, if the level of feedback shows its number. Lists do not tell."""
         feedback = self.context.get("feedback")
-        is_told = feedback and shows_verdict(sent) and not sent.by_hand
-        return feedback.report.failed_test if is_told else None
+        if feedback is None or sent.by_hand or not shows_verdict(sent):
+            return None
+        return feedback.report.failed_test
 
     def get_withheld(self, sent: ContestSubmission) -> bool | None:
         """Present while an exam hides the result."""

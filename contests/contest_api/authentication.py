@@ -45,7 +45,7 @@ def _credentials(header: str) -> tuple[str, str]:
     except ValueError:
         raw = b""
     if scheme.lower() != "basic" or b":" not in raw or b"\0" in raw:
-        raise Unauthenticated("This API takes HTTP basic authentication, or `Bearer` with an API token.")
+        raise Unauthenticated("This API takes basic authentication, or an API token as `Bearer`.")
     try:
         text = raw.decode()
     except UnicodeDecodeError:

@@ -49,7 +49,7 @@ class ContestApiView(ApiViewSet):
         token = request.auth if isinstance(request.auth, ApiToken) else None
         self.login: Login = token or login_of(request._request)
         if token and request.method not in SAFE_METHODS:
-            raise NotAllowed("An API token only reads here. Write with a key, or a team's password.")
+            raise NotAllowed("An API token only reads here. Write with a key or a password.")
         if self.version.is_read_only and request.method not in SAFE_METHODS:
             raise NotAllowed(f"Version {self.version.name} is for reading only. Write to the address without a version.")
 

@@ -116,18 +116,20 @@ def still_allowed(readers: Collection[Reader]) -> set[Reader]:
 
 
 def _token_reader(token: ApiToken, contest: Activity) -> Reader:
-    """Return the token's account as a reader. Raises NotAllowed, rather than give a juror the frozen view."""
+    """Return the token's account as a reader. A juror with too few rights gets NotAllowed."""
     if not operated_with(token).filter(id=contest.id).exists():
         reader = reader_of(token.user, contest.slug)
         return replace(reader, token=token.id, password_hash="") if reader.team else reader
-    if lacking := [name for name in READS_AS_ANALYST if not may(token.user, name)]:
-        raise NotAllowed(f"To read here as the jury, this account also needs: {', '.join(lacking)}.")
+    lacking = [name for name in READS_AS_ANALYST if not may(token.user, name)]
+    if lacking:
+        raise NotAllowed(f"To read as the jury, this account also needs: {', '.join(lacking)}.")
     return Reader(contest.id, JURY, KeyRole.ANALYST, token.user.get_username(), token=token.id)
 
 
 def _token_readers(readers: Collection[Reader]) -> Iterator[Reader]:
     """Yield what those with a token that still works would be now."""
-    for token_id, contest in {(one.token, one.contest) for one in readers if one.token}:
+    asking = {(one.token, one.contest) for one in readers if one.token}
+    for token_id, contest in asking:
         token = ApiToken.objects.select_related("user").filter(id=token_id).first()
         slug = Activity.objects.filter(id=contest).values_list("slug", flat=True).first()
         if token and slug and not why_ended(token, database_now()):

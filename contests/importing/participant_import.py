@@ -220,7 +220,7 @@ def hash_passwords(lines: list[Line]) -> None:
 
 
 def lock_teams(activity: UUID) -> None:
-    """Keep the numbers and logins that `check` finds free from others, until the transaction ends."""
+    """Reserve the numbers and logins that `check` finds free, until the transaction ends."""
     # Joining with a code takes its number under this lock.
     Activity.objects.select_for_update(no_key=True).filter(id=activity).first()
     # Made-up logins, such as team17, are shared by all contests.
@@ -314,7 +314,8 @@ def _place(activity: UUID, lines: list[Line], users: Mapping[str, User]) -> int:
             changes = _lacking(profile, line)
         else:
             columns = {name: getattr(line, name) for name in TEAM_COLUMNS}
-            team = Participant(activity_id=activity, user=user, number=line.number_of_team, **columns)
+            columns["number"] = line.number_of_team
+            team = Participant(activity_id=activity, user=user, **columns)
             new.append(team)
             profile = TeamProfile()
             changes = {**line.school, **line.profile}

@@ -71,19 +71,23 @@ class ExecutionDocument(Document):
 
 
 class RunDocument(Document):
-    """While it is `queued` or `running`, it has no result. One that did not compile has no executions."""
+    """It has no result while it is `queued` or `running`, and no executions unless it compiled."""
 
     id = serializers.UUIDField()
     state = serializers.CharField()
     summary = serializers.CharField(source="result.summary", required=False)
-    notes = serializers.ListField(source="result.notes", child=serializers.CharField(), required=False)
+    notes = serializers.ListField(
+        source="result.notes",
+        child=serializers.CharField(),
+        required=False,
+    )
     compilerMessage = serializers.CharField(required=False)
     outputHidden = serializers.BooleanField(source="result.is_output_hidden", required=False)
     executions = ExecutionDocument(source="result.executions", many=True, required=False)
 
 
 class RunViewSet(PeopleViewSet):
-    """Programs that a team tries. They are no submissions, and count for nothing."""
+    """Programs that a team tries. They are not submissions, and count for nothing."""
 
     parser_classes = [RunParser]
     lookup_url_kwarg = "run"
@@ -99,14 +103,16 @@ class RunViewSet(PeopleViewSet):
         responses={201: RunDocument, 303: RunDocument, 200: RunDocument},
     )
     def create(self, request: Request, **_: Any) -> Response:
-        """Start a run. With `waitSeconds`, the answer is a redirect to the call that waits for it."""
+        """Start a run. With `waitSeconds`, it redirects to the call that waits for it."""
         viewer = viewer_as(self.team)
         wait = asked_wait(request)
-        form = RunForm(viewer, _as_posted(self.validated(request.data, NewRunSerializer)), MultiValueDict())
-        if form["problem"].value() not in form.tasks:
+        asked = self.validated(request.data, NewRunSerializer)
+        form = RunForm(viewer, _as_posted(asked), MultiValueDict())
+        if asked["problem"] not in form.tasks:
             raise ProblemUnknown
         if not form.is_valid():
-            raise RunRefused(" ".join(str(error) for errors in form.errors.values() for error in errors))
+            sentences = [str(error) for errors in form.errors.values() for error in errors]
+            raise RunRefused(" ".join(sentences))
         run = form.start()
         document = RunDocument({"id": run, "state": JobState.QUEUED.value}).data
         address = f"{request.path}/{run}"
@@ -131,7 +137,8 @@ class RunViewSet(PeopleViewSet):
             poll.awaiting, poll.wait_seconds = run, wait
         else:
             result = result_of(job)
-            members |= {"result": result, "compilerMessage": plain_text(result.compiler_log) or None}
+            members["result"] = result
+            members["compilerMessage"] = plain_text(result.compiler_log) or None
         return Response(RunDocument(members).data)
 
 

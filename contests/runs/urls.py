@@ -8,7 +8,11 @@ from judging.api.base import Router
 
 router = Router()
 router.register("activities/<slug:slug>/runs", RunViewSet, basename="api-run")
-router.register("activities/<slug:slug>/teams/<uuid:team>/runs", TeamsRunViewSet, basename="teams-run")
+router.register(
+    "activities/<slug:slug>/teams/<uuid:team>/runs",
+    TeamsRunViewSet,
+    basename="teams-run",
+)
 
 OF_A_CONTEST = [
     path("/runs", views.start, name="start_run"),

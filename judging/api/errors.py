@@ -115,7 +115,8 @@ def refusal_of(error: Exception, *, path: str = "") -> Refusal:
 
 def problem(refusal: Refusal, *, challenge: str | None = None) -> HttpResponse:
     """The response that tells a refusal; `challenge` is what a 401 asks for."""
-    response = HttpResponse(Renderer().render(refusal.document()), status=refusal.status, content_type=MEDIA_TYPE)
+    content = Renderer().render(refusal.document())
+    response = HttpResponse(content, status=refusal.status, content_type=MEDIA_TYPE)
     if refusal.retry_after is not None:
         response["Retry-After"] = str(refusal.retry_after)
     if challenge and refusal.status == HTTPStatus.UNAUTHORIZED:
@@ -168,7 +169,7 @@ def _member_errors(detail: Any) -> dict[str, list[str]]:
 
 @csrf_exempt
 def unknown_route(request: HttpRequest, *_: str) -> HttpResponse:
-    """Answer whatever stands under the prefix and nowhere else. The root names the description."""
+    """Answer an unknown address under the prefix. The root names the description."""
     path = request.path_info
     docs = request.build_absolute_uri(reverse("docs"))
     if path.removesuffix("/") == PREFIX and request.method in ("GET", "HEAD"):

@@ -61,7 +61,7 @@ class Schema(AutoSchema):
         return [*parameters, KEY] if self._takes_key() else parameters
 
     def _takes_key(self) -> bool:
-        return self.view.action in getattr(self.view, "creating_actions", ())
+        return getattr(self.view, "action", None) in getattr(self.view, "creating_actions", ())
 
 
 class RunnerBearerScheme(OpenApiAuthenticationExtension):

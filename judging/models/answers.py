@@ -10,9 +10,13 @@ KEPT_FOR = timedelta(days=1)
 
 
 class KeptAnswer(models.Model):
-    """An answer can have passwords and names. So it is encrypted with its key, which is kept nowhere."""
+    """An answer can have passwords, so it is encrypted with its key, which is kept nowhere."""
 
-    digest = models.CharField(primary_key=True, max_length=64, help_text="Of caller, address and key.")
+    digest = models.CharField(
+        primary_key=True,
+        max_length=64,
+        help_text="Of caller, address and key.",
+    )
     encrypted = models.BinaryField()
     created_at = models.DateTimeField()
 

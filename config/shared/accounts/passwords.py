@@ -12,7 +12,7 @@ GROUPS, GROUP_LENGTH = 3, 5
 """Fifteen letters are 74 bits: a thousand billion tries a second would take three centuries."""
 
 hash_renewed = Signal()
-"""Sent with an `account` and its `old_hash`, in the transaction that hashes the same password anew."""
+"""Sent with an `account` and its `old_hash`, in the transaction that hashes a password anew."""
 
 
 class PasswordHasher(Argon2PasswordHasher):

@@ -45,4 +45,5 @@ def account(view: View, reader: Reader) -> Document:
         raise NotFound("This request has no login for this contest.")
     team = view.setup.team_ids.get(reader.team) if reader.team else None
     kind = None if reader.role == KeyRole.PUBLIC else reader.role
-    return without_nulls(id=str(reader.key or reader.team or reader.token), username=reader.name, team_id=team) | {"type": kind}
+    login = reader.key or reader.team or reader.token
+    return without_nulls(id=str(login), username=reader.name, team_id=team) | {"type": kind}

@@ -54,7 +54,7 @@ class NewDropsSerializer(StrictSerializer):
 
     def validate(self, attrs: dict[str, Any]) -> dict[str, Any]:
         if "replaces" in attrs and (len(attrs["package"]) > 1 or "round" in attrs):
-            raise serializers.ValidationError({"replaces": "Send it with one ZIP, and without `round`."})
+            raise serializers.ValidationError({"replaces": "It takes one ZIP, and no `round`."})
         return attrs
 
 
@@ -154,7 +154,7 @@ class DropViewSet(Paged, ListModelMixin, ContestViewSet):
 
     @extend_schema(request=NewDropsSerializer, responses={202: DropsMade, 415: None})
     def create(self, request: Request, slug: str) -> Response:
-        """Store files, and import their problems in the background. Until the start, a file replaces its namesake."""
+        """Import files in the background. Until the start, a file replaces its namesake."""
         contest = self.contest
         validated_data = self.validated(request.data, NewDropsSerializer)
         letter = validated_data.get("replaces")
