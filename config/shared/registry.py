@@ -61,6 +61,9 @@ class Periodic:
 PERIODIC = StartupHook[Periodic]()
 """The one table of periodic work. Servers and cron both follow it."""
 
+HASH_RENEWED = StartupHook[Callable[[Any, str], None]]()
+"""Called with an account and its old hash, in the transaction that hashes its password anew."""
+
 
 @dataclass(frozen=True, slots=True)
 class Uploader:

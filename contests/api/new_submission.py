@@ -80,7 +80,7 @@ class ProgramSerializer(serializers.Serializer):
         problem_type = assignment.lane.problem_type
         language = text_of(attrs["language"], "language").strip()
         # `props` belong to their sender, so they get no guess.
-        if not language and not props and problem_type in TYPES:
+        if not language and not sent_props and problem_type in TYPES:
             language = _guessed_language(sources[0].name, assignment)
         if not json_documents.read_object(props).get("language"):
             if language:

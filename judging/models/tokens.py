@@ -5,9 +5,7 @@ from typing import Any
 
 from django.conf import settings
 from django.db import models
-from django.dispatch import receiver
 
-from config.shared.accounts.passwords import hash_renewed
 from config.shared.database import Clock
 from runners.keys import new_id
 
@@ -61,9 +59,8 @@ def _mark_of(password_hash: str) -> str:
     return hashlib.sha256(password_hash.encode()).hexdigest()
 
 
-@receiver(hash_renewed)
-def _keep_tokens(*, account: Any, old_hash: str, **_: Any) -> None:
-    """The password is the same, so its tokens go on."""
+def keep_tokens(account: Any, old_hash: str) -> None:
+    """Let an account's tokens go on after its unchanged password got another hash."""
     tokens = ApiToken.objects.filter(user=account, password_mark=_mark_of(old_hash))
     tokens.update(password_mark=password_mark_of(account))
 

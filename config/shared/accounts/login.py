@@ -20,8 +20,9 @@ from django_otp.plugins.otp_totp.models import TOTPDevice
 
 from config.shared.accounts import demo_passwords
 from config.shared.accounts.guessing import Guesser, remember_browser
-from config.shared.accounts.passwords import hash_renewed, is_generated
+from config.shared.accounts.passwords import is_generated
 from config.shared.contests import contests
+from config.shared.registry import HASH_RENEWED
 
 TOTP_DIGITS = 6
 
@@ -117,7 +118,8 @@ def _renew_hash(account: User, password: str) -> None:
     with transaction.atomic():
         if User.objects.filter(id=account.pk, password=old_hash).update(password=new_hash):
             account.password = new_hash
-            hash_renewed.send(User, account=account, old_hash=old_hash)
+            for follow in HASH_RENEWED:
+                follow(account, old_hash)
 
 
 def _is_shown_now(account: User | None, otp_token: str) -> bool:

@@ -3,16 +3,12 @@
 import secrets
 
 from django.contrib.auth.hashers import Argon2PasswordHasher
-from django.dispatch import Signal
 
 LETTERS = "abcdefghjkmnpqrstuvwxyz23456789"
 """No letter that is easily read as another on paper."""
 
 GROUPS, GROUP_LENGTH = 3, 5
 """Fifteen letters are 74 bits: a thousand billion tries a second would take three centuries."""
-
-hash_renewed = Signal()
-"""Sent with an `account` and its `old_hash`, in the transaction that hashes a password anew."""
 
 
 class PasswordHasher(Argon2PasswordHasher):

@@ -37,8 +37,8 @@ def upload(script, files, *, name="sum.zip", **fields):
     return script.get(f"/api/v1/{COURSE}/drops/{answer.json()['drops'][0]['id']}").json()
 
 
-def submit_for(script, team, *, language="python3", key="first"):
-    form = multipart(("language", language, None), ("file", "print(3)", "sum.py"))
+def submit_for(script, team, *, language="python3", key="first", name="sum.py"):
+    form = multipart(("language", language, None), ("file", "print(3)", name))
     return script.post(f"/api/v1/{COURSE}/teams/{team}/problems/A/submissions", **form, headers={"Idempotency-Key": key})
 
 
@@ -55,7 +55,7 @@ def test_a_script_goes_from_a_new_contest_to_a_compilers_message(script):
     assert (first.status_code, repeat.status_code, repeat.json()["id"]) == (201, 200, first.json()["id"])
     assert Submission.objects.get(author=team["id"]).props == '{"type":"icpc@1","language":"python3"}'
     assert list(submit_for(script, team["id"], language="pyton", key="second").json()["errors"]) == ["language"]
-    assert list(submit_for(script, team["id"], language="", key="second").json()["errors"]) == ["language"]
+    assert list(submit_for(script, team["id"], language="", key="second", name="sum").json()["errors"]) == ["language"]
 
     box = factories.box(problem_types=("icpc@1",))
     job = factories.claimed(box).row

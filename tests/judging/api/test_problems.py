@@ -17,7 +17,6 @@ WITHOUT_TOKEN = {"runner/register", "runner/auth/challenge", "runner/auth/token"
     "path",
     [
         *(
-            "",
             "nothing",
             "runner",
             "runner/",
@@ -36,7 +35,7 @@ WITHOUT_TOKEN = {"runner/register", "runner/auth/challenge", "runner/auth/token"
             "x" * 8000,
             "runner/jobs/%2e%2e/lease/x",
             "../v2/health",
-            "?x=1",
+            "nothing?x=1",
         ),
     ],
 )

@@ -20,7 +20,11 @@ def outcome(answer):
 
 
 def line_of(name, answers):
-    runs = [(told, len(list(same))) for told, same in groupby(map(outcome, answers))]
+    return written(name, map(outcome, answers))
+
+
+def written(name, outcomes):
+    runs = [(told, len(list(same))) for told, same in groupby(outcomes)]
     return f"{name}\t" + " ".join(told if times == 1 else f"{told}*{times}" for told, times in runs)
 
 
@@ -33,7 +37,20 @@ def with_new_calls(line):
     return line
 
 
+def with_byte_order_mark(line):
+    """People's calls refused JSON after a byte order mark. They now answer as they do without one."""
+    name, _, runs = line.partition("\t")
+    if not name.endswith("(bodies)") or name.startswith("runner/"):
+        return line
+    outcomes = []
+    for run in runs.split():
+        told, _, times = run.partition("*")
+        outcomes += [told] * int(times or 1)
+    outcomes[api_requests.BODIES.index(b"\xef\xbb\xbf{}")] = outcomes[api_requests.BODIES.index(b"{}")]
+    return written(name, outcomes)
+
+
 def test_every_request_gets_the_released_status_and_code(student):
     lines = [line_of(name, answers) for name, answers in api_requests.answers(student)]
 
-    assert lines == [with_new_calls(line) for line in RECORDED.read_text().splitlines()]
+    assert lines == [with_byte_order_mark(with_new_calls(line)) for line in RECORDED.read_text().splitlines()]

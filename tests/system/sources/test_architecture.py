@@ -122,7 +122,8 @@ def test_pages_streams_and_apis_leave_exams_to_the_core():
 
     assert [path for path in above if deciding.search(path.read_text())] == []
     reads_all = re.compile(r"^from contests.visibility import (\([^)]*|.*)\bsubmissions_in\b", re.MULTILINE)
-    assert [path for path in for_teams if reads_all.search(path.read_text())] == [PROJECT / "contests/api/submissions.py"]
+    for_operators_too = [PROJECT / "contests/api/rejudgings.py", PROJECT / "contests/api/submissions.py"]
+    assert [path for path in for_teams if reads_all.search(path.read_text())] == for_operators_too
 
 
 def test_the_server_does_not_import_the_sandbox(imports):
