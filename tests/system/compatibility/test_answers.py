@@ -50,7 +50,20 @@ def with_byte_order_mark(line):
     return written(name, outcomes)
 
 
+def with_runners_in_maintenance(line):
+    """Three calls about runners were a 503 during maintenance. They now refuse strangers as the calls beside them do."""
+    if not line.startswith(("draining", "closed")):
+        return line
+    for refusal in ("401:unauthenticated", "403:request.crossSite"):
+        line = line.replace(f"{refusal} 503:server.maintenance*3 {refusal} ", f"{refusal}*5 ")
+    return line
+
+
 def test_every_request_gets_the_released_status_and_code(student):
     lines = [line_of(name, answers) for name, answers in api_requests.answers(student)]
 
-    assert lines == [with_byte_order_mark(with_new_calls(line)) for line in RECORDED.read_text().splitlines()]
+    released = RECORDED.read_text().splitlines()
+    for change in (with_new_calls, with_byte_order_mark, with_runners_in_maintenance):
+        released = list(map(change, released))
+
+    assert lines == released
