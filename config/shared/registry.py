@@ -64,6 +64,9 @@ PERIODIC = StartupHook[Periodic]()
 HASH_RENEWED = StartupHook[Callable[[Any, str], None]]()
 """Called with an account and its old hash, in the transaction that hashes its password anew."""
 
+AFTER_RESTORE = StartupHook[Callable[[], str]]()
+"""Each runs when `restore` has migrated, and returns a sentence for it to print, or none."""
+
 
 @dataclass(frozen=True, slots=True)
 class Uploader:

@@ -1,12 +1,18 @@
 """The documents of what was sent in and of the attempts at judging it."""
 
-from typing import Any
+from collections.abc import Sequence
+from typing import Any, NamedTuple
 from uuid import UUID
 
 from drf_spectacular.utils import extend_schema_field, extend_schema_serializer
 from rest_framework import serializers
 
-from contests.models import ContestSubmission
+from config.shared.database import database_now
+from contests.access import EVERYTHING
+from contests.models import Activity, ContestSubmission, SubmissionKind
+from contests.scoreboard.board import board_of
+from contests.scoreboard.outside_time import outside_time
+from contests.situations.scores import records_of
 from contests.standings.late import Lateness
 from contests.standings.points import Problem
 from contests.visibility import counting_job, shows_verdict, unjudgeable_because
@@ -14,6 +20,32 @@ from judging.api.documents import AttemptDocument, Document, Judged
 from judging.api.fields import Instant
 from judging.health.why_waiting import WAITS_FOR
 from judging.rules.states import JobState
+
+
+class Overruling(NamedTuple):
+    """Why a submission's own result does not count, and the points that count in its place."""
+
+    cause: str
+    points: float = 0
+
+
+def overrulings(contest: Activity, rows: Sequence[ContestSubmission]) -> dict[UUID, Overruling]:
+    """Return those of these submissions by their ids, as the jury sees them."""
+    judged = [sent for sent in rows if sent.verdict and sent.kind == SubmissionKind.COUNTING]
+    if not judged:
+        return {}
+    board = board_of(contest, EVERYTHING, now=database_now())
+    found = {}
+    for sent in judged:
+        assert sent.team_id is not None
+        record = records_of(board, sent.team_id).get(str(sent.lane_id))
+        if record and record.is_disqualified:
+            found[sent.id] = Overruling("disqualification")
+        elif record and record.is_graded:
+            found[sent.id] = Overruling("grade", record.score.points)
+        elif outside_time(sent, board.rules, board.start):
+            found[sent.id] = Overruling("time")
+    return found
 
 
 class SubtaskDocument(Document):
@@ -43,6 +75,7 @@ class SubmissionDocument(Judged):
     state = serializers.SerializerMethodField()
     points = serializers.SerializerMethodField()
     maxPoints = serializers.SerializerMethodField()
+    overruledBy = serializers.SerializerMethodField()
     activity = serializers.CharField(source="contest.slug")
     problem = serializers.CharField(source="assignment.slug")
     fileName = serializers.SerializerMethodField()
@@ -109,8 +142,20 @@ class SubmissionDocument(Judged):
     def get_points(self, sent: ContestSubmission) -> float | None:
         """Present where points decide the ranking: what the score gives now, after any deduction for late work."""
         problem, lateness = self._problem(sent), self._lateness(sent)
+        overruling = self._overruling(sent)
+        if problem and overruling:
+            return overruling.points
         points = None if problem is None else sent.points(problem)
         return lateness.deduct(points) if points and lateness else points
+
+    def get_overruledBy(self, sent: ContestSubmission) -> str | None:
+        """For operators, if its result does not count: `time`, `disqualification` or `grade`."""
+        overruling = self._overruling(sent)
+        return overruling.cause if overruling else None
+
+    def _overruling(self, sent: ContestSubmission) -> Overruling | None:
+        overruling: Overruling | None = self.context.get("overrulings", {}).get(sent.id)
+        return overruling
 
     def get_daysLate(self, sent: ContestSubmission) -> int | None:
         """Present when it counts as late work: the begun days since its deadline."""

@@ -14,7 +14,7 @@ from rest_framework.response import Response
 from contests.access import EVERYTHING, Phase, Role, clock_start, feedback_for
 from contests.api.base import ForTeamViewSet, asked_wait, is_operator, only_of
 from contests.api.new_submission import ProgramSerializer, form_of
-from contests.api.submission_responses import SubmissionDocument, SubmissionList
+from contests.api.submission_responses import SubmissionDocument, SubmissionList, overrulings
 from contests.errors import NotEnrolled
 from contests.models import Activity, ContestSubmission, Participant, SubmissionKind, options_of
 from contests.operator_sight import OperatorSight
@@ -204,6 +204,7 @@ def _context(activity: Activity, rows: list[ContestSubmission], *, evidence: boo
         "scores": allowed.subtasks or has_points,
         "problems": problems_of(scored) if has_points and scored else {},
         "lateness": _lateness_of(activity, rows) if times.takes_late_work else {},
+        "overrulings": overrulings(activity, rows) if evidence else {},
     }
 
 

@@ -6,6 +6,7 @@ from contests.api.packages import PackageViewSet
 from contests.api.problems import ProblemViewSet
 from contests.api.ranking import RankingViewSet
 from contests.api.rejudgings import RejudgingViewSet
+from contests.api.scores import ScoreViewSet
 from contests.api.submissions import NewSubmissionViewSet, SubmissionViewSet, TeamsSubmissionViewSet
 from judging.api.base import Router
 
@@ -23,5 +24,6 @@ router.register(
     TeamsSubmissionViewSet,
     basename="teams-submission",
 )
+router.register("activities/<slug:slug>/teams/<uuid:team>/scores", ScoreViewSet, basename="score")
 
 urlpatterns = router.urls

@@ -14,6 +14,13 @@ from runners.keys import new_id
 LONGEST_URL = 500
 
 
+class PauseCause(models.TextChoices):
+    """Why a webhook sends nothing until an administrator resumes it."""
+
+    RESTORED = "restored", "The site was restored from a backup."
+    GONE = "gone", "The receiver answered 410, which asks for no more messages."
+
+
 class Webhook(models.Model):
     """An address that gets the verdicts of one contest, or of all. Its secret is not stored: see contests/webhooks/signing.py."""
 
@@ -23,6 +30,15 @@ class Webhook(models.Model):
     created_at = models.DateTimeField()
     salt = models.CharField(max_length=32)
     secret_sha256 = models.CharField(max_length=64)
+    previous_salt = models.CharField(max_length=32, default="", db_default="")
+    previous_until = models.DateTimeField(null=True)
+    """Until then the previous secret signs too."""
+    tells_scores = models.BooleanField(default=False, db_default=False)
+    owes_scores = models.BooleanField(default=False, db_default=False)
+    """True until the scores from before it was added have their messages."""
+    paused_because = models.CharField(max_length=16, choices=PauseCause, default="", db_default="")
+    quiet_until = models.DateTimeField(null=True)
+    """The receiver has asked for no request before then."""
     position: models.JSONField[Any, Any] = models.JSONField()
     """How far the ledger has been turned into messages."""
     followed_at = models.DateTimeField()
@@ -49,16 +65,23 @@ class MessageState(models.TextChoices):
     DELIVERED = "delivered", "delivered"
     FAILED = "failed", "failed"
     """No attempt succeeded within a day."""
+    GIVEN_UP = "given_up", "given up"
+    """An administrator decided that the receiver does without it."""
 
 
 class WebhookMessage(models.Model):
-    """One piece of news for one webhook. The last one about a submission stays, because the next is compared with it."""
+    """One piece of news for one webhook.
+
+    It is about a `submission`, or about the team's score in a `lane`.
+    The last one about each stays, because the next is compared with it.
+    """
 
     id = models.UUIDField(primary_key=True, default=new_id, editable=False)
     webhook = models.ForeignKey(Webhook, models.CASCADE, related_name="messages", db_index=False)
     team = models.ForeignKey(Participant, models.CASCADE, related_name="+", db_constraint=False)
     """Without a constraint, so that a message written at that very moment cannot make an erasure fail."""
-    submission = models.UUIDField()
+    submission = models.UUIDField(null=True)
+    lane = models.UUIDField(null=True)
     is_latest = models.BooleanField(default=True)
     created_at = models.DateTimeField()
     type = models.CharField(max_length=32)
@@ -74,6 +97,11 @@ class WebhookMessage(models.Model):
         default_permissions = ("view",)
         constraints = [
             models.UniqueConstraint(name="webhook_one_latest", fields=["webhook", "submission"], condition=models.Q(is_latest=True)),
+            models.UniqueConstraint(
+                name="webhook_one_latest_score",
+                fields=["webhook", "team", "lane"],
+                condition=models.Q(is_latest=True, lane__isnull=False),
+            ),
         ]
         indexes = [
             models.Index(name="webhook_messages", fields=["webhook", "id"]),

@@ -133,6 +133,21 @@ def own_changes(activity: UUID, lanes: Sequence[str], *, since_record: int) -> C
     return changes
 
 
+def changes_among(
+    is_new: str,
+    values: dict[str, Any],
+    activity: UUID,
+    lanes: Sequence[str],
+) -> Changes:
+    """Return what the records `r` have changed that meet the SQL condition `is_new`."""
+    changes = Changes()
+    with connection.cursor() as cursor:
+        cursor.execute(_CHANGES.format(is_new=is_new), values | _scope(activity, lanes))
+        for table, team in cursor.fetchall():
+            changes.add(table, team)
+    return changes
+
+
 def _scope(activity: UUID, lanes: Sequence[str]) -> dict[str, Any]:
     return {"most": MOST_RECORDS, "activity": activity, "lanes": ",".join(lanes)}
 

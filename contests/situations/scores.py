@@ -1,8 +1,20 @@
 """A team's points of its possible points at one problem."""
 
 from typing import NamedTuple
+from uuid import UUID
 
-from contests.standings.compute import MINUTE, POINTS, Cell, Problem, Rules, Scoring, Team, row_from_cells
+from contests.scoreboard.board import Board
+from contests.standings.compute import (
+    EMPTY,
+    MINUTE,
+    POINTS,
+    Cell,
+    Problem,
+    Rules,
+    Scoring,
+    Team,
+    row_from_cells,
+)
 
 
 class Score(NamedTuple):
@@ -19,6 +31,39 @@ class Score(NamedTuple):
     def is_nothing(self) -> bool:
         """Return True if the team has neither points, nor a solution, nor an excuse."""
         return not self.points and self.minutes is None and not self.is_excused
+
+
+class Record(NamedTuple):
+    """A team's result at a problem. The gradebook, the API and webhooks all read this."""
+
+    team: str
+    lane: str
+    letter: str
+    score: Score
+    is_graded: bool
+    is_disqualified: bool
+
+    @property
+    def is_blank(self) -> bool:
+        """Return True if a team that has sent nothing would have the same."""
+        return self.score.is_nothing and not self.is_graded and not self.is_disqualified
+
+
+def records_of(board: Board, team: UUID) -> dict[str, Record]:
+    """Return a team's records by lane. The team must be older than the board."""
+    row = board.row_of(team)
+    records = {}
+    for problem in board.balloons:
+        cell = row.cells[problem.id] if row else EMPTY
+        records[problem.id] = Record(
+            team=str(team),
+            lane=problem.id,
+            letter=problem.letter,
+            score=score_of(cell, board.problems[problem.id], board.rules),
+            is_graded=cell.is_graded,
+            is_disqualified=row is None,
+        )
+    return records
 
 
 def possible_of(problem: Problem, scoring: Scoring) -> float | None:

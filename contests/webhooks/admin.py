@@ -5,11 +5,15 @@ from typing import Any
 
 from django import forms
 from django.contrib import admin
-from django.db.models import Count, Q, QuerySet
+from django.db.models import Count, QuerySet
 from django.http import HttpRequest
 from unfold.contrib.filters.admin import ChoicesCheckboxFilter
 from unfold.enums import ActionVariant
-from unfold.widgets import UnfoldAdminSelectWidget, UnfoldAdminTextInputWidget
+from unfold.widgets import (
+    UnfoldAdminSelectWidget,
+    UnfoldAdminTextInputWidget,
+    UnfoldBooleanSwitchWidget,
+)
 
 from config.shared.admin import html
 from config.shared.admin.action_views import Secret
@@ -22,12 +26,17 @@ from contests.models.webhooks import LONGEST_URL
 from contests.webhooks import managing
 from contests.webhooks.addresses import validate_url
 from contests.webhooks.sending import body_of
+from contests.webhooks.upkeep import FAILING, UNDELIVERED, failure_of
 from judging.text import many
 
 CHANGE = "contests.change_webhook"
 MOST_SHOWN = 30
-UNDELIVERED = ~Q(state=MessageState.DELIVERED)
-TONES = {MessageState.WAITING: "warn", MessageState.DELIVERED: "good", MessageState.FAILED: "bad"}
+TONES = {
+    MessageState.WAITING: "warn",
+    MessageState.DELIVERED: "good",
+    MessageState.FAILED: "bad",
+    MessageState.GIVEN_UP: "warn",
+}
 
 
 class AddWebhookForm(NoteForm):
@@ -46,14 +55,22 @@ class AddWebhookForm(NoteForm):
         empty_label="All contests",
         widget=UnfoldAdminSelectWidget,
     )
+    scores = forms.BooleanField(
+        label="Tell points too",
+        help_text="Each team's points for each problem: first those so far, then every change.",
+        required=False,
+        widget=UnfoldBooleanSwitchWidget,
+    )
 
 
 def _health(webhook: Webhook) -> object:
-    return html.badge("failing", "bad") if webhook.failing_since else html.badge("no failure", "good")
+    if webhook.paused_because:
+        return html.badge("paused", "bad")
+    return html.badge("failing", "bad") if failure_of(webhook) else html.badge("no failure", "good")
 
 
 def _state(message: WebhookMessage) -> object:
-    return html.badge(message.state, TONES[MessageState(message.state)])
+    return html.badge(message.get_state_display(), TONES[MessageState(message.state)])
 
 
 def _answer(attempt: dict[str, Any]) -> str:
@@ -73,7 +90,7 @@ class WebhookAdmin(ReadOnlyAdmin):
     list_select_related = ["activity"]
     when_empty = "A webhook tells another program of each verdict. Choose Add a webhook."
     actions_list: Any = ["register"]
-    actions_detail: Any = ["send_again", "new_secret", "remove"]
+    actions_detail: Any = ["resume", "send_again", "give_up", "new_secret", "remove"]
 
     receiver = column("Receiver", str)
     contest = column("Contest", lambda row: row.activity or "All contests")
@@ -87,6 +104,7 @@ class WebhookAdmin(ReadOnlyAdmin):
             "title": f"Webhook {obj}",
             "webhook": obj,
             "health": _health(obj),
+            "failure": failure_of(obj),
             "undelivered": dict(undelivered),
             "rows": [(message, _state(message), _last_answer(message)) for message in newest],
         }
@@ -100,9 +118,26 @@ class WebhookAdmin(ReadOnlyAdmin):
         icon="webhook",
     )
     def register(self, request: HttpRequest, obj: None, form: AddWebhookForm) -> Secret:
-        webhook, secret = managing.add_webhook(form.cleaned_data["url"], form.cleaned_data["activity"])
+        webhook, secret = managing.add_webhook(
+            form.cleaned_data["url"],
+            form.cleaned_data["activity"],
+            scores=form.cleaned_data["scores"],
+        )
         self.log_addition(request, webhook, f"Added. {form.cleaned_data['reason']}".strip())
         return Secret(f"The webhook {webhook} is added. Its receiver checks signatures with this secret.", secret)
+
+    @dialog_action(
+        description="Resume",
+        permissions=[CHANGE],
+        help_text="The receiver gets all messages that wait. Do not resume in a copy of the site.",
+        form_submit_text="Resume the webhook",
+        form_class=NoteForm,
+        icon="play_arrow",
+        is_available=lambda row: bool(row.paused_because),
+    )
+    def resume(self, request: HttpRequest, webhook: Webhook, form: NoteForm) -> str:
+        managing.resume(webhook.id)
+        return f"The webhook {webhook} sends again."
 
     @dialog_action(
         description="Send again",
@@ -118,9 +153,22 @@ class WebhookAdmin(ReadOnlyAdmin):
         return f"{many(count, 'message')} will be sent again."
 
     @dialog_action(
+        description="Give up",
+        permissions=[CHANGE],
+        help_text="Every message that has failed is no longer tried, and raises no alert.",
+        form_submit_text="Give them up",
+        form_class=NoteForm,
+        icon="block",
+        is_available=lambda row: row.messages.filter(FAILING).exists(),
+    )
+    def give_up(self, request: HttpRequest, webhook: Webhook, form: NoteForm) -> str:
+        count = managing.give_up(webhook.id, webhook.messages.all())
+        return f"Gave up {many(count, 'message')}."
+
+    @dialog_action(
         description="New secret",
         permissions=[CHANGE],
-        help_text="The present secret stops at once. Messages that the receiver refuses until it has the new one are retried.",
+        help_text="For a day, each message is signed with both the present and the new secret.",
         form_submit_text="Make a new secret",
         form_class=NoteForm,
         icon="key",
@@ -153,7 +201,7 @@ class WebhookMessageAdmin(SearchByIdMixin, ReadOnlyAdmin):
     also_found_by = ("submission",)
     search_help_text = "The id of a message or of a submission"
     when_empty = "A message is written when a verdict begins to count or changes."
-    actions_detail: Any = ["send_again"]
+    actions_detail: Any = ["send_again", "give_up"]
 
     message = column("Message", lambda row: row.type)
     receiver = column("Receiver", lambda row: str(row.webhook))
@@ -179,3 +227,16 @@ class WebhookMessageAdmin(SearchByIdMixin, ReadOnlyAdmin):
     def send_again(self, request: HttpRequest, message: WebhookMessage, form: NoteForm) -> str:
         managing.send_again(message.webhook_id, WebhookMessage.objects.filter(id=message.id))
         return "The message will be sent again."
+
+    @dialog_action(
+        description="Give up",
+        permissions=[CHANGE],
+        help_text="The message is no longer tried, and raises no alert.",
+        form_submit_text="Give it up",
+        form_class=NoteForm,
+        icon="block",
+        is_available=lambda row: WebhookMessage.objects.filter(FAILING, id=row.id).exists(),
+    )
+    def give_up(self, request: HttpRequest, message: WebhookMessage, form: NoteForm) -> str:
+        count = managing.give_up(message.webhook_id, WebhookMessage.objects.filter(id=message.id))
+        return f"Gave up {many(count, 'message')}."

@@ -4,7 +4,7 @@ from http import HTTPStatus
 from uuid import UUID
 
 from django.contrib.admin.models import ADDITION, DELETION
-from drf_spectacular.utils import extend_schema, extend_schema_serializer
+from drf_spectacular.utils import extend_schema, extend_schema_field, extend_schema_serializer
 from rest_framework import serializers
 from rest_framework.request import Request
 from rest_framework.response import Response
@@ -13,10 +13,12 @@ from contests.models import Activity, Webhook
 from contests.models.webhooks import LONGEST_URL
 from contests.webhooks import managing
 from contests.webhooks.addresses import validate_url
+from contests.webhooks.upkeep import failure_of
 from judging.api.base import PeopleViewSet
 from judging.api.documents import Document
 from judging.api.fields import Instant
 from judging.api.permissions import IsOperatorOfSite
+from judging.text import instant
 
 
 class NewWebhookSerializer(serializers.Serializer):
@@ -24,6 +26,7 @@ class NewWebhookSerializer(serializers.Serializer):
 
     url = serializers.CharField(max_length=LONGEST_URL, validators=[validate_url])
     activity = serializers.CharField(required=False, allow_null=True, max_length=200)
+    scores = serializers.BooleanField(default=False, help_text="Tell each team's points too.")
 
     def validate_activity(self, slug: str | None) -> Activity | None:
         found = Activity.objects.filter(slug=slug).first()
@@ -35,23 +38,39 @@ class NewWebhookSerializer(serializers.Serializer):
         # A mistyped `activity` would send the verdicts of all contests.
         unknown = set(data) - set(self.fields) if isinstance(data, dict) else set()
         if unknown:
-            raise serializers.ValidationError({min(unknown)[:100]: ["Unknown member. A webhook has url and activity."]})
+            words = "Unknown member. A webhook has url, activity and scores."
+            raise serializers.ValidationError({min(unknown)[:100]: [words]})
         return super().to_internal_value(data)
 
 
 class WebhookDocument(Document):
-    """An address that is told of verdicts. `failingSince` and `lastFailure` are present until an attempt succeeds again."""
+    """An address that is told of verdicts.
+
+    `failingSince` and `lastFailure` are present while any message fails.
+    """
 
     id = serializers.UUIDField()
     url = serializers.CharField()
     activity = serializers.CharField(source="activity.slug", default=None)
     createdAt = Instant(source="created_at")
-    failingSince = Instant(source="failing_since")
+    scores = serializers.BooleanField(source="tells_scores")
+    pausedBecause = serializers.SerializerMethodField("get_paused_because")
+    failingSince = serializers.SerializerMethodField("get_failing_since")
     lastFailure = serializers.SerializerMethodField("get_last_failure")
+
+    def get_paused_because(self, webhook: Webhook) -> str | None:
+        """Present while it waits for an administrator: `restored` or `gone`."""
+        return webhook.paused_because or None
+
+    @extend_schema_field(Instant)
+    def get_failing_since(self, webhook: Webhook) -> str | None:
+        failure = failure_of(webhook)
+        return instant(failure.since) if failure else None
 
     def get_last_failure(self, webhook: Webhook) -> str | None:
         """Why the last attempt failed."""
-        return webhook.last_failure or None
+        failure = failure_of(webhook)
+        return failure.words if failure else None
 
 
 class WebhookAdded(WebhookDocument):
@@ -95,7 +114,11 @@ class WebhookViewSet(PeopleViewSet):
     def create(self, request: Request) -> Response:
         """Have an address told of every verdict from now on."""
         said = self.validated(request.data)
-        webhook, secret = managing.add_webhook(said["url"], said.get("activity"))
+        webhook, secret = managing.add_webhook(
+            said["url"],
+            said.get("activity"),
+            scores=said["scores"],
+        )
         self.note(webhook, "Added.", ADDITION)
         return Response(WebhookAdded(webhook, context={"secret": secret}).data, status=HTTPStatus.CREATED)
 

@@ -3,7 +3,7 @@
 The ledger only says where to look, and `ContestSubmission` says what counts. So looking twice sends nothing twice.
 """
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from enum import StrEnum
 from typing import Any, NamedTuple
 from uuid import UUID
@@ -11,14 +11,28 @@ from uuid import UUID
 from django.db.models import Exists, OuterRef
 
 from config.shared.database import database_now
-from contests.models import ContestSubmission, Participant, SubmissionKind, Webhook, WebhookMessage
-from contests.webhooks.following import Position, position_after, touched_between
+from contests.access import clock_start
+from contests.models import (
+    Activity,
+    ContestSubmission,
+    Participant,
+    PracticeCopy,
+    SubmissionKind,
+    Webhook,
+    WebhookMessage,
+)
+from contests.scoreboard.changes import Changes
+from contests.scoreboard.outside_time import outside_time
+from contests.scoreboard.stored import rules_of
+from contests.webhooks import following
+from contests.webhooks.scores import note_scores
 from judging.rules.states import JobState
 from judging.transactions import one_read, one_transaction
 
 AT_ONCE = 500
+_TIME_COLUMNS = ("id", "created_at", "late", "team_id", "lane_id", "contest_id")
 _COLUMNS = (
-    *("id", "created_at", "team_id", "contest__slug", "assignment__slug"),
+    *(*_TIME_COLUMNS, "contest__slug", "assignment__slug"),
     *("kind", "job_id", "state", "by_hand", "verdict", "score", "max_score"),
 )
 
@@ -43,21 +57,68 @@ class News(NamedTuple):
 
 def note_news(webhook: Webhook) -> None:
     """Turn the ledger's new records into messages. Raises StorageBusy, StorageUnavailable."""
-    was = Position(*webhook.position)
+    if webhook.owes_scores:
+        _note_all_scores(webhook)
+    was = following.Position(*webhook.position)
     with one_read():
-        now = position_after(was)
+        now = following.position_after(was)
         if now == was:
             return
-        touched = touched_between(was, now, not_before=webhook.created_at)
+        touched = following.touched_between(was, now, not_before=webhook.created_at)
+        changed = following.changes_between(was, now, webhook)
+        for contest, changes in changed.items():
+            for submission in _moved_by_times(webhook, contest, changes):
+                touched.setdefault(submission, set()).add(None)
     submissions = sorted(touched)
     for first in range(0, len(submissions), AT_ONCE):
         _write_messages(webhook.id, {id_: touched[id_] for id_ in submissions[first : first + AT_ONCE]})
+    if webhook.tells_scores:
+        for contest, changes in changed.items():
+            note_scores(webhook, contest, changes)
     # This write changes the snapshot too, so an idle site would otherwise write for ever.
-    if touched or (now.last_id, now.server) != (was.last_id, was.server):
+    if touched or changed or (now.last_id, now.server) != (was.last_id, was.server):
         # Last, so that a killed process looks at the same records again.
         with one_transaction():
             Webhook.objects.filter(id=webhook.id).update(position=list(now))
         webhook.position = list(now)
+
+
+def _note_all_scores(webhook: Webhook) -> None:
+    """Tell a new webhook the scores so far. From then on, a score without a message is blank."""
+    with one_read():
+        contests = list(following.contests_of(webhook))
+    for contest in contests:
+        note_scores(webhook, contest, Changes(everything=True))
+    with one_transaction():
+        Webhook.objects.filter(id=webhook.id).update(owes_scores=False)
+    webhook.owes_scores = False
+
+
+def _moved_by_times(webhook: Webhook, contest: Activity, changes: Changes) -> set[UUID]:
+    """Return the submissions that a change of times can have left out, or brought back."""
+    teams = contest.participants.all()
+    if not (changes.everything or changes.setup):
+        if not changes.clocks:
+            return set()
+        teams = teams.filter(id__in=changes.clocks)
+    counting = ContestSubmission.objects.filter(contest=contest, team__in=teams).counting()
+    outside = _outside_time(counting.values_list(*_TIME_COLUMNS, named=True))
+    removed = webhook.messages.filter(is_latest=True, type=NewsType.REMOVED, team__in=teams)
+    return outside | {id_ for id_ in removed.values_list("submission", flat=True) if id_}
+
+
+def _outside_time(submissions: Iterable[Any]) -> set[UUID]:
+    """Return the ids of those that lie outside their teams' times."""
+    clocks = {}
+    outside = set()
+    for sent in submissions:
+        if sent.contest_id not in clocks:
+            contest = Activity.objects.get(id=sent.contest_id)
+            start = clock_start(contest)
+            clocks[contest.id] = rules_of(contest, start), start
+        if outside_time(sent, *clocks[sent.contest_id]):
+            outside.add(sent.id)
+    return outside
 
 
 def _write_messages(webhook_id: UUID, touched: Mapping[UUID, set[UUID | None]]) -> None:
@@ -70,8 +131,10 @@ def _write_messages(webhook_id: UUID, touched: Mapping[UUID, set[UUID | None]]) 
         told = {message.submission: message for message in latest.filter(submission__in=touched).defer("attempts")}
         now = database_now()
         messages = []
-        for sent in _submissions(webhook, list(touched)):
-            news = _news_of(sent)
+        submissions = _submissions(webhook, list(touched))
+        outside = _outside_time(one for one in submissions if one.kind == SubmissionKind.COUNTING)
+        for sent in submissions:
+            news = News(NewsType.REMOVED, {}) if sent.id in outside else _news_of(sent)
             last = told.get(sent.id)
             is_news = _is_change(news, last) if last else _is_first(news, sent, webhook, touched[sent.id])
             if is_news:
@@ -87,7 +150,9 @@ def _submissions(webhook: Webhook, ids: list[UUID]) -> list[Any]:
     has_team = Exists(Participant.objects.filter(id=OuterRef("team_id")))
     found = ContestSubmission.objects.filter(has_team, id__in=ids)
     if webhook.activity_id:
-        found = found.filter(contest=webhook.activity_id)
+        # Newcomers practise in a copy of the contest.
+        copies = PracticeCopy.objects.filter(original=webhook.activity_id).values_list("copy")
+        found = found.filter(contest__in=[webhook.activity_id, *(copy for (copy,) in copies)])
     return list(found.order_by("number").values_list(*_COLUMNS, named=True))
 
 

@@ -3,12 +3,14 @@
 import asyncio
 import socket
 import ssl
-from collections.abc import Mapping
+import time
+from collections.abc import Mapping, Sequence
 from functools import cache
 from typing import NamedTuple
 
 import httpx
 from django.core.exceptions import ValidationError
+from django.utils.http import parse_http_date_safe
 
 from contests.webhooks.addresses import allowed_addresses
 from contests.webhooks.signing import signed_headers
@@ -25,13 +27,17 @@ class Outcome(NamedTuple):
 
     status: int | None = None
     failure: str = ""
+    retry_after: float | None = None
+    """The seconds that the receiver asks us to wait."""
 
 
-def post_all(url: str, secret: str, bodies: Mapping[str, str]) -> list[Outcome]:
+def post_all(url: str, secrets: Sequence[str], bodies: Mapping[str, str]) -> list[Outcome]:
     """Post these bodies, which are given by their messages' ids, at the same time."""
 
     async def together() -> list[Outcome]:
-        attempts = [_attempt(httpx.URL(url), signed_headers(secret, id_, body), body) for id_, body in bodies.items()]
+        attempts = []
+        for id_, body in bodies.items():
+            attempts.append(_attempt(httpx.URL(url), signed_headers(secrets, id_, body), body))
         return await asyncio.gather(*attempts)
 
     return asyncio.run(together())
@@ -40,20 +46,30 @@ def post_all(url: str, secret: str, bodies: Mapping[str, str]) -> list[Outcome]:
 async def _attempt(url: httpx.URL, headers: dict[str, str], body: str) -> Outcome:
     try:
         async with asyncio.timeout(ANSWER_SECONDS):
-            status = await _post(url, headers, body)
+            answer = await _post(url, headers, body)
     except ValidationError as refusal:
         return Outcome(failure=refusal.messages[0])
     except (OSError, httpx.HTTPError) as error:
         return Outcome(failure=_failure_of(error))
+    status = answer.status_code
     if httpx.codes.is_success(status):
         return Outcome(status)
     if httpx.codes.is_redirect(status):
         return Outcome(status, f"The receiver answered {status}. A redirect is not followed.")
-    return Outcome(status, f"The receiver answered {status}.")
+    retry_after = _seconds_in(answer.headers.get("Retry-After", ""))
+    return Outcome(status, f"The receiver answered {status}.", retry_after)
 
 
-async def _post(url: httpx.URL, headers: dict[str, str], body: str) -> int:
-    """Try the host's addresses in turn, and return the status of the answer."""
+def _seconds_in(retry_after: str) -> float | None:
+    """The header has a number of seconds, or a date."""
+    if retry_after.isdecimal():
+        return float(retry_after)
+    moment = parse_http_date_safe(retry_after)
+    return None if moment is None else max(0, moment - time.time())
+
+
+async def _post(url: httpx.URL, headers: dict[str, str], body: str) -> httpx.Response:
+    """Try the host's addresses in turn, and return the answer without its body."""
     *others, last = await allowed_addresses(url)
     for address in others:
         try:
@@ -63,7 +79,12 @@ async def _post(url: httpx.URL, headers: dict[str, str], body: str) -> int:
     return await _post_to(last, url, headers, body)
 
 
-async def _post_to(address: str, url: httpx.URL, headers: dict[str, str], body: str) -> int:
+async def _post_to(
+    address: str,
+    url: httpx.URL,
+    headers: dict[str, str],
+    body: str,
+) -> httpx.Response:
     """Connect to the address that was checked: a second look-up of the name could give a private one."""
     request = httpx.Request(
         "POST",
@@ -77,7 +98,7 @@ async def _post_to(address: str, url: httpx.URL, headers: dict[str, str], body: 
     async with httpx.AsyncHTTPTransport(verify=_certificates()) as transport:
         answer = await transport.handle_async_request(request)
         await answer.aclose()
-    return answer.status_code
+    return answer
 
 
 @cache

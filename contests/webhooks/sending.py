@@ -1,20 +1,26 @@
 """Send a webhook's due messages, and decide when a failed one is tried again."""
 
 import json
+from collections.abc import Iterable
 from datetime import datetime, timedelta
+from http import HTTPStatus
 
 from django.db import connections
+from django.db.models import Exists
 
 from config.shared.database import Clock, database_now
 from contests.models import MessageState, Webhook, WebhookMessage
+from contests.models.webhooks import PauseCause
 from contests.webhooks.posting import Outcome, post_all
-from contests.webhooks.signing import secret_of
+from contests.webhooks.signing import signing_secrets
 from judging.text import instant
 from judging.transactions import one_read, one_transaction
 
 AT_ONCE = 4
 SHORTEST_PAUSE = timedelta(seconds=5)
 LONGEST_PAUSE = timedelta(hours=1)
+SLOW_DOWN = timedelta(minutes=1)
+"""The pause after a 429 that names none."""
 RETRY_FOR = timedelta(days=1)
 OUTAGE = timedelta(minutes=1)
 """After failing for so long, a receiver that answers again gets all waiting messages at once."""
@@ -30,18 +36,22 @@ def body_of(message: WebhookMessage) -> str:
 
 def send_due(webhook: Webhook) -> int:
     """Make one attempt at each of the next few messages, and return their number."""
-    due = webhook.messages.filter(state=MessageState.WAITING, due_at__lte=Clock())
+    listening = Webhook.objects.filter(id=webhook.id, paused_because="")
+    listening = listening.exclude(quiet_until__gt=Clock())
+    waiting = webhook.messages.filter(Exists(listening), state=MessageState.WAITING)
+    due = waiting.filter(due_at__lte=Clock())
     with one_read():
         messages = list(due.order_by("due_at", "id").defer("attempts")[:AT_ONCE])
-    if not messages:
-        return 0
+        if not messages:
+            return 0
+        secrets = signing_secrets(webhook, at=database_now())
     # A receiver that hangs must not keep a connection from the pool.
     connections.close_all()
-    secret = secret_of(webhook)
-    if secret is None:
+    if not secrets:
         outcomes = [KEY_CHANGED] * len(messages)
     else:
-        outcomes = post_all(webhook.url, secret, {str(message.id): body_of(message) for message in messages})
+        bodies = {str(message.id): body_of(message) for message in messages}
+        outcomes = post_all(webhook.url, secrets, bodies)
     _record(webhook, dict(zip(messages, outcomes, strict=True)))
     return len(messages)
 
@@ -56,10 +66,28 @@ def _record(webhook: Webhook, outcomes: dict[WebhookMessage, Outcome]) -> None:
         for message in stored.messages.select_for_update().filter(id__in=[message.id for message in outcomes]):
             _add_attempt(message, outcomes[message], now)
         _note_health(stored, [outcome.failure for outcome in outcomes.values()], now)
+        _heed_receiver(stored, outcomes.values(), now)
+
+
+def _heed_receiver(webhook: Webhook, outcomes: Iterable[Outcome], now: datetime) -> None:
+    """Stop or wait if the receiver asks for it. That holds for all messages."""
+    row = Webhook.objects.filter(id=webhook.id)
+    pauses = []
+    for outcome in outcomes:
+        if outcome.status == HTTPStatus.GONE:
+            row.update(paused_because=PauseCause.GONE)
+        elif outcome.retry_after is not None:
+            seconds = min(outcome.retry_after, LONGEST_PAUSE.total_seconds())
+            pauses.append(timedelta(seconds=seconds))
+        elif outcome.status == HTTPStatus.TOO_MANY_REQUESTS:
+            pauses.append(SLOW_DOWN)
+    if pauses:
+        row.update(quiet_until=now + max(pauses))
 
 
 def _add_attempt(message: WebhookMessage, outcome: Outcome, now: datetime) -> None:
-    message.attempts = [*message.attempts, {"at": instant(now), **outcome._asdict()}][-ATTEMPTS_KEPT:]
+    attempt = {"at": instant(now), "status": outcome.status, "failure": outcome.failure}
+    message.attempts = [*message.attempts, attempt][-ATTEMPTS_KEPT:]
     if not outcome.failure:
         message.state = MessageState.DELIVERED
     elif message.state == MessageState.WAITING:

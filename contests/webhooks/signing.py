@@ -7,6 +7,7 @@ and a stored salt instead. No backup has that key, so a backup lets nobody forge
 import base64
 import hashlib
 import secrets
+from collections.abc import Sequence
 from datetime import UTC, datetime
 
 import standardwebhooks
@@ -29,13 +30,24 @@ def secret_of(webhook: Webhook) -> str | None:
     return secret if _digest(secret) == webhook.secret_sha256 else None
 
 
-def signed_headers(secret: str, message_id: str, body: str) -> dict[str, str]:
+def signing_secrets(webhook: Webhook, *, at: datetime) -> list[str]:
+    """Return the secrets that sign an attempt; none if the site's secret key has changed."""
+    secret = secret_of(webhook)
+    if secret is None:
+        return []
+    if webhook.previous_until and at < webhook.previous_until:
+        return [secret, _derived(webhook.previous_salt)]
+    return [secret]
+
+
+def signed_headers(keys: Sequence[str], message_id: str, body: str) -> dict[str, str]:
     """Return the headers of one attempt."""
     now = datetime.now(UTC)
+    signatures = [standardwebhooks.Webhook(key).sign(message_id, now, body) for key in keys]
     return {
         "webhook-id": message_id,
         "webhook-timestamp": str(int(now.timestamp())),
-        "webhook-signature": standardwebhooks.Webhook(secret).sign(message_id, now, body),
+        "webhook-signature": " ".join(signatures),
     }
 
 

@@ -2,12 +2,14 @@
 
 from collections.abc import Iterator
 from datetime import datetime, timedelta
+from typing import NamedTuple
 
-from django.db.models import Exists, OuterRef
+from django.db.models import Exists, OuterRef, Q
 from django.urls import reverse_lazy
 
 from config.shared.database import Clock
 from contests.models import MessageState, Participant, Webhook, WebhookMessage
+from contests.models.webhooks import PauseCause
 from judging.health.alerts import Alert, Mend
 from judging.models import Installation, Maintenance
 from judging.text import many
@@ -15,27 +17,47 @@ from judging.text import many
 PATIENCE = timedelta(minutes=5)
 """A receiver that is only restarted raises no alert."""
 KEPT_FOR = timedelta(days=30)
+UNDELIVERED = Q(state__in=[MessageState.WAITING, MessageState.FAILED])
+FAILING = UNDELIVERED & Q(failing_since__isnull=False)
+
+
+class Failure(NamedTuple):
+    since: datetime
+    words: str
+
+
+def failure_of(webhook: Webhook) -> Failure | None:
+    """Return the failure of the message that has failed longest, even if others arrive."""
+    oldest = webhook.messages.filter(FAILING).order_by("failing_since").first()
+    if oldest is None or oldest.failing_since is None:
+        return None
+    return Failure(oldest.failing_since, webhook.last_failure or oldest.attempts[-1]["failure"])
 
 
 def alerts_of_webhooks(now: datetime) -> Iterator[Alert]:
-    undelivered = WebhookMessage.objects.filter(webhook=OuterRef("id"))
-    webhooks = Webhook.objects.annotate(
-        has_waiting=Exists(undelivered.filter(state=MessageState.WAITING)),
-        has_failed=Exists(undelivered.filter(state=MessageState.FAILED)),
-    )
-    for webhook in webhooks:
-        if now - webhook.followed_at > PATIENCE and Installation.read().level != Maintenance.CLOSED:
+    for webhook in Webhook.objects.all():
+        failure = failure_of(webhook)
+        is_unsent = now - webhook.followed_at > PATIENCE
+        if webhook.paused_because:
+            words = f"The webhook {webhook} is paused. {webhook.get_paused_because_display()}"
+            remedy = "If this site should tell that receiver, choose Resume. Otherwise delete it."
+            yield _alert(webhook, "paused", words, remedy)
+        elif is_unsent and Installation.read().level != Maintenance.CLOSED:
             words = f"No server sends the messages of the webhook {webhook}."
             remedy = "Run a server whose ASSIZE_TICKER_SECONDS is not 0. If one runs, its log says why."
             yield _alert(webhook, "unsent", words, remedy, since=webhook.followed_at)
-        elif webhook.failing_since and now - webhook.failing_since > PATIENCE and (webhook.has_waiting or webhook.has_failed):
-            words = f"The webhook {webhook} keeps failing. {webhook.last_failure}"
-            remedy = "Mend the receiver and choose Send again, or delete the webhook."
-            yield _alert(webhook, "failing", words, remedy, since=webhook.failing_since)
-        elif webhook.has_failed:
-            count = webhook.messages.filter(state=MessageState.FAILED).count()
-            words = f"The webhook {webhook} did not get {many(count, 'message')} within a day."
-            yield _alert(webhook, "missed", words, "Choose Send again.")
+        elif failure and now - failure.since > PATIENCE:
+            yield _alert_of_failure(webhook, failure)
+
+
+def _alert_of_failure(webhook: Webhook, failure: Failure) -> Alert:
+    failed = webhook.messages.filter(state=MessageState.FAILED).count()
+    if failed and not webhook.failing_since:
+        words = f"The webhook {webhook} did not get {many(failed, 'message')} within a day."
+        return _alert(webhook, "missed", words, "Choose Send again, or Give up.")
+    words = f"The webhook {webhook} keeps failing. {failure.words}"
+    remedy = "Mend the receiver and choose Send again, choose Give up, or delete the webhook."
+    return _alert(webhook, "failing", words, remedy, since=failure.since)
 
 
 def _alert(webhook: Webhook, kind: str, words: str, remedy: str, *, since: datetime | None = None) -> Alert:
@@ -49,3 +71,11 @@ def delete_old_messages() -> None:
     replaced = WebhookMessage.objects.filter(is_latest=False, created_at__lt=Clock() - KEPT_FOR)
     replaced.exclude(state=MessageState.WAITING).delete()
     WebhookMessage.objects.exclude(Exists(Participant.objects.filter(id=OuterRef("team_id")))).delete()
+
+
+def pause_after_restore() -> str:
+    """A copy that only tries a backup must not tell the real receivers of its verdicts."""
+    count = Webhook.objects.update(paused_because=PauseCause.RESTORED)
+    if not count:
+        return ""
+    return f"Paused {many(count, 'webhook')}. If this site replaces the one that was backed up, choose Resume under Advanced, Webhooks."

@@ -12,7 +12,7 @@ KINDS_BY_SECTION = {
     "the-reaper-has-stopped": ("reaper", "overdue"),
     "the-audit-warns": ("audit",),
     "alerts-do-not-arrive": ("receiver",),
-    "a-webhook-fails": ("webhook-unsent", "webhook-failing", "webhook-missed"),
+    "a-webhook-fails": ("webhook-unsent", "webhook-failing", "webhook-missed", "webhook-paused"),
 }
 
 

@@ -23,13 +23,14 @@ class Receiver(ThreadingHTTPServer):
         self.url = f"http://127.0.0.1:{self.server_port}/secret-path"
         self.secret = ""
         self.status = 204
+        self.retry_after = None
         self.got = []
         self.requests = []
         self.answering = threading.Event()
         self.answering.set()
 
-    def register(self, activity=None):
-        self.webhook, self.secret = managing.add_webhook(self.url, activity)
+    def register(self, activity=None, *, scores=False):
+        self.webhook, self.secret = managing.add_webhook(self.url, activity, scores=scores)
 
     def news(self):
         """Do what a server's thread does, and return the payloads that arrived."""
@@ -53,6 +54,8 @@ class Handler(BaseHTTPRequestHandler):
             status = 401
         self.send_response(status, "private words")
         self.send_header("Location", self.server.url)
+        if self.server.retry_after:
+            self.send_header("Retry-After", self.server.retry_after)
         self.end_headers()
         if status != 204:
             self.wfile.write(b"private words")

@@ -13,6 +13,7 @@ from config.backup.failures import explained, lost_files
 from config.backup.restore import restore_backup
 from config.backup.stored import note_backup
 from config.launch import add_data_option
+from config.shared.registry import AFTER_RESTORE
 from judging.text import many
 
 
@@ -37,6 +38,10 @@ class Command(BaseCommand):
         made = f"{manifest.made_at.astimezone(UTC):%Y-%m-%d %H:%M} UTC"
         self.stdout.write(f"Loaded the database of {made} and {many(len(manifest.files), 'file')}.")
         call_command("migrate", verbosity=0, stdout=self.stdout, stderr=self.stderr)
+        # Before the audit, which can end the process.
+        for work in AFTER_RESTORE:
+            if words := work():
+                self.stdout.write(words)
         try:
             call_command("audit", stdout=self.stdout, stderr=self.stderr)
         finally:

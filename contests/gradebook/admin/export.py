@@ -23,7 +23,7 @@ from contests.problems.same_judging import outdated_cells
 from contests.scoreboard.board import assignments_of, board_of
 from contests.site.board_pages import group_of
 from contests.site.viewer import Viewer
-from contests.situations.scores import Score, possible_of, score_of
+from contests.situations.scores import Score, possible_of, records_of
 from contests.situations.terms import terms_of
 from contests.standings.compute import EMPTY, Row
 from contests.standings.points import add_points, format_points
@@ -137,7 +137,8 @@ class _Table:
         if row is None:
             return [*[None] * len(self.problems), None, None, "disqualified"]
         counted = [lane for lane in self.problems if lane in self.opened or row.cells[lane] != EMPTY]
-        scores = {lane: score_of(row.cells[lane], board.problems[lane], board.rules) for lane in counted}
+        records = records_of(board, pupil.id)
+        scores = {lane: records[lane].score for lane in counted}
         points = [_points(scores.get(lane), self.excused) for lane in self.problems]
 
         remarks = []

@@ -14,6 +14,10 @@ from django.db import connection
 
 from config.backup import history, postgres, restore, stored
 from config.backup.archive import verified
+from config.shared.database import database_now
+from contests.models import Webhook
+from contests.webhooks.sending import send_due
+from contests.webhooks.upkeep import alerts_of_webhooks
 from judging import queue
 from judging.files import run_outputs, uploads
 from judging.files.blobs import blob_name, local_path
@@ -28,6 +32,7 @@ from tests.support.ledger import damage, equal, role_of_application
 from tests.support.operating import run, store_in
 from tests.support.queue import report
 from tests.support.releases import new_database, rows, schema, using
+from tests.support.webhooks import some_message
 
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
 
@@ -300,3 +305,16 @@ def test_a_restored_fleet_admits_with_its_token_and_forgets_its_old_members(file
         assert queue.forget_gone() == 1
         assert fleet.join().box.runner.tags == ["exam"]
         equal()
+
+
+def test_a_restored_webhook_sends_nothing_and_says_so(file, elsewhere, monkeypatch):
+    monkeypatch.setattr("contests.webhooks.sending.post_all", lambda *_: pytest.fail("It sent."))
+    some_message(factories.ParticipantFactory())
+    run("backup", file)
+
+    with elsewhere():
+        assert "Paused 1 webhook." in restored(file)
+        assert send_due(Webhook.objects.get()) == 0
+        [alert] = alerts_of_webhooks(database_now())
+        assert "restored from a backup" in alert.words
+    assert Webhook.objects.get().paused_because == ""

@@ -162,8 +162,11 @@ ACTS = {
         "erase": "A",
     },
     "contests.Publication": {"withdraw": "AC"},
-    "contests.Webhook": {"register": "A", "send_again": "A", "new_secret": "A", "remove": "A"},
-    "contests.WebhookMessage": {"send_again": "A"},
+    "contests.Webhook": dict.fromkeys(
+        ("register", "resume", "send_again", "give_up", "new_secret", "remove"),
+        "A",
+    ),
+    "contests.WebhookMessage": {"send_again": "A", "give_up": "A"},
     "otp_totp.TOTPDevice": {"remove": "A"},
     "auth.User": {"set_registration": "A"},
 }
@@ -184,8 +187,8 @@ NO_QUESTION = {
     "contests.Activity": {"retag", "give_back"},
     "contests.Assignment": {"set_limit", "hide_output"},
     "contests.Round": {"retag", "remove"},
-    "contests.Webhook": {"send_again", "new_secret", "remove"},
-    "contests.WebhookMessage": {"send_again"},
+    "contests.Webhook": {"resume", "send_again", "give_up", "new_secret", "remove"},
+    "contests.WebhookMessage": {"send_again", "give_up"},
 }
 ON_ALL = {"judging_job_prioritise_listed": "AC", "judging_submission_rejudge_listed": "ACJ", "judging_submission_sources": "ACJ"}
 READS_SOURCES = "ACJ"

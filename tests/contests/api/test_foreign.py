@@ -132,6 +132,10 @@ DOORS = {
     "api/v1/runners/<uuid:runner>/approve": ["POST /api/v1/runners/{runner}/approve"],
     "api/v1/runners/<uuid:runner>/revoke": ["POST /api/v1/runners/{runner}/revoke"],
     "api/v1/runners/<uuid:runner>/tags": ["POST /api/v1/runners/{runner}/tags"],
+    "api/v1/activities/<slug:slug>/teams/<uuid:team>/scores": [
+        "GET {slug}/teams/{team}/scores",
+        "GET ours-cup/teams/{team}/scores",
+    ],
     "api/v1/webhooks/<uuid:webhook>": ["DELETE /api/v1/webhooks/{webhook}"],
     **{f"api/v1/runners/<uuid:runner>/{act}": [f"POST /api/v1/runners/{{runner}}/{act}"] for act in ("pause", "resume")},
     **{f"api/v1/fleets/<uuid:runner>/{act}": [f"POST /api/v1/fleets/{{runner}}/{act}"] for act in ("pause", "resume", "revoke", "tags")},

@@ -25,7 +25,7 @@ class Network:
 
     def post(self, *addresses):
         self.addresses = addresses
-        [outcome] = post_all("https://course.invalid:8443/in?key=1", SECRET, {"1": "{}"})
+        [outcome] = post_all("https://course.invalid:8443/in?key=1", [SECRET], {"1": "{}"})
         return outcome
 
 
@@ -69,7 +69,9 @@ def test_the_certificate_must_be_that_of_the_name(certified, settings, monkeypat
     monkeypatch.setattr(posting, "_certificates", tls.context)
     with receiving(certified) as receiver:
         receiver.secret = SECRET
-        [right], [wrong] = (post_all(f"https://{name}.example:{receiver.server_port}/", SECRET, {"1": "{}"}) for name in ("judge", "other"))
+        [right], [wrong] = (
+            post_all(f"https://{name}.example:{receiver.server_port}/", [SECRET], {"1": "{}"}) for name in ("judge", "other")
+        )
 
     assert right == Outcome(204)
     assert "certificate" in wrong.failure

@@ -1,11 +1,13 @@
 """Retries, alerts, and what a receiver cannot do to the site."""
 
 import json
-from datetime import timedelta
+from datetime import UTC, datetime, timedelta
 
 import pytest
 from django.core import serializers
 from django.db.models import F
+from django.urls import reverse
+from django.utils.http import http_date
 
 from config.shared.database import database_now
 from contests.models import Webhook, WebhookMessage
@@ -14,7 +16,9 @@ from contests.webhooks import sender as senders
 from contests.webhooks.upkeep import alerts_of_webhooks, delete_old_messages
 from judging import queue
 from judging.health.current_alerts import current_alerts
+from tests.factories import StaffFactory, logged_in
 from tests.support.patience import until
+from tests.support.reading import words
 from tests.support.webhooks import receiving
 
 pytestmark = pytest.mark.slow
@@ -22,7 +26,11 @@ pytestmark = pytest.mark.slow
 
 def let_pass(time):
     WebhookMessage.objects.update(due_at=F("due_at") - time, failing_since=F("failing_since") - time, created_at=F("created_at") - time)
-    Webhook.objects.update(failing_since=F("failing_since") - time)
+    Webhook.objects.update(
+        failing_since=F("failing_since") - time,
+        quiet_until=F("quiet_until") - time,
+        previous_until=F("previous_until") - time,
+    )
 
 
 def alerts():
@@ -147,3 +155,87 @@ def test_pruning_keeps_the_last_message_about_a_submission(cup, receiver):
     delete_old_messages()
 
     assert "Wrong answer" in json.dumps(WebhookMessage.objects.get().data)
+
+
+@pytest.fixture
+def administrator():
+    return logged_in(StaffFactory(role="administrator"))
+
+
+def listed(administrator):
+    [webhook] = administrator.get("/api/v1/webhooks").json()["webhooks"]
+    return webhook
+
+
+@pytest.mark.parametrize(
+    ("status", "header", "seconds"),
+    [(429, "120", 120), (503, "date", 600), (429, "9" * 500, 3600), (429, "soon", 60), (429, None, 60)],
+    ids=["seconds", "date", "for ever", "nonsense", "none"],
+)
+def test_all_messages_wait_as_long_as_the_receiver_asks(cup, receiver, status, header, seconds):
+    cup.judged(cup.otters, "Accepted")
+    date = http_date(datetime.now(UTC).timestamp() + seconds)
+    receiver.status, receiver.retry_after = status, date if header == "date" else header
+    receiver.news()
+    receiver.status = 204
+    cup.judged(cup.ravens, "Accepted")
+
+    let_pass(timedelta(seconds=seconds - 30))
+    assert receiver.news() == []
+
+    let_pass(timedelta(seconds=30))
+    assert len(receiver.news()) == 2
+
+
+def test_after_410_nothing_is_sent_or_lost_until_it_is_resumed(cup, receiver, administrator):
+    receiver.status = 410
+    cup.judged(cup.otters, "Accepted")
+    receiver.news()
+    receiver.status = 204
+    cup.judged(cup.ravens, "Accepted")
+    let_pass(timedelta(days=2))
+
+    assert (receiver.news(), alerts()) == ([], ["webhook-paused"])
+    assert listed(administrator)["pausedBecause"] == "gone"
+    page = administrator.get(reverse("admin:contests_webhook_change", args=[receiver.webhook.id]))
+    assert "answered 410, which asks" in words(page)
+
+    administrator.post(reverse("admin:contests_webhook_resume", args=[receiver.webhook.id]))
+    assert (len(receiver.news()), alerts()) == (2, [])
+
+
+@pytest.mark.parametrize("page", ["webhook", "webhookmessage"])
+def test_one_message_that_keeps_failing_shows_until_it_is_given_up(cup, receiver, administrator, page):
+    receiver.status = 500
+    cup.judged(cup.otters, "Wrong answer")
+    receiver.news()
+    refused = WebhookMessage.objects.get()
+    WebhookMessage.objects.update(failing_since=F("failing_since") - timedelta(minutes=6))
+    WebhookMessage.objects.update(due_at=F("due_at") + timedelta(minutes=6))
+    receiver.status = 204
+    cup.judged(cup.ravens, "Accepted")
+    assert len(receiver.news()) == 1
+
+    assert alerts() == ["webhook-failing"]
+    assert listed(administrator)["lastFailure"] == "The receiver answered 500."
+    assert datetime.fromisoformat(listed(administrator)["failingSince"]) < refused.created_at
+
+    row = receiver.webhook if page == "webhook" else refused
+    administrator.post(reverse(f"admin:contests_{page}_give_up", args=[row.id]))
+    let_pass(timedelta(days=40))
+    assert (receiver.news(), alerts()) == ([], [])
+    assert "failingSince" not in listed(administrator)
+
+
+def test_both_secrets_sign_for_a_day(cup, receiver):
+    old, new = receiver.secret, managing.replace_secret(receiver.webhook.id)
+
+    def is_accepted_with(secret):
+        receiver.secret = secret
+        cup.judged(cup.otters, "Accepted")
+        return bool(receiver.news())
+
+    let_pass(timedelta(hours=23))
+    assert [is_accepted_with(old), is_accepted_with(new)] == [True, True]
+    let_pass(timedelta(hours=1))
+    assert [is_accepted_with(new), is_accepted_with(old)] == [True, False]

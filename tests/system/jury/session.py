@@ -12,6 +12,7 @@ from django.test import Client
 from django.urls import resolve
 
 from tests.factories import UserFactory, logged_in
+from tests.support.webhooks import Receiver
 from tests.system.jury import dialogs
 from tests.system.jury.dialogs import Outcome, form_with, page, shown_moment, values_in
 from tests.system.jury.model import Contest, Problem
@@ -47,6 +48,7 @@ class Rule(StrEnum):
     NOTHING_UNSAID = "the dialog says what follows"
     ONLY_WHAT_WAS_TOUCHED = "no field changes that its user did not touch"
     THE_PAGES_PROBLEM = "a program goes to the problem that its page showed"
+    TOLD = "a webhook's receiver knows what the gradebook has"
     CHECKER_AGREES = "the checker agrees"
 
 
@@ -57,7 +59,8 @@ class Session:
     id: str
     slug: str
 
-    def __init__(self, seed: str, clock, folder) -> None:
+    def __init__(self, seed: str, clock, folder, receiver: Receiver) -> None:
+        self.receiver = receiver
         self.random, self.clock, self.folder = Random(seed), clock, folder
         self.now: datetime = clock.now()
         self.operators = [logged_in(UserFactory(superuser=True, password=PASSWORD)) for _ in range(2)]

@@ -8,6 +8,7 @@ from tests.system.jury.packages import Shape
 from tests.system.jury.session import Session
 from tests.system.jury.steps import editing, grades, judging, late_work, newcomers, open_pages, parts, removing, rulings, times
 from tests.system.jury.steps.publishing import publish
+from tests.system.jury.told import subscribe, the_receiver_knows_what_counts
 
 PUBLISH_EVERY = 6
 MOST_LATE_TRIES = 6
@@ -75,6 +76,7 @@ def weights(session: Session) -> dict[Callable, float]:
 def play(session: Session, kind: str, steps: int) -> None:
     """A shorter play of the same seed is the beginning of a longer one, but for the last steps."""
     prepare(session, kind)
+    subscribe(session)
     for number in range(1, steps + 1):
         session.tick()
         choices = weights(session)
@@ -109,3 +111,4 @@ def take_step(session: Session, step: Callable[[Session], None]) -> None:
     session.watch()
     session.tally[step.__name__] += 1
     check_all(session)
+    the_receiver_knows_what_counts(session)

@@ -337,7 +337,8 @@ def _webhooks(jury: Operating) -> None:
     jury.send("contests_webhook_register", url="https://course.invalid/other")
     message = some_message(jury.cup.otters)
     jury.send("contests_webhookmessage_send_again", message)
-    for act in ("send_again", "new_secret", "remove"):
+    jury.send("contests_webhookmessage_give_up", message)
+    for act in ("resume", "send_again", "give_up", "new_secret", "remove"):
         jury.send(f"contests_webhook_{act}", message.webhook)
 
 

@@ -7,6 +7,7 @@ import os
 
 import pytest
 
+from tests.support.webhooks import receiving
 from tests.system.jury.session import Session
 from tests.system.jury.simulation import play
 
@@ -23,11 +24,18 @@ def contests() -> list[tuple[str, int]]:
     return [(kind, seed) for seed in range(int(first), int(last or first) + 1) for kind in KINDS]
 
 
+@pytest.fixture
+def receiver(settings):
+    settings.WEBHOOKS_ALLOW_PRIVATE = True
+    with receiving() as receiver:
+        yield receiver
+
+
 @pytest.mark.exhaustive
 @pytest.mark.timeout(20 * STEPS)
 @pytest.mark.parametrize(("kind", "seed"), contests())
-def test_every_invariant_holds_after_every_step(still_clock, tmp_path, kind, seed):
-    session = Session(f"{kind} {seed}", still_clock, tmp_path)
+def test_every_invariant_holds_after_every_step(still_clock, tmp_path, receiver, kind, seed):
+    session = Session(f"{kind} {seed}", still_clock, tmp_path, receiver)
     try:
         play(session, kind, STEPS)
     except Exception as fault:
@@ -37,5 +45,6 @@ def test_every_invariant_holds_after_every_step(still_clock, tmp_path, kind, see
 
     assert session.tally["refusals"] < STEPS / 3, "A site that refuses everything breaks no invariant."
     if (kind, seed) == ("class", 1) and STEPS >= 30:
+        assert session.tally["scores told"]
         assert session.tally["dialogs of the colleague"]
         assert session.tally["deductions"], "The short run must meet late work that loses points."

@@ -1,0 +1,57 @@
+"""What a team has for each problem, as the gradebook has it. Webhooks send the same document."""
+
+from uuid import UUID
+
+from drf_spectacular.utils import extend_schema, extend_schema_serializer
+from rest_framework import serializers
+from rest_framework.request import Request
+from rest_framework.response import Response
+
+from config.shared.database import database_now
+from contests.access import EVERYTHING
+from contests.api.base import ContestViewSet, is_operator
+from contests.scoreboard.board import board_of
+from contests.situations.scores import Record, records_of
+from contests.standings.points import DIGITS
+from contests.visibility import JURY
+from judging.api.documents import Document
+from judging.errors import NotAllowed, NotFound
+
+
+class ScoreDocument(Document):
+    """What counts for a team at one problem."""
+
+    teamId = serializers.CharField(source="team")
+    problemId = serializers.CharField(source="lane", help_text="It stays if the letter changes.")
+    problem = serializers.CharField(source="letter")
+    points = serializers.SerializerMethodField()
+    maxPoints = serializers.FloatField(source="score.possible")
+    minutes = serializers.IntegerField(source="score.minutes", help_text="With the penalty.")
+    graded = serializers.BooleanField(source="is_graded", help_text="It has a grade by hand.")
+    excused = serializers.BooleanField(source="score.is_excused")
+    disqualified = serializers.BooleanField(source="is_disqualified")
+
+    def get_points(self, record: Record) -> float:
+        """After any deduction. By ICPC rules, a solved problem is one point."""
+        return round(record.score.points, DIGITS)
+
+
+@extend_schema_serializer(many=False)
+class ScoreList(Document):
+    """One score for each problem, in the problems' order."""
+
+    scores = ScoreDocument(many=True)
+
+
+class ScoreViewSet(ContestViewSet):
+    required_permission = "contests.view_participant"
+
+    @extend_schema(operation_id="activities_teams_scores_list", responses=ScoreList)
+    def list(self, request: Request, slug: str, team: UUID) -> Response:
+        """Read what counts for a team, also during a freeze or an exam."""
+        if not is_operator(request, JURY):
+            raise NotAllowed
+        if not self.contest.participants.filter(id=team).exists():
+            raise NotFound
+        board = board_of(self.contest, EVERYTHING, now=database_now())
+        return Response(ScoreList({"scores": records_of(board, team).values()}).data)
