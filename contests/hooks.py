@@ -3,6 +3,7 @@
 from django.conf import settings
 from django.contrib.auth.models import Group as Role
 from django.contrib.auth.models import User
+from django.template import Context
 from django_otp.plugins.otp_totp.models import TOTPDevice
 
 from config.shared.admin.side_bar import MENU, Group, MenuEntry
@@ -13,9 +14,10 @@ from contests.admin.runners.pools import judged_in_pool
 from contests.models import Activity, Assignment, Operator, Organization, PersonalTime
 from contests.models.options import is_class
 from contests.models.practice import is_only_practice
-from contests.registry import CONTEST_MENU, PERSONAL, ContestPage
+from contests.registry import CONTEST_MENU, PERSONAL, STALE, ContestPage
 from contests.scoreboard.warm_up import read_running_contests
 from contests.serving.service import OpenPages
+from contests.site.changed_results import changed_results
 from contests.tasks import supervisor
 from contests.tasks.metrics import TaskCollector
 from contests.visibility import JURY
@@ -31,6 +33,13 @@ METRICS.add(TaskCollector())
 PANELS.add(Panel("operators/pool", "operators/contest/in_pool.html", judged_in_pool))
 PANELS.add(Panel("operators/above runners", "operators/contest/reserve.html"))
 
+
+def _changed_results(page: Context) -> dict[str, object]:
+    return {"changed_results": changed_results(page["viewer"])}
+
+
+PANELS.add(Panel("site/own news", "site/changed_results.html", _changed_results))
+STALE.add("SELECT sum(hashtext(r.xmin::text)) FROM contests_readresult r WHERE r.team_id = team.id")
 PERSONAL.add(lambda team: Submission.objects.filter(author=team))
 PERSONAL.add(lambda team: PersonalTime.objects.filter(team=team))
 

@@ -167,6 +167,10 @@ class OwnSubmissions:
         (found,) = self._redacted([one_of(self._whole_rows(), submission)], is_brief=False)
         return found
 
+    def some(self, submissions: Collection[UUID]) -> list[ContestSubmission]:
+        """Return those of these that are the team's."""
+        return self._redacted(list(self._whole_rows().filter(id__in=submissions)), is_brief=False)
+
     def page(self, before: UUID | None) -> list[ContestSubmission]:
         """Return the next page, older than the one named. Raises NotFound."""
         rows = page_before(self._whole_rows(), before, among=self.team.submissions.all())

@@ -1,4 +1,4 @@
-"""What a team has for each problem, as the gradebook has it. Webhooks send the same document."""
+"""A team's points for each problem, as in the gradebook. Webhooks send the same document."""
 
 from uuid import UUID
 
@@ -19,7 +19,7 @@ from judging.errors import NotAllowed, NotFound
 
 
 class ScoreDocument(Document):
-    """What counts for a team at one problem."""
+    """A team's result at one problem."""
 
     teamId = serializers.CharField(source="team")
     problemId = serializers.CharField(source="lane", help_text="It stays if the letter changes.")

@@ -23,6 +23,7 @@ from judging.text import instant, many
 
 CONTEST_MENU.add(ContestPage(40, "$Clarifications", "forum", "jury_clarifications", "contests.view_clarification", mark=overview.mark))
 PANELS.add(Panel("operators/overview buttons", "clarifications/operators/announce.html"))
+PANELS.add(Panel("operators/rejudging that counts", "clarifications/operators/announce.html"))
 PANELS.add(Panel("operators/overview", "clarifications/operators/on_overview.html", overview.panel_facts))
 MATTERS.add(overview.matters)
 FINAL_CHECKS.add(overview.final_checks)

@@ -18,6 +18,7 @@ from contests.models.personal_time import PersonalTime, WindowLength
 from contests.models.practice import PracticeCopy, PracticeProblem
 from contests.models.problems import StatementPdf, VersionOrigin
 from contests.models.publications import Override, Publication, PublicationWithdrawal
+from contests.models.read_results import ReadResult
 from contests.models.reservations import Reservation, ReservedRunner
 from contests.models.rulings import Disqualification, ManualGrade, ManualVerdict, disqualification_of, manual_verdict_of
 from contests.models.runs import Run, RunLane
@@ -77,6 +78,7 @@ __all__ = [
     "ProblemDraft",
     "Publication",
     "PublicationWithdrawal",
+    "ReadResult",
     "Registration",
     "RegistrationMode",
     "RegistrationPolicy",

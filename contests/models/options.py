@@ -40,6 +40,10 @@ class ContestOptions(models.Model):
     gold_medals = models.PositiveSmallIntegerField(default=4)
     silver_medals = models.PositiveSmallIntegerField(default=4)
     bronze_medals = models.PositiveSmallIntegerField(default=4)
+    fits_medals = models.BooleanField(default=False, db_default=False)
+    """The number of teams decides in place of the three numbers, until the jury changes one."""
+    shows_honors = models.BooleanField(default=True, db_default=True)
+    """The results' page and the ceremony name honors. Files and APIs always have them."""
     medal_shares = models.CharField(max_length=60, blank=True, default="", db_default="")
     """The shares of the teams at which gold, silver and bronze end, such as "1/12, 1/4, 1/2". Empty: the numbers count."""
 

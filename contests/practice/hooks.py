@@ -2,10 +2,11 @@
 
 from config.shared.registry import PANELS, Panel
 from contests.practice import views
+from contests.practice.admin import final_checks
 from contests.practice.copies import enter
 from contests.practice.offer import open_contests
 from contests.practice.settings import PracticeOptions
-from contests.registry import LATE_JOINING, SETTINGS, LateJoining
+from contests.registry import FINAL_CHECKS, LATE_JOINING, SETTINGS, LateJoining
 
 PANELS.add(Panel("site/below limits", "practice/button.html", views.button_facts))
 PANELS.add(Panel("site/news", "practice/note.html", views.copy_facts))
@@ -14,4 +15,5 @@ PANELS.add(Panel("operators/above settings", "practice/on_settings.html", views.
 PANELS.add(Panel("operators/above contest", "practice/newcomers.html", views.newcomer_facts))
 PANELS.add(Panel("operators/above contest", "practice/in_copy.html", views.copy_facts))
 LATE_JOINING.add(LateJoining(open_contests, enter))
+FINAL_CHECKS.add(final_checks)
 SETTINGS.add(PracticeOptions)

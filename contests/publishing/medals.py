@@ -5,13 +5,15 @@ import re
 from dataclasses import replace
 from fractions import Fraction
 
-from contests.models import Activity, options_of
+from contests.models import Activity, ContestOptions, options_of
 from contests.models.options import is_class
 from contests.publishing.published import newest
 from contests.publishing.ranking import ranking_of
 from contests.standings.awards import Medals
 
 USUAL_SHARES = "1/12, 1/4, 1/2"
+TEAMS_PER_MEDAL = 12
+"""With the usual four of each kind from 48 teams on, a quarter of the teams get a medal."""
 _FRACTION = re.compile(r"0|1|[0-9]+/[1-9][0-9]*|0\.[0-9]+")
 _PERCENTAGE = re.compile(r"([0-9]+(?:\.[0-9]+)?)%")
 
@@ -28,6 +30,8 @@ def medals_of(activity: Activity) -> Medals:
             return Medals(0, 0, 0)
         if options.medal_shares:
             return medals_by_shares(options.medal_shares, ranked_teams(activity))
+        if follows_teams(options):
+            return fitting_medals(activity)
         return Medals(options.gold_medals, options.silver_medals, options.bronze_medals)
     if options.medal_shares and not is_class(activity):
         teams = ranked_teams(activity)
@@ -42,6 +46,18 @@ def proposed_medals(activity: Activity) -> Medals:
     if not shares or is_class(activity):
         return present
     return replace(medals_by_shares(shares, ranked_teams(activity)), extra_bronze=present.extra_bronze)
+
+
+def follows_teams(options: ContestOptions) -> bool:
+    """Return True while a new contest's numbers are untouched. A program can set them too."""
+    numbers = Medals(options.gold_medals, options.silver_medals, options.bronze_medals)
+    return options.fits_medals and numbers == Medals()
+
+
+def fitting_medals(activity: Activity) -> Medals:
+    """Return one to four medals of each kind, by the number of teams."""
+    count = min(max(1, ranked_teams(activity) // TEAMS_PER_MEDAL), Medals().gold)
+    return Medals(count, count, count)
 
 
 def ranked_teams(activity: Activity) -> int:

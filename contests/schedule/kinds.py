@@ -32,6 +32,8 @@ class Kind:
             languages=list(self.languages),
             feedback=self.feedback,
             joining_code=code,
+            fits_medals=self.has_medals,
+            shows_honors=False,
             **dict.fromkeys(SWITCHED_ON.get(self.name, ()), True),
             **medals,
         )

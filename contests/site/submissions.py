@@ -149,7 +149,7 @@ def _judged(contest: Activity, sent: ContestSubmission, start: dict[str, Any], b
     language = name_of(str(report.get("language") or sent.language))
     points = _points(sent, whole.problems[str(sent.lane_id)], start["lateness"]) if board.has_points else ()
     mark = "half" if points and sent.score else "cross"
-    start |= {"mark": "check" if sent.verdict == ACCEPTED else mark, "title": _verdict(contest, sent.verdict)}
+    start |= {"mark": "check" if sent.verdict == ACCEPTED else mark, "title": verdict_in_words(contest, sent.verdict)}
     # A part of the points can be the one that completes a problem.
     counts = _counts(sent, board, whole) if sent.verdict == ACCEPTED or (points and sent.score) else ()
     if sent.manual_verdict:
@@ -175,7 +175,7 @@ def _in_exam(contest: Activity, sent: ContestSubmission, start: dict[str, Any], 
         return Entry(**start, mark="wait", title=_("Judging"), notes=_some(language))
     if verdict := sent.verdict:
         link = _("What the compiler said") if verdict in FREE else ""
-        return Entry(**start, mark="cross", title=_verdict(contest, verdict), notes=_some(language), link=link)
+        return Entry(**start, mark="cross", title=verdict_in_words(contest, verdict), notes=_some(language), link=link)
     notes = _some(language, _("the result is shown when everybody has finished"))
     return Entry(**start, mark="clock", title=_("Received"), notes=notes, link=_("Results of the samples"))
 
@@ -215,7 +215,7 @@ def _names_tests(contest: Activity) -> bool:
     return feedback_for(options_of(contest).feedback, Role.TEAM).first_failed
 
 
-def _verdict(contest: Activity, word: str) -> str:
+def verdict_in_words(contest: Activity, word: str) -> str:
     if word == ACCEPTED:
         return _("Accepted")
     return _("Not allowed for this problem") if word == Verdict.POLICY_VIOLATION else _(team_verdict(contest, word))
@@ -253,8 +253,8 @@ def _before(contest: Activity, sent: ContestSubmission) -> str:
     if sent.attempt == 1:
         return ""
     results = [job.result for job in sent.attempts if job.attempt < sent.attempt and hasattr(job, "result")]
-    before = _verdict(contest, next((result.verdict for result in results if result.verdict), sent.verdict))
-    return "" if before == _verdict(contest, sent.verdict) else _("judged again, was %(verdict)s") % {"verdict": before}
+    before = verdict_in_words(contest, next((result.verdict for result in results if result.verdict), sent.verdict))
+    return "" if before == verdict_in_words(contest, sent.verdict) else _("judged again, was %(verdict)s") % {"verdict": before}
 
 
 def _late(viewer: Viewer, sent: ContestSubmission, entry: Entry) -> Entry:

@@ -109,7 +109,8 @@ class SubmitForm(forms.Form):
         narrower = {letter: [language.id for language in taken] for letter, taken in self.taken.items() if len(taken) < len(titles)}
         field.choices = [(language.id, language.title) for language in choices]
         field.error_messages["invalid_choice"] = translated(NOT_OFFERED, self.contest)
-        field.widget.choices = [("", "\N{EN DASH}"), *((code, titles[code]) for code in narrower.get(self["problem"].value(), titles))]
+        codes = narrower.get(self["problem"].value(), titles)
+        field.widget.choices = _language_choices([one for one in choices if one.id in codes])
         field.widget.attrs["data-endings"] = json.dumps(endings(choices))
         if narrower:
             field.widget.attrs["data-taken"] = json.dumps({"titles": titles, "byProblem": narrower})
@@ -280,6 +281,20 @@ class SubmitForm(forms.Form):
             only = _("Problem %(letter)s takes only: %(languages)s.") % facts
             self.add_error("language", only if taken else translated(NONE_OFFERED, self.contest))
         return found
+
+
+def _language_choices(offered: list[Language]) -> list[tuple[str, Any]]:
+    """List one language of each family, and its other versions apart at the end."""
+    first: dict[str, tuple[str, str]] = {}
+    others = []
+    for language in offered:
+        if language.family in first:
+            others.append((language.id, _title(language)))
+        else:
+            first[language.family] = language.id, _title(language)
+    # On a problem's page, the field has no other visible label.
+    choices: list[tuple[str, Any]] = [("", _("Language")), *first.values()]
+    return [*choices, (_("Other versions"), others)] if others else choices
 
 
 def _title(language: Language) -> str:

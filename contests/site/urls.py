@@ -3,7 +3,7 @@
 from django.urls import include, path
 
 from config.shared.pages import theme
-from contests.site import contest, contests, drafts, problem, scoreboard, submission
+from contests.site import changed_results, contest, contests, drafts, problem, scoreboard, submission
 from contests.site.accounts import joining, openid, passwords, registration, tokens
 from contests.site.live import subscription
 from contests.site.live.fingerprints import fingerprinted
@@ -31,6 +31,7 @@ OF_A_CONTEST = [
     path("/draft-key", drafts.key, name="draft_key"),
     path("/submissions", fingerprinted(submission.listed), name="submissions"),
     path("/submissions/<uuid:submission>", fingerprinted(submission.page), name="submission_page"),
+    path("/submissions/<uuid:submission>/read", changed_results.read, name="read_result"),
     path("/submissions/<uuid:submission>/source", submission.download, name="source"),
 ]
 

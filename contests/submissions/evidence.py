@@ -5,19 +5,25 @@ It is for the jury. `contests.site.sample_runs` chooses what a team reads of it.
 It comes from a runner: what cannot be read is left out, and nothing in it is believed to be there.
 """
 
-from collections.abc import Iterator
+import hashlib
+from collections.abc import Collection, Iterator
+from contextlib import suppress
 from dataclasses import dataclass
+from functools import lru_cache
 from itertools import zip_longest
 from typing import Any
+from uuid import UUID
 
 from judging.errors import StorageUnavailable
 from judging.files import open_file
 from judging.files.source_text import Piece, legible
 from judging.json_documents import read_object
-from judging.models import Attachment, Job
+from judging.models import Attachment, Job, StoredFile
 from runners.agent.judging.details import EVIDENCE_ROLE
 
 MOST_READ = 8 << 20
+KEPT_BYTES = 64 << 10
+"""The runner sends so much of each text."""
 MOST_LINES = 300
 BEFORE = 5
 """So many equal lines are shown before the first one that differs, where the text is long."""
@@ -71,15 +77,44 @@ def failed_tests(job: Job) -> dict[int, FailedTest]:
     """Return the tests that the machine sent data of, by their numbers."""
     result = getattr(job, "result", None)
     kept = Attachment.objects.filter(delivery=result.token, name=EVIDENCE_ROLE).select_related("file").first() if result else None
-    if kept is None or kept.file.size_bytes > MOST_READ:
+    if kept is None:
         return {}
     try:
-        with open_file(kept.file) as stream:
-            said = read_object(stream.read(MOST_READ).decode(errors="replace")).get("tests")
+        found = [_test(each) for each in _tests_in(kept.file)]
     except StorageUnavailable:
         return {}
-    found = [_test(each) for each in said[:20] if isinstance(each, dict)] if isinstance(said, list) else []
     return {test.no: test for test in found if test}
+
+
+def output_digests(deliveries: Collection[UUID], number: int) -> dict[UUID | None, str]:
+    """Return a digest of each delivery's output at a test. It is empty without any output."""
+    kept = Attachment.objects.filter(delivery__in=deliveries, name=EVIDENCE_ROLE)
+    digests: dict[UUID | None, str] = {}
+    with suppress(StorageUnavailable):
+        for attachment in kept.select_related("file"):
+            digests[attachment.delivery_id] = _output_digest(attachment.file, number)
+    return digests
+
+
+@lru_cache(maxsize=4000)  # an open overview asks every few seconds
+def _output_digest(file: StoredFile, number: int) -> str:
+    test = next((each for each in _tests_in(file) if each.get("no") == number), {})
+    text, size = _text(test.get("output"))
+    words = " ".join(text.split())
+    if not words or "dialogue" in test:
+        return ""
+    # Of a long output, only the beginning and the length are known.
+    length = size if size > KEPT_BYTES else 0
+    return hashlib.sha256(f"{length} {words}".encode(errors="replace")).hexdigest()
+
+
+def _tests_in(file: StoredFile) -> list[dict[str, Any]]:
+    """Raises StorageUnavailable."""
+    if file.size_bytes > MOST_READ:
+        return []
+    with open_file(file) as stream:
+        said = read_object(stream.read(MOST_READ).decode(errors="replace")).get("tests")
+    return [each for each in said[:20] if isinstance(each, dict)] if isinstance(said, list) else []
 
 
 def _test(said: dict[str, Any]) -> FailedTest | None:

@@ -59,7 +59,7 @@ class ActionForm(MergingForm, forms.Form):
 
 
 class ReasonForm(ActionForm):
-    """Ask why. In a class the reason is optional, because a teacher decides alone."""
+    """Ask why. That is optional for a routine step, and in a class: a teacher decides alone."""
 
     reason_help_text = ""
     """Says who reads the reason, if not only operators do."""
@@ -74,12 +74,16 @@ class ReasonForm(ActionForm):
         if self.reason_help_text:
             self.fields["reason"].help_text = contests().worded(self.reason_help_text, self.own_contest)
             del self.fields["reason"].widget.attrs["placeholder"]
-        self.is_reason_optional = contests().is_class(self.own_contest)
+        self.is_reason_optional = self.is_routine() or contests().is_class(self.own_contest)
         if self.is_reason_optional:
             make_optional(self.fields["reason"])
 
+    def is_routine(self) -> bool:
+        """Return True for a step that most contests take."""
+        return False
+
     def clean_reason(self) -> str:
-        """Return the reason, or a sentence in place of one that a teacher left out."""
+        """Return the reason, or a sentence in place of one that was left out."""
         reason: str = self.cleaned_data["reason"]
         if not reason and self.is_reason_optional:
             return NO_REASON

@@ -13,7 +13,11 @@ FIRST_YEAR, LAST_YEAR = 1970, 2999
 MOST_BARE_HOURS = 24
 """Without a colon, a larger number may mean minutes."""
 LENGTH = re.compile(r"(?P<hours>[0-9]{1,4})(:(?P<minutes>[0-5][0-9]))?")
-DAYS = re.compile(r"([1-9][0-9]{0,2}) ?(d|days?)", re.IGNORECASE)
+WITH_UNIT = {
+    "days": re.compile(r"([1-9][0-9]{0,2}) ?(d|days?)", re.IGNORECASE),
+    "hours": re.compile(r"([1-9][0-9]{0,3}) ?(h|hours?)", re.IGNORECASE),
+    "minutes": re.compile(r"([1-9][0-9]{0,4}) ?(min|minutes?)", re.IGNORECASE),
+}
 
 
 class ExactField(forms.Field):
@@ -54,8 +58,9 @@ class LengthField(ExactField, forms.CharField):
         said = super().clean(value)
         if not said:
             return None
-        if days := DAYS.fullmatch(said):
-            return timedelta(days=int(days[1]))
+        for unit, pattern in WITH_UNIT.items():
+            if count := pattern.fullmatch(said):
+                return timedelta(**{unit: int(count[1])})
         found = LENGTH.fullmatch(said.strip())
         if found and not found["minutes"] and int(found["hours"]) > MOST_BARE_HOURS:
             hours = int(found["hours"])

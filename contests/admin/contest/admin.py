@@ -7,6 +7,7 @@ from django.contrib import admin, messages
 from django.core.exceptions import PermissionDenied
 from django.db.models import QuerySet
 from django.http import HttpRequest, HttpResponse
+from django.urls import reverse
 from django.utils.html import format_html
 from django.utils.safestring import SafeString
 from unfold.enums import ActionVariant
@@ -15,6 +16,7 @@ from config.shared.admin import html
 from config.shared.admin.action_views import ActionResult
 from config.shared.admin.decorators import column, dialog_action
 from config.shared.admin.filters import SeenSelectFilter
+from config.shared.admin.forms import NoteForm
 from config.shared.admin.options import BaseAdmin
 from config.shared.database import Clock, database_now
 from config.shared.signing import actor
@@ -110,6 +112,7 @@ class ActivityAdmin(PoolFieldsMixin, BaseAdmin):
         "add_week",
         "print_passwords",
         "reveal",
+        "make_public",
         "retag",
         "reserve",
         "give_back",
@@ -343,6 +346,19 @@ class ActivityAdmin(PoolFieldsMixin, BaseAdmin):
     def reveal(self, request: HttpRequest, contest: Activity, form: RevealForm) -> str:
         form.save()
         return worded(f"{who_sees_the_scoreboard(contest, at=database_now())} the final scoreboard now.", contest)
+
+    @dialog_action(
+        description="Make it public",
+        permissions=["contests.change_activity"],
+        help_text="Without logging in, everybody can read its problems, and its scoreboard with "
+        "all names unless that is hidden. Settings can take this back.",
+        form_submit_text="Make it public",
+        form_class=NoteForm,
+    )
+    def make_public(self, request: HttpRequest, contest: Activity, form: NoteForm) -> SafeString:
+        Activity.objects.filter(id=contest.id).update(public=True)
+        address = request.build_absolute_uri(reverse("contest", args=[contest.slug]))
+        return format_html('It is public. Share <a href="{0}">{0}</a>', address)
 
     @dialog_action(
         description="Delete the $contest",

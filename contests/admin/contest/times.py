@@ -34,7 +34,11 @@ class ContestTimesForm(ActionForm):
 
     title = forms.CharField(label="Name", max_length=200, widget=UnfoldAdminTextInputWidget)
     opens_at = MomentField(label="Start")
-    length = LengthField(label="Length", required=False, help_text="Hours and minutes, such as 5:00, or 2 days. Empty: it never ends.")
+    length = LengthField(
+        label="Length",
+        required=False,
+        help_text="Such as 5:00, 3 hours or 2 days. Empty: it never ends.",
+    )
     freeze = forms.IntegerField(
         label="Scoreboard freezes, in minutes before the end",
         required=False,
@@ -237,6 +241,9 @@ class RevealForm(FixedChangeForm, ReasonForm):
     """The dialog that reveals the results of the freeze."""
 
     change = Reveal()
+
+    def is_routine(self) -> bool:
+        return True
 
     def facts(self) -> Iterator[object]:
         yield worded(f"{who_sees_the_scoreboard(self.contest, at=database_now())} the scoreboard.", self.contest)

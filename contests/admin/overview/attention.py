@@ -8,6 +8,7 @@ from django.db.models import Q
 from django.urls import reverse
 
 from contests.access import has_ended
+from contests.admin.overview.doubted_tests import LEAST_PROGRAMS, doubt_about
 from contests.admin.overview.faults import fault_matters
 from contests.admin.overview.packages import Versions, failed_trials
 from contests.admin.overview.timetable import timetable_matters
@@ -16,6 +17,7 @@ from contests.admin.rejudgings.outdated import count_outdated
 from contests.admin.shared.replaced import not_rejudged
 from contests.matters import Matter
 from contests.models import Activity, Assignment
+from contests.problems.failed_tests import ReportedTest, name_tests
 from contests.problems.limits import limits_of
 from contests.problems.offered import leaves_no_language, offered
 from contests.registry import MATTERS
@@ -24,7 +26,7 @@ from contests.site.wording import worded
 from contests.submissions.rejudgings import held_rejudgings
 from judging.errors import StorageUnavailable
 from judging.files.blobs import storage
-from judging.models import Job, RejudgingItem, RejudgingState, present_versions
+from judging.models import Job, ProblemVersion, RejudgingItem, RejudgingState, present_versions
 from judging.rules.states import OPEN, JobState
 from judging.text import many
 from runners.models import DEFAULT_POOL
@@ -40,7 +42,8 @@ def lines(contest: Activity, board: Board, *, now: datetime, is_polled: bool = F
     """Return all matters that need a person, the worst first."""
     tasks = list(assignments_of(contest).select_related("lane"))
     versions = _versions(tasks)
-    found = [*fault_matters(contest, tasks, now, is_polled=is_polled), *_unsolved(contest, board), *_packages(contest, versions)]
+    found = list(fault_matters(contest, tasks, now, is_polled=is_polled))
+    found += [*_doubted(contest, board, versions), *_packages(contest, versions)]
     found += timetable_matters(contest, now)
     found += of_features(contest, now)
     if not has_ended(contest, at=now):  # after the end, the list of what is left to do names rejudgings
@@ -101,11 +104,16 @@ def _packages(contest: Activity, versions: Versions) -> Iterator[Matter]:
             yield Matter(f"replaced {task.id}", bold, rest, f"Open submissions to {task.slug}", address, red=False, icon="replay")
 
 
-def _unsolved(contest: Activity, board: Board) -> Iterator[Matter]:
-    """Return a line for each problem that many teams tried and no team solved."""
+def _doubted(contest: Activity, board: Board, versions: Versions) -> Iterator[Matter]:
+    """Yield a line for each problem whose tests may be wrong, by what the teams have sent."""
+    by_lane = {str(task.lane_id): version for task, version in versions.items()}
     for balloon in board.balloons:
         tried, tries, solved = (board.rows.totals[kind, balloon.id] for kind in ("tried", "tries", "solved"))
-        if tried >= MANY_TEAMS and not solved:
+        is_hard = tried >= LEAST_PROGRAMS and 2 * solved < tried
+        version = by_lane.get(balloon.id)
+        if is_hard and version and (same_output := _same_output(contest, balloon, version, tried)):
+            yield same_output
+        elif tried >= MANY_TEAMS and not solved:
             words = f"{tries} tries by {tried} teams"
             yield _suspect(contest, balloon, words) or Matter(
                 f"unsolved {balloon.letter}",
@@ -116,6 +124,31 @@ def _unsolved(contest: Activity, board: Board) -> Iterator[Matter]:
                 red=False,
                 icon="lightbulb",
             )
+
+
+def _same_output(
+    contest: Activity,
+    balloon: Balloon,
+    version: ProblemVersion,
+    tried: int,
+) -> Matter | None:
+    """Return a line about the test that most teams fail with one output."""
+    lane = UUID(balloon.id)
+    doubt = doubt_about(lane, version, tried=tried)
+    if doubt is None:
+        return None
+    [test] = name_tests([ReportedTest(lane, version.id, doubt.number)], {lane: version}).values()
+    teams = worded("$teams", contest)
+    page = reverse("jury_submission", args=[contest.slug, doubt.example])
+    return Matter(
+        f"unsolved {balloon.letter}",
+        f"{doubt.teams} of {tried} {teams} fail test {test} of {balloon.letter}",
+        "with the same output. Is the test right?",
+        f"Look at test {test}",
+        f"{page}?test={doubt.number}",
+        red=False,
+        icon="lightbulb",
+    )
 
 
 def _suspect(contest: Activity, balloon: Balloon, words: str) -> Matter | None:

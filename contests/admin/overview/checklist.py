@@ -17,6 +17,7 @@ from contests.admin.submissions.downloads import READ_SOURCE
 from contests.matters import BUSY, DONE, TO_DO, WARNING, WRONG, Check
 from contests.models import Activity, Participant, options_of
 from contests.models.options import ContestKind, is_class, kind_of
+from contests.problems.offered import offered
 from contests.problems.statements import State
 from contests.registry import FINAL_CHECKS
 from contests.schedule.plan import parts_outside
@@ -69,7 +70,10 @@ def _times(contest: Activity) -> Iterator[Check]:
 def _problems(contest: Activity, rows: Sequence[Row], steps: str) -> Iterator[Check]:
     show = ("Show", f"{steps}?step=problems")
     for row in rows:
-        if row.fault:
+        is_measured = row.needs_limit and row.is_being_tried and not row.lacks_language
+        if is_measured:
+            yield Check(BUSY, f"Measuring the time limit of {row.balloon.letter}", *show)
+        elif row.fault:
             yield Check(WRONG, f"Problem {row.balloon.letter} {row.fault}", *show)
         if row.urgent_notes:
             yield Check(WARNING, f"Problem {row.balloon.letter} has {many(len(row.urgent_notes), 'warning')}", *show)
@@ -165,7 +169,14 @@ def _at_zero(in_its_pools: Q, address: str) -> Check:
 
 
 def _languages(contest: Activity) -> Iterator[Check]:
-    if lacking := missing(contest):
+    lacking = missing(contest)
+    usable = offered(contest) if lacking else []
+    if usable and not options_of(contest).languages:
+        # The director has asked for no language, so none is missing.
+        names = ", ".join(language.title for language in usable)
+        address = reverse("jury_settings", args=[contest.slug])
+        yield Check(DONE, f"Languages: {names}", "Settings", address)
+    elif lacking:
         names = ", ".join(language.title for language in lacking)
         words = worded(f"No runner can judge {names}: $teams cannot choose {'it' if len(lacking) == 1 else 'them'}", contest)
         yield Check(WARNING, words, "Runners", reverse("admin:runners_runner_changelist"))
@@ -204,9 +215,25 @@ def _rejudgings(contest: Activity) -> Check:
 def _scoreboard(viewer: Viewer) -> Check:
     contest = viewer.contest
     if not is_frozen(contest, at=viewer.now):
-        return Check(DONE, worded(f"{who_sees_the_scoreboard(contest, at=viewer.now)} the final scoreboard", contest), order=50)
+        words = f"{who_sees_the_scoreboard(contest, at=viewer.now)} the final scoreboard"
+        return _with_public_link(contest, Check(DONE, worded(words, contest), order=50))
     reveal = reverse("admin:contests_activity_reveal", args=[contest.id])
     return Check(TO_DO, _hidden(contest), "Reveal the scoreboard", reveal, "dialog", "contests.change_activity", order=50)
+
+
+def _with_public_link(contest: Activity, check: Check) -> Check:
+    if contest.scoreboard_hidden or is_class(contest):
+        return check
+    if contest.public:
+        address = reverse("scoreboard", args=[contest.slug])
+        return replace(check, button="Public link", address=address)
+    return replace(
+        check,
+        button="Make it public",
+        address=reverse("admin:contests_activity_make_public", args=[contest.id]),
+        kind="dialog",
+        permission="contests.change_activity",
+    )
 
 
 def _download(contest: Activity) -> Check:

@@ -45,6 +45,13 @@ class ApplyRejudgingForm(ConfirmSummaryMixin, ReasonForm):
     def warning(self) -> str:
         return warning_of(self.obj)
 
+    def is_routine(self) -> bool:
+        return True
+
+    def clean_reason(self) -> str:
+        reason: str = self.cleaned_data["reason"] or self.obj.reason
+        return reason
+
     def get_digest(self) -> str:
         """Cover every number that is shown, and whose verdict changes to what."""
         changes = [(each.submission.id, each.old, each.new) for each in self.found.changes]

@@ -15,7 +15,7 @@ from django.urls import reverse
 from unfold.widgets import UnfoldBooleanSwitchWidget
 
 from config.shared.admin.action_views import redirect_from_dialog
-from config.shared.admin.forms import ReasonForm
+from config.shared.admin.forms import NO_REASON, ReasonForm
 from config.shared.pages.not_done import FormResponse
 from config.shared.signing import actor
 from contests.access import EVERYTHING
@@ -62,6 +62,9 @@ class ContestRejudgeForm(ReasonForm):
         # Where no team has a verdict yet there is nothing to hold back.
         self.initial["aside"] = Result.objects.filter(submission__in=self.obj[:MOST_ROWS], verdict__gt="").exists()
 
+    def is_routine(self) -> bool:
+        return True
+
     def get_summary(self) -> Iterator[object]:
         """Yield how many submissions are judged again, and how many not and why."""
         seen = rejudging.preview(self.obj)
@@ -91,6 +94,9 @@ def begin(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     if form.is_valid():
         cleaned_data, organization = form.cleaned_data, organization_for(request)
         words = ", ".join(chosen.values()) or f"all of {viewer.contest.title}"
+        if problem and cleaned_data["reason"] == NO_REASON:
+            # The reason is also its name in lists.
+            cleaned_data["reason"] = f"Problem {problem.slug}"
         wanted = rejudging.Wanted(cleaned_data["reason"], words, aside=cleaned_data["aside"], organization=organization)
         try:
             made = rejudging.begin(ids, by=actor(request), wanted=wanted)

@@ -79,6 +79,10 @@ class PublishResultsForm(ConfirmSummaryMixin, ReasonForm):
         """Return what they rest on, asked once."""
         return publishing.readiness(self.obj)
 
+    def is_routine(self) -> bool:
+        """Results that are not final, or that correct earlier ones, need a reason."""
+        return not self.ready.unfinished and not self.obj.publications.exists()
+
     def clean(self) -> dict[str, Any]:
         """Return what was said, with the medals and overrides as `publish` takes them."""
         cleaned_data = super().clean()

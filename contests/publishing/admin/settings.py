@@ -7,12 +7,18 @@ from unfold.widgets import (
     UnfoldAdminTextInputWidget,
 )
 
-from contests.admin.contest.options import OptionsForm
-from contests.models import Activity
+from contests.admin.contest.options import OptionsForm, switch
+from contests.models import Activity, ContestOptions
 from contests.models.options import ContestKind
 from contests.publishing.admin.cut_offs import cut_offs
 from contests.publishing.admin.dialog import medals_field
-from contests.publishing.medals import USUAL_SHARES, proposed_medals, read_shares
+from contests.publishing.medals import (
+    USUAL_SHARES,
+    fitting_medals,
+    follows_teams,
+    proposed_medals,
+    read_shares,
+)
 from contests.registry import SettingsGroup
 
 MEDALS = frozenset({"gold_medals", "silver_medals", "bronze_medals"})
@@ -34,15 +40,32 @@ class MedalOptions(OptionsForm):
         "the best half bronze. Percentages work too. Empty: the numbers above count.",
     )
 
+    shows_honors = switch(
+        "The results show honors",
+        "Highest honors, high honors and honors, as at the ICPC World Finals.",
+    )
+
+    def load_options(self, options: ContestOptions) -> None:
+        super().load_options(options)
+        if follows_teams(options):
+            self.initial.update(dict.fromkeys(MEDALS, fitting_medals(self.instance).gold))
+            words = "The numbers grow with the $teams until you change one."
+            self.fields["gold_medals"].help_text = words
+
     def not_in_a_class(self) -> frozenset[str]:
-        return super().not_in_a_class() | MEDALS | {"medal_shares"}
+        return super().not_in_a_class() | MEDALS | {"medal_shares", "shows_honors"}
 
     def unknown_to_client(self) -> frozenset[str]:
-        return super().unknown_to_client() | MEDALS | {"medal_shares"}
+        # Only on a page does a missing switch mean off.
+        switches = set() if "form_token" in self.data else {"shows_honors"}
+        return super().unknown_to_client() | MEDALS | {"medal_shares"} | switches
 
     def changed_options(self) -> dict[str, Any]:
         changed = super().changed_options()
         changed |= {name: changed[name] or 0 for name in MEDALS.intersection(changed)}
+        if follows_teams(self.options) and MEDALS.intersection(changed):
+            changed |= {name: self.cleaned_data[name] or 0 for name in MEDALS}
+            changed["fits_medals"] = False
         if "medal_shares" not in self.data and MEDALS.intersection(self.data) and self.options.medal_shares:
             # A client that does not know shares expects its numbers to count.
             changed["medal_shares"] = ""

@@ -233,15 +233,16 @@
     note.hidden = false;
   });
 
-  // Unread answers: counted in the tab and in the page's title, and told by the browser where the team allowed it.
+  // Unread answers and changed results: counted in the page's title, and told by the browser where the team allowed it.
   let title = document.title;
-  const told = new Set([...document.querySelectorAll("#news [data-id]")].map((node) => node.dataset.id));
+  const UNREAD = "#news [data-id],#changed-results [data-id]";
+  const told = new Set([...document.querySelectorAll(UNREAD)].map((node) => node.dataset.id));
   function news() {
     if (!document.getElementById("standing")) return;
-    const unread = document.querySelectorAll("#news [data-id]");
-    const count = unread.length;
+    const unread = document.querySelectorAll(UNREAD);
+    const count = document.querySelectorAll("#news [data-id]").length;
     remind();
-    const all = count + fresh.length;
+    const all = unread.length + fresh.length;
     document.title = `${all ? `(${all}) ` : ""}${fresh[fresh.length - 1] ?? title}`;
     for (const badge of document.querySelectorAll("[data-count]")) {
       badge.textContent = count;

@@ -291,3 +291,10 @@ def test_a_problem_without_solutions_is_proposed_a_usual_limit_and_waits_for_the
 
     assert "A Oak 2 s" in after
     assert "no submissions of its own" not in after
+
+
+def test_a_limit_that_is_being_measured_is_no_error_before_the_start(client, judge):
+    checks = words(client.get("/admin/contest/cup/"))
+
+    assert "Measuring the time limit of A" in checks
+    assert "Problem A needs a time limit" not in checks

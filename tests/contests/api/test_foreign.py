@@ -120,6 +120,10 @@ DOORS = {
         "POST /contests/{slug}/submissions/{submission}/comments/read",
         "POST /contests/ours-cup/submissions/{submission}/comments/read",
     ],
+    "contests/<slug:slug>/submissions/<uuid:submission>/read": [
+        "POST /contests/{slug}/submissions/{submission}/read",
+        "POST /contests/ours-cup/submissions/{submission}/read",
+    ],
     "contests/<slug:slug>/draft-key": ["GET /contests/{slug}/draft-key"],
     "contests/<slug:slug>/events": ["GET /contests/{slug}/events"],
     "contests/<slug:slug>/runs": ["POST /contests/{slug}/runs"],

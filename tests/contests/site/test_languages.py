@@ -85,6 +85,9 @@ def test_the_list_before_the_start_names_languages_that_no_machine_can_judge(cup
     machine_with(*known)
 
     assert "No runner can judge" not in before
+    unasked = words(jury.get("/admin/contest/cup/"))
+    assert ("No runner can judge" in unasked, "Languages: " in unasked) == (False, True)
+    ContestOptions.objects.create(activity=cup.activity, languages=["c", "typescript", "ruby"])
     assert "No runner can judge TypeScript, Ruby: teams cannot choose them Runners" in words(jury.get("/admin/contest/cup/"))
     machine_with("ruby")
     assert "No runner can judge TypeScript: teams cannot choose it Runners" in words(jury.get("/admin/contest/cup/"))

@@ -470,3 +470,27 @@ def test_a_start_and_an_end_reach_open_pages_and_lose_no_typed_question(visit, c
     asking.get_by_label("Question").fill("")
     come_back_to(asking)
     asking.locator("body:not([data-first])").wait_for()
+
+
+def test_a_changed_result_reaches_an_open_page(contest, visit):
+    page = visit(LAPTOP)
+    log_in(page)
+    page.wait_for_url("**/contests/cup")
+    page.goto("/contests/cup/problems/A")
+    page.get_by_label("Code").fill(PROGRAM)
+    page.locator("#id_language").select_option("python3")
+    page.get_by_role("button", name="Submit to A").click()
+    page.get_by_text("Queued").first.wait_for()
+    judge("Accepted")
+    page.get_by_text("Accepted").first.wait_for()
+    page.goto("/contests/cup/problems/B")
+
+    queue.rejudge(Submission.objects.get().id, by="user:1", reason="New tests")
+    judge("Wrong answer")
+    come_back_to(page)
+
+    page.locator("#changed-results").get_by_text("Accepted → Wrong answer").wait_for()
+    assert page.title().startswith("(1) ")
+    page.get_by_role("button", name="Mark as read").click()
+    page.get_by_role("heading", name="Wrong answer").wait_for()
+    expect(page.locator("#changed-results p")).to_have_count(0)

@@ -258,6 +258,8 @@ def _contests(jury: Operating) -> None:
     del jury.client.defaults["HTTP_ACCEPT"]
     shadow.delete()
     jury.send("contests_activity_remove", copy)
+    jury.send("contests_activity_make_public", contest)
+    jury.send("contests_activity_open_practice", contest)
     jury.send("contests_round_change", jury.cup.later, title="Week 2")
     jury.send("contests_round_remove", factories.RoundFactory(activity=contest, position=3))
     ContestOptions.objects.filter(activity=contest).update(kind="class")

@@ -129,6 +129,9 @@ def break_machine(reader, terminal, page, runner):
     terminal.run(reader.code("sh"))
     runner.wait_for("well again")
     until(lambda: page.request.get("/api/v1/health/judging").ok, pause=0.5)
+    terminal.run(reader.code("sh"))
+    page.reload()
+    expect(page.get_by_text("3 alerts")).to_have_count(0)
 
 
 def catch_disagreement(reader, terminal, page, runner):

@@ -1,0 +1,87 @@
+"""The overview asks whether a test is right when most teams fail it with one output."""
+
+import json
+
+import pytest
+
+from config.shared.database import database_now
+from contests.access import Role
+from judging import queue
+from judging.models import Attachment
+from tests import factories
+from tests.support.reading import words
+
+pytestmark = pytest.mark.slow
+OVERVIEW = "/admin/contest/cup/"
+QUESTION = "Is the test right?"
+
+
+def prints(cup, team, output, *, test=4, source=None):
+    """Send a program that fails a test with this output. With None it is accepted."""
+    sent = cup.sent(team, source or f"# by {team.id}\n".encode())
+    box = factories.box()
+    job = factories.claimed(box).row
+    report = queue.Report(verdict="Accepted")
+    if output is not None:
+        shown = {"no": test, "output": {"text": output, "size": len(output)}}
+        file = factories.stored_file(json.dumps({"tests": [shown]}).encode())
+        Attachment.objects.create(delivery_id=job.token, name="jury", file=file, created_at=database_now())
+        report = queue.Report(verdict="Wrong answer", props=json.dumps({"failedTest": test}))
+    queue.report(job.id, report, token=job.token, runner=box.id)
+    return sent
+
+
+@pytest.fixture
+def teams(cup):
+    cup.at("running")
+    return [cup.otters, cup.ravens, *factories.ParticipantFactory.create_batch(4, activity=cup.activity)]
+
+
+def test_five_teams_agree_although_a_sixth_is_accepted(cup, teams):
+    jury = cup.browser(Role.JURY)
+    prints(cup, teams[0], None)
+    for team in teams[1:]:
+        last = prints(cup, team, "4000000000\n", source=b"print(a + b)")
+
+    page = jury.get(OVERVIEW)
+    assert f"5 of 6 teams fail test 4 of A with the same output. {QUESTION}" in words(page)
+    assert f"{OVERVIEW}submissions/{last.id}/?test=4" in page.content.decode()
+
+    cup.new_version()
+    assert QUESTION not in words(jury.get(OVERVIEW))
+
+
+@pytest.mark.parametrize(
+    ("outputs", "is_asked"),
+    [
+        (["7\n", "7", " 7 \n\n"], True),
+        (["7", "7"], False),
+        (["7", "7", "8"], False),
+        (["", "", ""], False),
+        (["7", "7", "7", "8", "9", None], False),
+    ],
+    ids=["but for spaces", "too few", "two of three", "no output", "only half"],
+)
+def test_it_takes_three_programs_and_a_majority(cup, teams, outputs, is_asked):
+    for team, output in zip(teams, outputs, strict=False):
+        prints(cup, team, output)
+
+    assert (QUESTION in words(cup.browser(Role.JURY).get(OVERVIEW))) is is_asked
+
+
+def test_a_few_copies_of_one_program_are_not_enough(cup, teams):
+    for team in teams[:4]:
+        prints(cup, team, "7", source=b"print(7)")
+
+    assert QUESTION not in words(cup.browser(Role.JURY).get(OVERVIEW))
+
+
+def test_a_team_that_mends_the_same_mistake_ends_the_question(cup, teams):
+    jury = cup.browser(Role.JURY)
+    for team in teams:
+        prints(cup, team, "7")
+    assert QUESTION in words(jury.get(OVERVIEW))
+
+    prints(cup, teams[0], None)
+
+    assert QUESTION not in words(jury.get(OVERVIEW))

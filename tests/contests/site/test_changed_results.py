@@ -1,0 +1,90 @@
+"""A team is told of a changed result until it has read that."""
+
+import pytest
+
+from contests.access import Role
+from contests.models import Activity, ContestOptions
+from contests.submissions import rulings
+from judging import queue, rejudging
+from tests.factories import logged_in
+from tests.support.reading import attributes, texts, words
+
+pytestmark = pytest.mark.slow
+JURY = {"by": "user:1", "reason": "New tests"}
+LOST = ["Your result for A has changed. Accepted → Wrong answer"]
+
+
+@pytest.fixture
+def team(cup):
+    cup.at("running")
+    return cup.browser(Role.TEAM)
+
+
+def news(team, page=""):
+    return texts(team.get(f"/contests/cup{page}"), "#changed-results p")
+
+
+def seen(team):
+    [mark] = attributes(team.get("/contests/cup"), "#changed-results [name=seen]", "value")
+    return {"seen": mark}
+
+
+def judge_again(cup, sent, verdict, **result):
+    queue.rejudge(sent.id, **JURY)
+    cup.judge(verdict, **result)
+
+
+def test_an_applied_rejudging_is_news_until_it_is_read_and_so_is_its_undoing(cup, team):
+    sent = cup.judged(cup.ravens, "Accepted")
+    held = rejudging.begin([sent.id], by="user:1", wanted=rejudging.Wanted("New tests", aside=True))
+    queue.sweep()
+    cup.judge("Wrong answer")
+    assert news(team) == []
+
+    rejudging.apply(held, by="user:1")
+    assert [news(team, page) for page in ("", "/problems/A", "/submissions")] == [LOST] * 3
+    assert news(logged_in(cup.otters.user)) == []
+    assert "Announce" in words(cup.browser(Role.JURY).get(f"/admin/contest/cup/rejudgings/{held}/"))
+
+    team.post(f"/contests/cup/submissions/{sent.id}/read", seen(team))
+    assert news(team) == []
+
+    rejudging.undo(held, by="user:1")
+    assert news(team) == ["Your result for A has changed. Wrong answer → Accepted"]
+
+
+def test_a_change_that_the_page_did_not_show_stays_unread(cup, team):
+    sent = cup.judged(cup.ravens, "Accepted")
+    judge_again(cup, sent, "Runtime error")
+    old_page = seen(team)
+    rulings.set_verdict(sent.id, verdict="Wrong answer", points=[0], max_score=None, **JURY)
+
+    team.post(f"/contests/cup/submissions/{sent.id}/read", old_page)
+
+    assert news(team) == LOST
+
+
+def test_other_points_are_news_only_where_points_decide(cup, team):
+    sent = cup.sent(cup.ravens)
+    cup.judge("Partial", score=40, most=100)
+    judge_again(cup, sent, "Partial", score=20, most=100)
+    assert news(team) == []
+
+    Activity.objects.update(scoring="best")
+    assert news(team) == ["Your result for A has changed. 20 of 100 points"]
+
+
+@pytest.mark.parametrize("hidden_by", ["an exam", "the times", "simpler verdicts"])
+def test_what_the_team_may_not_know_is_no_news(cup, team, hidden_by):
+    sent = cup.judged(cup.ravens, "Memory limit exceeded")
+    judge_again(cup, sent, "Runtime error")
+    assert news(team)
+
+    if hidden_by == "the times":
+        Activity.objects.update(closes_at=sent.created_at, freeze_at=None, thaw_at=None)
+    elif hidden_by == "an exam":
+        ContestOptions.objects.create(activity=cup.activity, feedback="exam")
+    else:
+        ContestOptions.objects.create(activity=cup.activity, simplified_verdicts=True)
+
+    assert news(team) == []
