@@ -472,7 +472,10 @@ def test_a_start_and_an_end_reach_open_pages_and_lose_no_typed_question(visit, c
     asking.locator("body:not([data-first])").wait_for()
 
 
-def test_a_changed_result_reaches_an_open_page(contest, visit):
+def test_a_changed_result_reaches_an_open_page(visit, contest):
+    contest.at("running")
+    task = contest.activity.rounds.get().assignments.get()
+    assign(task.round, task.problem, slug="B")
     page = visit(LAPTOP)
     log_in(page)
     page.wait_for_url("**/contests/cup")

@@ -5,6 +5,7 @@ from django.db import connection
 from django.db.models import F
 
 from contests.models import MessageState, Webhook
+from contests.webhooks import managing
 from judging.health.incidents import GRACE
 from judging.health.receivers import Address, Reached
 from judging.health.watch import watch
@@ -56,9 +57,12 @@ def test_tokens_keep_their_terms_but_do_not_come_back_with_a_backup(release):
         }
 
 
-def test_the_webhook_sends_what_waited_and_signs_it_with_the_old_secret(release, settings):
+def test_the_webhook_sends_what_waited_and_signs_it_with_the_old_secret(release, settings, request):
     settings.WEBHOOKS_ALLOW_PRIVATE = True
     webhook = Webhook.objects.get()
+    assert webhook.paused_because == ("restored" if "backup" in request.node.name else "")
+    if webhook.paused_because:
+        managing.resume(webhook.id)
     waiting = list(webhook.messages.filter(state=MessageState.WAITING).order_by("created_at"))
     assert [len(message.attempts) for message in waiting] == [1, 0]
 
