@@ -6,7 +6,7 @@ from django.db import migrations, models
 
 class Migration(migrations.Migration):
     dependencies = [
-        ("contests", "0047_drop_actor"),
+        ("contests", "0048_opinions"),
         ("judging", "0016_faults"),
     ]
 
