@@ -24,6 +24,7 @@ class VersionOrigin(models.Model):
 
     `judges_like` is set if an edit changed only what teams read. It is the digest of the first package that judged the same.
     `is_typed` is True if the form for writing problems made it, so that no dropped file has all of it.
+    `findings` has the records of the notes, by their sentences. Releases up to 0.5.0 left it None.
     """
 
     version = models.OneToOneField(ProblemVersion, on_delete=models.CASCADE, primary_key=True, related_name="origin")
@@ -35,6 +36,7 @@ class VersionOrigin(models.Model):
     refusal = models.TextField(default="", db_default="")
     judges_like = models.CharField(max_length=64, null=True)
     is_typed = models.BooleanField(default=False, db_default=False)
+    findings = models.JSONField(null=True)
 
     class Meta:
         default_permissions = ()

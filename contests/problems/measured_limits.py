@@ -11,7 +11,7 @@ from django.db.models.functions import Now
 from contests.models import Assignment
 from contests.problems import trials
 from contests.problems.packages import set_time_limit, time_limit
-from contests.problems.review import WARNING, notes_on
+from contests.problems.review import findings_on
 from contests.problems.statements import statement_of
 from judging.models import Lane, Verification, VerificationState, present_version
 from judging.transactions import one_read, one_transaction
@@ -69,7 +69,7 @@ def _certain_limit(assignment: Assignment) -> float | None:
     if not statement.needs_limit or measurement is None:
         return None
     # A warning can be about the limit, or about the solutions that were timed.
-    has_warning = any(note.startswith(WARNING) for note in notes_on(version, assignment))
+    has_warning = any(one.gravity == "warning" for one in findings_on(version, assignment))
     if has_warning or measurement.state != VerificationState.DONE:
         return None
     proposal = trials.propose(trials.timings(measurement), statement)

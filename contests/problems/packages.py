@@ -13,7 +13,7 @@ from typing import IO, Any
 from uuid import UUID
 
 from django.db import IntegrityError
-from django.db.models import F, ProtectedError, Value
+from django.db.models import F, ProtectedError, Q, Value
 from django.db.models.functions import Concat
 
 from config.shared import scratch_folders
@@ -24,6 +24,7 @@ from contests.models import Activity, Assignment, Round, VersionOrigin
 from contests.pools.routing import assign, configure, pin
 from contests.problems.sharing import free_slug, unshare
 from contests.problems.statements import oversized
+from contests.problems.stored_findings import records_of
 from judging.errors import NotFound
 from judging.files import problem_versions, store
 from judging.json_documents import read_object
@@ -56,6 +57,8 @@ class Package:
     color: str = ""
     facts: PackageFacts | None = None
     is_typed: bool = False
+    numbered_digest: str = ""
+    """Its digest as releases up to 0.5.0 converted it: with numbers for the tests' names."""
 
 
 def add(contest: Activity, content: IO[bytes], *, name: str) -> Assignment:
@@ -136,9 +139,14 @@ def use_instead(task: Assignment, package: Package, kept: StoredFile, *, expecte
 def is_unchanged(task: Assignment, package: Package, kept: StoredFile) -> bool:
     """Return True if the problem has these files already, however they were zipped."""
     version = present_version(task)
-    if version is None or version.package is None:
-        return False
-    return version.package.sha256 == kept.sha256 or VersionOrigin.objects.filter(version=version, digest=package.digest).exists()
+    return version is not None and _has_files(version, package, kept)
+
+
+def _has_files(version: ProblemVersion, package: Package, kept: StoredFile) -> bool:
+    if version.package is not None and version.package.sha256 == kept.sha256:
+        return True
+    same = Q(digest=package.digest) | Q(digest=package.numbered_digest, findings__isnull=True)
+    return VersionOrigin.objects.filter(same, version=version).exists()
 
 
 def was_edited_since(task: Assignment, package: Package, kept: StoredFile) -> bool:
@@ -146,8 +154,8 @@ def was_edited_since(task: Assignment, package: Package, kept: StoredFile) -> bo
     if not is_typed(present_version(task)):
         return False
     dropped = ProblemVersion.objects.filter(problem=task.problem_id).exclude(origin__is_typed=True).order_by("-number")
-    last = dropped.values_list("package__sha256", "origin__digest").first()
-    return last is not None and (last[0] == kept.sha256 or last[1] == package.digest)
+    last = dropped.first()
+    return last is not None and _has_files(last, package, kept)
 
 
 def is_typed(version: ProblemVersion | None) -> bool:
@@ -158,9 +166,13 @@ def is_typed(version: ProblemVersion | None) -> bool:
 def _add_version(problem: UUID, package: Package, kept: StoredFile, *, props: str = "") -> ProblemVersion:
     version = problem_versions.add_version(problem, package=kept, props=props, facts=package.facts)
     if package.digest:
-        notes = [storable(note) for note in package.notes]
         VersionOrigin.objects.create(
-            version=version, digest=package.digest, notes=notes, original=package.original, is_typed=package.is_typed
+            version=version,
+            digest=package.digest,
+            notes=[storable(note) for note in package.notes],
+            findings=records_of(package.notes),
+            original=package.original,
+            is_typed=package.is_typed,
         )
     return version
 

@@ -1,31 +1,26 @@
 """List everything that was dropped, cut or guessed when a problem's package was read."""
 
 import hashlib
-import re
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
+from dataclasses import replace
 
 from contests.models import Assignment
 from contests.models.problems import CheckedWarnings
 from contests.problems.packages import time_limit
 from contests.problems.statements import Statement, statement_of
+from contests.problems.stored_findings import stored_findings
 from judging.models import ProblemVersion, PromiseState, VerificationItem
 from judging.verification import checker_trial, wrong_programs
 from judging.verification.expected import has_demands
 from runners.agent.judging.verdicts import Verdict
-from runners.agent.packages.harmless_settings import HARMLESS_KEY, MIN_MEMORY_MB, MIN_TIME_MS
+from runners.agent.packages.findings import Finding, Gravity, finding_of
+from runners.agent.packages.harmless_settings import MIN_MEMORY_MB, MIN_TIME_MS
 from runners.agent.packages.sizes import MB
 
-WARNING = "warning: "
-"""Begins a note that can matter for verdicts."""
-NO_LOSS = re.compile(
-    r"stripped the outer folder .*|ignored '(.*/)?(__MACOSX|\.DS_Store|\.git\w*)': hidden"
-    r"|.*: there is no (input validator|accepted submission)|time limit: the package says no .*"
-)
-"""Notes of the reader that are only for a package's author, or that the list of problems has in its own words."""
-
-UNKNOWN_KEY = re.compile(r"(?!warning: ).*: unknown key '(?P<key>.*)'")
-
+SUGGESTED_TIME = "suggested time limit"
+COULD_MATTER = ", which could matter for judging, but has no effect here."
 NONE_ACCEPTED = "None of its solutions was accepted. Check the tests, and whether it needs a checker, a grader or other files."
+UNCOMPILED = "These were tried as solutions, and do not compile: {detail}. Check that none is a grader."
 ANSWERS_REJECTED = "The checker does not accept the jury's own answers. That is right only if they are mere hints for it."
 OLD_DRIVER_FAULTS = (
     "A call does not share the program's global variables, 0 passes for a tiny number, and a large one fails for its last digit."
@@ -33,36 +28,47 @@ OLD_DRIVER_FAULTS = (
 OLD_DRIVER = f"It judges calls as an earlier release did. {OLD_DRIVER_FAULTS} Choose Renew on its page."
 
 
-def notes_on(version: ProblemVersion, task: Assignment) -> list[str]:
-    """Return the notes of the conversion and of the package's reader, warnings first. The statement has its own."""
+def findings_on(version: ProblemVersion, task: Assignment) -> list[Finding]:
+    """Return those of the import and of the reader, warnings first. The statement has its own."""
     origin, own, seconds = getattr(version, "origin", None), statement_of(version), time_limit(task)
-    notes = [*(origin.notes if origin else ()), *(_rated(note) for note in own.package_notes if not NO_LOSS.fullmatch(note))]
-    notes += _on_impossible_limits(statement_of(version, task.lane.config))
+    found = [*(stored_findings(origin).values() if origin else ()), *own.findings]
+    found = [_rated(one, seconds) for one in found if one.gravity != "for the author"]
+    found += _on_impossible_limits(statement_of(version, task.lane.config))
     if seconds and own.time_ms and round(seconds * 1000) != own.time_ms:
-        notes.append(f"This contest's time limit of {seconds:g} s replaces the package's {own.seconds} s.")
-    notes += _on_lost_points(version)
-    notes += [f"{WARNING}{warning}" for warning in ([OLD_DRIVER] if own.has_old_driver else own.weaknesses)]
-    return sorted(dict.fromkeys(notes), key=lambda note: not note.startswith(WARNING))
+        note = f"This contest's time limit of {seconds:g} s replaces the package's {own.seconds} s."
+        found.append(finding_of(note))
+    found += _on_lost_points(version)
+    if own.has_old_driver:
+        found.append(Finding("old driver", OLD_DRIVER))
+    else:
+        found += [Finding("weakness", "{detail}", detail=text) for text in own.weaknesses]
+    return sorted(dict.fromkeys(found), key=lambda one: one.gravity != "warning")
 
 
-def _rated(note: str) -> str:
-    """Make a warning of the reader's note on an unknown key, unless that key cannot matter for judging."""
-    unknown = UNKNOWN_KEY.fullmatch(note)
-    if unknown and not HARMLESS_KEY.fullmatch(unknown["key"]):
-        return f"{WARNING}{note}, which could matter for judging, but has no effect here."
-    return note
+def notes_on(version: ProblemVersion, task: Assignment) -> list[str]:
+    return [finding.note for finding in findings_on(version, task)]
 
 
-def _on_impossible_limits(statement: Statement) -> list[str]:
+def _rated(finding: Finding, seconds: float | None) -> Finding:
+    """`seconds` is the contest's own time limit. Setting it has answered a proposal."""
+    if finding.kind == SUGGESTED_TIME and seconds:
+        return replace(finding, gravity="note")
+    if finding.kind == "unknown key":
+        return replace(finding, text=finding.text + COULD_MATTER, gravity="warning")
+    return finding
+
+
+def _on_impossible_limits(statement: Statement) -> list[Finding]:
     limits = []
     if statement.time_ms and statement.time_ms < MIN_TIME_MS:
         limits.append(f"time limit of {statement.time_ms} ms")
     if statement.memory_bytes and statement.memory_bytes < MIN_MEMORY_MB * MB:
         limits.append(f"memory limit of {statement.megabytes} MB")
-    return [f"{WARNING}Hardly any program can meet its {limit}. Check the unit in its settings." for limit in limits]
+    text = "Hardly any program can meet its {detail}. Check the unit in its settings."
+    return [Finding("tiny limit", text, detail=limit) for limit in limits]
 
 
-def warnings_of_trial(items: Iterable[VerificationItem]) -> list[str]:
+def warnings_of_trial(items: Iterable[VerificationItem]) -> list[Finding]:
     """Return what a finished trial shows beyond its broken promises. A solution of which nothing is expected breaks none."""
     checker = None
     judged = []
@@ -72,7 +78,7 @@ def warnings_of_trial(items: Iterable[VerificationItem]) -> list[str]:
             checker = item
         elif item.name.startswith(wrong_programs.PREFIX):
             if item.found and item.state == PromiseState.BROKEN:
-                warnings.append(item.note)
+                warnings.append(Finding("wrong program", "{detail}", detail=item.note))
         elif item.found:
             judged.append(item)
     without_promise = [item for item in judged if not has_demands(item.promise)]
@@ -80,13 +86,13 @@ def warnings_of_trial(items: Iterable[VerificationItem]) -> list[str]:
     uncompiled = [item.name for item in without_promise if item.found == Verdict.COMPILATION_ERROR]
     # A solution that did not compile says nothing about the tests, and has its own warning.
     if without_promise and len(uncompiled) < len(judged) and not has_accepted:
-        warnings.append(NONE_ACCEPTED)
+        warnings.append(Finding("none accepted", NONE_ACCEPTED))
     if uncompiled:
-        warnings.append(f"These were tried as solutions, and do not compile: {', '.join(uncompiled[:10])}. Check that none is a grader.")
+        warnings.append(Finding("uncompiled", UNCOMPILED, detail=", ".join(uncompiled[:10])))
     if checker and checker.state == PromiseState.BROKEN:
-        warnings.append(f"{checker.note.rstrip('.')}.")
+        warnings.append(Finding("checker's trial", "{detail}.", detail=checker.note.rstrip(".")))
     elif checker and checker.found == Verdict.WRONG_ANSWER and not has_accepted:
-        warnings.append(ANSWERS_REJECTED)
+        warnings.append(Finding("answers rejected", ANSWERS_REJECTED))
     return warnings
 
 
@@ -94,12 +100,25 @@ def digest_of(warning: str) -> str:
     return hashlib.sha256(warning.encode(errors="replace")).hexdigest()
 
 
-def mark_checked(assignment: Assignment, warnings: Iterable[str]) -> None:
+def _digests_of(warning: Finding | str) -> set[str]:
+    """The digest of a record outlasts a rewording. Earlier releases stored that of the sentence."""
+    if isinstance(warning, str):
+        return {digest_of(warning)}
+    record = "\0".join([warning.kind, warning.detail, *warning.files])
+    return {digest_of(record), digest_of(warning.sentence)}
+
+
+def is_checked(warning: Finding, digests: Collection[str]) -> bool:
+    return not _digests_of(warning).isdisjoint(digests)
+
+
+def mark_checked(assignment: Assignment, warnings: Iterable[Finding | str]) -> None:
     """Store that a director has checked these warnings, and no others."""
-    CheckedWarnings.objects.update_or_create(assignment=assignment, defaults={"digests": sorted(map(digest_of, warnings))})
+    digests = sorted(digest for warning in warnings for digest in _digests_of(warning))
+    CheckedWarnings.objects.update_or_create(assignment=assignment, defaults={"digests": digests})
 
 
-def _on_lost_points(version: ProblemVersion) -> list[str]:
+def _on_lost_points(version: ProblemVersion) -> list[Finding]:
     """Name the jury's solutions that are as expected, but got only a part of the points."""
     as_expected = VerificationItem.objects.filter(verification__version=version, state=PromiseState.KEPT)
     # The newest trial of a solution replaces the earlier ones.
@@ -107,8 +126,9 @@ def _on_lost_points(version: ProblemVersion) -> list[str]:
     remarks = {name: remark for name, remark, _ in trials}
     # If another solution gets all points, the tests and the checker can be met.
     verdicts = [verdict for name, _, verdict in trials if _is_solution(name)]
-    rating = "" if Verdict.ACCEPTED in verdicts else WARNING
-    return [f"{rating}{name}: {remark}." for name, remark in remarks.items() if remark]
+    gravity: Gravity = "note" if Verdict.ACCEPTED in verdicts else "warning"
+    lost = Finding("partial solution", "{files}: {detail}.", gravity=gravity)
+    return [replace(lost, files=(name,), detail=text) for name, text in remarks.items() if text]
 
 
 def _is_solution(name: str) -> bool:

@@ -21,6 +21,7 @@ from judging.verification.expected import may_lose_points
 from judging.verification.progress import Row
 from runners.agent.judging.verdicts import Verdict
 from runners.agent.packages.expected import AC, TLE, Demand
+from runners.agent.packages.findings import Finding
 from runners.agent.packages.harmless_settings import MAX_SECONDS
 
 MEASURING = "To propose a time limit"
@@ -69,19 +70,6 @@ def begin(task: Assignment, version: ProblemVersion, *, by: str) -> None:
     """Have the solutions judged as the teams' programs will be. Raises as `verification.begin` does."""
     _stop(task, version.verifications.filter(reason=MEASURING), by=by)
     verification.begin(version.id, by=by, wanted=_wanted(task, version, f"Before {task.round.activity.title}", task.lane.config))
-
-
-def try_written(assignment: Assignment, *, by: str) -> None:
-    """Have a problem's model solution and wrong programs judged, once it has all its tests. The model may contradict a typed output."""
-    version = present_version(assignment)
-    if version is None or lacks_tests(version):
-        return
-    statement = statement_of(version)
-    if not statement.has_model_solution and not statement.wrong_programs:
-        return
-    # After a refusal the list offers the button that tries the solutions, and that button tells the reason.
-    with suppress(Refusal):
-        begin(assignment, version, by=by)
 
 
 def can_be_tried(statement: Statement) -> bool:
@@ -204,6 +192,17 @@ def propose(found: list[Timing], statement: Statement) -> Proposal:
     are_known_correct = bool(marked) or seconds <= USUAL_SECONDS
     is_certain = are_known_correct and _covers_languages(correct) and not passing
     return Proposal(seconds, reason, is_certain)
+
+
+def with_suggestion(own: Proposal, suggestion: Finding) -> Proposal:
+    """Propose what a statement's line suggests, unless the jury's solutions need more."""
+    measured = None if own is WITHOUT_SOLUTIONS else own.seconds
+    if not suggestion.amount or suggestion.amount <= (measured or 0):
+        return Proposal(own.seconds, f"{own.reason} The statement says: {suggestion.detail}.")
+    reason = f"Proposed: {suggestion.amount:g} s, since its statement says: {suggestion.detail}."
+    if measured:
+        reason += f" The jury's solutions would get {measured:g} s."
+    return Proposal(suggestion.amount, f"{reason} Check that it is meant for programs.")
 
 
 def _covers_languages(correct: list[Timing]) -> bool:

@@ -92,6 +92,8 @@ class WrittenTest:
     subtask: int = 0
     computed: TestData | None = field(default=None, compare=False)
     """The output of the model solution, if it has run."""
+    name: str = field(default="", compare=False)
+    """Empty if it is called by its number."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -5,7 +5,6 @@ from typing import Any
 from django.template import Context
 
 from config.shared.registry import PANELS, Panel
-from contests.importing.formats.plain import EXACT_DIGITS
 from contests.registry import MATTERS
 from contests.writing.admin.renewing import renewal_matters
 from contests.writing.opening import can_edit
@@ -17,7 +16,7 @@ def _editing(page: Context) -> dict[str, Any]:
 
 def _decimals(page: Context) -> dict[str, Any]:
     warning = page["warning"]
-    return {"rows_with_decimals": warning.rows if warning.sentence == EXACT_DIGITS else []}
+    return {"rows_with_decimals": warning.rows if warning.kind == "exact digits" else []}
 
 
 PANELS.add(Panel("operators/below a warning", "writing/allowed_error_links.html", _decimals))

@@ -3,19 +3,17 @@
 from dataclasses import dataclass, replace
 from itertools import count
 from pathlib import Path
-from typing import Any
 
 from django.utils.text import slugify
 
 from contests.changes.path import make_change
 from contests.errors import PackageRefused
-from contests.importing.formats.plain import EXACT_DIGITS
-from contests.importing.generating.filling import EMPTY_ANSWER
 from contests.importing.problems.adding import adding_transaction
 from contests.importing.problems.folders import digest_of_files, digests, pack
 from contests.models import Activity, Assignment, Round, VersionOrigin
 from contests.problems import packages
 from contests.problems.sharing import SLUG_LENGTH, unshare
+from contests.problems.stored_findings import stored_findings
 from contests.writing.content import Comparison, TestFile, WrittenProblem, combine
 from contests.writing.drafts import Draft
 from contests.writing.opening import OpenedProblem, can_edit, open_problem
@@ -25,6 +23,8 @@ from judging.models import Problem, ProblemVersion, StoredFile, present_version
 from judging.models.facts import lacks_tests
 from runners.agent.errors import Invalid
 from runners.agent.packages.archive import hidden_part
+
+INHERITED = ("original", "revision", "mistakes", "refusal", "findings")
 
 
 @dataclass(frozen=True, slots=True)
@@ -133,15 +133,17 @@ def _inherit_origin(
 ) -> None:
     """Keep what is known of the conversion, and note if earlier verdicts still hold."""
     assert earlier.package is not None
-    origin = VersionOrigin.objects.filter(version=earlier).values("original", "notes", "revision", "mistakes", "refusal", "judges_like")
-    inherited: dict[str, Any] = dict(origin.first() or {"notes": [], "judges_like": None})
+    origin = VersionOrigin.objects.filter(version=earlier).first() or VersionOrigin(findings={})
+    inherited = {name: getattr(origin, name) for name in INHERITED}
+    settled = set()
     if changes_judging or lacks_tests(earlier):
-        inherited["judges_like"] = None
-        inherited["notes"] = [note for note in inherited["notes"] if not note.startswith(EMPTY_ANSWER)]
+        settled.add("empty answers")
     else:
-        inherited["judges_like"] = inherited["judges_like"] or earlier.package.sha256
+        inherited["judges_like"] = origin.judges_like or earlier.package.sha256
     if content.tests and content.tests.comparison is Comparison.NUMBERS:
-        inherited["notes"] = [note for note in inherited["notes"] if EXACT_DIGITS not in note]
+        settled.add("exact digits")
+    findings = stored_findings(origin)
+    inherited["notes"] = [note for note in findings if findings[note].kind not in settled]
     VersionOrigin.objects.filter(version=present_version(assignment)).update(**inherited)
 
 

@@ -3,12 +3,15 @@
 import shutil
 from collections.abc import Mapping
 from dataclasses import replace
+from itertools import groupby
+from operator import attrgetter
 from pathlib import Path
 from typing import Any
 
 import yaml
 
 from contests.errors import PackageRefused
+from contests.importing.formats.naming_tests import in_order
 from contests.importing.formats.problem import Group, Problem, Test
 from contests.importing.formats.source import Source
 from contests.importing.formats.writer import MIB, write
@@ -90,14 +93,15 @@ def _lasting_features(root: Path) -> set[str]:
 
 
 def _test_files(tests: WrittenTests, files: Files, folder: Path) -> list[Test]:
-    """Write each row's two files. A test is named by its row's number, which teams and runners then show too."""
+    """Write each row's two files."""
     found = []
+    names = _names(tests)
     for number, row in enumerate(tests.rows, start=1):
         answer = row.answer if row.answer is not None else row.computed or ""
         paths = folder / f"{number}.in", folder / f"{number}.ans"
         for data, path in zip((row.input, answer), paths, strict=True):
             _write_data(data, path, files)
-        found.append(Test(*paths, points=row.points, name=_name(number)))
+        found.append(Test(*paths, points=row.points, name=names[number - 1]))
         if sum(path.stat().st_size for path in folder.iterdir()) > MAX_TESTS_BYTES:
             raise PackageRefused(f"The tests have more than {MAX_TESTS_BYTES >> 20} MB together. Drop so large a problem as a ZIP.")
     return found
@@ -130,9 +134,17 @@ def _path_of(file: TestFile, files: Files) -> Path:
     return files[file.sha256]
 
 
-def _name(number: int) -> str:
-    """Tests are judged in the order of their names."""
+def name_by_number(number: int) -> str:
     return f"{number:03}"
+
+
+def _names(tests: WrittenTests) -> list[str]:
+    """Keep the names that tests came with. Those in one folder must sort as their rows do."""
+    names: list[str] = []
+    for _, rows in groupby(tests.rows, key=attrgetter("is_sample", "subtask")):
+        numbered = enumerate(rows, start=len(names) + 1)
+        names += in_order([row.name or name_by_number(number) for number, row in numbered])
+    return names
 
 
 def _write_data(data: TestData, path: Path, files: Files) -> None:
@@ -228,10 +240,11 @@ def _file_name(solution: ModelSolution) -> str:
 
 def _plan_answers(root: Path, tests: WrittenTests) -> None:
     """Mark the tests whose answers are computed, and ask for those that are not known yet."""
-    inputs = {path.stem: path.relative_to(root) for path in root.glob("data/**/*.in")}
+    # The rows stand in the order of judging, which is that of the names.
+    stems = sorted(path.relative_to(root).with_suffix("") for path in root.glob("data/**/*.in"))
     planned = []
     for number, row in enumerate(tests.rows, start=1):
-        path = inputs[_name(number)]
+        path = stems[number - 1].with_suffix(".in")
         if row.answer is None:
             (root / path.with_suffix(".yaml")).write_text(COMPUTED_MARK)
         if row.answer is None and row.computed is None:

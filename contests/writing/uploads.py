@@ -12,6 +12,7 @@ from django.utils.text import slugify
 
 from contests.errors import PackageRefused
 from contests.importing.formats.cleaning import clean, needs_cleaning
+from contests.importing.formats.naming_tests import names_of_inputs
 from contests.importing.formats.pairs import by_test, rival_answers, unknown_pairs
 from contests.importing.formats.source import listed, natural
 from contests.problems import packages
@@ -87,10 +88,11 @@ def add_tests(draft: Draft, uploads: Iterable[Upload], *, first_input: str = "")
 
     added = AddedTests()
     _refuse_rivals(tests, files)
-    for name, answer_name in tests.items():
+    own_names = names_of_inputs([Path(name) for name in tests])
+    for (name, answer_name), own_name in zip(tests.items(), own_names, strict=True):
         given = _data(draft, name, files.pop(name))
         answer = _data(draft, answer_name, files.pop(answer_name)) if answer_name else None
-        added.rows.append(WrittenTest(given, answer, is_sample=_is_sample(name.lower())))
+        added.rows.append(WrittenTest(given, answer, is_sample=_is_sample(name.lower()), name=own_name))
     samples = [name for name in tests if _is_sample(name.lower())]
     if files:
         added.notes.append(f"Not used: {listed(sorted(files))}. {NAMING}")

@@ -159,6 +159,8 @@ def _outcome(row: VerificationItem, job: Job | None, result: Result | None) -> t
     left = _left(result.token)
     faults = not_kept(row.promise, result.verdict, left.get("details"), left.get("log"))
     if faults:
+        if result.verdict == Verdict.TIME_LIMIT and row.language == fallback_language(row.promise):
+            faults.append("it ran without PyPy, which the format's own tools use")
         return PromiseState.BROKEN, result.verdict, "; ".join(faults)
     lost_points = result.verdict == Verdict.PARTIAL and may_lose_points(row.promise)
     return PromiseState.KEPT, result.verdict, _points_in_words(result) if lost_points else ""

@@ -21,7 +21,7 @@ from contests.models import Round
 from contests.models.options import is_class
 from contests.problems import packages as problem_packages
 from contests.problems import trials
-from contests.problems.review import digest_of, mark_checked
+from contests.problems.review import is_checked, mark_checked
 from contests.schedule.prepare import ONLY_PART
 from contests.site.viewer import Viewer
 from judging.errors import Refusal
@@ -162,7 +162,7 @@ def check_warnings(request: HttpRequest, viewer: Viewer) -> HttpResponse:
         seen = request.POST.get(str(row.task.id))
         if seen == row.warnings_mark:
             digests = meant.union(row.checked)
-            closed = [one for one in row.warnings if not meant or digest_of(one) in digests]
+            closed = [one for one in row.grave_findings if not meant or is_checked(one, digests)]
             mark_checked(row.task, closed)
             note(request, viewer.contest, f"Warnings of problem {row.task.slug} checked")
         elif seen:

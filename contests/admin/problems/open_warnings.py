@@ -10,8 +10,9 @@ from contests.problems.review import digest_of
 
 @dataclass(slots=True)
 class SharedWarning:
-    """The open warnings that begin with one sentence. After its colon, each names its files."""
+    """The open warnings of one kind and heading. After its colon, each names its files."""
 
+    kind: str
     sentence: str
     rows: list[Row] = field(default_factory=list)
     rows_by_text: defaultdict[str, list[Row]] = field(default_factory=lambda: defaultdict(list))
@@ -31,7 +32,7 @@ class SharedWarning:
         if len(self.rows_by_text) == 1:
             return []
         texts = self.rows_by_text.items()
-        return [(_letters(rows), text.partition(": ")[2]) for text, rows in texts]
+        return [(_letters(rows), text.removeprefix(f"{self.sentence}: ")) for text, rows in texts]
 
 
 @dataclass(frozen=True, slots=True)
@@ -57,10 +58,10 @@ class OpenWarnings:
 def open_warnings(rows: Iterable[Row]) -> list[OpenWarnings]:
     by_sentence: dict[str, SharedWarning] = {}
     for row in rows:
-        for text in row.urgent_notes:
-            sentence = text.partition(": ")[0]
-            warning = by_sentence.setdefault(sentence, SharedWarning(sentence))
-            warning.rows_by_text[text].append(row)
+        for finding in row.open_findings:
+            heading = finding.heading
+            warning = by_sentence.setdefault(heading, SharedWarning(finding.kind, heading))
+            warning.rows_by_text[finding.sentence].append(row)
             if not warning.rows or warning.rows[-1] is not row:
                 warning.rows.append(row)
     by_letters: defaultdict[str, list[SharedWarning]] = defaultdict(list)

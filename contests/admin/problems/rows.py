@@ -16,7 +16,7 @@ from contests.models.problems import CheckedWarnings, GeneratorRun, GeneratorSta
 from contests.problems import trials
 from contests.problems.generating import Generating
 from contests.problems.offered import leaves_no_language, offered
-from contests.problems.review import WARNING, digest_of, notes_on, warnings_of_trial
+from contests.problems.review import SUGGESTED_TIME, digest_of, findings_on, is_checked, warnings_of_trial
 from contests.problems.same_judging import versions_alike
 from contests.problems.statements import Readability, State, Statement, readability, statement_of
 from contests.problems.statements.translations import translations_of
@@ -29,6 +29,7 @@ from judging.text import many
 from judging.verification import Tally, checker_trial, wrong_programs
 from judging.verification.expected import has_demands
 from runners.agent.judging.verdicts import Verdict
+from runners.agent.packages.findings import Finding
 from runners.agent.packages.formats import KINDS
 
 STATEMENT_WARNINGS = {State.MISSING: "no statement", State.CONVERTING: "converting the statement", State.INCOMPLETE: "incomplete statement"}
@@ -158,19 +159,27 @@ class Row:
         return items.exclude(id__in=wrong).exists() or results.exclude(job__in=wrong.values("job")).exists()
 
     @cached_property
-    def _notes(self) -> list[str]:
-        return notes_on(self.version, self.task) if self.version else []
+    def _findings(self) -> list[Finding]:
+        return findings_on(self.version, self.task) if self.version else []
 
     @cached_property
-    def warnings(self) -> list[str]:
+    def grave_findings(self) -> list[Finding]:
         """Return all that could matter for verdicts, whether it was checked or not."""
         of_trial = [] if self.is_being_tried else warnings_of_trial(self.items)
-        return [*(note.removeprefix(WARNING) for note in self._notes if note.startswith(WARNING)), *of_trial]
+        return [*(one for one in self._findings if one.gravity == "warning"), *of_trial]
+
+    @cached_property
+    def open_findings(self) -> list[Finding]:
+        return [one for one in self.grave_findings if not is_checked(one, self.checked)]
+
+    @property
+    def warnings(self) -> list[str]:
+        return [one.sentence for one in self.grave_findings]
 
     @cached_property
     def urgent_notes(self) -> list[str]:
         """Return the open warnings."""
-        return [warning for warning in self.warnings if digest_of(warning) not in self.checked]
+        return [one.sentence for one in self.open_findings]
 
     @property
     def warnings_mark(self) -> str:
@@ -181,7 +190,7 @@ class Row:
     def plain_notes(self) -> list[str]:
         """Return the checked warnings, and all else that was dropped, cut or guessed."""
         checked = [f"Checked: {warning}" for warning in self.warnings if warning not in self.urgent_notes]
-        others = [note for note in self._notes if not note.startswith(WARNING)]
+        others = [one.sentence for one in self._findings if one.gravity != "warning"]
         measured = [MEASURED_LIMIT] if self._has_measured_limit else []
         return [*checked, *measured, *self.readability.notes, *others]
 
@@ -214,9 +223,13 @@ class Row:
 
     @cached_property
     def proposal(self) -> trials.Proposal:
+        own = trials.WITHOUT_SOLUTIONS
         if self.timings:
-            return trials.propose(self.timings, self.statement)
-        return trials.Proposal(None, "Not measured yet.") if self.statement.solutions else trials.WITHOUT_SOLUTIONS
+            own = trials.propose(self.timings, self.statement)
+        elif self.statement.solutions:
+            own = trials.Proposal(None, "Not measured yet.")
+        suggested = [one for one in self._findings if one.kind == SUGGESTED_TIME]
+        return trials.with_suggestion(own, suggested[0]) if suggested else own
 
     @property
     def limit(self) -> float | None:

@@ -35,6 +35,7 @@ from contests.models import Assignment, CandidateState, Drop, DropCandidate, Dro
 from contests.models.options import is_class
 from contests.problems import packages, trials
 from contests.problems.measured_limits import give_way_to_package
+from contests.problems.review import SUGGESTED_TIME, findings_on
 from contests.problems.statements import statement_of
 from contests.visibility import limit_of
 from judging.errors import Refusal, StorageBusy, StorageUnavailable
@@ -279,7 +280,8 @@ def _follow_usual_limit(problem: Assignment) -> None:
         return
     own, seconds = statement_of(version), packages.time_limit(problem)
     if own.needs_limit:
-        if seconds is None and not own.solutions:
+        is_proposed = any(one.kind == SUGGESTED_TIME for one in findings_on(version, problem))
+        if seconds is None and not own.solutions and not is_proposed:
             packages.set_time_limit(problem, trials.USUAL_SECONDS)
         return
     # The usual limit must not hide the one that a new package brings.

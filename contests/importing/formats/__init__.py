@@ -35,7 +35,7 @@ IMPORTERS = {
     Format.THEMIS: themis.read,
     Format.PLAIN: plain.read,
 }
-FOREIGN_SETTINGS = "is of a system that Assize does not know. Its limits, subtasks and checker are not used."
+FOREIGN_SETTINGS = "{files} is of a system that Assize does not know. Its limits, subtasks and checker are not used."
 CODE_PAGES = {Format.HYDRO: "gb18030", Format.UOJ: "gb18030", Format.SINOL: "cp1250", Format.RIME: "cp932"}
 """A title is too short to guess its code page, so that of the format's home is tried first."""
 
@@ -80,7 +80,7 @@ def run_conversion(folder: Path, target: Path) -> Conversion:
             else:
                 write(read_problem(found, source), source, target)
             for name in foreign_settings(folder):
-                source.notes.append(f"warning: {name} {FOREIGN_SETTINGS}")
+                source.warn("foreign settings", FOREIGN_SETTINGS, [name], basis="name")
             account_for_rest(source)
         read_package(target)
     except Invalid as error:

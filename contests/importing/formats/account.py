@@ -14,6 +14,7 @@ from pathlib import Path
 
 from contests.importing.formats import pairs
 from contests.importing.formats.evidence import (
+    RULE,
     is_compilers_output,
     is_executable,
     makes_tests,
@@ -33,6 +34,7 @@ from contests.importing.formats.source import (
     listed,
     natural,
 )
+from runners.agent.packages.findings import finding_of
 from runners.agent.packages.harmless_settings import HARMLESS_KEY
 from runners.agent.packages.zip_reader import BadArchive, open_archive
 
@@ -127,7 +129,7 @@ def account_for_rest(source: Source) -> None:
     by_kind = _by_kind(unused, source)
     for kind in Kind:
         if by_kind[kind] and kind is not Kind.HARMLESS:
-            source.notes.append(f"warning: {kind.value}: {listed([source.name(path) for path in by_kind[kind]])}.")
+            source.warn(kind.name.lower(), kind.value, map(source.name, by_kind[kind]), basis="name")
     if names := _folded([path for path in by_kind[Kind.HARMLESS] if path not in source.used], files, source):
         source.notes.append(f"Not used: {listed(names, 50)}.")
 
@@ -137,7 +139,8 @@ def _account_for_keys(source: Source) -> None:
         values = source.values.get(name, {})
         harmless = sorted(key for key in keys if _is_harmless_key(key, values.get(key, key)))
         if others := sorted(keys.difference(harmless)):
-            source.notes.append(f"warning: These settings of {name} could matter for judging, but have no effect here: {listed(others)}.")
+            text = f"These settings of {name} could matter for judging, but have no effect here"
+            source.warn("unused settings", text, [name], detail=listed(others))
         if harmless:
             source.notes.append(f"These settings of {name} have no effect here: {listed(harmless)}.")
 
@@ -156,8 +159,8 @@ def _by_kind(unused: list[Path], source: Source) -> defaultdict[Kind, list[Path]
     found = pairs.pairs_among([path for path in unused if path not in rivals], source.root)
     inputs, answers = {given for given, _ in found}, {answer for _, answer in found}
     sources = {path.with_suffix("") for path in (*source.used, *unused) if is_program(path)}
-    warnings = [note for note in source.notes if note.startswith("warning: ")]
-    warned = {word.rstrip(",.") for note in warnings for word in note.split()}
+    findings = map(finding_of, source.notes)
+    warned = {name for one in findings if one.gravity == "warning" for name in one.files}
     originals = _Originals(source)
     test_folders = {path.parent for test in source.tests_taken for path in test} - {source.root}
     exports = _exports(inputs, source, originals)
@@ -259,9 +262,11 @@ def _kind_of(path: Path, name: Path, *, is_input: bool) -> Kind:
         only_solves = is_foreign and may_solve(path)
         is_harmless = is_library or only_prepares or only_solves or only_runs_programs(path)
         return Kind.HARMLESS if is_harmless else Kind.PROGRAM
-    if is_for_preparing(name):
-        return Kind.HARMLESS
-    return Kind.HARMLESS if HARMLESS_NAME.fullmatch(name.name) else Kind.UNKNOWN
+    is_named_so = is_for_preparing(name) or HARMLESS_NAME.fullmatch(name.name)
+    # A document's lines on limits are quoted elsewhere, and a log only reports them.
+    is_for_people = name.suffix[1:].lower() in HARMLESS_ENDINGS.split()
+    has_rules = not is_for_people and RULE.search(beginning(path))
+    return Kind.HARMLESS if is_named_so and not has_rules else Kind.UNKNOWN
 
 
 class _Originals:

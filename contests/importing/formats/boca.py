@@ -7,7 +7,7 @@ from contests.importing.formats.limits import by_family, family_called, use_larg
 from contests.importing.formats.plain import named_solutions
 from contests.importing.formats.problem import Checking, Group, Limits, Problem, Test, TestLimits
 from contests.importing.formats.programs import family_of, mentions
-from contests.importing.formats.source import Source, Unconvertible, listed
+from contests.importing.formats.source import Source, Unconvertible
 from contests.importing.formats.statements import KINDS, statement
 
 INFO = "description/problem.info"
@@ -82,7 +82,8 @@ def _limits(source: Source) -> TestLimits:
             )
         by_language.setdefault(family_called(script.name), Limits(round(seconds / repetitions, 3), megabytes))
     if unread:
-        source.notes.append(f"warning: These scripts do not just print their limits, and are not run: {listed(unread)}.")
+        text = "These scripts do not just print their limits, and are not run"
+        source.warn("unread limit", text, unread)
     return by_family(next(iter(by_language.values())), by_language) if by_language else ()
 
 
@@ -108,17 +109,16 @@ def _checking(source: Source) -> Checking | None:
     script, name = scripts[0], source.name(scripts[0])
     source.used.update(scripts)
     if not mentions(script, rb"\A\x7fELF") and _accepts_only_equal(_commands(script, source)):
-        source.notes.append(
-            f"warning: {name} is not used: it only calls diff. Output is compared word by word, so other spacing is accepted."
-        )
+        text = "{files} is not used: it only calls diff. Output is compared word by word, "
+        source.warn("only diff", text + "so other spacing is accepted.", [name])
         return None
     if mentions(script, RUNS_ALONE) and not mentions(script, NEEDS_OTHER_FILES):
-        source.notes.append(f"warning: {name} is the checker for all languages. Try it with a solution.")
+        text = "{files} is the checker for all languages. Try it with a solution."
+        source.warn("checker", text, [name])
         return Checking("boca", script)
-    source.notes.append(
-        f"warning: {name} is a checker that cannot be run here, and is not used. "
-        "Output is compared word by word, so other right answers are rejected."
-    )
+    text = "{files} is a checker that cannot be run here, and is not used. "
+    text += "Output is compared word by word, so other right answers are rejected."
+    source.warn("unused checker", text, [name])
     return None
 
 
@@ -141,7 +141,8 @@ def _add_description(problem: Problem, name: str, source: Source) -> None:
         return
     path = source.find(f"description/{Path(name).name}")
     if path is None:
-        source.notes.append(f"warning: {INFO} names the statement {name:.100}, which is missing.")
+        text = f"{INFO} names the statement {{files}}, which is missing."
+        source.warn("missing statement", text, [name[:100]])
     elif path.suffix.lower() in {*KINDS, ".txt"}:
         problem.statements = statement(path, None, source)
     else:

@@ -113,4 +113,5 @@ def note_scoring(problem: Problem, source: Source, *, score_mode: object, precis
         "Here answers in different submissions add up only if the contest ranks by subtasks, and the best one counts."
     )
     if any(len(group.tests) > 1 and group.total for group in problem.groups):
-        source.notes.append("warning: Unlike in CMS, a team must send all answers of a subtask in one submission. Say so in the statement.")
+        text = "Unlike in CMS, a team must send all answers of a subtask in one submission."
+        source.warn("answers together", f"{text} Say so in the statement.")

@@ -12,7 +12,7 @@ from contests.importing.formats.includes import with_headers
 from contests.importing.formats.problem import Problem, Solution
 from contests.importing.formats.programs import COMPILERS, HEADERS, family_of
 from contests.importing.formats.recipes import is_python_2
-from contests.importing.formats.source import Source, listed
+from contests.importing.formats.source import Source
 from contests.importing.formats.stated_limits import StatedLimits
 from contests.importing.formats.statements import STATEMENT_WORD
 
@@ -52,14 +52,15 @@ def complete(problem: Problem, source: Source) -> None:
     _warn_of_lost_subtasks(problem, source)
     offered = [name for name, path in problem.attachments.items() if path.stem in GRADER_NAMES and family_of(path)]
     if offered and not problem.included:
-        source.notes.append(f"warning: Teams can download {listed(offered)}, but no grader is compiled with their programs.")
+        text = "Teams can download {files}, but no grader is compiled with their programs."
+        source.warn("unused grader", text, offered, basis="name")
 
 
 def _warn_of_unread_statement(source: Source) -> None:
     files = source.files_by_ending(lambda path: path.suffix.lower() in plain.OFFICE_ENDINGS)
     names = [name for name in map(source.name, files) if plain.is_office_statement(Path(name))]
     if names:
-        source.notes.append(f"warning: {UNREAD_STATEMENT}: {listed(names)}.")
+        source.warn("unread statement", UNREAD_STATEMENT, names, basis="name")
 
 
 def _take_limits(problem: Problem, source: Source) -> None:
@@ -87,10 +88,11 @@ def _warn_of_lost_subtasks(problem: Problem, source: Source) -> None:
     names = {test.input.parent.name for test in problem.tests if test.input}
     folders = sorted(filter(SUBTASK_FOLDER.fullmatch, names))
     if len(folders) > 1 and not telling:
-        source.notes.append(f"warning: {FOLDERS_WITHOUT_POINTS}: {listed(folders)}.")
+        source.warn("subtask folders", FOLDERS_WITHOUT_POINTS, folders, basis="name")
     if telling:
         counting = "each test earns its own points" if problem.total and problem.groups[-1].points is None else "all tests count as one"
-        source.notes.append(f"warning: No subtasks were found, so {counting}. But these documents speak of subtasks: {listed(telling)}.")
+        text = f"No subtasks were found, so {counting}. But these documents speak of subtasks"
+        source.warn("lost subtasks", text, telling, basis="text")
 
 
 def _add_solutions(problem: Problem, source: Source) -> None:

@@ -4,7 +4,7 @@ import io
 import logging
 import re
 import unicodedata
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable
 from functools import lru_cache, partial
 from pathlib import Path
 from typing import Any
@@ -36,38 +36,7 @@ CODE_OR_COMPLEXITY = re.compile(
     r"#\s*include|\bdef \w+\(|\bmain\s*\(|```(?:c|py|java)|\bO\s*\(\s*[a-zA-Z1\\]",
 )
 
-TIME_WORDS = (
-    r"\btime ?limit|limite de te?mpo?s?|límite de tiempo|tiempo límite|zeitlimit|limit czasu"
-    r"|ограничение (?:по )?времени|时间限制|時間限制|時間制限|시간 ?제한"
-    r"|giới hạn thời gian|thời gian chạy"
-)
-MEMORY_WORDS = (
-    r"\bmem(?:ory)? ?limit|l[ií]mite de m[eé]m\w{3,4}|speicherlimit|limit pamięci"
-    r"|ограничение (?:по )?памяти|内存限制|空间限制|記憶體限制|メモリ制限|메모리 ?제한"
-    r"|giới hạn bộ nhớ"
-)
-NUMBER = r"(?<![0-9.,])([0-9]{1,5}(?:[.,][0-9]{1,2})?)"
-AMOUNT = (
-    r"(?:\W|per test(?: case)?|на тест|is){0,12}?"  # what stands before the number
-    rf"{NUMBER}[ $~*]{{0,4}}([^\W\d]+)"  # the number and its unit
-    r"(?=([\s\S]{0,40}))"  # what follows
-)
-NAMES_TIME_LIMIT = re.compile(rf"(?:{TIME_WORDS})[^\n0-9]{{0,20}}[0-9].{{0,20}}", re.IGNORECASE)
-BARE_MEMORY = r"memory(?=\W{0,3}:)"  # as in "**Memory**: 256 MB"
-LIMIT_LABEL = re.compile(
-    r"(?mi)^(?:\\\w{1,12}|[^\w\n]){0,9}(?:\w{1,12} )?"  # markup and a word, as in "- Java"
-    rf"(?:{TIME_WORDS}|{MEMORY_WORDS}|{BARE_MEMORY})"
-    r"(?! exceeded| is\b)"  # not a verdict, nor a sentence of the story
-    r"(?:[^\n.:]{0,20}[:\uff1a]|[ *}]{0,9}$)",  # a colon, also a wide one, or a heading's end
-)
 COMMENT = re.compile(r"(?m)^[ \t]*%.*|<!--[\s\S]{0,500}?-->")
-SECONDS = {r"ms|millisec\w*|мс|毫秒": 0.001, r"s|se[cgk]\w*|\u0441|сек\w*|秒|초|giây": 1}
-MEGABYTES = {r"mi?b|mo|me[gb][ai]bytes?|мб|мегабайт\w*": 1, r"gi?b|gi[gb][ai]bytes?": 1024}
-USUAL_MEMORY = re.compile(r"(?<![0-9.,])(32|64|128|256|512|1024)[ $~]{0,2}Mi?B\b", re.IGNORECASE)
-"""In any language, such an amount is most likely a memory limit."""
-
-ONE_GIGABYTE = re.compile(r"(?<![0-9.,])1[ $~]{0,2}Gi?B\b", re.IGNORECASE)
-
 ALLOWED_ERROR = re.compile(
     r"[0-9]e-[0-9]|10\s*(?:\^|\*\*|<sup>)[\s{(]*-|10[⁻\u2212]|(?:absolute|relative) error|toleran",
     re.IGNORECASE,
@@ -147,37 +116,3 @@ def holds_only_statement(document: Path) -> bool:
     # Only the beginning of a long text is read, and a solution would stand at its end.
     is_cut = document.suffix.lower() != ".pdf" and document.stat().st_size > BEGINNING_BYTES
     return not is_cut and is_only_statement(text_of(document))
-
-
-def stated_seconds(text: str) -> list[float]:
-    """Return the different time limits that a text names."""
-    return _stated(text, TIME_WORDS, SECONDS)
-
-
-def stated_megabytes(text: str) -> list[float]:
-    """Return the different memory limits that a text names."""
-    return _stated(text, MEMORY_WORDS, MEGABYTES)
-
-
-def usual_megabytes(text: str) -> list[float]:
-    """Return the amounts that look like memory limits, although no label stands before them."""
-    amounts = set(map(float, USUAL_MEMORY.findall(text)))
-    if ONE_GIGABYTE.search(text):
-        amounts.add(1024)
-    return sorted(amounts)
-
-
-def _stated(text: str, words: str, units: Mapping[str, float]) -> list[float]:
-    amounts = []
-    for amount, unit, rest in re.findall(f"(?:{words}){AMOUNT}", text, re.IGNORECASE):
-        if not any(re.fullmatch(spelling, unit, re.IGNORECASE) for spelling in units):
-            continue
-        # More can follow, as in "1 s for C++, 5 s for Python".
-        amounts += [(amount, unit), *re.findall(rf"{NUMBER} ?([^\W\d]+)", rest)]
-    limits = {
-        round(float(amount.replace(",", ".")) * factor, 3)
-        for amount, unit in amounts
-        for spelling, factor in units.items()
-        if re.fullmatch(spelling, unit, re.IGNORECASE)
-    }
-    return sorted(limits - {0})

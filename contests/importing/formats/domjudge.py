@@ -21,7 +21,7 @@ SCORE_TAG = re.compile(rb"@EXPECTED_SCORE@:[ \t]*[0-9]")
 UNKNOWN_TO_DOMJUDGE = re.compile(rb"accept_if_any_accepted|always_accept|first_error|worst_error|reject_score|grading:")
 READ_BYTES = 1 << 20
 NOTE = (
-    "warning: Points are counted as in DOMjudge, because the solutions have its @EXPECTED_SCORE@ tags: "
+    "Points are counted as in DOMjudge, because the solutions have its @EXPECTED_SCORE@ tags: "
     "accept_score is given once for a group, not for each test."
 )
 
@@ -55,7 +55,7 @@ def rewrite(source: Source, target: Path) -> None:
         problem["name"] = written.names.get("") or dict(written.names)
     if by_validator and problem.get("validation") in ("custom", "custom interactive"):
         _write(target / "problem.yaml", problem | {"validation": f"{problem['validation']} score"})
-    source.notes.append(NOTE)
+    source.warn("points of DOMjudge", NOTE, basis="text")
 
 
 def _write(path: Path, settings: dict[str, object]) -> None:

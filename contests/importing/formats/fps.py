@@ -55,6 +55,7 @@ def read(source: Source) -> Problem:
         memory_mib=_limit(item, "memory_limit"),
         checking=_checking(item, source),
         text_tests=True,
+        has_named_files=False,
         solutions=as_on_online_judge(_solutions(item, completed, source), source),
     )
     pairs = zip_longest(_texts(item, "sample_input"), _texts(item, "sample_output"), fillvalue="")
@@ -147,7 +148,8 @@ def _completed_languages(item: Element, source: Source) -> set[str]:
     if any(ENDINGS.get(language) in MAIN_ENDINGS for language in languages):
         raise Unconvertible(f"Teams write only a part of a program (prepend or append for {names}), which is not supported.")
     if languages:
-        source.notes.append(f"warning: HUSTOJ puts code around submissions in {names}. Here teams must send whole programs.")
+        text = "HUSTOJ puts code around submissions in {detail}. "
+        source.warn("hidden code", text + "Here teams must send whole programs.", detail=names)
     return languages
 
 

@@ -112,10 +112,10 @@ def _warn_of_syntax_errors(graders: Iterable[Path], source: Source) -> None:
             with path.open("rb") as file, warnings.catch_warnings(action="ignore"):
                 ast.parse(file.read(MAX_TEXT_MB << 20))
         except SyntaxError as error:
-            source.notes.append(
-                f"warning: The grader {source.name(path)} does not compile as Python 3, "
-                f"so no program in Python can pass: line {error.lineno}: {error.msg:.200}"
-            )
+            text = "The grader {files} does not compile as Python 3, "
+            text += "so no program in Python can pass: {detail}"
+            detail = f"line {error.lineno}: {error.msg:.200}"
+            source.warn("broken grader", text, [source.name(path)], detail=detail)
         except (ValueError, RecursionError, MemoryError):
             continue
 

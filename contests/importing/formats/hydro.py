@@ -132,7 +132,8 @@ def _add_checking(problem: Problem, config: Settings, files: dict[str, Path], so
         source.notes.append(LINES_IGNORED)
         if checker:
             source.explained.update(path for name, path in files.items() if name == checker)
-            source.notes.append(f"warning: As in Hydro, the checker {checker:.100} is not used, because checker_type is not set.")
+            text = "As in Hydro, the checker {files} is not used, because checker_type is not set."
+            source.warn("unused checker", text, [checker[:100]])
     elif kind == "strict":
         compare_lines_exactly(problem, source)
     elif kind not in PROTOCOLS:
@@ -143,9 +144,11 @@ def _add_checking(problem: Problem, config: Settings, files: dict[str, Path], so
         program = _file(checker, "checker", files)
         problem.checking = _checking(Checking(PROTOCOLS[kind], program), program, config, files, source)
         if kind == "kattis" and mentions(program, rb"score\.txt"):
-            source.notes.append("warning: Unlike in Hydro, the points that the checker writes to score.txt do not count.")
+            text = "Unlike in Hydro, the points that the checker writes to score.txt do not count."
+            source.warn("lost points", text)
         if any(group.needs for group in problem.groups) and (kind in {"lemon", "syzoj"} or mentions(program, GIVES_PARTS)):
-            source.notes.append("warning: Unlike in Hydro, a subtask with a part of its points counts as passed for those that need it.")
+            text = "Unlike in Hydro, a subtask with a part of its points counts as passed"
+            source.warn("partial pass", f"{text} for those that need it.")
     if not problem.checking and not all(test.answer for test in problem.tests):
         raise Unconvertible("A test has no answer (output), and there is no checker.")
 

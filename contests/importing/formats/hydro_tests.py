@@ -8,7 +8,7 @@ from typing import Any
 
 from contests.importing.formats.limits import by_family, family_called, note_default_time
 from contests.importing.formats.problem import Group, Limits, Test, TestLimits, in_order_of_needs, whole_shares
-from contests.importing.formats.source import Source, Unconvertible, listed, mapping, natural, number, sequence
+from contests.importing.formats.source import Source, Unconvertible, mapping, natural, number, sequence
 from runners.agent.judging.sums import add_points
 
 Settings = dict[str, Any]
@@ -144,7 +144,8 @@ def _add_named_tests(subtasks: dict[int, Settings], files: dict[str, Path], sour
         raise Unconvertible("It has no tests. Hydro needs pairs such as 1.in and 1.out in testdata/, or a list of them in config.yaml.")
     left_out = [name for name in files if name.lower().endswith((".in", ".out", ".ans")) and name not in taken]
     if left_out:
-        source.notes.append(f"warning: Left out as in Hydro, because the partner or a number in the name is missing: {listed(left_out)}.")
+        text = "Left out as in Hydro, because the partner or a number in the name is missing"
+        source.warn("unpaired tests", text, left_out, basis="name")
     for key, own in cases.items():
         subtasks[key]["cases"] = own
 

@@ -47,7 +47,8 @@ def use_largest(problem: Problem, source: Source) -> None:
     # The list of problems warns of the problem's own limits, which a contest can change.
     lower = {limits for test in tests for _, limits in test.limits if limits != Limits(problem.seconds or 0, problem.memory_mib or 0)}
     if any(limits.seconds * 1000 < MIN_TIME_MS or limits.memory_mib < MIN_MEMORY_MB for limits in lower):
-        source.notes.append(f"warning: Some tests allow less than {MIN_TIME_MS} ms or {MIN_MEMORY_MB} MB. Check the units of their limits.")
+        text = f"Some tests allow less than {MIN_TIME_MS} ms or {MIN_MEMORY_MB} MB."
+        source.warn("tiny limits", f"{text} Check the units of their limits.")
     families = _families_with_own_limits(tests)
     if families:
         source.notes.append(f"These languages keep their own limits, which only the statement can tell teams: {listed(families)}.")

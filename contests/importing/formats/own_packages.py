@@ -12,6 +12,7 @@ from contests.importing.formats.recipes import is_python_2
 from contests.importing.formats.source import Source, beginning, files_below, listed
 from runners.agent.errors import Invalid
 from runners.agent.packages import icpc
+from runners.agent.packages.findings import finding_of
 from runners.agent.packages.formats import type_of
 from runners.agent.packages.icpc.package import CHECKER, KNOWN_AT_TOP
 
@@ -66,7 +67,7 @@ def account_for_package(root: Path) -> list[str]:
         else:
             _mark_own(files, source)
         account_for_rest(source)
-    return [note for note in source.notes if note.startswith("warning: ")]
+    return [note for note in source.notes if finding_of(note).gravity == "warning"]
 
 
 def _mark_icpc(files: list[Path], source: Source) -> None:

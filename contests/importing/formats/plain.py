@@ -35,6 +35,7 @@ from contests.importing.formats.statements import (
     statement,
 )
 from contests.importing.formats.testlib import with_header
+from runners.agent.packages.findings import choice, warning
 from runners.agent.packages.icpc.domjudge import DEFAULT_PROGRAMS, INI, read_ini, read_name
 
 TEST_FOLDER = re.compile(
@@ -55,16 +56,12 @@ STALE_FOLDER = re.compile(r"(?:.*[-_ .])?(?:old|te?mp|backup|bak)[-_ ]?[0-9]*|ol
 """A folder with earlier tests, or with a tool's copy of them."""
 
 SAMPLE = re.compile(r"(?<![a-z])(?:sample|example)s?(?![a-z])", re.IGNORECASE)
-ONLY_SAMPLES = "warning: All tests are named as samples. Check that the real tests are not missing."
+ONLY_SAMPLES = "All tests are named as samples. Check that the real tests are not missing."
 MODEL_SOLUTION = re.compile(r"sol|solution|soluzione|model|std|ac|accepted|correct", re.IGNORECASE)
 MAX_ANSWERS_READ = 200
 DECIMAL = re.compile(r"(?<!\S)-?[0-9]+\.[0-9]+(?:[eE][-+]?[0-9]+)?(?!\S)")
 LONG_DECIMAL = re.compile(r"(?<!\S)-?[0-9]+\.[0-9]{4,}(?:[eE][-+]?[0-9]+)?(?!\S)")
-EXACT_DIGITS = (
-    "Programs must print exactly the digits of the answers. "
-    # The list of problems finds this warning by its words, and adds a link to that field.
-    "If they may differ, set an Allowed error or add a checker"
-)
+EXACT_DIGITS = "Programs must print exactly the digits of the answers. If they may differ, set an Allowed error or add a checker"
 UNKNOWN_DOCUMENT = "The only document is taken as the statement. Check that teams may see it"
 WITHOUT_PARTNER = "Left out, because the matching input or answer is missing"
 NO_OTHER_ANSWER = "Without a checker, only one answer is accepted. But the statement says"
@@ -169,11 +166,12 @@ def read(source: Source) -> Problem:
     source.explained |= left_out & {path for pair in pairs_among(left_out, source.root) for path in pair}
     stale = {source.name(given.parent) for given, _ in pairs_among(left_out, source.root)}
     if stale:
-        source.notes.append(f"warning: The tests in {listed(sorted(stale))} were left out, because the name suggests an old copy.")
+        text = "The tests in {files} were left out, because the name suggests an old copy."
+        source.warn("old tests", text, sorted(stale), basis="name")
     tests = {source.name(given): Test(given, answer) for given, answer in find_pairs(files, source)}
     samples = [name for name in tests if SAMPLE.search(name)]
     if len(samples) == len(tests):
-        source.notes.append(ONLY_SAMPLES)
+        source.warn("only samples", ONLY_SAMPLES, basis="name")
         samples = []
     source.notes.append(
         f"Shown to teams as samples, because of their names: {listed(samples)}."
@@ -203,7 +201,8 @@ def warnings_without_checker(text: str, answers: list[Path], root: Path) -> list
     allows_error = bool(ALLOWED_ERROR.search(text))
     warnings = warnings_of_decimals(answers, root, allows_error=allows_error)
     if found := ANY_ANSWER.search(" ".join(text.split())):
-        warnings.append(f'warning: {NO_OTHER_ANSWER}: "{found[0]:.60}".')
+        quoted = f'"{found[0]:.60}"'
+        warnings.append(warning("any answer", NO_OTHER_ANSWER, detail=quoted, basis="text"))
     return warnings
 
 
@@ -233,10 +232,9 @@ def _use_driver(problem: Problem, files: list[Path], source: Source) -> None:
     include(problem, source, {driver.name: driver}, module=module.stem)
     others = [one for one in problem.solutions if one.path not in (driver, module)]
     problem.solutions = [*guessed_solutions([module], source), *others]
-    source.notes.append(
-        "warning: A program that imports another is taken as the grader, and teams send only that other file: "
-        f"{driver.name} imports {module.name}."
-    )
+    text = "A program that imports another is taken as the grader, "
+    text += "and teams send only that other file: {files} imports {detail}."
+    source.notes.append(choice("grader", text, [driver.name], basis="text", detail=module.name))
 
 
 def _is_exercise(module: Path, driver: Path, problem: str) -> bool:
@@ -250,7 +248,7 @@ def warnings_of_decimals(answers: list[Path], root: Path, *, allows_error: bool)
     for answer in answers[:MAX_ANSWERS_READ]:
         if found := decimal.search(beginning(answer)):
             example = f"{answer.relative_to(root)} has {found[0]:.30}"
-            return [f"warning: {EXACT_DIGITS}: {example}."]
+            return [warning("exact digits", EXACT_DIGITS, detail=example, basis="text")]
     return []
 
 
@@ -265,7 +263,7 @@ def find_pairs(files: list[Path], source: Source) -> list[tuple[Path, Path]]:
     lost = _lost_tests(alone, paired, source)
     harmless = sorted(set(map(source.name, alone)).difference(lost), key=natural)
     if lost:
-        source.notes.append(f"warning: {WITHOUT_PARTNER}: {listed(lost)}.")
+        source.warn("unpaired tests", WITHOUT_PARTNER, lost, basis="name")
     if harmless:
         source.notes.append(f"These samples or copies are not used: {listed(harmless)}.")
     for rivals in (side[key] for key in keys for side in (inputs, answers)):
@@ -298,7 +296,9 @@ def _checking(files: list[Path], source: Source) -> Checking | None:
     if len(programs) > 1 or not is_testlib_checker(programs[0]):
         names = listed([source.name(path) for path in programs])
         raise Unconvertible(f"Nothing says how to call {names}. A plain folder can have one testlib checker and no other such program.")
-    source.notes.append(f"{source.name(programs[0])} is taken as the checker.")
+    # This format keeps its checker under such a name, and the program registers as one.
+    text = "{files} is taken as the checker."
+    source.notes.append(choice("checker", text, [source.name(programs[0])], basis="settings"))
     headers = headers_beside(programs[0], source)
     checking = Checking("testlib", programs[0], resources=headers, percent=True)
     return with_header(checking, source)
@@ -324,7 +324,7 @@ def guessed_statements(files: list[Path], source: Source) -> Files:
     if is_named_so or holds_only_statement(documents[0]):
         source.notes.append(f"{name} is taken as the statement.")
     else:
-        source.notes.append(f"warning: {UNKNOWN_DOCUMENT}: {name}.")
+        source.warn("statement", UNKNOWN_DOCUMENT, [name], basis="name")
     return statement(documents[0], None, source)
 
 

@@ -91,7 +91,8 @@ class Planner:
                 validators.append(self._program(element, "validator"))
             else:
                 name = element.get("path", "")
-                self._source.notes.append(f"warning: The validator {name:.200} cannot run here, so it does not check the generated inputs.")
+                text = "The validator {files} cannot run here, so it does not check the generated"
+                self._source.warn("unused validator", f"{text} inputs.", [name])
         return validators
 
     def _solution(self) -> PlannedProgram:

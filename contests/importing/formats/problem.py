@@ -34,7 +34,7 @@ class Test:
     answer: Path | None
     points: float = 0
     name: str = ""
-    """Without one, the test is called by its position."""
+    """Without one, it is called after its input, or by its position if not `has_named_files`."""
 
     shown: tuple[Path, Path] | None = None
     """The input and answer that teams see in place of a sample's own."""
@@ -133,6 +133,7 @@ class Problem:
     seconds: float | None = None
     memory_mib: float | None = None
     output_only: bool = False
+    has_named_files: bool = True
     states_subtasks: bool = False
     """True if its system takes the subtasks only from a file that was read, so none is lost."""
 

@@ -9,6 +9,7 @@ from pathlib import Path
 from contests.importing.formats import plain
 from contests.importing.formats.evidence import reads_files
 from contests.importing.formats.includes import with_headers
+from contests.importing.formats.naming_tests import safe_name
 from contests.importing.formats.pairs import pairs_among
 from contests.importing.formats.problem import Checking, Group, Problem, Protocol, Solution, Test
 from contests.importing.formats.programs import COMPILERS, LINES_IGNORED, family_of, headers_beside
@@ -16,7 +17,6 @@ from contests.importing.formats.recipes import MAX_FILES_BESIDE, Recipe
 from contests.importing.formats.rime_calls import Call, calls_in
 from contests.importing.formats.rime_statements import read_statements
 from contests.importing.formats.source import Source, Unconvertible, beginning, number, sequence
-from contests.importing.formats.writer import safe_name
 
 BUILT = "rime-out"
 """Rime builds the tests of the folder `tests` in `rime-out/tests`."""
@@ -80,7 +80,7 @@ def read(source: Source) -> Problem:
     tests = _built_tests(testset, calls, source) or _planned_tests(testset, calls, recipe)
     samples = [test for test in tests if test.input and plain.SAMPLE.search(test.input.name)]
     if len(samples) == len(tests) and not recipe.writers:
-        source.notes.append(plain.ONLY_SAMPLES)
+        source.warn("only samples", plain.ONLY_SAMPLES, basis="name")
         samples = []
     seconds = described.value("time_limit", 0)
     has_points = any(call.function == "subtask_testset" for call in calls)

@@ -46,7 +46,8 @@ class Call:
         try:
             return _computed(node, self.variables) if node else None
         except NOT_COMPUTED:
-            self.source.notes.append(f"warning: {self.file} computes {key} in a way that Assize cannot follow, so it is not used.")
+            text = "{files} computes {detail} in a way that Assize cannot follow, so it is not used."
+            self.source.warn("computed setting", text, [self.file], detail=key)
             return None
 
 

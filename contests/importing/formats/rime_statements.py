@@ -64,5 +64,6 @@ def _filled(text: str, constraints: dict[str, Any], source: Source) -> str:
 
     text = PLACEHOLDER.sub(replaced, text)
     if unknown:
-        source.notes.append(f"warning: The statement has no value for {listed(unknown)}.")
+        wording = "The statement has no value for {detail}."
+        source.warn("missing values", wording, detail=listed(unknown))
     return text

@@ -230,7 +230,8 @@ def _add_libraries(problem: Problem, config: Settings, source: Source) -> None:
             words = " ".join(map(str, sequence(arguments))).split()
             flags = [word for word in words if word.startswith("-")]
             if flags:
-                source.notes.append(f"warning: Submissions in {language:.20} are compiled without these flags of {key}: {listed(flags)}.")
+                text = f"Submissions in {language:.20} are compiled without these flags of {key}"
+                source.warn(f"unused {key} of {language:.20}", text, detail=listed(flags))
             paths = [source.file(f"prog/{word}") for word in words if not word.startswith("-")]
             family = family_called(language)
             if paths and family:

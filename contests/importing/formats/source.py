@@ -15,12 +15,13 @@ from contests.importing.formats.code_pages import likeliest_code_page
 from contests.importing.formats.mistakes import Mistake
 from runners.agent.errors import Invalid
 from runners.agent.packages.archive import MAX_ENTRIES
+from runners.agent.packages.findings import listed as listed  # noqa: PLC0414 - the importers take it from here
+from runners.agent.packages.findings import warning
 from runners.agent.packages.yaml_documents import parse_yaml
 
 MAX_TEXT_MB = 4
 MAX_TESTS = MAX_ENTRIES // 2
 """A package cannot hold more: each test is two files."""
-MAX_LISTED = 12
 BEGINNING_BYTES = 1 << 16
 UTF_16 = (codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)
 NAMING_KEY = re.compile(r"title(?:_\w+)?|name|nome|nome_breve|filename|sinol_task_id")
@@ -75,6 +76,9 @@ class Source:
     tests: int = 0
     mended: set[Mistake] = field(default_factory=set)
     """What the first revision of the conversion got wrong about this problem."""
+
+    def warn(self, kind: str, text: str, files: Iterable[str] = (), **more: Any) -> None:
+        self.notes.append(warning(kind, text, files, **more))
 
     def count_tests(self, more: int) -> None:
         """Call this before looking for tests' files. A short description can name the same files millions of times."""
@@ -197,10 +201,6 @@ def files_below(folder: Path) -> list[Path]:
 def natural(name: str) -> tuple[str, str]:
     """Return a key that sorts the numbers in names by value."""
     return re.sub(r"[0-9]+", lambda digits: digits[0].zfill(20), name), name
-
-
-def listed(names: list[str], most: int = MAX_LISTED) -> str:
-    return ", ".join(name[:200] for name in names[:most]) + (f" and {len(names) - most} more" if len(names) > most else "")
 
 
 def mapping(value: Any, where: str) -> dict[str, Any]:

@@ -1,41 +1,88 @@
-"""Take the limits that a problem's settings lack from its hidden files or its statement."""
+"""Take the limits that a problem's settings lack from its hidden files or its statement.
+
+Only a plain label is applied. Any other line about a limit is quoted for the director.
+"""
 
 import re
-from collections.abc import Callable, Collection
-from dataclasses import dataclass, field
+from collections.abc import Collection, Mapping
+from dataclasses import dataclass, field, replace
 from itertools import accumulate
 from pathlib import Path
 
-from contests.importing.formats.documents import (
-    INPUT_HEADING,
-    MAX_PAGES,
-    NAMES_TIME_LIMIT,
-    PAGE_BREAK,
-    letters_of,
-    stated_megabytes,
-    stated_seconds,
-    usual_megabytes,
-)
+from contests.importing.formats.documents import INPUT_HEADING, MAX_PAGES, PAGE_BREAK, letters_of
 from contests.importing.formats.plain import SAMPLE
-from contests.importing.formats.source import beginning, listed
+from contests.importing.formats.source import beginning
+from runners.agent.packages.findings import Basis, choice, may_decide, warning
 from runners.agent.packages.icpc.limits import TIMELIMIT
 
 MEMLIMIT = ".memlimit"
 """Older packages of Kattis keep the memory limit in this file, in MB."""
-
 PLAIN_SECONDS = re.compile(r"[0-9]{1,2}(?:\.[0-9]{0,9})?")
 WHOLE_MEGABYTES = re.compile(r"[0-9]{1,4}")
 
-MAX_STATED_SECONDS = 60
-STATED_MEGABYTES = range(32, 2049)
-"""Less would not start a program in many languages, and more would not fit on many runners."""
+TIME_WORDS = (
+    r"\btime ?limit|limite de te?mpo?s?|límite de tiempo|tiempo límite|zeitlimit|limit czasu"
+    r"|ограничение (?:по )?времени|时间限制|時間限制|時間制限|시간 ?제한"
+    r"|giới hạn thời gian|thời gian chạy"
+)
+MEMORY_WORDS = (
+    r"\bmem(?:ory)? ?limit|l[ií]mite de m[eé]m\w{3,4}|speicherlimit|limit pamięci"
+    r"|ограничение (?:по )?памяти|内存限制|空间限制|記憶體限制|メモリ制限|메모리 ?제한"
+    r"|giới hạn bộ nhớ"
+)
+SECONDS = {r"ms|millisec\w*|мс|毫秒": 0.001, r"s|se[cgk]\w*|\u0441|сек\w*|秒|초|giây": 1}
+MEGABYTES = {r"mi?b|mo|me[gb][ai]bytes?|мб|мегабайт\w*": 1, r"gi?b|gi[gb][ai]bytes?": 1024}
+USUAL_MEMORY = r"(?<![0-9.,])(?:(?:32|64|128|256|512|1024) ?M|1 ?G)i?B\b"
+"""In any language, such an amount is most likely a memory limit."""
+
+MARKUP = re.compile(r"</?[a-z][^<>]{0,200}>|&nbsp;|\\(?![a-z]*limit)[a-z]+|[*_$~]", re.IGNORECASE)
+PER_TEST = r"per test(?: ?case)?|на тест"
+GAP = rf"(?:\W|{PER_TEST}){{0,12}}?"
+AMOUNT = r"(?<![0-9.,])([0-9]{1,5}(?:[.,][0-9]{1,2})?) ?([^\W\d]+)"
+SIGNS = r'[^\w\n"“]{0,12}'
+LABEL = rf"(?:cpu |run ?|実行)?(?:{TIME_WORDS}|{MEMORY_WORDS}|memory){GAP}{AMOUNT}(?: (?:{PER_TEST}))?"
+LINE_OF_LABELS = re.compile(
+    r"(?mi)^(?!(?-i:[a-z]).*\. ?$)"  # not the end of a sentence that began above
+    rf"(?:{SIGNS}{LABEL}){{1,2}}{SIGNS}$"
+    r"(?!\n(?-i:[a-z(])[^:\n]{0,99} \w{1,30}[.)])"  # nor one that the next line ends
+)
+MAX_QUOTED = 3
+QUOTED_CHARACTERS = 100
+"""Before and after the words that name a limit."""
 
 WORD = re.compile(r"[^\W_]+")
 HEAD_CHARACTERS = 300
 MAX_LABEL_BYTES = 3
 PROBLEM_WORDS = ("problem", "problema", "task", "bài", "задача")
-UNCLEAR_TIME = "Choose its time limit. None of those in its statement was taken"
-UNCLEAR_MEMORY = "It has the default memory limit, but its statement seems to name another"
+
+
+@dataclass(frozen=True, slots=True)
+class Limit:
+    """How statements write a limit. An amount outside the `bounds` is probably a mistake."""
+
+    name: str
+    unit: str
+    words: str
+    factors: Mapping[str, float]
+    bounds: tuple[float, float]
+
+    def amounts_in(self, text: str) -> set[float]:
+        amounts = set()
+        for number, unit in re.findall(AMOUNT, text):
+            for spelling, factor in self.factors.items():
+                if re.fullmatch(spelling, unit, re.IGNORECASE):
+                    amounts.add(round(float(number.replace(",", ".")) * factor, 3))
+        return amounts - {0}
+
+    def labelled(self, text: str) -> set[float]:
+        """Return the amounts right after its name, with rivals such as "Python: 5 s"."""
+        rivals = rf"(?:(?!{self.words}|\n\s?\n(?!.{{0,20}}[:(]))[\s\S]){{0,40}}"
+        found = re.finditer(rf"(?i)(?:{self.words}){GAP}{AMOUNT}{rivals}", text)
+        return self.amounts_in("\n".join(one[0] for one in found))
+
+
+TIME = Limit("time limit", "s", TIME_WORDS, SECONDS, (0.001, 60))
+MEMORY = Limit("memory limit", "MB", MEMORY_WORDS, MEGABYTES, (32, 2048))
 
 
 @dataclass
@@ -47,57 +94,68 @@ class StatedLimits:
     """The text of the problem's statements."""
 
     titles: Collection[str]
-
     notes: list[str] = field(default_factory=list)
+
+    def __post_init__(self) -> None:
+        self.text = re.sub(r"[^\S\n\f]+", " ", MARKUP.sub(" ", self.text))
 
     def seconds(self) -> float | None:
         if own := self._from_file(TIMELIMIT, PLAIN_SECONDS, "number of seconds below 100"):
             self.notes.append(f"The time limit of {own:g} s is from {TIMELIMIT}.")
-            return own
-        seconds = self._stated(stated_seconds)
-        if len(seconds) == 1 and seconds[0] <= MAX_STATED_SECONDS:
-            self.notes.append(f"The time limit of {seconds[0]:g} s is from the statement.")
-            return seconds[0]
-        if seconds:
-            amounts = listed([f"{amount:g} s" for amount in seconds])
-            self.notes.append(f"warning: {UNCLEAR_TIME}: {amounts}.")
-        elif found := NAMES_TIME_LIMIT.search(self.text):
-            self.notes.append(f'warning: {UNCLEAR_TIME}: "{found[0].strip()}".')
-        return None
+        return own or self._from_statement(TIME)
 
     def megabytes(self) -> float | None:
         if own := self._from_file(MEMLIMIT, WHOLE_MEGABYTES, "whole number of MB"):
             self.notes.append(f"The memory limit of {own:g} MB is from {MEMLIMIT}.")
-            return own
-        megabytes = self._stated(stated_megabytes)
-        if len(megabytes) == 1 and megabytes[0] in STATED_MEGABYTES:
-            self.notes.append(f"The memory limit of {megabytes[0]:g} MB is from the statement.")
-            return megabytes[0]
-        named = megabytes or usual_megabytes(self.text)
-        if named:
-            amounts = listed([f"{amount:g} MB" for amount in named])
-            self.notes.append(f"warning: {UNCLEAR_MEMORY}: {amounts}.")
-        return None
+        return own or self._from_statement(MEMORY)
 
     def _from_file(self, name: str, number: re.Pattern[str], expected: str) -> float | None:
         written = beginning(self.folder / name).strip()
         if number.fullmatch(written) and float(written):
             return float(written)
         if written:
-            self.notes.append(f"warning: {name} is not used, since it has no {expected}.")
+            text = f"{{files}} is not used, since it has no {expected}."
+            self.notes.append(warning("unread limit", text, [name]))
         return None
 
-    def _stated(self, read: Callable[[str], list[float]]) -> list[float]:
+    def _from_statement(self, limit: Limit) -> float | None:
+        own = self._own_pages(limit)
+        naming = rf"(?:{limit.words})(?! exceeded)(?:[^\n0-9]{{0,30}}|{GAP})[0-9]"
+        lines = _lines_with(naming, own)
+        labels = " ".join(found[0] for found in LINE_OF_LABELS.finditer(own))
+        basis: Basis = "label" if limit.labelled(labels) else "text"
+        amounts = limit.labelled(own) or limit.amounts_in(" ".join(lines))
+        least, most = limit.bounds
+        is_clear = len(amounts) == 1 and least <= min(amounts) <= most
+        if is_clear and may_decide(basis):
+            text = f"The {limit.name} of {{detail}} is from the statement."
+            detail = f"{min(amounts):g} {limit.unit}"
+            self.notes.append(choice(limit.name, text, [], basis=basis, detail=detail))
+            others = [line for line in lines if limit.amounts_in(line) - amounts]
+            self._quote(f"second {limit.name}", f"Its statement names another {limit.name}", others)
+            return min(amounts)
+        # Another problem's page can have a limit that is meant for all.
+        hint = f"{naming}|{USUAL_MEMORY}" if limit is MEMORY else naming
+        text = f"No {limit.name} was taken from its statement, which says"
+        proposed = min(amounts) if is_clear else None
+        self._quote(f"suggested {limit.name}", text, lines or _lines_with(hint, self.text), proposed)
+        return None
+
+    def _quote(self, kind: str, text: str, lines: list[str], amount: float | None = None) -> None:
+        if lines:
+            quoted = ", ".join(f'"{line}"' for line in lines[:MAX_QUOTED])
+            note = warning(kind, text, detail=quoted, basis="text")
+            self.notes.append(replace(note.finding, amount=amount).note)
+
+    def _own_pages(self, limit: Limit) -> str:
         """In a whole contest's PDF, prefer the pages that begin with the problem's name."""
         pages = self.text.split(PAGE_BREAK)
-        naming = list(filter(read, pages))
+        naming = list(filter(limit.labelled, pages))
         own = list(filter(self._begins_with_name, naming))
         # A limit counts for all if the rules name it, or if several problems agree on it.
         if len(naming) == 1 and not own and self._is_another_problems(naming[0], pages):
-            return []
-        if own and len(pages) > MAX_PAGES:
-            return read("\n".join(own))
-        return read(self.text)
+            return ""
+        return "\n".join(own) if own and len(pages) > MAX_PAGES else self.text
 
     def _is_another_problems(self, page: str, pages: list[str]) -> bool:
         """Return True if a page without this problem's name describes another problem."""
@@ -120,6 +178,15 @@ class StatedLimits:
             if phrases.intersection(headings):
                 return True
         return False
+
+
+def _lines_with(pattern: str, text: str) -> list[str]:
+    lines = []
+    for found in re.finditer(pattern, text, re.IGNORECASE):
+        before = text[max(found.start() - QUOTED_CHARACTERS, 0) : found.start()].rpartition("\n")[2]
+        after = text[found.end() : found.end() + QUOTED_CHARACTERS].partition("\n")[0]
+        lines.append(" ".join(f"{before}{found[0]}{after}".split()))
+    return list(dict.fromkeys(lines))
 
 
 def _describes_input(page: str) -> bool:

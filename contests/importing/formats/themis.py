@@ -12,7 +12,7 @@ from contests.importing.formats.graders import Streams, include
 from contests.importing.formats.pairs import pairs_among
 from contests.importing.formats.problem import Group, Problem, Test
 from contests.importing.formats.programs import LINES_IGNORED, family_of
-from contests.importing.formats.source import MAX_TEXT_MB, Source, Unconvertible, limit, listed, number
+from contests.importing.formats.source import MAX_TEXT_MB, Source, Unconvertible, limit, number
 
 SETTINGS = "Settings.cfg"
 INHERITED = -1
@@ -28,7 +28,7 @@ COMPARISONS = {
     "c5binary.dll": ("case_sensitive", "space_change_sensitive"),
 }
 NO_SETTINGS = (
-    f"warning: It has no {SETTINGS}. Each test earns 1 point, capital letters do not count, "
+    f"It has no {SETTINGS}. Each test earns 1 point, capital letters do not count, "
     "and programs must use standard input and output, not files."
 )
 
@@ -92,7 +92,7 @@ def _settings(source: Source) -> Element:
     """Return the settings, which are XML and usually compressed. Without the file they are empty."""
     path = source.find(SETTINGS)
     if path is None or not has_settings(source.root):
-        source.notes.append(NO_SETTINGS)
+        source.warn("no settings", NO_SETTINGS)
         return Element("ExamInformation")
     source.used.add(path)
     with path.open("rb") as file:
@@ -111,7 +111,7 @@ def _tests(files: list[Path], settings: Element, source: Source) -> list[Test]:
     pairs = plain.find_pairs([path for path in files if path.parent != source.root], source)
     missing = described.keys() - {given.parent.name.casefold() for given, _ in pairs}
     if missing:
-        source.notes.append(f"warning: {SETTINGS} lists tests that are missing: {listed(sorted(missing))}.")
+        source.warn("missing tests", f"{SETTINGS} lists tests that are missing", sorted(missing))
     usual_mark = number(settings.get("Mark", "1"), f"Mark in {SETTINGS}")
     tests = []
     for given, answer in pairs:

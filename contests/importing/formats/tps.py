@@ -11,6 +11,7 @@ from typing import Any
 from contests.importing.formats.cms_rules import connect_stubs, note_scoring, summed_tests, use_checker, use_communication
 from contests.importing.formats.graders import Streams, include
 from contests.importing.formats.mistakes import Mistake
+from contests.importing.formats.naming_tests import safe_name
 from contests.importing.formats.problem import Files, Group, Problem, Solution, Test
 from contests.importing.formats.programs import HEADERS, family_of, mentions
 from contests.importing.formats.recipes import Recipe
@@ -26,7 +27,7 @@ from contests.importing.formats.source import (
 )
 from contests.importing.formats.statements import named_statements, statement
 from contests.importing.formats.tps_generating import LISTER, SCRIPT, planned_tests
-from contests.importing.formats.writer import MIB, safe_name
+from contests.importing.formats.writer import MIB
 from runners.agent.packages.features import CMS_ANSWER_NAMES, EVAL_MACRO
 
 NOT_GENERATED = "Run `tps gen`, and drop the task with its folder tests."
@@ -86,16 +87,17 @@ def read(source: Source) -> Problem:
     settings = task | _export_parameters(task, kind.lower())
     checker = _checker(settings, source, communicates=communicates)
     recipe = Recipe(source, NOT_GENERATED, needs_answers=not communicates)
+    groups = _groups(recipe, output_only=output_only)
     problem = Problem(
         name=str(task.get("title") or task.get("name") or source.root.name),
-        groups=_groups(recipe, output_only=output_only),
+        groups=groups,
         seconds=limit(task.get("time_limit"), "time_limit"),
         memory_mib=_memory_mib(task),
         output_only=output_only,
         states_subtasks=bool(source.find("subtasks.json") or source.files("subtasks", "*.json")),
         statements=_statements(source),
         attachments=_attachments(source),
-        solutions=list(_solutions(source)),
+        solutions=list(_solutions(source, groups)),
     )
     _add_programs(problem, settings, checker, source, communicates=communicates)
     recipe.finish(problem, _correct_solutions(source))
@@ -112,7 +114,7 @@ def _statements(source: Source) -> Files:
     """Some juries keep a statement's parts in Markdown, and build the files that their LaTeX includes from those."""
     whole = named_statements(source.files("statement") + source.files("statements"), source)
     if TEMPLATE_STORY.search(beginning(source.root / "statement/index.md")):
-        source.notes.append(f"warning: {UNWRITTEN_STATEMENT}")
+        source.warn("unwritten statement", UNWRITTEN_STATEMENT, basis="text")
     pieces = {path.stem: path for path in source.files("statement", "*.md")}
     frames = [beginning(path) for path in source.files("statement", "*.tex")]
     included = [Path(name).stem for text in frames for name in INCLUDED_PART.findall(text)]
@@ -128,7 +130,7 @@ def _statements(source: Source) -> Files:
     source.notes.append(f"The statement is joined from {', '.join(path.name for path in parts)}.")
     rest = [path.name for path in pieces.values() if path not in parts]
     if rest and not order:
-        source.notes.append(f"warning: Check that the statement does not need {listed(rest)}.")
+        source.warn("unused parts", "Check that the statement does not need {files}.", rest)
     pdfs = {name: path for name, path in whole.items() if name.startswith("problem.") and name.endswith(".pdf")}
     return pdfs | statement(parts[0], None, source, "\n\n".join(texts) + "\n")
 
@@ -147,7 +149,8 @@ def _ask_for_answers(problem: Problem, source: Source) -> None:
     source.mended.add(Mistake.ANSWER_NAMES)
     source.notes.append("Teams call the answer to the test NAME either output_NAME.txt or NAME.out.")
     if renamed := next((test.name for test in tests if safe_name(test.name) != test.name), None):
-        source.notes.append(f"warning: Some tests got other names, which their answers must have: {renamed:.100} is {safe_name(renamed)}.")
+        text = "Some tests got other names, which their answers must have"
+        source.warn("renamed tests", text, detail=f"{renamed:.100} is {safe_name(renamed)}")
 
 
 def _export_parameters(task: dict[str, Any], kind: str) -> dict[str, Any]:
@@ -230,7 +233,8 @@ def _follow_checking_script(problem: Problem, source: Source) -> None:
     orders = {tuple(CHECKED_FILES[name] for name in CHECKED_FILE.findall(line)) for line in calls}
     orders = {order for order in orders if sorted(order) == sorted(CHECKED_FILES.values())}
     if len(orders) != 1:
-        source.notes.append(f"warning: Assize cannot tell how {CHECKING_SCRIPT} calls the checker, and calls it as CMS does.")
+        text = "Assize cannot tell how {files} calls the checker, and calls it as CMS does."
+        source.warn("checker's call", text, [CHECKING_SCRIPT])
         return
     (order,) = orders
     if order != tuple(CHECKED_FILES.values()):
@@ -340,7 +344,7 @@ def _correct_solutions(source: Source) -> list[Path]:
     return [path for name in names if not said[name].get("except") and (path := source.find(f"solution/{name}"))]
 
 
-def _solutions(source: Source) -> Iterator[Solution]:
+def _solutions(source: Source, groups: list[Group]) -> Iterator[Solution]:
     for file in source.files("solutions", "*/*"):
         yield Solution(file, EXPECTED.get(file.parent.name, "other"))
     for name, entry in (source.settings("solutions.json") if source.find("solutions.json") else {}).items():
@@ -348,7 +352,9 @@ def _solutions(source: Source) -> Iterator[Solution]:
         exceptions = mapping(said.get("except") or {}, f"except of {name:.100}")
         verdicts = {EXPECTED.get(str(verdict), "other") for verdict in (said.get("verdict"), *exceptions.values())}
         failures = sorted(verdicts - {"accepted"}) or ["accepted"]
-        solves = tuple(group for group, verdict in exceptions.items() if verdict == "correct")
+        # Without exceptions, the folder for accepted solutions says all.
+        promises = {group.name: said.get("verdict") for group in groups if exceptions} | exceptions
+        solves = tuple(key for key in promises if EXPECTED.get(str(promises[key])) == "accepted")
         if path := source.find(f"solution/{name}"):
             yield Solution(path, failures[0] if len(failures) == 1 else "rejected", solves=solves)
         else:

@@ -138,7 +138,8 @@ def _add_groups(problem: Problem, tests: list[Test], conf: Conf, source: Source)
         start = end
     if subtasks and start < len(tests):
         source.explained.update(path for test in tests[start:] for path in (test.input, test.answer) if path)
-        source.notes.append(f"warning: As in UOJ, the tests after number {start} are left out: they are in no subtask.")
+        text = "As in UOJ, the tests after number {detail} are left out: they are in no subtask."
+        source.warn("tests without subtask", text, detail=str(start))
     use_largest(problem, source)
     if not problem.output_only:
         _make_up_total(problem, source)

@@ -1,7 +1,6 @@
 """Write a problem as an ICPC package of the version 2025-09."""
 
 import math
-import re
 import shutil
 import unicodedata
 import uuid
@@ -14,6 +13,7 @@ import yaml
 from contests.importing.formats.cleaning import clean, needs_cleaning
 from contests.importing.formats.limits import limit_factors
 from contests.importing.formats.mistakes import Mistake
+from contests.importing.formats.naming_tests import in_order, names_of_inputs, padded, safe_name
 from contests.importing.formats.problem import Files, Group, Problem, Test
 from contests.importing.formats.programs import output_validator
 from contests.importing.formats.source import Source, Unconvertible
@@ -119,7 +119,7 @@ def _group_folders(problem: Problem) -> dict[str, str]:
     folders = {group.name: "sample" for group in problem.groups if not group.total and group.tests == problem.samples}
     secret = [group.name for group in problem.groups if group.name not in folders]
     for at, name in enumerate(secret, start=1):
-        folders[name] = f"secret/{_padded(at, len(secret))}" + ("" if name in {"", str(at)} else f"-{safe_name(name)}")
+        folders[name] = f"secret/{padded(at, len(secret))}" + ("" if name in {"", str(at)} else f"-{safe_name(name)}")
     return folders
 
 
@@ -138,7 +138,7 @@ def _own_settings(problem: Problem, folders: Mapping[str, str], tests: Mapping[s
 
 def _data(problem: Problem, folders: Mapping[str, str], placed: dict[str, Test]) -> Files:
     """Return the files below `data/`, and add each test to `placed` under its name there."""
-    files = _tests("sample", problem.samples, placed)
+    files = _tests(problem, "sample", problem.samples, placed)
     general = {"args": list(problem.arguments), "output_validator_args": [] if problem.checking else list(problem.comparison)}
     if problem.samples:
         unscored = {"output_validator_args": ["0"]} if problem.checking and problem.total else {}
@@ -146,7 +146,7 @@ def _data(problem: Problem, folders: Mapping[str, str], placed: dict[str, Test])
     if not problem.total:
         samples = set(problem.samples)
         secret = dict.fromkeys(test for group in problem.groups for test in group.tests if test not in samples)
-        return files | _tests("secret", list(secret), placed) | {"secret/test_group.yaml": _yaml(general)}
+        return files | _tests(problem, "secret", list(secret), placed) | {"secret/test_group.yaml": _yaml(general)}
     files["secret/test_group.yaml"] = _yaml({**general, "max_score": _max_score(problem.total, 10)})
     for group in problem.groups:
         if folders[group.name] != "sample":
@@ -172,9 +172,9 @@ def _group(problem: Problem, group: Group, folder: str, folders: Mapping[str, st
         settings["output_validator_args"] = [str(group.tests[0].points if group.points is None else group.points)]
     files: Files = {f"{folder}/test_group.yaml": _yaml(settings)}
     if not is_divided:
-        return files | _tests(folder, group.tests, placed)
+        return files | _tests(problem, folder, group.tests, placed)
     for at, test in enumerate(group.tests, start=1):
-        files |= _group(problem, Group("", [test], test.points), f"{folder}/{_padded(at, len(group.tests))}", folders, placed)
+        files |= _group(problem, Group("", [test], test.points), f"{folder}/{padded(at, len(group.tests))}", folders, placed)
     return files
 
 
@@ -182,10 +182,15 @@ def _max_score(points: float, digits: int) -> float | str:
     return "unbounded" if math.isinf(points) else round(points, digits)
 
 
-def _tests(folder: str, tests: list[Test], placed: dict[str, Test]) -> Files:
+def _tests(problem: Problem, folder: str, tests: list[Test], placed: dict[str, Test]) -> Files:
     files: Files = {}
-    for at, test in enumerate(tests, start=1):
-        stem = f"{folder}/{safe_name(test.name) or _padded(at, len(tests))}"
+    names = [padded(at, len(tests)) for at in range(1, len(tests) + 1)]
+    inputs = [test.input for test in tests if test.input]
+    # Teams name their answers to an output-only problem after the tests, so those names must stay.
+    if problem.has_named_files and not problem.output_only and 0 < len(inputs) == len(tests):
+        names = in_order(names_of_inputs(inputs))
+    for test, name in zip(tests, names, strict=True):
+        stem = f"{folder}/{safe_name(test.name) or name}"
         if f"{stem}.in" in files:
             raise Unconvertible(f"Two tests would both be called {stem}. Rename {test.name:.100}.")
         placed[stem] = test
@@ -231,15 +236,6 @@ def _own_answers(files: Files) -> Files:
 
 def _below(folder: str, files: Mapping[str, Path | str]) -> Files:
     return {f"{folder}/{name}": content for name, content in files.items()}
-
-
-def _padded(position: int, count: int) -> str:
-    return str(position).zfill(len(str(count)))
-
-
-def safe_name(name: str) -> str:
-    """Return a name that the format allows for a test or a group."""
-    return re.sub(r"^-|[^A-Za-z0-9-]", "_", name)[:100]
 
 
 def _yaml(document: Mapping[str, Any]) -> str:

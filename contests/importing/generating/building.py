@@ -13,6 +13,7 @@ from contests.models import Assignment, VersionOrigin
 from contests.models.problems import GeneratorRun, GeneratorState
 from contests.pools.routing import pin
 from contests.problems import packages, trials
+from contests.problems.stored_findings import records_of
 from contests.tasks import LimitExceeded, Queue, limited, scratch, task
 from judging import queue
 from judging.files import open_file
@@ -123,6 +124,8 @@ def _add_version(run: GeneratorRun, package: CompletePackage) -> None:
         # It keeps the digest of what was dropped, so the same drop is found unchanged.
         origin.version = version
         origin.notes += package.notes
+        if origin.findings is not None:
+            origin.findings |= records_of(package.notes)
         origin.save(force_insert=True)
     for assignment in Assignment.objects.filter(version=incomplete):
         pin(assignment.id, version)

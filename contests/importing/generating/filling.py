@@ -9,12 +9,13 @@ from typing import Any
 
 import yaml
 
+from contests.importing.formats.naming_tests import safe_name
 from contests.importing.formats.plain import SAMPLE
-from contests.importing.formats.source import listed
-from contests.importing.formats.writer import MAX_OUTPUT_MIB, MIB, safe_name
+from contests.importing.formats.writer import MAX_OUTPUT_MIB, MIB
 from runners.agent.errors import Invalid
 from runners.agent.packages.archive import MAX_ENTRIES, refusing
 from runners.agent.packages.features import RECIPES, SHARED_FOLDER, TESTS_TO_GENERATE
+from runners.agent.packages.findings import listed, warning
 from runners.agent.packages.icpc.generating_plan import FOLDER, MAX_PLAN_BYTES, REPORT_NAME, Plan, PlannedTest, read_plan
 from runners.agent.packages.icpc.own_file import OWN_FILE
 from runners.agent.packages.icpc.package import NEW_FOLDER
@@ -23,7 +24,7 @@ from runners.agent.packages.yaml_documents import parse_yaml
 from runners.agent.packages.zip_reader import Archive, open_archive
 from runners.agent.text import printable
 
-EMPTY_ANSWER = "warning: The solution printed nothing for"
+EMPTY_ANSWER = "The solution printed nothing for {detail}. Only a program that prints nothing passes there."
 REPLACED = "As in Rime, a generator has replaced earlier tests of the same name:"
 SECRET_SAMPLES = "These generated tests are named like samples, but teams do not see them:"
 MAX_WARNINGS = 20
@@ -54,10 +55,11 @@ def _read_report(archive: Archive, plan: Plan) -> tuple[list[PlannedTest], list[
     try:
         report = json.loads(archive.read(entry, limit=MAX_PLAN_BYTES))
         found = [_found_test(document, plan) for document in report["found"]]
-        said = [" ".join(str(warning).split()) for warning in report["warnings"][:MAX_WARNINGS]]
+        said = [" ".join(str(text).split()) for text in report["warnings"][:MAX_WARNINGS]]
     except (ValueError, TypeError, LookupError, RecursionError) as error:
         raise Invalid("tests", [f"The runner's {REPORT_NAME} cannot be read: {error!s:.200}"]) from error
-    return found, [f"warning: {printable(warning, WARNING_CHARACTERS)}" for warning in said]
+    texts = [printable(text, WARNING_CHARACTERS) for text in said]
+    return found, [warning("generating", "{detail}", detail=text) for text in texts]
 
 
 def _found_test(document: Any, plan: Plan) -> PlannedTest:
@@ -158,7 +160,7 @@ def _notes_on_empty_answers(root: Path, plan: Plan) -> list[str]:
         return []
     answers = {test.number: root / test.answers[0] for test in plan.tests if test.answers}
     empty = [f"test {number}" for number, path in answers.items() if _is_blank(path)]
-    return [f"{EMPTY_ANSWER} {listed(empty)}. Only a program that prints nothing passes there."] if empty else []
+    return [warning("empty answers", EMPTY_ANSWER, detail=listed(empty))] if empty else []
 
 
 def _is_blank(path: Path) -> bool:
@@ -169,8 +171,10 @@ def _notes_on_samples(root: Path, plan: Plan) -> list[str]:
     """The statement's samples were computed in Polygon, so they show a solution that behaves differently here."""
     if plan.interactor:
         return []
-    warning = "warning: The generated answer of test {} differs from the statement's. Unless both are right, use the full package."
-    return [warning.format(test.number) for test in plan.tests if _contradicts_statement(root, test)]
+    text = "The generated answer of test {detail} differs from the statement's. "
+    text += "Unless both are right, use the full package."
+    numbers = [str(test.number) for test in plan.tests if _contradicts_statement(root, test)]
+    return [warning("other sample", text, detail=number) for number in numbers]
 
 
 def _contradicts_statement(root: Path, test: PlannedTest) -> bool:

@@ -14,6 +14,7 @@ from contests.importing.formats.source import beginning
 from contests.importing.formats.statements import SECRET_TEXT
 from contests.importing.problems.namesakes import Files, Name, is_of_another_round
 from contests.importing.problems.places import Place
+from runners.agent.packages.findings import warning
 
 SHARED_PDF = "lies beside the problems, so each shows it whole as its statement."
 MAX_READ = 12
@@ -82,7 +83,8 @@ class _Pdfs:
         self.given.add(path)
         note = f"{path} {SHARED_PDF}"
         if not is_certain or not is_only_statement(self._text(path)):
-            note = f"warning: {note} Check that teams may see it."
+            text = f"{{files}} {SHARED_PDF} Check that teams may see it."
+            note = warning("shared statement", text, [str(path)], basis="name")
         for place in problems:
             place.beside["statement.pdf"] = self.files[path]
             place.notes.append(note)

@@ -32,6 +32,7 @@ from contests.importing.problems.namesakes import (
 )
 from contests.importing.problems.places import Place, Workspace, by_name
 from contests.importing.problems.unpacking import target_within
+from runners.agent.packages.findings import choice, warning
 from runners.agent.packages.icpc.domjudge import INI
 from runners.agent.packages.icpc.limits import TIMELIMIT
 
@@ -51,7 +52,7 @@ def join_with_folder(tests: Place, around: Place, workspace: Workspace, *, witho
     others = [path for path in around.files if not path.is_relative_to(without)]
     files = by_name(others, around.folder)
     if other_problems := _problems_among(files):
-        tests.notes.append(f"warning: {NOT_JOINED}: {listed(other_problems)}.")
+        tests.notes.append(warning("not joined", NOT_JOINED, other_problems, basis="name"))
         return False
     own_checkers = list(filter(_is_named_as_checker, tests.files))
     checkers = [name for name, path in files.items() if _is_named_as_checker(path)]
@@ -64,7 +65,7 @@ def join_with_folder(tests: Place, around: Place, workspace: Workspace, *, witho
         is_usable = len(checkers) == 1 and plain.is_testlib_checker(files[checkers[0]])
         stray = [] if is_usable else checkers
     if stray:
-        tests.notes.append(f"warning: {STRAY_CHECKER}: {listed(stray)}.")
+        tests.notes.append(warning("stray checker", STRAY_CHECKER, stray, basis="name"))
         return False
     for name, path in by_name(tests.files, tests.folder).items():
         files[f"tests/{name}"] = path
@@ -190,7 +191,7 @@ def _take_statement(
     others: list[Path],
     workspace: Workspace,
 ) -> None:
-    names = _listed(found)
+    names = listed(_paths(found))
     texts = [text_of(one.file) for one in found]
     if any(map(SOLUTION_HEADING.search, texts)):
         place.notes.append(f"{names} is not taken as its statement, since it explains a solution.")
@@ -200,10 +201,11 @@ def _take_statement(
         files = _pictures(one.file) | {f"statement{kind_of(one.file)}": whole}
         place.beside |= {f"statement/{name}": path for name, path in files.items()}
     note = f"{names} is taken as its statement."
+    text = "{files} is taken as its statement. Check that"
     if not all(holds_only_statement(one.file) for one in found):
-        note = f"warning: {note} Check that teams may see it."
+        note = warning("statement", f"{text} teams may see it.", _paths(found), basis="name")
     elif not found[0].is_certain:
-        note = f"warning: {note} Check that it is this problem's."
+        note = warning("namesake", f"{text} it is this problem's.", _paths(found), basis="name")
     place.notes.append(note)
 
 
@@ -255,9 +257,10 @@ def _take_checker(place: Place, judging: list[Namesake]) -> None:
         library = target_within(first.file.with_name("testlib.h"), first.file.parent)
         if library and library.is_file():
             place.beside["testlib.h"] = library
-        place.notes.append(f"Its checker is {first.path}, because of its name.")
+        text = "Its checker is {files}, because of its name."
+        place.notes.append(choice("checker", text, _paths(judging), basis="name"))
     else:
-        place.notes.append(f"warning: {STRAY_CHECKER}: {_listed(judging)}.")
+        place.notes.append(warning("stray checker", STRAY_CHECKER, _paths(judging), basis="name"))
 
 
 def _take_solutions(place: Place, programs: list[Namesake]) -> None:
@@ -266,11 +269,11 @@ def _take_solutions(place: Place, programs: list[Namesake]) -> None:
     for at, one in enumerate(solutions, start=1):
         place.beside[f"solutions/{at}-{one.path.parent.name}-{one.file.name}"] = one.file
     if solutions:
-        place.notes.append(f"Tried as solutions, because of their names: {_listed(solutions)}.")
+        place.notes.append(f"Tried as solutions, because of their names: {listed(_paths(solutions))}.")
 
 
-def _listed(namesakes: list[Namesake]) -> str:
-    return listed([str(one.path) for one in namesakes])
+def _paths(namesakes: list[Namesake]) -> list[str]:
+    return [str(one.path) for one in namesakes]
 
 
 def _pictures(statement: Path) -> dict[str, Path]:

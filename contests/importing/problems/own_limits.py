@@ -3,26 +3,19 @@
 Many juries type those into their judge's pages.
 """
 
-import re
 from contextlib import suppress
 from pathlib import Path
 
 import yaml
 
-from contests.importing.formats.documents import (
-    ALLOWED_ERROR,
-    LIMIT_LABEL,
-    MAX_CONTEST_PAGES,
-    MAX_PAGES,
-    PAGE_BREAK,
-    visible_text,
-)
+from contests.importing.formats.documents import ALLOWED_ERROR, MAX_CONTEST_PAGES, MAX_PAGES, visible_text
 from contests.importing.formats.plain import warnings_of_decimals, warnings_without_checker
 from contests.importing.formats.stated_limits import StatedLimits
 from contests.problems.statements.sources import texts_in
 from contests.problems.titles import title_in
 from runners.agent.errors import Invalid
 from runners.agent.packages import icpc
+from runners.agent.packages.findings import warning
 from runners.agent.packages.formats import type_of
 from runners.agent.packages.icpc.domjudge import INI
 from runners.agent.packages.icpc.limits import TIMELIMIT
@@ -30,13 +23,7 @@ from runners.agent.packages.icpc.metadata import FILE
 from runners.agent.packages.icpc.package import Package, default_flags, read_package
 from runners.agent.packages.icpc.problem_file import ProblemFile, read_problem_file
 
-OWN_TEXT = re.compile(r"(?:problem_)?statement/problem[\w.-]*\.(?:tex|md)")
-"""In these texts a limit needs a label, such as "Time limit:". The story has no labels."""
-
-PARAGRAPH_BREAK = re.compile(r"\n\s*\n")
-BEGINS_WITH_NUMBER = re.compile(r"\W{0,9}[0-9]")
-
-NO_SETTINGS = f"It has the default memory limit. To have its own, add a {FILE} with"
+NO_SETTINGS = "It has the default memory limit. To have its own, add a problem.yaml with limits: {memory: {detail}}."
 
 
 def add_stated_limits(root: Path) -> list[str]:
@@ -54,48 +41,28 @@ def _add_stated_limits(root: Path) -> list[str]:
     lacks_time = package.limits.time_ms is None
     lacks_memory = "memory" not in ((written.settings or {}).get("limits") or {})
     has_settings = (root / FILE).exists() or (root / INI).exists()
-    stated = StatedLimits(root, _text_on_limits(root), [title_in(root)])
+    statements = [root / text.name for text in texts_in(root)]
+    text = visible_text(statements, max_pages=MAX_CONTEST_PAGES)
+    stated = StatedLimits(root, text, [title_in(root)])
 
     seconds = stated.seconds() if lacks_time else None
     if seconds:
         _replace(root / TIMELIMIT, f"{seconds:.3f}\n")
 
+    on_time = len(stated.notes)
     megabytes = stated.megabytes() if lacks_memory else None
     # Without settings the reader guesses how to call a checker, and a new file would end that.
     if megabytes and (has_settings or not package.validators):
         _set_memory(root, written, int(megabytes))
     elif megabytes:
-        stated.notes[-1] = f"warning: {NO_SETTINGS} limits: {{memory: {megabytes:g}}}."
-    return stated.notes + _on_exact_answers(package, has_settings=has_settings)
+        stated.notes[on_time] = warning("unused memory limit", NO_SETTINGS, detail=f"{megabytes:g}")
+    return stated.notes + _on_exact_answers(package, statements, has_settings=has_settings)
 
 
-def _text_on_limits(root: Path) -> str:
-    """Return the parts of a package's statements that can name its limits."""
-    names = [text.name for text in texts_in(root)]
-    own = [root / name for name in names if OWN_TEXT.fullmatch(name)]
-    others = [root / name for name in names if not OWN_TEXT.fullmatch(name)]
-    labelled = _labelled_paragraphs(visible_text(own, max_pages=MAX_CONTEST_PAGES))
-    other_text = visible_text(others, max_pages=MAX_CONTEST_PAGES)
-    return PAGE_BREAK.join(filter(None, [labelled, other_text]))
-
-
-def _labelled_paragraphs(text: str) -> str:
-    """Return the paragraphs with a limit's label, and the amounts right below them."""
-    kept = []
-    is_kept = False
-    for paragraph in PARAGRAPH_BREAK.split(text):
-        is_amount_below = is_kept and BEGINS_WITH_NUMBER.match(paragraph)
-        is_kept = bool(is_amount_below or LIMIT_LABEL.search(paragraph))
-        if is_kept:
-            kept.append(paragraph)
-    return "\n".join(kept)
-
-
-def _on_exact_answers(package: Package, *, has_settings: bool) -> list[str]:
+def _on_exact_answers(package: Package, statements: list[Path], *, has_settings: bool) -> list[str]:
     """Warn if the statement allows outputs that the package rejects."""
     if package.validators:
         return []
-    statements = [package.root / text.name for text in texts_in(package.root)]
     answers = _exact_answers(package)
     if not has_settings:
         # Nothing says how the jury compared, so the rules of a plain folder apply.

@@ -11,7 +11,7 @@ from contests.errors import PackageRefused
 from contests.importing.formats import Format, convert, format_of
 from contests.importing.formats.own_packages import account_for_package, add_loose_solutions
 from contests.importing.problems.finding import Found, Search
-from contests.importing.problems.folders import copy_without_links, digest_of_files, digests, pack
+from contests.importing.problems.folders import copy_without_links, digest_of_files, digests, pack, with_numbered_tests
 from contests.importing.problems.listing import Entry
 from contests.importing.problems.own_limits import add_stated_limits
 from contests.importing.problems.shared_files import add_shared_files
@@ -21,6 +21,7 @@ from contests.problems import packages
 from contests.problems.packages import Package
 from judging.models import StoredFile
 from runners.agent.errors import Invalid
+from runners.agent.packages.findings import warning
 from runners.agent.packages.harmless_settings import MAX_SECONDS
 from runners.agent.packages.icpc.limits import TIMELIMIT
 from runners.agent.packages.icpc.package import read_package
@@ -74,6 +75,8 @@ def prepare(found: Found) -> tuple[Package, StoredFile]:
             kept = packages.keep(content, name=name)
         original = None if folder == given else _keep_original(found, given, scratch)
     digest = digest_of_files(files)
+    if original:
+        package = replace(package, numbered_digest=digest_of_files(with_numbered_tests(files)))
     letter = found.entry.letter or _letter_of(found)
     return replace(package, digest=digest, notes=tuple(notes), original=original, letter=letter, color=found.entry.color), kept
 
@@ -138,7 +141,8 @@ def _add_time_limit(folder: Path, entry: Entry) -> list[str]:
     with suppress(Invalid, ValueError, FileExistsError):
         own, seconds = read_package(folder).limits.time_ms, float(entry.time_limit)
         if own is not None:
-            note = f"warning: {entry.file} gives a time limit of {seconds:g} s. The package's own {own / 1000:g} s is used."
+            text = f"{{files}} gives a time limit of {seconds:g} s. The package's own {{detail}} is used."
+            note = warning("listed time limit", text, [entry.file], detail=f"{own / 1000:g} s")
             return [] if abs(own - seconds * 1000) < 1 else [note]
         if 0 < seconds <= MAX_SECONDS:
             with (folder / TIMELIMIT).open("x") as file:

@@ -16,6 +16,7 @@ from contests.importing.problems.unpacking import is_ignored, target_within
 from contests.problems.statements.converter.expansion import without_comments
 from contests.problems.statements.converter.source import PICTURE_ENDINGS, Source
 from contests.problems.statements.sources import MAX_FILE_MB, MAX_TEXT_KB, SECRET, texts_in
+from runners.agent.packages.findings import warning
 
 MAX_SHARED_FILES = 200
 """For one problem. An olympiad has a file of headings for each language."""
@@ -40,8 +41,9 @@ def add_shared_files(package: Path, *, folder: Path, root: Path) -> list[str]:
         return []
     notes = [f"Taken from outside the problem's folder, for its statement: {listed(sorted(search.added.values()))}."]
     if search.clashes:
-        clashes = listed(sorted(set(search.clashes)))
-        notes.append(f"warning: The statement shows another file of the same name in place of {clashes}. Rename one of them.")
+        wording = "The statement shows another file of the same name in place of {files}."
+        wording += " Rename one of them."
+        notes.append(warning("clash", wording, sorted(set(search.clashes))))
     return notes
 
 

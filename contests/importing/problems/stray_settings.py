@@ -3,9 +3,10 @@
 import re
 
 from contests.importing.formats import Format
-from contests.importing.formats.source import beginning, listed
+from contests.importing.formats.source import beginning
 from contests.importing.problems.namesakes import Files
 from contests.importing.problems.places import Place
+from runners.agent.packages.findings import warning
 
 WITH_FEW_SETTINGS = frozenset({Format.PLAIN, Format.RIME})
 """The other formats have their own place for points and limits."""
@@ -36,4 +37,4 @@ def warn_of_stray_settings(places: list[Place], settings: Files) -> None:
         unread = [path for path in near if path.name != place.entry.file]
         names = [str(path) for path in unread if place.folder.name in words[path]]
         if names:
-            place.notes.append(f"warning: {STRAY_SETTINGS}: {listed(names)}.")
+            place.notes.append(warning("stray settings", STRAY_SETTINGS, names, basis="text"))

@@ -88,7 +88,19 @@ def lines_of(table: Table) -> list[Line]:
     if table.has_headings and lists_members(table.rows[0].cells, table.columns):
         lines = _each_team_once(lines)
     _mark_repeats(lines)
+    _mark_sum(lines, table)
     return lines
+
+
+def _mark_sum(lines: list[Line], table: Table) -> None:
+    """Ask about a last row that lacks what all others have."""
+    filled = [{at for at, cell in enumerate(row.cells) if cell.strip()} for row in table.teams]
+    if len(filled) <= 2 or lines[-1].number != table.teams[-1].number:
+        return
+    places = set.intersection(*filled[:-1]) - filled[-1]
+    lacking = {column for at, column in enumerate(table.columns) if at in places}
+    if names := [title for column, title in TITLES.items() if column in lacking]:
+        lines[-1].warnings.append(f"Is this a team, or a sum? Only it lacks {', '.join(names)}")
 
 
 def _each_team_once(lines: list[Line]) -> list[Line]:

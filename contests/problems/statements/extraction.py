@@ -2,6 +2,7 @@
 
 import shutil
 import zipfile
+from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
@@ -16,7 +17,9 @@ from contests.problems.statements.pdf import pdf_fault
 from contests.problems.statements.samples import has_dialogues, read_samples, sample_files
 from contests.problems.statements.sources import fill_in_constants, texts_in, usable_files
 from contests.problems.statements.statement import MAX_SOLUTION_BYTES, MODEL_SOLUTION, Statement, contents_folder, with_limits
+from contests.problems.wrong_programs.answers import all_tests
 from contests.problems.wrong_programs.finding import weaknesses_of
+from contests.problems.wrong_programs.unsolvable import why_unsolvable
 from contests.tasks import scratch
 from judging.files import blob_name
 from judging.json_documents import read_object
@@ -25,6 +28,7 @@ from runners.agent.judging.language_table import language_of
 from runners.agent.packages.examples import promised_by
 from runners.agent.packages.facts import is_pass_fail, limits_of_package
 from runners.agent.packages.features import FUNCTION_CALLS
+from runners.agent.packages.findings import finding_of
 from runners.agent.packages.formats import KINDS, unpacked
 from runners.agent.packages.icpc.limits import PackageLimits
 
@@ -41,7 +45,7 @@ def extract_stored(sha256: str, problem_type: str) -> Statement:
         try:
             notes = unpacked(stream, root, skim=True)
         except AgentError as error:
-            return Statement(package_notes=(str(error),))
+            return _with_notes([str(error)])
         return extract(root, sha256, problem_type, notes)
 
 
@@ -57,7 +61,7 @@ def _read(root: Path, problem_type: str, folder: str, unpacking_notes: tuple[str
     try:
         package = KINDS[problem_type].read(root, unpacking_notes)
     except (Invalid, ValueError) as error:
-        return _with_texts(Statement(package_notes=(str(error),)), root, folder, [])
+        return _with_texts(_with_notes([str(error)]), root, folder, [])
     files = sample_files(package)
     offered = {f"{number}.{ending}": path for number, one in enumerate(files, 1) for ending, path in one.offered.items()}
     samples = tuple(read_samples(files))
@@ -75,7 +79,13 @@ def _read(root: Path, problem_type: str, folder: str, unpacking_notes: tuple[str
     )
     weaknesses = weaknesses_of(package, own_program=statement.own_program, model=_model_solution(root))
     statement = replace(statement, weaknesses=weaknesses.warnings, wrong_programs=weaknesses.programs)
+    unsolvable = map(finding_of, why_unsolvable(package, own_program=statement.own_program))
+    statement = replace(statement, findings=(*statement.findings, *unsolvable))
     return _with_texts(statement, root, folder, list(offered.values()))
+
+
+def _with_notes(notes: Sequence[str]) -> Statement:
+    return Statement(package_notes=tuple(map(str, notes)), findings=tuple(map(finding_of, notes)))
 
 
 def _keep_model_solution(root: Path, folder: str) -> Download | None:
@@ -91,7 +101,7 @@ def _model_solution(root: Path) -> Path | None:
 
 
 def _limits(package: Any) -> Statement:
-    statement = Statement(tests=len(getattr(package, "cases", None) or package.tests), package_notes=tuple(package.notes))
+    statement = replace(_with_notes(package.notes), tests=len(all_tests(package)))
     statement = _with_programs(_with_scoring(statement, package), package)
     if isinstance(limits := getattr(package, "limits", None), PackageLimits):
         statement = replace(statement, time_factor=max(limits.multiplier, 1.0), time_step=max(limits.resolution_s, 0.001))

@@ -11,6 +11,7 @@ from contests.problems.statements.samples import Sample
 from contests.problems.statements.sources import Text
 from judging.verification.wrong_programs import WrongProgram
 from runners.agent.packages.fact_records import Limits
+from runners.agent.packages.findings import Finding
 
 MODEL_SOLUTION = PurePosixPath("submissions/accepted/model")
 """Without its ending. The form for writing problems shows this solution, and has it compute answers."""
@@ -81,6 +82,9 @@ class Statement:
     """For the director: what is plainly wrong, and passes all the same."""
     wrong_programs: tuple[WrongProgram, ...] = ()
     """For the trial. Never for teams: they are made of the model solution."""
+
+    findings: tuple[Finding, ...] = ()
+    """The records of `package_notes`, and the reasons why nobody can solve it."""
 
     @property
     def limits(self) -> Limits:

@@ -81,13 +81,13 @@ def weaknesses_of_outputs(package: Any) -> Iterator[str]:
     first = likeliest_answer(package)
     # Without any input, as for "Hello, world", the right program always prints the same.
     has_input = any(test.input.stat().st_size > len("\r\n") or test.input.read_bytes().strip() for test in tests)
-    if _gets_full_points(package, lambda test: _is_accepted(b"", test)):
+    if _gets_full_points(package, lambda test: is_accepted(b"", test)):
         yield full_points_for(EMPTY_PROGRAM)
-    elif first and has_input and _gets_full_points(package, lambda test: _is_accepted(first, test)):
+    elif first and has_input and _gets_full_points(package, lambda test: is_accepted(first, test)):
         yield full_points_for(SAME_OUTPUT)
 
 
-def _is_accepted(output: bytes, test: Test) -> bool:
+def is_accepted(output: bytes, test: Test) -> bool:
     """Compare short texts as runners do. Their own comparison needs the sandbox's files, which a server does not have."""
     answer = answer_of(test)
     flags = default_flags(test) if isinstance(test, Case) else Flags(case_sensitive=True)

@@ -134,7 +134,7 @@ def _list_address(request: HttpRequest, viewer: Viewer) -> str:
 def _add(request: HttpRequest, subject: Subject, content: WrittenProblem, form: ProblemForm) -> None:
     with asking_in(request) as confirmed:
         assignment = save_new(subject.draft, content, part=form.cleaned_data.get("part"), confirmed=confirmed)
-    trials.try_written(assignment, by=actor(request))
+    trials.prove(assignment, by=actor(request))
     note(request, subject.draft.contest, f"Problem {assignment.slug} was written")
     messages.success(request, f"Problem {assignment.slug}, {content.title}, was saved.")
 
@@ -159,7 +159,7 @@ def _change(request: HttpRequest, subject: Subject, content: WrittenProblem, *, 
     note(request, assignment, " ".join(sentences))
     messages.success(request, " ".join(sentences))
     if saved.changes_judging:
-        trials.try_written(assignment, by=actor(request))
+        trials.prove(assignment, by=actor(request))
         offer_rejudging(request, assignment)
 
 

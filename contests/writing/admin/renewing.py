@@ -123,6 +123,6 @@ class RenewalExtension(AdminExtension):
         draft = Draft(request.user, assignment.round.activity, assignment, opened.language, form=secrets.token_hex(8))
         with asking_in(request) as confirmed:
             save_edit(draft, Edit(version, shown, renewed), confirmed=confirmed)
-        trials.try_written(assignment, by=actor(request))
+        trials.prove(assignment, by=actor(request))
         offer_rejudging(request, assignment)
         return f"Problem {assignment.slug} was renewed."

@@ -1,5 +1,6 @@
 """The form's rows of tests. Each is a small form of its own, whose fields begin with its key."""
 
+import re
 import secrets
 from collections.abc import Mapping
 from typing import Any
@@ -7,12 +8,14 @@ from typing import Any
 from django import forms
 from django.http import QueryDict
 
+from contests.importing.formats.naming_tests import safe_name
 from contests.writing.content import MAX_POINTS, MAX_TESTS, PointsRule, TestData, TestFile, Written, WrittenTest, as_file_content, as_typed
 from contests.writing.functions import checks
 
 KEYS = "test"
 """The field that lists the rows' keys, in their order."""
 
+NAMED_KEY = re.compile(r"t[0-9a-f]+_([\w-]{1,100})")
 HINT_CHARACTERS = 200
 
 
@@ -35,6 +38,11 @@ class TestRow(forms.Form):
 
     computed = ""
     """The output of the model solution, which the empty field shows in grey."""
+
+    @property
+    def name(self) -> str:
+        named = NAMED_KEY.fullmatch(self.prefix or "")
+        return named[1] if named else ""
 
     def file_of(self, side: str) -> TestFile | None:
         return TestFile.parse(self[f"{side}_file"].value() or "")
@@ -97,7 +105,8 @@ def _shortened(text: str) -> str:
 
 def add_row(data: QueryDict, test: WrittenTest, *, points: int | None = None) -> None:
     """Add a test's fields to a form's data."""
-    key = f"t{secrets.token_hex(5)}"
+    # The key carries the test's name, since a request has no room for another field in each row.
+    key = f"t{secrets.token_hex(5)}" + (f"_{safe_name(test.name)}" if test.name else "")
     data.appendlist(KEYS, key)
     for side, content in (("input", test.input), ("output", test.answer or "")):
         if isinstance(content, TestFile):

@@ -215,7 +215,8 @@ class TestsForm(forms.Form):
 
 
 def _written(row: TestRow) -> WrittenTest:
-    return WrittenTest(row.data_of("input"), row.data_of("output") or None, is_sample=row.cleaned_data["sample"])
+    answer, is_sample = row.data_of("output") or None, row.cleaned_data["sample"]
+    return WrittenTest(row.data_of("input"), answer, is_sample=is_sample, name=row.name)
 
 
 def _points_of_tests(secret: list[TestRow]) -> list[int]:

@@ -16,6 +16,7 @@ from pathlib import Path, PurePosixPath
 from typing import IO
 
 from runners.agent.errors import Invalid
+from runners.agent.packages.findings import for_author
 from runners.agent.packages.settings_files import check_settings
 from runners.agent.packages.sizes import megabytes, size_fault
 from runners.agent.packages.zip_reader import (
@@ -115,7 +116,9 @@ def _place(entry: zipfile.ZipInfo, listing: Listing) -> None:
         return
     name = PurePosixPath(raw)
     if hidden := hidden_part(raw):
-        listing.notes.append(f"ignored {hidden[:200]!r}: hidden")
+        note = f"ignored {hidden[:200]!r}: hidden"
+        is_clutter = PurePosixPath(hidden).name.startswith(("__MACOSX", ".DS_Store", ".git"))
+        listing.notes.append(for_author(note) if is_clutter else note)
         return
     kind = stat.S_IFMT(entry.external_attr >> 16)
     if raw.endswith("/") or kind == stat.S_IFDIR:
@@ -163,7 +166,7 @@ def _strip_outer_folder(listing: Listing) -> None:
     top = next(roots, "".join(common[:1])).rstrip("/")
     if not top:
         return
-    listing.notes.append(f"stripped the outer folder {top!r}")
+    listing.notes.append(for_author(f"stripped the outer folder {top!r}"))
     listing.files = {name[len(top) + 1 :]: entry for name, entry in listing.files.items()}
     listing.links = {name[len(top) + 1 :]: entry for name, entry in listing.links.items()}
 

@@ -4,6 +4,7 @@ import re
 from collections.abc import Iterator
 from pathlib import Path
 
+from runners.agent.packages.findings import warning
 from runners.agent.packages.validation import first_names
 
 TESTS = ("tests/*", "data/sample/**/*", "data/secret/**/*")
@@ -41,7 +42,8 @@ def saved_on_windows(root: Path) -> Iterator[str]:
                 if sign != CR_LF or ends_count:
                     found.setdefault(sign, []).append(str(path.relative_to(root)))
     for sign, names in found.items():
-        yield f"warning: right programs may fail on tests with {sign}: {first_names(names)}"
+        text = f"right programs may fail on tests with {sign}: {{detail}}"
+        yield warning(f"tests with {sign}", text, detail=first_names(names))
 
 
 def _has_only_numbers(head: bytes, tail: bytes) -> bool:

@@ -3,6 +3,9 @@
 from collections.abc import Mapping
 from typing import Any
 
+from runners.agent.packages.findings import Finding, warning
+from runners.agent.packages.harmless_settings import HARMLESS_KEY
+
 IGNORED = "type"
 """Says which format the document is in; an overlay cannot change that."""
 
@@ -51,9 +54,19 @@ class Reading:
     def note(self, where: str, sentence: str) -> None:
         self.notes.append(f"{where}: {sentence}")
 
-    def unknown_key(self, where: str, sentence: str) -> None:
+    def warn(self, kind: str, where: str, sentence: str) -> None:
+        self.notes.append(warning(kind, f"{{files}}: {sentence}", [where]))
+
+    def note_key(self, where: str, key: object) -> None:
+        """Note an unknown key. Its kind tells the list of problems whether it can matter."""
+        name = str(key)[:100]
+        kind = "harmless key" if HARMLESS_KEY.fullmatch(name) else "unknown key"
+        text = "{files}: unknown key {detail}"
+        self.notes.append(Finding(kind, text, (where,), repr(name), gravity="note").note)
+
+    def unknown_key(self, where: str, key: object) -> None:
         """Note a key that means nothing here: a fault, since it is most often a misspelt one."""
-        self.fault(where, sentence)
+        self.fault(where, f"unknown key {str(key)[:100]!r}")
 
     def members(self, value: Any, where: str, *, known: frozenset[str], required: frozenset[str] = frozenset()) -> dict[str, Any]:
         """The members of an object; unknown and missing ones are named one by one."""
@@ -62,7 +75,7 @@ class Reading:
             return {}
         for name in value:
             if name not in known:
-                self.unknown_key(where, f"unknown key {str(name)[:100]!r}")
+                self.unknown_key(where, name)
         for name in sorted(required - set(value)):
             self.fault(where, f"{name!r} is missing")
         return {name: item for name, item in value.items() if name in known}
@@ -102,9 +115,9 @@ class Reading:
 class PackageReading(Reading):
     """One walk over a package. A member that judging does not need gives a note, not a fault: packages carry keys of many tools."""
 
-    def unknown_key(self, where: str, sentence: str) -> None:
+    def unknown_key(self, where: str, key: object) -> None:
         """Note a key that means nothing here."""
-        self.note(where, sentence)
+        self.note_key(where, key)
 
 
 def first_names(names: list[str], most: int = 20) -> str:

@@ -3,6 +3,7 @@
 import copy
 import re
 import sys
+import unicodedata
 from collections import Counter
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
@@ -25,6 +26,7 @@ MAX_NUMBER_LENGTH = 3000
 """YAML reads 1:2:3 as a number in base 60, in a time that grows with the square of its length."""
 NUMBER = re.compile(r"[-+]?[0-9][0-9a-fA-Fx_:.]*")
 NUMBER_TAGS = {"tag:yaml.org,2002:int", "tag:yaml.org,2002:float"}
+ODD_SPACE = re.compile("(?m)(?:^ *-?|:)([\u00a0\u2000-\u200b\u202f\u3000])")
 TOO_DEEP = f"nested too deeply: more than {MAX_DEPTH} levels"
 UNREADABLE = (yaml.YAMLError, RecursionError, ValueError, LookupError, ArithmeticError, TypeError, AttributeError)
 """PyYAML's exceptions for a document. For a tag that does not fit its text (`!!bool x`, `!!int ''`) it raises Python's own."""
@@ -206,7 +208,18 @@ def _refusing_unreadable(raw: bytes, name: str) -> Iterator[None]:
     except UnicodeDecodeError as error:
         raise Invalid("package", [f"{name}: not readable YAML: its encoding is unknown; save it as UTF-8"]) from error
     except UNREADABLE as error:
-        raise Invalid("package", [f"{name}: not readable YAML: {' '.join(str(error).split())[:500]}"]) from error
+        cause = _odd_space(raw) + " ".join(str(error).split())[:500]
+        raise Invalid("package", [f"{name}: not readable YAML: {cause}"]) from error
+
+
+def _odd_space(raw: bytes) -> str:
+    """Name a character that looks like the space that YAML needs, or cannot be seen."""
+    text = raw.decode(marked_encoding(raw), errors="replace")
+    found = ODD_SPACE.search(text)
+    if found is None:
+        return ""
+    line = text.count("\n", 0, found.start()) + 1
+    return f"line {line} has a {unicodedata.name(found[1]).lower()}; type a plain space. "
 
 
 @lru_cache(maxsize=2)

@@ -10,6 +10,7 @@ from contests.importing.formats import IMPORTERS, Format, convert, format_of
 from contests.importing.formats.own_packages import account_for_package
 from contests.problems.review import _rated
 from runners.agent.errors import Invalid
+from runners.agent.packages.findings import finding_of
 from runners.agent.packages.formats import KINDS, type_of
 from tests.support.foreign_problems import ADD, PDF, cms, converted, dmoj_tests, domjudge, pairs, polygon, tps, write_files
 from tests.support.other_systems import boca, fps, hydro, sinol, uoj
@@ -100,7 +101,8 @@ def reading(folder, files):
             package, notes = given, account_for_package(given)
         else:
             package, notes = folder / "package", list(convert(given, folder / "package"))
-        notes += map(_rated, KINDS[type_of(package)].read(package, ()).notes)
+        of_reader = KINDS[type_of(package)].read(package, ()).notes
+        notes += [_rated(finding_of(note), None).note for note in of_reader]
     except Invalid:
         return None
     # A program that is only tried as a solution, or offered to teams, judges nothing.

@@ -2,12 +2,7 @@
 
 import pytest
 
-from contests.importing.formats.documents import (
-    holds_only_statement,
-    is_only_statement,
-    stated_megabytes,
-    stated_seconds,
-)
+from contests.importing.formats.documents import holds_only_statement, is_only_statement
 from contests.problems.wrong_programs.answers import weaknesses_of_outputs
 from tests.support.dropping import under
 from tests.support.foreign_problems import converted, pairs, pdf_of_pages, pdf_saying
@@ -19,26 +14,6 @@ STATEMENT = "Add.\n\n## Input\n\nTwo numbers.\n\n## Output\n\nTheir sum.\n"
 def booklet(*lines):
     """Return a whole contest's PDF, with four pages for each line."""
     return pdf_of_pages(*([line] for line in lines * 4))
-
-
-@pytest.mark.parametrize(
-    ("text", "seconds", "megabytes"),
-    [
-        ("**Time limit:** 2 seconds, **Memory limit:** 256 MB", [2], [256]),
-        ("time limit per test\n1.5 s\nmemory limit per test\n1 GB", [1.5], [1024]),
-        ("时间限制: 1000ms 内存限制: 128MB", [1], [128]),
-        ("Time limit: 1 s for C++, 5 s for Python", [1, 5], []),
-        ("Thời gian chạy: 1 giây\nGiới hạn bộ nhớ: 256 MB", [1], [256]),
-        ("Time limit: 1 s (Java: 2,1 s)", [1, 2.1], []),
-        ("Time limit: 1 s\nPython: 5 s", [1, 5], []),
-        ("Time limit: .5 s", [], []),
-        ("The game has a time limit of 30 seconds.", [], []),
-        ("Time limit: 1,000 ms", [], []),
-        ("The race has a time limit of 3 hours. It takes 5 seconds.", [], []),
-    ],
-)
-def test_limits_are_read_with_their_units(text, seconds, megabytes):
-    assert (stated_seconds(text), stated_megabytes(text)) == (seconds, megabytes)
 
 
 @pytest.mark.parametrize(
@@ -65,9 +40,9 @@ def test_a_folder_gets_the_time_limit_that_its_statement_names(tmp_path, stateme
         ({"statement.md": "If there are several, print any\nof them."}, "Without a checker"),
         ({"statement.md": "Do not print any of the prompts."}, ""),
         ({"statement.pdf": pdf_saying("Subtask 1: 30 points")}, "speak of subtasks"),
-        ({"statement.md": "Time limit: 1 s, or 5 s for Java"}, "was taken: 1 s, 5 s"),
-        ({"statement.md": "Time limit: 1 min 30 s"}, "None of those in its statement was taken"),
-        ({"statement.md": "Muistiraja: 512 MB"}, "seems to name another: 512 MB"),
+        ({"statement.md": "Time limit: 1 s, or 5 s for Java"}, 'says: "Time limit: 1 s, or 5 s for Java"'),
+        ({"statement.md": "Time limit: 1 min 30 s"}, "No time limit was taken"),
+        ({"statement.md": "Muistiraja: 512 MB"}, 'says: "Muistiraja: 512 MB"'),
         ({"statement.md": "Memory limit: 512 MB"}, ""),
         ({"statement.md": "A file has 100 MB."}, ""),
         ({"Sum.docx": "PK"}, "nor its limits can be read from: Sum.docx"),

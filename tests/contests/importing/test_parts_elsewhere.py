@@ -162,7 +162,7 @@ def test_the_checker_of_its_own_round_comes_first():
 
     found = candidates(under("2019/A", SUM) | under("2019/B", MAX) | checkers)
 
-    assert found["2019/A"][1] == "Its checker is 2019/checkers/A.cpp, because of its name."
+    assert found["2019/A"][1] == "warning: Its checker is 2019/checkers/A.cpp, because of its name."
 
 
 def test_a_folder_that_is_named_for_checkers_is_no_other_round():
@@ -256,7 +256,9 @@ def test_a_limit_can_stand_below_its_label(tmp_path, labels, line_end):
 
     limits = read_package(tmp_path).limits
     assert (limits.time_ms, limits.memory_bytes >> 20) == (3000, 256)
-    assert "warning" not in str(notes)
+    assert [note for note in notes if note.startswith("warning: ")] == [
+        'warning: Its statement names another time limit: "The time limit is 5 seconds.".'
+    ]
 
 
 def test_two_limits_below_one_label_get_a_warning(tmp_path):
@@ -283,7 +285,11 @@ def test_a_limit_in_the_story_of_a_package_is_not_taken(tmp_path, statement, sen
     story = f"Memory limit: 256 MB\n\nThe time limit is {sentence} A disk has 64 MB."
     write_files(tmp_path, package("Race") | {statement: story})
 
-    assert add_stated_limits(tmp_path) == ["The memory limit of 256 MB is from the statement."]
+    on_time, on_memory, *_ = add_stated_limits(tmp_path)
+
+    assert read_package(tmp_path).limits.time_ms is None
+    assert f'which says: "The time limit is {sentence}' in on_time
+    assert on_memory == "The memory limit of 256 MB is from the statement."
 
 
 @pytest.mark.parametrize(
@@ -310,7 +316,7 @@ def test_a_second_limit_in_a_package_is_not_hidden_by_the_first(tmp_path):
 
     (note,) = add_stated_limits(tmp_path)
 
-    assert note.endswith("was taken: 1 s, 3 s.")
+    assert note.endswith('"Time limit: 1 s", "Java time limit: 3 s".')
 
 
 def test_a_limit_after_the_samples_on_a_second_page_is_taken(tmp_path):
@@ -620,7 +626,7 @@ def test_a_gigabyte_in_a_table_of_limits_gets_a_warning(tmp_path):
 
     _, notes = converted(tmp_path, SUM | {"statement.md": table})
 
-    assert "seems to name another: 1024 MB" in notes
+    assert 'says: "Sum 1 second 1GB"' in notes
 
 
 def test_the_export_of_a_task_of_tps_is_no_second_problem():

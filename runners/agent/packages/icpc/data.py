@@ -6,6 +6,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from runners.agent.judging.judgement import MAX_DESCRIPTION, NO_FILE, Test
+from runners.agent.packages.findings import warning
 from runners.agent.packages.icpc.grading import DEFAULT, Grading, read_grading
 from runners.agent.packages.icpc.metadata import FILE, Metadata, Version
 from runners.agent.packages.icpc.plans import Plan
@@ -78,9 +79,10 @@ class DataReader:
         if not found:
             self._reading.fault("data", "there are no tests")
         elif not any(case.group == SECRET for case in found):
-            self._reading.note("warning: data/secret", "there are no tests, so the samples decide")
+            self._reading.warn("only samples", "data/secret", "there are no tests, so the samples decide")
         if lost := self._without_input:
-            self._reading.note("warning: tests are left out, since these answers have no .in beside them", first_names(lost))
+            text = "tests are left out, since these answers have no .in beside them: {detail}"
+            self._reading.notes.append(warning("unpaired tests", text, detail=first_names(lost)))
         return tuple(replace(case, number=number) for number, case in enumerate(found, start=1))
 
     def groups(self) -> set[str]:

@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 
 from runners.agent.judging.judgement import Subtask
+from runners.agent.packages.findings import warning
 from runners.agent.packages.icpc.data import SAMPLE, SECRET
 from runners.agent.packages.icpc.scoring import Folder
 
@@ -16,10 +17,11 @@ def notes_on_grading(root: Folder, subtasks: Sequence[Subtask]) -> list[str]:
     with_points = [subtask for subtask in subtasks if subtask.points and subtask.name.startswith(f"{SECRET}/")]
     deciding = [folder for folder in root.folders if not folder.name.startswith(SAMPLE)]
     if len(with_points) > 1 and not any(folder.grading.forgives for folder in deciding):
-        notes.append(
-            "warning: data/secret: a submission that fails one subtask gets no points at all. "
+        text = (
+            "data/secret: a submission that fails one subtask gets no points at all. "
             "To give it those of the others, set on_reject: continue and the grader flag accept_if_any_accepted"
         )
+        notes.append(warning("all or nothing", text))
     return notes
 
 

@@ -91,7 +91,7 @@ class _Numbers:
     def known(self, names: frozenset[str]) -> None:
         for name in self._said:
             if name not in names:
-                self._reading.note(f"{FILE}: limits", f"unknown key {str(name)[:100]!r}")
+                self._reading.note_key(f"{FILE}: limits", name)
 
     def whole(self, name: str, default: int, *, least: int = 1, most: int) -> int:
         value = self._said.get(name, default)

@@ -116,7 +116,7 @@ def _note_keys(top: Mapping[str, Any], version: Version, reading: Reading, at: A
         if version.is_new and key in STILL_READ:
             reading.note(at(key), f"{key} is of the legacy format, but understood")
         elif key not in (NEW_KEYS if version.is_new else LEGACY_KEYS):
-            reading.note(at(key), f"unknown key {str(key)[:100]!r}")
+            reading.note_key(at(key), key)
     for key in ("name", "uuid") if version.is_new else ():
         if not top.get(key):
             reading.note(FILE, f"{key!r} is missing")

@@ -13,6 +13,7 @@ from runners.agent.judging.language_table import names_of_family
 from runners.agent.judging.languages import Language
 from runners.agent.judging.limits import MAX_TIME_MS, MEMBERS, Allowance, read_allowance
 from runners.agent.packages.features import HIDDEN_CODE, TESTS_TO_GENERATE
+from runners.agent.packages.findings import for_author
 from runners.agent.packages.icpc import TYPE
 from runners.agent.packages.icpc.data import Case, DataReader
 from runners.agent.packages.icpc.domjudge import INI, with_named_programs
@@ -208,10 +209,12 @@ def _problem_yaml(root: Path, reading: Reading) -> Any:
 def _guessed_validation(root: Path, reading: Reading) -> str:
     """Published archives often have nothing but tests and programs."""
     if any(root.glob("data/sample/*.interaction")):
-        reading.note(f"warning: {FILE}", "is missing; the problem is taken as interactive, since its samples are dialogues")
+        guess = "the problem is taken as interactive, since its samples are dialogues"
+        reading.warn("guessed interactor", FILE, f"is missing; {guess}")
         return "custom interactive"
     if _filled(root / OLD_FOLDER) or _filled(root / NEW_FOLDER):
-        reading.note(f"warning: {FILE}", "is missing; the package's output validator is used, and taken as not interactive")
+        guess = "the package's output validator is used, and taken as not interactive"
+        reading.warn("guessed checker", FILE, f"is missing; {guess}")
         return "custom"
     reading.note(FILE, "is missing, and there is no checker: outputs are compared word by word")
     return "default"
@@ -277,13 +280,13 @@ def _check_flags(cases: tuple[Case, ...], version: Version, reading: Reading) ->
 def _look_around(root: Path, limits: PackageLimits, reading: Reading) -> None:
     """Note the members that judging does not need, and those that it does not support."""
     if limits.time_ms is None:
-        reading.note("time limit", NO_TIME)
+        reading.notes.append(for_author(f"time limit: {NO_TIME}"))
     if not any((root / name).exists() for name in STATEMENT):
         reading.note(f"{STATEMENT[0]}/", "there is no problem statement")
     if not any(_filled(root / name) for name in INPUT_FOLDERS):
-        reading.note(f"{INPUT_FOLDERS[0]}/", "there is no input validator")
+        reading.notes.append(for_author(f"{INPUT_FOLDERS[0]}/: there is no input validator"))
     if not _filled(root / "submissions" / "accepted"):
-        reading.note("submissions/accepted/", "there is no accepted submission")
+        reading.notes.append(for_author("submissions/accepted/: there is no accepted submission"))
     # A stray solution is tried through its copy there.
     tried = {path.name for path in root.glob("submissions/other/*")}
     for path in sorted(root.iterdir()):
@@ -301,5 +304,5 @@ def _warn_of_unused_checker(root: Path, reading: Reading) -> None:
     for path in (one for top in unknown for one in (top, *sorted(top.glob("*")))):
         if CHECKER.fullmatch(path.name):
             sentence = f"looks like a checker, but is not used. If outputs need it, make it the package's {NEW_FOLDER}/"
-            reading.note(f"warning: {path.relative_to(root)}", sentence)
+            reading.warn("unused checker", str(path.relative_to(root)), sentence)
             return

@@ -12,6 +12,7 @@ from dataclasses import dataclass, field
 from runners.agent.judging.judgement import Judged
 from runners.agent.judging.sums import add_points
 from runners.agent.judging.verdicts import Verdict
+from runners.agent.packages.findings import warning
 from runners.agent.packages.icpc.data import SAMPLE, SECRET, Case
 from runners.agent.packages.icpc.grading import Grade
 from runners.agent.packages.icpc.plans import MIN, PASS_FAIL, SUM, Plan
@@ -119,9 +120,9 @@ def _check_order(folder: Folder, shares: Mapping[str, Share], judged: set[str], 
     for item in folder.items:
         if isinstance(item, Folder):
             for need in sorted(set(shares[item.name].plan.needs) - judged):
-                reading.note(
-                    f"warning: data/{item.name}", f"nobody gets its points: it requires {need[:100]!r}, which does not sort before it"
-                )
+                text = "{files}: nobody gets its points: it requires {detail}, which does not sort before it"
+                where = [f"data/{item.name}"]
+                reading.notes.append(warning("later need", text, where, detail=repr(need[:100])))
             _check_order(item, shares, judged, reading)
         judged.add(item.name)
 

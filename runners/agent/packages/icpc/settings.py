@@ -86,7 +86,7 @@ class SettingsReader:
             if key in SCORING_KEYS and not self._metadata.scoring:
                 self._reading.note(where, f"{key}: ignored, the problem is not scoring")
             elif key not in KNOWN:
-                self._reading.note(at_line(where, path, key), f"unknown key {str(key)[:100]!r}")
+                self._reading.note_key(at_line(where, path, key), key)
 
     def _words(self, members: Mapping[str, Any], key: str, where: str, above: tuple[str, ...]) -> tuple[str, ...]:
         value = members.get(key)

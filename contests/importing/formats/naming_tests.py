@@ -1,0 +1,38 @@
+"""Call tests as their authors do. A package's tests are judged in the order of their names."""
+
+import os
+import re
+from itertools import pairwise
+from pathlib import Path
+
+
+def safe_name(name: str) -> str:
+    """Return a name that the format allows for a test or a group."""
+    return re.sub(r"^-|[^A-Za-z0-9-]", "_", name)[:100]
+
+
+def padded(position: int, count: int) -> str:
+    return str(position).zfill(len(str(count)))
+
+
+def names_of_inputs(inputs: list[Path]) -> list[str]:
+    """Return the files' names without a shared ending. Equal ones are told apart by folders."""
+    if len({path.suffix for path in inputs}) == 1:
+        inputs = [path.with_suffix("") for path in inputs]
+    names = [path.name for path in inputs]
+    if len(set(names)) == len(set(inputs)):
+        return names
+    top = os.path.commonpath([path.parent for path in inputs])
+    telling = [path.parent for path in inputs] if len(set(names)) == 1 else inputs
+    return ["-".join(path.relative_to(top).parts) for path in telling]
+
+
+def in_order(names: list[str]) -> list[str]:
+    """Return names that sort as they stand. They get zeros, or else positions, only if needed."""
+    names = list(map(safe_name, names))
+    width = max(map(len, re.findall("[0-9]+", " ".join(names))), default=0)
+    with_zeros = [re.sub("[0-9]+", lambda one: one[0].zfill(width), name)[:100] for name in names]
+    for choice in (names, with_zeros):
+        if all(first < second for first, second in pairwise(choice)):
+            return choice
+    return [f"{padded(at, len(names))}-{name}"[:100] for at, name in enumerate(names, start=1)]

@@ -1,0 +1,93 @@
+"""Only a plain label in a statement sets a limit. Any other line is quoted, in every format."""
+
+import pytest
+
+from contests.importing.formats import convert
+from contests.importing.problems.own_limits import add_stated_limits
+from runners.agent.packages.findings import finding_of
+from runners.agent.packages.icpc.package import read_package
+from tests.support.foreign_problems import pairs, write_files
+
+DEFAULT_MEGABYTES = 2048
+
+
+@pytest.fixture(params=["folder", "package"])
+def read(request, tmp_path):
+    """Return the seconds, the megabytes and the warnings of a problem with this statement."""
+
+    def read_statement(text):
+        root = tmp_path / "package"
+        if request.param == "folder":
+            files = pairs("{}.in", "{}.out") | {"statement.md": text}
+            notes = convert(write_files(tmp_path / "sum", files), root)
+        else:
+            files = {"problem.yaml": "name: Sum", "statement/problem.en.md": text}
+            write_files(root, files | {"data/secret/1.in": "1\n", "data/secret/1.ans": "3\n"})
+            notes = add_stated_limits(root)
+        limits = read_package(root).limits
+        warnings = [one for one in map(finding_of, notes) if one.gravity == "warning"]
+        return limits.time_ms and limits.time_ms / 1000, limits.memory_bytes >> 20, warnings
+
+    return read_statement
+
+
+@pytest.mark.parametrize(
+    ("text", "seconds", "megabytes"),
+    [
+        ("**Time limit:** 2 seconds, **Memory limit:** 256 MB", 2, 256),
+        ("time limit per test\n1.5 s\nmemory limit per test\n1 GB\ninput\nstandard input", 1.5, 1024),
+        ("时间限制: 1000ms 内存限制: 128MB", 1, 128),
+        ("実行時間制限: 2 sec / メモリ制限: 1024 MB", 2, 1024),
+        ("Thời gian chạy: 1 giây\nGiới hạn bộ nhớ: 256 MB", 1, 256),
+        ("| Time limit | 0,5 s |\n| Memory limit | 64 MiB |", 0.5, 64),
+        ("<p><b>Time limit:</b> 3\u00a0s</p>\n<p><b>Memory limit:</b> 64 MB</p>", 3, 64),
+        ("> Time limit: 2 seconds per test.\n\nYou have 30 seconds.", 2, DEFAULT_MEGABYTES),
+        ("A slow program gets Time limit exceeded on test 3.", None, DEFAULT_MEGABYTES),
+    ],
+)
+def test_a_label_is_applied(read, text, seconds, megabytes):
+    assert read(f"# Sum\n\n{text}\n") == (seconds, megabytes, [])
+
+
+@pytest.mark.parametrize(
+    ("line", "proposed"),
+    [
+        ("A router drops a packet if it is late: its time limit is 100 ms.", 0.1),
+        ("In the quiz show, the time limit is 30 seconds for each question.", 30),
+        ("The robot's memory limit is 64 MB. How many files fit?", 64),
+        ("Time limit: 1 second (doubled for Python)", 1),
+        ("Time limit: 30 seconds for each question", 30),
+        ("Time limit is 3 seconds.", 3),
+        ("The sign says: Time limit: 30 seconds.", 30),
+        ("Quiz time limit: 30 seconds", 30),
+        ('"Time limit: 30 seconds"', 30),
+        ("The game has a time limit of 30 seconds.", 30),
+        ("比赛的时间限制 30 秒", 30),
+        ("Time limit: 1 s for C++, 5 s for Python", None),
+        ("Time limit: .5 s", None),
+        ("Time limit: 1,000 ms", None),
+        ("Time limit: 100 seconds", None),
+        ("The race has a time limit of 3 hours.", None),
+    ],
+)
+def test_any_other_line_sets_nothing_and_is_quoted(read, line, proposed):
+    seconds, megabytes, [warning] = read(f"# Sum\n\n{line}\n")
+
+    assert (seconds, megabytes) == (None, DEFAULT_MEGABYTES)
+    assert (warning.detail, warning.amount, warning.basis) == (f'"{line}"', proposed, "text")
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "Each round has a\ntime limit: 30 seconds\nfor each question.",
+        "Each round has a\ntime limit: 30 seconds.",
+        "Time limit: 1 second\n(doubled for Python)",
+        "Time limit: 1 s\nPython: 5 s",
+        "Time limit: 1 s\n\nPython: 5 s",
+    ],
+)
+def test_a_label_that_other_lines_continue_sets_nothing(read, text):
+    seconds, _, [warning] = read(text)
+
+    assert (seconds, warning.kind) == (None, "suggested time limit")
