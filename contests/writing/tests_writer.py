@@ -11,11 +11,11 @@ from typing import Any
 import yaml
 
 from contests.errors import PackageRefused
-from contests.importing.formats.naming_tests import in_order
 from contests.importing.formats.problem import Group, Problem, Test
 from contests.importing.formats.source import Source
 from contests.importing.formats.writer import MIB, write
 from contests.problems.functions.signing import DRIVER
+from contests.problems.naming_tests import in_order
 from contests.problems.statements.statement import MODEL_SOLUTION
 from contests.writing.content import (
     COMPUTED_MARK,

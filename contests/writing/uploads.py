@@ -12,10 +12,10 @@ from django.utils.text import slugify
 
 from contests.errors import PackageRefused
 from contests.importing.formats.cleaning import clean, needs_cleaning
-from contests.importing.formats.naming_tests import names_of_inputs
 from contests.importing.formats.pairs import by_test, rival_answers, unknown_pairs
 from contests.importing.formats.source import listed, natural
 from contests.problems import packages
+from contests.problems.naming_tests import names_of_inputs
 from contests.problems.statements.converter.source import PICTURE_ENDINGS
 from contests.problems.statements.sources import MAX_FILE_MB
 from contests.writing.content import MAX_TESTS, MAX_TESTS_BYTES, TestData, TestFile, WrittenTest, as_test_data

@@ -9,7 +9,6 @@ from pathlib import Path
 from contests.importing.formats import plain
 from contests.importing.formats.evidence import reads_files
 from contests.importing.formats.includes import with_headers
-from contests.importing.formats.naming_tests import safe_name
 from contests.importing.formats.pairs import pairs_among
 from contests.importing.formats.problem import Checking, Group, Problem, Protocol, Solution, Test
 from contests.importing.formats.programs import COMPILERS, LINES_IGNORED, family_of, headers_beside
@@ -17,6 +16,7 @@ from contests.importing.formats.recipes import MAX_FILES_BESIDE, Recipe
 from contests.importing.formats.rime_calls import Call, calls_in
 from contests.importing.formats.rime_statements import read_statements
 from contests.importing.formats.source import Source, Unconvertible, beginning, number, sequence
+from contests.problems.naming_tests import safe_name
 
 BUILT = "rime-out"
 """Rime builds the tests of the folder `tests` in `rime-out/tests`."""

@@ -11,7 +11,6 @@ from typing import Any
 from contests.importing.formats.cms_rules import connect_stubs, note_scoring, summed_tests, use_checker, use_communication
 from contests.importing.formats.graders import Streams, include
 from contests.importing.formats.mistakes import Mistake
-from contests.importing.formats.naming_tests import safe_name
 from contests.importing.formats.problem import Files, Group, Problem, Solution, Test
 from contests.importing.formats.programs import HEADERS, family_of, mentions
 from contests.importing.formats.recipes import Recipe
@@ -28,6 +27,7 @@ from contests.importing.formats.source import (
 from contests.importing.formats.statements import named_statements, statement
 from contests.importing.formats.tps_generating import LISTER, SCRIPT, planned_tests
 from contests.importing.formats.writer import MIB
+from contests.problems.naming_tests import safe_name
 from runners.agent.packages.features import CMS_ANSWER_NAMES, EVAL_MACRO
 
 NOT_GENERATED = "Run `tps gen`, and drop the task with its folder tests."

@@ -9,9 +9,9 @@ from typing import Any
 
 import yaml
 
-from contests.importing.formats.naming_tests import safe_name
 from contests.importing.formats.plain import SAMPLE
 from contests.importing.formats.writer import MAX_OUTPUT_MIB, MIB
+from contests.problems.naming_tests import safe_name
 from runners.agent.errors import Invalid
 from runners.agent.packages.archive import MAX_ENTRIES, refusing
 from runners.agent.packages.features import RECIPES, SHARED_FOLDER, TESTS_TO_GENERATE

@@ -3,16 +3,14 @@
 import hashlib
 import json
 import os
-import re
 import shutil
 import stat
 import zipfile
 from collections.abc import Iterator
-from itertools import groupby, islice, product
+from itertools import islice
 from pathlib import Path
 
 from contests.errors import PackageRefused
-from contests.importing.formats.naming_tests import padded
 from contests.importing.problems.unpacking import ECHO_SCRIPT, Usage, is_ignored, leads_to_echo, target_within
 from runners.agent.packages.archive import MAX_ENTRIES, NEEDED, name_fault
 from runners.agent.packages.sizes import MB, size_fault
@@ -77,19 +75,6 @@ def digests(folder: Path) -> dict[str, str]:
 def digest_of_files(files: dict[str, str]) -> str:
     """Return one digest of the names and contents that `digests` gives. It is the same however the files are zipped."""
     return hashlib.sha256(json.dumps(files).encode()).hexdigest()
-
-
-def with_numbered_tests(files: dict[str, str]) -> dict[str, str]:
-    """Return `digests` with the tests called by their positions, as releases up to 0.5.0 did."""
-    inputs = [Path(name) for name in files if re.fullmatch(r"data/.*\.in", name)]
-    renamed = {Path(name): digest for name, digest in files.items()}
-    numbered = {}
-    for folder, paths in groupby(inputs, key=lambda path: path.parent):
-        stems = sorted(path.stem for path in paths)
-        for (at, stem), ending in product(enumerate(stems, start=1), (".in", ".ans")):
-            digest = renamed.pop(folder / f"{stem}{ending}", "")
-            numbered[folder / f"{padded(at, len(stems))}{ending}"] = digest
-    return {path.as_posix(): digest for path, digest in sorted((renamed | numbered).items())}
 
 
 def pack(folder: Path, files: dict[str, str], target: Path) -> Path:

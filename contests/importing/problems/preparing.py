@@ -11,13 +11,14 @@ from contests.errors import PackageRefused
 from contests.importing.formats import Format, convert, format_of
 from contests.importing.formats.own_packages import account_for_package, add_loose_solutions
 from contests.importing.problems.finding import Found, Search
-from contests.importing.problems.folders import copy_without_links, digest_of_files, digests, pack, with_numbered_tests
+from contests.importing.problems.folders import copy_without_links, digest_of_files, digests, pack
 from contests.importing.problems.listing import Entry
 from contests.importing.problems.own_limits import add_stated_limits
 from contests.importing.problems.shared_files import add_shared_files
 from contests.importing.problems.shared_headers import add_shared_headers
 from contests.importing.problems.unpacking import Source, Usage
 from contests.problems import packages
+from contests.problems.naming_tests import with_numbered_tests
 from contests.problems.packages import Package
 from judging.models import StoredFile
 from runners.agent.errors import Invalid

@@ -8,7 +8,7 @@ from typing import Any
 from django import forms
 from django.http import QueryDict
 
-from contests.importing.formats.naming_tests import safe_name
+from contests.problems.naming_tests import safe_name
 from contests.writing.content import MAX_POINTS, MAX_TESTS, PointsRule, TestData, TestFile, Written, WrittenTest, as_file_content, as_typed
 from contests.writing.functions import checks
 

@@ -2,7 +2,7 @@
 
 import os
 import re
-from itertools import pairwise
+from itertools import groupby, pairwise, product
 from pathlib import Path
 
 
@@ -36,3 +36,16 @@ def in_order(names: list[str]) -> list[str]:
         if all(first < second for first, second in pairwise(choice)):
             return choice
     return [f"{padded(at, len(names))}-{name}"[:100] for at, name in enumerate(names, start=1)]
+
+
+def with_numbered_tests(files: dict[str, str]) -> dict[str, str]:
+    """Rename the tests among a package's digests as releases up to 0.5.0 did: by position."""
+    inputs = [Path(name) for name in files if re.fullmatch(r"data/.*\.in", name)]
+    renamed = {Path(name): digest for name, digest in files.items()}
+    numbered = {}
+    for folder, paths in groupby(inputs, key=lambda path: path.parent):
+        stems = sorted(path.stem for path in paths)
+        for (at, stem), ending in product(enumerate(stems, start=1), (".in", ".ans")):
+            digest = renamed.pop(folder / f"{stem}{ending}", "")
+            numbered[folder / f"{padded(at, len(stems))}{ending}"] = digest
+    return {path.as_posix(): digest for path, digest in sorted((renamed | numbered).items())}
