@@ -4,7 +4,6 @@ Each file and each key of the settings is used, is shown to be harmless, or gets
 incompletely, or a folder that only looks like its format, cannot change verdicts in silence.
 """
 
-import hashlib
 import re
 import zlib
 from collections import defaultdict
@@ -29,6 +28,7 @@ from contests.importing.formats.programs import HEADERS, family_of, mentions
 from contests.importing.formats.source import (
     Source,
     beginning,
+    digest_of_file,
     files_below,
     is_visible,
     listed,
@@ -62,7 +62,6 @@ TEXT_FOLDER = re.compile(
 )
 """Its programs draw pictures, and its tests are printed in the statement."""
 
-SOLUTIONS = re.compile(r"sols?|solutions?", re.IGNORECASE)
 OPTION = re.compile(r"(?:diff )?--?[a-z][\w-]*(?: -[\w-]+)*", re.IGNORECASE)
 FILE_NAME = re.compile(r"[\w./-]{1,200}")
 OTHER_SOURCES = frozenset({*HEADERS, ".sh", ".bash", ".bat", ".cmd", ".ps1", ".pl", ".php", ".lua", ".scala", ".swift", ".nim", ".jl"})
@@ -163,7 +162,6 @@ def _by_kind(unused: list[Path], source: Source) -> defaultdict[Kind, list[Path]
     warned = {name for one in findings if one.gravity == "warning" for name in one.files}
     originals = _Originals(source)
     test_folders = {path.parent for test in source.tests_taken for path in test} - {source.root}
-    exports = _exports(inputs, source, originals)
     by_kind: defaultdict[Kind, list[Path]] = defaultdict(list)
     for path in sorted(unused, key=lambda path: natural(str(path))):
         name = path.relative_to(source.root)
@@ -182,22 +180,14 @@ def _by_kind(unused: list[Path], source: Source) -> defaultdict[Kind, list[Path]
             kind = Kind.HARMLESS
         elif is_like_jury_program(name) or has_judging_code(path):
             kind = Kind.JURY_PROGRAM
-        elif path in source.carried or path in source.spare or _is_exported(path, exports):
+        elif path in source.carried or path in source.spare:
             kind = Kind.HARMLESS
         else:
             kind = _kind_of(path, name, is_input=path in inputs)
-        if kind is Kind.UNKNOWN and _is_translated_solution(path, sources):
-            kind = Kind.HARMLESS
         if kind in {Kind.PROGRAM, Kind.UNKNOWN} and not _could_matter(path, source, test_folders):
             kind = Kind.HARMLESS
         by_kind[Kind.HARMLESS if kind is Kind.HARMLESS or originals.has_copy(path) else kind].append(path)
     return by_kind
-
-
-def _is_translated_solution(path: Path, sources: set[Path]) -> bool:
-    """Return True for a file like `sol/sum.groovy` beside `sol/sum.cpp`, in an unknown language."""
-    is_among_solutions = path.with_suffix("") in sources and SOLUTIONS.fullmatch(path.parent.name)
-    return bool(is_among_solutions) and not may_judge(path) and not may_set_rules(path)
 
 
 def _is_code(path: Path) -> bool:
@@ -215,30 +205,6 @@ def _could_matter(path: Path, source: Source, test_folders: set[Path]) -> bool:
     if lies_among_tests or may_set_rules(path):
         return True
     return not source.is_proven and may_hold_tests(path)
-
-
-def _is_exported(path: Path, exports: set[Path]) -> bool:
-    return path.parent in exports and not _is_code(path) and not may_set_rules(path)
-
-
-def _exports(inputs: set[Path], source: Source, originals: "_Originals") -> set[Path]:
-    """Return the folders into which the jury has exported the problem's tests.
-
-    Such a folder has a copy of each input that is there. It has others only if some are generated.
-    """
-    given = {path for path, _ in source.tests_taken}
-    present = {path for path in given if not path.is_relative_to(source.scratch)}
-    copied = set(filter(originals.has_copy, inputs))
-    if not present or not copied:
-        return set()
-    digests: defaultdict[Path, set[bytes]] = defaultdict(set)
-    for path in copied:
-        digests[path.parent].add(_digest(path))
-    wanted = set(map(_digest, present))
-    whole = {folder for folder, found in digests.items() if found >= wanted}
-    if present == given:
-        whole -= {path.parent for path in inputs - copied}
-    return whole - {above for path in present for above in path.parents}
 
 
 def _may_be_built(path: Path) -> bool:
@@ -274,7 +240,7 @@ class _Originals:
 
     def __init__(self, source: Source) -> None:
         self._unread: defaultdict[int, list[Path]] = defaultdict(list)
-        self._digests: set[bytes] = set()
+        self._digests: set[str] = set()
         self._source = source
         # A grader that teams can download is not yet compiled with their programs.
         for path in source.used - source.carried - {path for path in source.offered if is_program(path)}:
@@ -310,14 +276,9 @@ class _Originals:
         size = path.stat().st_size
         if size not in self._unread:
             return False
-        self._digests.update(map(_digest, self._unread[size]))
+        self._digests.update(map(digest_of_file, self._unread[size]))
         self._unread[size].clear()
-        return _digest(path) in self._digests
-
-
-def _digest(path: Path) -> bytes:
-    with path.open("rb") as file:
-        return hashlib.file_digest(file, "sha256").digest()
+        return digest_of_file(path) in self._digests
 
 
 def _crc(path: Path) -> int:

@@ -21,11 +21,6 @@ SOLUTION_WORD = re.compile(
     re.IGNORECASE,
 )
 JUDGES = re.compile(r"judges?", re.IGNORECASE)
-INNER_CHECK = re.compile(
-    r"(?<=[a-z])check(?!er)"  # as in nocheck_fast
-    r"|(?<=.)check$",  # as in no_bounds_check
-    re.IGNORECASE,
-)
 STARTING_CODE = re.compile(r"template|skeleton|starter", re.IGNORECASE)
 """It can be a driver that the teams' code needs, so it is tried only if its text stands alone."""
 
@@ -115,15 +110,8 @@ def _add_solutions(problem: Problem, source: Source) -> None:
 def _is_like_checker(path: Path, source: Source) -> bool:
     if path.is_relative_to(source.scratch):
         return False
-    stem = _telling_stem(path)
-    is_named_so = bool(JURY_WORD.search(stem)) and not SOLUTION_WORD.search(stem)
+    is_named_so = bool(JURY_WORD.search(path.stem)) and not SOLUTION_WORD.search(path.stem)
     return is_named_so or has_judging_code(path)
-
-
-def _telling_stem(path: Path) -> str:
-    """Return the stem, without the "check" of `noboundscheck` if the program only reads input."""
-    is_harmless = INNER_CHECK.search(path.stem) and may_solve(path)
-    return INNER_CHECK.sub("", path.stem) if is_harmless else path.stem
 
 
 def is_like_solution(path: Path, root: Path, problem_names: set[str]) -> bool:
@@ -132,7 +120,7 @@ def is_like_solution(path: Path, root: Path, problem_names: set[str]) -> bool:
     # Many juries keep their solutions in judge/.
     is_of_judges = JUDGES.fullmatch(name.parts[0]) and may_solve(path)
     folder = Path() if is_of_judges else name.parent
-    if is_like_jury_program(folder / f"{_telling_stem(path)}{path.suffix}"):
+    if is_like_jury_program(folder / path.name):
         return False
     if is_for_preparing(name) or makes_tests(path):
         return False

@@ -27,7 +27,6 @@ FOR_WRITING = re.compile(
 STANDARD_INPUTS_NAME = re.compile(r"""\s*["'](?:php://|/dev/)stdin["']""")
 FIRST_ARGUMENT = re.compile(r"\s*(?:sys\.)?argv\s*\[\s*1\s*\]")
 FIXED_NAME = re.compile(r"""\s*["'][\w./-]{1,200}["']\s*(?:,|\Z)""")
-FOR_BROWSER = re.compile(r"\b(?:document|window)\.\w")
 TAKES_ARGUMENTS = re.compile(r"\barg[sv]\b|\bargparse\b|\bparamstr\b", re.IGNORECASE)
 READS_STANDARD_INPUT = re.compile(
     r"\b(?:input|scanf|getchar\w{0,9}|read[lL](?:ine|n))\s*\(|\bopen\s*\(\s*0\b"  # calls
@@ -55,8 +54,6 @@ FILTER = re.compile(r"\b(?:awk|bc|sed|sort|tr|cut|grep|head|tail|uniq|perl|numdi
 LENIENT_DIFF = re.compile(r"\bdiff\b[^\n|;]{0,200}\s(?:-[a-zA-Z]*[iI]|--ignore-(?:case|matching))")
 ELSEWHERE = re.compile(r"\.\./|(?<![\w.}])/(?!dev/|tmp/)|~/")
 LATER_ARGUMENT = re.compile(r"\$\{?[2-9]")
-SHELL_FUNCTION = re.compile(r"(?ms)^(?:function )?[\w-]{1,99} ?\(\)\s{0,9}\{[ \t]*$.{0,5000}?^\}")
-ANY_ARGUMENT = re.compile(r"\$\{?[1-9@*]")
 NAMES_AN_ANSWER = re.compile(
     r"(?<!\ba)\.(?:out|ans|a|diff|ok|res|sol)\b|output|answer",
     re.IGNORECASE,
@@ -108,11 +105,6 @@ def _is_shell_script(path: Path, text: str) -> bool:
     return path.suffix.lower() in SHELL_ENDINGS or bool(SHELL.match(text))
 
 
-def _takes_arguments(script: str) -> bool:
-    """Inside a function of the shell, `$1` is an argument of that function."""
-    return bool(ANY_ARGUMENT.search(SHELL_FUNCTION.sub("", script)))
-
-
 def may_judge(program: Path) -> bool:
     """Return False if a program reads too little to compare an output with anything: a generator reads no file, a validator one."""
     text = beginning(program)
@@ -120,9 +112,7 @@ def may_judge(program: Path) -> bool:
         return True
     if _is_shell_script(program, text):
         compares = PLAIN_COMPARISON.search(text) or FILTER.search(text)
-        return bool(compares and LATER_ARGUMENT.search(text) and _takes_arguments(text))
-    if program.suffix == ".js" and FOR_BROWSER.search(text):
-        return False
+        return bool(compares and LATER_ARGUMENT.search(text))
     read = _files_read(text)
     if not TAKES_ARGUMENTS.search(text):
         return len(read) > 1
@@ -153,21 +143,16 @@ def may_solve(program: Path) -> bool:
 def makes_tests(program: Path) -> bool:
     """Return True for a program that makes random inputs, and reads nothing that it could judge."""
     text = beginning(program)
-    if not DRAWS_LOTS.search(text):
+    if not DRAWS_LOTS.search(text) or may_judge(program):
         return False
     opened = [found["arguments"] or "" for found in OPENS.finditer(text)]
     writes_input = any(FOR_WRITING.search(one) and NAMES_AN_INPUT.search(one) for one in opened)
-    read = _files_read(text)
-    if may_judge(program):
-        # Some generators read their inputs again, to run a solution on them.
-        reads_answer = any(map(NAMES_AN_ANSWER.search, read))
-        reads_only_inputs = all(map(NAMES_AN_INPUT.search, read)) and not reads_answer
-        return writes_input and reads_only_inputs
     if writes_input:
         return True
     # A driver can draw lots too, but it calls the team's code, which it must import or declare.
     is_alone = _needs_no_other_source(program, text)
-    reads_input = READS_STANDARD_INPUT.search(text) or any(map(NAMES_AN_INPUT.search, read))
+    opens_input = any(map(NAMES_AN_INPUT.search, _files_read(text)))
+    reads_input = READS_STANDARD_INPUT.search(text) or opens_input
     return is_alone and bool(PRINTS.search(text)) and not reads_input
 
 

@@ -1,7 +1,6 @@
 """Read a folder of inputs and answers, in which only the names say what the files are."""
 
 import re
-from collections import Counter
 from pathlib import Path
 
 from contests.importing.formats.documents import (
@@ -259,28 +258,17 @@ def find_pairs(files: list[Path], source: Source) -> list[tuple[Path, Path]]:
     unpaired = inputs.keys() ^ answers.keys()
     alone = [path for key in unpaired for path in inputs.get(key) or answers[key]]
     source.explained.update(alone)
-    paired = [side[key][0] for key in keys for side in (inputs, answers)]
-    lost = _lost_tests(alone, paired, source)
-    harmless = sorted(set(map(source.name, alone)).difference(lost), key=natural)
+    names = sorted(map(source.name, alone), key=natural)
+    lost = [name for name in names if not SAMPLE.search(name)]
+    harmless = list(filter(SAMPLE.search, names))
     if lost:
         source.warn("unpaired tests", WITHOUT_PARTNER, lost, basis="name")
     if harmless:
-        source.notes.append(f"These samples or copies are not used: {listed(harmless)}.")
+        source.notes.append(f"These samples are not used: {listed(harmless)}.")
     for rivals in (side[key] for key in keys for side in (inputs, answers)):
         if not all(say_the_same(rivals[0], other) for other in rivals[1:]):
             raise Unconvertible(f"{' and '.join(map(source.name, rivals))} have the same role in one test. Remove all but one.")
     return [(inputs[key][0], answers[key][0]) for key in keys]
-
-
-def _lost_tests(alone: list[Path], paired: list[Path], source: Source) -> list[str]:
-    """Return the names of the files without a partner, but not of samples or of copies."""
-    others = [path for path in alone if not SAMPLE.search(source.name(path))]
-    # Two tests often have the same answer, so a copy must also have a name that no other test has.
-    counts = Counter(path.name for path in paired)
-    originals = {path.name: path for path in paired if counts[path.name] == 1}
-    namesakes = [path for path in others if path.name in originals]
-    copies = {path for path in namesakes if say_the_same(path, originals[path.name])}
-    return sorted((source.name(path) for path in others if path not in copies), key=natural)
 
 
 def is_testlib_checker(program: Path) -> bool:

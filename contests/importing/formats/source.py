@@ -2,6 +2,7 @@
 
 import codecs
 import contextlib
+import hashlib
 import json
 import os
 import re
@@ -182,6 +183,11 @@ def beginning(path: Path) -> str:
         raw = file.read(BEGINNING_BYTES)
     text = raw.decode("utf-16" if raw.startswith(UTF_16) else "utf-8-sig", errors="replace")
     return with_unix_line_ends(text)
+
+
+def digest_of_file(path: Path) -> str:
+    with path.open("rb") as file:
+        return hashlib.file_digest(file, "sha256").hexdigest()
 
 
 def is_visible(name: Path) -> bool:

@@ -1,13 +1,12 @@
 """Tell a copy of a problem from its original. A test is read only where another candidate has one of the same size."""
 
-import hashlib
 import re
 from collections import Counter, defaultdict
 from dataclasses import dataclass, field
 from pathlib import Path, PurePosixPath
 
 from contests.importing.formats import Format, plain
-from contests.importing.formats.source import beginning, listed
+from contests.importing.formats.source import beginning, digest_of_file, listed
 from contests.importing.problems.places import Place
 from contests.problems.packages import identity
 
@@ -206,8 +205,7 @@ class Originals:
 
     def _digest(self, path: Path) -> str:
         if path not in self._digests:
-            with path.open("rb") as file:
-                self._digests[path] = hashlib.file_digest(file, "sha256").hexdigest()
+            self._digests[path] = digest_of_file(path)
         return self._digests[path]
 
 

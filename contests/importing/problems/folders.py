@@ -11,6 +11,7 @@ from itertools import islice
 from pathlib import Path
 
 from contests.errors import PackageRefused
+from contests.importing.formats.source import digest_of_file
 from contests.importing.problems.unpacking import ECHO_SCRIPT, Usage, is_ignored, leads_to_echo, target_within
 from runners.agent.packages.archive import MAX_ENTRIES, NEEDED, name_fault
 from runners.agent.packages.sizes import MB, size_fault
@@ -65,11 +66,8 @@ def _copy(path: Path, target: Path) -> None:
 
 def digests(folder: Path) -> dict[str, str]:
     """Return the SHA-256 of each file by its name."""
-    found = {}
-    for path in sorted(path for path in folder.rglob("*") if path.is_file()):
-        with path.open("rb") as content:
-            found[path.relative_to(folder).as_posix()] = hashlib.file_digest(content, "sha256").hexdigest()
-    return found
+    files = sorted(path for path in folder.rglob("*") if path.is_file())
+    return {path.relative_to(folder).as_posix(): digest_of_file(path) for path in files}
 
 
 def digest_of_files(files: dict[str, str]) -> str:

@@ -37,6 +37,8 @@ def warnings(tmp_path, files):
         ("interactor/guesscheck.py", "exit(42 if input() else 43)"),
         ("drive.cpp", 'struct Sum { int of(int); };\nint main() { printf("", Sum().of(rand())); }'),
         ("tester.py", "random.seed(1)\nopen('in', 'w')\nopen(in_name + '.ans')\nopen(in_name)"),
+        ("more.py", "random.seed(1)\nopen(in_1, 'w')\nrun(open(in_1))\nrun(open(in_2))"),
+        ("solutions/precheck2.py", "print(input())"),
         ("verify.sh", "sort $1 | diff - $2"),
         ("run_tests.sh", "diff -i out.txt 1.out"),
         ("run.sh", "./a.out < 1.in > out.txt && ../tools/near out.txt 1.out"),
@@ -62,14 +64,8 @@ def test_a_program_that_could_judge_gets_a_warning_under_any_name(tmp_path, prob
         ("validator.py", "import sys\nassert len(open(sys.argv[1]).read()) < int(sys.argv[2])"),
         ("verify.py", "assert int(input()) < 9"),
         ("gen/all.py", "import os, sys\nos.system(sys.argv[1] + open('GEN').read())"),
-        ("statement/page.js", "window.load = (args) => request.open('GET', args.file);"),
         ("io.cpp", "#include <iostream>\nint main() { std::cout << rand(); }"),
         ("gen.py", "for path in paths:\n    a, b = path.open('w'), other.open('w')"),
-        ("more.py", "random.seed(1)\nopen(in_1, 'w')\nrun(open(in_1))\nrun(open(in_2))"),
-        ("solutions/noboundscheck.py", "print(input())"),
-        ("solutions/nocheck_fast.py", "print(input())"),
-        ("solutions/no_bounds_check.py", "print(input())"),
-        ("solutions/precheck2.py", "print(input())"),
         ("lots.cpp", 'struct Edge { int a, b; };\nint main() { printf("%d", rand()); }'),
         ("lots.py", "import random\nprint(random.randint(1, 9))"),
         ("lots.cpp", 'int main() { freopen("1.in", "w", stdout); printf("%d", rand()); }'),
@@ -178,7 +174,7 @@ def test_what_a_compiler_has_built_is_neither_an_answer_nor_a_warning(tmp_path):
     ("files", "warns"),
     [
         ({"sample-input.txt": "1 2\n"}, False),
-        ({"mine/2.out": SUM["2.out"]}, False),
+        ({"mine/2.out": SUM["2.out"]}, True),
         ({"9.out": SUM["2.out"]}, True),
     ],
 )
@@ -214,7 +210,6 @@ REPORTING = 'cell() {\n    grep "$2" "$1"\n}\nfor name in a b; do cell logs/$nam
 @pytest.mark.parametrize(
     ("name", "text", "warns"),
     [
-        ("table.sh", REPORTING, False),
         ("table.sh", f'{REPORTING}cell "$@"', True),
         ("all.sh", "cd /home/jury && tps invoke a.cpp | tail -5", False),
         ("all.sh", "./a.out < 1.in | sort | cmp - 1.ans", True),
@@ -238,13 +233,13 @@ def test_beside_settings_a_helper_gets_no_warning(tmp_path, problem, name, text,
 
 @pytest.mark.parametrize(
     ("changed", "named"),
-    [({}, None), ({"in1.txt": "7 7\n"}, "in2.txt"), ({"scores.txt": "30 70"}, "scores.txt")],
+    [({"in1.txt": "7 7\n"}, "in1.txt"), ({"scores.txt": "30 70"}, "scores.txt")],
 )
-def test_an_export_of_the_generated_tests_gets_no_warning(tmp_path, changed, named):
+def test_an_export_of_the_generated_tests_is_named(tmp_path, changed, named):
     export = pairs("in{}.txt", "out{}.txt") | {"case.txt": "3\n"} | changed
     found = warnings(tmp_path, RIME | under("aoj", export))
 
-    assert f"aoj/{named}" in str(found) if named else found == []
+    assert f"aoj/{named}" in str(found)
 
 
 @pytest.mark.parametrize(("text", "warns"), [("print('A table')", False), ("import pupil", True)])
@@ -268,7 +263,16 @@ def test_a_stray_solution_that_is_tried_is_not_called_ignored(tmp_path):
     assert ignored == ["gen.py: not part of icpc@1, ignored"]
 
 
-def test_a_solution_in_an_unknown_language_gets_no_warning(tmp_path):
-    solutions = {"sol/sum.py": ADD, "sol/sum.exs": 'IO.puts(IO.gets(""))'}
+@pytest.mark.parametrize(
+    "name",
+    ["constraints.yaml", "constraints.json", "build.yaml", "statement.yaml", "docs/limits.yaml"],
+)
+@pytest.mark.parametrize(("text", "warns"), [('{"time_limit": 5}', True), ('{"max_n": 5}', False)])
+def test_a_harmless_name_does_not_hide_limits(tmp_path, name, text, warns):
+    found = warnings(tmp_path, SUM | {name: text})
 
-    assert warnings(tmp_path, SUM | solutions) == []
+    assert [name in warning for warning in found] == [True] * warns
+
+
+def test_a_file_with_a_space_in_its_name_gets_one_warning(tmp_path):
+    assert len(warnings(tmp_path, SUM | {"my text.docx": "PK", "big test.in": "1 2"})) == 2
