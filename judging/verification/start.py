@@ -31,7 +31,6 @@ from judging.text import cut, storable
 from judging.transactions import one_read, one_transaction
 from judging.verification import checker_trial, wrong_programs
 from judging.verification.expected import stored
-from judging.verification.languages import declared_languages, runners_for
 from judging.verification.wrong_programs import WrongProgram
 from runners.agent.errors import Invalid
 from runners.agent.judging.file_names import pasted_name
@@ -142,7 +141,7 @@ def _opened(version: ProblemVersion, wanted: Wanted) -> Iterator[Sequence[Promis
         raise PackageUnfit("There is no package of a type that the reference runner reads.")
     try:
         over = json.loads(wanted.config or "{}")
-        kind, available = version.problem.problem_type, _available(version, wanted)
+        kind, available = version.problem.problem_type, _available(wanted)
         with (
             scratch() as folder,
             open_file(version.package) as package,
@@ -159,12 +158,9 @@ def _opened(version: ProblemVersion, wanted: Wanted) -> Iterator[Sequence[Promis
         raise StorageUnavailable(f"The package cannot be unpacked here: {error.strerror}.") from error
 
 
-def _available(version: ProblemVersion, wanted: Wanted) -> set[str]:
-    """Return the wanted languages that a working runner for this work has declared."""
-    runners = runners_for(version.problem, wanted.pools)
-    # Without a runner, the choice between PyPy and CPython is made again when the solution is sent in.
-    declared = declared_languages(runners) if runners else {PYPY}
-    return declared & set(wanted.languages or declared)
+def _available(wanted: Wanted) -> set[str]:
+    """Offer PyPy if it is wanted. Whether a runner has it is asked when a solution is sent in."""
+    return {PYPY}.intersection(wanted.languages or {PYPY})
 
 
 def _keep(promised: Promised) -> _Kept:

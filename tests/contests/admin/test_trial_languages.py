@@ -96,3 +96,15 @@ def test_cpython_is_used_if_the_contest_does_not_allow_pypy(tried_in, cup):
 
 def test_a_converted_problem_keeps_cpython(tried_in):
     assert tried_in(dmoj("time_limit: 2") | {"solution.py": "print(3)"}) == "python3"
+
+
+@pytest.mark.parametrize(("languages", "is_said"), [(["python3"], True), (BOTH, False)])
+def test_a_slow_solution_is_said_to_have_run_without_pypy(tried_in, languages, is_said):
+    tried_in(OAK | PLAIN, languages)
+    box = Runner.objects.get(problem_types=["icpc@1"])
+    job = queue.claim(box.id)
+
+    queue.report(job.row.id, queue.Report(verdict="Time limit exceeded"), token=job.row.token, runner=box.id)
+    queue.sweep()
+
+    assert ("without PyPy" in VerificationItem.objects.get().note) is is_said

@@ -1,0 +1,190 @@
+"""What an import finds reaches the list of problems as records, beside the sentences of earlier releases."""
+
+import json
+from datetime import timedelta
+
+import pytest
+import yaml
+from django.utils import timezone
+
+from contests.admin.problems.rows import rows_of
+from contests.importing.formats import writer
+from contests.models import Assignment, VersionOrigin
+from contests.models.problems import CheckedWarnings
+from contests.problems import review
+from contests.problems.naming_tests import in_order
+from contests.schedule.kinds import KINDS
+from judging import queue
+from judging.models import ProblemVersion, VerificationItem
+from judging.queue import Report
+from tests import factories
+from tests.support.dropping import drop, problem
+from tests.support.foreign_problems import ADD, converted, pairs, tps
+from tests.support.operators import client
+from tests.support.reading import elements, words
+from tests.support.writing import Form
+from tests.support.written_problems import files
+
+__all__ = ["client"]
+
+pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+LIST = "/admin/contest/cup/problems/"
+EDIT = f"{LIST}A/edit?language=en"
+SUM = pairs("{}.in", "{}.out")
+LABELLED = {"statement.md": "Time limit: 2 s\n\nAdd."}
+STORY = "In the quiz show, the time limit is 30 seconds for each question."
+OAK = problem("Oak") | {"data/secret/2.in": "2 2\n", "data/secret/2.ans": "4\n"}
+NAMED = pairs("0{}.in", "0{}.out", 2) | {"sample1.in": "0 1\n", "sample1.out": "1\n"} | LABELLED
+
+
+@pytest.fixture
+def contest():
+    return factories.ActivityFactory(slug="cup", opens_at=timezone.now() + timedelta(days=1))
+
+
+def press(client, page, button):
+    [form] = elements(page, f"form[action$='{button}']")
+    fields = {field["name"]: field["value"] for field in form.select("input")}
+    return client.post(form["action"], fields, follow=True)
+
+
+def inputs():
+    return [name.removeprefix("data/") for name in sorted(files()) if name.endswith(".in")]
+
+
+@pytest.mark.parametrize("kind", ["", "class"])
+def test_a_limit_in_the_story_is_proposed_and_one_click_settles_it(client, contest, kind):
+    if kind:
+        KINDS[kind].create_options(contest)
+
+    page = drop(client, contest, sum=SUM | {"statement.md": STORY})
+
+    assert f'Proposed: 30 s, since its statement says: "{STORY}"' in words(page)
+    assert rows_of(contest)[0].needs_limit
+    press(client, page, "accept-limits")
+    [row] = rows_of(contest)
+    assert (row.limit, row.urgent_notes) == (30, [])
+
+
+def test_a_story_proposes_no_limit_that_the_jurys_solutions_miss(client, contest):
+    box = factories.box(problem_types=["icpc@1"])
+    drop(client, contest, sum=SUM | {"statement.md": "Its time limit is 100 ms.", "sol.py": ADD})
+    queue.sweep()
+    job = queue.claim(box.id)
+    report = Report(verdict="Accepted", props=json.dumps({"timeMs": 700}))
+    queue.report(job.row.id, report, token=job.row.token, runner=box.id)
+    queue.sweep()
+
+    [row] = rows_of(contest)
+    assert (row.needs_limit, row.proposal.seconds) == (True, 2)
+    assert "Its time limit is 100 ms." in row.proposal.reason
+
+
+def test_the_sentences_and_digests_of_an_earlier_release_still_work(client, contest):
+    drop(client, contest, sum=SUM | LABELLED | {"2.out": "0.333333\n", "what.bin": "?"})
+    before = rows_of(contest)[0].urgent_notes
+    VersionOrigin.objects.update(findings=None)
+    digests = [review.digest_of(before[1])]
+    CheckedWarnings.objects.create(assignment=Assignment.objects.get(), digests=digests)
+
+    [row] = rows_of(contest)
+    assert (row.warnings, row.urgent_notes) == (before, before[:1])
+    assert "Set the Allowed error of A" in words(client.get(LIST))
+    Form(client, EDIT).fill(comparison="numbers").save()
+    assert rows_of(contest)[0].warnings == before[1:]
+
+
+def test_a_checked_warning_stays_checked_when_it_is_reworded(client, contest, monkeypatch):
+    page = drop(client, contest, oak=OAK | {"problem.yaml": "name: Oak\ngrading_mode: strict"})
+    press(client, page, "checked")
+
+    monkeypatch.setattr(review, "COULD_MATTER", " is ignored.")
+
+    [row] = rows_of(contest)
+    assert row.warnings == ["problem.yaml:2: unknown key 'grading_mode' is ignored."]
+    assert row.urgent_notes == []
+
+
+@pytest.mark.parametrize(
+    ("more", "warning"),
+    [
+        ({"data/secret/2.ans": "1234567890\n" * 10**6}, "output limit of 8 MB: secret/2."),
+        ({"data/secret/1.ans": "5\n"}, "same input but other answers: sample/1, secret/1."),
+        ({"data/secret/1.ans": " 3 \n"}, ""),
+    ],
+    ids=["large answer", "contradiction", "other spaces"],
+)
+def test_a_problem_that_nobody_can_solve_is_not_ready(client, contest, more, warning):
+    drop(client, contest, oak=OAK | more)
+
+    [row] = rows_of(contest)
+    assert [text.endswith(warning) for text in row.urgent_notes] == [True] * bool(warning)
+    assert (row.warning == "1 warning") is bool(warning)
+
+
+@pytest.mark.parametrize(
+    ("given", "answer", "names"),
+    [
+        ("big {}.in", "big {}.out", ["big_08", "big_09", "big_10"]),
+        ("in/{}", "out/{}", ["08", "09", "10"]),
+        ("case{}/input.txt", "case{}/output.txt", ["case08", "case09", "case10"]),
+    ],
+)
+def test_tests_keep_their_names_and_their_order(tmp_path, given, answer, names):
+    package, _ = converted(tmp_path, pairs(given, answer, 8))
+
+    assert [case.input.stem for case in package.cases] == names
+    assert [case.input.read_text() for case in package.cases] == [SUM[f"{at}.in"] for at in "123"]
+
+
+def test_names_that_do_not_sort_get_their_positions():
+    assert in_order(["small", "big", "big"]) == ["1-small", "2-big", "3-big"]
+
+
+def test_an_edit_keeps_the_names_and_tries_the_solutions_again(client, contest):
+    factories.box(problem_types=["icpc@1"])
+    drop(client, contest, sum=NAMED | {"solution.py": ADD})
+    form = Form(client, EDIT)
+    assert "Test 4 04" in words(form.page)
+
+    form.row(4, output="7").save()
+
+    assert inputs() == ["sample/sample1.in", "secret/02.in", "secret/03.in", "secret/04.in"]
+    assert files()["data/secret/04.ans"] == b"7\n"
+    tried = VerificationItem.objects.filter(verification__version__number=2)
+    assert [item.name for item in tried] == ["accepted/solution.py"]
+    assert rows_of(contest)[0].warning == "being tried"
+
+
+def test_a_folder_that_an_earlier_release_numbered_is_unchanged(client, contest, monkeypatch):
+    with monkeypatch.context() as released:
+        released.setattr(writer, "names_of_inputs", lambda paths: list("123")[: len(paths)])
+        drop(client, contest, sum=NAMED)
+    VersionOrigin.objects.update(findings=None)
+    assert inputs() == ["sample/1.in", "secret/1.in", "secret/2.in", "secret/3.in"]
+
+    assert "Unchanged" in words(drop(client, contest, sum=NAMED))
+    assert ProblemVersion.objects.count() == 1
+
+
+@pytest.mark.parametrize(
+    "promise",
+    [
+        {"verdict": "correct", "except": {"full": "incorrect"}},
+        {"verdict": "incorrect", "except": {"small": "correct"}},
+    ],
+)
+def test_a_solution_of_tps_must_solve_the_subtasks_that_it_promises(tmp_path, promise):
+    solution = {"solutions.json": json.dumps({"half.py": promise}), "solution/half.py": "print(0)"}
+
+    package, _ = converted(tmp_path, tps() | solution)
+
+    described = yaml.safe_load((package.root / "submissions/submissions.yaml").read_text())
+    assert described["rejected/half.py"]["secret/1-small"] == {"score": 30}
+    assert "secret/2-full" not in described["rejected/half.py"]
+
+
+def test_a_no_break_space_in_the_settings_is_named(client, contest):
+    task = {"task.yaml": "name: sum\ntitle:\u00a0Sum\ntime_limit: 1\n"}
+
+    assert "line 2 has a no-break space" in words(drop(client, contest, sum=task))
