@@ -46,6 +46,8 @@ LINE_OF_LABELS = re.compile(
     rf"(?:{SIGNS}{LABEL}){{1,2}}{SIGNS}$"
     r"(?!\n(?-i:[a-z(])[^:\n]{0,99} \w{1,30}[.)])"  # nor one that the next line ends
 )
+NEXT_LINE = r"(?:.{0,40}\n\s?(?-i:[a-z(0-9]|\w{1,20}: ?[0-9]))?"
+"""It can be the reason why a label was not applied."""
 MAX_QUOTED = 3
 QUOTED_CHARACTERS = 100
 """Before and after the words that name a limit."""
@@ -135,10 +137,12 @@ class StatedLimits:
             self._quote(f"second {limit.name}", f"Its statement names another {limit.name}", others)
             return min(amounts)
         # Another problem's page can have a limit that is meant for all.
-        hint = f"{naming}|{USUAL_MEMORY}" if limit is MEMORY else naming
+        is_unnamed = limit is MEMORY and not re.search(naming, self.text, re.IGNORECASE)
+        hint = USUAL_MEMORY if is_unnamed else naming + NEXT_LINE
+        lines = _lines_with(hint, own if lines else self.text)
         text = f"No {limit.name} was taken from its statement, which says"
         proposed = min(amounts) if is_clear else None
-        self._quote(f"suggested {limit.name}", text, lines or _lines_with(hint, self.text), proposed)
+        self._quote(f"suggested {limit.name}", text, lines, proposed)
         return None
 
     def _quote(self, kind: str, text: str, lines: list[str], amount: float | None = None) -> None:

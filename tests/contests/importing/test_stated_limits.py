@@ -91,3 +91,4 @@ def test_a_label_that_other_lines_continue_sets_nothing(read, text):
     seconds, _, [warning] = read(text)
 
     assert (seconds, warning.kind) == (None, "suggested time limit")
+    assert warning.detail.endswith(f'{text.splitlines()[-1]}"')
