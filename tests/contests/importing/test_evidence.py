@@ -265,7 +265,7 @@ def test_a_stray_solution_that_is_tried_is_not_called_ignored(tmp_path):
 
 @pytest.mark.parametrize(
     "name",
-    ["constraints.yaml", "constraints.json", "build.yaml", "statement.yaml", "docs/limits.yaml"],
+    ["constraints.yaml", "constraints.json", "build.yaml", "statement.yaml", "doc/limits.yaml"],
 )
 @pytest.mark.parametrize(("text", "warns"), [('{"time_limit": 5}', True), ('{"max_n": 5}', False)])
 def test_a_harmless_name_does_not_hide_limits(tmp_path, name, text, warns):
