@@ -158,8 +158,8 @@ def _by_kind(unused: list[Path], source: Source) -> defaultdict[Kind, list[Path]
     found = pairs.pairs_among([path for path in unused if path not in rivals], source.root)
     inputs, answers = {given for given, _ in found}, {answer for _, answer in found}
     sources = {path.with_suffix("") for path in (*source.used, *unused) if is_program(path)}
-    findings = map(finding_of, source.notes)
-    warned = {name for one in findings if one.gravity == "warning" for name in one.files}
+    warnings = [one for one in map(finding_of, source.notes) if one.gravity == "warning"]
+    warned = {name for one in warnings for name in one.files}
     originals = _Originals(source)
     test_folders = {path.parent for test in source.tests_taken for path in test} - {source.root}
     by_kind: defaultdict[Kind, list[Path]] = defaultdict(list)

@@ -5,6 +5,7 @@ import unicodedata
 from collections import Counter, defaultdict
 from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
+from itertools import compress
 
 from contests.errors import PackageRefused
 from contests.importing.teams import spreadsheet_errors
@@ -94,12 +95,12 @@ def lines_of(table: Table) -> list[Line]:
 
 def _mark_sum(lines: list[Line], table: Table) -> None:
     """Ask about a last row that lacks what all others have."""
-    filled = [{at for at, cell in enumerate(row.cells) if cell.strip()} for row in table.teams]
+    filled = [set(compress(table.columns, map(str.strip, row.cells))) for row in table.teams]
     if len(filled) <= 2 or lines[-1].number != table.teams[-1].number:
         return
-    places = set.intersection(*filled[:-1]) - filled[-1]
-    lacking = {column for at, column in enumerate(table.columns) if at in places}
-    if names := [title for column, title in TITLES.items() if column in lacking]:
+    lacking = set.intersection(*filled[:-1]) - filled[-1]
+    names = [title for column, title in TITLES.items() if column in lacking]
+    if names:
         lines[-1].warnings.append(f"Is this a team, or a sum? Only it lacks {', '.join(names)}")
 
 
