@@ -125,7 +125,7 @@ class ProblemViewSet(ContestViewSet):
         asked = self.validated(request.data, ActSerializer)
         require_confirmed(row.urgent_notes, asked.get("confirm"))
         if row.urgent_notes:
-            mark_checked(row.task, row.warnings)
+            mark_checked(row.task, row.grave_findings)
             self.note(self.contest, f"Warnings of problem {problem} checked. {asked['reason']}")
         return self.retrieve(request, slug, problem)
 

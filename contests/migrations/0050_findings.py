@@ -5,7 +5,7 @@ from django.db import migrations, models
 
 class Migration(migrations.Migration):
     dependencies = [
-        ("contests", "0047_drop_actor"),
+        ("contests", "0049_told_results_and_defaults"),
     ]
 
     operations = [
