@@ -9,9 +9,15 @@ from rest_framework import serializers
 
 from config.shared.database import database_now
 from contests.access import EVERYTHING
-from contests.models import Activity, ContestSubmission, SubmissionKind
+from contests.models import (
+    Activity,
+    ContestSubmission,
+    Disqualification,
+    ManualGrade,
+    SubmissionKind,
+)
 from contests.scoreboard.board import board_of
-from contests.scoreboard.outside_time import outside_time
+from contests.scoreboard.outside_time import ids_outside_time
 from contests.situations.scores import records_of
 from contests.standings.late import Lateness
 from contests.standings.points import Problem
@@ -34,16 +40,21 @@ def overrulings(contest: Activity, rows: Sequence[ContestSubmission]) -> dict[UU
     judged = [sent for sent in rows if sent.verdict and sent.kind == SubmissionKind.COUNTING]
     if not judged:
         return {}
-    board = board_of(contest, EVERYTHING, now=database_now())
+    teams = {sent.team_id for sent in judged}
+    disqualified = {one.team_id for one in Disqualification.objects.filter(team__in=teams)}
+    grades = ManualGrade.objects.filter(team__in=teams - disqualified)
+    has_grade = grades.filter(assignment__in={sent.assignment_id for sent in judged}).exists()
+    board = board_of(contest, EVERYTHING, now=database_now()) if has_grade else None
+    outside = ids_outside_time(contest, judged)
     found = {}
     for sent in judged:
         assert sent.team_id is not None
-        record = records_of(board, sent.team_id).get(str(sent.lane_id))
-        if record and record.is_disqualified:
+        record = records_of(board, sent.team_id).get(str(sent.lane_id)) if board else None
+        if sent.team_id in disqualified:
             found[sent.id] = Overruling("disqualification")
         elif record and record.is_graded:
             found[sent.id] = Overruling("grade", record.score.points)
-        elif outside_time(sent, board.rules, board.start):
+        elif sent.id in outside:
             found[sent.id] = Overruling("time")
     return found
 

@@ -1,5 +1,6 @@
 """A contest with its organizer, its parts and its problems."""
 
+from collections.abc import Collection
 from datetime import datetime
 from typing import Any
 from uuid import UUID
@@ -161,8 +162,14 @@ class Activity(models.Model):
         """Return the interruption that stops the contest's clock at this moment; None while the clock runs."""
         return self.interruptions.filter(starts_at__lte=at, ends_at__gt=at).first()
 
-    def timetable(self, team: UUID | None = None, *, of_all: bool = False) -> Timetable:
-        """Read when teams may work: all who have extra time, and this team or all teams.
+    def timetable(
+        self,
+        team: UUID | None = None,
+        *,
+        of_all: bool = False,
+        teams: Collection[UUID] = (),
+    ) -> Timetable:
+        """Read when teams may work: all who have extra time, and this team, these or all teams.
 
         Without personal time and late work, that is one query.
         """
@@ -172,7 +179,8 @@ class Activity(models.Model):
             return Timetable(parts)
         times = self.personal_times.annotate(ruling=F("team__disqualification"))
         if not of_all:
-            times = times.filter(Q(team=team) | Q(team__in=self.personal_times.filter(extra_minutes__gt=0).values("team")))
+            with_extra = self.personal_times.filter(extra_minutes__gt=0).values("team")
+            times = times.filter(Q(team=team) | Q(team__in=teams) | Q(team__in=with_extra))
         rows = {(str(row.team_id), str(row.round_id) if row.round_id else None): row for row in times}
         return Timetable(
             parts,

@@ -1,9 +1,14 @@
 """Find submissions that do not count because a start or an end was moved past them."""
 
+from collections.abc import Sequence
 from datetime import datetime
 from enum import StrEnum
+from typing import Any
+from uuid import UUID
 
-from contests.models import ContestSubmission
+from contests.access import clock_start
+from contests.models import Activity, ContestSubmission
+from contests.scoreboard.stored import rules_of
 from contests.standings import compute
 
 
@@ -21,3 +26,11 @@ def outside_time(submission: ContestSubmission, rules: compute.Rules, start: dat
     if submission.team_id is None or rules.is_in_time(compute.Submission(team, problem, latest if submission.late else at)):
         return None
     return Outside.AFTER if latest < at else Outside.BEFORE
+
+
+def ids_outside_time(contest: Activity, submissions: Sequence[Any]) -> set[UUID]:
+    """Return the ids of those of a contest's submissions that lie outside their teams' times."""
+    start = clock_start(contest)
+    times = contest.timetable(teams={sent.team_id for sent in submissions})
+    rules = rules_of(contest, start, timetable=times)
+    return {sent.id for sent in submissions if outside_time(sent, rules, start)}

@@ -55,8 +55,11 @@ def replace_secret(webhook_id: UUID) -> str:
     """Return the secret that signs every attempt from now on, for a day beside the old one."""
     with one_transaction():
         webhook = _locked(webhook_id)
-        webhook.previous_salt = webhook.salt
-        webhook.previous_until = database_now() + BOTH_SECRETS_FOR if secret_of(webhook) else None
+        now = database_now()
+        # Within the day, the receiver may still have the secret from before the last change.
+        if not webhook.previous_until or webhook.previous_until <= now:
+            webhook.previous_salt = webhook.salt
+        webhook.previous_until = now + BOTH_SECRETS_FOR if secret_of(webhook) else None
         secret = give_new_secret(webhook)
         webhook.save(update_fields=["salt", "secret_sha256", "previous_salt", "previous_until"])
     return secret

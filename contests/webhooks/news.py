@@ -3,15 +3,14 @@
 The ledger only says where to look, and `ContestSubmission` says what counts. So looking twice sends nothing twice.
 """
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from enum import StrEnum
 from typing import Any, NamedTuple
 from uuid import UUID
 
-from django.db.models import Exists, OuterRef
+from django.db.models import Exists, OuterRef, Q
 
 from config.shared.database import database_now
-from contests.access import clock_start
 from contests.models import (
     Activity,
     ContestSubmission,
@@ -22,8 +21,7 @@ from contests.models import (
     WebhookMessage,
 )
 from contests.scoreboard.changes import Changes
-from contests.scoreboard.outside_time import outside_time
-from contests.scoreboard.stored import rules_of
+from contests.scoreboard.outside_time import ids_outside_time
 from contests.webhooks import following
 from contests.webhooks.scores import note_scores
 from judging.rules.states import JobState
@@ -102,22 +100,22 @@ def _moved_by_times(webhook: Webhook, contest: Activity, changes: Changes) -> se
             return set()
         teams = teams.filter(id__in=changes.clocks)
     counting = ContestSubmission.objects.filter(contest=contest, team__in=teams).counting()
-    outside = _outside_time(counting.values_list(*_TIME_COLUMNS, named=True))
-    removed = webhook.messages.filter(is_latest=True, type=NewsType.REMOVED, team__in=teams)
-    return outside | {id_ for id_ in removed.values_list("submission", flat=True) if id_}
+    judged = counting.exclude(verdict=None).values_list(*_TIME_COLUMNS, named=True)
+    latest = webhook.messages.filter(is_latest=True, submission=OuterRef("id"))
+    # What happens to a submission while it is outside the times leaves no message.
+    is_new = Q(created_at__gte=webhook.created_at) | Q(result__created_at__gte=webhook.created_at)
+    is_told = Exists(latest.filter(type=NewsType.VERDICT))
+    untold = counting.filter(~is_told, is_new | Exists(latest)).values_list("id", flat=True)
+    return ids_outside_time(contest, list(judged)) | set(untold)
 
 
-def _outside_time(submissions: Iterable[Any]) -> set[UUID]:
-    """Return the ids of those that lie outside their teams' times."""
-    clocks = {}
-    outside = set()
-    for sent in submissions:
-        if sent.contest_id not in clocks:
-            contest = Activity.objects.get(id=sent.contest_id)
-            start = clock_start(contest)
-            clocks[contest.id] = rules_of(contest, start), start
-        if outside_time(sent, *clocks[sent.contest_id]):
-            outside.add(sent.id)
+def _outside_time(submissions: list[Any]) -> set[UUID]:
+    """Return the ids of those that would count, but lie outside their teams' times."""
+    counting = [sent for sent in submissions if sent.kind == SubmissionKind.COUNTING]
+    outside: set[UUID] = set()
+    for contest in Activity.objects.filter(id__in={sent.contest_id for sent in counting}):
+        own = [sent for sent in counting if sent.contest_id == contest.id]
+        outside |= ids_outside_time(contest, own)
     return outside
 
 
@@ -132,7 +130,7 @@ def _write_messages(webhook_id: UUID, touched: Mapping[UUID, set[UUID | None]]) 
         now = database_now()
         messages = []
         submissions = _submissions(webhook, list(touched))
-        outside = _outside_time(one for one in submissions if one.kind == SubmissionKind.COUNTING)
+        outside = _outside_time(submissions)
         for sent in submissions:
             news = News(NewsType.REMOVED, {}) if sent.id in outside else _news_of(sent)
             last = told.get(sent.id)

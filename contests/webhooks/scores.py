@@ -14,6 +14,7 @@ from contests.scoreboard.board import Board, assignments_of, board_of
 from contests.scoreboard.changes import Changes
 from contests.scoreboard.facts import present_points
 from contests.situations.scores import records_of
+from contests.standings.compute import POINTS
 from judging.transactions import one_read, one_transaction
 
 SET = "score.set"
@@ -24,6 +25,8 @@ _IDS = ("activity", "teamId", "problemId", "problem")
 
 def note_scores(webhook: Webhook, contest: Activity, changes: Changes) -> None:
     """Compare the scores that these changes can have touched."""
+    if changes == Changes():
+        return
     with one_read():
         touched = contest.participants.all()
         if not (changes.everything or changes.setup or _lacks_facts(contest)):
@@ -35,6 +38,8 @@ def note_scores(webhook: Webhook, contest: Activity, changes: Changes) -> None:
 
 def _lacks_facts(contest: Activity) -> bool:
     """Return True if one team's report can change what a problem is worth for all."""
+    if contest.scoring not in POINTS:
+        return False
     versions = present_points(assignments_of(contest))
     return any(version.facts is None for version in versions.values())
 

@@ -227,8 +227,11 @@ def test_one_message_that_keeps_failing_shows_until_it_is_given_up(cup, receiver
     assert "failingSince" not in listed(administrator)
 
 
-def test_both_secrets_sign_for_a_day(cup, receiver):
-    old, new = receiver.secret, managing.replace_secret(receiver.webhook.id)
+@pytest.mark.parametrize("changes", [1, 2])
+def test_both_secrets_sign_for_a_day(cup, receiver, changes):
+    old = receiver.secret
+    for _ in range(changes):
+        new = managing.replace_secret(receiver.webhook.id)
 
     def is_accepted_with(secret):
         receiver.secret = secret

@@ -9,8 +9,13 @@ from contests.gradebook.grades import give_grade, take_grade_back
 from contests.models import Activity, Assignment, ContestOptions
 from contests.practice import copies
 from contests.problems import packages
+from contests.scoreboard import outside_time
+from contests.scoreboard.changes import Changes
 from contests.submissions import rulings
 from contests.webhooks import managing
+from contests.webhooks.scores import note_scores
+from judging import queue
+from judging.models import Job
 from tests.factories import StaffFactory, UserFactory, logged_in
 from tests.support.site import Cup
 
@@ -74,6 +79,57 @@ def test_a_change_of_times_removes_a_verdict_and_brings_it_back(cup, receiver, j
 
     cup.at("running")
     assert types(receiver) == ["verdict.set"]
+    assert counted(jury, accepted) == (100, None)
+
+
+@pytest.mark.parametrize("before", ["nothing", "the webhook is added", "it is given up"])
+def test_a_verdict_that_came_outside_the_times_is_told_when_it_counts(cup, receiver, jury, before):
+    sent = cup.sent(cup.otters)
+    if before == "the webhook is added":
+        anew(receiver)
+    elif before == "it is given up":
+        queue.cancel(Job.objects.get().id, **JURY)
+        assert types(receiver) == ["submission.given_up"]
+        queue.rejudge(sent.id, **JURY)
+
+    Activity.objects.update(closes_at=sent.created_at, freeze_at=None, thaw_at=None)
+    assert types(receiver) == []
+    cup.judge("Accepted")
+    assert types(receiver) == []
+
+    cup.at("running")
+    assert types(receiver) == ["verdict.set"]
+
+
+def test_only_the_clocks_of_the_teams_concerned_are_read(cup, receiver, jury, monkeypatch):
+    cup.use_windows(60, started=(cup.otters, cup.ravens))
+    receiver.news()
+    cup.judged(cup.otters, "Accepted")
+    read, rules_of = set(), outside_time.rules_of
+
+    def watched(*args, timetable):
+        read.update(team for team, _ in timetable.starts)
+        return rules_of(*args, timetable=timetable)
+
+    monkeypatch.setattr(outside_time, "rules_of", watched)
+
+    assert types(receiver) == ["verdict.set"]
+    assert read == {str(cup.otters.id)}
+
+
+def test_facts_are_not_asked_for_without_a_change_or_by_icpc_rules(cup, receiver, monkeypatch):
+    monkeypatch.setattr("contests.webhooks.scores.present_points", pytest.fail)
+    note_scores(receiver.webhook, cup.activity, Changes(teams={str(cup.otters.id)}))
+    cup.activity.scoring = "best"
+    note_scores(receiver.webhook, cup.activity, Changes())
+
+    assert not receiver.webhook.messages.exists()
+
+
+def test_a_submission_without_a_grade_is_read_without_the_board(cup, jury, accepted, monkeypatch):
+    monkeypatch.setattr("contests.api.submission_responses.board_of", None)
+    grade(cup.ravens, 10)
+
     assert counted(jury, accepted) == (100, None)
 
 
