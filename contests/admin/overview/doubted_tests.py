@@ -31,6 +31,9 @@ class Doubt(NamedTuple):
 
 def doubt_about(lane: UUID, version: ProblemVersion, *, tried: int) -> Doubt | None:
     """Compare the last tries of the teams without a solution. `tried` counts all teams."""
+    if tried >= 2 * MOST_TRIES:
+        # The tries that are read cannot be those of a majority.
+        return None
     counting = ContestSubmission.objects.counting().filter(lane=lane, team__disqualification=None)
     newest = counting.newest(MOST_TRIES).values_list(*_COLUMNS, named=True)
     tries = [one for one in newest if one.verdict and one.verdict not in FREE]

@@ -1,11 +1,13 @@
 """The overview asks whether a test is right when most teams fail it with one output."""
 
 import json
+from uuid import uuid4
 
 import pytest
 
 from config.shared.database import database_now
 from contests.access import Role
+from contests.admin.overview.doubted_tests import MOST_TRIES, doubt_about
 from judging import queue
 from judging.models import Attachment
 from tests import factories
@@ -85,3 +87,8 @@ def test_a_team_that_mends_the_same_mistake_ends_the_question(cup, teams):
     prints(cup, teams[0], None)
 
     assert QUESTION not in words(jury.get(OVERVIEW))
+
+
+def test_nothing_is_read_where_too_many_tried_for_a_majority(db, django_assert_num_queries):
+    with django_assert_num_queries(0):
+        assert doubt_about(uuid4(), None, tried=2 * MOST_TRIES) is None
