@@ -105,15 +105,17 @@ class SubmitForm(forms.Form):
         field: Any = self.fields["language"]
         usable = {language.id for taken in self.taken.values() for language in taken}
         choices = [*self.languages, ANSWERS] if ANSWERS.id in usable else self.languages
-        titles = {language.id: _title(language) for language in choices if language.id in usable}
-        narrower = {letter: [language.id for language in taken] for letter, taken in self.taken.items() if len(taken) < len(titles)}
+        offered = [language for language in choices if language.id in usable]
+        menus = {"": _language_choices(offered)}
+        for letter, taken in self.taken.items():
+            if len(taken) < len(offered):
+                menus[letter] = _language_choices([one for one in offered if one in taken])
         field.choices = [(language.id, language.title) for language in choices]
         field.error_messages["invalid_choice"] = translated(NOT_OFFERED, self.contest)
-        codes = narrower.get(self["problem"].value(), titles)
-        field.widget.choices = _language_choices([one for one in choices if one.id in codes])
+        field.widget.choices = menus.get(self["problem"].value(), menus[""])
         field.widget.attrs["data-endings"] = json.dumps(endings(choices))
-        if narrower:
-            field.widget.attrs["data-taken"] = json.dumps({"titles": titles, "byProblem": narrower})
+        if len(menus) > 1:
+            field.widget.attrs["data-taken"] = json.dumps(menus, default=str)
         if self.taken.get(self.initial["problem"]) == [ANSWERS]:
             self.initial["language"] = ANSWERS.id
 

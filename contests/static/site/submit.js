@@ -107,11 +107,20 @@ document.addEventListener("DOMContentLoaded", () => {
   // The list is written anew because Safari shows hidden options.
   function offerLanguages() {
     if (!language.dataset.taken) return;
-    const { titles, byProblem } = JSON.parse(language.dataset.taken);
-    const ids = byProblem[problem.value] ?? Object.keys(titles);
-    const chosen = ids.includes(language.value) ? language.value : "";
-    language.replaceChildren(language.options[0], ...ids.map((id) => new Option(titles[id], id)));
-    language.value = chosen;
+    const menus = JSON.parse(language.dataset.taken);
+    const chosen = language.value;
+    language.replaceChildren(...(menus[problem.value] ?? menus[""]).map(optionOf));
+    language.value = "";
+    chooseLanguage(chosen);
+  }
+
+  // A choice is a value with its title, or a group's title with its choices.
+  function optionOf([first, second]) {
+    if (!Array.isArray(second)) return new Option(second, first);
+    const group = document.createElement("optgroup");
+    group.label = first;
+    group.append(...second.map(optionOf));
+    return group;
   }
 
   function showTarget() {
@@ -151,7 +160,8 @@ document.addEventListener("DOMContentLoaded", () => {
     const chosen = language.value;
     endings = JSON.parse(fresh.dataset.endings);
     language.dataset.taken = fresh.dataset.taken ?? "";
-    language.replaceChildren(...[...fresh.options].map((one) => new Option(one.text, one.value)));
+    language.replaceChildren(...fresh.cloneNode(true).children);
+    language.value = "";
     offerLanguages();
     chooseLanguage(chosen);
   }

@@ -250,3 +250,18 @@ def test_typing_over_coloured_code_leaves_the_console_clean(visit, lesson):
     page.keyboard.type("x = 1")
 
     holds(page, "x = 1")
+
+
+def test_other_versions_stay_a_group_when_the_languages_are_listed_anew(visit, lesson):
+    page = visit()
+    log_in(page)
+    opened(page)
+    page.locator("#id_language").select_option("cpp")
+    menus = {"": [["", "Language"], ["c", "C"], ["Other versions", [["cpp", "C++"]]]]}
+    offer = "(list, menus) => list.dataset.taken = JSON.stringify(menus)"
+    page.locator("#id_language").evaluate(offer, menus)
+
+    page.locator("#id_problem").dispatch_event("change")
+
+    expect(page.locator("optgroup[label='Other versions'] option")).to_have_text(["C++"])
+    expect(page.locator("#id_language")).to_have_value("cpp")
