@@ -3,6 +3,7 @@
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
+from itertools import chain
 from pathlib import Path
 
 from django.conf import settings
@@ -16,6 +17,7 @@ from config.backup import postgres, stored
 from config.backup.archive import DATABASE, FILES, Backup, Manifest, chunks, verified
 from config.backup.postgres import Session, column
 from contests.tasks.status import TABLES as TASK_TABLES
+from contests.webhooks.upkeep import PAUSE_SQL
 from judging.files.blobs import blob_name
 from judging.health.schema import known_migrations
 
@@ -44,7 +46,7 @@ def restore_backup(file: Path, *, replace: bool) -> tuple[Manifest, list[str]]:
             for name in needed:
                 _store(archive, name, manifest.files[name])
             with archive.open(DATABASE) as script:
-                postgres.load(database, chunks(script))
+                postgres.load(database, chain(chunks(script), [PAUSE_SQL]))
         others = {name: digest for name, digest in stored.blobs(database).items() if manifest.files.get(name) != digest}
     return manifest, sorted(name for name, digest in others.items() if stored.digest(name) != digest)
 

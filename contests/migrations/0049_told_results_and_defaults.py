@@ -3,6 +3,25 @@
 import django.db.models.deletion
 from django.db import migrations, models
 
+# `restore` leaves this mark where it does not find the column (contests/webhooks/upkeep.py).
+PAUSE_RESTORED = """
+UPDATE contests_webhook SET paused_because = 'restored', last_failure = ''
+WHERE last_failure = 'restored'
+"""
+# Earlier changes are no news. `judge_counting` is installed only after the migrations.
+READ_SO_FAR = """
+INSERT INTO contests_readresult (submission_id, team_id, verdict, score)
+SELECT DISTINCT ON (s.id) s.id, t.id, coalesce(m.verdict, r.verdict), coalesce(m.score, r.score)
+FROM judging_submission s
+    JOIN contests_participant t ON t.id = s.author
+    LEFT JOIN contests_manualverdict m ON m.submission_id = s.id
+    LEFT JOIN judging_result r ON r.submission_id = s.id AND r.verdict <> ''
+        AND NOT EXISTS (SELECT FROM judging_rejudgingitem i WHERE i.job = r.job_id AND i.aside)
+        AND NOT EXISTS (SELECT FROM judging_job j WHERE j.id = r.job_id AND j.voided_at IS NOT NULL)
+WHERE m.id IS NOT NULL OR s.attempts > 1 AND r.id IS NOT NULL
+ORDER BY s.id, r.attempt DESC
+"""
+
 
 class Migration(migrations.Migration):
     dependencies = [
@@ -111,4 +130,5 @@ class Migration(migrations.Migration):
             name="team",
             field=models.ForeignKey(on_delete=django.db.models.deletion.CASCADE, related_name="+", to="contests.participant"),
         ),
+        migrations.RunSQL([PAUSE_RESTORED, READ_SO_FAR], migrations.RunSQL.noop),
     ]

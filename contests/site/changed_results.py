@@ -1,20 +1,24 @@
 """Tell a team of each result that has changed, until it has read that."""
 
 from dataclasses import dataclass
+from datetime import datetime
+from typing import Any
 from uuid import UUID
 
 from django.db.models import Exists, OuterRef, Q, QuerySet
+from django.db.models.functions import Coalesce
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.views.decorators.http import require_POST
 
 from config.shared.prepared import Parameter, prepared
+from contests.access import withheld_parts
 from contests.models import ContestSubmission, ManualVerdict, ReadResult
 from contests.scoreboard.board import board_of
 from contests.site.submissions import Entry, entries, verdict_in_words
 from contests.site.viewer import Viewer, viewer_of
 from contests.standings.compute import POINTS
-from judging.models import Submission
+from judging.models import RejudgingItem, Result, Submission
 
 
 @dataclass(frozen=True, slots=True)
@@ -36,16 +40,14 @@ def changed_results(viewer: Viewer) -> list[ChangedResult]:
     if viewer.team is None:
         return []
     ids = [id_ for (id_,) in _judged_again(viewer.team.id)]
-    if not ids:
+    known_before = _known_before(viewer, ids) if ids else {}
+    if not known_before:
         return []
     contest = viewer.contest
-    read_results = ReadResult.objects.in_bulk(ids)
     changed = {}
-    for sent in viewer.submissions.some(ids):
-        results = [job.result for job in sent.attempts[::-1] if hasattr(job, "result")]
-        first = next((result for result in results if result.verdict), None)
-        known = read_results.get(sent.id, first)
-        if known is None or sent.verdict is None:
+    for sent in viewer.submissions.some(known_before):
+        known = known_before[sent.id]
+        if sent.is_withheld or sent.verdict is None:
             continue
         before, now = (verdict_in_words(contest, one) for one in (known.verdict, sent.verdict))
         if before != now or (contest.scoring in POINTS and known.score != sent.score):
@@ -61,6 +63,37 @@ def changed_results(viewer: Viewer) -> list[ChangedResult]:
         if entry.title == now:
             found.append(ChangedResult(sent, entry, before))
     return found
+
+
+def _known_before(viewer: Viewer, ids: list[UUID]) -> dict[UUID, Any]:
+    """Return the result that the team knew, for those that have another now."""
+    level, times = viewer.contest.feedback_level, viewer.submissions.secrecy.timetable
+    on_hold = Exists(RejudgingItem.objects.filter(job=OuterRef("job"), aside=True))
+    columns = ("submission", "verdict", "score", "created_at")
+    present = ContestSubmission.objects.filter(id__in=ids).exclude(verdict=None)
+    present = present.annotate(since=Coalesce("manual_verdict__at", "result__created_at"))
+    found = present.values_list("id", "part", "verdict", "score", "since", named=True)
+    rows = {row.id: row for row in found}
+
+    def was_withheld(submission: UUID, at: datetime) -> bool:
+        return str(rows[submission].part) in withheld_parts(level, times, at=at)
+
+    # A team sees the first result. In an exam it sees the last one that was withheld.
+    known: dict[UUID, Any] = {}
+    results = Result.objects.filter(~on_hold, submission__in=list(rows)).exclude(verdict="")
+    for result in results.order_by("attempt").values_list(*columns, named=True):
+        if result.submission not in known or was_withheld(result.submission, result.created_at):
+            known[result.submission] = result
+    known |= {id_: row for id_, row in rows.items() if was_withheld(id_, row.since)}
+    known |= ReadResult.objects.in_bulk(ids)
+
+    differing = {}
+    for id_, row in rows.items():
+        before = known.get(id_, row)
+        has_other_points = viewer.contest.scoring in POINTS and before.score != row.score
+        if before.verdict != row.verdict or has_other_points:
+            differing[id_] = before
+    return differing
 
 
 @prepared

@@ -9,7 +9,6 @@ from django.urls import reverse_lazy
 
 from config.shared.database import Clock
 from contests.models import MessageState, Participant, Webhook, WebhookMessage
-from contests.models.webhooks import PauseCause
 from judging.health.alerts import Alert, Mend
 from judging.models import Installation, Maintenance
 from judging.text import many
@@ -19,6 +18,17 @@ PATIENCE = timedelta(minutes=5)
 KEPT_FOR = timedelta(days=30)
 UNDELIVERED = Q(state__in=[MessageState.WAITING, MessageState.FAILED])
 FAILING = UNDELIVERED & Q(failing_since__isnull=False)
+PAUSE_SQL = b"""
+RESET search_path;
+DO $$ BEGIN
+    UPDATE contests_webhook SET paused_because = 'restored';
+EXCEPTION
+    WHEN undefined_table THEN NULL;
+    -- A backup of 0.5.0. The migration that adds the column pauses those with this mark.
+    WHEN undefined_column THEN UPDATE contests_webhook SET last_failure = 'restored';
+END $$;
+"""
+"""Ends the load of a backup: a copy that only tries it must not tell the real receivers."""
 
 
 class Failure(NamedTuple):
@@ -73,9 +83,8 @@ def delete_old_messages() -> None:
     WebhookMessage.objects.exclude(Exists(Participant.objects.filter(id=OuterRef("team_id")))).delete()
 
 
-def pause_after_restore() -> str:
-    """A copy that only tries a backup must not tell the real receivers of its verdicts."""
-    count = Webhook.objects.update(paused_because=PauseCause.RESTORED)
+def paused_by_restore() -> str:
+    count = Webhook.objects.count()
     if not count:
         return ""
     return f"Paused {many(count, 'webhook')}. If this site replaces the one that was backed up, choose Resume under Advanced, Webhooks."

@@ -318,3 +318,13 @@ def test_a_restored_webhook_sends_nothing_and_says_so(file, elsewhere, monkeypat
         [alert] = alerts_of_webhooks(database_now())
         assert "restored from a backup" in alert.words
     assert Webhook.objects.get().paused_because == ""
+
+
+def test_a_webhook_is_paused_even_if_the_restore_ends_after_the_load(file, elsewhere):
+    some_message(factories.ParticipantFactory())
+    run("backup", file)
+
+    with elsewhere():
+        connection.close()
+        restore.restore_backup(file, replace=False)
+        assert Webhook.objects.get().paused_because == "restored"

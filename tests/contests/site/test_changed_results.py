@@ -1,7 +1,12 @@
 """A team is told of a changed result until it has read that."""
 
-import pytest
+from importlib import import_module
 
+import pytest
+from django.conf import settings
+from django.db import connection
+
+from config.shared.database import database_now
 from contests.access import Role
 from contests.models import Activity, ContestOptions
 from contests.submissions import rulings
@@ -42,7 +47,8 @@ def test_an_applied_rejudging_is_news_until_it_is_read_and_so_is_its_undoing(cup
     assert news(team) == []
 
     rejudging.apply(held, by="user:1")
-    assert [news(team, page) for page in ("", "/problems/A", "/submissions")] == [LOST] * 3
+    for page in ("", "/problems/A", "/submissions", "/statements", "/clarifications"):
+        assert news(team, page) == LOST, page
     assert news(logged_in(cup.otters.user)) == []
     assert "Announce" in words(cup.browser(Role.JURY).get(f"/admin/contest/cup/rejudgings/{held}/"))
 
@@ -88,3 +94,37 @@ def test_what_the_team_may_not_know_is_no_news(cup, team, hidden_by):
         ContestOptions.objects.create(activity=cup.activity, simplified_verdicts=True)
 
     assert news(team) == []
+
+
+@pytest.mark.parametrize("by_hand", [False, True])
+def test_an_exam_tells_only_of_changes_after_its_end(cup, team, by_hand):
+    ContestOptions.objects.create(activity=cup.activity, feedback="exam")
+    sent = cup.judged(cup.ravens, "Runtime error")
+    judge_again(cup, sent, "Accepted")
+    other = cup.judged(cup.ravens, "Runtime error")
+    if by_hand:
+        rulings.set_verdict(other.id, verdict="Wrong answer", points=[0], max_score=None, **JURY)
+    Activity.objects.update(closes_at=database_now(), freeze_at=None, thaw_at=None)
+    assert news(team) == []
+
+    judge_again(cup, sent, "Wrong answer")
+    assert news(team) == LOST
+
+
+def test_changes_before_the_upgrade_are_no_news_and_are_not_loaded(cup, team, monkeypatch):
+    sent, by_hand = (cup.judged(cup.ravens, "Runtime error") for _ in range(2))
+    judge_again(cup, sent, "Accepted")
+    rulings.set_verdict(by_hand.id, verdict="Wrong answer", points=[0], max_score=None, **JURY)
+    held = rejudging.begin([sent.id], by="user:1", wanted=rejudging.Wanted("New tests", aside=True))
+    queue.sweep()
+    cup.judge("Wrong answer")
+
+    [file] = settings.BASE_DIR.glob("contests/migrations/*_told_results_and_defaults.py")
+    with connection.cursor() as cursor:
+        cursor.execute(import_module(f"contests.migrations.{file.stem}").READ_SO_FAR)
+    with monkeypatch.context() as patch:
+        patch.setattr("contests.secrecy.OwnSubmissions.some", None)
+        assert news(team) == []
+
+    rejudging.apply(held, by="user:1")
+    assert news(team) == LOST
