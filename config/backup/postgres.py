@@ -84,6 +84,8 @@ def dump(database: Session) -> Iterator[bytes]:
     options.append(f"--exclude-table-data={schema_of(database)}.django_session")
     # A token that is revoked after this moment must not come back with the backup.
     options.append(f"--exclude-table-data={schema_of(database)}.judging_apitoken")
+    # These answers can have passwords, and the names of teams that are erased later.
+    options.append(f"--exclude-table-data={schema_of(database)}.judging_keptanswer")
     with _running(_program("pg_dump", database), options, stdout=subprocess.PIPE) as process:
         yield from (line for line in cast("IO[bytes]", process.stdout) if not _LEFT_OUT.fullmatch(line))
     for name, value, readable in sequences:

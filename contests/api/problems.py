@@ -7,12 +7,14 @@ from rest_framework.request import Request
 from rest_framework.response import Response
 
 from config.shared.confirmation import require_confirmed
+from contests.admin.problems.list_view import TRY
 from contests.admin.problems.rows import Row, rows_of
 from contests.api.base import ContestViewSet
 from contests.api.changes import change_if_confirmed
 from contests.errors import ProblemUnknown
-from contests.problems import packages
+from contests.problems import packages, trials
 from contests.problems.review import mark_checked
+from judging.api.base import actor
 from judging.api.documents import Document
 from judging.api.fields import finite
 from judging.api.strict import ActSerializer
@@ -100,6 +102,7 @@ class ProblemViewSet(ContestViewSet):
         self.require(CHANGE)
         assignment = self.problem(problem)
         asked = self.validated(request.data, ProblemLimitsSerializer)
+        is_first_limit = asked.get("seconds") and self._row(problem).needs_limit
 
         def change() -> None:
             present = self.problem(problem)
@@ -114,6 +117,8 @@ class ProblemViewSet(ContestViewSet):
 
         change_if_confirmed(request, assignment, change, confirm=asked.get("confirm", ""))
         self.note(assignment, f"Problem {problem} was changed. {asked['reason']}")
+        if is_first_limit and request.user.has_perm(TRY):
+            trials.prove(self.problem(problem), by=actor(request))
         return self.retrieve(request, slug, problem)
 
     @extend_schema(request=ActSerializer, responses=ProblemReview)

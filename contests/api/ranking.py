@@ -80,7 +80,7 @@ def _members_of(row: Row, board: Board) -> dict[str, Any]:
     def points(score: float) -> float | None:
         return None if board.scoring is Scoring.ICPC else as_number(score)
 
-    cells = {problem.letter: row.cells[problem.id] for problem in board.balloons}
+    cells = [(problem.letter, row.cells[problem.id]) for problem in board.balloons]
     return {
         "rank": row.rank,
         "teamId": row.team.id,
@@ -96,6 +96,6 @@ def _members_of(row: Row, board: Board) -> dict[str, Any]:
                 "tries": cell.judged,
                 "pending": cell.pending,
             }
-            for letter, cell in cells.items()
+            for letter, cell in cells
         ],
     }

@@ -76,7 +76,7 @@ class RejudgingViewSet(ContestViewSet):
             aside=True,
             organization=organization_for(request),
         )
-        made = rejudging.begin(ids, by=actor(request), wanted=wanted)
+        made = rejudging.begin(ids, by=actor(request), wanted=wanted, whole=True)
         return Response(self._document(made), status=HTTPStatus.CREATED)
 
     @extend_schema(responses=RejudgingDocument)

@@ -110,7 +110,8 @@ def use(contest: Activity, package: Package, kept: StoredFile, *, after_start: b
     if is_unchanged(known, package, kept) or was_edited_since(known, package, kept):
         return known
     if not after_start and all(has_started(one, at=database_now()) for one in (contest, known.round)):
-        raise ContestHasBegun(f"The contest has begun. To replace problem {known.slug}, open it and choose Replace ZIP.")
+        how = "open it and choose Replace ZIP. A script sends its letter as `replaces`"
+        raise ContestHasBegun(f"The contest has begun. To replace problem {known.slug}, {how}.")
     _replace(known, package, kept)
     return known
 

@@ -25,8 +25,9 @@ from judging.api.documents import Document
 from judging.api.parsers import PeoplesParser
 from judging.api.strict import StrictSerializer
 from judging.errors import NotFound, Unprocessable
+from judging.models import Job, LedgerRecord
 from judging.notify import Poll
-from judging.rules.states import OPEN, JobState
+from judging.rules.states import OPEN, JobState, RecordType
 from runners.agent.judging.language_table import find_language
 
 WAIT = OpenApiParameter("waitSeconds", float, description="Wait for the result, this long at most.")
@@ -62,12 +63,23 @@ class ExecutionDocument(Document):
     sample = serializers.IntegerField(source="execution.sample", help_text="Absent for own input.")
     status = serializers.CharField(source="execution.status")
     explanation = serializers.CharField()
+    returned = serializers.CharField(source="call.returned.text", required=False)
+    returnedCut = serializers.BooleanField(source="call.returned.is_cut", required=False)
     output = serializers.CharField(source="execution.output.text")
     outputCut = serializers.BooleanField(source="execution.output.is_cut")
     error = serializers.CharField(source="execution.error.text")
     errorCut = serializers.BooleanField(source="execution.error.is_cut")
     timeMs = serializers.IntegerField(source="execution.time_ms")
     memoryMb = serializers.IntegerField(source="megabytes")
+
+    def to_representation(self, instance: Any) -> dict[str, Any]:
+        members = super().to_representation(instance)
+        # The streams of a function's call are written by its driver, not by the team.
+        if call := instance.call:
+            members["output"], members["outputCut"] = call.printed
+            members["error"] = plain_text(instance.error)
+            members["errorCut"] = bool(call.error) and instance.execution.output.is_cut
+        return members
 
 
 class RunDocument(Document):
@@ -131,6 +143,9 @@ class RunViewSet(PeopleViewSet):
         shown = [assignment.id for assignment in viewer_as(team).assignments]
         if job is None or job.lane.runs_of.assignment_id not in shown:
             raise NotFound
+        reader = account(request).pk
+        if reader != team.user_id and not _was_started_by(reader, job):
+            raise NotFound
         members: dict[str, Any] = {"id": run, "state": job.state}
         if job.state in OPEN:
             poll = Poll.of(request.META)
@@ -144,6 +159,12 @@ class RunViewSet(PeopleViewSet):
 
 class TeamsRunViewSet(ForTeamViewSet, RunViewSet):
     """The same calls for an operator, within the limits of the team that the address names."""
+
+
+def _was_started_by(user: int, job: Job) -> bool:
+    """Return True if the ledger names this account, or any token of it."""
+    starts = LedgerRecord.objects.filter(job=job.id, type=RecordType.SUBMITTED)
+    return starts.filter(actor__regex=f"^user:{user}(:|$)").exists()
 
 
 def _as_posted(asked: dict[str, Any]) -> QueryDict:

@@ -8,10 +8,11 @@ from config.shared.turns import take_slug
 from contests.models import Activity, Assignment, Round
 from contests.schedule.contest_changes import Reveal, SetTimes
 from contests.schedule.kinds import Kind
-from contests.schedule.store import change_times, create_contest
+from contests.schedule.store import change_times, create_contest, lock_contest
 from contests.visibility import retire_colleagues
 from judging.errors import StillUsed
 from judging.models import Lane, Submission
+from judging.models.answers import blank_answers
 from judging.transactions import joint_transaction, one_transaction, remove_unused
 
 ONLY_PART = "Contest"
@@ -42,13 +43,18 @@ def reveal(contest: UUID) -> None:
 
 
 def remove(contest: UUID) -> None:
-    """Delete a contest to which nothing was sent, with its teams' places and its list of problems. Raises StillUsed."""
-    row = Activity.objects.get(id=contest)
-    lanes = list(Lane.objects.filter(assignment__round__activity=row).values_list("id", flat=True))
-    if Submission.objects.filter(lane__in=lanes).exists():
-        raise StillUsed(f"{row} stays: teams sent submissions to it, and the audit log keeps those. To hide it, switch off who sees it.")
-    tasks = Assignment.objects.filter(round__activity=row)
+    """Delete a contest to which nothing was sent, with its teams' places and its list of problems.
+
+    Raises NotFound, StillUsed.
+    """
     with joint_transaction():
+        row = lock_contest(contest)
+        tasks = Assignment.objects.filter(round__activity=row)
+        lanes = list(tasks.values_list("lane", flat=True))
+        if Submission.objects.filter(lane__in=lanes).exists():
+            why = "teams sent submissions to it, and the audit log keeps those"
+            raise StillUsed(f"{row} stays: {why}. To hide it, switch off who sees it.")
         colleagues = list(row.colleagues.values_list("user", flat=True))
         remove_unused(row, parts=[tasks, Lane.objects.filter(id__in=lanes), row.rounds.all(), row.participants.all()])
         retire_colleagues(colleagues)
+        blank_answers()

@@ -39,6 +39,10 @@ class KeyOfOtherRequest(Refusal, code="key.reused", status=HTTPStatus.UNPROCESSA
     """This Idempotency-Key was used for another request to this address. Choose a new one."""
 
 
+class AnswerErased(Refusal, code="key.erased", status=HTTPStatus.UNPROCESSABLE_ENTITY):
+    """The call with this Idempotency-Key was carried out, but its answer was erased."""
+
+
 def key_of(request: Request) -> str | None:
     """Return the request's key, or None. Raises MalformedRequest for one that is too long."""
     key = storable(request.headers.get(HEADER, "").strip())
@@ -71,6 +75,8 @@ def answer_once(request: Request, create: Callable[[], Response], *, caller: str
             KeptAnswer.objects.create(digest=digest, encrypted=encrypted, created_at=Clock())
             return response
 
+    if not kept.encrypted:
+        raise AnswerErased
     first_fingerprint, status, location, data = json.loads(cipher.decrypt(bytes(kept.encrypted)))
     if first_fingerprint != fingerprint:
         raise KeyOfOtherRequest

@@ -7,6 +7,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from django.core.exceptions import ValidationError
+from django.http import QueryDict
 from django_filters.rest_framework import DjangoFilterBackend
 from rest_framework import exceptions, serializers
 from rest_framework.pagination import CursorPagination
@@ -24,13 +25,17 @@ CURSOR_PARAMETERS = ("cursor", "pageSize")
 class StrictSerializer(serializers.Serializer):
     """Refuses a member that it does not know: that is a typing mistake.
 
-    An optional member that is empty counts as absent, as an empty cell of a table does.
+    An optional member of JSON that is empty counts as absent, as an empty cell of a table does.
     """
 
     def to_internal_value(self, data: Any) -> Any:
         if isinstance(data, Mapping) and (unknown := _unknown(data, known=list(self.fields))):
             raise serializers.ValidationError(unknown)
-        # DRF treats the empty members of a form itself.
+        # In a form or an address it is a shell's unset variable, which DRF would take for absent.
+        if isinstance(data, QueryDict):
+            for name, values in data.lists():
+                if "" in values and not getattr(self.fields[name], "allow_blank", False):
+                    raise serializers.ValidationError({name: ["This is empty."]})
         if type(data) is dict:
             for name, value in data.items():
                 _refuse_long_list(self.fields[name], value)

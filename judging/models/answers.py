@@ -29,3 +29,8 @@ class KeptAnswer(models.Model):
 
 def forget_old_answers() -> None:
     KeptAnswer.objects.filter(created_at__lt=Clock() - KEPT_FOR).delete()
+
+
+def blank_answers() -> None:
+    """Blank all: any may name an erased team. The digests still stop a repeat."""
+    KeptAnswer.objects.exclude(encrypted=b"").update(encrypted=b"")

@@ -1,7 +1,7 @@
 """begin: what was chosen becomes a rejudging, with what it leaves out and why."""
 
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Container, Sequence
 from dataclasses import dataclass
 from uuid import UUID
 
@@ -27,6 +27,10 @@ class NothingChosen(Refusal, code="rejudging.empty"):
 
 class TooManyChosen(Refusal, code="rejudging.tooMany"):
     """These are more submissions than one rejudging takes; narrow the filter."""
+
+
+class HeldElsewhere(Refusal, code="rejudging.held"):
+    """Another rejudging has some of these submissions."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -63,11 +67,12 @@ def preview(submissions: Sequence[UUID]) -> Preview:
     return Preview(len(submissions), states[JobState.QUEUED], states[JobState.RUNNING], gone, len(_elsewhere(submissions)))
 
 
-def begin(submissions: Sequence[UUID], *, by: str, wanted: Wanted) -> UUID:
+def begin(submissions: Sequence[UUID], *, by: str, wanted: Wanted, whole: bool = False) -> UUID:
     """Store the decision; `work_off` opens the attempts. The rejudging's id.
 
     A submission that another live rejudging has is left out with a note that names it: two that begin at once are
     serialised, so that one of them sees the other. Raises NothingChosen, TooManyChosen.
+    With `whole`, nothing is left out: it raises HeldElsewhere instead.
     """
     if not submissions:
         raise NothingChosen
@@ -76,6 +81,10 @@ def begin(submissions: Sequence[UUID], *, by: str, wanted: Wanted) -> UUID:
     with one_transaction():
         with connection.cursor() as cursor:
             cursor.execute(ONE_AT_A_TIME)
+        elsewhere = _elsewhere(submissions)
+        if whole and elsewhere:
+            others = ", ".join(sorted(map(str, set(elsewhere.values()))))
+            raise HeldElsewhere(f"{HeldElsewhere.__doc__} Apply or discard it first: {others}.")
         batch = Rejudging.objects.create(
             organization=wanted.organization,
             by=by,
@@ -86,13 +95,17 @@ def begin(submissions: Sequence[UUID], *, by: str, wanted: Wanted) -> UUID:
             aside=wanted.aside,
             repeats=wanted.repeats,
         )
-        elsewhere = _elsewhere(submissions)
         items = (_item(batch, each, run, elsewhere) for run in range(1, wanted.repeats + 1) for each in dict.fromkeys(submissions))
         RejudgingItem.objects.bulk_create(items, batch_size=CHUNK)
     return batch.id
 
 
-def _item(batch: Rejudging, submission: UUID, run: int, elsewhere: set[UUID]) -> RejudgingItem:
+def _item(
+    batch: Rejudging,
+    submission: UUID,
+    run: int,
+    elsewhere: Container[UUID],
+) -> RejudgingItem:
     note = "another rejudging has it" if submission in elsewhere else ""
     state = ItemState.SKIPPED if note else ItemState.WAITING
     return RejudgingItem(rejudging=batch, submission_id=submission, run=run, state=state, note=note, aside=batch.aside)
@@ -103,7 +116,7 @@ def _among(submissions: Sequence[UUID]) -> RawSQL:
     return RawSQL("SELECT unnest(%s::uuid[])", [list(submissions)])
 
 
-def _elsewhere(submissions: Sequence[UUID]) -> set[UUID]:
-    """Return those that another live rejudging has."""
+def _elsewhere(submissions: Sequence[UUID]) -> dict[UUID, UUID]:
+    """Return those that another live rejudging has, each with that rejudging."""
     live = RejudgingItem.objects.filter(submission__in=_among(submissions), rejudging__state__in=LIVE).exclude(state=ItemState.SKIPPED)
-    return set(live.values_list("submission", flat=True))
+    return dict(live.values_list("submission", "rejudging"))

@@ -89,8 +89,6 @@ class CandidateDocument(Document):
 
     def get_reason(self, candidate: DropCandidate) -> str | None:
         """Why it is refused, or would be."""
-        if candidate.reason.endswith("choose Replace ZIP."):
-            return f"{candidate.reason} A script sends the problem's letter as `replaces`."
         return candidate.reason or None
 
     def get_questions(self, candidate: DropCandidate) -> list[str] | None:

@@ -3,6 +3,7 @@
 from http import HTTPStatus
 from typing import Any
 
+from django.db import transaction
 from django.db.models import QuerySet
 from django_filters import rest_framework as filters
 from drf_spectacular.utils import extend_schema, extend_schema_serializer
@@ -106,15 +107,25 @@ class TeamViewSet(Paged, ListModelMixin, ContestViewSet):
         """Add teams. One whose login takes part already stays as it is."""
         contest, only = self.contest, only_of(request)
         validated_data = self.validated(request.data, NewTeamsSerializer)
-        lines = lines_of(_as_table(validated_data["teams"]))
-        participant_import.hash_passwords(lines)
-        with joint_transaction():
+        table = _as_table(validated_data["teams"])
+
+        def lock_and_check(lines: list[Line]) -> None:
             participant_import.lock_teams(contest.id)
             participant_import.check(contest.id, lines, only=only)
             faults = {f"teams.{line.number - 1}": line.faults for line in lines if line.faults}
             if faults:
                 raise MalformedRequest(errors=faults)
             require_confirmed(_doubts(lines), validated_data.get("confirm"))
+
+        lines = lines_of(table)
+        if any(line.password for line in lines):
+            # Hashing is slow, so refuse first. The rollback frees the locks, also under a key.
+            with joint_transaction():
+                lock_and_check(lines_of(table))
+                transaction.set_rollback(True)
+            participant_import.hash_passwords(lines)
+        with joint_transaction():
+            lock_and_check(lines)
             added, generated = participant_import.take_in(contest.id, lines, only=only)
 
         stored = self.get_queryset().filter(user__username__in=[line.login for line in lines])

@@ -92,6 +92,8 @@ def test_the_dump_has_the_tables_of_sessions_and_tokens_without_their_rows(db):
     assert b"COPY public.django_session " not in dump
     assert b"CREATE TABLE public.judging_apitoken " in dump
     assert b"COPY public.judging_apitoken " not in dump
+    assert b"CREATE TABLE public.judging_keptanswer " in dump
+    assert b"COPY public.judging_keptanswer " not in dump
 
 
 def test_the_upgrade_ends_only_operators_sessions_even_with_another_key(administrator, settings):

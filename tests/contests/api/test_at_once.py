@@ -23,7 +23,7 @@ from judging.transactions import one_transaction
 from tests.factories import ActivityFactory, ParticipantFactory, UserFactory
 from tests.support.contests import multipart
 from tests.support.meeting import in_threads
-from tests.support.runs import ADD, SUM, packed
+from tests.support.runs import ADD, SUM, Lesson, packed
 from tests.support.tokens import post, program_of, showing
 
 pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
@@ -38,6 +38,7 @@ class Scene:
     admin: str
     teams: list[Participant]
     of_teams: list[str]
+    lesson: Lesson
 
 
 @dataclass
@@ -64,6 +65,13 @@ def run(n: int) -> dict:
 def submit_all(scene: Scene) -> None:
     for n, secret in enumerate(scene.of_teams):
         assert showing(secret).post(f"{SCHOOL}/problems/A/submissions", **program(n)).status_code == 201
+
+
+def submit_to_a_problem_each(scene: Scene) -> None:
+    for n, secret in enumerate(scene.of_teams):
+        scene.lesson.add(SUM, f"P{n}")
+        sent = showing(secret).post(f"{SCHOOL}/problems/P{n}/submissions", **program(n))
+        assert sent.status_code == 201
 
 
 def nth_submission(n: int) -> Any:
@@ -113,9 +121,9 @@ CALLS = {
         Run.objects.count,
     ),
     "activities_rejudgings_create": Call(
-        lambda scene, n: (scene.admin, f"{SCHOOL}/rejudgings", as_json(problem="A", reason=f"Reason {n}")),
+        lambda scene, n: (scene.admin, f"{SCHOOL}/rejudgings", as_json(problem=f"P{n}")),
         Rejudging.objects.count,
-        submit_all,
+        submit_to_a_problem_each,
     ),
     "submissions_rejudge_create": Call(
         lambda scene, n: (scene.admin, f"/api/v1/submissions/{nth_submission(n)}/rejudge", as_json()),
@@ -144,7 +152,7 @@ def scene(lesson, settings):
     settings.WEBHOOKS_ALLOW_PRIVATE = True
     teams = ParticipantFactory.create_batch(AT_ONCE, activity=lesson.contest)
     of_teams = [add_token(team.user, name="script")[1] for team in teams]
-    return Scene(add_token(UserFactory(superuser=True), name="script")[1], teams, of_teams)
+    return Scene(add_token(UserFactory(superuser=True), name="script")[1], teams, of_teams, lesson)
 
 
 def at_once(requests, **headers) -> list:

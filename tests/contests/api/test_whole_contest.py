@@ -1,21 +1,28 @@
 """A script corrects a problem, rejudges it, changes and ends its contest, and reads the ranking."""
 
 from datetime import timedelta
+from functools import partial
 
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 
 from config.shared.database import database_now
 from contests.access import Feedback
-from contests.models import Activity, ContestOptions, Participant
+from contests.importing import participant_import
+from contests.models import Activity, Assignment, ContestOptions, Participant
+from contests.pools.routing import assign
+from contests.problems import trials
+from contests.schedule import prepare
+from contests.submissions.erase import erase_participant, reset_rehearsal
 from judging import queue
-from judging.models import LedgerRecord, Submission
+from judging.models import KeptAnswer, LedgerRecord, Rejudging, Submission, Verification
 from judging.queue import Report
 from judging.queue.run_rejudgings import work_off
 from tests import factories
 from tests.factories import StaffFactory, UserFactory, logged_in
 from tests.support.contests import multipart
 from tests.support.dropping import archive, problem
+from tests.support.meeting import in_threads
 from tests.support.reading import texts
 from tests.support.tasks import run_tasks
 from tests.support.tokens import post, program_of
@@ -254,3 +261,91 @@ def test_a_team_learns_the_first_failed_test_where_its_page_names_it(script, lev
 
     assert program_of(Participant.objects.get().user).get(address).json().get("failedTest") == told
     assert script.get(address).json()["failedTest"] == 3
+
+
+def test_a_second_rejudging_is_refused_until_the_first_is_settled(script):
+    submit(script)
+    judge(script, "Accepted")
+    path = rejudged(script, "Accepted")
+
+    second = post(script, f"{COURSE}/rejudgings", problem="A")
+
+    assert (second.status_code, second.json()["code"]) == (409, "rejudging.held")
+    assert str(Rejudging.objects.get().id) in second.json()["detail"]
+    assert post(script, f"{path}/apply").status_code == 200
+    assert post(script, f"{COURSE}/rejudgings", problem="A").status_code == 201
+
+
+ERASINGS = {
+    "team": lambda: erase_participant(Participant.objects.first().id, by="system", reason="Asked"),
+    "reset": lambda: reset_rehearsal(Activity.objects.get().id, by="system", reason="Asked"),
+    "contest": lambda: prepare.remove(Activity.objects.get().id),
+}
+
+
+@pytest.mark.parametrize("erasing", ERASINGS)
+def test_erasing_blanks_the_kept_answers(script, erasing):
+    Activity.objects.update(demo=True)
+    operator = program_of(script.token.user)
+    call = {
+        "data": {"teams": [{"name": "Voles", "password": "by the river bank"}]},
+        "content_type": "application/json",
+        "headers": {"Idempotency-Key": "k"},
+    }
+    assert operator.post(f"{ADDRESS}/teams", **call).status_code == 201
+
+    ERASINGS[erasing]()
+    repeat = operator.post(f"{ADDRESS}/teams", **call)
+
+    assert bytes(KeptAnswer.objects.get().encrypted) == b""
+    assert (repeat.status_code, repeat.json()["code"]) == (422, "key.erased")
+
+
+def test_an_empty_value_in_an_address_or_a_form_is_refused(script):
+    form = {"package": SimpleUploadedFile("sum.zip", archive(corrected())), "replaces": ""}
+
+    answers = [script.get(f"{ADDRESS}/ranking?{name}=") for name in ("board", "group")]
+    answers.append(script.post(f"{ADDRESS}/drops", form))
+
+    assert [list(one.json()["errors"]) for one in answers] == [["board"], ["group"], ["replaces"]]
+
+
+def test_of_several_deletions_at_once_one_succeeds(script):
+    address = f"{ADDRESS}?confirm={script.delete(ADDRESS).json()['confirm']}"
+    operators = [program_of(script.token.user) for _ in range(4)]
+
+    answers = in_threads(*[partial(operator.delete, address) for operator in operators])
+
+    assert sorted(answer.status_code for answer in answers) == [204, 404, 404, 404]
+
+
+def test_refused_teams_cost_no_hashing(script, monkeypatch):
+    hashed = []
+    monkeypatch.setattr(participant_import, "make_password", hashed.append)
+    operator = program_of(script.token.user)
+    good = {"login": "voles", "password": "by the river bank"}
+    others = [{"login": "no login"}, {"login": UserFactory().username}]
+
+    answers = [post(operator, f"{COURSE}/teams", teams=[good, other]) for other in others]
+
+    assert ([answer.status_code for answer in answers], hashed) == ([400, 409], [])
+
+
+def test_the_ranking_has_both_problems_of_one_letter(script):
+    first = Assignment.objects.get()
+    part = factories.RoundFactory(activity=first.round.activity, position=first.round.position + 1)
+    assign(part, first.problem, slug="A")
+
+    assert len(best_row(script)["problems"]) == 2
+
+
+def test_a_first_time_limit_has_the_solutions_tried(script):
+    files = problem("Oak", "") | {"submissions/accepted/sum.py": "print(3)"}
+    script.post(f"{ADDRESS}/drops", {"package": SimpleUploadedFile("oak.zip", archive(files))})
+    run_tasks()
+    tried = Verification.objects.exclude(reason=trials.MEASURING)
+    assert not tried.exists()
+
+    assert patch(script, "/problems/B", timeLimitSeconds=3).status_code == 200
+
+    assert '"timeMs":3000' in tried.get().lane.config

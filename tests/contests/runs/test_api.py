@@ -1,9 +1,12 @@
 """A script tries a program, as the buttons on a problem's page do."""
 
+from dataclasses import replace
+
 import pytest
 
 from contests.models import ContestOptions
 from contests.runs.limits import LIMITS
+from contests.runs.site import result as results
 from judging.notify import Poll
 from tests.factories import UserFactory
 from tests.support.runs import ADD
@@ -67,3 +70,45 @@ def test_a_run_is_read_only_by_its_team_or_in_its_name(lesson):
     asked = [(operator, for_ada), (ada, RUNS), (operator, for_bob), (bob, RUNS), (bob, for_ada)]
 
     assert [script.get(f"/api/v1/{path}/{run}").status_code for script, path in asked] == [200, 200, 404, 404, 403]
+
+
+def test_an_operator_reads_only_the_runs_that_her_account_started(lesson):
+    her, other = UserFactory.create_batch(2, superuser=True)
+    for_ada = f"activities/school/teams/{lesson.ada.id}/runs"
+    on_page = lesson.start().rpartition("/")[2]
+    lesson.finish()
+    hers = start(program_of(her), for_ada).json()["id"]
+
+    asked = [(her, hers), (her, on_page), (other, hers)]
+    answers = [program_of(user).get(f"/api/v1/{for_ada}/{run}") for user, run in asked]
+
+    assert [answer.status_code for answer in answers] == [200, 404, 404]
+
+
+@pytest.mark.parametrize(
+    ("output", "error", "told"),
+    [
+        ("# printed\nNone\n", "3\n", ["None", "3\n", ""]),
+        ("# error\nKeyError: '<'\n", "3\nKeyError: '<'\n", [None, "3\n", "KeyError: '<'\n"]),
+    ],
+)
+def test_a_functions_call_is_told_as_on_the_page(lesson, monkeypatch, output, error, told):
+    script = program_of(lesson.ada.user)
+    address = start(script, input="add(1, 2)")["Location"]
+    job = lesson.runner.claim()
+    read = results.statement_of
+
+    def with_functions(version):
+        return replace(read(version), calls_functions=True)
+
+    monkeypatch.setattr(results, "statement_of", with_functions)
+    test = {
+        "status": "Finished",
+        "output": {"text": output, "size": len(output)},
+        "error": {"text": error, "size": len(error)},
+    }
+    lesson.report(job, {"compilation": {"status": "ok"}, "tests": [test]})
+
+    [execution] = script.get(address).json()["executions"]
+
+    assert [execution.get(name) for name in ("returned", "output", "error")] == told
