@@ -1,6 +1,7 @@
 """Give a problem the time limit that its jury's solutions leave no doubt about.
 
 The package format derives a missing limit in this way, so the director is not asked.
+In a class, a problem without such solutions gets a usual limit.
 """
 
 from datetime import timedelta
@@ -9,11 +10,12 @@ from django.db.models import Exists, OuterRef
 from django.db.models.functions import Now
 
 from contests.models import Assignment
+from contests.models.options import is_class
 from contests.problems import trials
 from contests.problems.packages import set_time_limit, time_limit
-from contests.problems.review import findings_on
+from contests.problems.review import SUGGESTED_TIME, findings_on
 from contests.problems.statements import statement_of
-from judging.models import Lane, Verification, VerificationState, present_version
+from judging.models import Lane, ProblemVersion, Verification, VerificationState, present_version
 from judging.transactions import one_read, one_transaction
 
 FRESH_FOR = timedelta(minutes=1)
@@ -42,21 +44,46 @@ def set_measured_limits() -> None:
             trials.prove(assignment, by="system")
 
 
-def give_way_to_package(assignment: Assignment) -> None:
-    """Drop a measured limit if the problem's new package names one. A typed limit stays."""
-    version, seconds = present_version(assignment), time_limit(assignment)
-    if version is None or seconds is None or statement_of(version).needs_limit:
+def set_usual_limit(assignment: Assignment) -> None:
+    """Pupils see a problem at once, so it gets a limit unless one can be measured or proposed."""
+    version = present_version(assignment)
+    if version is None or time_limit(assignment) or not is_class(assignment.round.activity):
         return
+    own = statement_of(version)
+    if own.needs_limit and not own.solutions and not _suggestions(version, assignment):
+        set_time_limit(assignment, trials.USUAL_SECONDS)
+
+
+def give_way_to_package(assignment: Assignment) -> None:
+    """Drop a measured or usual limit if the new package names or suggests one. Others stay."""
+    version, seconds = present_version(assignment), time_limit(assignment)
+    if version is None or seconds is None:
+        return
+    earlier = version.problem.versions.filter(number=version.number - 1).first()
+    if earlier is None:
+        return
+    # A suggestion that the earlier package had too was answered by setting the limit.
+    is_suggested = _suggestions(version, assignment) - _suggestions(earlier, assignment)
+    if statement_of(version).needs_limit and not is_suggested:
+        return
+    is_usual = seconds == trials.USUAL_SECONDS and is_class(assignment.round.activity)
+    if (is_usual and statement_of(earlier).needs_limit) or seconds == _measured_limit(assignment):
+        set_time_limit(assignment, None)
+
+
+def _suggestions(version: ProblemVersion, assignment: Assignment) -> set[str]:
+    return {one.detail for one in findings_on(version, assignment) if one.kind == SUGGESTED_TIME}
+
+
+def _measured_limit(assignment: Assignment) -> float | None:
     measurements = Verification.objects.filter(
         version__problem=assignment.problem_id,
         reason=trials.MEASURING,
     )
     newest = measurements.select_related("version").first()
     if newest is None:
-        return
-    proposal = trials.propose(trials.timings(newest), statement_of(newest.version))
-    if proposal.seconds == seconds:
-        set_time_limit(assignment, None)
+        return None
+    return trials.propose(trials.timings(newest), statement_of(newest.version)).seconds
 
 
 def _certain_limit(assignment: Assignment) -> float | None:

@@ -1,9 +1,14 @@
 """Call tests as their authors do. A package's tests are judged in the order of their names."""
 
+import hashlib
 import os
 import re
 from itertools import groupby, pairwise, product
 from pathlib import Path
+
+import yaml
+
+from runners.agent.packages.icpc.own_file import OWN_FILE
 
 
 def safe_name(name: str) -> str:
@@ -33,19 +38,42 @@ def in_order(names: list[str]) -> list[str]:
     width = max(map(len, re.findall("[0-9]+", " ".join(names))), default=0)
     with_zeros = [re.sub("[0-9]+", lambda one: one[0].zfill(width), name)[:100] for name in names]
     for choice in (names, with_zeros):
-        if all(first < second for first, second in pairwise(choice)):
+        # An empty name makes a hidden file, and names that differ only in case are refused.
+        are_usable = len({name.lower() for name in choice} - {""}) == len(choice)
+        if are_usable and all(first < second for first, second in pairwise(choice)):
             return choice
-    return [f"{padded(at, len(names))}-{name}"[:100] for at, name in enumerate(names, start=1)]
+    numbered = [f"{padded(at, len(names))}-{name}" for at, name in enumerate(names, start=1)]
+    return [name.removesuffix("-")[:100] for name in numbered]
 
 
-def with_numbered_tests(files: dict[str, str]) -> dict[str, str]:
+def name_after(name: str) -> str:
+    """Return a name for a new test that sorts right after this one: 03 after 02."""
+    following = re.sub("[0-9]+$", lambda one: str(int(one[0]) + 1).zfill(len(one[0])), name)
+    return following if following > name else f"{name}_001"
+
+
+def with_numbered_tests(files: dict[str, str], root: Path) -> dict[str, str]:
     """Rename the tests among a package's digests as releases up to 0.5.0 did: by position."""
     inputs = [Path(name) for name in files if re.fullmatch(r"data/.*\.in", name)]
     renamed = {Path(name): digest for name, digest in files.items()}
-    numbered = {}
+    numbered, numbers = {}, {}
     for folder, paths in groupby(inputs, key=lambda path: path.parent):
         stems = sorted(path.stem for path in paths)
         for (at, stem), ending in product(enumerate(stems, start=1), (".in", ".ans")):
             digest = renamed.pop(folder / f"{stem}{ending}", "")
             numbered[folder / f"{padded(at, len(stems))}{ending}"] = digest
+            below = folder.relative_to("data")
+            numbers[f"{below}/{stem}"] = f"{below}/{padded(at, len(stems))}"
+    if OWN_FILE in files:
+        numbered[Path(OWN_FILE)] = _digest_with(numbers, root / OWN_FILE)
     return {path.as_posix(): digest for path, digest in sorted((renamed | numbered).items())}
+
+
+def _digest_with(numbers: dict[str, str], own_file: Path) -> str:
+    """Return the digest of `assize.yaml` with these numbers for the tests that it names."""
+    settings = yaml.safe_load(own_file.read_bytes()) or {}
+    for rule in settings.get("limit_factors") or ():
+        if "tests" in rule:
+            rule["tests"] = [numbers.get(name, name) for name in rule["tests"]]
+    text = yaml.safe_dump(settings, allow_unicode=True, sort_keys=False)
+    return hashlib.sha256(text.encode()).hexdigest()

@@ -71,9 +71,16 @@ def add(contest: Activity, content: IO[bytes], *, name: str) -> Assignment:
 
 def add_stored(contest: Activity, package: Package, kept: StoredFile, *, after_start: bool = False) -> Assignment:
     """Do what `use` does, in a transaction of its own."""
+    with adding_transaction():
+        return use(contest, package, kept, after_start=after_start)
+
+
+@contextmanager
+def adding_transaction() -> Iterator[None]:
+    """Provide the transaction that adds a problem. Raises PackageRefused if its name is taken."""
     try:
         with one_transaction():
-            return use(contest, package, kept, after_start=after_start)
+            yield
     except IntegrityError as error:
         raise PackageRefused("Somebody else added a file of this name at this moment. Drop it again.") from error
 

@@ -195,9 +195,9 @@ def propose(found: list[Timing], statement: Statement) -> Proposal:
 
 
 def with_suggestion(own: Proposal, suggestion: Finding) -> Proposal:
-    """Propose what a statement's line suggests, unless the jury's solutions need more."""
+    """Propose what a statement's line suggests, unless the jury's solutions may need more."""
     measured = None if own is WITHOUT_SOLUTIONS else own.seconds
-    if not suggestion.amount or suggestion.amount <= (measured or 0):
+    if own.seconds is None or not suggestion.amount or suggestion.amount <= (measured or 0):
         return Proposal(own.seconds, f"{own.reason} The statement says: {suggestion.detail}.")
     reason = f"Proposed: {suggestion.amount:g} s, since its statement says: {suggestion.detail}."
     if measured:

@@ -93,7 +93,7 @@ class WrittenTest:
     computed: TestData | None = field(default=None, compare=False)
     """The output of the model solution, if it has run."""
     name: str = field(default="", compare=False)
-    """Empty if it is called by its number."""
+    """Empty for a new test, which is named when it is saved."""
 
 
 @dataclass(frozen=True, slots=True)

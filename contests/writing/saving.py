@@ -8,10 +8,11 @@ from django.utils.text import slugify
 
 from contests.changes.path import make_change
 from contests.errors import PackageRefused
-from contests.importing.problems.adding import adding_transaction
 from contests.importing.problems.folders import digest_of_files, digests, pack
 from contests.models import Activity, Assignment, Round, VersionOrigin
 from contests.problems import packages
+from contests.problems.packages import adding_transaction
+from contests.problems.review import SUGGESTED_TIME
 from contests.problems.sharing import SLUG_LENGTH, unshare
 from contests.problems.stored_findings import stored_findings
 from contests.writing.content import Comparison, TestFile, WrittenProblem, combine
@@ -111,7 +112,13 @@ def save_edit(draft: Draft, edit: Edit, *, confirmed: str | None = None) -> Save
                 unshare(assignment)
                 Problem.objects.filter(id=assignment.problem_id).update(title=content.title)
             else:
-                _inherit_origin(assignment, present, content, changes_judging=changes_judging)
+                _inherit_origin(
+                    assignment,
+                    present,
+                    content,
+                    changes_judging=changes_judging,
+                    has_new_limit=has_new_limit,
+                )
             if has_new_limit:
                 packages.set_time_limit(assignment, None)
 
@@ -130,12 +137,13 @@ def _inherit_origin(
     content: WrittenProblem,
     *,
     changes_judging: bool,
+    has_new_limit: bool,
 ) -> None:
     """Keep what is known of the conversion, and note if earlier verdicts still hold."""
     assert earlier.package is not None
     origin = VersionOrigin.objects.filter(version=earlier).first() or VersionOrigin(findings={})
     inherited = {name: getattr(origin, name) for name in INHERITED}
-    settled = set()
+    settled = {SUGGESTED_TIME} if has_new_limit else set()
     if changes_judging or lacks_tests(earlier):
         settled.add("empty answers")
     else:

@@ -23,7 +23,7 @@ from contests.writing.content import (
     as_text,
 )
 from contests.writing.functions import package_files
-from contests.writing.tests_writer import SOLUTIONS_FILE, flags_of, name_by_number
+from contests.writing.tests_writer import SOLUTIONS_FILE, flags_of
 from runners.agent.judging.language_table import find_language, language_of
 from runners.agent.packages.features import EVAL_MACRO, TESTS_TO_GENERATE
 from runners.agent.packages.icpc.data import SAMPLE, SECRET, Case
@@ -141,8 +141,7 @@ def _comparison(package: Package) -> WrittenTests:
 def _row(case: Case, package: Package, *, can_compute: bool) -> WrittenTest:
     assert case.answer is not None
     given, answer = _data(case.input), _data(case.answer)
-    name = "" if case.input.stem == name_by_number(case.number) else case.input.stem
-    row = WrittenTest(given, answer, is_sample=case.group == SAMPLE, name=name)
+    row = WrittenTest(given, answer, is_sample=case.group == SAMPLE, name=case.input.stem)
     if can_compute and _is_computed_mark(case.input.with_suffix(".yaml")):
         is_placeholder = TESTS_TO_GENERATE in package.declared.features and not case.answer.stat().st_size
         return replace(row, answer=None, computed=None if is_placeholder else answer)

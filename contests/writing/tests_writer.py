@@ -15,7 +15,7 @@ from contests.importing.formats.problem import Group, Problem, Test
 from contests.importing.formats.source import Source
 from contests.importing.formats.writer import MIB, write
 from contests.problems.functions.signing import DRIVER
-from contests.problems.naming_tests import in_order
+from contests.problems.naming_tests import in_order, name_after
 from contests.problems.statements.statement import MODEL_SOLUTION
 from contests.writing.content import (
     COMPUTED_MARK,
@@ -134,16 +134,14 @@ def _path_of(file: TestFile, files: Files) -> Path:
     return files[file.sha256]
 
 
-def name_by_number(number: int) -> str:
-    return f"{number:03}"
-
-
 def _names(tests: WrittenTests) -> list[str]:
     """Keep the names that tests came with. Those in one folder must sort as their rows do."""
     names: list[str] = []
     for _, rows in groupby(tests.rows, key=attrgetter("is_sample", "subtask")):
-        numbered = enumerate(rows, start=len(names) + 1)
-        names += in_order([row.name or name_by_number(number) for number, row in numbered])
+        own: list[str] = []
+        for number, row in enumerate(rows, start=len(names) + 1):
+            own.append(row.name or (name_after(own[-1]) if own else f"{number:03}"))
+        names += in_order(own)
     return names
 
 

@@ -31,6 +31,7 @@ from judging.text import cut, storable
 from judging.transactions import one_read, one_transaction
 from judging.verification import checker_trial, wrong_programs
 from judging.verification.expected import stored
+from judging.verification.languages import declared_languages, runners_for
 from judging.verification.wrong_programs import WrongProgram
 from runners.agent.errors import Invalid
 from runners.agent.judging.file_names import pasted_name
@@ -98,7 +99,9 @@ class _Kept:
 
 def preview(version: ProblemVersion, *, config: str = "", pools: tuple[str, ...] = ()) -> Preview:
     """Read the package and count. Raises PackageUnfit, NothingPromised, StorageUnavailable."""
-    with _opened(version, Wanted("", pools, config)) as promised:
+    runners = runners_for(version.problem, pools)
+    available = declared_languages(runners) if runners else {PYPY}
+    with _opened(version, Wanted("", pools, config), available) as promised:
         languages = Counter(one.language or "" for one in promised)
     unknown = languages.pop("", 0)
     return Preview(dict(sorted(languages.items())), unknown)
@@ -116,7 +119,9 @@ def begin(version: UUID, *, by: str, wanted: Wanted) -> UUID:
             raise NotFound
         if Verification.objects.filter(version=row, state__in=LIVE).exists():
             raise VerificationBusy
-    with _opened(row, wanted) as promised:
+    # Whether a runner has PyPy is asked when a solution is sent in.
+    available = {PYPY}.intersection(wanted.languages or {PYPY})
+    with _opened(row, wanted, available) as promised:
         kept = [_keep(one) for one in promised]
     if wanted.tries_checker:
         kept.insert(0, _keep_checker_trial())
@@ -132,7 +137,11 @@ def begin(version: UUID, *, by: str, wanted: Wanted) -> UUID:
 
 
 @contextmanager
-def _opened(version: ProblemVersion, wanted: Wanted) -> Iterator[Sequence[Promised]]:
+def _opened(
+    version: ProblemVersion,
+    wanted: Wanted,
+    available: set[str],
+) -> Iterator[Sequence[Promised]]:
     """The package's submissions, with their files on disk."""
     # The readers are slow to import, and `reap` seldom opens a package.
     from runners.agent.packages.examples import opened  # noqa: PLC0415
@@ -141,7 +150,7 @@ def _opened(version: ProblemVersion, wanted: Wanted) -> Iterator[Sequence[Promis
         raise PackageUnfit("There is no package of a type that the reference runner reads.")
     try:
         over = json.loads(wanted.config or "{}")
-        kind, available = version.problem.problem_type, _available(wanted)
+        kind = version.problem.problem_type
         with (
             scratch() as folder,
             open_file(version.package) as package,
@@ -156,11 +165,6 @@ def _opened(version: ProblemVersion, wanted: Wanted) -> Iterator[Sequence[Promis
         raise PackageUnfit(cut("; ".join(error.faults), MOST_WORDS)) from error
     except OSError as error:
         raise StorageUnavailable(f"The package cannot be unpacked here: {error.strerror}.") from error
-
-
-def _available(wanted: Wanted) -> set[str]:
-    """Offer PyPy if it is wanted. Whether a runner has it is asked when a solution is sent in."""
-    return {PYPY}.intersection(wanted.languages or {PYPY})
 
 
 def _keep(promised: Promised) -> _Kept:

@@ -22,7 +22,6 @@ from contests.importing.drops.turns import Turn
 from contests.importing.problems.adding import (
     PreparedPackage,
     State,
-    adding_transaction,
     label_of,
     prepare_limited,
     summarize_limited,
@@ -32,10 +31,8 @@ from contests.importing.problems.adding import (
 from contests.importing.problems.finding import Search
 from contests.importing.problems.found import Found, Readings
 from contests.models import Assignment, CandidateState, Drop, DropCandidate, DropPurpose, DropState
-from contests.models.options import is_class
 from contests.problems import packages, trials
-from contests.problems.measured_limits import give_way_to_package
-from contests.problems.review import SUGGESTED_TIME, findings_on
+from contests.problems.measured_limits import give_way_to_package, set_usual_limit
 from contests.problems.statements import statement_of
 from contests.visibility import limit_of
 from judging.errors import Refusal, StorageBusy, StorageUnavailable
@@ -179,7 +176,7 @@ def _add_or_ask(drop: Drop, candidate: DropCandidate, prepared: PreparedPackage,
     about_typed_work: dict[str, object] = {}
 
     def write() -> None:
-        with adding_transaction():
+        with packages.adding_transaction():
             row = states.lock_running(drop)
             if not _is_waiting(candidate):
                 return
@@ -265,29 +262,12 @@ def _add(drop: Drop, candidate: DropCandidate, prepared: PreparedPackage) -> Non
             raise PackageRefused("The part that was to get it has been removed. Drop it again.")
         state, problem = use_prepared(drop.contest, prepared, after_start=False, part=part)
     if state is not State.UNCHANGED and "timeMs" not in prepared.limits:
-        _follow_usual_limit(problem)
+        set_usual_limit(problem)
     mark(candidate, CANDIDATE_STATES[state], assignment=problem)
     if state is not State.UNCHANGED:
         note = f"Problem {problem.slug} from {candidate.name}"
         LogEntry.objects.log_actions(user.pk, [drop.contest], CHANGE, note)
     sign(drop.actor or f"user:{user.pk}")
-
-
-def _follow_usual_limit(problem: Assignment) -> None:
-    """Pupils see a problem at once, so in a class it gets a time limit unless there are solutions to measure one with."""
-    version = present_version(problem)
-    if version is None or not is_class(problem.round.activity):
-        return
-    own, seconds = statement_of(version), packages.time_limit(problem)
-    if own.needs_limit:
-        is_proposed = any(one.kind == SUGGESTED_TIME for one in findings_on(version, problem))
-        if seconds is None and not own.solutions and not is_proposed:
-            packages.set_time_limit(problem, trials.USUAL_SECONDS)
-        return
-    # The usual limit must not hide the one that a new package brings.
-    had_no_limit = version.problem.versions.filter(number=version.number - 1, facts__needs_time_limit=True).exists()
-    if had_no_limit and seconds == trials.USUAL_SECONDS:
-        packages.set_time_limit(problem, None)
 
 
 def _replace(drop: Drop, prepared: PreparedPackage) -> tuple[State, Assignment]:

@@ -28,12 +28,12 @@ from contests.importing.formats.programs import HEADERS, family_of, mentions
 from contests.importing.formats.source import (
     Source,
     beginning,
-    digest_of_file,
     files_below,
     is_visible,
     listed,
     natural,
 )
+from runners.agent.packages.facts import digest_of_file
 from runners.agent.packages.findings import finding_of
 from runners.agent.packages.harmless_settings import HARMLESS_KEY
 from runners.agent.packages.zip_reader import BadArchive, open_archive
@@ -63,6 +63,7 @@ TEXT_FOLDER = re.compile(
 """Its programs draw pictures, and its tests are printed in the statement."""
 
 OPTION = re.compile(r"(?:diff )?--?[a-z][\w-]*(?: -[\w-]+)*", re.IGNORECASE)
+SETS_LIMIT = rb"(?i)(?:time|memory)_?limit\w*\W{1,4}[0-9]"
 FILE_NAME = re.compile(r"[\w./-]{1,200}")
 OTHER_SOURCES = frozenset({*HEADERS, ".sh", ".bash", ".bat", ".cmd", ".ps1", ".pl", ".php", ".lua", ".scala", ".swift", ".nim", ".jl"})
 BINARIES = frozenset({".exe", ".dll", ".jar", ".so", ".o", ".class"})
@@ -222,13 +223,14 @@ def _kind_of(path: Path, name: Path, *, is_input: bool) -> Kind:
     if _is_code(path):
         # A library judges nothing by itself. A checker that includes it gets its own warning.
         is_library = name.name == "testlib.h"
-        only_prepares = makes_tests(path) or (is_for_preparing(name) and not may_judge(path))
+        is_named_so = is_for_preparing(name) and not mentions(path, SETS_LIMIT)
+        only_prepares = makes_tests(path) or (is_named_so and not may_judge(path))
         # A driver is always in a language that teams can use.
         is_foreign = not family_of(path) and path.suffix not in HEADERS
         only_solves = is_foreign and may_solve(path)
         is_harmless = is_library or only_prepares or only_solves or only_runs_programs(path)
         return Kind.HARMLESS if is_harmless else Kind.PROGRAM
-    is_named_so = is_for_preparing(name) or HARMLESS_NAME.fullmatch(name.name)
+    is_named_so = is_for_preparing(name) or bool(HARMLESS_NAME.fullmatch(name.name))
     # A document's lines on limits are quoted elsewhere, and a log only reports them.
     is_for_people = name.suffix[1:].lower() in HARMLESS_ENDINGS.split()
     has_rules = not is_for_people and RULE.search(beginning(path))

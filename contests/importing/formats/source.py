@@ -2,10 +2,10 @@
 
 import codecs
 import contextlib
-import hashlib
 import json
 import os
 import re
+import shutil
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -185,9 +185,12 @@ def beginning(path: Path) -> str:
     return with_unix_line_ends(text)
 
 
-def digest_of_file(path: Path) -> str:
-    with path.open("rb") as file:
-        return hashlib.file_digest(file, "sha256").hexdigest()
+def link_or_copy(path: Path, target: Path) -> None:
+    target.parent.mkdir(parents=True, exist_ok=True)
+    try:
+        target.hardlink_to(path.resolve())
+    except OSError:
+        shutil.copy(path, target)
 
 
 def is_visible(name: Path) -> bool:

@@ -9,9 +9,10 @@ from dataclasses import dataclass, field, replace
 from itertools import accumulate
 from pathlib import Path
 
+from contests.importing.formats import documents
 from contests.importing.formats.documents import INPUT_HEADING, MAX_PAGES, PAGE_BREAK, letters_of
 from contests.importing.formats.plain import SAMPLE
-from contests.importing.formats.source import beginning
+from contests.importing.formats.source import beginning, files_below
 from runners.agent.packages.findings import Basis, choice, may_decide, warning
 from runners.agent.packages.icpc.limits import TIMELIMIT
 
@@ -36,16 +37,23 @@ USUAL_MEMORY = r"(?<![0-9.,])(?:(?:32|64|128|256|512|1024) ?M|1 ?G)i?B\b"
 """In any language, such an amount is most likely a memory limit."""
 
 MARKUP = re.compile(r"</?[a-z][^<>]{0,200}>|&nbsp;|\\(?![a-z]*limit)[a-z]+|[*_$~]", re.IGNORECASE)
+LINE_BREAK = re.compile(r"(?:<br ?/?>|</li>)\s*", re.IGNORECASE)
+BLOCK_TAG = re.compile(r"</?(?:p|div|h[1-6]|[ou]l|table|tr)\b[^<>]{0,200}>", re.IGNORECASE)
+FENCED = re.compile(r"(```|~~~).*?\1|<pre\b.*?</pre>", re.DOTALL)
+DOCUMENTS = frozenset({".md", ".markdown", ".tex", ".html", ".htm", ".rst", ".typ"})
 PER_TEST = r"per test(?: ?case)?|на тест"
 GAP = rf"(?:\W|{PER_TEST}){{0,12}}?"
 AMOUNT = r"(?<![0-9.,])([0-9]{1,5}(?:[.,][0-9]{1,2})?) ?([^\W\d]+)"
 SIGNS = r'[^\w\n"“]{0,12}'
-LABEL = rf"(?:cpu |run ?|実行)?(?:{TIME_WORDS}|{MEMORY_WORDS}|memory){GAP}{AMOUNT}(?: (?:{PER_TEST}))?"
+NAME = rf"(?:cpu |run ?|execution |実行)?(?:{TIME_WORDS}|{MEMORY_WORDS}|memory)"
+LABEL = rf"{NAME}{GAP}{AMOUNT}(?:\(s\))?(?: (?:{PER_TEST}))?"
 LINE_OF_LABELS = re.compile(
     r"(?mi)^(?!(?-i:[a-z]).*\. ?$)"  # not the end of a sentence that began above
     rf"(?:{SIGNS}{LABEL}){{1,2}}{SIGNS}$"
-    r"(?!\n(?-i:[a-z(])[^:\n]{0,99} \w{1,30}[.)])"  # nor one that the next line ends
+    rf"(?!\n ?(?!{SIGNS}{LABEL}|input|\w+:)(?-i:[a-z(]))"  # nor continued, except by a label
 )
+AFTER_COLON = re.compile(rf"(?<=[:\uff1a])\n\n?(?!{AMOUNT})(?:.+\n?)+")
+"""The list or paragraph that a line introduces. It can belong to the story."""
 NEXT_LINE = r"(?:.{0,40}\n\s?(?-i:[a-z(0-9]|\w{1,20}: ?[0-9]))?"
 """It can be the reason why a label was not applied."""
 MAX_QUOTED = 3
@@ -99,17 +107,31 @@ class StatedLimits:
     notes: list[str] = field(default_factory=list)
 
     def __post_init__(self) -> None:
-        self.text = re.sub(r"[^\S\n\f]+", " ", MARKUP.sub(" ", self.text))
+        self._unfenced = _without_markup(FENCED.sub("\n\n", self.text))
+        self.text = _without_markup(self.text)
 
     def seconds(self) -> float | None:
         if own := self._from_file(TIMELIMIT, PLAIN_SECONDS, "number of seconds below 100"):
             self.notes.append(f"The time limit of {own:g} s is from {TIMELIMIT}.")
-        return own or self._from_statement(TIME)
+        return self._compare_with_documents(TIME, own or self._from_statement(TIME))
 
     def megabytes(self) -> float | None:
         if own := self._from_file(MEMLIMIT, WHOLE_MEGABYTES, "whole number of MB"):
             self.notes.append(f"The memory limit of {own:g} MB is from {MEMLIMIT}.")
-        return own or self._from_statement(MEMORY)
+        return self._compare_with_documents(MEMORY, own or self._from_statement(MEMORY))
+
+    def _compare_with_documents(self, limit: Limit, taken: float | None) -> float | None:
+        """Return `taken`, and warn of documents beside the statement that name another limit."""
+        known = limit.labelled(self.text) | {taken}
+        names = []
+        for path in files_below(self.folder):
+            text = beginning(path) if path.suffix.lower() in DOCUMENTS else ""
+            if limit.labelled(_without_markup(documents.COMMENT.sub("", text))) - known:
+                names.append(path.relative_to(self.folder).as_posix())
+        if names:
+            text = f"These documents name a {limit.name} that is not used"
+            self.notes.append(warning(f"other {limit.name}", text, names, basis="text"))
+        return taken
 
     def _from_file(self, name: str, number: re.Pattern[str], expected: str) -> float | None:
         written = beginning(self.folder / name).strip()
@@ -121,10 +143,11 @@ class StatedLimits:
         return None
 
     def _from_statement(self, limit: Limit) -> float | None:
-        own = self._own_pages(limit)
+        own = self._own_pages(limit, self.text)
         naming = rf"(?:{limit.words})(?! exceeded)(?:[^\n0-9]{{0,30}}|{GAP})[0-9]"
         lines = _lines_with(naming, own)
-        labels = " ".join(found[0] for found in LINE_OF_LABELS.finditer(own))
+        fields = AFTER_COLON.sub("\n\n", self._own_pages(limit, self._unfenced)).replace("|", "\n")
+        labels = " ".join(found[0] for found in LINE_OF_LABELS.finditer(fields))
         basis: Basis = "label" if limit.labelled(labels) else "text"
         amounts = limit.labelled(own) or limit.amounts_in(" ".join(lines))
         least, most = limit.bounds
@@ -151,15 +174,15 @@ class StatedLimits:
             note = warning(kind, text, detail=quoted, basis="text")
             self.notes.append(replace(note.finding, amount=amount).note)
 
-    def _own_pages(self, limit: Limit) -> str:
+    def _own_pages(self, limit: Limit, text: str) -> str:
         """In a whole contest's PDF, prefer the pages that begin with the problem's name."""
-        pages = self.text.split(PAGE_BREAK)
+        pages = text.split(PAGE_BREAK)
         naming = list(filter(limit.labelled, pages))
         own = list(filter(self._begins_with_name, naming))
         # A limit counts for all if the rules name it, or if several problems agree on it.
         if len(naming) == 1 and not own and self._is_another_problems(naming[0], pages):
             return ""
-        return "\n".join(own) if own and len(pages) > MAX_PAGES else self.text
+        return "\n".join(own) if own and len(pages) > MAX_PAGES else text
 
     def _is_another_problems(self, page: str, pages: list[str]) -> bool:
         """Return True if a page without this problem's name describes another problem."""
@@ -182,6 +205,12 @@ class StatedLimits:
             if phrases.intersection(headings):
                 return True
         return False
+
+
+def _without_markup(text: str) -> str:
+    text = BLOCK_TAG.sub("\n\n", LINE_BREAK.sub("\n", text))
+    text = re.sub(r"[^\S\n\f]+", " ", MARKUP.sub(" ", text))
+    return re.sub(r"\n{3,}", "\n\n", re.sub(r" ?\n ?", "\n", text))
 
 
 def _lines_with(pattern: str, text: str) -> list[str]:

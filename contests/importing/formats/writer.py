@@ -1,7 +1,6 @@
 """Write a problem as an ICPC package of the version 2025-09."""
 
 import math
-import shutil
 import unicodedata
 import uuid
 from collections.abc import Mapping
@@ -15,7 +14,7 @@ from contests.importing.formats.limits import limit_factors
 from contests.importing.formats.mistakes import Mistake
 from contests.importing.formats.problem import Files, Group, Problem, Test
 from contests.importing.formats.programs import output_validator
-from contests.importing.formats.source import Source, Unconvertible
+from contests.importing.formats.source import Source, Unconvertible, link_or_copy
 from contests.problems.naming_tests import in_order, names_of_inputs, padded, safe_name
 from runners.agent.judging.language_table import language_of
 from runners.agent.packages.harmless_settings import MAX_SECONDS
@@ -59,7 +58,7 @@ def write(problem: Problem, source: Source, target: Path) -> None:
                 clean(original, cleaned, final_newline=problem.final_newline)
             source.notes.append("Tests were changed to have Unix line ends and no byte order mark.")
         else:
-            _link(content, target / name)
+            link_or_copy(content, target / name)
 
 
 def _check_groups(problem: Problem) -> None:
@@ -240,13 +239,6 @@ def _below(folder: str, files: Mapping[str, Path | str]) -> Files:
 
 def _yaml(document: Mapping[str, Any]) -> str:
     return yaml.safe_dump({key: value for key, value in document.items() if value != []}, allow_unicode=True, sort_keys=False)
-
-
-def _link(original: Path, path: Path) -> None:
-    try:
-        path.hardlink_to(original.resolve())
-    except OSError:
-        shutil.copyfile(original, path)
 
 
 def _needs_cleaning(path: Path, problem: Problem) -> bool:

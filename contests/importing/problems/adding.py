@@ -1,17 +1,14 @@
 """Add the problems of a folder or ZIP to a contest, each by itself: one that cannot be used does not keep the others away."""
 
 from collections.abc import Iterator
-from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from enum import StrEnum
-
-from django.db import IntegrityError
 
 from config.shared.database import database_now
 from contests.access import has_started
 from contests.changes.effects import sentences_of
 from contests.changes.path import find_effects, make_change
-from contests.errors import ContestHasBegun, PackageRefused
+from contests.errors import ContestHasBegun
 from contests.importing.problems.finding import Search
 from contests.importing.problems.found import Found
 from contests.importing.problems.limits import limits_of, set_limits
@@ -26,7 +23,6 @@ from contests.tasks import limited
 from judging.errors import Refusal
 from judging.models import StoredFile, present_version
 from judging.text import many
-from judging.transactions import one_transaction
 
 ONLY_PROBLEMS = (
     "Only problems were taken, no times, rules or teams. For those, choose Import contest package on the contest's page "
@@ -102,7 +98,7 @@ def _add(contest: Activity, found: Found, *, after_start: bool, part: Round | No
         prepared = prepare_limited(found)
 
         def write() -> tuple[State, Assignment]:
-            with adding_transaction():
+            with packages.adding_transaction():
                 return use_prepared(contest, prepared, after_start=after_start, part=part)
 
         replaces = packages.from_file(contest, prepared.file.name) is not None
@@ -149,16 +145,6 @@ def _prepare(found: Found) -> tuple[packages.Package, StoredFile, Usage]:
     # The list's time limit is laid over the package's own, so the package stays as it is.
     package, file = prepare(replace(found, entry=replace(found.entry, time_limit="")))
     return package, file, found.usage
-
-
-@contextmanager
-def adding_transaction() -> Iterator[None]:
-    """Provide the transaction in which one problem is added. Raises PackageRefused if another one took its name first."""
-    try:
-        with one_transaction():
-            yield
-    except IntegrityError as error:
-        raise PackageRefused("Somebody else added a file of this name at this moment. Drop it again.") from error
 
 
 def typed_work_lost(problem: Assignment, prepared: PreparedPackage) -> str:

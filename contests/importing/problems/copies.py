@@ -6,9 +6,10 @@ from dataclasses import dataclass, field
 from pathlib import Path, PurePosixPath
 
 from contests.importing.formats import Format, plain
-from contests.importing.formats.source import beginning, digest_of_file, listed
+from contests.importing.formats.source import beginning, listed
 from contests.importing.problems.places import Place
 from contests.problems.packages import identity
+from runners.agent.packages.facts import digest_of_file
 
 Sizes = frozenset[tuple[int, int]]
 """Of the input and the answer of each test."""

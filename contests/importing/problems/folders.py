@@ -3,7 +3,6 @@
 import hashlib
 import json
 import os
-import shutil
 import stat
 import zipfile
 from collections.abc import Iterator
@@ -11,9 +10,10 @@ from itertools import islice
 from pathlib import Path
 
 from contests.errors import PackageRefused
-from contests.importing.formats.source import digest_of_file
+from contests.importing.formats.source import link_or_copy
 from contests.importing.problems.unpacking import ECHO_SCRIPT, Usage, is_ignored, leads_to_echo, target_within
 from runners.agent.packages.archive import MAX_ENTRIES, NEEDED, name_fault
+from runners.agent.packages.facts import digest_of_file
 from runners.agent.packages.sizes import MB, size_fault
 from runners.agent.packages.zip_reader import MAX_DEPTH
 
@@ -35,7 +35,7 @@ def copy_without_links(folder: Path, target: Path, *, root: Path, usage: Usage) 
             raise PackageRefused(f"{note} A ZIP from GitHub lacks the repository's submodules.")
     target.mkdir(parents=True)
     for name, path in files.items():
-        _copy(path, target / name)
+        link_or_copy(path, target / name)
     for name in echoes:
         (target / name).parent.mkdir(parents=True, exist_ok=True)
         (target / name).write_text(ECHO_SCRIPT)
@@ -54,14 +54,6 @@ def _walk(name: Path, folders: tuple[Path, ...], root: Path) -> Iterator[tuple[P
         yield name / path.name, real
         if real and real.is_dir():
             yield from _walk(name / path.name, (*folders, real), root)
-
-
-def _copy(path: Path, target: Path) -> None:
-    target.parent.mkdir(parents=True, exist_ok=True)
-    try:
-        target.hardlink_to(path)
-    except OSError:
-        shutil.copy(path, target)
 
 
 def digests(folder: Path) -> dict[str, str]:

@@ -244,8 +244,7 @@ def _lacks_checker(place: Place) -> bool:
     if place.format is Format.NATIVE:
         has_own_format = (place.folder / "config.yml").exists()
         return not has_own_format and not any(place.folder.glob("output_validator*/*"))
-    stems = [path.stem for path in place.files if family_of(path)]
-    return place.format is Format.PLAIN and not any(map(plain.JURY_PROGRAM.fullmatch, stems))
+    return place.format is Format.PLAIN and not any(map(_is_named_as_checker, place.files))
 
 
 def _take_checker(place: Place, judging: list[Namesake]) -> None:

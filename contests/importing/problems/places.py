@@ -1,6 +1,5 @@
 """A candidate for a problem while a drop is searched, and the folders that are put together for candidates."""
 
-import shutil
 from collections.abc import Mapping
 from contextlib import ExitStack
 from dataclasses import dataclass, field
@@ -10,7 +9,7 @@ from pathlib import Path, PurePosixPath
 from contests.importing.formats import Format, plain
 from contests.importing.formats.pairs import Pair, pairs_among
 from contests.importing.formats.recognition import MARKERS
-from contests.importing.formats.source import files_below
+from contests.importing.formats.source import files_below, link_or_copy
 from contests.importing.formats.statements import SECRET_TEXT
 from contests.importing.problems.listing import Entry
 from contests.importing.problems.unpacking import Source, Usage, target_within
@@ -128,12 +127,7 @@ class Workspace:
         self.usage.add([path.stat().st_size for path in files.values() if path.is_symlink()])
         folder = self.new_folder() / name
         for inside, path in files.items():
-            target = folder / inside
-            target.parent.mkdir(parents=True, exist_ok=True)
-            try:
-                target.hardlink_to(path.resolve())
-            except OSError:
-                shutil.copy(path, target)
+            link_or_copy(path, folder / inside)
         return folder
 
 

@@ -75,9 +75,10 @@ def prepare(found: Found) -> tuple[Package, StoredFile]:
             package = packages.read(content, name=name, title=found.entry.title, copies=folder)
             kept = packages.keep(content, name=name)
         original = None if folder == given else _keep_original(found, given, scratch)
+        if original:
+            numbered = with_numbered_tests(files, folder)
+            package = replace(package, numbered_digest=digest_of_files(numbered))
     digest = digest_of_files(files)
-    if original:
-        package = replace(package, numbered_digest=digest_of_files(with_numbered_tests(files)))
     letter = found.entry.letter or _letter_of(found)
     return replace(package, digest=digest, notes=tuple(notes), original=original, letter=letter, color=found.entry.color), kept
 
@@ -142,8 +143,9 @@ def _add_time_limit(folder: Path, entry: Entry) -> list[str]:
     with suppress(Invalid, ValueError, FileExistsError):
         own, seconds = read_package(folder).limits.time_ms, float(entry.time_limit)
         if own is not None:
-            text = f"{{files}} gives a time limit of {seconds:g} s. The package's own {{detail}} is used."
-            note = warning("listed time limit", text, [entry.file], detail=f"{own / 1000:g} s")
+            detail = f"{seconds:g} s. The package's own {own / 1000:g} s is used"
+            text = "{files} gives a time limit of {detail}."
+            note = warning("listed time limit", text, [entry.file], detail=detail)
             return [] if abs(own - seconds * 1000) < 1 else [note]
         if 0 < seconds <= MAX_SECONDS:
             with (folder / TIMELIMIT).open("x") as file:

@@ -168,11 +168,6 @@ def _has_more_than_tests(part: Part) -> bool:
     return any(family_of(path) or plain.is_document(path) for path in files)
 
 
-def _describes_one_problem(place: Place) -> bool:
-    """Return True if the folder itself holds a file that only a single problem has: its statement, solution or checker."""
-    return _has_statement(place) or _has_main_program(place)
-
-
 def _has_statement(place: Place) -> bool:
     documents = filter(plain.is_document, plain.entries_of(place.folder)[0])
     return any(path.stem.lower() in USUAL_NAMES - {"index"} for path in documents)
@@ -212,7 +207,7 @@ def _by_label(place: Place, label_of: Callable[[str], str]) -> Split | None:
     if len(labels) < 2:
         return None
     namesakes = _namesakes(place, labels)
-    is_one = _describes_one_problem(place)
+    is_one = _has_statement(place) or _has_main_program(place)
     # Any label that is a number or a kind of test shows that the names describe tests.
     are_all_names = labels == telling and not any(label[0].isdecimal() for label in labels)
     have_several_tests = 2 * sum(len(labelled[label]) > 1 for label in labels) > len(labels)

@@ -69,12 +69,12 @@ def _digest_of_input(test: Test) -> str:
     """Return a digest of all that a program is given in a test."""
     # Without an input, only its name tells a test from another.
     has_input = test.input != NO_FILE and test.input.stat().st_size > 0
-    given: list[object] = [_digest_of_file(test.input) if has_input else test.name]
+    given: list[object] = [digest_of_file(test.input) if has_input else test.name]
     if isinstance(test, Case) and (test.args or test.files):
-        given += [test.args, {name: _digest_of_file(path) for name, path in test.files.items()}]
+        given += [test.args, {name: digest_of_file(path) for name, path in test.files.items()}]
     return hashlib.sha256(json.dumps(given).encode()).hexdigest()
 
 
-def _digest_of_file(path: Path) -> str:
+def digest_of_file(path: Path) -> str:
     with path.open("rb") as file:
         return hashlib.file_digest(file, "sha256").hexdigest()

@@ -9,16 +9,21 @@ from django.utils import timezone
 
 from contests.admin.problems.rows import rows_of
 from contests.importing.formats import writer
+from contests.importing.problems.folders import digests
+from contests.importing.problems.listing import Entry
+from contests.importing.problems.preparing import _add_time_limit
 from contests.models import Assignment, VersionOrigin
 from contests.models.problems import CheckedWarnings
 from contests.problems import review
-from contests.problems.naming_tests import in_order
+from contests.problems.measured_limits import set_measured_limits
+from contests.problems.naming_tests import in_order, with_numbered_tests
+from contests.problems.packages import set_time_limit
 from contests.schedule.kinds import KINDS
 from judging import queue
 from judging.models import ProblemVersion, VerificationItem
 from judging.queue import Report
 from tests import factories
-from tests.support.dropping import drop, problem
+from tests.support.dropping import drop, problem, under
 from tests.support.foreign_problems import ADD, converted, pairs, tps
 from tests.support.operators import client
 from tests.support.reading import elements, words
@@ -69,6 +74,9 @@ def test_a_limit_in_the_story_is_proposed_and_one_click_settles_it(client, conte
 def test_a_story_proposes_no_limit_that_the_jurys_solutions_miss(client, contest):
     box = factories.box(problem_types=["icpc@1"])
     drop(client, contest, sum=SUM | {"statement.md": "Its time limit is 100 ms.", "sol.py": ADD})
+    measuring = rows_of(contest)[0].proposal
+    assert (measuring.seconds, measuring.reason[:9]) == (None, "Measuring")
+    assert "Its time limit is 100 ms." in measuring.reason
     queue.sweep()
     job = queue.claim(box.id)
     report = Report(verdict="Accepted", props=json.dumps({"timeMs": 700}))
@@ -78,6 +86,52 @@ def test_a_story_proposes_no_limit_that_the_jurys_solutions_miss(client, contest
     [row] = rows_of(contest)
     assert (row.needs_limit, row.proposal.seconds) == (True, 2)
     assert "Its time limit is 100 ms." in row.proposal.reason
+
+
+@pytest.mark.parametrize("kind", ["", "class"])
+def test_an_automatic_limit_gives_way_to_a_new_suggestion(client, contest, kind):
+    box = factories.box(problem_types=["icpc@1"])
+    folder = SUM | {"statement.md": "Add."}
+    if kind:
+        KINDS[kind].create_options(contest)
+        drop(client, contest, sum=folder)
+    else:
+        drop(client, contest, sum=folder | {"sol.py": ADD})
+        queue.sweep()
+        job = queue.claim(box.id)
+        report = Report(verdict="Accepted", props=json.dumps({"timeMs": 700}))
+        queue.report(job.row.id, report, token=job.row.token, runner=box.id)
+        queue.sweep()
+        set_measured_limits()
+    assert rows_of(contest)[0].limit == 2
+
+    folder["statement.md"] = "# Sum (Time limit: 5 s)"
+    drop(client, contest, sum=folder)
+
+    [row] = rows_of(contest)
+    assert (row.needs_limit, row.proposal.seconds) == (True, 5)
+    set_time_limit(row.task, 2)
+    drop(client, contest, sum=folder | {"9.in": "5 5\n", "9.out": "10\n"})
+    assert rows_of(contest)[0].limit == 2
+
+
+def test_a_limit_that_is_typed_in_an_edit_settles_the_suggestion(client, contest):
+    drop(client, contest, sum=SUM | {"statement.md": STORY})
+
+    Form(client, EDIT).fill(time_limit="3").save()
+
+    [row] = rows_of(contest)
+    assert (row.limit, row.urgent_notes) == (3, [])
+
+
+def test_another_limit_in_the_contests_list_is_a_new_warning(tmp_path):
+    package, _ = converted(tmp_path, SUM | LABELLED)
+    entries = [Entry(file="problems.yaml", time_limit=seconds) for seconds in ("3", "30")]
+
+    [first], [second] = (_add_time_limit(package.root, entry) for entry in entries)
+
+    assert first.endswith("gives a time limit of 3 s. The package's own 2 s is used.")
+    assert not review.is_checked(second.finding, review._digests_of(first.finding))
 
 
 def test_the_sentences_and_digests_of_an_earlier_release_still_work(client, contest):
@@ -141,6 +195,32 @@ def test_names_that_do_not_sort_get_their_positions():
     assert in_order(["small", "big", "big"]) == ["1-small", "2-big", "3-big"]
 
 
+@pytest.mark.parametrize(
+    ("stems", "names"),
+    [(["tests/1", "tests/big/1"], ["1", "2-big"]), (["tests/easy/A", "tests/hard/a"], ["1-A", "2-a"])],
+)
+def test_names_that_are_empty_or_differ_only_in_case_get_their_positions(tmp_path, stems, names):
+    tests = {stem + ending: stem for stem in stems for ending in (".in", ".out")}
+
+    package, _ = converted(tmp_path, tests)
+
+    assert [case.input.stem for case in package.cases] == names
+
+
+@pytest.mark.parametrize(
+    ("pattern", "first", "names"),
+    [("00{}", 1, "002 003 004"), ("0{}", 1, "02 03 04"), ("{}", 7, "8 9 9_001")],
+)
+def test_removing_and_adding_rows_renames_no_test(client, contest, pattern, first, names):
+    drop(client, contest, sum=pairs(f"{pattern}.in", f"{pattern}.out", first) | LABELLED)
+    form = Form(client, EDIT)
+    del form.fields["test"][0]
+
+    form.row(3, input="5 5", output="10").save()
+
+    assert inputs() == [f"secret/{name}.in" for name in names.split()]
+
+
 def test_an_edit_keeps_the_names_and_tries_the_solutions_again(client, contest):
     factories.box(problem_types=["icpc@1"])
     drop(client, contest, sum=NAMED | {"solution.py": ADD})
@@ -165,6 +245,20 @@ def test_a_folder_that_an_earlier_release_numbered_is_unchanged(client, contest,
 
     assert "Unchanged" in words(drop(client, contest, sum=NAMED))
     assert ProblemVersion.objects.count() == 1
+
+
+def test_the_numbered_digest_follows_the_names_in_limit_factors(tmp_path, monkeypatch):
+    cases = [{"input": f"t{at}.in", "output": f"t{at}.out", "time": f"{at}s"} for at in (1, 2, 3)]
+    folder = under("testdata", pairs("t{}.in", "t{}.out")) | {"problem.yaml": "title: Sum\npid: S1"}
+    folder["testdata/config.yaml"] = yaml.safe_dump({"subtasks": [{"score": 100, "cases": cases}]})
+    (tmp_path / "new").mkdir()
+    (tmp_path / "old").mkdir()
+    new, _ = converted(tmp_path / "new", folder)
+    monkeypatch.setattr(writer, "names_of_inputs", lambda paths: list("123")[: len(paths)])
+    old, _ = converted(tmp_path / "old", folder)
+
+    assert "/t1" in (new.root / "assize.yaml").read_text()
+    assert with_numbered_tests(digests(new.root), new.root) == digests(old.root)
 
 
 @pytest.mark.parametrize(

@@ -41,6 +41,12 @@ def read(request, tmp_path):
         ("Thời gian chạy: 1 giây\nGiới hạn bộ nhớ: 256 MB", 1, 256),
         ("| Time limit | 0,5 s |\n| Memory limit | 64 MiB |", 0.5, 64),
         ("<p><b>Time limit:</b> 3\u00a0s</p>\n<p><b>Memory limit:</b> 64 MB</p>", 3, 64),
+        ("<h1>Sum</h1><p>Time limit: 2 s</p><p>Memory limit: 256 MB</p><p>Add them.</p>", 2, 256),
+        ("Sum<br>Time limit: 2 s<br/>Memory limit: 256 MB<br>Add them.", 2, 256),
+        ("Time limit: 2 s | Memory limit: 256 MB | Input: stdin", 2, 256),
+        ("Execution time limit: 2 seconds", 2, DEFAULT_MEGABYTES),
+        ("Time limit: 1 second(s)", 1, DEFAULT_MEGABYTES),
+        ("Time limit:\n2 s\nMemory limit:\n256 MB", 2, 256),
         ("> Time limit: 2 seconds per test.\n\nYou have 30 seconds.", 2, DEFAULT_MEGABYTES),
         ("A slow program gets Time limit exceeded on test 3.", None, DEFAULT_MEGABYTES),
     ],
@@ -92,3 +98,40 @@ def test_a_label_that_other_lines_continue_sets_nothing(read, text):
 
     assert (seconds, warning.kind) == (None, "suggested time limit")
     assert warning.detail.endswith(f'{text.splitlines()[-1]}"')
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "In the quiz show, the\ntime limit: 30 seconds\nfor each question, and\nmore.",
+        "Time limit: 30 seconds\n(doubled for Python and Java, see the rules:\nthey are long)",
+        "Time limit: 30 seconds | doubled for Python",
+        "## Sample\n\n```\nTime limit: 30 seconds\n```",
+        "## Sample\n\n~~~\nTime limit: 30 seconds\n~~~",
+        "The quiz has these rules:\n\n* Two players\n* Time limit: 30 seconds\n* No help",
+        "<p>Its rules:</p><ul><li>Two players</li>\n<li>Time limit: 30 seconds</li></ul>",
+    ],
+)
+def test_a_label_in_a_story_or_a_sample_is_only_proposed(read, text):
+    seconds, _, [warning] = read(text)
+
+    assert (seconds, warning.kind, warning.amount) == (None, "suggested time limit", 30)
+
+
+@pytest.mark.parametrize(
+    ("name", "text", "is_named"),
+    [
+        ("constraints.md", "Time limit: 5 s", True),
+        ("README.md", "**Time limit:** 5 s", True),
+        ("constraints.py", "time_limit = 5", True),
+        ("README.md", "Time limit: 2 s", False),
+        ("constraints.py", "LIMIT = 5", False),
+    ],
+)
+def test_an_unused_file_with_another_limit_gets_a_warning(tmp_path, name, text, is_named):
+    files = pairs("{}.in", "{}.out") | {"statement.md": "Time limit: 2 s", name: text}
+
+    notes = convert(write_files(tmp_path / "sum", files), tmp_path / "package")
+
+    warned = [one.files for one in map(finding_of, notes) if one.gravity == "warning"]
+    assert warned == [(name,)] * is_named
