@@ -7,7 +7,7 @@ import pytest
 from config.shared.database import database_now
 from contests.models import ContestOptions
 from judging import queue, verification
-from judging.models import ProblemVersion, VerificationItem
+from judging.models import VerificationItem
 from runners.models import Runner
 from tests import factories
 from tests.support.dropping import drop, problem
@@ -114,7 +114,7 @@ def test_a_preview_names_pypy_only_if_a_runner_of_the_pools_has_it(tried_in):
     tried_in(OAK | PLAIN, ["python3"])
     box = factories.box(problem_types=["icpc@1"])
     Runner.objects.filter(id=box.id).update(tags=["fast"], languages=BOTH, last_seen_at=database_now())
-    version = ProblemVersion.objects.get()
+    version = VerificationItem.objects.get().verification.version
 
     assert verification.preview(version).languages == {"python3": 1}
     assert verification.preview(version, pools=("fast",)).languages == {"pypy3": 1}
