@@ -30,7 +30,7 @@ SHARE_OF_A_THREAD, ASKS_A_SECOND = 0.2, 2
 """All runners together may keep the server so busy with choosing, and may always ask so often."""
 
 
-class OpinionRequestSerializer(AnswerSerializer):
+class JudgedProgramSerializer(AnswerSerializer):
     """A program to judge, with the members of a claimed job. It has no lease, and does not tell the first verdict."""
 
     resultId = serializers.UUIDField(source="result.id")
@@ -65,7 +65,7 @@ class OpinionViewSet(ProtocolViewSet):
     @extend_schema(
         operation_id="askForOpinion",
         request=None,
-        responses={200: OpinionRequestSerializer, 204: None},
+        responses={200: JudgedProgramSerializer, 204: None},
     )
     @action(detail=False, methods=["post"])
     def ask(self, request: Request) -> Response:
@@ -81,7 +81,7 @@ class OpinionViewSet(ProtocolViewSet):
         answer = {"result": chosen.result, "submission": submission, "files": _files_of(submission)}
         # Few runners repeat a disagreement, and the alert waits for them.
         headers = {"Retry-After": str(0 if chosen.is_repeat else pause)}
-        return Response(OpinionRequestSerializer(answer).data, headers=headers)
+        return Response(JudgedProgramSerializer(answer).data, headers=headers)
 
     @extend_schema(operation_id="downloadForOpinion", responses=DOWNLOAD)
     @action(detail=True, url_path="files/<str:file>")
