@@ -10,7 +10,6 @@ class Migration(migrations.Migration):
 
     dependencies = [
         ('contests', '0047_drop_actor'),
-        ('judging', '0016_faults'),
     ]
 
     operations = [

@@ -26,7 +26,6 @@ ORDER BY s.id, r.attempt DESC
 class Migration(migrations.Migration):
     dependencies = [
         ("contests", "0048_opinions"),
-        ("judging", "0016_faults"),
     ]
 
     operations = [

@@ -23,7 +23,7 @@ WORD = re.compile(
 )
 OTHER_THINGS = re.compile(
     r"All contests|Problems of contests|names the columns: [^.]*"
-    r"|[Cc]ontest (?:package|system|API)|contest\.(?:json|yaml)|\S*/contests?/\S*"
+    r"|[Cc]ontest (?:package|system|API)|--contest|contest\.(?:json|yaml)|\S*/contests?/\S*"
 )
 """These mean the same in a class."""
 FOLLOWED = re.compile(r"/admin/contest/cup/|/contests/cup")
