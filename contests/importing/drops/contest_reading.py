@@ -1,7 +1,7 @@
 """Read a contest package once, and keep the result as a file until the director has seen and imported it."""
 
 import json
-from dataclasses import dataclass
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
@@ -10,7 +10,7 @@ import msgspec
 from contests.errors import PackageRefused
 from contests.importing import import_contest
 from contests.importing.contest_package import ContestPackage, contest_file, read_contest
-from contests.importing.contest_problems import ContestProblems, prepare_problems
+from contests.importing.contest_problems import ContestProblems, PreparedProblem, prepare_problems
 from contests.importing.drops import states
 from contests.importing.drops.problem_import import permitted_user
 from contests.importing.problems import unpacked
@@ -22,6 +22,7 @@ from judging.files import open_file, remove_unattached, store
 from judging.models import StoredFile
 from judging.text import storable
 from judging.transactions import one_transaction
+from runners.agent.packages.findings import Finding, finding_of
 
 MOST_FAULTS = 20
 TOO_OLD = "This preview is out of date. Choose the ZIP file again."
@@ -31,6 +32,8 @@ TOO_OLD = "This preview is out of date. Choose the ZIP file again."
 class ContestReading:
     package: ContestPackage
     problems: ContestProblems
+    findings: dict[str, Finding] = field(default_factory=dict)
+    """The records of the packages' notes, which JSON keeps only as text."""
 
 
 def read_contest_drop(drop: Drop, upload: Path) -> None:
@@ -74,7 +77,9 @@ def refuse_faults(faults: list[str]) -> None:
 
 
 def _keep(reading: ContestReading) -> StoredFile:
-    document = msgspec.to_builtins(reading, enc_hook=lambda file: str(file.id), str_keys=True)
+    for problem in reading.problems.ready:
+        reading.findings.update({str(note): finding_of(note) for note in problem.package.notes})
+    document = msgspec.to_builtins(reading, enc_hook=_as_text, str_keys=True)
     content = json.dumps(document).encode()
     return store([content], name="contest.json", mime_type="application/json", most_bytes=len(content))
 
@@ -84,9 +89,21 @@ def reading_of(drop: Drop) -> ContestReading:
     assert drop.kept_id is not None
     try:
         with open_file(StoredFile.objects.get(id=drop.kept_id)) as content:
-            return msgspec.convert(json.load(content), ContestReading, dec_hook=_stored_file, str_keys=True)
+            reading = msgspec.convert(json.load(content), ContestReading, dec_hook=_stored_file, str_keys=True)
     except (StoredFile.DoesNotExist, msgspec.ValidationError) as error:
         raise PackageRefused(TOO_OLD) from error
+    ready = reading.problems.ready
+    ready[:] = [_with_records(problem, reading.findings) for problem in ready]
+    return reading
+
+
+def _with_records(problem: PreparedProblem, findings: dict[str, Finding]) -> PreparedProblem:
+    notes = (findings[note].note if note in findings else note for note in problem.package.notes)
+    return replace(problem, package=replace(problem.package, notes=tuple(notes)))
+
+
+def _as_text(value: StoredFile | str) -> str:
+    return str(value.id if isinstance(value, StoredFile) else value)
 
 
 def _stored_file(_kind: type, key: Any) -> StoredFile:

@@ -340,6 +340,15 @@ def test_a_problem_gets_what_the_contest_says_of_it(client, contest, files):
     assert json.loads(task.lane.config) == {"limits": {"timeMs": 3500, "memoryBytes": 256 << 20}}
 
 
+def test_a_problems_warning_keeps_its_record_while_the_director_reads_the_preview(client, contest):
+    folder = {"1.in": "1 2\n", "1.out": "3\n", "statement.md": "# Sum\n\nThe robot's memory limit is 64 MB. Add.\n"}
+
+    imported(client, contest, {"contest.json": CONTEST, "problems.json": [{"id": "a", "name": "Sum"}], **below("problems/a", folder)})
+
+    [record] = [one for one in VersionOrigin.objects.get().findings.values() if "64 MB" in one["detail"]]
+    assert (record["gravity"], record["basis"]) == ("warning", "text")
+
+
 def test_rules_and_teams_are_kept_and_the_rest_is_named(client, contest):
     thaw, university = START + timedelta(hours=7), "Institute" + " of the Sea" * 10
     rules = {"scoreboard_type": "score", "scoreboard_thaw_time": thaw.isoformat(), "main_scoreboard_group_id": "no", "banner": [1]}

@@ -179,6 +179,7 @@ RESTATEMENTS = {
             "contests/audited.py",  # compares it with the ledger
             "contests/admin/submissions/admin.py",  # offers to take one back
             "contests/admin/submissions/submission_filters.py",  # finds candidates, among which the view decides
+            "contests/site/changed_results.py",  # so does this
         },
     ),
     "the language in a stored submission's JSON": (r"\.props\)\.get\(.language.\)|props.{0,9}->>'language'", set()),
