@@ -14,7 +14,7 @@ from django.db.models import Count, F, QuerySet, prefetch_related_objects
 
 from config.shared.database import database_now
 from config.shared.prepared import InArray, Parameter, prepared
-from contests.access import Access, FeedbackAccess, Role, access_to, feedback_for
+from contests.access import Access, FeedbackAccess, Role, access_to, feedback_for, withheld_parts
 from contests.models import AFTER_THE_END, Activity, Assignment, ContestSubmission, Participant, SubmissionKind, options_of
 from contests.models.submissions import ContestSubmissionQuerySet
 from contests.standings import Scoring
@@ -76,6 +76,10 @@ class Secrecy:
         if late_lane and self._hides_practice(late_lane):
             return Sight.ARRIVAL
         return Sight.RESULT if self.access.shows_results(part) else Sight.SAMPLES
+
+    def was_withheld(self, part: UUID, *, at: datetime) -> bool:
+        """Return True if an exam hid this part's results at an earlier moment."""
+        return str(part) in withheld_parts(self.contest.feedback_level, self.timetable, at=at)
 
     def _hides_practice(self, lane: UUID) -> bool:
         if self.role is Role.JURY:

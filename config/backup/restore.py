@@ -16,8 +16,8 @@ from config import folders
 from config.backup import postgres, stored
 from config.backup.archive import DATABASE, FILES, Backup, Manifest, chunks, verified
 from config.backup.postgres import Session, column
+from contests.models.webhooks import PAUSE_SQL
 from contests.tasks.status import TABLES as TASK_TABLES
-from contests.webhooks.upkeep import PAUSE_SQL
 from judging.files.blobs import blob_name
 from judging.health.schema import known_migrations
 

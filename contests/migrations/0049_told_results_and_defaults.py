@@ -3,7 +3,7 @@
 import django.db.models.deletion
 from django.db import migrations, models
 
-# `restore` leaves this mark where it does not find the column (contests/webhooks/upkeep.py).
+# `restore` leaves this mark where it does not find the column (contests/models/webhooks.py).
 PAUSE_RESTORED = """
 UPDATE contests_webhook SET paused_because = 'restored', last_failure = ''
 WHERE last_failure = 'restored'

@@ -13,6 +13,18 @@ from runners.keys import new_id
 
 LONGEST_URL = 500
 
+PAUSE_SQL = b"""
+RESET search_path;
+DO $$ BEGIN
+    UPDATE contests_webhook SET paused_because = 'restored';
+EXCEPTION
+    WHEN undefined_table THEN NULL;
+    -- A backup of 0.5.0. The migration that adds the column pauses those with this mark.
+    WHEN undefined_column THEN UPDATE contests_webhook SET last_failure = 'restored';
+END $$;
+"""
+"""Ends the load of a backup: a copy that only tries it must not tell the real receivers."""
+
 
 class PauseCause(models.TextChoices):
     """Why a webhook sends nothing until an administrator resumes it."""

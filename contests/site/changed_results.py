@@ -12,7 +12,6 @@ from django.shortcuts import redirect
 from django.views.decorators.http import require_POST
 
 from config.shared.prepared import Parameter, prepared
-from contests.access import withheld_parts
 from contests.models import ContestSubmission, ManualVerdict, ReadResult
 from contests.scoreboard.board import board_of
 from contests.site.submissions import Entry, entries, verdict_in_words
@@ -67,7 +66,6 @@ def changed_results(viewer: Viewer) -> list[ChangedResult]:
 
 def _known_before(viewer: Viewer, ids: list[UUID]) -> dict[UUID, Any]:
     """Return the result that the team knew, for those that have another now."""
-    level, times = viewer.contest.feedback_level, viewer.submissions.secrecy.timetable
     on_hold = Exists(RejudgingItem.objects.filter(job=OuterRef("job"), aside=True))
     columns = ("submission", "verdict", "score", "created_at")
     present = ContestSubmission.objects.filter(id__in=ids).exclude(verdict=None)
@@ -76,7 +74,7 @@ def _known_before(viewer: Viewer, ids: list[UUID]) -> dict[UUID, Any]:
     rows = {row.id: row for row in found}
 
     def was_withheld(submission: UUID, at: datetime) -> bool:
-        return str(rows[submission].part) in withheld_parts(level, times, at=at)
+        return viewer.submissions.secrecy.was_withheld(rows[submission].part, at=at)
 
     # A team sees the first result. In an exam it sees the last one that was withheld.
     known: dict[UUID, Any] = {}

@@ -18,17 +18,6 @@ PATIENCE = timedelta(minutes=5)
 KEPT_FOR = timedelta(days=30)
 UNDELIVERED = Q(state__in=[MessageState.WAITING, MessageState.FAILED])
 FAILING = UNDELIVERED & Q(failing_since__isnull=False)
-PAUSE_SQL = b"""
-RESET search_path;
-DO $$ BEGIN
-    UPDATE contests_webhook SET paused_because = 'restored';
-EXCEPTION
-    WHEN undefined_table THEN NULL;
-    -- A backup of 0.5.0. The migration that adds the column pauses those with this mark.
-    WHEN undefined_column THEN UPDATE contests_webhook SET last_failure = 'restored';
-END $$;
-"""
-"""Ends the load of a backup: a copy that only tries it must not tell the real receivers."""
 
 
 class Failure(NamedTuple):
