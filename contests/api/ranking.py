@@ -85,7 +85,8 @@ def _members_of(row: Row, board: Board) -> dict[str, Any]:
         "rank": row.rank,
         "teamId": row.team.id,
         "name": row.team.name,
-        "solved": row.solved,
+        # The row's own count is 0 where points decide.
+        "solved": sum(cell.solved for cell in row.cells.values()),
         "points": points(row.score),
         "timeSeconds": None if board.has_points else row.time.total_seconds(),
         "problems": [

@@ -331,6 +331,17 @@ def test_refused_teams_cost_no_hashing(script, monkeypatch):
     assert ([answer.status_code for answer in answers], hashed) == ([400, 409], [])
 
 
+def test_a_row_counts_its_solved_problems_where_points_decide_too(script):
+    Activity.objects.update(scoring="best")
+    submit(script)
+    job = factories.claimed(script.box).row
+    queue.report(job.id, Report(verdict="Accepted", score=1, max_score=1), token=job.token, runner=script.box.id)
+
+    row = best_row(script)
+
+    assert (row["solved"], row["problems"][0]["solved"]) == (1, True)
+
+
 def test_the_ranking_has_both_problems_of_one_letter(script):
     first = Assignment.objects.get()
     part = factories.RoundFactory(activity=first.round.activity, position=first.round.position + 1)

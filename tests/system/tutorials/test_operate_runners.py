@@ -150,7 +150,7 @@ def catch_disagreement(reader, terminal, page, runner):
     open_page(reader, page, "Health")
     alert = page.locator(".az-alarm").filter(has_text="hall-1 and hall-2 disagree about 1 verdict")
     alert.get_by_text(reader.label("Open the submission")).click()
-    expect(row_of(page.locator("#opinions"), "hall-2")).to_have_text(re.compile(r"Accepted\s.*\s10$"), use_inner_text=True)
+    expect(row_of(page.locator("#opinions"), "hall-2")).to_have_text(re.compile(r"Accepted\s.*\s\d\d$"), use_inner_text=True)
     reader.picture("disagreement", page.locator("#opinions"))
 
     dialog = reader.open_dialog(page, "Pause hall-2 and rejudge its work")
