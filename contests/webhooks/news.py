@@ -102,7 +102,7 @@ def _moved_by_times(webhook: Webhook, contest: Activity, changes: Changes) -> se
     counting = ContestSubmission.objects.filter(contest=contest, team__in=teams).counting()
     judged = counting.exclude(verdict=None).values_list(*_TIME_COLUMNS, named=True)
     latest = webhook.messages.filter(is_latest=True, submission=OuterRef("id"))
-    # What happens to a submission while it is outside the times leaves no message.
+    # A submission outside the times causes no message.
     is_new = Q(created_at__gte=webhook.created_at) | Q(result__created_at__gte=webhook.created_at)
     is_told = Exists(latest.filter(type=NewsType.VERDICT))
     untold = counting.filter(~is_told, is_new | Exists(latest)).values_list("id", flat=True)

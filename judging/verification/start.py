@@ -119,7 +119,7 @@ def begin(version: UUID, *, by: str, wanted: Wanted) -> UUID:
             raise NotFound
         if Verification.objects.filter(version=row, state__in=LIVE).exists():
             raise VerificationBusy
-    # Whether a runner has PyPy is asked when a solution is sent in.
+    # The sweep looks for PyPy when it sends a solution in.
     available = {PYPY}.intersection(wanted.languages or {PYPY})
     with _opened(row, wanted, available) as promised:
         kept = [_keep(one) for one in promised]

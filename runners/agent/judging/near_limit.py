@@ -1,4 +1,4 @@
-"""Whether a program ended so near a limit that a sound machine may give it another verdict."""
+"""Tell if a program ended so near a limit that a sound machine may give it another verdict."""
 
 from collections.abc import Iterable, Mapping
 from typing import Any
