@@ -19,6 +19,7 @@ from contests.site import colors as balloon_colors
 from contests.site.board_pages import group_of, hall_page, page_of
 from contests.site.board_rows import rows_of
 from contests.site.cells import reached
+from contests.site.changed_results import changed_results
 from contests.site.ranking_rules import ranking_rules
 from contests.site.timeline import timeline_of
 from contests.site.viewer import Viewer, own_board, viewer_of
@@ -34,6 +35,7 @@ def page(request: HttpRequest, slug: str) -> HttpResponse:
     board = board_of(viewer.contest, viewer.access.to_standings(), now=viewer.now, group=group)
     paging = page_of(request, board, own=str(viewer.team.id) if viewer.team else None)
     context = _context(viewer, board, paging.positions) | {"paging": paging, "group": group}
+    context["changed_results"] = changed_results(viewer)
     tag = _tag(request, context, paging.page.paginator.count, paging.own_number)
     if request.headers.get("If-None-Match", "").removeprefix("W/") == tag:
         return HttpResponseNotModified()
@@ -145,6 +147,7 @@ def _tag(request: HttpRequest, context: dict[str, Any], *paging: int | None) -> 
     shown = [rows, paging, board.head, board.groups, context["penalties"], context["frozen_minutes"]]
     shown += [context["timeline"] and context["timeline"].solves, final and final.number]
     shown += [news.shown(viewer) for news in NEWS]
+    shown += [change.mark for change in context.get("changed_results", ())]
     shown += [getattr(viewer.contest, field.attname) for field in viewer.contest._meta.concrete_fields]
     # The line of the contest's time grows every minute.
     shown += [viewer.phase, viewer.parts, viewer.access, viewer.now.replace(second=0, microsecond=0)]

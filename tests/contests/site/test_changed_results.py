@@ -47,7 +47,8 @@ def test_an_applied_rejudging_is_news_until_it_is_read_and_so_is_its_undoing(cup
     assert news(team) == []
 
     rejudging.apply(held, by="user:1")
-    for page in ("", "/problems/A", "/submissions", "/statements", "/clarifications"):
+    pages = ("", "/problems/A", "/submissions", "/statements", "/clarifications", "/scoreboard")
+    for page in pages:
         assert news(team, page) == LOST, page
     assert news(logged_in(cup.otters.user)) == []
     assert "Announce" in words(cup.browser(Role.JURY).get(f"/admin/contest/cup/rejudgings/{held}/"))
@@ -57,6 +58,17 @@ def test_an_applied_rejudging_is_news_until_it_is_read_and_so_is_its_undoing(cup
 
     rejudging.undo(held, by="user:1")
     assert news(team) == ["Your result for A has changed. Wrong answer → Accepted"]
+
+
+def test_a_browser_does_not_keep_a_scoreboard_whose_news_was_read(cup, team):
+    sent = cup.judged(cup.ravens, "Accepted")
+    judge_again(cup, sent, "Wrong answer")
+    mark = seen(team)
+    kept = {"If-None-Match": team.get("/contests/cup/scoreboard")["ETag"]}
+
+    team.post(f"/contests/cup/submissions/{sent.id}/read", mark)
+
+    assert team.get("/contests/cup/scoreboard", headers=kept).status_code == 200
 
 
 def test_a_change_that_the_page_did_not_show_stays_unread(cup, team):

@@ -21,7 +21,7 @@ from tests.support.site import HOUR, pdf
 
 pytestmark = pytest.mark.slow
 
-QUERIES = {"": 18, "/problems/A": 17, "/scoreboard": 11}
+QUERIES = {"": 18, "/problems/A": 17, "/scoreboard": 12}
 """Two of them find the session and its account."""
 
 

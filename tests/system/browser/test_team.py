@@ -494,6 +494,9 @@ def test_a_changed_result_reaches_an_open_page(visit, contest):
 
     page.locator("#changed-results").get_by_text("Accepted → Wrong answer").wait_for()
     assert page.title().startswith("(1) ")
+    page.goto("/contests/cup/scoreboard")
+    page.locator("#notice").get_by_text("Accepted → Wrong answer").click()
+    page.wait_for_url("**/submissions/*")
     page.get_by_role("button", name="Mark as read").click()
     page.get_by_role("heading", name="Wrong answer").wait_for()
     expect(page.locator("#changed-results p")).to_have_count(0)
