@@ -74,7 +74,8 @@ def acts(context: template.RequestContext, row: Model, *names: str) -> dict[str,
     contest = _contest_in(context)
     # A dropdown among Unfold's `actions_detail` holds the rare ones.
     dropdowns = [entry for entry in page.actions_detail if isinstance(entry, dict)]
-    rare = [] if names else [name for dropdown in dropdowns for name in dropdown["items"]]
+    in_dropdowns = [name for dropdown in dropdowns for name in dropdown["items"]]
+    rare = [] if names else in_dropdowns
     buttons: dict[str, list[Any]] = {"acts": [], "folded": []}
     for action in actions:
         # Unfold's own `@action` leaves the method as it is, and has no declaration of ours.

@@ -114,7 +114,9 @@ def _tests_in(file: StoredFile) -> list[dict[str, Any]]:
         return []
     with open_file(file) as stream:
         said = read_object(stream.read(MOST_READ).decode(errors="replace")).get("tests")
-    return [each for each in said[:20] if isinstance(each, dict)] if isinstance(said, list) else []
+    if not isinstance(said, list):
+        return []
+    return [each for each in said[:20] if isinstance(each, dict)]
 
 
 def _test(said: dict[str, Any]) -> FailedTest | None:
