@@ -32,13 +32,12 @@ def incoming(request: HttpRequest, viewer: Viewer, replacing: UUID | None) -> In
     }
     show = ("Show", reverse("jury_overview", args=[viewer.contest.slug], query={"step": "problems"}))
     unusable = [Check(WRONG, f"{name} cannot be used", *show) for name in refused]
-    return IncomingProblems(facts, [*_checks(drops), *unusable], is_busy)
+    return IncomingProblems(facts, [*_checks(drops, show), *unusable], is_busy)
 
 
-def _checks(reports: Iterable[DropReport]) -> Iterator[Check]:
+def _checks(reports: Iterable[DropReport], show: tuple[str, str]) -> Iterator[Check]:
     for report in reports:
         name = report.drop.name
-        show = ("Show", reverse("jury_overview", args=[report.viewer.contest.slug], query={"step": "problems"}))
         if report.guesses:
             yield Check(TO_DO, f"{name}: confirm or leave out {many(len(report.guesses), 'problem')}", *show)
         elif report.preview_address:

@@ -40,12 +40,6 @@ from judging.models import present_version
 from judging.text import storable
 from judging.transactions import one_transaction
 
-CANDIDATE_STATES = {
-    State.ADDED: CandidateState.ADDED,
-    State.REPLACED: CandidateState.REPLACED,
-    State.UNCHANGED: CandidateState.UNCHANGED,
-}
-
 
 def import_problems_of(drop: Drop, upload: Path, *, for_program: bool = False, turn: Turn | None = None) -> None:
     """Search the upload, record its candidates, and import those that are recognised or confirmed.
@@ -263,7 +257,7 @@ def _add(drop: Drop, candidate: DropCandidate, prepared: PreparedPackage) -> Non
         state, problem = use_prepared(drop.contest, prepared, after_start=False, part=part)
     if state is not State.UNCHANGED and "timeMs" not in prepared.limits:
         set_usual_limit(problem)
-    mark(candidate, CANDIDATE_STATES[state], assignment=problem)
+    mark(candidate, CandidateState[state.name], assignment=problem)
     if state is not State.UNCHANGED:
         note = f"Problem {problem.slug} from {candidate.name}"
         LogEntry.objects.log_actions(user.pk, [drop.contest], CHANGE, note)
@@ -271,8 +265,7 @@ def _add(drop: Drop, candidate: DropCandidate, prepared: PreparedPackage) -> Non
 
 
 def _replace(drop: Drop, prepared: PreparedPackage) -> tuple[State, Assignment]:
-    assert drop.replaces_id is not None
-    problem = Assignment.objects.filter(id=drop.replaces_id, round__activity=drop.contest_id).first()
+    problem = _replaced_by(drop, prepared)
     if problem is None:
         raise PackageRefused("The problem that it was to replace has been removed.")
     has_changed = packages.use_instead(problem, prepared.package, prepared.file)

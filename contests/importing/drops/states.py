@@ -2,6 +2,7 @@
 
 import hashlib
 from collections.abc import Collection, Iterable
+from contextlib import suppress
 from datetime import timedelta
 from uuid import UUID
 
@@ -98,10 +99,8 @@ def cancel(drop: Drop) -> None:
 
 def cancel_all(drops: Iterable[Drop]) -> None:
     for drop in drops:
-        try:
+        with suppress(DropDecided):
             cancel(drop)
-        except DropDecided:
-            continue
 
 
 def dismiss_refusals(contest: UUID, names: Iterable[str], *, before: Drop | None = None) -> None:

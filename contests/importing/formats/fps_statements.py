@@ -1,7 +1,6 @@
 """Join the parts of an FPS problem to one statement, and unpack its pictures."""
 
 import base64
-import binascii
 import re
 from html import escape
 from pathlib import PurePosixPath
@@ -65,7 +64,7 @@ def _with_pictures(text: str, item: Element, source: Source) -> tuple[str, Files
         name = f"picture-{len(pictures) + 1}{ending if ending in PICTURES else '.png'}"
         try:
             content = base64.b64decode(encoded[address])
-        except (binascii.Error, ValueError):
+        except ValueError:
             source.notes.append(f"The picture {address:.100} is not readable base64.")
             continue
         text, uses = re.subn(rf"""(?<=["'(=])(?:{re.escape(address)}|{re.escape(escape(address))})(?=["')\s>])""", name, text)

@@ -5,6 +5,7 @@ import hashlib
 import re
 import tempfile
 from collections.abc import Container, Iterable
+from contextlib import suppress
 from pathlib import Path, PurePosixPath
 
 from contests.importing.formats.source import MAX_TEXT_MB, Source, Unconvertible
@@ -80,9 +81,7 @@ class _Expansion:
     def _find(self, name: str, folder: Path) -> Path | None:
         """A header from outside the problem's folder was put beside the source, under its bare name."""
         for path in (folder / name, folder / PurePosixPath(name).name):
-            try:
+            with suppress(Unconvertible):
                 if header := self._source.find(path):
                     return header
-            except Unconvertible:
-                continue
         return None

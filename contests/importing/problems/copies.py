@@ -2,7 +2,9 @@
 
 import re
 from collections import Counter, defaultdict
+from collections.abc import Callable
 from dataclasses import dataclass, field
+from functools import cache
 from pathlib import Path, PurePosixPath
 
 from contests.importing.formats import Format, plain
@@ -101,7 +103,7 @@ class Originals:
 
     _by_content: dict[frozenset[tuple[str, str]], Place] = field(default_factory=dict)
     _inputs: dict[Place, dict[int, list[Path]]] = field(default_factory=dict)
-    _digests: dict[Path, str] = field(default_factory=dict)
+    _digest: Callable[[Path], str] = field(default_factory=lambda: cache(digest_of_file))
 
     def add(self, place: Place) -> None:
         for above in place.path.parents:
@@ -203,11 +205,6 @@ class Originals:
             for given, _ in place.tests:
                 self._inputs[place].setdefault(given.stat().st_size, []).append(given)
         return self._inputs[place]
-
-    def _digest(self, path: Path) -> str:
-        if path not in self._digests:
-            self._digests[path] = digest_of_file(path)
-        return self._digests[path]
 
 
 def _sizes_of(place: Place) -> Sizes:

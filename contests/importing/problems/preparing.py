@@ -50,15 +50,20 @@ def prepare(found: Found) -> tuple[Package, StoredFile]:
         given, notes, is_completed = copy_of(found, scratch, usage=found.usage)
         if is_completed:
             found = replace(found, archive=None)
-        _check_settings(given)
-        given_format = format_of(given)
-        if given_format is Format.NATIVE:
-            folder = given
-            if on_solutions := add_loose_solutions(given):
-                found = replace(found, archive=None)
-            notes += on_solutions + account_for_package(given)
-        else:
-            folder = _converted(given, scratch / "converted", notes)
+        try:
+            # Converting and finding the time limit read a package's settings
+            # before it is packed and checked.
+            check_settings(given)
+            given_format = format_of(given)
+            if given_format is Format.NATIVE:
+                folder = given
+                if on_solutions := add_loose_solutions(given):
+                    found = replace(found, archive=None)
+                notes += on_solutions + account_for_package(given)
+            else:
+                folder = _converted(given, given_format, scratch / "converted", notes)
+        except Invalid as error:
+            raise packages.refusal(error.faults) from error
         notes += _add_time_limit(folder, found.entry)
         if folder == given and (on_limits := add_stated_limits(given)):
             found = replace(found, archive=None)
@@ -111,23 +116,11 @@ def _needs_no_repacking(found: Found, files: dict[str, str]) -> bool:
     return found.root in (found.folder, found.folder.parent) and not found.entry.time_limit and all(map(str.isascii, files))
 
 
-def _check_settings(given: Path) -> None:
-    """Converting and finding the time limit read a package's settings before it is packed and checked."""
-    try:
-        check_settings(given)
-    except Invalid as error:
-        raise packages.refusal(error.faults) from error
-
-
-def _converted(given: Path, target: Path, notes: list[str]) -> Path:
-    found = format_of(given)
+def _converted(given: Path, found: Format | None, target: Path, notes: list[str]) -> Path:
     # Which system a problem comes from is a guess. A plain folder comes from none.
     if found is not Format.PLAIN:
         notes.append(f"{found}: converted to an ICPC package.")
-    try:
-        notes += convert(given, target)
-    except Invalid as error:
-        raise packages.refusal(error.faults) from error
+    notes += convert(given, target)
     return target
 
 

@@ -2,7 +2,6 @@
 
 import re
 from collections import defaultdict
-from collections.abc import Callable
 from dataclasses import dataclass, field
 from pathlib import Path
 
@@ -75,7 +74,8 @@ def split(place: Place) -> Split:
     by_folder = _by_folder(place)
     if by_folder.parts:
         return by_folder
-    return _by_label(place, _first_word) or _by_label(place, _first_letters) or Split([], has_own_tests=True)
+    by_label = _by_label(place, FIRST_WORD) or _by_label(place, FIRST_LETTERS)
+    return by_label or Split([], has_own_tests=True)
 
 
 def foreign_folders(package: Place) -> list[Path]:
@@ -180,14 +180,6 @@ def _has_main_program(place: Place) -> bool:
     return any(pattern.fullmatch(path.stem) for path in programs for pattern in patterns)
 
 
-def _first_word(name: str) -> str:
-    return _start(FIRST_WORD, name)
-
-
-def _first_letters(name: str) -> str:
-    return _start(FIRST_LETTERS, name)
-
-
 def _start(pattern: re.Pattern[str], name: str) -> str:
     """Return the start of a test's name, after a word for its role as in `input_A_1.txt`."""
     role = ROLE.match(name.lower())
@@ -196,11 +188,11 @@ def _start(pattern: re.Pattern[str], name: str) -> str:
     return found[0] if found else ""
 
 
-def _by_label(place: Place, label_of: Callable[[str], str]) -> Split | None:
+def _by_label(place: Place, pattern: re.Pattern[str]) -> Split | None:
     """Split tests like `sum1.in` and `max1.in`. Return None unless something suggests that their labels are problems."""
     labelled: defaultdict[str, list[Pair]] = defaultdict(list)
     for pair in place.tests:
-        labelled[label_of(pair[0].name).casefold()].append(pair)
+        labelled[_start(pattern, pair[0].name).casefold()].append(pair)
     # Samples lie beside one problem and beside several, so their names count only if all tests are samples.
     telling = {label for label, pairs in labelled.items() if not _are_samples(pairs, place)} or set(labelled)
     labels = {label for label in telling if label and not KIND_OF_TEST.fullmatch(label)}
@@ -211,7 +203,8 @@ def _by_label(place: Place, label_of: Callable[[str], str]) -> Split | None:
     # Any label that is a number or a kind of test shows that the names describe tests.
     are_all_names = labels == telling and not any(label[0].isdecimal() for label in labels)
     have_several_tests = 2 * sum(len(labelled[label]) > 1 for label in labels) > len(labels)
-    are_numbered_tests = len({_first_letters(label) for label in labels}) < len(labels) and not have_several_tests
+    beginnings = {_start(FIRST_LETTERS, label) for label in labels}
+    are_numbered_tests = len(beginnings) < len(labels) and not have_several_tests
     # A statement can be the whole contest's, so it settles nothing if each label has enough tests for a problem.
     could_be_problems = all(len(labelled[label]) > 1 and not LIKELY_GROUP.fullmatch(label) for label in labels)
     is_certainly_one = is_one and not could_be_problems
@@ -219,7 +212,7 @@ def _by_label(place: Place, label_of: Callable[[str], str]) -> Split | None:
         return None
     parts = []
     for label in labels:
-        name = label_of(labelled[label][0][0].name)
+        name = _start(pattern, labelled[label][0][0].name)
         files = [path for pair in labelled[label] for path in pair]
         named = namesakes.get(label, [])
         programs = [path for path in named if not plain.is_document(path)]

@@ -2,8 +2,9 @@
 
 import re
 from collections import defaultdict, deque
+from collections.abc import Callable
 from dataclasses import dataclass, field
-from functools import cached_property
+from functools import cache, cached_property
 from pathlib import Path, PurePosixPath
 
 from contests.importing.formats import Format, format_of, plain, themis
@@ -59,7 +60,7 @@ class Walk:
     """The files of settings outside all problems."""
 
     _formats: dict[Path, Format | None] = field(default_factory=dict)
-    _lists: dict[Path, list[Entry]] = field(default_factory=dict)
+    _entries: Callable[[Path], list[Entry]] = field(default_factory=lambda: cache(entries_in))
 
     def only_problem(self) -> Path | None:
         """Return the problem that has nothing but wrappers around it."""
@@ -390,11 +391,6 @@ class Walk:
         if folder not in self._formats:
             self._formats[folder] = format_of(folder) if folder.is_dir() and not folder.is_symlink() else None
         return self._formats[folder]
-
-    def _entries(self, folder: Path) -> list[Entry]:
-        if folder not in self._lists:
-            self._lists[folder] = entries_in(folder)
-        return self._lists[folder]
 
     def _path(self, path: Path) -> PurePosixPath:
         return self.prefix / path.relative_to(self.root)

@@ -12,6 +12,7 @@ from contests.importing.documents import Record
 from contests.importing.teams import spreadsheet_errors
 from contests.importing.teams.columns import heading_score
 from contests.importing.teams.table import MAX_COLUMNS, MAX_TEAMS, MAX_TITLE_ROWS, TOO_LONG, Row
+from runners.agent.packages.findings import listed
 
 MEMBERS = {
     "teams": ("id", "icpc_id", "group_id", "name", "affiliation", "short_affiliation", "country", "organization_id"),
@@ -161,7 +162,5 @@ def _record(row: Row, kind: str) -> Record:
 
 
 def _named(numbers: Sequence[int]) -> str:
-    shown = ", ".join(map(str, numbers[:MAX_NAMED_LINES]))
-    if len(numbers) > MAX_NAMED_LINES:
-        shown += f" and {len(numbers) - MAX_NAMED_LINES} more"
+    shown = listed([str(number) for number in numbers], MAX_NAMED_LINES)
     return f"line {shown}" if len(numbers) == 1 else f"lines {shown}"
