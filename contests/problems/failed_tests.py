@@ -16,6 +16,10 @@ class NamedTest(NamedTuple):
     def __str__(self) -> str:
         return f"{self.number} of an earlier version" if self.earlier else str(self.number)
 
+    def with_name(self, name: str) -> str:
+        """Add what its author calls it, so that the jury mends the right file."""
+        return f"{self} ({name})" if name else str(self)
+
 
 class ReportedTest(NamedTuple):
     """A test's number in the version that judged a submission of this lane."""

@@ -6,7 +6,7 @@ It comes from a runner: what cannot be read is left out, and nothing in it is be
 """
 
 import hashlib
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
 from functools import lru_cache
@@ -21,6 +21,7 @@ from judging.json_documents import read_object
 from judging.models import Attachment, Job, StoredFile
 from runners.agent.judging.details import EVIDENCE_ROLE
 
+MAX_NAME = 300
 MOST_READ = 8 << 20
 KEPT_BYTES = 64 << 10
 """The runner sends so much of each text."""
@@ -86,6 +87,20 @@ def failed_tests(job: Job) -> dict[int, FailedTest]:
     return {test.no: test for test in found if test}
 
 
+def names_of_tests(numbers: Mapping[UUID, int]) -> dict[UUID, str]:
+    """Return the name of one test for each delivery, if its machine sent data of that test."""
+    kept = Attachment.objects.filter(delivery__in=list(numbers), name=EVIDENCE_ROLE)
+    names = {}
+    with suppress(StorageUnavailable):
+        for attachment in kept.select_related("file"):
+            delivery = attachment.delivery_id
+            assert delivery is not None
+            for test in _tests_in(attachment.file):
+                if test.get("no") == numbers[delivery]:
+                    names[delivery] = str(test.get("name") or "")[:MAX_NAME]
+    return names
+
+
 def output_digests(deliveries: Collection[UUID], number: int) -> dict[UUID | None, str]:
     """Return a digest of each delivery's output at a test. It is empty without any output."""
     kept = Attachment.objects.filter(delivery__in=deliveries, name=EVIDENCE_ROLE)
@@ -130,7 +145,7 @@ def _test(said: dict[str, Any]) -> FailedTest | None:
     start = max(0, first - BEFORE)
     parts = tuple(_part(key, *texts[key], marks.get(key, frozenset()), start if key in marks else 0) for key in TITLES)
     description = str(said.get("description") or "")[:2000]
-    name, message = str(said.get("name") or "")[:300], str(said.get("message") or "")[:2000]
+    name, message = str(said.get("name") or "")[:MAX_NAME], str(said.get("message") or "")[:2000]
     return FailedTest(number, name, message, parts, description, _dialogue(said.get("dialogue")))
 
 

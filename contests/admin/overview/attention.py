@@ -138,11 +138,12 @@ def _same_output(
     if doubt is None:
         return None
     [test] = name_tests([ReportedTest(lane, version.id, doubt.number)], {lane: version}).values()
+    title = test.with_name(doubt.name)
     teams = worded("$teams", contest)
     page = reverse("jury_submission", args=[contest.slug, doubt.example])
     return Matter(
         f"unsolved {balloon.letter}",
-        f"{doubt.teams} of {tried} {teams} fail test {test} of {balloon.letter}",
+        f"{doubt.teams} of {tried} {teams} fail test {title} of {balloon.letter}",
         "with the same output. Is the test right?",
         f"Look at test {test}",
         f"{page}?test={doubt.number}",
@@ -158,7 +159,7 @@ def _suspect(contest: Activity, balloon: Balloon, words: str) -> Matter | None:
         return None
     test, count = failing[0].test, failing[0].tries
     address = reverse("jury_submission", args=[contest.slug, failing[0].example]) + f"?test={failing[0].no}"
-    rest = f"{words}, {count} of them fail on test {test}. Is the test right?"
+    rest = f"{words}, {count} of them fail on test {failing[0].title}. Is the test right?"
     return Matter(
         f"unsolved {balloon.letter}",
         f"Nobody has solved {balloon.letter}:",

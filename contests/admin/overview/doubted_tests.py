@@ -8,7 +8,7 @@ from uuid import UUID
 from contests.models import ContestSubmission
 from contests.problems.same_judging import versions_alike
 from contests.standings.compute import ACCEPTED, FREE
-from contests.submissions.evidence import output_digests
+from contests.submissions.evidence import names_of_tests, output_digests
 from judging.json_documents import read_object
 from judging.models import ProblemVersion, SubmissionFile
 from runners.agent.judging.verdicts import Verdict
@@ -27,6 +27,7 @@ class Doubt(NamedTuple):
     number: int
     teams: int
     example: UUID
+    name: str
 
 
 def doubt_about(lane: UUID, version: ProblemVersion, *, tried: int) -> Doubt | None:
@@ -50,7 +51,9 @@ def doubt_about(lane: UUID, version: ProblemVersion, *, tried: int) -> Doubt | N
             # A team that printed this and then found its mistake speaks for the test.
             was_mended = any(one.team in solvers for one in same)
             if 2 * len(agreeing) > tried and not was_mended and _are_enough(agreeing):
-                return Doubt(number, len(agreeing), agreeing[0])
+                delivery = same[0].result__token
+                name = names_of_tests({delivery: number}).get(delivery, "")
+                return Doubt(number, len(agreeing), agreeing[0], name)
     return None
 
 

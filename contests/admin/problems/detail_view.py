@@ -17,6 +17,7 @@ from contests.problems.failed_tests import NamedTest, ReportedTest, name_tests
 from contests.problems.hidden_output import hides_output
 from contests.scoreboard.board import board_of
 from contests.site.viewer import Viewer
+from contests.submissions.evidence import names_of_tests
 from contests.visibility import submissions_in
 from judging.files.file_responses import saved
 from judging.json_documents import read_object
@@ -84,18 +85,33 @@ class Failing:
     tries: int
     example: UUID
     no: int
+    name: str
+
+    @property
+    def title(self) -> str:
+        return self.test.with_name(self.name)
 
 
 def failing_tests(lane: UUID) -> tuple[int, list[Failing]]:
     """Return how many of a problem's latest tries have a verdict that counts, and the tests on which most of them fail."""
     tries = ContestSubmission.objects.counting().filter(lane=lane).newest(MOST_TRIES)
-    judged = [row for row in tries.values_list("id", "verdict", "version", "result__props") if row[1]]
-    failed = {}
-    for sent, _, version, props in judged:
+    columns = ("id", "verdict", "version", "result__props", "result__token")
+    judged = [row for row in tries.values_list(*columns) if row[1]]
+    failed, deliveries = {}, {}
+    for sent, _, version, props, delivery in judged:
         number = read_object(props).get("failedTest")
         if type(number) is int:
             failed[sent] = ReportedTest(lane, version, number)
+            deliveries[sent] = delivery
     names = name_tests(failed.values(), present_versions(Lane.objects.filter(id=lane)))
     latest = {names[test]: sent for sent, test in reversed(failed.items())}
     common = Counter(names[test] for test in failed.values()).most_common(MOST_TESTS)
-    return len(judged), [Failing(test, count, latest[test], failed[latest[test]].number) for test, count in common]
+
+    examples = [latest[test] for test, _ in common]
+    own_names = names_of_tests({deliveries[sent]: failed[sent].number for sent in examples})
+    failing = []
+    for test, count in common:
+        sent = latest[test]
+        name = own_names.get(deliveries[sent], "")
+        failing.append(Failing(test, count, sent, failed[sent].number, name))
+    return len(judged), failing

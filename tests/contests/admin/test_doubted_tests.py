@@ -25,7 +25,7 @@ def prints(cup, team, output, *, test=4, source=None):
     job = factories.claimed(box).row
     report = queue.Report(verdict="Accepted")
     if output is not None:
-        shown = {"no": test, "output": {"text": output, "size": len(output)}}
+        shown = {"no": test, "name": "secret/overflow", "output": {"text": output, "size": len(output)}}
         file = factories.stored_file(json.dumps({"tests": [shown]}).encode())
         Attachment.objects.create(delivery_id=job.token, name="jury", file=file, created_at=database_now())
         report = queue.Report(verdict="Wrong answer", props=json.dumps({"failedTest": test}))
@@ -46,7 +46,9 @@ def test_five_teams_agree_although_a_sixth_is_accepted(cup, teams):
         last = prints(cup, team, "4000000000\n", source=b"print(a + b)")
 
     page = jury.get(OVERVIEW)
-    assert f"5 of 6 teams fail test 4 of A with the same output. {QUESTION}" in words(page)
+    finding = "5 of 6 teams fail test 4 (secret/overflow) of A with the same output."
+    assert f"{finding} {QUESTION}" in words(page)
+    assert "Test 4 (secret/overflow) 5 of 6 tries" in words(jury.get(f"{OVERVIEW}problems/A/"))
     assert f"{OVERVIEW}submissions/{last.id}/?test=4" in page.content.decode()
 
     cup.new_version()
