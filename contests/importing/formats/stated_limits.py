@@ -54,6 +54,12 @@ LINE_OF_LABELS = re.compile(
 )
 AFTER_COLON = re.compile(rf"(?<=[:\uff1a])\n\n?(?!{AMOUNT})(?:.+\n?)+")
 """The list or paragraph that a line introduces. It can belong to the story."""
+QUOTATION = re.compile(
+    r"(?<=[.!?])(?:\s|</p>){1,9}"  # after a sentence, so it can belong to the story
+    r"(?:(?:^>.*\n?)+|<blockquote[\s\S]{0,2000}?</blockquote>|\\begin\{quot[\s\S]{0,2000}?\\end)",
+    re.MULTILINE,
+)
+TABLE_ROW = r" ?\|.{0,100}\n[-|: ]+\n.{0,100}"
 NEXT_LINE = r"(?:.{0,40}\n\s?(?-i:[a-z(0-9]|\w{1,20}: ?[0-9]))?"
 """It can be the reason why a label was not applied."""
 MAX_QUOTED = 3
@@ -107,7 +113,8 @@ class StatedLimits:
     notes: list[str] = field(default_factory=list)
 
     def __post_init__(self) -> None:
-        self._unfenced = _without_markup(FENCED.sub("\n\n", self.text))
+        unquoted = QUOTATION.sub("\n\n", self.text)
+        self._unfenced = _without_markup(FENCED.sub("\n\n", unquoted))
         self.text = _without_markup(self.text)
 
     def seconds(self) -> float | None:
@@ -161,7 +168,7 @@ class StatedLimits:
             return min(amounts)
         # Another problem's page can have a limit that is meant for all.
         is_unnamed = limit is MEMORY and not re.search(naming, self.text, re.IGNORECASE)
-        hint = USUAL_MEMORY if is_unnamed else naming + NEXT_LINE
+        hint = USUAL_MEMORY if is_unnamed else f"{naming}{NEXT_LINE}|(?:{limit.words}){TABLE_ROW}"
         lines = _lines_with(hint, own if lines else self.text)
         text = f"No {limit.name} was taken from its statement, which says"
         proposed = min(amounts) if is_clear else None

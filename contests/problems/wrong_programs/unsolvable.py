@@ -12,7 +12,10 @@ from runners.agent.packages.icpc.data import Case
 from runners.agent.packages.icpc.package import Package, default_flags
 from runners.agent.packages.sizes import MB
 
-TOO_LARGE = "No program can print these answers within the output limit of {detail}: {files}."
+TOO_LARGE = (
+    "No program can print these answers within the output limit of {detail}: {files}. "
+    "Raise it in the package's settings, and replace the ZIP."
+)
 CONTRADICTION = "No program can pass these tests, which have the same input but other answers"
 
 

@@ -172,7 +172,7 @@ def test_a_problem_that_nobody_can_solve_is_not_ready(client, contest, more, war
     drop(client, contest, oak=OAK | more)
 
     [row] = rows_of(contest)
-    assert [text.endswith(warning) for text in row.urgent_notes] == [True] * bool(warning)
+    assert [warning in text for text in row.urgent_notes] == [True] * bool(warning)
     assert (row.warning == "1 warning") is bool(warning)
 
 

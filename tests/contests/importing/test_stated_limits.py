@@ -46,6 +46,7 @@ def read(request, tmp_path):
         ("Time limit: 2 s | Memory limit: 256 MB | Input: stdin", 2, 256),
         ("Execution time limit: 2 seconds", 2, DEFAULT_MEGABYTES),
         ("Time limit: 1 second(s)", 1, DEFAULT_MEGABYTES),
+        ("# Oak\n\n> Time limit: 2 s\n> Memory limit: 256 MB\n\nCount the trees.", 2, 256),
         ("Time limit:\n2 s\nMemory limit:\n256 MB", 2, 256),
         ("> Time limit: 2 seconds per test.\n\nYou have 30 seconds.", 2, DEFAULT_MEGABYTES),
         ("A slow program gets Time limit exceeded on test 3.", None, DEFAULT_MEGABYTES),
@@ -108,6 +109,9 @@ def test_a_label_that_other_lines_continue_sets_nothing(read, text):
         "Time limit: 30 seconds | doubled for Python",
         "## Sample\n\n```\nTime limit: 30 seconds\n```",
         "## Sample\n\n~~~\nTime limit: 30 seconds\n~~~",
+        "The sign on the door reads as follows.\n\n> Time limit: 30 seconds",
+        "<p>Read the sign.</p>\n<blockquote>\nTime limit: 30 seconds\n</blockquote>",
+        "Read the sign.\n\\begin{quote}\nTime limit: 30 seconds\n\\end{quote}",
         "The quiz has these rules:\n\n* Two players\n* Time limit: 30 seconds\n* No help",
         "<p>Its rules:</p><ul><li>Two players</li>\n<li>Time limit: 30 seconds</li></ul>",
     ],
@@ -116,6 +120,13 @@ def test_a_label_in_a_story_or_a_sample_is_only_proposed(read, text):
     seconds, _, [warning] = read(text)
 
     assert (seconds, warning.kind, warning.amount) == (None, "suggested time limit", 30)
+
+
+def test_a_limit_below_the_heading_of_its_column_is_quoted(read):
+    seconds, _, [warning] = read("| Time limit | Points |\n|---|---|\n| 3 s | 100 |")
+
+    assert (seconds, warning.kind) == (None, "suggested time limit")
+    assert "| 3 s |" in warning.detail
 
 
 @pytest.mark.parametrize(
