@@ -72,7 +72,6 @@ def publish_results(reader, jury, team):
     told(jury, "has ended")
     wait_for_last_uploads(jury)
     dialog = reader.open_dialog(jury, "Publish final results")
-    reader.field(dialog, "Reason").fill("The contest is over")
     reader.press(dialog, "Publish them")
     told(jury, "are published as number 1")
 
