@@ -171,11 +171,15 @@ def test_a_runner_declares_versions_workers_and_speed(lesson, machine):
 def test_an_idle_member_ends_by_itself_but_not_during_a_job(lesson, machine):
     member, fleet = machine("member"), Fleet.add()
     (member.folder / "token").write_text(fleet.token)
-    slow = send(lesson.add(SUM | {"problem.yaml": SUM["problem.yaml"].replace("1}", "9}")}), source=f"import time\ntime.sleep(2)\n{ADD}")
+    # On a busy machine, the first claim lands many seconds after the start.
+    idle_s = 20
+    problem = lesson.add(SUM | {"problem.yaml": SUM["problem.yaml"].replace("1}", "19}")})
+    # Its three tests take longer than the member may be idle.
+    slow = send(problem, source=f"import time\ntime.sleep({idle_s / 2})\n{ADD}")
 
-    member.start("--fleet-token", str(member.folder / "token"), "--exit-when-idle", "4")
+    member.start("--fleet-token", str(member.folder / "token"), "--exit-when-idle", str(idle_s))
 
-    assert member.process.wait(120) == 0
+    assert member.process.wait(150) == 0
     assert verdicts(slow) == ["Accepted"]
     assert (Delivery.objects.count(), fleet.row.members.count()) == (1, 0)
 
