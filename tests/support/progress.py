@@ -30,10 +30,11 @@ class Progress:
         self._done += 1
 
     def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
-        """Name a failure; the reason follows at the end."""
+        """Name a failure with its reason: a run that is stopped never comes to its summary."""
         if report.failed:
             word = "FAILED" if report.when == "call" else "ERROR"
             self._terminal.write_line(f"{word} {report.nodeid}", red=True)
+            self._terminal.write_line(report.longreprtext)
 
     @pytest.hookimpl(wrapper=True)
     def pytest_report_teststatus(self) -> Any:

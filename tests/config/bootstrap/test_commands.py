@@ -56,3 +56,5 @@ def test_each_line_of_the_summary_says_what_became_of_its_test(tmp_path):
 
     summary = done.stdout.partition("short test summary info")[2].splitlines()[1:-1]
     assert sorted(line.split()[0] for line in summary) == ["ERROR", "FAILED", "SKIPPED"]
+    before_the_end = done.stdout.partition("= ERRORS =")[0]
+    assert "ZeroDivisionError" in before_the_end
