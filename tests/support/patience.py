@@ -5,6 +5,8 @@ from collections.abc import Callable
 
 SOON = 15.0
 """Even a busy machine answers within so many seconds. A request whose wake was lost looks again by itself after twenty."""
+ANSWER_SECONDS = 60.0
+"""For httpx, which waits only five. On a busy machine, the first answer of a new server takes longer."""
 
 
 def until(condition: Callable[..., object], seconds: float = 60.0, *, pause: float = 0.01) -> None:

@@ -21,7 +21,7 @@ from tests import factories
 from tests.support import deployment
 from tests.support.contests import PASSWORD, PYTHON, account, participant
 from tests.support.deployment import ProductionServer, caddy, nginx
-from tests.support.patience import until
+from tests.support.patience import ANSWER_SECONDS, until
 
 pytestmark = [pytest.mark.slow, pytest.mark.server]
 TEAMS, EACH = 6, 8
@@ -175,5 +175,5 @@ def test_doctor_finds_a_proxy_that_limits_uploads(start, tmp_path, monkeypatch, 
 
     with nginx(tmp_path, [site.port]) as (url, _):
         monkeypatch.setenv("SSL_CERT_FILE", str(tmp_path / "fullchain.pem"))
-        assert httpx.get(f"{url}/api/v1/health", verify=tls.context(), trust_env=False).is_success
+        assert httpx.get(f"{url}/api/v1/health", verify=tls.context(), trust_env=False, timeout=ANSWER_SECONDS).is_success
         assert refuses_uploads(url) == is_found

@@ -24,7 +24,7 @@ from contests.site.live.subscription import PageKind, Reader, Subscription
 from judging.errors import StorageUnavailable
 from tests.factories import ParticipantFactory, logged_in
 from tests.support.live_server import Server
-from tests.support.patience import SOON, until
+from tests.support.patience import ANSWER_SECONDS, SOON, until
 from tests.support.streams import OpenStream, stream_address
 
 pytestmark = pytest.mark.slow
@@ -75,7 +75,8 @@ def test_streams_carry_changes_and_end_with_their_readers_right(cup, server):
     assert not wall.has_ended
     assert not other.has_ended
     for slug in ("cup", "unknown"):
-        assert httpx.get(f"http://127.0.0.1:{server.port}/contests/{slug}/events?kind=scoreboard").status_code == 204
+        events = f"http://127.0.0.1:{server.port}/contests/{slug}/events?kind=scoreboard"
+        assert httpx.get(events, timeout=ANSWER_SECONDS).status_code == 204
 
 
 @pytest.mark.server
@@ -88,16 +89,16 @@ def test_in_a_crowd_verdicts_arrive_and_a_hidden_contest_disappears(cup, server)
         assert {line.recv(12) for line in crowd} == {b"HTTP/1.1 200"}
         visitor = cup.browser(Role.PUBLIC)
         board = follow(server, visitor, "/scoreboard")
-        assert "A, solved at minute" not in httpx.get(f"{site}/contests/cup/scoreboard").text
+        assert "A, solved at minute" not in httpx.get(f"{site}/contests/cup/scoreboard", timeout=ANSWER_SECONDS).text
 
         cup.judged(cup.ravens, "Accepted")
         until(lambda: "first to solve" in board.text, SOON)
-        until(lambda: "A, solved at minute" in httpx.get(f"{site}/contests/cup/scoreboard").text, SOON)
+        until(lambda: "A, solved at minute" in httpx.get(f"{site}/contests/cup/scoreboard", timeout=ANSWER_SECONDS).text, SOON)
         board.assert_shows(visitor.get("/contests/cup/scoreboard"))
 
         cup.activity.public = False
         cup.activity.save()
-        until(lambda: board.has_ended and httpx.get(f"{site}/contests/cup/scoreboard").status_code != 200, SOON)
+        until(lambda: board.has_ended and httpx.get(f"{site}/contests/cup/scoreboard", timeout=ANSWER_SECONDS).status_code != 200, SOON)
 
 
 @pytest.mark.server
@@ -117,7 +118,7 @@ def test_a_teams_streams_are_limited_and_one_that_is_not_read_does_not_delay_the
     Clarification.objects.bulk_create(Clarification(**row) for row in rows)
     until(lambda: len(read.text) > 5_000_000)
 
-    refused = httpx.get(f"http://127.0.0.1:{server.port}{address}", headers={"Cookie": cookie})
+    refused = httpx.get(f"http://127.0.0.1:{server.port}{address}", headers={"Cookie": cookie}, timeout=ANSWER_SECONDS)
     began = time.monotonic()
     server.end(signal.SIGTERM)
 

@@ -7,7 +7,7 @@ import time
 import httpx
 import pytest
 
-from tests.support.patience import until
+from tests.support.patience import ANSWER_SECONDS, until
 
 pytestmark = pytest.mark.slow
 PAGE = "/contests/cup/scoreboard"
@@ -48,7 +48,7 @@ def test_a_page_that_has_not_changed_is_not_sent_again(site):
 
 def test_a_page_is_compressed_for_browsers_that_can_read_it(site):
     plain = anonymous(site)
-    with httpx.stream("GET", site.url + PAGE, headers={"Accept-Encoding": "gzip"}) as answer:
+    with httpx.stream("GET", site.url + PAGE, headers={"Accept-Encoding": "gzip"}, timeout=ANSWER_SECONDS) as answer:
         sent = b"".join(answer.iter_raw())
 
     assert answer.headers["Content-Encoding"] == "gzip"

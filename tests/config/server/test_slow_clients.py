@@ -18,7 +18,7 @@ from uvicorn.server import ServerState
 
 from config.server.uvicorn_http import Connection
 from tests.support.front import MEGABYTE, PATIENCE, peak_memory, serving
-from tests.support.patience import until
+from tests.support.patience import ANSWER_SECONDS, until
 
 pytestmark = pytest.mark.slow
 FILES = "/api/v1/runner/files"
@@ -207,7 +207,7 @@ def test_a_long_body_of_nobody_is_refused_and_not_received(site):
 
 def test_a_long_body_of_nobody_is_too_large_where_everybody_may_write(site):
     for content in (bytes(100_000), iter([bytes(50_000)] * 10)):
-        assert httpx.post(f"{site.url}/echo/x", content=content).status_code == 400
+        assert httpx.post(f"{site.url}/echo/x", content=content, timeout=ANSWER_SECONDS).status_code == 400
 
 
 @pytest.mark.parametrize("length", [5, 5 * MEGABYTE])

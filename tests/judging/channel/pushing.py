@@ -8,6 +8,7 @@ import zipfile
 import httpx
 
 from judging.files.images.manifest import digest_of
+from tests.support.patience import ANSWER_SECONDS
 
 
 @functools.cache  # a ZIP holds the time at which it was made
@@ -20,7 +21,8 @@ def package() -> bytes:
 
 
 def ask(hall, key, method, path, **more) -> httpx.Response:
-    return httpx.request(method, hall.served.http(path), headers={"Authorization": f"Bearer {key}"} | more.pop("headers", {}), **more)
+    headers = {"Authorization": f"Bearer {key}"} | more.pop("headers", {})
+    return httpx.request(method, hall.served.http(path), headers=headers, timeout=ANSWER_SECONDS, **more)
 
 
 def push_blob(hall, key, problem, content) -> str:

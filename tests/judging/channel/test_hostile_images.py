@@ -23,6 +23,7 @@ from runners.keys import new_id
 from tests import factories
 from tests.factories import ProblemFactory, UserFactory
 from tests.judging.channel.pushing import a_manifest, ask, json_of, push_blob, put
+from tests.support.patience import ANSWER_SECONDS
 
 pytestmark = pytest.mark.slow
 DEEP = b'{"a":' * 100_000 + b"1" + b"}" * 100_000
@@ -36,7 +37,7 @@ UNKNOWN = "sha256:" + "0" * 64
 )
 def test_credentials_that_are_no_text_open_nothing(hall, credentials):
     for path in ("/v2/token", "/v2/"):
-        answer = httpx.get(hall.served.http(path), headers=[(b"authorization", credentials.encode("latin-1"))])
+        answer = httpx.get(hall.served.http(path), headers=[(b"authorization", credentials.encode("latin-1"))], timeout=ANSWER_SECONDS)
 
         assert answer.status_code == 401
 

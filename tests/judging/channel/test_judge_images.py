@@ -24,7 +24,7 @@ from tests import factories
 from tests.judging.channel.pushing import a_manifest, ask, package, push_blob, put
 from tests.support import needs
 from tests.support.channel import stored
-from tests.support.patience import until
+from tests.support.patience import ANSWER_SECONDS, until
 from tests.support.reading import words
 
 pytestmark = pytest.mark.slow
@@ -240,11 +240,11 @@ def test_a_key_opens_one_problem_for_one_account_and_one_day(hall, author, key, 
 
 
 def test_a_key_is_the_password_where_a_tool_logs_in(hall, key):
-    challenge = httpx.get(hall.served.http("/v2/")).headers["WWW-Authenticate"]
+    challenge = httpx.get(hall.served.http("/v2/"), timeout=ANSWER_SECONDS).headers["WWW-Authenticate"]
     realm = challenge.split('"')[1]
 
-    assert httpx.get(realm, auth=("author", key)).json()["token"] == key
-    assert httpx.get(realm, auth=("author", "password")).status_code == 401
+    assert httpx.get(realm, auth=("author", key), timeout=ANSWER_SECONDS).json()["token"] == key
+    assert httpx.get(realm, auth=("author", "password"), timeout=ANSWER_SECONDS).status_code == 401
 
 
 @pytest.mark.usefixtures("tools")

@@ -12,7 +12,7 @@ from judging.channel.oci_image import CONFIG
 from judging.files.images.manifest import digest_of
 from tests import factories
 from tests.support.channel import ACCEPTED, OPERATOR, stored
-from tests.support.patience import until
+from tests.support.patience import ANSWER_SECONDS, until
 
 pytestmark = pytest.mark.slow
 PACKAGE = b"PK a package of some bytes" * 1000
@@ -31,7 +31,7 @@ def told(hall, runner):
 
 def pull(hall, path, token=None, method="GET"):
     headers = {"Authorization": f"Bearer {token}"} if token else {}
-    return httpx.request(method, hall.served.http(path), headers=headers)
+    return httpx.request(method, hall.served.http(path), headers=headers, timeout=ANSWER_SECONDS)
 
 
 def addresses(told):
