@@ -117,7 +117,7 @@ def test_an_honest_program_can_use_what_others_abuse(package, judge, name):
 
 
 AS_ANYBODY = """
-import json, os, sys
+import json, os, sys, time
 from dataclasses import replace
 from pathlib import Path
 from runners.agent.judging import compilation
@@ -138,7 +138,11 @@ for path in sorted(Path("adversaries").iterdir()):
     source = Blob.of_file(path)
     with holding(source):
         judgement = judge.judge(read_package(Path("package")), {}, Submission(source, path.name, by_ending[path.suffix]))
-    left = len(box.hierarchy.leftovers(f"{box.key}."))
+    # A crashed program is run again, so boxes are built ahead. A worker discards them after its job, and another thread removes them.
+    box.discard_prepared()
+    deadline = time.monotonic() + 20
+    while (left := len(box.hierarchy.leftovers(f"{box.key}."))) and time.monotonic() < deadline:
+        time.sleep(0.01)
     print(json.dumps([path.name, str(judgement.verdict), left]), flush=True)
 """
 
