@@ -289,11 +289,13 @@ def test_a_submission_is_stopped_at_the_test_that_decides_unless_its_promise_is_
 
 ROBUST = "import sys\nsays = sys.stdin.buffer.read().split()\nsys.exit(42 if says == open(sys.argv[2], 'rb').read().split() else 43)\n"
 NAIVE = "import sys\nsys.exit(42 if int(input()) == int(open(sys.argv[2]).read()) else 43)\n"
+# Python reads an integer of any length here, but cannot divide it.
+DIVIDING = "import sys\nsys.exit(42 if int(input()) / int(open(sys.argv[2]).read()) == 1 else 43)\n"
 
 
 @pytest.mark.slow
 @pytest.mark.box
-@pytest.mark.parametrize(("validator", "count"), [(ROBUST, 0), (NAIVE, 3)])
+@pytest.mark.parametrize(("validator", "count"), [(ROBUST, 0), (NAIVE, 2), (DIVIDING, 3)], ids=["robust", "naive", "dividing"])
 def test_a_validator_is_tried_with_what_a_cheat_would_write(verified, validator, count):
     code, said = verified(legacy("name: Sum\nvalidation: custom\n", **{"output_validators/v.py": validator}))
 
