@@ -42,6 +42,8 @@
 # In `compile`, `run` and `environ`: {source} is the source; {program} what is to be run; {main} the class to start, or the name of the
 # source without its extension; {memory} the memory limit in bytes, and {mib} in MiB; {stack} and {stack_kib} the same, but at most 1 GiB;
 # {young} the bytes of it for Java's young objects. Programs are looked for in /usr/local/bin, /usr/bin, /bin and /usr/local/go/bin.
+#
+# Many runtimes size their heaps and threads by the machine's cache, memory or cores. Fix those sizes, or a verdict depends on the runner.
 
 c:
   extensions: [.c]
@@ -118,7 +120,7 @@ python:
   entry: [__main__.py, main.py]
   out_of_memory: MemoryError
   crash: "Traceback (most recent call last):\n  File"
-  environ: {PYTHONINTMAXSTRDIGITS: "0"}
+  environ: {PYTHONINTMAXSTRDIGITS: "0", OPENBLAS_NUM_THREADS: "1"}
   try: print(input())
   library: |
     from __future__ import print_function
@@ -177,7 +179,14 @@ python:
       version: pypy3 --version
       compile: pypy3 -I -X int_max_str_digits=0 -m py_compile {source}
       run: pypy3 {program}
-      environ: {PYTHONINTMAXSTRDIGITS: "0", PYPY_GC_MAX: "{mib}MB"}
+      environ:
+        PYTHONINTMAXSTRDIGITS: "0"
+        OPENBLAS_NUM_THREADS: "1"
+        PYPY_GC_MAX: "{mib}MB"
+        # Else an eighth of the machine's memory.
+        PYPY_GC_MAX_DELTA: "{mib}MB"
+        # Else half of the processor's cache. With a larger one, PyPy runs out of heap while garbage is left.
+        PYPY_GC_NURSERY: 1MB
       memory: 64
 
 java:
@@ -188,7 +197,9 @@ java:
   jar: true
   bad_names: '(?!(?:package|module)-info)(\d.*|.*[^\w$].*)'
   named_by: '\bpublic\s+(?:(?:abstract|final|sealed|non-sealed|strictfp)\s+){0,5}(?:class|interface|enum|record)\s+([\w$]+)'
-  run: java -Xmx{memory} -Xms{memory} -Xmn{young} -Xss{stack} -XX:StackReservedPages=0 -Dfile.encoding=UTF-8 -XX:+UseSerialGC -XX:-UsePerfData -cp {program} {main}
+  run: >-
+    java -Xmx{memory} -Xms{memory} -Xmn{young} -Xss{stack} -XX:StackReservedPages=0 -Dfile.encoding=UTF-8
+    -XX:+UseSerialGC -XX:ActiveProcessorCount=2 -XX:-UsePerfData -cp {program} {main}
   entry: [Main.java]
   memory: 128
   out_of_memory: java.lang.OutOfMemoryError
@@ -229,7 +240,9 @@ kotlin:
   version: kotlinc -version
   compile: kotlinc -J-XX:TieredStopAtLevel=1 {source} -include-runtime -d main.jar
   keep: main.jar
-  run: java -Xmx{memory} -Xms{memory} -Xmn{young} -Xss{stack} -XX:StackReservedPages=0 -Dfile.encoding=UTF-8 -XX:+UseSerialGC -XX:-UsePerfData -jar {program}
+  run: >-
+    java -Xmx{memory} -Xms{memory} -Xmn{young} -Xss{stack} -XX:StackReservedPages=0 -Dfile.encoding=UTF-8
+    -XX:+UseSerialGC -XX:ActiveProcessorCount=2 -XX:-UsePerfData -jar {program}
   entry: [Main.kt, main.kt]
   memory: 128
   out_of_memory: java.lang.OutOfMemoryError
@@ -250,7 +263,7 @@ javascript:
   extensions: [.js, .mjs, .cjs]
   version: node --version
   compile: node --check {source}
-  run: node --max-old-space-size={mib} --stack-size={stack_kib} {program}
+  run: node --max-old-space-size={mib} --max-semi-space-size=16 --stack-size={stack_kib} {program}
   entry: [main.js]
   memory: 64
   out_of_memory: JavaScript heap out of memory
@@ -268,7 +281,7 @@ typescript:
     tsc --target es2022 --module commonjs --strict false --skipLibCheck --types node --outDir out
     --typeRoots /usr/local/lib/node_modules/@types,/usr/lib/node_modules/@types,/usr/share/nodejs/@types {source}
   keep: out
-  run: node --max-old-space-size={mib} --stack-size={stack_kib} {program}/{main}.js
+  run: node --max-old-space-size={mib} --max-semi-space-size=16 --stack-size={stack_kib} {program}/{main}.js
   entry: [main.ts]
   memory: 64
   out_of_memory: JavaScript heap out of memory
@@ -310,7 +323,7 @@ go:
   compile: go build -trimpath -o main {source}
   keep: main
   run: ./{program}
-  environ: {GOMEMLIMIT: "{memory}B", CGO_ENABLED: "0", GOTOOLCHAIN: local, GOPROXY: "off"}
+  environ: {GOMEMLIMIT: "{memory}B", GOMAXPROCS: "2", CGO_ENABLED: "0", GOTOOLCHAIN: local, GOPROXY: "off"}
   memory: 32
   out_of_memory: out of memory
   crash: "\n\ngoroutine "

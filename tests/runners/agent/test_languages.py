@@ -88,6 +88,25 @@ def test_a_csharp_program_can_keep_most_of_its_memory_while_it_makes_garbage(pac
     assert judge(root, "csharp", "A.cs", GARBAGE["csharp"]).verdict == "Accepted"
 
 
+# Each prints a size that its runtime would take from the machine's cache, memory or cores.
+SIZES = {
+    "pypy3": ("import gc\nprint(gc.get_stats().nursery_size)", "1.0MB"),
+    "java": ("class A { public static void main(String[] a) { System.out.println(Runtime.getRuntime().availableProcessors()); } }", "2"),
+    "go": ('package main\nimport ("fmt"; "runtime")\nfunc main() { fmt.Println(runtime.GOMAXPROCS(0)) }', "2"),
+    # The limit, and three spaces of 16 MiB for young objects.
+    "javascript": ('console.log(require("v8").getHeapStatistics().heap_size_limit / 2 ** 20)', "304"),
+}
+
+
+@pytest.mark.box
+@pytest.mark.parametrize("name", SIZES)
+def test_a_runtime_has_the_same_sizes_on_every_machine(package, judge, name):
+    program, size = SIZES[name]
+    root = package(roomy(256), {"1a": ("", size)})
+
+    assert judge(root, name, f"A{TABLE[name].extensions[0]}", program).verdict == "Accepted"
+
+
 @pytest.mark.parametrize(
     ("name", "language"),
     [("python", "python3"), ("Python3", "python3"), ("C++", "cpp"), ("c++17", "cpp17"), ("cpp17-gcc", "cpp17"), ("js", "javascript")],
