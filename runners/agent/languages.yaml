@@ -120,7 +120,7 @@ python:
   entry: [__main__.py, main.py]
   out_of_memory: MemoryError
   crash: "Traceback (most recent call last):\n  File"
-  environ: {PYTHONINTMAXSTRDIGITS: "0", OPENBLAS_NUM_THREADS: "1"}
+  environ: {PYTHONINTMAXSTRDIGITS: "0"}
   try: print(input())
   library: |
     from __future__ import print_function
@@ -179,27 +179,22 @@ python:
       version: pypy3 --version
       compile: pypy3 -I -X int_max_str_digits=0 -m py_compile {source}
       run: pypy3 {program}
-      environ:
-        PYTHONINTMAXSTRDIGITS: "0"
-        OPENBLAS_NUM_THREADS: "1"
-        PYPY_GC_MAX: "{mib}MB"
-        # Else an eighth of the machine's memory.
-        PYPY_GC_MAX_DELTA: "{mib}MB"
-        # Else half of the processor's cache. With a larger one, PyPy runs out of heap while garbage is left.
-        PYPY_GC_NURSERY: 1MB
+      # The delta would be an eighth of the machine's memory.
+      environ: {PYTHONINTMAXSTRDIGITS: "0", PYPY_GC_MAX: "{mib}MB", PYPY_GC_MAX_DELTA: "{mib}MB"}
       memory: 64
 
 java:
   extensions: [.java]
   version: javac --version
-  compile: javac -encoding UTF-8 -J-XX:-UsePerfData -J-XX:+UseSerialGC -J-XX:TieredStopAtLevel=1 -d classes {source}
+  compile: javac -encoding UTF-8 -J-Xmx1g -J-XX:-UsePerfData -J-XX:+UseSerialGC -J-XX:TieredStopAtLevel=1 -d classes {source}
   keep: classes
   jar: true
   bad_names: '(?!(?:package|module)-info)(\d.*|.*[^\w$].*)'
   named_by: '\bpublic\s+(?:(?:abstract|final|sealed|non-sealed|strictfp)\s+){0,5}(?:class|interface|enum|record)\s+([\w$]+)'
+  # With fewer than three processors, CompletableFuture starts a thread for each task.
   run: >-
     java -Xmx{memory} -Xms{memory} -Xmn{young} -Xss{stack} -XX:StackReservedPages=0 -Dfile.encoding=UTF-8
-    -XX:+UseSerialGC -XX:ActiveProcessorCount=2 -XX:-UsePerfData -cp {program} {main}
+    -XX:+UseSerialGC -XX:ActiveProcessorCount=3 -XX:-UsePerfData -cp {program} {main}
   entry: [Main.java]
   memory: 128
   out_of_memory: java.lang.OutOfMemoryError
@@ -238,11 +233,11 @@ java:
 kotlin:
   extensions: [.kt]
   version: kotlinc -version
-  compile: kotlinc -J-XX:TieredStopAtLevel=1 {source} -include-runtime -d main.jar
+  compile: kotlinc -J-XX:+UseSerialGC -J-XX:TieredStopAtLevel=1 {source} -include-runtime -d main.jar
   keep: main.jar
   run: >-
     java -Xmx{memory} -Xms{memory} -Xmn{young} -Xss{stack} -XX:StackReservedPages=0 -Dfile.encoding=UTF-8
-    -XX:+UseSerialGC -XX:ActiveProcessorCount=2 -XX:-UsePerfData -jar {program}
+    -XX:+UseSerialGC -XX:ActiveProcessorCount=3 -XX:-UsePerfData -jar {program}
   entry: [Main.kt, main.kt]
   memory: 128
   out_of_memory: java.lang.OutOfMemoryError
@@ -323,7 +318,7 @@ go:
   compile: go build -trimpath -o main {source}
   keep: main
   run: ./{program}
-  environ: {GOMEMLIMIT: "{memory}B", GOMAXPROCS: "2", CGO_ENABLED: "0", GOTOOLCHAIN: local, GOPROXY: "off"}
+  environ: {GOMEMLIMIT: "{memory}B", CGO_ENABLED: "0", GOTOOLCHAIN: local, GOPROXY: "off"}
   memory: 32
   out_of_memory: out of memory
   crash: "\n\ngoroutine "

@@ -22,7 +22,16 @@ from runners.agent.text import printable
 
 COMPILE = Limits(cpu_ms=60_000, memory_bytes=2 << 30, output_bytes=512 << 20)
 PROGRAM_BYTES = 256 << 20
-ENVIRON = {"PATH": SEARCHED, "LC_ALL": "C.UTF-8", "HOME": HOME}
+ENVIRON = {
+    "PATH": SEARCHED,
+    "LC_ALL": "C.UTF-8",
+    "HOME": HOME,
+    # These would follow the machine's cores, and threads count against a program's limits.
+    "GOMAXPROCS": "2",
+    "OPENBLAS_NUM_THREADS": "1",
+    # This would be half of the processor's cache. With more, PyPy runs out of heap while garbage is left.
+    "PYPY_GC_NURSERY": "1MB",
+}
 """Of compilers, submissions and the jury's programs alike."""
 
 JAR = "main.jar"

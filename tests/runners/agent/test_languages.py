@@ -91,7 +91,7 @@ def test_a_csharp_program_can_keep_most_of_its_memory_while_it_makes_garbage(pac
 # Each prints a size that its runtime would take from the machine's cache, memory or cores.
 SIZES = {
     "pypy3": ("import gc\nprint(gc.get_stats().nursery_size)", "1.0MB"),
-    "java": ("class A { public static void main(String[] a) { System.out.println(Runtime.getRuntime().availableProcessors()); } }", "2"),
+    "java": ("class A { public static void main(String[] a) { System.out.println(Runtime.getRuntime().availableProcessors()); } }", "3"),
     "go": ('package main\nimport ("fmt"; "runtime")\nfunc main() { fmt.Println(runtime.GOMAXPROCS(0)) }', "2"),
     # The limit, and three spaces of 16 MiB for young objects.
     "javascript": ('console.log(require("v8").getHeapStatistics().heap_size_limit / 2 ** 20)', "304"),
