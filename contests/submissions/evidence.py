@@ -95,10 +95,13 @@ def names_of_tests(numbers: Mapping[UUID, int]) -> dict[UUID, str]:
         for attachment in kept.select_related("file"):
             delivery = attachment.delivery_id
             assert delivery is not None
-            for test in _tests_in(attachment.file):
-                if test.get("no") == numbers[delivery]:
-                    names[delivery] = str(test.get("name") or "")[:MAX_NAME]
+            names[delivery] = _test_name(attachment.file, numbers[delivery])
     return names
+
+
+@lru_cache(maxsize=4000)  # an open list asks every few seconds
+def _test_name(file: StoredFile, number: int) -> str:
+    return str(_numbered_test(file, number).get("name") or "")[:MAX_NAME]
 
 
 def output_digests(deliveries: Collection[UUID], number: int) -> dict[UUID | None, str]:
@@ -113,7 +116,7 @@ def output_digests(deliveries: Collection[UUID], number: int) -> dict[UUID | Non
 
 @lru_cache(maxsize=4000)  # an open overview asks every few seconds
 def _output_digest(file: StoredFile, number: int) -> str:
-    test = next((each for each in _tests_in(file) if each.get("no") == number), {})
+    test = _numbered_test(file, number)
     text, size = _text(test.get("output"))
     words = " ".join(text.split())
     if not words or "dialogue" in test:
@@ -121,6 +124,10 @@ def _output_digest(file: StoredFile, number: int) -> str:
     # Of a long output, only the beginning and the length are known.
     length = size if size > KEPT_BYTES else 0
     return hashlib.sha256(f"{length} {words}".encode(errors="replace")).hexdigest()
+
+
+def _numbered_test(file: StoredFile, number: int) -> dict[str, Any]:
+    return next((each for each in _tests_in(file) if each.get("no") == number), {})
 
 
 def _tests_in(file: StoredFile) -> list[dict[str, Any]]:

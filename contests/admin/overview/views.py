@@ -17,7 +17,7 @@ from contests.admin.problems import list_view as problems
 from contests.admin.results.scoreboard import board_for, is_public
 from contests.admin.shared.page import contest_page, may_open, shown, sight_of
 from contests.admin.shared.taken import takers
-from contests.admin.submissions.rows import contest_time, rows_of
+from contests.admin.submissions.rows import contest_time, rows_of, with_test_names
 from contests.admin.submissions.verdicts import length
 from contests.admin.teams import list_view as teams
 from contests.admin.teams import progress
@@ -138,7 +138,7 @@ def facts(viewer: Viewer, *, public: bool, is_polled: bool = False) -> dict[str,
         "board": seen,
         "lines": jury_rows(contest, seen, range(len(seen.rows))[:TOP]),
         "public": public,
-        "rows": rows_of(sent.newest(LATEST), board, now=now),
+        "rows": with_test_names(rows_of(sent.newest(LATEST), board, now=now)),
         "sent": sent.count(),
         "machines": machines(viewer),
         "usual": usual_wait(contest, now=now),

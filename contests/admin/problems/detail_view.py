@@ -10,7 +10,7 @@ from contests.access import EVERYTHING
 from contests.admin.problems import rows as problems
 from contests.admin.runners.pool_fields import ability
 from contests.admin.shared.page import contest_page, shown, sight_of
-from contests.admin.submissions.rows import rows_of
+from contests.admin.submissions.rows import rows_of, with_test_names
 from contests.models import Assignment, ContestSubmission
 from contests.models.letters import named
 from contests.problems.failed_tests import NamedTest, ReportedTest, name_tests
@@ -57,7 +57,7 @@ def page(request: HttpRequest, viewer: Viewer, letter: str) -> HttpResponse:
         "failing": failing,
         "current": row.version,
         "versions": ProblemVersion.objects.filter(problem=row.task.problem_id).select_related("package")[:MOST_VERSIONS],
-        "rows": rows_of(sent.newest(LATEST), board, now=viewer.now),
+        "rows": with_test_names(rows_of(sent.newest(LATEST), board, now=viewer.now)),
     }
     return shown(request, "operators/problems/detail.html", viewer, f"{row.balloon.letter} {row.balloon.title}", **facts)
 

@@ -19,7 +19,7 @@ from contests.admin.submissions.downloads import READ_SOURCE
 from contests.admin.submissions.list_view import NUMBER, filters, narrowed
 from contests.admin.submissions.listing import listed_files
 from contests.admin.submissions.program import program_of
-from contests.admin.submissions.rows import Row, rows_of, sender_of
+from contests.admin.submissions.rows import Row, rows_of, sender_of, with_test_names
 from contests.admin.submissions.runner_details import ROLE, details_of
 from contests.admin.submissions.verdicts import Shown, judged_state_of, points_of, state_of, verdict
 from contests.admin.submissions.waiting import Why, history, why
@@ -74,7 +74,7 @@ def page(request: HttpRequest, viewer: Viewer, submission: UUID) -> HttpResponse
         "row": row,
         "query": urlencode(filters(request)),
         "chosen": filters(request),
-        "tries": rows_of(tries, board, now=viewer.now),
+        "tries": with_test_names(rows_of(tries, board, now=viewer.now)),
         "next": _neighbour(narrowed(viewer, request), found, newer=False),
         "previous": _neighbour(narrowed(viewer, request), found, newer=True),
         "worth": _worth(viewer, row, found.lateness(board.rules, board.start)),

@@ -12,7 +12,7 @@ from contests.access import EVERYTHING
 from contests.accounts.logins import Namesakes
 from contests.admin.shared.page import contest_page, shown
 from contests.admin.submissions.more_filters import NAMES, MoreFilters
-from contests.admin.submissions.rows import rows_of
+from contests.admin.submissions.rows import rows_of, with_test_names
 from contests.models import Activity, Assignment, Participant
 from contests.models.letters import named
 from contests.models.submissions import ContestSubmissionQuerySet
@@ -55,7 +55,7 @@ def listed(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     if balloon:
         chosen["problem"] = balloon.letter
     facts = {
-        "rows": rows_of(rows, board, now=viewer.now),
+        "rows": with_test_names(rows_of(rows, board, now=viewer.now)),
         "balloons": board.balloons,
         "kinds": KINDS.items(),
         "chosen": chosen,

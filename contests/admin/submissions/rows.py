@@ -1,7 +1,7 @@
 """Submissions as rows that people can say on the radio: number, team, problem, time, verdict."""
 
 from collections.abc import Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 
 from contests.admin.submissions.verdicts import Shown, state_of
@@ -12,6 +12,8 @@ from contests.scoreboard.outside_time import Outside, outside_time
 from contests.site.languages import name_of
 from contests.standings.compute import Submission as Sent
 from contests.standings.late import Lateness
+from contests.submissions.evidence import names_of_tests
+from contests.visibility import counting_result
 
 
 @dataclass(frozen=True, slots=True)
@@ -60,6 +62,28 @@ def rows_of(submissions: Iterable[ContestSubmission], board: Board, *, now: date
         )
         rows.append(row)
     return rows
+
+
+def with_test_names(rows: list[Row]) -> list[Row]:
+    """Add what its author calls each failed test. The number alone counts the samples too."""
+    # A name costs the reading of a file, so one report speaks for all that failed the same test.
+    # That is the newest, because the data of old ones get pruned.
+    deliveries = {}
+    for row in sorted(rows, key=lambda one: one.submission.created_at):
+        result = counting_result(row.submission)
+        if result and row.state.failed_test:
+            deliveries[row.submission.version_id, row.state.failed_test] = result.token
+    found = names_of_tests({delivery: number for (_, number), delivery in deliveries.items()})
+    names = {test: found.get(delivery) for test, delivery in deliveries.items()}
+
+    named = []
+    for row in rows:
+        state = row.state
+        name = names.get((row.submission.version_id, state.failed_test or 0))
+        if name:
+            state = replace(state, more=f"{state.more} ({name})")
+        named.append(replace(row, state=state))
+    return named
 
 
 def sender_of(sent: ContestSubmission) -> str:

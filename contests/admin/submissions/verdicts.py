@@ -35,6 +35,8 @@ class Shown:
     icon: str
     more: str = ""
     needs_person: bool = False
+    failed_test: int | None = None
+    """The number that `more` gives, if it names a test."""
 
 
 def state_of(sent: ContestSubmission, problem: Problem | None, *, now: datetime) -> Shown:
@@ -83,7 +85,8 @@ def _verdict(word: str, part_of_points: str, props: str) -> Shown:
     if part_of_points:
         return Shown(short, "warn", "contrast", part_of_points)
     test = read_object(props).get("failedTest")
-    return Shown(short, "bad", "close", f"test {test}" if test else "")
+    number = test if type(test) is int else None
+    return Shown(short, "bad", "close", f"test {test}" if test else "", failed_test=number)
 
 
 def _part_of_points(

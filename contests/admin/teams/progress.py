@@ -31,6 +31,7 @@ from contests.situations.terms import Terms, terms_of
 from contests.standings.compute import ACCEPTED, EMPTY, Cell, Scoring
 from contests.standings.late import Lateness
 from contests.standings.points import format_points
+from contests.submissions.evidence import names_of_tests
 from judging.json_documents import read_object
 from judging.models import Lane, ProblemVersion, Result, present_versions
 
@@ -52,6 +53,8 @@ class ProgressCell:
     is_outdated: bool = False
     """A verdict that counts is from tests that have been replaced."""
     failed_test: NamedTest | None = None
+    test_name: str = ""
+    """What the author calls the failed test."""
     dialog: str = ""
     """The address at which it is graded by hand, if it can be."""
 
@@ -152,9 +155,11 @@ class Obstacle:
         """Return the place in words. Partial is a verdict of the whole program, so it does not say how a test failed."""
         if self.test is None:
             return self.verdict
+        newest = max(self.cells, key=lambda cell: cell.latest.created_at)
+        title = self.test.with_name(newest.test_name)
         if self.verdict == PARTIAL:
-            return f"Test {self.test} fails"
-        return f"{self.verdict} on test {self.test}"
+            return f"Test {title} fails"
+        return f"{self.verdict} on test {title}"
 
 
 @contest_page("judging.view_submission")
@@ -256,15 +261,21 @@ def _stuck_cells(rows: Sequence[ProgressRow]) -> list[ProgressCell]:
 def _add_failed_tests(cells: Sequence[ProgressCell], present: Mapping[UUID, ProblemVersion]) -> None:
     """Read the first failed test from the runners' reports. A verdict by hand has no report."""
     results = Result.objects.filter(id__in=[cell.latest.result_id for cell in cells if cell.latest.result_id])
-    reports: dict[UUID | None, str] = dict(results.values_list("id", "props"))
-    failed = []
-    for cell in cells:
-        number = read_object(reports.get(cell.latest.result_id, "")).get("failedTest")
-        if isinstance(number, int):
-            failed.append((cell, ReportedTest(cell.latest.lane_id, cell.latest.version_id, number)))
-    names = name_tests((test for _, test in failed), present)
+    reports: dict[UUID | None, Result] = {one.id: one for one in results.only("props", "token")}
+    failed, deliveries = [], {}
+    # The newest report of a test gives its name, because the data of old ones get pruned.
+    for cell in sorted(cells, key=lambda one: one.latest.created_at):
+        report = reports.get(cell.latest.result_id)
+        number = read_object(report.props).get("failedTest") if report else None
+        if report and isinstance(number, int):
+            test = ReportedTest(cell.latest.lane_id, cell.latest.version_id, number)
+            failed.append((cell, test))
+            deliveries[test] = report.token
+    names = name_tests(deliveries, present)
+    own_names = names_of_tests({delivery: test.number for test, delivery in deliveries.items()})
     for cell, test in failed:
         cell.failed_test = names[test]
+        cell.test_name = own_names.get(deliveries[test], "")
 
 
 def obstacles_of(rows: Sequence[ProgressRow]) -> list[Obstacle]:

@@ -11,21 +11,21 @@ from contests.admin.overview.doubted_tests import MOST_TRIES, doubt_about
 from judging import queue
 from judging.models import Attachment
 from tests import factories
-from tests.support.reading import words
+from tests.support.reading import texts, words
 
 pytestmark = pytest.mark.slow
 OVERVIEW = "/admin/contest/cup/"
 QUESTION = "Is the test right?"
 
 
-def prints(cup, team, output, *, test=4, source=None):
+def prints(cup, team, output, *, test=4, name="secret/overflow", source=None):
     """Send a program that fails a test with this output. With None it is accepted."""
     sent = cup.sent(team, source or f"# by {team.id}\n".encode())
     box = factories.box()
     job = factories.claimed(box).row
     report = queue.Report(verdict="Accepted")
     if output is not None:
-        shown = {"no": test, "name": "secret/overflow", "output": {"text": output, "size": len(output)}}
+        shown = {"no": test, "name": name, "output": {"text": output, "size": len(output)}}
         file = factories.stored_file(json.dumps({"tests": [shown]}).encode())
         Attachment.objects.create(delivery_id=job.token, name="jury", file=file, created_at=database_now())
         report = queue.Report(verdict="Wrong answer", props=json.dumps({"failedTest": test}))
@@ -53,6 +53,29 @@ def test_five_teams_agree_although_a_sixth_is_accepted(cup, teams):
 
     cup.new_version()
     assert QUESTION not in words(jury.get(OVERVIEW))
+
+
+def test_lists_and_progress_call_a_failed_test_as_its_author_does(cup, teams):
+    prints(cup, cup.ravens, "7", test=2, name="sample/small")
+    Attachment.objects.all().delete()  # as `prune` does
+    prints(cup, teams[3], "7", test=2, name="sample/small")
+    prints(cup, cup.otters, "7", test=2, name="sample/small")
+    last = prints(cup, cup.otters, "8", test=4, name="secret/<b>03")
+    cup.judged(teams[2], "Wrong answer", props={"failedTest": 3})  # its runner sent no data
+    jury = cup.browser(Role.JURY)
+
+    for page in ("", "submissions/", "problems/A/"):
+        listed = words(jury.get(f"{OVERVIEW}{page}"))
+        assert listed.count("Wrong answer test 2 (sample/small)") == 3
+        assert listed.count("Wrong answer test 4 (secret/<b>03)") == 1
+        assert "Wrong answer test 3" in listed
+        assert "test 3 (" not in listed
+    assert "Wrong answer test 2 (sample/small)" in words(jury.get(f"{OVERVIEW}submissions/{last.id}/"))
+    assert texts(jury.get(f"{OVERVIEW}progress/"), "#stuck b") == [
+        "Wrong answer on test 2 (sample/small):",
+        "Wrong answer on test 3:",
+        "Wrong answer on test 4 (secret/<b>03):",
+    ]
 
 
 @pytest.mark.parametrize(
