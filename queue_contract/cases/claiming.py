@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from queue_contract.cases.base import LEASE, Case, at_once, broken, claimed, lost, progress, refused, release, renew, report, states
+from queue_contract.cases.base import LEASE, Case, at_once, broken, claimed, codes, lost, progress, refused, release, renew, report, states
 from queue_contract.cases.optional import needs, offers, undo
 from queue_contract.interface import CONTEST, FREE_RELEASES, JURY, PRACTICE, REJUDGE, URGENT, Id
 
@@ -151,6 +151,7 @@ class Claiming(Case):
         boxes = [store.runner() for _ in range(8)]
         answers = at_once(store, *(lambda client, box=box: client.claim(box) for box in boxes))
 
+        assert not any(codes(answers)), codes(answers)
         assert [answer.job for answer in answers if answer is not None] == [receipts[0].job]
 
 

@@ -7,12 +7,12 @@ import json
 import threading
 from collections.abc import Callable, Iterator
 from concurrent.futures import Future, ThreadPoolExecutor
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from datetime import UTC, datetime
 from typing import Any
 from uuid import UUID
 
-from django.db import connections, transaction
+from django.db import OperationalError, connection, connections, transaction
 
 from judging import queue
 from judging.errors import Refusal
@@ -43,6 +43,7 @@ class PostgresStore:
     @contextmanager
     def client(self) -> Iterator[Client]:
         try:
+            _connect()
             yield self.new_client()
         finally:
             if threading.current_thread() is not threading.main_thread():
@@ -93,6 +94,14 @@ class PostgresStore:
                     futures.append(pool.submit(run, act))
                     until_waiting(n)
             return [future.result(60) for future in futures]
+
+
+def _connect() -> None:
+    """Connect before a race begins. Tests have no pool, and a busy machine can outlast `connect_timeout`."""
+    for _ in range(2):
+        with suppress(OperationalError):
+            connection.ensure_connection()
+    connection.ensure_connection()
 
 
 def answer_of(act: Callable[[], Any]) -> Any:
