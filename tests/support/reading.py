@@ -8,6 +8,8 @@ from bs4 import BeautifulSoup, Tag
 from config.shared.words import USUAL_WORDS
 
 UNFILLED = re.compile(rf"\$(?:{'|'.join(USUAL_WORDS)})\b")
+OTHER_DAY = r"(\d+ \w+ (\d{4} )?)?"
+"""A pattern for what stands before a time that is not today: its day, and its year if that differs."""
 
 
 def words(answer) -> str:

@@ -20,7 +20,7 @@ from judging.models import Problem, PromiseState, Submission, VerificationItem
 from tests import factories
 from tests.factories import ActivityFactory, ParticipantFactory, RoundFactory, StaffFactory, Work, logged_in
 from tests.support.ledger import damage
-from tests.support.reading import elements, links, words
+from tests.support.reading import OTHER_DAY, elements, links, words
 from tests.support.site import with_statements
 
 pytestmark = [pytest.mark.django_db, pytest.mark.slow]
@@ -325,7 +325,7 @@ def test_the_director_says_when_the_results_of_the_freeze_appear(client, running
     told = words(client.post(address, said | {"reveal": "90"}, follow=True))
     contest.refresh_from_db()
     assert contest.thaw_at == start + timedelta(hours=6, minutes=30)
-    assert re.search(rf"UTC to (\d+ \w+ )?{contest.closes_at:%H:%M}", told), "with its day, if that is tomorrow"
+    assert re.search(rf"UTC to {OTHER_DAY}{contest.closes_at:%H:%M}", told)
 
     assert "less than or equal to" in words(client.post(address, said | {"reveal": "9" * 18}))
     assert "less than or equal to" in words(client.post(address, said | {"freeze": "9" * 18}))

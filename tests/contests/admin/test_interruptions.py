@@ -13,7 +13,7 @@ from contests.schedule.store import change_times
 from judging.errors import NotFound
 from tests import factories
 from tests.factories import ActivityFactory, RoundFactory
-from tests.support.reading import links, told, words
+from tests.support.reading import OTHER_DAY, links, told, words
 
 pytestmark = [pytest.mark.django_db, pytest.mark.slow]
 HOUR, MINUTE = timedelta(hours=1), timedelta(minutes=1)
@@ -180,7 +180,7 @@ def test_the_overview_says_until_when_the_clock_is_stopped_and_then_for_how_long
     clock.forward(minutes=15)
 
     assert "0:40:00 left Contest time 4:20" in stopped
-    assert re.search(rf"Clock stopped until (\d+ \w+ )?{start + 280 * MINUTE:%H:%M} UTC \(power cut\)", stopped), "a day, if it is tomorrow"
+    assert re.search(rf"Clock stopped until {OTHER_DAY}{start + 280 * MINUTE:%H:%M} UTC \(power cut\)", stopped)
     assert "20 min taken out (power cut)" in words(client.get("/admin/contest/cup/"))
 
 
