@@ -54,7 +54,7 @@ class ProgressCell:
     """A verdict that counts is from tests that have been replaced."""
     failed_test: NamedTest | None = None
     test_name: str = ""
-    """What the author calls the failed test."""
+    """The name of the failed test in its package."""
     dialog: str = ""
     """The address at which it is graded by hand, if it can be."""
 
