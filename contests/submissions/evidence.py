@@ -14,6 +14,7 @@ from itertools import zip_longest
 from typing import Any
 from uuid import UUID
 
+from contests.problems.failed_tests import ReportedTest
 from judging.errors import StorageUnavailable
 from judging.files import open_file
 from judging.files.source_text import Piece, legible
@@ -87,15 +88,20 @@ def failed_tests(job: Job) -> dict[int, FailedTest]:
     return {test.no: test for test in found if test}
 
 
-def names_of_tests(numbers: Mapping[UUID, int]) -> dict[UUID, str]:
-    """Return the name of one test for each delivery, if its machine sent data of that test."""
-    kept = Attachment.objects.filter(delivery__in=list(numbers), name=EVIDENCE_ROLE)
+def names_of_tests(failed: Mapping[UUID, ReportedTest]) -> dict[ReportedTest, str]:
+    """Return the author's name of the test that each delivery failed, where it is known."""
+    kept = Attachment.objects.filter(delivery__in=list(failed), name=EVIDENCE_ROLE)
+    # A name costs the reading of a file, so one report speaks for all that failed the same test.
+    # Not every report has such a file: older runners send none, and old files get pruned.
+    newest = {}
+    for attachment in kept.select_related("file").order_by("created_at"):
+        assert attachment.delivery_id is not None
+        newest[failed[attachment.delivery_id]] = attachment.file
+
     names = {}
     with suppress(StorageUnavailable):
-        for attachment in kept.select_related("file"):
-            delivery = attachment.delivery_id
-            assert delivery is not None
-            names[delivery] = _test_name(attachment.file, numbers[delivery])
+        for test, file in newest.items():
+            names[test] = _test_name(file, test.number)
     return names
 
 

@@ -6,6 +6,7 @@ from typing import Any, NamedTuple
 from uuid import UUID
 
 from contests.models import ContestSubmission
+from contests.problems.failed_tests import ReportedTest
 from contests.problems.same_judging import versions_alike
 from contests.standings.compute import ACCEPTED, FREE
 from contests.submissions.evidence import names_of_tests, output_digests
@@ -51,8 +52,8 @@ def doubt_about(lane: UUID, version: ProblemVersion, *, tried: int) -> Doubt | N
             # A team that printed this and then found its mistake speaks for the test.
             was_mended = any(one.team in solvers for one in same)
             if 2 * len(agreeing) > tried and not was_mended and _are_enough(agreeing):
-                delivery = same[0].result__token
-                name = names_of_tests({delivery: number}).get(delivery, "")
+                test = ReportedTest(lane, version.id, number)
+                name = names_of_tests({same[0].result__token: test}).get(test, "")
                 return Doubt(number, len(agreeing), agreeing[0], name)
     return None
 

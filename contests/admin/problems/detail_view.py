@@ -102,16 +102,16 @@ def failing_tests(lane: UUID) -> tuple[int, list[Failing]]:
         number = read_object(props).get("failedTest")
         if type(number) is int:
             failed[sent] = ReportedTest(lane, version, number)
-            deliveries[sent] = delivery
+            deliveries[delivery] = failed[sent]
     names = name_tests(failed.values(), present_versions(Lane.objects.filter(id=lane)))
     latest = {names[test]: sent for sent, test in reversed(failed.items())}
     common = Counter(names[test] for test in failed.values()).most_common(MOST_TESTS)
 
-    examples = [latest[test] for test, _ in common]
-    own_names = names_of_tests({deliveries[sent]: failed[sent].number for sent in examples})
+    shown_tests = {failed[latest[test]] for test, _ in common}
+    own_names = names_of_tests({one: test for one, test in deliveries.items() if test in shown_tests})
     failing = []
     for test, count in common:
         sent = latest[test]
-        name = own_names.get(deliveries[sent], "")
+        name = own_names.get(failed[sent], "")
         failing.append(Failing(test, count, sent, failed[sent].number, name))
     return len(judged), failing

@@ -6,6 +6,7 @@ from datetime import datetime, timedelta
 
 from contests.admin.submissions.verdicts import Shown, state_of
 from contests.models import ContestSubmission, disqualification_of
+from contests.problems.failed_tests import ReportedTest
 from contests.problems.same_judging import outdated_among
 from contests.scoreboard.board import Balloon, Board
 from contests.scoreboard.outside_time import Outside, outside_time
@@ -66,22 +67,22 @@ def rows_of(submissions: Iterable[ContestSubmission], board: Board, *, now: date
 
 def with_test_names(rows: list[Row]) -> list[Row]:
     """Add what its author calls each failed test. The number alone counts the samples too."""
-    # A name costs the reading of a file, so one report speaks for all that failed the same test.
-    # That is the newest, because the data of old ones get pruned.
-    deliveries = {}
-    for row in sorted(rows, key=lambda one: one.submission.created_at):
-        result = counting_result(row.submission)
+    tests, failed = {}, {}
+    for row in rows:
+        sent = row.submission
+        result = counting_result(sent)
         if result and row.state.failed_test:
-            deliveries[row.submission.version_id, row.state.failed_test] = result.token
-    found = names_of_tests({delivery: number for (_, number), delivery in deliveries.items()})
-    names = {test: found.get(delivery) for test, delivery in deliveries.items()}
+            test = ReportedTest(sent.lane_id, sent.version_id, row.state.failed_test)
+            tests[sent.id] = test
+            failed[result.token] = test
+    names = names_of_tests(failed)
 
     named = []
     for row in rows:
         state = row.state
-        name = names.get((row.submission.version_id, state.failed_test or 0))
-        if name:
-            state = replace(state, more=f"{state.more} ({name})")
+        its_test = tests.get(row.submission.id)
+        if its_test and names.get(its_test):
+            state = replace(state, more=f"{state.more} ({names[its_test]})")
         named.append(replace(row, state=state))
     return named
 

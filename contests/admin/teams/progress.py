@@ -263,19 +263,18 @@ def _add_failed_tests(cells: Sequence[ProgressCell], present: Mapping[UUID, Prob
     results = Result.objects.filter(id__in=[cell.latest.result_id for cell in cells if cell.latest.result_id])
     reports: dict[UUID | None, Result] = {one.id: one for one in results.only("props", "token")}
     failed, deliveries = [], {}
-    # The newest report of a test gives its name, because the data of old ones get pruned.
-    for cell in sorted(cells, key=lambda one: one.latest.created_at):
+    for cell in cells:
         report = reports.get(cell.latest.result_id)
         number = read_object(report.props).get("failedTest") if report else None
         if report and isinstance(number, int):
             test = ReportedTest(cell.latest.lane_id, cell.latest.version_id, number)
             failed.append((cell, test))
-            deliveries[test] = report.token
-    names = name_tests(deliveries, present)
-    own_names = names_of_tests({delivery: test.number for test, delivery in deliveries.items()})
+            deliveries[report.token] = test
+    names = name_tests(deliveries.values(), present)
+    own_names = names_of_tests(deliveries)
     for cell, test in failed:
         cell.failed_test = names[test]
-        cell.test_name = own_names.get(deliveries[test], "")
+        cell.test_name = own_names.get(test, "")
 
 
 def obstacles_of(rows: Sequence[ProgressRow]) -> list[Obstacle]:

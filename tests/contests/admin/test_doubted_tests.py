@@ -62,14 +62,16 @@ def test_lists_and_progress_call_a_failed_test_as_its_author_does(cup, teams):
     prints(cup, cup.otters, "7", test=2, name="sample/small")
     last = prints(cup, cup.otters, "8", test=4, name="secret/<b>03")
     cup.judged(teams[2], "Wrong answer", props={"failedTest": 3})  # its runner sent no data
+    cup.judged(teams[4], "Wrong answer", props={"failedTest": 2})  # nor did this one
     jury = cup.browser(Role.JURY)
 
     for page in ("", "submissions/", "problems/A/"):
         listed = words(jury.get(f"{OVERVIEW}{page}"))
-        assert listed.count("Wrong answer test 2 (sample/small)") == 3
+        assert listed.count("Wrong answer test 2 (sample/small)") == 4
         assert listed.count("Wrong answer test 4 (secret/<b>03)") == 1
         assert "Wrong answer test 3" in listed
         assert "test 3 (" not in listed
+    assert "Test 2 (sample/small) 4 of 6 tries" in words(jury.get(f"{OVERVIEW}problems/A/"))
     assert "Wrong answer test 2 (sample/small)" in words(jury.get(f"{OVERVIEW}submissions/{last.id}/"))
     assert texts(jury.get(f"{OVERVIEW}progress/"), "#stuck b") == [
         "Wrong answer on test 2 (sample/small):",
