@@ -18,12 +18,14 @@ THIRD = "7b254ac5"
 FOURTH = "d5d9b8d5"
 FIFTH = "b79bd7fa"
 SIXTH = "ffbbcd21"
-RELEASES = [FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH]
+SEVENTH = "a4013d84"
+RELEASES = [FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH, SEVENTH]
 THIRD_BACKUP = pytest.param(f"{THIRD}-backup", marks=pytest.mark.slow)
 FOURTH_BACKUP = pytest.param(f"{FOURTH}-backup", marks=pytest.mark.slow)
 FIFTH_BACKUP = pytest.param(f"{FIFTH}-backup", marks=pytest.mark.slow)
 SIXTH_BACKUP = pytest.param(f"{SIXTH}-backup", marks=pytest.mark.slow)
-BACKUPS = [THIRD_BACKUP, FOURTH_BACKUP, FIFTH_BACKUP, SIXTH_BACKUP]
+SEVENTH_BACKUP = pytest.param(f"{SEVENTH}-backup", marks=pytest.mark.slow)
+BACKUPS = [THIRD_BACKUP, FOURTH_BACKUP, FIFTH_BACKUP, SIXTH_BACKUP, SEVENTH_BACKUP]
 
 SCHEMA = """
 SELECT concat_ws(' ', c.relname, a.attname, format_type(a.atttypid, a.atttypmod), pg_get_expr(d.adbin, d.adrelid), a.attnotnull,

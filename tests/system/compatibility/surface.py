@@ -25,18 +25,7 @@ from django.urls import get_resolver
 
 STORED = Path(__file__).with_name("released.txt")
 OURS = ("config", "contests", "judging", "queue_contract", "runners", "tests")
-JOINING: list[str] = [
-    "config.shared.admin.decorators:DialogTexts",
-    "config.shared.admin.decorators:column",
-    "config.shared.admin.decorators:dialog_action",
-    "config.shared.admin.extensions:AdminExtension",
-    "config.shared.admin.extensions:register_extension",
-    "config.shared.admin.forms:ActionForm",
-    "config.shared.admin.forms:NoteForm",
-    "config.shared.admin.forms:ReasonForm",
-    "config.shared.admin.options:BaseAdmin",
-    "config.shared.admin.options:ReadOnlyAdmin",
-]
+JOINING: list[str] = []
 """The imports that the next release makes public, as `module:name`. Name their modules in docs/reference/python.md.
 
 No other import joins by itself, and neither does a new argument or attribute of a released one.

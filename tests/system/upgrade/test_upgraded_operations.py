@@ -1,26 +1,33 @@
-"""The data of 0.5.0 goes on working: API tokens, a webhook, an alert and an unwell runner."""
+"""The data of 0.5.0 and later goes on working: tokens, webhooks, alerts, opinions and kept answers."""
 
 import pytest
+from django.contrib.auth.models import User
 from django.db import connection
 from django.db.models import F
+from django.urls import reverse
 
-from contests.models import MessageState, Webhook
+from contests.models import MessageState, Participant, Webhook
+from contests.submissions.erase import erase_participant
 from contests.webhooks import managing
+from judging.health.current_alerts import current_alerts
 from judging.health.incidents import GRACE
 from judging.health.receivers import Address, Reached
 from judging.health.watch import watch
-from judging.models import ApiToken, Incident
+from judging.models import ApiToken, Incident, KeptAnswer
 from runners.models import Runner
 from tests.support import webhooks
+from tests.support.contests import logged_in
 from tests.support.machines import FULL
-from tests.support.releases import SIXTH, SIXTH_BACKUP
+from tests.support.reading import words
+from tests.support.releases import SEVENTH, SEVENTH_BACKUP, SIXTH, SIXTH_BACKUP
 from tests.support.tokens import post, showing
 
 pytestmark = [
     pytest.mark.django_db(transaction=True),
-    pytest.mark.parametrize("release", [SIXTH, SIXTH_BACKUP], indirect=True),
     pytest.mark.slow,
 ]
+since_0_5 = pytest.mark.parametrize("release", [SIXTH, SIXTH_BACKUP, SEVENTH, SEVENTH_BACKUP], indirect=True)
+since_0_6 = pytest.mark.parametrize("release", [SEVENTH, SEVENTH_BACKUP], indirect=True)
 
 
 @pytest.fixture(autouse=True)
@@ -33,6 +40,7 @@ def _soon_after_the_release_stopped(upgraded_site, release):
         )
 
 
+@since_0_5
 def test_tokens_keep_their_terms_but_do_not_come_back_with_a_backup(release):
     def statuses(secret):
         program = showing(secret)
@@ -57,6 +65,7 @@ def test_tokens_keep_their_terms_but_do_not_come_back_with_a_backup(release):
         }
 
 
+@since_0_5
 def test_the_webhook_sends_what_waited_and_signs_it_with_the_old_secret(release, settings, request):
     settings.WEBHOOKS_ALLOW_PRIVATE = True
     webhook = Webhook.objects.get()
@@ -79,6 +88,7 @@ def test_the_webhook_sends_what_waited_and_signs_it_with_the_old_secret(release,
     assert [message.state for message in webhook.messages.all()] == [MessageState.DELIVERED] * 4
 
 
+@since_0_5
 def test_the_runner_is_still_unwell_and_the_receiver_hears_only_of_its_repair(release, settings, monkeypatch):
     told = []
 
@@ -103,6 +113,41 @@ def test_the_runner_is_still_unwell_and_the_receiver_hears_only_of_its_repair(re
     Incident.objects.update(began_at=F("began_at") - GRACE)
     watch()
 
+    # 0.5.0 stored the cause as a part of the headline.
+    cause = f" {FULL}" if release.name == SIXTH else ""
     # The other lines are about the contests that only this runner can judge.
-    assert told.count(f"Resolved: hall-2 is unwell, and claims nothing. {FULL}") == 1
+    assert told.count(f"Resolved: hall-2 is unwell, and claims nothing.{cause}") == 1
     assert all(line.startswith("Resolved: ") for line in told)
+
+
+@since_0_6
+def test_opinions_still_confirm_one_verdict_and_prove_another_wrong(release):
+    director = logged_in(User.objects.get(username="director"))
+
+    def page_of(submission):
+        return words(director.get(reverse("jury_submission", args=["checked", submission])))
+
+    [alert] = [alert for alert in current_alerts() if alert.kind == "verdicts"]
+    assert (alert.red, alert.words.split(".")[0]) == (True, "lenient gives wrong verdicts")
+    assert "confirmed by lab-" in page_of(release.confirmed)
+    assert "lenient gave a wrong verdict." in page_of(release.disputed)
+
+
+def repeated(release, call):
+    script, key = showing(release.api_tokens["full"]), {"Idempotency-Key": "once"}
+    return script.post(call["path"], call["body"], content_type="application/json", headers=key).json()
+
+
+@since_0_6
+def test_kept_answers_are_repeated_until_their_team_is_erased_and_no_backup_has_them(release):
+    team = Participant.objects.get(name="Martens")
+    if release.from_backup:
+        assert not KeptAnswer.objects.exists()
+        return
+    for call in release.kept_calls:
+        assert repeated(release, call) == call["answer"]
+    assert repeated(release, release.blanked_call)["code"] == "key.erased"
+
+    erase_participant(team.id, by="user:1", reason="asked for it")
+
+    assert repeated(release, release.kept_calls[-1])["code"] == "key.erased"

@@ -22,7 +22,7 @@ from judging.models import AuditResult, StoredFile
 from tests.factories import logged_in
 from tests.support.fleets import Fleet
 from tests.support.reading import texts, words
-from tests.support.releases import FIFTH, FIFTH_BACKUP, SIXTH, SIXTH_BACKUP, schema
+from tests.support.releases import FIFTH, FIFTH_BACKUP, SEVENTH, SEVENTH_BACKUP, SIXTH, SIXTH_BACKUP, schema
 from tests.support.writing import Form
 
 pytestmark = [
@@ -31,7 +31,7 @@ pytestmark = [
     pytest.mark.slow,
 ]
 of_0_4 = pytest.mark.parametrize("release", [FIFTH, FIFTH_BACKUP], indirect=True)
-since_0_4 = pytest.mark.parametrize("release", [FIFTH, FIFTH_BACKUP, SIXTH, SIXTH_BACKUP], indirect=True)
+since_0_4 = pytest.mark.parametrize("release", [FIFTH, FIFTH_BACKUP, SIXTH, SIXTH_BACKUP, SEVENTH, SEVENTH_BACKUP], indirect=True)
 
 
 def browser_of(login):

@@ -8,6 +8,7 @@ import subprocess
 import sys
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
+from types import SimpleNamespace
 from unittest import mock
 from uuid import UUID
 
@@ -38,7 +39,7 @@ from contests.models import Activity, Assignment, ContestOptions, ContestSubmiss
 from contests.pools.routing import assign
 from contests.practice import copies
 from contests.runs.upkeep import prune_runs
-from contests.schedule import parts
+from contests.schedule import parts, prepare
 from contests.schedule.kinds import KINDS
 from contests.schedule.part_changes import SavePart
 from contests.schedule.store import change_times
@@ -61,11 +62,13 @@ from runners.agent.judging.details import EVIDENCE_ROLE
 from runners.agent.running import OUTPUT_ROLE, RAN
 from runners.models import Pool, Runner
 from tests import factories
+from tests.contests.opinions.conftest import Hall
 from tests.support import contests as people
 from tests.support import dropping, foreign_problems, machines, other_systems, runs, webhooks
 from tests.support import queue as verbs
 from tests.support.contest_api import Tool
 from tests.support.fleets import Fleet
+from tests.support.tokens import showing
 from tests.support.writing import Form
 
 BY = {"by": "user:1", "reason": "the jury's decision"}
@@ -189,6 +192,18 @@ def solved_warmest(account, activity):
     answer = factories.logged_in(account).post(f"/contests/{activity.slug}/submit", form)
     assert answer.status_code == 302, answer.content
     finish(member, {}, verdict="Accepted", score=100, maxScore=100)
+
+
+def sound_verdict(source):
+    return "Wrong answer" if source == "wrong" else "Accepted"
+
+
+def called_with_key(path, **body):
+    """Return a call with the key "once", and its answer."""
+    script, key = showing(api_tokens["full"]), {"Idempotency-Key": "once"}
+    answer = script.post(path, body, content_type="application/json", headers=key)
+    assert answer.status_code == 201, answer.content
+    return {"path": path, "body": body, "answer": answer.json()}
 
 
 call_command("migrate", verbosity=0)
@@ -361,6 +376,15 @@ practice = copies.enter(term, newcomer)
 member = fleet.join()
 solved_warmest(newcomer, practice)
 
+# A runner accepts everything. Two others confirm one of its verdicts, and prove the other wrong.
+checked = new_class("checked", opens_at=march(18), closes_at=None)
+sums = dropped(Round.objects.create(activity=checked, title="Sums"), "sums.zip", runs.SUM)
+hall = Hall(SimpleNamespace(problem=sums.assignment, ada=pupil(checked, "wagtails", "Wagtails")))
+lenient = hall.runner("lenient", lambda _: "Accepted")
+witnesses = [hall.runner(name, sound_verdict) for name in ("lab-1", "lab-2")]
+confirmed, disputed = hall.judged(lenient, "right"), hall.judged(lenient, "wrong")
+hall.idle(*witnesses, lenient)
+
 # A drop that waits for the worker.
 spring = new_class("spring", opens_at=exam.closes_at, closes_at=None)
 dropping.drop_from_page(teachers_browser, spring, {"waiting.zip": dropping.archive(dropping.problem("Waiting"))})
@@ -398,6 +422,14 @@ director = User.objects.get(username="director")
 terms = {"full": {}, "reading": {"is_read_only": True}, "of one contest": {"contest": term.id}, "revoked": {}}
 api_tokens = {name: add_token(director, name=name, **limits)[1] for name, limits in terms.items()}
 revoke_tokens(name="revoked")
+
+# Answers that are kept for a repeat. Deleting a contest blanks the first.
+blanked_call = called_with_key("/api/v1/activities/spring/teams", teams=[{"name": "Stoats"}])
+prepare.remove(new_class("unused").id)
+kept_calls = [
+    called_with_key("/api/v1/activities", title="Scripted"),
+    called_with_key("/api/v1/activities/scripted/teams", teams=[{"name": "Martens"}]),
+]
 
 # A runner's disk is full. The second watch tells the receiver of the alerts.
 unwell = machines.reference_runner("hall-2")
@@ -457,6 +489,10 @@ facts = {
     "unseen": unseen,
     "alert_urls": settings.ALERT_URLS,
     "unwell_bearer": unwell.box.token,
+    "confirmed": confirmed.id,
+    "disputed": disputed.id,
+    "blanked_call": blanked_call,
+    "kept_calls": kept_calls,
 }
 (folder / "facts.json").write_text(json.dumps(facts, default=str, indent=2))
 shutil.make_archive(str(Path(__file__).with_name(sys.argv[1])), "zip", folder)
