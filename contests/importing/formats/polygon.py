@@ -8,7 +8,7 @@ from pathlib import Path
 from xml.etree.ElementTree import Element, ParseError, fromstring
 
 from contests.importing.formats.graders import Streams, include
-from contests.importing.formats.polygon_generating import LANGUAGES, PYTHON_2, USE_FULL_PACKAGE, IncompleteTest, Planner
+from contests.importing.formats.polygon_generating import PYTHON_2, USE_FULL_PACKAGE, IncompleteTest, Planner, stated_language
 from contests.importing.formats.polygon_statements import read_statements
 from contests.importing.formats.problem import Checking, Group, Problem, Solution, Test, in_order_of_needs
 from contests.importing.formats.programs import HEADERS, headers_beside, mentions
@@ -34,7 +34,12 @@ KEYS = frozenset(
     | {"time-limit", "memory-limit", "test-count", "input-path-pattern", "answer-path-pattern", "tests", "groups"}
     | {"checker", "interactor", "validator", "validators", "solutions"}
 )
-POLYGON_OWN = ("scripts/*.sh", "scripts/*.bat", "files/tests/**/*", "files/towin.*")
+POLYGON_OWN = (
+    *("doall.*", "wipe.*", "scripts/*.sh", "scripts/*.bat", "stresses/[0-9]*", "tags"),
+    *("files/tests/**/*", "files/towin.*", "files/CrossRun.jar", "files/runexe.exe"),
+    *("statements/*/problem-properties.json", "statement*/*/example.[0-9]*"),
+)
+"""Polygon writes these, and `problem.xml` does not list them."""
 CALLS_QUITP = rb"(?m)^(?![ \t]*/?\*)(?:(?!//).){0,500}?\bquitp\s*\("
 """Except in a comment."""
 
@@ -93,7 +98,7 @@ def _testset(root: Element, source: Source) -> tuple[Element, Element]:
 
 
 def _account_for_listed(root: Element, judging: Element, testset: Element, source: Source) -> None:
-    """All that `problem.xml` lists has a purpose that Polygon knows. The scripts and the tests of its programs are Polygon's own."""
+    """All that `problem.xml` lists has a purpose that Polygon knows."""
     paths = (source.find(element.get("path")) for element in root.iterfind(".//*[@path]"))
     source.explained.update(filter(None, paths))
     for pattern in POLYGON_OWN:
@@ -216,7 +221,7 @@ def _solutions(root: Element, source: Source) -> Iterator[Solution]:
             tag, name, kind = solution.get("tag", ""), element.get("path", ""), element.get("type", "")
             path = source.find(name)
             if path and tag in EXPECTED and kind not in PYTHON_2:
-                yield Solution(path, EXPECTED[tag], next((language for part, language in LANGUAGES.items() if part in kind), None))
+                yield Solution(path, EXPECTED[tag], stated_language(kind))
             else:
                 why = "missing" if not path else "in Python 2" if kind in PYTHON_2 else f"tagged {tag:.50}"
                 source.notes.append(f"The solution {name:.200} was left out: it is {why}.")

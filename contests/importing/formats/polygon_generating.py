@@ -19,6 +19,9 @@ USE_FULL_PACKAGE = "Download the full package (Linux) from Polygon."
 LANGUAGES = {"pypy3": "pypy3", "++11": "cpp11", "++14": "cpp14", "++17": "cpp17", "++20": "cpp20", "++23": "cpp23"}
 """By a part of a source's `type`."""
 
+OLD_COMPILERS = {"cpp.g++": "cpp11", "cpp.g++0x": "cpp11", "cpp.ms": "cpp11", "cpp.ms2017": "cpp17"}
+"""By the whole `type`, which names no standard. C++11 is the oldest that runners have."""
+
 PYTHON_2 = frozenset({"python.2", "python.pypy2"})
 STATEMENT_TEMPLATES = frozenset({".tex", ".sty", ".ftl"})
 TARGET = re.compile(r"\{[0-9,\s-]*\}|[0-9]+|\$")
@@ -194,8 +197,13 @@ def _languages(element: Element) -> list[str]:
     language = language_of(PurePosixPath(element.get("path", "")).name)
     if language is None:
         return []
-    stated = [name for part, name in LANGUAGES.items() if part in kind]
-    return list(dict.fromkeys([*stated, *FALLBACKS.get(language.family, []), language.id]))
+    names = [stated_language(kind), *FALLBACKS.get(language.family, []), language.id]
+    return list(dict.fromkeys(filter(None, names)))
+
+
+def stated_language(kind: str) -> str | None:
+    """Return the language that a source's `type` asks for. None leaves it to the file's extension."""
+    return next((name for part, name in LANGUAGES.items() if part in kind), OLD_COMPILERS.get(kind))
 
 
 def _stem(name: str) -> str:

@@ -79,7 +79,7 @@ def output_validator(checking: Checking, source: Source) -> Files:
     if checking.order:
         settings["order"] = checking.order
     macros = ["-DCMS"] if checking.protocol == "cms" else []  # CMS's testlib prints shares only with this macro.
-    flags = shlex.join(["-O2", "-I.", *macros, *checking.flags])
+    flags = shlex.join(["-O2", "-fsigned-char", "-I.", *macros, *checking.flags])
     for role, path in (("checker", checking.checker), ("interactor", checking.interactor)):
         if path is None:
             continue

@@ -145,6 +145,9 @@ def _ask_for_answers(problem: Problem, source: Source) -> None:
     """Give teams the inputs of an output-only task, and take their answers under the names of both TPS and CMS."""
     tests = [test for group in problem.groups for test in group.tests]
     problem.attachments |= {f"tests/{test.name}.in": test.input for test in tests if test.input}
+    if problem.generators:
+        # These are TPS's copies of the inputs. The originals are not there yet to compare them with.
+        source.explained.update(source.files("public/tests", "*.in"))
     problem.features.add(CMS_ANSWER_NAMES)
     source.mended.add(Mistake.ANSWER_NAMES)
     source.notes.append("Teams call the answer to the test NAME either output_NAME.txt or NAME.out.")

@@ -257,3 +257,27 @@ def test_the_keys_of_a_tps_export_do_not_change_the_unit_of_a_tasks_own_memory_l
     package, _ = converted(tmp_path, tps(task_type="Batch", memory_limit=memory))
 
     assert package.limits.memory_bytes == 512 << 20
+
+
+def test_the_files_that_polygon_itself_writes_get_no_warning(tmp_path):
+    own = {
+        "statements/english/problem-properties.json": '{"timeLimit":1500}',
+        "statement-sections/english/example.01": "score 5\n",
+        "stresses/001": '{"timeLimit":1000}',
+        "files/CrossRun.jar": "PK",
+        "files/runexe.exe": "MZ",
+    }
+
+    _, notes = converted(tmp_path, polygon() | own | {"statements/limits.json": '{"timeLimit":9}'})
+
+    assert notes.count("warning:") == 1
+    assert "what they are for: statements/limits.json." in notes
+
+
+def test_the_public_inputs_of_tps_get_no_warning_before_the_tests_are_generated(tmp_path):
+    settings = tps(type="OutputOnly")["problem.json"]
+    public = {"public/tests/02.in": "20 30\n"}
+
+    _, notes = converted(tmp_path, TPS | {"problem.json": settings} | public)
+
+    assert "what they are for" not in notes

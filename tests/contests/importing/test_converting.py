@@ -321,3 +321,12 @@ def test_quitp_in_a_comment_leaves_a_problem_pass_fail(tmp_path):
     files = polygon(checker="check.cpp") | {"files/check.cpp": "int main() {\n  // quitp(5);\n  /* quitp(1) */\n}"}
 
     assert not converted(tmp_path, files)[0].metadata.scoring
+
+
+@pytest.mark.parametrize(("kind", "language"), [("cpp.g++", "cpp11"), ("cpp.ms2017", "cpp17"), ("cpp.g++14", "cpp14")])
+def test_a_solution_from_polygon_gets_the_standard_of_its_compiler(tmp_path, kind, language):
+    solutions = f'<solutions><solution tag="main"><source path="a.cpp" type="{kind}"/></solution></solutions>'
+
+    package, _ = converted(tmp_path, polygon(assets=solutions) | {"a.cpp": "int main() {}"})
+
+    assert language in (package.root / "submissions/submissions.yaml").read_text()
