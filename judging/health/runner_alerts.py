@@ -16,6 +16,7 @@ from judging.health.coverage import Covers
 from judging.health.why_waiting import Obstacle, language_title
 from judging.models import ProblemVersion
 from judging.text import identifier, listed
+from runners.abilities import machine_document
 from runners.agent.judging.languages import LIBRARIES
 from runners.models import IS_FLEET, Runner, RunnerState, pools_of
 
@@ -148,10 +149,15 @@ def _paused() -> Iterator[Alert]:
 
 
 def unequal_pools(now: datetime) -> dict[str, Alert]:
-    """Return, by the pool's name, how its runners differ in compilers or speed."""
+    """Return, by the pool's name, how its runners differ in architecture, compilers or speed."""
     declared = _present(now).exclude(versions={}, speed_ms=None)
     pools: dict[str, list[Machine]] = defaultdict(list)
-    for name, tags, versions, speed_ms in declared.values_list("name", "tags", "versions", "speed_ms"):
+    rows = declared.values_list("name", "tags", "versions", "speed_ms", "machine")
+    for name, tags, versions, speed_ms, machine in rows:
+        arch = machine_document(machine).get("arch")
+        if arch and isinstance(arch, str) and arch.isprintable():
+            # It is compared like a compiler's version.
+            versions["arch"] = f"the architecture {arch:.32}"
         for pool in pools_of(tags):
             pools[pool].append(Machine(name, versions, speed_ms))
     found = {}

@@ -245,12 +245,14 @@ MANY_LIBRARIES = ", ".join(f"library{number} 1.0" for number in range(30))
         ({"versions": {"cpp": "g++ 12.2.0"}, "speedMs": 59}, ""),
         ({"versions": {"python3": "python3 3.13.1"}}, ""),
         ({"versions": {"cpp": "g++ 14.1.0"}}, "hall-1 has g++ 12.2.0 and hall-2 has g++ 14.1.0."),
+        ({"arch": "aarch64", "speedMs": 40}, "hall-1 has the architecture x86_64 and hall-2 has the architecture aarch64."),
+        ({"arch": ["odd"], "speedMs": 40}, ""),
         ({"speedMs": 60}, "hall-2 needs 1.5 times as long as hall-1."),
         ({"speedMs": 400, "tags": ["slow"]}, ""),
     ],
 )
 def test_a_pool_whose_runners_differ_gets_a_note(hall_1, operator, second, difference):
-    describe(hall_1, versions={"cpp": "g++ 12.2.0"}, speedMs=40)
+    describe(hall_1, versions={"cpp": "g++ 12.2.0"}, speedMs=40, arch="x86_64")
     reference_runner("hall-2", **second)
 
     notes = alerts(red=False)
