@@ -32,8 +32,6 @@ def misbehaved(outcome: Outcome, limits: RunLimits) -> Bad | None:
             return Verdict.TIME_LIMIT, f"more than {limits.time_ms} ms of CPU time"
         case Ended.IDLE if not outcome.lacked_processes:
             return Verdict.TIME_LIMIT, f"idle: not over after {outcome.wall_ms} ms, {outcome.cpu_ms} ms of them at work"
-        case Ended.DESERTED:
-            return None
     return _crash(outcome) if outcome.status else None
 
 

@@ -15,10 +15,10 @@ from runners.agent.sandbox.process import PIPE_BYTES, Vessel
 from runners.agent.sandbox.run import Cancelled, Command, Ended, Limits, Outcome, Usage
 
 STDERR_BYTES = 256 << 10
-"""Kept of stderr; the rest is only counted."""
+"""Kept of the beginning of stderr, and as much of its end, where a runtime says why it gave up."""
 
 FAREWELL_BYTES = 1 << 20
-"""A program may write this much to a partner that has ended. One that writes more would write for ever."""
+"""An interactor may write this much to a program that has ended. One that writes more would write for ever."""
 
 SHORTEST_S, LONGEST_S = 0.002, 0.1
 CORES = os.cpu_count() or 1
@@ -73,6 +73,7 @@ class Watched:
         self.partner: Watched | None = None
         """The other side of a dialogue. While that one works, this one can only wait."""
 
+        self.is_interactor = False
         self.line: Line | None = None
         """Leads to the partner."""
 
@@ -108,7 +109,8 @@ class Watched:
         piece = os.read(fd, PIPE_BYTES)
         self.written += len(piece)
         if fd == self.vessel.stderr:
-            self._stderr += piece[: STDERR_BYTES - len(self._stderr)]
+            self._stderr += piece
+            del self._stderr[STDERR_BYTES:-STDERR_BYTES]
         else:
             self._stdout.write(piece)
         return bool(piece)
@@ -118,10 +120,11 @@ class Watched:
         self.partner, self.line = partner, line
 
     def speak_to_nobody(self, line: Line) -> bool:
-        """Take what it writes to a partner that has ended, and stop it if it does not stop by itself. False at the end."""
+        """Take what it writes to a partner that has ended. False at the end."""
         piece = os.read(line.reading, PIPE_BYTES)
         self._unheard += len(piece)
-        if self._unheard > FAREWELL_BYTES:
+        # A submission runs on to its end or its time limit. Its speed would decide between two limits.
+        if self.is_interactor and self._unheard > FAREWELL_BYTES:
             self.stopped = Ended.DESERTED
             self.end()
         return bool(piece) and self.stopped is None
@@ -260,9 +263,10 @@ class Readable:
 
 
 def watch(runs: Sequence[Watched], cancelled: Cancelled) -> None:
-    """Watch until every run has ended. Raises Interrupted."""
+    """Watch until every run has ended. Of two, the second is the interactor. Raises Interrupted."""
     readable = Readable()
     for run in runs:
+        run.is_interactor = run is not runs[0]
         for fd in (run.vessel.stdout, run.vessel.stderr, run.vessel.done):
             readable.add(fd, run)
     under_way = list(runs)

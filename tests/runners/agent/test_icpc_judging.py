@@ -267,7 +267,7 @@ MANY = "for n in range(10): print(99, flush=True); input()\n"
         (BISECT + "exit(4)", "Runtime error"),
         (BISECT + "while True: pass", "Time limit exceeded"),
         (BISECT + "for _ in range(9): print('x' * 9999, flush=True)", "Accepted"),
-        (BISECT + "while True: print('x' * 9999, flush=True)", "Accepted"),
+        (BISECT + "while True: print('x' * 9999, flush=True)", "Time limit exceeded"),
         ("print(700, flush=True)", "Wrong answer"),
         ("print(700, flush=True); exit(3)", "Runtime error"),
         ("print(600, flush=True)", "Accepted"),
@@ -282,6 +282,18 @@ MANY = "for n in range(10): print(99, flush=True); input()\n"
 )
 def test_a_dialogue_is_decided_as_the_format_says(judge, source, verdict):
     assert judge(GUESSED, source, config=QUICK).verdict == verdict
+
+
+@pytest.mark.parametrize(
+    ("last_line", "verdict"),
+    [
+        ("while True: sum(range(9999)); print(37)", "Time limit exceeded"),
+        ("print('37 ' * 10**6); 1 / 0", "Runtime error"),
+        ("print('37 ' * 10**6)", "Accepted"),
+    ],
+)
+def test_after_acceptance_it_counts_how_a_program_ends_and_not_what_it_writes(judge, last_line, verdict):
+    assert judge(GUESSED, BISECT + last_line, config=QUICK).verdict == verdict
 
 
 @pytest.mark.parametrize("guess", [500, 501])

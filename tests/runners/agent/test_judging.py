@@ -345,8 +345,9 @@ while True:
         ("print(50, flush=True)\nwhile True: pass", "Time limit exceeded"),
         (BISECT + "raise SystemExit(4)", "Runtime error"),
         ("import time; time.sleep(60)", "Time limit exceeded"),
+        (BISECT + "while True: print('x' * 9999)", "Time limit exceeded"),
     ],
-    ids=["right", "too many guesses", "leaves at once", "crashes", "loops", "crashes after acceptance", "waits for ever"],
+    ids=["right", "too many guesses", "leaves at once", "crashes", "loops", "crashes after acceptance", "waits for ever", "writes on"],
 )
 def test_a_dialogue_is_decided_by_who_ended_first(package, judge, source, verdict):
     config = (
