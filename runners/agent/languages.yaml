@@ -28,7 +28,7 @@
 #   out_of_memory  what a program's standard error holds when it had to give up for want of memory
 #   crash          what a checker's standard error holds when it crashed, in a language where that ends with the code 1 of a refusal;
 #                  * stands for any text. Name more than one line: a checker may quote a line that only looks like a crash
-#   environ        environment variables for `compile` and `run`
+#   environ        environment variables for `compile` and `run`. A language's are added to its family's
 #   sees           files and folders outside /usr that the commands read; * stands for any part of a name
 #   try            a program that prints the line that it reads. While it fails, the language is withdrawn
 #   library        a program that uses the whole standard library, and prints the path of each of its files. While it fails, or one of
@@ -48,7 +48,8 @@
 c:
   extensions: [.c]
   version: gcc --version
-  compile: gcc -std={standard} -O2 -x c -pipe -fdiagnostics-color=never -o main {source} -lm
+  # On Arm a char would be unsigned, and so never equal to EOF.
+  compile: gcc -std={standard} -O2 -fsigned-char -x c -pipe -fdiagnostics-color=never -o main {source} -lm
   # From GCC 14 on, a missing declaration or a pointer of another type is an error.
   lenient: {(.): -fpermissive}
   keep: main
@@ -79,7 +80,7 @@ c:
 cpp:
   extensions: [.cpp, .cc, .cxx, .c++, .cp, .C]
   version: g++ --version
-  compile: g++ -std={standard} -O2 -x c++ -pipe -fdiagnostics-color=never -o main {source} -lm
+  compile: g++ -std={standard} -O2 -fsigned-char -x c++ -pipe -fdiagnostics-color=never -o main {source} -lm
   # GCC 13 and 14 refuse `#pragma GCC target` above the allocator's header. And newer headers include fewer others.
   # C's headers are preferred, because a `#define _GLIBCXX_DEBUG` must come before all of C++.
   lenient:
@@ -180,7 +181,7 @@ python:
       compile: pypy3 -I -X int_max_str_digits=0 -m py_compile {source}
       run: pypy3 {program}
       # The delta would be an eighth of the machine's memory.
-      environ: {PYTHONINTMAXSTRDIGITS: "0", PYPY_GC_MAX: "{mib}MB", PYPY_GC_MAX_DELTA: "{mib}MB"}
+      environ: {PYPY_GC_MAX: "{mib}MB", PYPY_GC_MAX_DELTA: "{mib}MB"}
       memory: 64
 
 java:
@@ -273,8 +274,14 @@ typescript:
   extensions: [.ts]
   version: tsc --version
   compile: >-
-    tsc --target es2022 --module commonjs --strict false --skipLibCheck --types node --outDir out
+    tsc --target es2022 --lib es2022 --module commonjs --strict false --skipLibCheck --types node --outDir out
     --typeRoots /usr/local/lib/node_modules/@types,/usr/lib/node_modules/@types,/usr/share/nodejs/@types {source}
+  # In a module, a program's own `class Event` hides the global one. Old types of Node.js leave TextDecoder to `dom`.
+  # These cannot be in `compile`: tsc 4 has no es2023, and --esModuleInterop breaks `import * as process`.
+  lenient:
+    (.): --moduleDetection force --lib es2022,dom,dom.iterable
+    '\.(findLast|findLastIndex|toReversed|toSorted|toSpliced|with)\b': --lib es2023,dom,dom.iterable
+    '\b(import)\s+[\w$]+\s*(?:,|from\b)': --esModuleInterop
   keep: out
   run: node --max-old-space-size={mib} --max-semi-space-size=16 --stack-size={stack_kib} {program}/{main}.js
   entry: [main.ts]
@@ -315,7 +322,8 @@ go:
   extensions: [.go]
   bad_names: '(.*[^A-Za-z0-9].*)'
   version: go version
-  compile: go build -trimpath -o main {source}
+  # Without the mode, a package that is not `main` would leave a library.
+  compile: go build -buildmode=exe -trimpath -o main {source}
   keep: main
   run: ./{program}
   environ: {GOMEMLIMIT: "{memory}B", CGO_ENABLED: "0", GOTOOLCHAIN: local, GOPROXY: "off"}
@@ -342,7 +350,7 @@ go:
 rust:
   extensions: [.rs]
   version: rustc --version
-  compile: rustc --edition 2021 -C opt-level=2 --crate-name main -o main {source}
+  compile: rustc --edition 2021 -C opt-level=2 --crate-name main --crate-type bin -o main {source}
   keep: main
   run: ./{program}
   entry: [main.rs]

@@ -1,5 +1,6 @@
 """From sources to programs: compiled in the same box as everything else, under limits of their own."""
 
+import contextlib
 import io
 import json
 import re
@@ -35,6 +36,8 @@ ENVIRON = {
 """Of compilers, submissions and the jury's programs alike."""
 
 JAR = "main.jar"
+MANIFEST = "META-INF/MANIFEST.MF"
+NO_MAIN = "no class has a main method"
 RUN = "run"
 IMPORT = re.compile(r"""(?m)^(?:import\b.{0,200}?|(?:const|let|var) .{0,200}?require\()["']\./([\w./-]+)|^(?:from|import) (\w+)""")
 
@@ -243,20 +246,46 @@ def _built(language: Language, source: Source, kept: Mapping[str, Blob], log: st
         files = {name: Blob.of(blob.read()) for name, blob in source.files.items()}
         return Built(Program(language, files, f"./{source.name}", stem), log)
     if not language.jar:
-        return Built(Program(language, kept, language.keep, stem), log)
+        program = Program(language, kept, language.keep, stem)
+        if "-jar {program}" in " ".join(language.run) and program.entry.endswith(".jar"):
+            return _with_main_class(program, log)
+        return Built(program, log)
     with holding(*kept.values()):
         classes = {name.removeprefix(f"{language.keep}/"): blob.read() for name, blob in kept.items()}
     main = main_class(classes, stem)
     if main is None:
-        return Built(None, f"{log}\nno class has a main method".strip())
+        return Built(None, f"{log}\n{NO_MAIN}".strip())
     return Built(Program(language, {JAR: Blob.of(jar(classes))}, JAR, main), log)
 
 
-def main_class(classes: Mapping[str, bytes], stem: str) -> str | None:
+def _with_main_class(program: Program, log: str) -> Built:
+    """Name the class to start in a jar. Kotlin's compiler does so only if it finds exactly one `main`."""
+    with contextlib.closing(program):
+        packed = io.BytesIO(program.files[program.entry].read())
+    try:
+        with zipfile.ZipFile(packed) as archive:
+            if sum(entry.file_size for entry in archive.infolist()) > PROGRAM_BYTES:
+                return Built(None, STOPPED[Ended.OUTPUT])
+            files = {name: archive.read(name) for name in archive.namelist()}
+    except zipfile.BadZipFile:
+        return Built(None, "The compiler left a damaged jar.", is_doubtful=True)
+    if b"Main-Class:" not in files.get(MANIFEST, b""):
+        # The functions of a-b.kt are in the class A_bKt, and those of 1.kt in _1Kt.
+        stem = re.sub(r"\W|^(?=\d)", "_", program.main[:1].upper() + program.main[1:])
+        classes = {name: code for name, code in files.items() if name.endswith(".class")}
+        main = main_class(classes, f"{stem}Kt", stem, program.main)
+        if main is None:
+            return Built(None, f"{log}\n{NO_MAIN}".strip())
+        files[MANIFEST] = f"Main-Class: {main}\n".encode() + files.get(MANIFEST, b"")
+        packed = io.BytesIO(jar(files))
+    return Built(replace(program, files={program.entry: Blob.of(packed.getvalue())}), log)
+
+
+def main_class(classes: Mapping[str, bytes], *stems: str) -> str | None:
     """The class to start: the one called like the source, else `Main`, else the first that has a main method."""
     ranks = {name.removesuffix(".class"): main_rank(code) for name, code in sorted(classes.items())}
     able = [name for name, rank in ranks.items() if rank]
-    for wanted in (stem, "Main"):
+    for wanted in (*stems, "Main"):
         if wanted in able:
             return wanted  # A namesake in a package must not replace the problem's grader.
         for name in able:

@@ -67,7 +67,11 @@ def _family(family: str, said: Any, reading: Reading) -> Iterator[Language]:
         return
     for name, differing in own.items():
         if isinstance(differing, Mapping):
-            yield _language(family, str(name).lower(), {**members, **differing}, reading)
+            merged = {**members, **differing}
+            shared, added = members.get("environ"), differing.get("environ")
+            if isinstance(shared, Mapping) and isinstance(added, Mapping):
+                merged["environ"] = {**shared, **added}
+            yield _language(family, str(name).lower(), merged, reading)
         else:
             reading.fault(f"{family}.languages.{name}", "must be an object")
 

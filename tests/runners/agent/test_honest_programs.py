@@ -66,6 +66,18 @@ print(down(50000))""",
         for (let i = 0; i < 30; i++) again.fill(6);
         console.log(kept[0] + again[0]);""",
     "typescript: no strict types": "const a = [3, 4];\nfunction show(n) { console.log(n); }\nshow(a.pop() + a.pop());",
+    "typescript: a browser's names": """const name = 3, top = 4;
+        class Node { constructor(public v: number) {} }
+        console.log(new Node(name + top).v);""",
+    "typescript: names of Node.js": "class Event { at = 3 }\nconst performance = 4;\nconsole.log(new Event().at + performance);",
+    "typescript: a default import": 'import fs from "fs";\nfs.writeSync(1, new TextEncoder().encode("7"));',
+    "typescript: a whole import": 'import * as fs from "fs";\nfs.writeSync(1, "7");',
+    "typescript: newer methods": "const name = [7, 9];\nconsole.log(name.findLast(n => n < 8));",
+    "kotlin: a helper with a main": """object Gen { @JvmStatic fun main(args: Array<String>) { println(1) } }
+        fun main() { println(listOf(3, 4).sum()) }""",
+    "kotlin: two objects in a package": """package a.b
+        object Gen { @JvmStatic fun main(args: Array<String>) { println(1) } }
+        object Main { @JvmStatic fun main(args: Array<String>) { println(7) } }""",
 }
 
 
@@ -110,6 +122,32 @@ def test_a_sound_library_passes_and_a_wrong_program_does_not(trial_of, name):
 
     assert built.program is None
     assert built.log
+
+
+@pytest.mark.parametrize(
+    ("name", "source"),
+    [
+        ("kotlin", "fun solve() { println(7) }"),
+        ("go", "package solution\nfunc main() {}"),
+        ("rust", '#![crate_type = "lib"]\npub fn solve() {}'),
+        ("haskell", "module Solution where\nsolve = print 7"),
+    ],
+)
+def test_what_cannot_start_does_not_compile(trial_of, name, source):
+    built = compiled(*trial_of(name), source)
+
+    assert built.program is None
+    assert "main" in built.log.lower()
+
+
+@pytest.mark.parametrize("name", ["c", "cpp"])
+def test_a_char_is_signed_also_with_the_default_of_arm(trial_of, name):
+    trial, language = trial_of(name)
+    compiler, *flags = language.compile
+    on_arm = replace(language, compile=(compiler, "-funsigned-char", *flags))
+    source = '#include <stdio.h>\nint main() { char c = getchar(); printf("%d", c == EOF); }'
+
+    assert printed(trial, on_arm, source) == b"1"
 
 
 def test_a_cached_recursion_passes_unless_teams_are_warned(trial_of):

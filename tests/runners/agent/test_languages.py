@@ -276,3 +276,21 @@ def test_csharp_has_its_big_integers(judge, package):
     } }"""
 
     assert judge(package(), "csharp", "a.cs", source).verdict == "Accepted"
+
+
+def test_the_environment_of_a_language_adds_to_that_of_its_family(own):
+    found = own("go: {languages: {go: {environ: {GOGC: '50', GOPROXY: direct}}}}")
+
+    assert found["go"].environ == {**TABLE["go"].environ, "GOGC": "50", "GOPROXY": "direct"}
+
+
+@pytest.mark.box
+@pytest.mark.languages("java")
+@pytest.mark.parametrize("start", ["greedy.run()", "new Thread(greedy).start()"])
+def test_debugging_output_does_not_hide_a_lack_of_memory(package, judge, start):
+    source = """public class A { public static void main(String[] a) {
+        System.err.println(new String(new char[700000]));
+        Runnable greedy = () -> System.out.println(new long[100000000].length);
+        START; } }""".replace("START", start)
+
+    assert judge(package(roomy(128), SUM), "java", "A.java", source).verdict == "Memory limit exceeded"
