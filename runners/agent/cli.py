@@ -19,6 +19,7 @@ from runners.agent.packages.cache import CAPACITY
 from runners.agent.packages.sizes import max_package_bytes
 from runners.agent.sandbox import UNPRIVILEGED_UID, BoxSettings, Cancelled
 from runners.agent.worker import agent
+from runners.agent.worker.init import stopping_signals
 from runners.agent.worker.job import MAX_LEASE_S, MIN_LEASE_S
 from runners.agent.worker.log import set_up_logging
 from runners.agent.worker.loop import Habits
@@ -163,7 +164,7 @@ def _verify(asked: argparse.Namespace) -> int:
 def _stopped_by_signal() -> Cancelled:
     """Return what says whether this process was told to stop. Whoever asks it ends the run first, so that nothing is left behind."""
     told = threading.Event()
-    for number in (signal.SIGTERM, signal.SIGINT, signal.SIGHUP):
+    for number in stopping_signals():
         signal.signal(number, lambda *_: told.set())
     return told.is_set
 

@@ -37,8 +37,9 @@ from runners.agent.packages.features import FEATURES
 from runners.agent.problem_types import PROBLEM_TYPES
 from runners.agent.sandbox import UNPRIVILEGED_UID, BoxSettings
 from runners.agent.sandbox.reopening import ReopeningBox
+from runners.agent.worker.init import stopping_signals
 from runners.agent.worker.judge_job import Workshop
-from runners.agent.worker.log import Bars
+from runners.agent.worker.log import Bars, leave_closed_terminal
 from runners.agent.worker.loop import Habits, Phase, Worker
 from runners.agent.worker.opinions import Opinions
 from runners.agent.worker.precompile import Precompile
@@ -135,7 +136,7 @@ class Agent:
 
     def run(self) -> int:
         """Until the end; answers the exit code."""
-        for number in (signal.SIGTERM, signal.SIGINT):
+        for number in stopping_signals():
             signal.signal(number, self._on_signal)
         with Bars() as bars:
             # Daemons: one that hangs in a call must not keep a stopping agent alive.
@@ -197,7 +198,10 @@ class Agent:
         self._drain.set()
 
     def _on_signal(self, number: int, _frame: FrameType | None) -> None:
-        if self._stop.is_set():
+        if number == signal.SIGHUP:
+            # The shell sends it, and then the kernel. So a second one is no reason to hurry.
+            leave_closed_terminal()
+        elif self._stop.is_set():
             os._exit(128 + number)
         if number == signal.SIGTERM and self._settings.drain_s and not self._drain.is_set():
             log.info("draining: the present jobs have %d seconds to finish", self._settings.drain_s)

@@ -13,6 +13,13 @@ FORWARDED = frozenset({signal.SIGTERM, signal.SIGINT, signal.SIGHUP, signal.SIGQ
 AWAITED = FORWARDED | {signal.SIGCHLD}
 
 
+def stopping_signals() -> list[signal.Signals]:
+    """Return the signals that stop a command. A closed terminal does, except under `nohup`."""
+    if signal.getsignal(signal.SIGHUP) == signal.SIG_IGN:
+        return [signal.SIGTERM, signal.SIGINT]
+    return [signal.SIGTERM, signal.SIGINT, signal.SIGHUP]
+
+
 def below_an_init(work: Callable[[], int]) -> int:
     """Do the work; as the first process, in a child, and wait for everything there is meanwhile. Answers the work's exit code."""
     if os.getpid() != 1:

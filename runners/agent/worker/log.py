@@ -1,6 +1,7 @@
 """Show the progress of judging to a person at a terminal, and log everything else."""
 
 import logging
+import os
 import sys
 from types import TracebackType
 from typing import Self
@@ -53,6 +54,14 @@ def console() -> Console:
 
 
 _CONSOLE = Console(stderr=True)
+
+
+def leave_closed_terminal() -> None:
+    """Discard further output if the terminal is gone. Each write to it would raise an error."""
+    try:
+        os.write(sys.stderr.fileno(), b"")
+    except OSError:
+        os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stderr.fileno())
 
 
 def set_up_logging() -> None:

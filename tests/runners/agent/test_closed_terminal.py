@@ -1,0 +1,56 @@
+"""A runner whose terminal closes, as at the end of an SSH session."""
+
+import contextlib
+import os
+import signal
+import subprocess
+import sys
+
+import pytest
+
+from tests.runners.agent.server import FakeServer
+from tests.support.judging import PLAIN, zipped
+from tests.support.other_user import ROOT
+
+pytestmark = [pytest.mark.slow, pytest.mark.server, pytest.mark.languages("python3")]
+
+
+@pytest.fixture
+def judging(package, tmp_path):
+    """`judging(seconds, *launcher)`: the server, and a runner that holds a job of that length."""
+    with contextlib.ExitStack() as stack:
+
+        def start(seconds, *launcher, terminal=subprocess.DEVNULL):
+            server = stack.enter_context(contextlib.closing(FakeServer()))
+            content = zipped(package(PLAIN.replace("1000", "30000")), tmp_path / "package.zip").read_bytes()
+            server.submit(content, f"import time\ntime.sleep({seconds})".encode())
+            command = [*launcher, sys.executable, "-m", "runners.agent", "run", "--unsafe"]
+            command += ["--server", server.url, "--state", tmp_path / "state"]
+            runner = subprocess.Popen(command, cwd=ROOT, stdin=terminal, stdout=terminal, stderr=terminal)
+            stack.enter_context(runner)
+            stack.callback(runner.terminate)
+            server.until(lambda: server.called("progress"))
+            return server, runner
+
+        yield start
+
+
+def test_it_gives_its_job_back(judging):
+    ours, terminal = os.openpty()
+    server, runner = judging(80, "env", "--default-signal=HUP", "setsid", "--ctty", terminal=terminal)
+
+    os.close(terminal)
+    os.close(ours)
+    runner.send_signal(signal.SIGHUP)
+
+    assert runner.wait(60) == 0
+    assert server.called("release")
+
+
+def test_under_nohup_it_goes_on(judging):
+    server, runner = judging(1, "nohup")
+
+    runner.send_signal(signal.SIGHUP)
+
+    server.until(lambda: server.results)
+    assert runner.poll() is None
