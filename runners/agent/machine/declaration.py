@@ -12,8 +12,11 @@ from runners.agent.watchdog import resting
 from runners.agent.worker.troubles import Troubles
 
 log = logging.getLogger(__name__)
-AGAIN_S = 60.0
-"""Another machine with this key may have replaced the description, or a proxy may have swallowed it."""
+AGAIN_S = 15.0
+"""Another machine with this key may have replaced the description, or a proxy may have swallowed it.
+
+The fault of such a copy keeps jobs from this runner until then.
+"""
 
 
 class Declaration:

@@ -8,6 +8,7 @@ from pathlib import Path
 
 import pytest
 
+from judging import queue
 from judging.models import Delivery, Job, Result
 from runners.models import Runner
 from tests.support import needs
@@ -206,3 +207,13 @@ def test_two_servers_send_one_message_for_a_killed_runner_and_none_for_a_restart
         "Programming 1 cannot be judged",
         "Resolved: Programming 1 is judged again",
     ]
+
+
+def test_the_fault_of_a_copy_that_has_ended_no_longer_stops_its_original(lesson, machine):
+    original = machine("hall-1").start()
+    assert verdicts(send(lesson.problem)) == ["Accepted"]
+
+    queue.describe_machine(original.row.id, machine='{"fault":"The disk of the copy is full."}')
+
+    assert verdicts(send(lesson.problem)) == ["Accepted"]
+    assert original.row.fault == ""
