@@ -1,4 +1,4 @@
-"""What a runner says of its machine's condition: faults, compilers' versions, workers and speed.
+"""What a runner says of its machine's condition: faults, compilers' versions, workers, speed and room.
 
 `machine` is an opaque document, so a member of another form counts as absent.
 """
@@ -15,6 +15,7 @@ LONGEST_TEXT = 500
 LONGEST_NAME = 64
 MOST_ENTRIES = 100
 MOST_WORKERS = 1024
+MOST_ROOM_BYTES = 1 << 50
 
 
 def condition(machine: dict[str, Any]) -> dict[str, Any]:
@@ -30,7 +31,14 @@ def condition(machine: dict[str, Any]) -> dict[str, Any]:
         "unfetched": _texts(machine.get("unfetchedVersions"), longest=LONGEST_TEXT),
         "workers": _workers(machine.get("workers")),
         "speed_ms": _speed(machine.get("speedMs")),
+        "room_mib": room_mib(machine.get("roomBytes")),
     }
+
+
+def room_mib(room_bytes: object) -> int | None:
+    if type(room_bytes) is int and 0 <= room_bytes <= MOST_ROOM_BYTES:
+        return room_bytes >> 20
+    return None
 
 
 def _text(value: object, *, longest: int) -> str:

@@ -194,6 +194,11 @@ class Runner(models.Model):
     shared_with = models.TextField(default="", db_default="", editable=False, help_text="That other one, if both ran at once.")
     workers = models.IntegerField(default=1, db_default=1, editable=False, help_text="Jobs at a time.")
     speed_ms = models.FloatField(null=True, editable=False, help_text="CPU time of a fixed program.")
+    room_mib = models.IntegerField(
+        null=True,
+        editable=False,
+        help_text="The memory that a program can get there. Empty if the runner does not say.",
+    )
 
     class Meta:
         verbose_name = "runner"

@@ -19,6 +19,7 @@ from judging.files import SentFile
 from judging.queue.long_jobs import gives_way
 from judging.rules.states import JobState
 from judging.text import storable
+from runners.condition import room_mib
 from runners.models import RunnerState
 
 MAX_TESTS, MAX_RUNS, MAX_STATUS_LENGTH, MAX_RUN_MS = 1_000_000, 2000, 64, 10**9
@@ -274,6 +275,11 @@ class ReportSerializer(HeldLeaseSerializer):
         help_text="No runner can ever judge this job as it is: it is not handed out again, and its author reads failureReason.",
     )
     failureReason = Text(source="failure_reason", default="")
+    roomBytes = WholeNumber(
+        source="room_bytes",
+        default=None,
+        help_text="Of a failure: the job needs more memory than this, so a larger runner gets it.",
+    )
     score = Number(default=None, validators=[finite])
     maxScore = Number(source="max_score", default=None, validators=[finite])
     verdict = Text(default="")
@@ -292,6 +298,7 @@ class ReportSerializer(HeldLeaseSerializer):
             attrs["infrastructure_failure"] = True
             # Without a sentence for its author it is an infrastructure failure like any other.
             attrs["unjudgeable"] = bool(attrs["failure_reason"].strip())
+        attrs["room_mib"] = room_mib(attrs.pop("room_bytes"))
         attrs["files"] = tuple((item["name"], item["file"]) for item in attrs["files"])
         return attrs
 

@@ -39,6 +39,7 @@ SELECT f.id, f.name, f.tags, s.gets_work,
         WHERE s.gets_work AND l.active AND l.paused_at IS NULL
             AND l.problem_type = ANY (f.problem_types) AND l.external = f.external
             AND l.pools && CASE WHEN f.tags = '{}' THEN '{default}' ELSE f.tags END
+            AND (f.room_mib < judge_least_room(l.id, w.needs)) IS NOT TRUE
             AND judge_fits(w.needs, l.config, f.generation, f.features, f.languages, f.missing_languages) IN ('yes', 'unread')),
     (SELECT count(*) FROM judging_job j JOIN runners_runner m ON m.id = j.runner_id WHERE j.state = 'running' AND m.fleet_id = f.id),
     s.members,

@@ -6,13 +6,13 @@ from datetime import datetime
 from uuid import UUID
 
 from django.contrib.postgres.aggregates import ArrayAgg
-from django.db.models import Count, F, Max, Min, Q, QuerySet
+from django.db.models import Count, Exists, F, Max, Min, OuterRef, Q, QuerySet
 
 from config.shared.hooks import StartupHook
 from judging.health.coverage import WITH_LANGUAGES
 from judging.health.queries import GIVEN_UP_WITHIN
 from judging.health.queue_alerts import GivenUp
-from judging.models import Job
+from judging.models import Delivery, Job
 from judging.models.submissions import PRIVATE_WORK
 from judging.rules.states import JobState
 from runners.agent.errors import WRONG_LANGUAGE
@@ -47,13 +47,18 @@ def given_up(condition: Q) -> tuple[GivenUp, ...]:
     of_teams = [job for job, *facts in rows if _has_wrong_language(*facts)]
 
     by_problem = failed.exclude(id__in=of_teams).order_by("lane__problem__slug").values_list("lane__problem__slug")
+    last_lease = Delivery.objects.filter(job=OuterRef("id"), fence=OuterRef("fence"))
     counted = by_problem.annotate(
         jobs=Count("*"),
         first_at=Min("finished_at"),
         last_at=Max("finished_at"),
         lanes=ArrayAgg("lane", distinct=True),
+        out_of_room=Count("id", filter=Q(Exists(last_lease.exclude(needs_mib=None)))),
     )
-    return tuple(GivenUp(slug, jobs, first_at, last_at, frozenset(lanes)) for slug, jobs, first_at, last_at, lanes in counted)
+    return tuple(
+        GivenUp(slug, jobs, first_at, last_at, frozenset(lanes), out_of_room)
+        for slug, jobs, first_at, last_at, lanes, out_of_room in counted
+    )
 
 
 def _has_wrong_language(problem_type: str, props: str, extra: str) -> bool:

@@ -34,6 +34,8 @@ class GivenUp(NamedTuple):
     first_at: datetime
     last_at: datetime
     lanes: frozenset[UUID] = frozenset()
+    out_of_room: int = 0
+    """For so many of the jobs, the runners had too little memory."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -117,11 +119,16 @@ def _of_failures(facts: Facts) -> Iterator[Alert]:
             concerns=frozenset([each.id]),
         )
     for failed in facts.given_up:
+        cause, remedy = "", "Remove the cause"
+        if failed.out_of_room:
+            cause = f"The runners had too little memory for {many(failed.out_of_room, 'job')}."
+            remedy = "Give a runner more memory or lower the problem's memory limit"
         yield Alert(
             f"given-up {failed.problem}",
             f"{many(failed.jobs, 'job')} given up at {failed.problem}.",
-            "Remove the cause, then choose Judge given-up jobs again.",
+            f"{remedy}, then choose Judge given-up jobs again.",
             Mend.JOBS,
+            cause=cause,
             red=facts.now - failed.last_at < FRESH,
             since=failed.first_at,
             filter="state__exact=failed",

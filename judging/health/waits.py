@@ -51,7 +51,12 @@ class Work(NamedTuple):
 
     @property
     def language(self) -> str:
-        return self.needs.partition(" ")[2]
+        without_room, _, _ = self.needs.partition("MIB")
+        return without_room.partition(" ")[2]
+
+    @property
+    def needs_room(self) -> bool:
+        return "MIB" in self.needs
 
 
 @dataclass(frozen=True, slots=True)
@@ -110,10 +115,12 @@ def explain(works: Iterable[Work]) -> dict[Work, Wait]:
             for key, runner, counted in fleet
             if fits and key in fits
         ]
-        found[Work(lane, needs)] = Wait(
+        work = Work(lane, needs)
+        found[work] = Wait(
             lasting=tuple(map(Obstacle, causes)),
             need=Need(problem_type, external, frozenset(pools)),
-            language=needs.partition(" ")[2],
+            language=work.language,
+            needs_room=work.needs_room,
             candidates=tuple(candidates),
             able=Strength(**Counter(name for each in candidates if each.is_able for name in each.counted)),
         )

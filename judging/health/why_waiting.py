@@ -176,6 +176,8 @@ class Wait:
     language: str = ""
     candidates: tuple[Candidate, ...] = ()
     able: Strength = Strength()
+    needs_room: bool = False
+    """True if a runner had too little memory for it. The candidates are the larger ones."""
 
     def reasons(self, in_thread: Obstacle | None = None) -> list[Why]:
         """Return everything that keeps it waiting, what must be mended first in front."""
@@ -222,6 +224,8 @@ def sentence(obstacle: Obstacle, wait: Wait) -> str:
             idle=many(able.idle, "runner"),
             paused=f"{many(able.paused, 'runner')} {'is' if able.paused == 1 else 'are'}",
         )
+    if wait.needs_room:
+        words += " Smaller runners have too little memory for it."
     if able.pending and obstacle in _APPROVAL_HELPS:
         words += f" {many(able.pending, 'runner')} waiting for approval would match."
     return words

@@ -184,9 +184,11 @@ def _of_heaps(heaps: Sequence[Heap], expected: Sequence[ExpectedWork], problems:
         of_contest = [works[heap.lane] for heap in alike if heap.lane in works]
         subject = f"to {_named(of_contest, problems)}" if of_contest else f"in the pool {_pools_of(alike[0])}"
         alert = _of_heap(key, f"Submissions {subject}", alike[0])
+        # One team's greedy program stops no contest.
+        stops_all = alert.kind == "stuck" and not all(heap.wait.needs_room for heap in alike)
         yield replace(
             alert,
-            stops_contest=alert.kind == "stuck" and any(work.is_running for work in of_contest),
+            stops_contest=stops_all and any(work.is_running for work in of_contest),
             concerns=frozenset(heap.lane for heap in alike),
             waiting=sum(heap.depth for heap in alike),
         )

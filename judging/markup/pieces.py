@@ -57,6 +57,8 @@ def lease_outcome(lease: Delivery) -> SafeString:
     """Return how a lease ended, or that it is still held."""
     if not lease.ending:
         return badge("held", "busy")
+    if lease.needs_mib:
+        return badge("too little memory", "warn")
     if lease.ending == RecordType.REPORTED and not lease.failure:
         return badge(lease.ending, "good")
     return badge(lease.ending, "warn")

@@ -257,6 +257,10 @@ class Delivery(models.Model):
         db_default="",
         help_text="Why it brought no verdict. The job then goes to other runners first.",
     )
+    needs_mib = models.IntegerField(
+        null=True,
+        help_text="If the runner had too little memory: the room that the next one must have.",
+    )
     tests_done = models.IntegerField(
         null=True,
         help_text="How many tests the runner has said to be done. Only pages use it.",

@@ -50,7 +50,7 @@ def waits_for(runner: Runner, answer: Nothing) -> Fits:
     """Return the work whose announcement wakes a runner that was answered this; a paused one hears only of itself."""
     types = frozenset() if answer is Nothing.PAUSED else frozenset(runner.problem_types)
     languages = None if runner.languages is None else tuple(runner.languages)
-    abilities = (runner.generation, languages, tuple(runner.withdrawn), *(runner.features or ()))
+    abilities = (runner.generation, runner.room_mib, languages, tuple(runner.withdrawn), *(runner.features or ()))
     return Fits(types, runner.external, runner.pools, abilities=hash(abilities))
 
 

@@ -12,7 +12,7 @@ from runners.models import IS_FLEET, Runner
 
 # Nothing here names a machine, so equal members leave the fleet's row as it is, and the caches that depend on it.
 _KINDS = """
-SELECT DISTINCT product, version, problem_types, external, generation, languages, missing_languages, features, versions::text
+SELECT DISTINCT product, version, problem_types, external, generation, languages, missing_languages, features, versions::text, room_mib
 FROM runners_runner WHERE fleet_id = %s AND state = 'approved'
 """
 
@@ -36,7 +36,7 @@ def abilities_of_members(fleet: UUID) -> dict[str, Any]:
         kinds = cursor.fetchall()
     if not kinds:
         return {}
-    products, versions, types, externals, generations, languages, missing, features, compilers = zip(*kinds, strict=True)
+    products, versions, types, externals, generations, languages, missing, features, compilers, rooms = zip(*kinds, strict=True)
     columns = {
         "product": ", ".join(sorted(set(products)))[:128],
         "version": ", ".join(sorted(set(versions)))[:64],
@@ -48,6 +48,7 @@ def abilities_of_members(fleet: UUID) -> dict[str, Any]:
         "missing_languages": None,
         "machine": "",
         "versions": _merged(compilers),
+        "room_mib": None if None in rooms else max(rooms),
     }
     # A member that declares no generation or no languages gets any job.
     if None not in generations:

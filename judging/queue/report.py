@@ -1,6 +1,6 @@
 """report: the holder's result ends the job; its infrastructure failure sends it back."""
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 from uuid import UUID
 
@@ -14,6 +14,7 @@ from judging.ledger.salts import new_salt, public_documents
 from judging.models import Result
 from judging.notify import Judged, Work, announce
 from judging.queue.attach import attach_held
+from judging.queue.larger_runner import ask_for_larger_runner
 from judging.queue.lock import LockedThread
 from judging.queue.refusals import lock_by_lease
 from judging.queue.renew import hear
@@ -42,6 +43,7 @@ class Report(metaclass=_EitherOrder):
 
     `unjudgeable` says of an infrastructure failure that no runner can ever judge the job as it is; `failure_reason` is then a
     sentence for its author.
+    `room_mib` says of one that the job needs more memory than this, which is all that its runner had.
     `files` are (role, file id) pairs, attached like any, but none of them can fail the report.
     """
 
@@ -55,6 +57,7 @@ class Report(metaclass=_EitherOrder):
     extra: str = ""
     props: str = ""
     files: tuple[tuple[str, UUID | None], ...] = ()
+    room_mib: int | None = None
 
     @property
     def judged(self) -> bool:
@@ -278,7 +281,13 @@ def _fail(locked: LockedThread, row: JobRow, said: Report) -> Reported:
     reason = cut(storable(said.failure_reason), settings.LIMITS.reason_bytes) or "no reason given"
     _attach_all(locked, row, said)
     actor = f"runner:{row.runner}"
-    if not _is_final(row, said):
+    if said.room_mib is None:
+        is_final = _is_final(row, said)
+    else:
+        has_larger = ask_for_larger_runner(row, room_mib=said.room_mib)
+        is_final = not has_larger or row.deliveries >= row.cap
+        said = replace(said, unjudgeable=True, failure_reason=reason)
+    if not is_final:
         cause = Cause.INFRASTRUCTURE
         locked.move(row.id, RecordType.REQUEUED, actor=actor, cause=cause, token=str(row.token), reason=reason)
         return Reported(None, locked.returned(row.id, actor=actor).state, duplicate=False)

@@ -43,7 +43,7 @@ BEGIN
     -- FOR KEY SHARE orders this claim against a revocation, which takes FOR UPDATE. It is a statement of its own because it
     -- may have to wait: each later statement then sees everything that was committed meanwhile.
     SELECT u.state, u.paused_at, u.external, u.problem_types, CASE WHEN u.tags = '{}' THEN '{default}' ELSE u.tags END AS tags,
-            u.generation, u.features, u.languages, u.missing_languages, u.fault, u.withdrawn,
+            u.generation, u.features, u.languages, u.missing_languages, u.fault, u.withdrawn, u.room_mib,
             EXISTS (SELECT 1 FROM judging_delivery d
                 WHERE d.runner_id = p_runner AND d.failure <> '' AND d.ended_at > now() - interval '10 minutes') AS has_failed INTO who
         FROM runners_runner u WHERE u.id = p_runner FOR KEY SHARE;
@@ -72,6 +72,7 @@ BEGIN
             LATERAL (SELECT f.id, f.n, f.tail, f.last_at, f.head, f.head_priority, f.head_needs FROM judging_thread f
                 WHERE judge_fits(f.head_needs, l.config, who.generation, who.features, who.languages, who.missing_languages)
                         IN ('yes', 'unread') AND NOT judge_withdrawn(f.head_needs, who.withdrawn)
+                    AND (who.room_mib < judge_least_room(l.id, f.head_needs)) IS NOT TRUE
                     AND f.id = c.id AND f.lane_id = l.id AND f.claimable AND f.head <> ALL (others_first) FOR NO KEY UPDATE SKIP LOCKED) t
         LIMIT 1;
 
@@ -98,6 +99,7 @@ BEGIN
             WHERE l.active AND l.problem_type = ANY (who.problem_types) AND l.external = who.external
               AND l.pools && who.tags AND l.paused_at IS NULL
               AND NOT judge_withdrawn(h.head_needs, who.withdrawn)
+              AND (who.room_mib < judge_least_room(l.id, h.head_needs)) IS NOT TRUE
               AND judge_fits(h.head_needs, l.config, who.generation, who.features, who.languages, who.missing_languages) IN ('yes', 'unread')
             ORDER BY h.head_priority, h.head_place, h.head
         LOOP

@@ -1,4 +1,4 @@
--- Whether a runner has what a job needs (needs.sql).
+-- Whether a runner has what a job needs (needs.sql), apart from memory (least_room.sql).
 --
 -- Answers:
 --   language  the runner declared its languages and lacks this one. A name that neither the server nor any runner knows is no
@@ -14,7 +14,7 @@ CREATE OR REPLACE FUNCTION judge_fits(p_needs text, p_config text, p_generation 
     p_languages text[], p_missing text[])
 RETURNS text LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    named text := substr(p_needs, 38);
+    named text := split_part(substr(p_needs, 38), 'MIB', 1);
     wanted text[];
     needed smallint;
     lacks_limit boolean;
@@ -33,7 +33,7 @@ BEGIN
             RETURN 'language';
         END IF;
     END IF;
-    IF p_needs = '' THEN
+    IF split_part(p_needs, 'MIB', 1) = '' THEN
         RETURN 'yes';
     END IF;
     SELECT f.features, f.needs_time_limit INTO wanted, lacks_limit FROM judging_versionfacts f WHERE f.version_id = left(p_needs, 36)::uuid;

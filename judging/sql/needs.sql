@@ -2,21 +2,26 @@
 --
 -- Needs are one text: the id of the problem's version, a space, and the submission's language. A claimable thread keeps those of
 -- its next job in an index, so that a claim steps over all jobs with the same needs at once.
+-- After a runner had too little memory for the job, the text ends with MIB and the room that it asks for (least_room.sql).
 CREATE OR REPLACE FUNCTION judge_needs(p_job uuid) RETURNS text LANGUAGE plpgsql STABLE AS $$
 DECLARE
     job record;
     named text;
+    room text := '';
 BEGIN
-    SELECT j.version_id, s.props, l.problem_type INTO job
+    SELECT j.version_id, j.fence, s.props, l.problem_type INTO job
         FROM judging_job j JOIN judging_submission s ON s.id = j.submission_id JOIN judging_lane l ON l.id = j.lane_id WHERE j.id = p_job;
+    IF job.fence > 0 THEN
+        SELECT coalesce('MIB' || max(d.needs_mib), '') INTO room FROM judging_delivery d WHERE d.job_id = p_job;
+    END IF;
     -- A job that generates tests needs only its type, unless its plan is too new for some runners. Nobody can judge its version,
     -- so the needs say what the job does, in capitals, which no language has.
     IF job.problem_type = 'generate-tests@1' THEN
         IF EXISTS (SELECT 1 FROM judging_versionfacts f WHERE f.version_id = job.version_id
                 AND f.features && '{recipes,function-calls,hidden-code,eval-macro}') THEN
-            RETURN job.version_id || ' GENERATING';
+            RETURN job.version_id || ' GENERATING' || room;
         END IF;
-        RETURN '';
+        RETURN room;
     END IF;
     IF job.props <> '' AND job.problem_type <> 'output-only@1' THEN
         BEGIN
@@ -26,6 +31,6 @@ BEGIN
             named := NULL;
         END;
     END IF;
-    RETURN coalesce(job.version_id || ' ' || coalesce(named, ''), '');
+    RETURN coalesce(job.version_id || ' ' || coalesce(named, '') || room, '');
 END
 $$;

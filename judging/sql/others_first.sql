@@ -13,13 +13,8 @@ BEGIN
         FROM (SELECT d.job_id, count(*) AS times FROM judging_delivery d
                 WHERE d.runner_id = p_runner AND d.failure <> '' AND d.ended_at > moment - interval '10 minutes' GROUP BY d.job_id) mine
         JOIN judging_job j ON j.id = mine.job_id AND j.state = 'queued'
-        JOIN judging_lane l ON l.id = j.lane_id
-        WHERE EXISTS (SELECT 1 FROM runners_runner u
-            WHERE u.state = 'approved' AND u.paused_at IS NULL AND u.last_seen_at > moment - p_seen AND u.id <> p_runner
-                AND u.fault = '' AND NOT judge_withdrawn(judge_needs(j.id), u.withdrawn)
-                AND l.problem_type = ANY (u.problem_types) AND l.external = u.external
-                AND l.pools && CASE WHEN u.tags = '{}' THEN '{default}' ELSE u.tags END
-                AND judge_fits(judge_needs(j.id), l.config, u.generation, u.features, u.languages, u.missing_languages) IN ('yes', 'unread')
+        WHERE EXISTS (SELECT 1 FROM judge_runners_for(j.lane_id, judge_needs(j.id)) u
+            WHERE u.approved AND NOT u.paused AND u.seen_at > moment - p_seen AND u.id <> p_runner AND u.fits IN ('yes', 'unread')
                 AND mine.times > (SELECT count(*) FROM judging_delivery o WHERE o.job_id = j.id AND o.runner_id = u.id
                     AND o.failure <> '' AND o.ended_at > moment - interval '10 minutes')));
 END

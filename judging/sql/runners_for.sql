@@ -1,4 +1,5 @@
 -- The runners that match a lane as a claim asks it (claim.sql), approved or not yet, and whether each has these needs (fits.sql).
+-- Those with too little memory (least_room.sql) are left out.
 --
 -- `fits` is 'unwell' for a runner that will fit again when its machine or its compiler is mended.
 -- `can_start` is true for a fleet that is trusted to start a member when there is work. `Runner.can_start` repeats it.
@@ -16,5 +17,5 @@ SELECT u.id, u.state = 'approved', u.paused_at IS NOT NULL, u.product::text, u.l
 FROM judging_lane l JOIN runners_runner u ON u.state <> 'revoked'
     AND l.problem_type = ANY (u.problem_types) AND l.external = u.external
     AND l.pools && CASE WHEN u.tags = '{}' THEN '{default}' ELSE u.tags END
-WHERE l.id = p_lane
+WHERE l.id = p_lane AND (u.room_mib < (SELECT judge_least_room(p_lane, p_needs))) IS NOT TRUE
 $$;

@@ -42,7 +42,9 @@ BEGIN
     END IF;
     -- One by one and by key: PostgreSQL expects a hundred elements in any JSON array and would read the whole table.
     FOR item IN SELECT * FROM jsonb_array_elements(p_ended) LOOP
-        UPDATE judging_delivery d SET ended_at = p_at, ending = item->>'ending', failure = item->>'failure'
+        -- Any team can cause a lack of room, so that is no failure of the runner or the problem.
+        UPDATE judging_delivery d SET ended_at = p_at, ending = item->>'ending',
+                failure = CASE WHEN d.needs_mib IS NULL THEN item->>'failure' ELSE '' END
             WHERE d.token = (item->>'token')::uuid;
     END LOOP;
     IF p_handed <> '[]'::jsonb THEN

@@ -59,13 +59,20 @@ class RunResult:
         return next(iter(failed or self.executions), None)
 
 
-def result_of(job: Job) -> RunResult:
-    """Return the result of a run whose job is over."""
+def _without_transcript(job: Job) -> RunResult:
     if job.state == JobState.CANCELLED:
         return RunResult(_("The run was cancelled, because no computer was free for it. Run again."))
+    if job.unjudgeable_because:
+        # To run it again would not help.
+        return RunResult(_("Could not be judged"), (job.unjudgeable_because,))
+    return RunResult(_("The run failed, and that is not your program's fault. Run again."))
+
+
+def result_of(job: Job) -> RunResult:
+    """Return the result of a run whose job is over."""
     transcript = transcript_of(job) if job.state == JobState.COMPLETED else None
     if transcript is None:
-        return RunResult(_("The run failed, and that is not your program's fault. Run again."))
+        return _without_transcript(job)
     if transcript.refusal:
         return RunResult(_("The problem does not take this program."), (transcript.refusal,))
     is_hidden = hides_output(job.lane.runs_of.assignment_id, job.version)
