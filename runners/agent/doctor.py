@@ -5,11 +5,11 @@ import statistics
 import tempfile
 import time
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from pathlib import Path
 from typing import TextIO
 
-from runners.agent.errors import InfrastructureFailure, LanguageBroken, Shortage, Unavailable
+from runners.agent.errors import InfrastructureFailure, LanguageBroken, OutOfRoom, Shortage, Unavailable
 from runners.agent.judging.compilation import Source, build
 from runners.agent.judging.language_table import languages
 from runners.agent.judging.languages import Language, Toolchains, find_toolchains
@@ -17,17 +17,19 @@ from runners.agent.judging.libraries import prove_library
 from runners.agent.judging.trial_program import LIMITS, run_trial, source_name, version_line
 from runners.agent.machine.checkup import SMALLEST_JOB
 from runners.agent.sandbox import Box, BoxSettings, Cancelled, Command, open_box
-from runners.agent.sandbox.bwrap import BwrapBox
 from runners.agent.sandbox.cgroup import NEEDED
 from runners.agent.sandbox.hierarchy import open_hierarchy
+from runners.agent.sandbox.limits import inherited
 from runners.agent.sandbox.memfd import Blob, holding
+from runners.agent.sandbox.refusals import largest_request
+from runners.agent.sandbox.running import VesselBox
 from runners.agent.sandbox.seccomp import program
 from runners.agent.sandbox.selftest import prove_kernel
 from runners.agent.sandbox.sweep import remove_tree
-from runners.agent.sandbox.unsafe import UnsafeBox
 
 STARTS = 30
-USUAL_MIB = 256
+AMPLE_MIB = 2048 + 128
+"""The default limit of an ICPC package, with what Java gets beside it."""
 START_TARGET_MS = 10.0
 
 
@@ -77,7 +79,9 @@ def findings(settings: BoxSettings, cancelled: Cancelled) -> Iterator[Finding]:
         yield Finding("box", False, error.reason, error.remedy)
         return
     yield Finding("box", True, "isolated, self-test passed" if box.isolated else "UNSAFE: no isolation")
-    yield _limits(box)
+    if isinstance(box, VesselBox):
+        yield _limits(box)
+        yield _memory(box)
     yield _cost(box, cancelled)
     toolchains = find_toolchains(languages())
     for language in languages():
@@ -96,13 +100,30 @@ def _control_groups(settings: BoxSettings) -> str:
     return f"v{hierarchy.version}, {', '.join(NEEDED)}"
 
 
-def _limits(box: Box) -> Finding:
+def _limits(box: VesselBox) -> Finding:
     try:
-        if isinstance(box, BwrapBox | UnsafeBox):
-            box.require(replace(SMALLEST_JOB, memory_bytes=USUAL_MIB << 20), beside_others=True)
+        box.require(SMALLEST_JOB, beside_others=True)
     except Shortage as shortage:
         return Finding("limits", False, str(shortage))
-    return Finding("limits", True, f"a program can have those of a problem with {USUAL_MIB} MiB")
+    return Finding("limits", True, "a program gets its threads, files and processor time")
+
+
+def _memory(box: VesselBox) -> Finding:
+    room, stack = box.room.usual(), inherited("RLIMIT_STACK")
+    size = f"a program can get {room >> 20} MiB"
+    remedy = box.room.remedy()
+    if room < SMALLEST_JOB.memory_bytes:
+        return Finding("memory", False, size, remedy)
+    if min(room, stack) >= AMPLE_MIB << 20:
+        return Finding("memory", True, size)
+
+    if stack < room:
+        size += f", but only {int(stack) >> 20} MiB of stack"
+        remedy = "Start it without “ulimit -s”, or with LimitSTACK=infinity in its systemd unit."
+    lines = [f"{size}. A job that needs more goes to a larger runner, or fails.", remedy]
+    if largest_request() < AMPLE_MIB << 20:
+        lines.append("Under a higher limit, Java and threads need: sysctl vm.overcommit_memory=1")
+    return Finding("memory", True, "\n      ".join(lines), mark="low")
 
 
 def _cost(box: Box, cancelled: Cancelled) -> Finding:
@@ -134,16 +155,19 @@ def _language(box: Box, toolchains: Toolchains, language: Language, cancelled: C
             began = time.monotonic()
             built = build(box, toolchains, language, Source(name, {name: source}), cancelled)
             took = time.monotonic() - began
-        if built.program is None:
-            return Finding(what, False, f"does not compile: {built.log[:300]}", "reinstall its compiler")
-        with contextlib.closing(built.program):
-            fault, cpu_ms = run_trial(box, toolchains, built.program, cancelled)
+        fault, part = f"does not compile: {built.log[:300]}", "compiler"
+        if built.program:
+            with contextlib.closing(built.program):
+                fault, cpu_ms = run_trial(box, toolchains, built.program, cancelled)
+            part = "run time"
         if fault:
-            return Finding(what, False, fault, "reinstall its run time")
+            return Finding(what, False, fault, f"reinstall its {part}")
         # The standards of one compiler share its library.
         alike = (one for one in toolchains.languages.values() if (one.family, one.tools) == (language.family, language.tools))
         prove_library(box, toolchains, next(alike, language), cancelled)
         version = version_line(box, toolchains, language, cancelled) or "no version"
+    except OutOfRoom:
+        return Finding(what, True, "it needs more memory; larger runners get its jobs", mark="low")
     except LanguageBroken as error:
         return Finding(what, False, error.reason[:300], "reinstall its standard library")
     except InfrastructureFailure as error:

@@ -1,6 +1,6 @@
 """The agent's errors, sorted by what it does about them."""
 
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 
 EXIT_FINE, EXIT_FAILED, EXIT_REFUSED, EXIT_REVOKED = 0, 1, 2, 3
 WRONG_LANGUAGE = "language"
@@ -45,11 +45,11 @@ class LanguageBroken(InfrastructureFailure):
 
 
 class Shortage(InfrastructureFailure):
-    """This machine cannot give a run its limits. `lasts` tells at any later time whether that is still so."""
+    """This machine cannot give a run its limits."""
 
-    def __init__(self, sentence: str, lasts: Callable[[], bool]) -> None:
-        super().__init__(sentence)
-        self.lasts = lasts
+
+class OutOfRoom(Shortage):
+    """A job failed for want of memory that its limits allow. Its author may read the sentence."""
 
 
 class Invalid(InfrastructureFailure):

@@ -66,3 +66,12 @@ def zipped(root, target):
             if path.is_file():
                 archive.write(path, path.relative_to(root))
     return target
+
+
+WITH_FOUR_CORES = """
+import os, runpy
+os.cpu_count = lambda: 4
+os.sched_getaffinity = lambda _: {0, 1, 2, 3}
+runpy.run_module("runners.agent", run_name="__main__")
+"""
+"""For `python -c`: a runner that takes several workers on any machine."""

@@ -89,7 +89,7 @@ fleetDefaults:
   scaleDownSeconds: 300
   # How long a stopped pod can go on judging. Choose more than your slowest submission takes.
   drainSeconds: 600
-  # Jobs at a time in one pod. Each needs a core, and the memory limit of your largest problem.
+  # Jobs at a time in one pod. Each needs a core, and up to 300 MiB more than your largest problem allows.
   workers: 1
   # Both the requests and the limits. With whole cores, and the kubelet's `cpuManagerPolicy: static`, no other pod shares them.
   resources: {cpu: 2, memory: 4Gi}

@@ -12,7 +12,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from runners.agent import VERSION
-from runners.agent.errors import InfrastructureFailure
+from runners.agent.errors import InfrastructureFailure, OutOfRoom
 from runners.agent.judging.compilation import Built, Source, build, compiler_command, run_compiler
 from runners.agent.judging.languages import Language, Toolchains
 from runners.agent.judging.precompiled import NAME, Precompiler, precompilers_for
@@ -20,7 +20,7 @@ from runners.agent.judging.program_cache import ProgramCache
 from runners.agent.judging.sealed_files import SealedFiles
 from runners.agent.packages.cache import Cache
 from runners.agent.packages.manifest import Damaged
-from runners.agent.sandbox import Box, Cancelled
+from runners.agent.sandbox import Box, Cancelled, room
 from runners.agent.sandbox.memfd import Blob, holding
 
 PROGRAMS_SHARE = 7
@@ -44,6 +44,7 @@ CLOCK_MACROS = re.compile(rb"__(?:TIME|DATE|TIMESTAMP)__")
 
 IN_MEMORY = SealedFiles(capacity=384 << 20)
 """Copying a precompiled header takes a fifth as long as compiling with it. All those of one C++ standard fit in here."""
+room.CACHES.append(IN_MEMORY.empty)
 
 Missed = Counter[tuple[str, Precompiler]]
 """About how many submissions lacked each precompiled file, by the language's id and the file's precompiler."""
@@ -87,13 +88,13 @@ class Compiler:
             file = self._precompiled(language, precompiler)
             if file is None:
                 continue
-            with holding(file):
+            with holding(file), contextlib.suppress(OutOfRoom):
                 command = precompiler.using(compiler_command(self.toolchains, language, source), file)
                 # What passes well within its limits would also pass without the file.
                 limits = replace(command.limits, cpu_ms=command.limits.cpu_ms // 4, memory_bytes=command.limits.memory_bytes * 3 // 4)
                 built = run_compiler(self.box, replace(command, limits=limits), language, source, cancelled)
-            if built.program:
-                return built
+                if built.program:
+                    return built
             # This is the compilation's repeat.
             return replace(build(self.box, self.toolchains, language, source, cancelled), is_doubtful=False)
         return build(self.box, self.toolchains, language, source, cancelled)

@@ -5,11 +5,12 @@ succeed, and none of those files may be empty. It gets nothing of a team's, so n
 """
 
 import contextlib
+import logging
 import os
 import time
 from dataclasses import dataclass, replace
 
-from runners.agent.errors import LanguageBroken
+from runners.agent.errors import LanguageBroken, OutOfRoom
 from runners.agent.judging.compilation import COMPILE, Source, build, compiler_command
 from runners.agent.judging.languages import Language, Toolchains
 from runners.agent.judging.trial_program import source_name
@@ -17,6 +18,7 @@ from runners.agent.sandbox import Box, Cancelled, Command, Ended
 from runners.agent.sandbox.memfd import Blob, holding
 from runners.agent.text import printable
 
+log = logging.getLogger(__name__)
 SCRIPT_LIMITS = replace(COMPILE, cpu_ms=5 * COMPILE.cpu_ms)
 """A slow machine must not look like a broken one."""
 PROGRAM_LIMITS = replace(SCRIPT_LIMITS, memory_bytes=512 << 20)
@@ -39,6 +41,8 @@ class Survey:
 
 _surveys: dict[str, Survey] = {}
 """For all threads and jobs, by the language's whole entry in the table."""
+POSTPONED_S = 3600
+_postponed_until: dict[str, float] = {}
 
 
 def prove_library(box: Box, toolchains: Toolchains, language: Language, cancelled: Cancelled) -> None:
@@ -49,8 +53,17 @@ def prove_library(box: Box, toolchains: Toolchains, language: Language, cancelle
     if last and last.is_whole and _stamps(list(last.stamps)) == last.stamps:
         return
 
+    if time.monotonic() < _postponed_until.get(repr(language), 0):
+        return
+
     began = time.time_ns()
-    lines = _run_trial(box, toolchains, language, cancelled)
+    try:
+        lines = _run_trial(box, toolchains, language, cancelled)
+    except OutOfRoom:
+        # A whole library needs more than most programs, and those must still get their verdicts.
+        log.warning("the library of %s cannot be tried in this little memory", language.id)
+        _postponed_until[repr(language)] = time.monotonic() + POSTPONED_S
+        return
     files = [line for line in lines if line.startswith("/")]
     files += [toolchains.paths[tool] for tool in language.tools]
     # A folder changes when a file comes or goes.

@@ -13,7 +13,7 @@ class SealedFiles:
 
     def __init__(self, *, capacity: int) -> None:
         self._capacity = capacity
-        self._lock = threading.Lock()
+        self._lock = threading.RLock()
         self._copies: dict[tuple[Path, int, int], Blob] = {}
         """By path, size and time of the last change. The least recently used comes first."""
 
@@ -29,6 +29,12 @@ class SealedFiles:
                 oldest = next(iter(self._copies))
                 self._copies.pop(oldest).close()
         return callers_copy
+
+    def empty(self) -> None:
+        with self._lock:
+            while self._copies:
+                _, copy = self._copies.popitem()
+                copy.close()
 
 
 def _checked_copy(path: Path) -> Blob:

@@ -1,8 +1,7 @@
 """Check the machine at the start, after each failed job and from time to time.
 
 While folders or sandbox fail, the runner is *unwell* and claims nothing. A broken compiler
-withdraws only its language, and the problems whose own programs need it. A limit that the
-machine cannot give withdraws only the problems that have it.
+withdraws only its language, and the problems whose own programs need it.
 """
 
 import contextlib
@@ -20,6 +19,7 @@ from runners.agent.judging.language_table import find_language
 from runners.agent.machine.compilers import Compilers
 from runners.agent.machine.folders import fault_of_folders
 from runners.agent.machine.speed import Speed
+from runners.agent.sandbox.limits import inherited
 from runners.agent.sandbox.reopening import ReopeningBox
 from runners.agent.worker.job import Claim
 from runners.agent.worker.judge_job import Workshop
@@ -31,9 +31,13 @@ TRIAL_REST = 3
 MOST_WITHHELD = 100
 LONGEST_FAULT = 500
 """The server keeps this many characters."""
-MOST_SHORTAGES = 3
 SMALLEST_JOB = replace(COMPILE, memory_bytes=16 << 20, are_promised=True)
 """Every job needs these limits, so a machine that cannot give them is unwell."""
+
+
+def _within_stack(room: int) -> int:
+    """A program may use all its memory as stack, so a runner with more stack is a larger one."""
+    return max(int(min(room, inherited("RLIMIT_STACK"))), 0)
 
 
 class Checkup:
@@ -68,23 +72,25 @@ class Checkup:
         """Return the members of the registration's `machine` that can change."""
         broken = self._compilers.broken
         withheld = [version for version, needed in self._needs.items() if needed & broken.keys()]
-        shortages = self._workshop.shortages.copy()
-        withheld += shortages
         return {
             "languages": sorted(self._workshop.toolchains.languages),
             "fault": self.fault,
             "brokenLanguages": broken,
             "withheldVersions": withheld[-MOST_WITHHELD:],
-            "shortages": sorted({str(shortage) for shortage in shortages.values()})[:MOST_SHORTAGES],
+            "roomBytes": _within_stack(self._box.room.usual()),
             "versions": self._compilers.versions,
             "speedMs": self._speed.lasting_ms,
         }
+
+    def present_room(self) -> int:
+        """Return the declared room, or less while other work crowds the machine."""
+        room = self._box.room
+        return _within_stack(room.free() if room.is_crowded() else room.usual())
 
     def check(self, *, with_sandbox: bool = False) -> None:
         """Check the folders and the limits, and the sandbox if it is asked for or has failed before."""
         with self._checking:
             self._doubts_sandbox = self._doubts_sandbox or with_sandbox
-            self._forget_past_shortages()
             fault = fault_of_folders(self._workshop.cache, self._folders) or self._fault_of_limits()
             if not fault and self._doubts_sandbox:
                 fault = self._fault_of_sandbox()
@@ -104,7 +110,7 @@ class Checkup:
     def is_to_blame(self, claim: Claim, used: Collection[str]) -> bool:
         """Check all that a failed job used. Return True if something of the machine is broken."""
         self.check(with_sandbox=True)
-        if self.fault or claim.version_id in self._workshop.shortages:
+        if self.fault:
             return True
         try:
             # One that was never installed is no fault of this machine: the job ends at its cap.
@@ -156,12 +162,9 @@ class Checkup:
     def _is_needed(self) -> bool:
         return self._stop.is_set() or not self._workshop.places.are_free()
 
-    def _forget_past_shortages(self) -> None:
-        for version, shortage in self._workshop.shortages.copy().items():
-            if not shortage.lasts():
-                del self._workshop.shortages[version]
-
     def _fault_of_limits(self) -> str:
+        if self._box.room.usual() < SMALLEST_JOB.memory_bytes:
+            return f"No memory is left for programs. {self._box.room.remedy()}"
         try:
             # Do not count a running program's share against the machine.
             self._box.require(SMALLEST_JOB, beside_others=self._workshop.places.are_unused())

@@ -7,7 +7,7 @@ import time
 from collections.abc import Collection
 from pathlib import Path
 
-from runners.agent.errors import LanguageBroken
+from runners.agent.errors import LanguageBroken, OutOfRoom
 from runners.agent.judging.checkers import Bench
 from runners.agent.judging.language_table import languages
 from runners.agent.judging.languages import LIBRARIES, LONGEST_LIBRARIES, Language, find_toolchains
@@ -95,6 +95,9 @@ class Compilers:
         began = time.monotonic()
         try:
             self._bench.prove(language, cancelled)
+        except OutOfRoom:
+            # That is no damage. Each of its jobs goes to a larger runner by itself.
+            log.warning("%s cannot be tried in this little memory", language.id)
         except LanguageBroken as error:
             ended = time.monotonic()
             self._retry_at[language.id] = ended + max(RETRY_S, RETRY_REST * (ended - began))
@@ -110,7 +113,9 @@ class Compilers:
                 self._untried.append(language)  # The repair may have brought another version.
 
     def _read_version(self, language: Language, cancelled: Cancelled) -> None:
-        line = version_line(self._bench.box, self._bench.toolchains, language, cancelled)
+        line = ""
+        with contextlib.suppress(OutOfRoom):
+            line = version_line(self._bench.box, self._bench.toolchains, language, cancelled)
         if version := short_version(language, line):
             self.versions = self.versions | {each.id: version for each in self._siblings(language)}
         if (libraries := _listed(language)) is not None:

@@ -15,6 +15,7 @@ from runners.agent.errors import InfrastructureFailure
 from runners.agent.sandbox.memfd import Blank, Blob, holding
 from runners.agent.sandbox.prepared import Prepared
 from runners.agent.sandbox.process import Vessel
+from runners.agent.sandbox.room import own_room
 from runners.agent.sandbox.run import Command
 
 WAITING = 2
@@ -47,6 +48,10 @@ class Ahead:
         """Return a box for a run that is about to begin, or None if there is none. Build the next ones."""
         data = data_of(commands)
         if sum(blob.size for blob in data) > MOST_COPIED:
+            return None
+        # Each box has its own copy of the program, and those that wait take room from the run.
+        copied = sum(command.copied_bytes for command in commands)
+        if copied > MOST_COPIED and copied > own_room().free() // 64:
             return None
         kind = self._known(alike(commands))
         if kind is None:

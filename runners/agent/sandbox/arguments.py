@@ -7,6 +7,7 @@ from pathlib import Path
 from runners.agent.sandbox import seccomp
 from runners.agent.sandbox.memfd import memfd_create
 from runners.agent.sandbox.process import Passed
+from runners.agent.sandbox.refusals import fatal_request
 from runners.agent.sandbox.run import HOME, SLACK_BYTES, Command
 
 NAMESPACES = ("--unshare-user", "--unshare-ipc", "--unshare-pid", "--unshare-uts", "--unshare-cgroup")
@@ -89,6 +90,7 @@ def arguments(command: Command, passed: Passed, *, host_name: str) -> list[str]:
 def _filter(command: Command) -> int:
     """The seccomp program on a descriptor of its own: bwrap reads it from where the offset stands."""
     fd = memfd_create("seccomp")
-    os.write(fd, seccomp.program(*(seccomp.RIGHTS if command.talks else ())))
+    further = seccomp.RIGHTS if command.talks else ()
+    os.write(fd, seccomp.program(*further, fatal_request=fatal_request(command)))
     os.lseek(fd, 0, os.SEEK_SET)
     return fd

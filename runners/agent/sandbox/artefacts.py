@@ -74,9 +74,9 @@ def _take(folder: int, name: str) -> Blob:
             raise BadArtefact(f"{name!r} has several names")
         if opened.st_mode & (stat.S_ISUID | stat.S_ISGID):
             raise BadArtefact(f"{name!r} is set-id")
-        capture = Capture()
-        while piece := os.read(fd, PIECE):
-            capture.write(piece)
+        with Capture().filling() as capture:
+            while piece := os.read(fd, PIECE):
+                capture.write(piece)
         return capture.seal()
     finally:
         os.close(fd)

@@ -19,15 +19,16 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from runners.agent.errors import InfrastructureFailure
+from runners.agent.errors import InfrastructureFailure, Shortage
 from runners.agent.sandbox import artefacts, cgroup, limits
 from runners.agent.sandbox.ahead import Ahead
 from runners.agent.sandbox.arguments import arguments, system_view
 from runners.agent.sandbox.memfd import Blob
 from runners.agent.sandbox.prepared import Prepared
 from runners.agent.sandbox.process import Descriptors, Passed, Vessel, readable
+from runners.agent.sandbox.room import require_own
 from runners.agent.sandbox.run import HOME, Command, Usage
-from runners.agent.sandbox.running import VesselBox
+from runners.agent.sandbox.running import VesselBox, out_of_room
 from runners.agent.sandbox.start_boxes import pidfd_kill, pidfd_open
 from runners.agent.sandbox.starter import ENDED, Starter
 from runners.agent.text import first_line
@@ -35,6 +36,7 @@ from runners.agent.text import first_line
 READY_WITHIN_S = 20.0
 SETTLE_WITHIN_S, SETTLE_EVERY_S = 10.0, 0.1
 NOT_STARTED = 127
+FIRST_TO_BE_KILLED = 1000
 BACK = ("/bin/sh", "-c", 'exec "$@" <&3 >&4 3<&- 4>&-', "sh")
 """bwrap's own processes keep their standard input and output open until the program ends. In a dialogue the other side would
 not see that the program closed its own. So its pipes are passed by bwrap as descriptors 3 and 4, which bwrap does not keep."""
@@ -99,6 +101,7 @@ class BwrapVessel:
         self._init = self._home = self._gate = -1
         self._first_pid = 0
         self._base_bytes = 0
+        self._is_confined = False
         self._said = b""
         self._over = False
         self._settled = False
@@ -107,6 +110,7 @@ class BwrapVessel:
 
     def start(self) -> None:
         """Up to the moment before the command begins. `clear` must follow, whatever happens."""
+        require_own(self._command.copied_bytes)
         with Descriptors() as theirs, Passed() as passed:
             self._spawn(theirs, passed)
         wanted = self._command.limits
@@ -173,7 +177,13 @@ class BwrapVessel:
             said = os.read(self.stderr, 4096)
         return InfrastructureFailure(f"the box did not start: {first_line(said) or 'no reason given'}")
 
-    def go(self) -> None:
+    def go(self, memory_bytes: int) -> None:
+        self._is_confined = memory_bytes < self._command.limits.memory_bytes
+        if self._group and self._is_confined:
+            self._group.limit_memory(memory_bytes)
+        # Several runs together can still fill the room. The kernel must then not choose the agent.
+        with contextlib.suppress(OSError):
+            cgroup.write(f"/proc/{self._first_pid}", "oom_score_adj", FIRST_TO_BE_KILLED)
         self._starter.limit_now(self._name)
         self._open_gate()
 
@@ -185,15 +195,17 @@ class BwrapVessel:
         if self._group is None:
             return Usage()
         oom_kills = self._group.oom_kills()
-        if oom_kills and not self._group.reached_limit():
-            limit = self._command.limits.memory_bytes >> 20
-            raise InfrastructureFailure(f"this machine is short of memory: a run was killed below its limit of {limit} MiB")
+        if oom_kills and (self._is_confined or not self._group.reached_limit()):
+            raise out_of_room(self._command)
         return Usage(
             cpu_ns=self._group.cpu_ns(),
             oom_kills=oom_kills,
             file_bytes=max(self._space() - self._base_bytes, 0),
             memory_bytes=self._group.peak_bytes(),
         )
+
+    def was_full(self) -> bool:
+        return self._group is not None and self._group.was_full()
 
     def _space(self) -> int:
         held = os.fstatvfs(self._home)
@@ -218,7 +230,7 @@ class BwrapVessel:
         peak = self._group.processes_at_refusal() if self._group else None
         limit = self._command.limits.processes
         if peak is not None and peak < limit:
-            raise InfrastructureFailure(f"this machine is short of processes: a run got {peak} of its {limit}")
+            raise Shortage(f"this machine is short of processes: a run got {peak} of its {limit}")
         return peak is not None
 
     def ended(self) -> bool:

@@ -5,6 +5,7 @@ One interface for cgroup v2 and v1. A run gets a group of its own, which is gone
 
 import contextlib
 import errno
+import functools
 import itertools
 import os
 import re
@@ -44,6 +45,12 @@ class Group(Protocol):
 
     def reached_limit(self) -> bool:
         """Return True if its own memory ran out. `oom_kills` also counts kills for a group above it or for the whole machine."""
+
+    def was_full(self) -> bool:
+        """Return True if it met its memory limit, also if dropping cached files was enough."""
+
+    def limit_memory(self, memory_bytes: int) -> None:
+        """Set the limit, or lower it."""
 
     def peak_bytes(self) -> int | None: ...
 
@@ -116,6 +123,14 @@ def own_folders() -> tuple[Path, ...]:
         if mount:
             folders.append(mount / path.lstrip("/"))
     return tuple(folders)
+
+
+@functools.cache
+def files_above(groups: tuple[Path, ...], names: tuple[str, ...]) -> list[Path]:
+    """Return the files of these names in the groups, and in the groups above them."""
+    folders = [folder for group in groups for folder in (group, *group.parents)]
+    files = [folder / name for folder in folders for name in names]
+    return [file for file in files if os.access(file, os.R_OK)]
 
 
 def read(folder: Path | str, name: str) -> str:
@@ -270,6 +285,16 @@ class Group1:
         peak = max(self.peak_bytes() or 0, read_number(folder, "memory.memsw.max_usage_in_bytes") or 0)
         return peak + LARGEST_CHARGE >= int(read(folder, "memory.limit_in_bytes"))
 
+    was_full = reached_limit
+
+    def limit_memory(self, memory_bytes: int) -> None:
+        folder = self.folders["memory"]
+        write(folder, "memory.limit_in_bytes", memory_bytes)
+        # Memory and swap together bounded by the same number is memory without swap.
+        # Absent when the kernel keeps no account of swap.
+        if os.access(f"{folder}/memory.memsw.limit_in_bytes", os.F_OK):
+            write(folder, "memory.memsw.limit_in_bytes", memory_bytes)
+
     def peak_bytes(self) -> int | None:
         return read_number(self.folders["memory"], "memory.max_usage_in_bytes")
 
@@ -324,11 +349,7 @@ class Hierarchy1:
         group = self._group(name)
         for folder in group.folders.values():
             os.mkdir(folder)  # noqa: PTH102
-        memory = group.folders["memory"]
-        write(memory, "memory.limit_in_bytes", memory_bytes)
-        # Memory and swap together bounded by the same number is memory without swap. Absent when the kernel keeps no account of swap.
-        if os.access(f"{memory}/memory.memsw.limit_in_bytes", os.F_OK):
-            write(memory, "memory.memsw.limit_in_bytes", memory_bytes)
+        group.limit_memory(memory_bytes)
         write(group.folders["pids"], "pids.max", processes)
         return group
 
@@ -362,6 +383,12 @@ class Group2:
 
     def reached_limit(self) -> bool:
         return read_table(self.folder, "memory.events").get("oom", 0) > 0
+
+    def was_full(self) -> bool:
+        return read_table(self.folder, "memory.events").get("max", 0) > 0
+
+    def limit_memory(self, memory_bytes: int) -> None:
+        write(self.folder, "memory.max", memory_bytes)
 
     def peak_bytes(self) -> int | None:
         """None before Linux 5.19."""
@@ -406,6 +433,10 @@ class Hierarchy2:
             self._take_over()
         except OSError as error:
             raise unavailable(f"no control groups can be made: {error}") from error
+        # Kubernetes sets this, and the agent would then die with a program at the pod's limit.
+        if read_number(self.parent, "memory.oom.group"):
+            with contextlib.suppress(OSError):
+                write(self.parent, "memory.oom.group", 0)
         lacking = set(NEEDED) - set(read(self.parent, "cgroup.subtree_control").split())
         if lacking:
             raise unavailable(f"{self.parent} is not given the controllers {', '.join(sorted(lacking))}")
@@ -447,7 +478,7 @@ class Hierarchy2:
     def create(self, name: str, *, memory_bytes: int, processes: int) -> Group2:
         group = Group2(self.parent / name)
         group.folder.mkdir()
-        write(group.folder, "memory.max", memory_bytes)
+        group.limit_memory(memory_bytes)
         write(group.folder, "memory.oom.group", "1")
         # Absent when the kernel keeps no account of swap.
         if (group.folder / "memory.swap.max").exists():

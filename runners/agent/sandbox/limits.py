@@ -4,6 +4,7 @@ import contextlib
 import math
 import resource
 
+from runners.agent.sandbox.refusals import largest_request
 from runners.agent.sandbox.run import SLACK_BYTES, Limits
 
 OPEN_FILES = 4096
@@ -73,6 +74,9 @@ def wanted(limits: Limits) -> dict[str, tuple[int, int]]:
     """Return the soft and hard limits to set. `ceilings.py` tells whether they are less than the run needs."""
     # No core file fits into one byte. Under 0 the kernel would still send cores to a program where the machine has one for them.
     numbers = {"RLIMIT_CORE": 1, **needed(limits)}
+    if not limits.are_promised:
+        # Each thread of a compiler requests a whole stack, which a small machine would refuse.
+        numbers["RLIMIT_STACK"] = min(limits.memory_bytes, largest_request() - SLACK_BYTES)
     pairs = {}
     for name, number in numbers.items():
         soft = min(number, inherited(name))

@@ -15,10 +15,14 @@ import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 
+from runners.agent.sandbox.room import own_room, require_own
+
 PIECE = 1 << 16
 """Pieces of this size stay in the processor's cache. With a megabyte, comparing output takes twice as long."""
 
 MOST_IN_MEMORY = 256 << 20
+LARGE = 4 << 20
+"""The agent looks at its free memory before it takes this much more."""
 
 # Linux's own numbers and the C library's function: some builds of Python, such as conda-forge's, lack them.
 MFD_CLOEXEC, MFD_ALLOW_SEALING = 1, 2
@@ -45,8 +49,10 @@ class Capture:
         self.size = 0
 
     def write(self, data: bytes) -> bool:
-        """Append what fits; False once something did not."""
+        """Append what fits; False once something did not. Raises OutOfRoom."""
         room = len(data) if self._limit is None else min(len(data), self._limit - self.size)
+        if (self.size + room) // LARGE > self.size // LARGE:
+            require_own(max(room, LARGE))
         view = memoryview(data)[:room]
         while view:
             view = view[os.write(self._fd, view) :]
@@ -66,6 +72,15 @@ class Capture:
     def discard(self) -> None:
         os.close(self._fd)
 
+    @contextlib.contextmanager
+    def filling(self) -> Iterator[Capture]:
+        """Discard it if the block fails."""
+        try:
+            yield self
+        except BaseException:
+            self.discard()
+            raise
+
 
 class Blob:
     """Sealed bytes. Owns its descriptor; `close` when done, or let the owner of the run do it."""
@@ -76,14 +91,16 @@ class Blob:
 
     @classmethod
     def of(cls, data: bytes) -> Blob:
-        capture = Capture()
-        capture.write(data)
+        with Capture().filling() as capture:
+            capture.write(data)
         return capture.seal()
 
     @classmethod
     def of_file(cls, path: Path) -> Blob:
         """The content of a file of ours, copied by the kernel. A large one stays on the disk."""
-        if path.stat().st_size > MOST_IN_MEMORY:
+        size = path.stat().st_size
+        takes_room = size > LARGE and size > own_room().free() // 8
+        if size > MOST_IN_MEMORY or takes_room:
             return DiskBlob(path)
         capture = Capture()
         with path.open("rb", buffering=0) as file:
@@ -112,7 +129,9 @@ class Blob:
 
     def read(self, limit: int | None = None, *, start: int = 0) -> bytes:
         """All bytes from `start` on, or the first `limit` of them."""
-        return os.pread(self.fd, self.size if limit is None else min(limit, self.size), start)
+        size = self.size if limit is None else min(limit, self.size)
+        require_own(size)
+        return os.pread(self.fd, size, start)
 
     def close(self) -> None:
         if self.fd >= 0:

@@ -78,8 +78,11 @@ class Vessel(Protocol):
     def start(self) -> None:
         """Up to the moment before the command begins. `clear` must follow, whatever happens."""
 
-    def go(self) -> None:
-        """Let the command begin."""
+    def go(self, memory_bytes: int) -> None:
+        """Let the command begin with this much memory: its limit, or less."""
+
+    def was_full(self) -> bool:
+        """Return True if it has used all of that memory, which may have slowed it down."""
 
     def usage(self) -> Usage:
         """The counters now. Cheap enough to ask a hundred times a second."""

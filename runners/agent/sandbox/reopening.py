@@ -5,6 +5,7 @@ from collections.abc import Sequence
 from runners.agent.errors import InfrastructureFailure, Unavailable
 from runners.agent.sandbox import BoxSettings, close_box, open_box
 from runners.agent.sandbox.bwrap import BwrapBox
+from runners.agent.sandbox.room import Room, own_room
 from runners.agent.sandbox.run import Box, Cancelled, Command, Limits, Outcome
 from runners.agent.sandbox.selftest import PROBE, prove
 from runners.agent.sandbox.unsafe import UnsafeBox
@@ -43,6 +44,10 @@ class ReopeningBox:
         """Raise Shortage unless a run can have these limits. A box that is not open cannot tell."""
         if isinstance(box := self._box, BwrapBox | UnsafeBox):
             box.require(limits, beside_others=beside_others)
+
+    @property
+    def room(self) -> Room:
+        return box.room if isinstance(box := self._box, BwrapBox | UnsafeBox) else own_room()
 
     def run(self, command: Command, cancelled: Cancelled) -> Outcome:
         return self._opened().run(command, cancelled)

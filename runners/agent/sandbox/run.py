@@ -30,7 +30,7 @@ class Limits:
     extra_wall_ms: int = 0
     processes: int = PROCESSES
     are_promised: bool = False
-    """True for a problem's limits: the run gets them, or does not begin. The memory of a compiler is only a generous bound."""
+    """True for a problem's limits. Those of a compiler are only a generous bound."""
 
     @property
     def wall_ms(self) -> int:
@@ -80,6 +80,11 @@ class Command:
     def talks(self) -> bool:
         """True if its input and output are the ends of a dialogue's pipes."""
         return self.stdout is not None
+
+    @property
+    def copied_bytes(self) -> int:
+        """The size of the files that are copied into its box, which is in memory."""
+        return sum(blob.size for blob in (*self.files.values(), *self.copies.values()))
 
 
 class Ended(StrEnum):
@@ -153,6 +158,11 @@ class Outcome:
     def is_doubtful(self) -> bool:
         """True if it failed without using up a limit of its own, as it would if it was killed or stopped from outside."""
         return self.ended is Ended.IDLE or (self.ended is Ended.EXITED and self.status != 0)
+
+    @property
+    def has_crashed(self) -> bool:
+        """True if it ended badly by itself, which includes giving up for want of memory."""
+        return self.status != 0 and self.ended in {Ended.EXITED, Ended.MEMORY}
 
     def close(self) -> None:
         for blob in (self.stdout, *self.kept.values()):

@@ -2,24 +2,26 @@
 
 import abc
 import contextlib
+import signal
 import time
 from collections.abc import Callable, Sequence
-from dataclasses import replace
-from functools import lru_cache, partial
+from functools import lru_cache
 from pathlib import Path
 
-from runners.agent.errors import InfrastructureFailure, Shortage
+from runners.agent.errors import InfrastructureFailure, OutOfRoom, Shortage
 from runners.agent.sandbox import ceilings
+from runners.agent.sandbox.alone import TURNS
+from runners.agent.sandbox.limits import inherited
 from runners.agent.sandbox.prepared import Prepared
 from runners.agent.sandbox.process import Vessel
+from runners.agent.sandbox.refusals import was_refused
+from runners.agent.sandbox.room import LOOK_EVERY_S, SPARE_BYTES, Room, room_in
 from runners.agent.sandbox.run import Cancelled, Command, Ended, Limits, Outcome
 from runners.agent.sandbox.watch import Watched, watch
 
 ATTEMPTS = 3
-ENOUGH_FOR_TOOLS = 384 << 20
-"""A usual source compiles in this much memory. One can make a compiler ask for more, which is not a shortage of the machine."""
-SPARE_BYTES, SPARE_PROCESSES = 64 << 20, 32
-"""The agent takes more during a job than between two. Without this much to spare, a shortage would end and return for ever."""
+LEAST_BYTES = 4 << 20
+"""No program starts in less."""
 
 
 def until_decided(run: Callable[[], tuple[Outcome, ...]]) -> tuple[Outcome, ...]:
@@ -43,14 +45,10 @@ def _fits(limits: Limits, groups: tuple[Path, ...], uid: int | None, _second: in
     return not ceilings.shortage(limits, groups, uid, beside_others=False)
 
 
-def _needed(limits: Limits) -> Limits:
-    if limits.are_promised:
-        return limits
-    return replace(limits, memory_bytes=min(limits.memory_bytes, ENOUGH_FOR_TOOLS))
-
-
-def _with_spare(limits: Limits) -> Limits:
-    return replace(limits, memory_bytes=limits.memory_bytes + SPARE_BYTES, processes=limits.processes + SPARE_PROCESSES)
+def out_of_room(command: Command) -> OutOfRoom:
+    who = "this program" if command.limits.are_promised else "the compiler or a jury's program"
+    limit = f"{command.limits.memory_bytes >> 20} MiB"
+    return OutOfRoom(f"The runner is short of memory: {who} ran out below its limit of {limit}.")
 
 
 class VesselBox(abc.ABC):
@@ -58,6 +56,7 @@ class VesselBox(abc.ABC):
 
     __slots__ = ()
 
+    isolated: bool
     uid: int | None
     """The user that runs programs, if it is not the agent's."""
 
@@ -70,35 +69,53 @@ class VesselBox(abc.ABC):
     def vessel(self, command: Command) -> Vessel:
         """A vessel for the command, not started."""
 
+    @abc.abstractmethod
+    def discard_prepared(self) -> None:
+        """Remove the boxes that were built ahead for this thread."""
+
+    @property
+    def room(self) -> Room:
+        return room_in(self.groups)
+
     def prepare(self, commands: Sequence[Command]) -> Prepared:
         """Build what one command needs, or two that talk to each other."""
         return Prepared(commands, self.vessel)
 
     def run(self, command: Command, cancelled: Cancelled) -> Outcome:
-        (outcome,) = until_decided(lambda: self.run_once([command], cancelled))
+        (outcome,) = until_decided(lambda: self._run_with_room([command], cancelled))
         return outcome
 
     def converse(self, one: Command, other: Command, cancelled: Cancelled) -> tuple[Outcome, Outcome]:
-        first, second = until_decided(lambda: self.run_once([one, other], cancelled))
+        first, second = until_decided(lambda: self._run_with_room([one, other], cancelled))
         return first, second
 
     def require(self, limits: Limits, *, beside_others: bool) -> None:
         """Raise Shortage unless a run can have these limits: at all, or also `beside_others` that use the machine now."""
-        shortage = partial(ceilings.shortage, groups=self.groups, uid=self.uid, beside_others=beside_others)
-        if sentence := shortage(limits):
-            enough = _with_spare(limits) if beside_others else limits
-            raise Shortage(sentence, lasts=lambda: bool(shortage(enough)))
+        if sentence := ceilings.shortage(limits, self.groups, self.uid, beside_others=beside_others):
+            raise Shortage(sentence)
+
+    def _run_with_room(self, commands: Sequence[Command], cancelled: Cancelled) -> tuple[Outcome, ...]:
+        """Run, and again alone after a shortage: other runs may have caused that."""
+        with contextlib.suppress(Shortage):
+            return self.run_once(commands, cancelled)
+        self.discard_prepared()
+        self.room.recover(cancelled)
+        with TURNS.alone(cancelled):
+            return self.run_once(commands, cancelled)
 
     def run_once(self, commands: Sequence[Command], cancelled: Cancelled) -> tuple[Outcome, ...]:
         for command in commands:
             if command.limits.are_promised and not _fits(command.limits, self.groups, self.uid, int(time.monotonic())):
                 self.require(command.limits, beside_others=False)
         try:
-            outcomes = self._run_once(commands, cancelled)
+            with TURNS.run(cancelled):
+                outcomes = self._run_once(commands, cancelled)
+        except OutOfRoom:
+            raise
         except InfrastructureFailure:
-            # Such as a run that was killed below its limit of memory.
+            # Such as a box that could not start a process.
             for command in commands:
-                self.require(_needed(command.limits), beside_others=True)
+                self.require(command.limits, beside_others=True)
             raise
 
         with contextlib.ExitStack() as undo:
@@ -107,7 +124,7 @@ class VesselBox(abc.ABC):
             for command, outcome in zip(commands, outcomes, strict=True):
                 # Not every kernel tells a run's group that a limit above it has refused a thread.
                 if command.limits.are_promised and (outcome.is_doubtful or outcome.lacked_processes):
-                    self.require(replace(command.limits, memory_bytes=0), beside_others=True)
+                    self.require(command.limits, beside_others=True)
             undo.pop_all()
         return outcomes
 
@@ -120,13 +137,47 @@ class VesselBox(abc.ABC):
             if prepared.lines:
                 runs[0].meet(runs[1], prepared.lines[0])
                 runs[1].meet(runs[0], prepared.lines[1])
-            for vessel in prepared.vessels:
-                vessel.go()
-            watch(runs, cancelled)
+            free = max(self.room.free(), LEAST_BYTES)
+            for run in runs:
+                run.vessel.go(min(run.limits.memory_bytes, free))
+            watch(runs, self._guarding_spare(commands[0], cancelled))
             with contextlib.ExitStack() as undo:
                 outcomes = []
-                for run in runs:
+                for run, command in zip(runs, commands, strict=True):
                     outcomes.append(run.outcome())
                     undo.callback(outcomes[-1].close)
+                    if self._lacked_memory(command, run.vessel, outcomes[-1], free):
+                        raise out_of_room(command)
                 undo.pop_all()
             return tuple(outcomes)
+
+    def _guarding_spare(self, command: Command, cancelled: Cancelled) -> Cancelled:
+        """Return `cancelled`, which now also raises OutOfRoom when half of the spare is used.
+
+        Others can take memory after a run began. At `memory.high`, or with swap, the kernel
+        would then kill nothing, and slow the run down.
+        """
+        looked_at = time.monotonic()
+
+        def look() -> bool:
+            nonlocal looked_at
+            if time.monotonic() - looked_at > LOOK_EVERY_S:
+                looked_at = time.monotonic()
+                if self.room.free() < -SPARE_BYTES // 2:
+                    raise out_of_room(command)
+            return cancelled()
+
+        return look
+
+    def _lacked_memory(self, command: Command, vessel: Vessel, outcome: Outcome, free: int) -> bool:
+        """Return True if a run failed, and might have passed with all the memory of its limit."""
+        limits = command.limits
+        if free < limits.memory_bytes:
+            if outcome.ended in {Ended.CPU, Ended.IDLE} and vessel.was_full():
+                return True
+            # Without a control group, nothing counts the kernel's kills.
+            if not self.isolated and outcome.has_crashed and outcome.status == 128 + signal.SIGKILL:
+                return True
+        if limits.are_promised and outcome.has_crashed and inherited("RLIMIT_STACK") < limits.memory_bytes:
+            return True
+        return was_refused(command, outcome)

@@ -9,6 +9,7 @@ import ctypes.util
 import errno
 import fcntl
 import functools
+import mmap
 import os
 import resource
 import socket
@@ -24,7 +25,8 @@ ALLOW = 0x7FFF0000
 KILL_PROCESS = 0x80000000
 ATTRIBUTE_BAD_ARCH = 2
 ATTRIBUTE_OPTIMIZE = 8
-NOT_EQUAL, EQUAL, MASKED_EQUAL = 1, 4, 7
+NOT_EQUAL, EQUAL, GREATER, MASKED_EQUAL = 1, 4, 6, 7
+MAP_NORESERVE = 0x4000
 
 TRACING = ("ptrace", "process_vm_readv", "process_vm_writev", "process_madvise", "pidfd_getfd", "kcmp")
 KEYS = ("keyctl", "add_key", "request_key")
@@ -75,9 +77,10 @@ def _refuse(number: int) -> int:
 
 
 @functools.cache
-def program(*further: str) -> bytes:
+def program(*further: str, fatal_request: int = 0) -> bytes:
     """Return the compiled filter for this machine's architecture, which also refuses the `further` calls.
 
+    It ends a program that requests more than `fatal_request` bytes at once, unless that is 0.
     Raises Unavailable without libseccomp.
     """
     library = _library()
@@ -86,6 +89,8 @@ def program(*further: str) -> bytes:
         raise Unavailable("libseccomp cannot make a filter", REMEDY)
     try:
         _fill(library, ctypes.c_void_p(context), further)
+        if fatal_request:
+            _end_at_request(library, ctypes.c_void_p(context), fatal_request)
         return _exported(library, ctypes.c_void_p(context))
     finally:
         library.seccomp_release(ctypes.c_void_p(context))
@@ -141,17 +146,28 @@ def _ignore_what_differs_by_machine(library: ctypes.CDLL, context: ctypes.c_void
         _rule(library, context, "setrlimit", IGNORED, _is(0, resource.RLIMIT_STACK))
 
 
+def _end_at_request(library: ctypes.CDLL, context: ctypes.c_void_p, size: int) -> None:
+    # The kernel counts only writable memory, so Java and Go can reserve any amount.
+    is_large = _Argument(1, GREATER, size, 0)
+    is_writable = _Argument(2, MASKED_EQUAL, mmap.PROT_WRITE, mmap.PROT_WRITE)
+    is_counted = _Argument(3, MASKED_EQUAL, MAP_NORESERVE, 0)
+    _rule(library, context, "mmap", None, is_large, is_writable, is_counted)
+    _rule(library, context, "mprotect", None, is_large, is_writable)
+
+
 def _is(position: int, value: int) -> _Argument:
     """Match an argument that is an `int`. The upper half of its register can hold anything."""
     return _Argument(position, MASKED_EQUAL, 0xFFFFFFFF, value)
 
 
-def _rule(library: ctypes.CDLL, context: ctypes.c_void_p, name: str, number: int, *arguments: _Argument) -> None:
+def _rule(library: ctypes.CDLL, context: ctypes.c_void_p, name: str, number: int | None, *arguments: _Argument) -> None:
+    """Answer the call with the error of this number. None ends the program."""
     call = library.seccomp_syscall_resolve_name(name.encode())
     if call == -1:
         return  # newer than this libseccomp; what is missed is still refused for want of a capability
     array = (_Argument * len(arguments))(*arguments)
-    result = library.seccomp_rule_add_array(context, _refuse(number), call, len(arguments), array)
+    action = KILL_PROCESS if number is None else _refuse(number)
+    result = library.seccomp_rule_add_array(context, action, call, len(arguments), array)
     if result != 0 and -result not in {errno.EOPNOTSUPP, errno.EDOM}:
         raise Unavailable(f"libseccomp refuses the rule for {name}: {os.strerror(-result)}", REMEDY)
 

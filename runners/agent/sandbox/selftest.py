@@ -1,11 +1,12 @@
 """Proof, at every start, that the box holds what it promises on this machine."""
 
+import contextlib
 import os
 import re
 import subprocess
 from pathlib import Path
 
-from runners.agent.errors import InfrastructureFailure, Unavailable
+from runners.agent.errors import InfrastructureFailure, OutOfRoom, Unavailable
 from runners.agent.sandbox import remedies
 from runners.agent.sandbox.bwrap import BwrapBox
 from runners.agent.sandbox.memfd import Blob, holding, memfd_create
@@ -51,7 +52,7 @@ def prove(box: BwrapBox) -> None:
         raise Unavailable(f"{box.bwrap} does not tell its version", REMEDY_REINSTALL)
     if version < OLDEST:
         raise Unavailable(f"bubblewrap {'.'.join(map(str, version))} is too old", REMEDY_UPGRADE)
-    outcome = _probe(box, LOOK_AROUND)
+    outcome = _look_around(box)
     said = outcome.stdout.read().decode(errors="replace")
     complaint = first_line(outcome.stderr)
     outcome.close()
@@ -63,7 +64,20 @@ def prove(box: BwrapBox) -> None:
     for wrong, remedy in _wrongs(said):
         raise Unavailable(wrong, remedy)
     _prove_network(said)
-    _prove_memory(box)
+    # A room below the probe's limit ends it sooner.
+    with contextlib.suppress(OutOfRoom):
+        _prove_memory(box)
+
+
+def _look_around(box: BwrapBox) -> Outcome:
+    with contextlib.suppress(OutOfRoom):
+        return _probe(box, LOOK_AROUND)
+    # Another job's program may have filled the room.
+    box.room.recover(lambda: False)
+    try:
+        return _probe(box, LOOK_AROUND)
+    except OutOfRoom as error:
+        raise Unavailable("no memory is left for programs", box.room.remedy()) from error
 
 
 def bwrap_version(program: str) -> tuple[int, ...]:
@@ -82,6 +96,8 @@ def _probe(box: BwrapBox, script: str) -> Outcome:
         with holding(main):
             command = Command(("./main",), PROBE, files={"main": main})
             (outcome,) = box.run_once([command], lambda: False)
+    except OutOfRoom:
+        raise
     except InfrastructureFailure as error:
         raise Unavailable(str(error), remedies.allow_namespaces(box.bwrap)) from error
     except OSError as error:

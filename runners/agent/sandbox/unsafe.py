@@ -56,6 +56,7 @@ class UnsafeVessel:
         self._status: int | None = None
         self._seen = Usage()
         self._seen_at = 0.0
+        self._memory_bytes = command.limits.memory_bytes
         self._output: int | None = None
         """A file until the command has ended. Node.js does not wait at a full pipe, and no filter makes it here."""
 
@@ -103,8 +104,12 @@ class UnsafeVessel:
             (self._home / name).symlink_to(f"/proc/self/fd/{passed[-1]}")
         return passed
 
-    def go(self) -> None:
+    def go(self, memory_bytes: int) -> None:
         """It has begun already."""
+        self._memory_bytes = memory_bytes
+
+    def was_full(self) -> bool:
+        return (self._seen.memory_bytes or 0) >= self._memory_bytes
 
     def usage(self) -> Usage:
         now = time.monotonic()

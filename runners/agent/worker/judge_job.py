@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any
 
 from runners.agent import GENERATION, VERSION
-from runners.agent.errors import WRONG_LANGUAGE, AgentError, InfrastructureFailure, Invalid, Shortage, Unjudgeable, WrongLanguage
+from runners.agent.errors import WRONG_LANGUAGE, AgentError, InfrastructureFailure, Invalid, OutOfRoom, Unjudgeable, WrongLanguage
 from runners.agent.generating.result import Attach, zipped_in_parts
 from runners.agent.generating.tests import generate_tests
 from runners.agent.judging.base import Trial
@@ -61,8 +61,6 @@ class Workshop:
     cache: Cache
     places: Places = field(default_factory=Places)
     missed: Missed = field(default_factory=Counter)
-    shortages: dict[str, Shortage] = field(default_factory=dict)
-    """Why a problem did not fit this machine, by the id of its version. The checkup takes out those that are over."""
 
     @property
     def bench(self) -> Bench:
@@ -149,11 +147,8 @@ class Workshop:
                 return do_job()
         except Unjudgeable as failure:
             finished = unjudgeable(claim, failure)
-        except Shortage as shortage:
-            # A server that sends another such job ignores what is withheld, and needs the report.
-            is_news = bool(claim.version_id) and claim.version_id not in self.shortages
-            self.shortages[claim.version_id] = shortage
-            return replace(failed(claim, str(shortage)), does_not_fit=is_news)
+        except OutOfRoom as failure:
+            return replace(failed(claim, str(failure)), does_not_fit=True)
         except InfrastructureFailure as failure:
             finished = failed(claim, str(failure))
         except AgentError:
@@ -248,12 +243,8 @@ class Workshop:
     @contextlib.contextmanager
     def _source(self, file: File, fetch: Fetch) -> Iterator[Blob]:
         """Fetch it into memory: it is small and needed once."""
-        capture = Capture()
-        try:
+        with Capture().filling() as capture:
             fetch(file, capture.path)
-        except BaseException:
-            capture.discard()
-            raise
         blob = capture.seal()
         with holding(blob):
             yield blob

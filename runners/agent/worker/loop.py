@@ -222,10 +222,6 @@ class Worker:
         began = time.monotonic()
         with self._keeping(claim) as keeper:
             finished = self._judge(claim, keeper, progress)
-            if finished and finished.does_not_fit and self._tell_condition():
-                # Given back, it keeps its leases. Reports from a hall of like machines would use them all up.
-                log.error("job %s waits for another runner: %s", claim.job_id, finished.report["failureReason"])
-                finished = None
             if finished is None:
                 if not keeper.lost():
                     self._release(claim)
@@ -241,6 +237,11 @@ class Worker:
 
     def _examined(self, claim: Claim, failure: Finished) -> Finished:
         """Check the machine before a failure is reported, or the job could come straight back."""
+        if failure.does_not_fit:
+            # The server compares this room with the declared ones, so ours must be up to date.
+            self._tell_condition()
+            report = {**failure.report, "roomBytes": self._checkup.present_room()}
+            return replace(failure, report=report)
         if not self._checkup.is_to_blame(claim, failure.suspects):
             return failure
         self._tell_condition()

@@ -45,9 +45,9 @@ class Opinions:
     ) -> None:
         self._api = api
         self._places = workshop.places
-        # An opinion must not withhold a problem from jobs, or keep packages from being fetched.
+        # An opinion must not keep packages from being fetched.
         places = Places(workshop.places.most)
-        self._workshop = replace(workshop, places=places, missed=Counter(), shortages={})
+        self._workshop = replace(workshop, places=places, missed=Counter())
         self._is_idle = is_idle
         self._stop = stop
 

@@ -28,7 +28,7 @@ class Finished:
     """Of a failure: the ids of the languages that the job used. They are not kept on disk."""
 
     does_not_fit: bool = False
-    """Of a failure: this job showed that the machine cannot give its problem's limits."""
+    """Of a failure: the job needs a runner with more memory."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -49,7 +49,7 @@ class Troubles:
 
     def added_to(self, condition: Mapping[str, Any]) -> dict[str, Any]:
         """Return the checkup's members of `machine`, with these troubles."""
-        shortages = list(condition.get("shortages", ()))
+        shortages = []
         if self._unsent and self._unsent[0] > time.monotonic() - TOLD_S:
             shortages.append(self._unsent[1])
         withheld = [*self.withheld(), *condition.get("withheldVersions", ())]

@@ -1,4 +1,4 @@
-"""Two runners on one node with cgroup v2, started as containerd starts privileged pods. `.ci/guest` runs this."""
+"""Runners on one node with cgroup v2, started as containerd starts privileged pods. `.ci/guest` runs this."""
 
 import contextlib
 import os
@@ -11,7 +11,7 @@ import pytest
 
 from runners.agent.sandbox import cgroup
 from tests.runners.agent.server import FakeServer
-from tests.support.judging import GROUPED, SUM, made_package, zipped
+from tests.support.judging import GROUPED, PLAIN, SUM, WITH_FOUR_CORES, made_package, zipped
 from tests.support.other_user import ROOT
 from tests.support.patience import until
 
@@ -46,13 +46,15 @@ def start_pod(server):
     node = cgroup.MOUNTS / f"kubepods-{os.getpid()}"
     engines = []
 
-    def start(name):
+    def start(name, *options, settings=()):
         container = node / name / "runner"
         container.mkdir(parents=True)
         for folder in (cgroup.MOUNTS, node, node / name):
             cgroup.write(folder, "cgroup.subtree_control", "+cpu +memory +pids")
-        runner = [sys.executable, "-m", "runners.agent", "run", "--server", server.url, "--state", "/run/state", "--cgroup", "/"]
-        engines.append(subprocess.Popen([*NAMESPACES, "sh", "-c", ENTER, container, *runner], cwd=ROOT))
+        for file, value in settings:
+            cgroup.write(container, file, value)
+        runner = [sys.executable, "-c", WITH_FOUR_CORES, "run", "--server", server.url, "--state", "/run/state", "--cgroup", "/"]
+        engines.append(subprocess.Popen([*NAMESPACES, "sh", "-c", ENTER, container, *runner, *options], cwd=ROOT))
         return container
 
     yield start
@@ -98,3 +100,24 @@ def test_each_pod_keeps_its_runs_inside_and_a_new_pod_leaves_its_neighbour_alone
 
     until(let_programs_go_on, pause=0.1)
     assert [result["verdict"] for result in server.results.values()] == ["Accepted", "Accepted"]
+
+
+@pytest.mark.parametrize("limit", ["memory.max", "memory.high"])
+def test_programs_that_outgrow_a_pod_get_no_verdict_and_the_runner_goes_on(server, start_pod, tmp_path, limit):
+    config = PLAIN.replace("67108864", str(128 << 20))
+    package = zipped(made_package(tmp_path / "package", config, SUM), tmp_path / "package.zip").read_bytes()
+    adds = b"print(sum(map(int, input().split())))"
+    large = [server.submit(package, b"kept = b'x' * (116 << 20)\n" + adds) for _ in range(2)]
+    small = server.submit(package, adds)
+
+    # The problem's limit fits into the pod, but not beside the runner.
+    pod = start_pod("one", "--workers", "2", settings=[(limit, 136 << 20), ("memory.oom.group", 1)])
+    until(lambda: len(server.results) == 3, 240, pause=0.1)
+
+    reports = {report["jobId"]: report for report in server.results.values()}
+    assert reports[small]["verdict"] == "Accepted"
+    for job in large:
+        assert reports[job]["infrastructureFailure"]
+        assert reports[job]["roomBytes"] < 116 << 20
+    assert cgroup.read_number(pod, "memory.oom.group") == 0
+    assert cgroup.read_table(pod / cgroup.AGENT_LEAF, "memory.events")["oom_kill"] == 0

@@ -12,7 +12,9 @@ from django.db.models import Count
 from config import launch
 from judging import queue
 from judging.models import Delivery, Job, Result
+from runners.agent.sandbox.hierarchy import find_hierarchy
 from runners.models import Runner
+from tests.support import needs
 from tests.support.patience import until
 
 
@@ -27,10 +29,11 @@ class Machine:
         self.environment = {}
         self.options = ["--unsafe"]
         self.launcher = []
+        self.program = ["-m", "runners.agent"]
         self.process = None
 
     def start(self, *options):
-        command = [*self.launcher, sys.executable, "-m", "runners.agent", "run", "--server", self._site.http(""), "--name", self.name]
+        command = [*self.launcher, sys.executable, *self.program, "run", "--server", self._site.http(""), "--name", self.name]
         command += ["--state", str(self.folder / "state"), "--cache", str(self.cache), *self.options, *options]
         self.process = subprocess.Popen(command, cwd=launch.PROJECT, env=os.environ | self.environment)
         self._stack.callback(self.stop)
@@ -67,3 +70,35 @@ def verdicts(*receipts):
 def most_failures_of_a_job():
     failures = Delivery.objects.exclude(failure="").values("job").annotate(times=Count("*"))
     return max((each["times"] for each in failures), default=0)
+
+
+def sandboxed(machine, name):
+    needs.sandbox()
+    made = machine(name)
+    made.options = []
+    return made
+
+
+class Group:
+    FILES = {"pids": ("pids.max",), "memory": ("memory.max", "memory.limit_in_bytes")}
+
+    def __init__(self, name):
+        self.name = name
+        hierarchy = find_hierarchy(name)
+        hierarchy.prepare()
+        self.folders = hierarchy.folders
+
+    def limit(self, resource, most):
+        paths = [Path(folder, name) for folder in self.folders for name in self.FILES[resource]]
+        (path,) = filter(Path.exists, paths)
+        unlimited = -1 if path.name.endswith("_bytes") else "max"
+        path.write_text(str(most or unlimited))
+
+    def contain(self, machine, *options):
+        """Start the runner itself in the group, as a container does."""
+        entering = ""
+        for folder in self.folders:
+            (folder / "agent").mkdir(exist_ok=True)
+            entering += f"echo $$ >{folder}/agent/cgroup.procs && "
+        machine.launcher = ["sh", "-c", f'{entering}exec "$@"', "sh"]
+        return machine.start("--cgroup", self.name, *options)

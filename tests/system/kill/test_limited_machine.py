@@ -2,18 +2,15 @@
 
 import os
 import random
-from pathlib import Path
 
 import pytest
 
-from judging.models import Job, Result
-from runners.agent.sandbox import cgroup
-from runners.agent.sandbox.hierarchy import find_hierarchy
-from tests.support import needs
+from judging import queue
+from judging.models import Delivery
 from tests.support.machines import alerts, send
 from tests.support.patience import until
 from tests.support.runs import SUM
-from tests.system.kill.machines import most_failures_of_a_job, verdicts
+from tests.system.kill.machines import most_failures_of_a_job, sandboxed, verdicts
 
 pytestmark = [pytest.mark.slow, pytest.mark.server, pytest.mark.languages("python3", "c")]
 MIB = 1 << 20
@@ -75,16 +72,9 @@ def both(task):
     return [send(task, "c", source, "main.c") for source in (RIGHT, WRONG)]
 
 
-def sandboxed(machine, name):
-    needs.sandbox()
-    made = machine(name)
-    made.options = []
-    return made
-
-
 def has_judged_or_refused(limited, receipts):
-    is_done = Result.objects.filter(job__in=[each.job for each in receipts]).count() == len(receipts)
-    return is_done or limited.row.fault or limited.row.withdrawn != limited.withdrawn_at_start
+    ended = Delivery.objects.filter(job__in=[each.job for each in receipts]).exclude(ended_at=None)
+    return ended.count() >= len(receipts) or limited.row.fault
 
 
 def started(limited, *options):
@@ -97,11 +87,13 @@ def started(limited, *options):
 def test_under_each_lowered_hard_limit_programs_get_their_true_verdicts_or_wait(lesson, machine, limit):
     limited = sandboxed(machine, "limited")
     limited.launcher = ["prlimit", f"--{limit}={random.Random(limit).randint(*LOWERED[limit])}"]
+    sound = sandboxed(machine, "sound").start()
+    queue.pause_runner(sound.row.id, reason="The limited one goes first.")
     started(limited)
     receipts = both(problem(lesson, "B", 256))
 
     until(lambda: has_judged_or_refused(limited, receipts), 120)
-    sandboxed(machine, "sound").start()
+    queue.resume_runner(sound.row.id)
 
     assert verdicts(*receipts) == TRUE_VERDICTS
     assert most_failures_of_a_job() == 0
@@ -116,52 +108,21 @@ def test_a_runner_raises_its_soft_limits(lesson, machine):
     assert most_failures_of_a_job() == 0
 
 
-def test_a_runner_with_a_low_stack_limit_judges_the_problems_that_fit(lesson, machine):
+def test_a_runner_with_a_low_stack_limit_judges_the_programs_that_fit(lesson, machine):
     limited = sandboxed(machine, "limited")
     # Without the capability, root cannot raise it either.
     unprivileged = ["setpriv", "--bounding-set=-sys_resource"] if os.geteuid() == 0 else []
     limited.launcher = [*unprivileged, "prlimit", f"--stack={300 * MIB}"]
     limited.start()
 
-    waiting = both(problem(lesson, "C", 512))
+    task = problem(lesson, "C", 512)
+    deep = send(task, "c", RIGHT.replace("deep(60000)", "deep(350000)"), "main.c")
 
-    assert verdicts(*both(problem(lesson, "B", 256))) == TRUE_VERDICTS
-    assert Job.objects.filter(id__in=[each.job for each in waiting], state="queued").count() == 2
-    assert any("limited" in words and "LimitSTACK" in words for words in alerts())
-
-
-@pytest.fixture
-def group():
-    """A control group for a runner's runs. `group.limit("pids", 12)` lowers a limit, and None lifts it."""
-    needs.sandbox()
-    if os.geteuid() != 0:
-        pytest.skip("needs root, to make a control group")
-    made = Group(f"assize-test-{os.getpid()}")
-    yield made
-    for folder in made.folders:
-        for inner in (path for path in folder.iterdir() if path.is_dir()):
-            until(lambda inner=inner: not cgroup.read_pids(inner))
-            inner.rmdir()
-        folder.rmdir()
+    assert verdicts(deep, *both(task)) == ["", *TRUE_VERDICTS]
+    assert limited.row.room_mib == 300
 
 
-class Group:
-    FILES = {"pids": ("pids.max",), "memory": ("memory.max", "memory.limit_in_bytes")}
-
-    def __init__(self, name):
-        self.name = name
-        hierarchy = find_hierarchy(name)
-        hierarchy.prepare()
-        self.folders = hierarchy.folders
-
-    def limit(self, resource, most):
-        paths = [Path(folder, name) for folder in self.folders for name in self.FILES[resource]]
-        (path,) = filter(Path.exists, paths)
-        unlimited = -1 if path.name.endswith("_bytes") else "max"
-        path.write_text(str(most or unlimited))
-
-
-@pytest.mark.parametrize(("resource", "most"), [("pids", 12), ("pids", 100), ("memory", 150 * MIB)])
+@pytest.mark.parametrize(("resource", "most"), [("pids", 12), ("pids", 100), ("memory", 36 * MIB)])
 def test_a_lone_runner_in_a_small_group_says_so_and_goes_on_after_the_repair(group, lesson, machine, resource, most):
     group.limit(resource, most)
     limited = started(sandboxed(machine, "limited"), "--cgroup", group.name)
@@ -169,8 +130,6 @@ def test_a_lone_runner_in_a_small_group_says_so_and_goes_on_after_the_repair(gro
 
     until(lambda: has_judged_or_refused(limited, receipts), 120)
     assert any("limited" in words and group.name in words for words in alerts())
-    if resource == "memory":
-        assert verdicts(send(problem(lesson, "C", 64))) == ["Accepted"]
     group.limit(resource, None)
 
     assert verdicts(*receipts) == TRUE_VERDICTS
@@ -194,15 +153,3 @@ def test_no_program_makes_a_runner_unwell(group, lesson, machine):
         assert verdicts(send(task, source=source))[0] in possible
     assert (hall.row.fault, hall.row.withdrawn) == ("", hall.withdrawn_at_start)
     assert most_failures_of_a_job() == 0
-
-
-def test_a_source_that_takes_all_memory_of_a_small_runner_holds_up_nobody_else(group, lesson, machine):
-    group.limit("memory", 500 * MIB)
-    hall = started(sandboxed(machine, "hall-1"), "--cgroup", group.name)
-    task = problem(lesson, "B", 256)
-
-    endless = send(task, "c", '#include "/dev/zero"', "main.c")
-    until(lambda: most_failures_of_a_job() or Result.objects.filter(job=endless.job).exists(), 120)
-
-    assert verdicts(send(task)) == ["Accepted"]
-    assert hall.row.withdrawn == hall.withdrawn_at_start
