@@ -39,7 +39,7 @@ The clock
   work_off                open the attempts that rejudgings of many submissions ask for, some at a time
   verify                  send in, compare and end what verifications of problem versions ask for, some at a time
   end_cancelled           end a cancelled verification without waiting for the sweep
-  carry_over              give the jobs that waited for tests or a time limit the version that has them
+  carry_over              give the present version to waiting jobs that lacked tests or a time limit, or are rejudged
   lend_priority           give a job that generates tests the class of the work that waits for them
   pause_failing           pause runners whose jobs others judge after they failed at them
   forget_gone             forget the members of fleets that have long been silent

@@ -3,8 +3,9 @@
 from uuid import UUID
 
 from judging.errors import JobStateWrong
-from judging.models import Job, Submission
+from judging.models import Job, RejudgingItem, RejudgingState, Submission
 from judging.models.carried import was_carried_over
+from judging.models.counting import counting_attempt
 from judging.notify import Judged, announce
 from judging.queue.lock import LockedThread, lock_job
 from judging.queue.submit import open_job
@@ -52,4 +53,9 @@ def _put_back(locked: LockedThread, job: UUID, *, by: str) -> UUID | None:
     again, attempt, priority = new_id(), submission.attempts + 1, Priority(replaced.priority)
     reason = "the rejudge that had replaced a waiting attempt was cancelled"
     open_job(locked, submission, job=again, attempt=attempt, urgent=replaced.urgent, actor=by, reason=reason, priority=priority)
+    counting = counting_attempt(submission.id)
+    if counting and counting.verdict:
+        # It keeps the hold, unless it is to bring the first verdict.
+        item = RejudgingItem.objects.filter(job=replaced.id)
+        item.exclude(rejudging__state=RejudgingState.APPLIED).update(job=again)
     return again

@@ -1,26 +1,29 @@
-"""carry_over: a job that waits for generated tests or for a time limit is replaced by an attempt at the version that has them.
+"""carry_over: a waiting job is replaced by an attempt at the present version.
 
+The queue's contract lets a job keep its version, unless that lacks tests or a time limit, or the jury rejudges.
 The new attempt keeps the class and the place of the old one, and its part in a rejudging.
 """
 
 from functools import partial
 from uuid import UUID
 
-from django.db.models import Q
+from django.db.models import Exists, OuterRef, Q
 
-from judging.models import Job, Lane, RejudgingItem, Submission, facts_of, present_versions
-from judging.models.carried import HAS_LIMIT, HAS_TESTS
+from judging.models import ItemState, Job, Lane, RejudgingItem, RejudgingState, Submission, facts_of, present_versions
+from judging.models.carried import HAS_LIMIT, HAS_TESTS, IS_REJUDGED
 from judging.models.facts import versions_without_tests
-from judging.models.present import lanes_without_tests
+from judging.models.present import lanes_without_tests, present_version_id
 from judging.queue.batches import each_safely
-from judging.queue.lock import lock_job
+from judging.queue.lock import LockedThread, lock_job
 from judging.queue.submit import open_job
+from judging.rules.job import JobRow
 from judging.rules.limits import superseded_by_new
 from judging.rules.states import JobState, Priority
 from judging.transactions import one_read, one_transaction
 from runners.keys import new_id
 
 CHUNK = 500
+QUEUED = "it waits to be judged anyway"
 
 
 def carry_over(most: int = CHUNK) -> int:
@@ -28,8 +31,11 @@ def carry_over(most: int = CHUNK) -> int:
     with one_read():
         with_tests = _have_tests_now(most)
         with_limit = _have_limit_now(most)
-    replaced = each_safely(with_tests, partial(_replace, reason=HAS_TESTS), of="carry_over")
-    return replaced + each_safely(with_limit, partial(_replace, reason=HAS_LIMIT), of="carry_over")
+        rejudged = _are_rejudged(most)
+    replaced = 0
+    for reason, jobs in ((HAS_TESTS, with_tests), (HAS_LIMIT, with_limit), (IS_REJUDGED, rejudged)):
+        replaced += each_safely(jobs, partial(_replace, reason=reason), of="carry_over")
+    return replaced
 
 
 def _have_tests_now(most: int) -> list[UUID]:
@@ -57,28 +63,54 @@ def _have_limit_now(most: int) -> list[UUID]:
     return list(stranded.order_by("place", "id").values_list("id", flat=True)[:most])
 
 
+def _are_rejudged(most: int) -> list[UUID]:
+    """Return the jobs that wait at a replaced version while their lane has a rejudging on hold."""
+    live = (RejudgingState.WORKING, RejudgingState.OPEN)
+    items = RejudgingItem.objects.filter(rejudging__state__in=live, rejudging__aside=True)
+    lanes = set(items.order_by().values_list("submission__lane", flat=True).distinct())
+    if not lanes:
+        return []
+    present = Lane.objects.annotate(present=present_version_id())
+    is_present = Exists(present.filter(id=OuterRef("lane"), present=OuterRef("version")))
+    waiting = Job.objects.filter(~is_present, state=JobState.QUEUED, admitted=False)
+    ready = waiting.filter(lane__in=lanes - lanes_without_tests()).order_by("place", "id")
+    return list(ready.values_list("id", flat=True)[:most])
+
+
 def _replace(job: UUID, *, reason: str) -> bool:
     with one_transaction():
         locked = lock_job(job)
         row = locked.jobs[job]
+        waiting = superseded_by_new(locked.jobs.values(), submission=row.submission)
         # Another sweep or an operator may have ended it before the lock.
         # The heir replaces every attempt at the submission that waits. An earlier one goes first, or is carried over itself.
-        if superseded_by_new(locked.jobs.values(), submission=row.submission)[:1] != [row]:
+        if waiting[:1] != [row]:
             return False
-        submission = Submission.objects.get(id=row.submission)
-        heir = new_id()
-        open_job(
-            locked,
-            submission,
-            job=heir,
-            attempt=submission.attempts + 1,
-            urgent=row.urgent,
-            actor="system",
-            reason=reason,
-            priority=Priority(row.priority),
-            place=row.place,
-        )
-        # Otherwise a result that is to be on hold would count at once.
-        RejudgingItem.objects.filter(job=job).update(job=heir)
+        replace_waiting(locked, waiting, reason=reason)
         locked.write()
     return True
+
+
+def replace_waiting(locked: LockedThread, waiting: list[JobRow], *, reason: str) -> None:
+    """Replace a submission's waiting attempts by one, in the place of the first."""
+    row = waiting[0]
+    submission = Submission.objects.get(id=row.submission)
+    heir = new_id()
+    open_job(
+        locked,
+        submission,
+        job=heir,
+        attempt=submission.attempts + 1,
+        urgent=row.urgent,
+        actor="system",
+        reason=reason,
+        priority=Priority(row.priority),
+        place=row.place,
+    )
+    # The heir is on hold only if they all were: a first verdict must not depend on Apply.
+    items = RejudgingItem.objects.filter(job__in=[each.id for each in waiting])
+    held = set(items.filter(aside=True).values_list("job", flat=True))
+    free = [each for each in waiting if each.id not in held]
+    continued = (free or waiting)[-1]
+    items.exclude(job=continued.id).update(state=ItemState.SKIPPED, note=QUEUED, job=None)
+    items.filter(job=continued.id).update(job=heir)

@@ -7,9 +7,11 @@ each item is opened once.
 from django.db.models import Exists, OuterRef, Q, QuerySet
 
 from judging.models import ItemState, Job, Rejudging, RejudgingItem, RejudgingState
+from judging.models.carried import IS_REJUDGED
 from judging.models.counting import counting_attempt
-from judging.models.present import lanes_without_tests
+from judging.models.present import lanes_without_tests, present_version
 from judging.queue.batches import each_safely, ended, some_of
+from judging.queue.carry_over import QUEUED, replace_waiting
 from judging.queue.lock import LockedThread, lock_thread
 from judging.queue.submit import open_job
 from judging.rules.limits import superseded_by_new
@@ -19,7 +21,6 @@ from runners.keys import new_id
 
 CHUNK = 200
 WITHDRAWN = "the submission was withdrawn"
-QUEUED = "it waits to be judged anyway"
 
 
 def work_off(most: int = CHUNK) -> int:
@@ -70,18 +71,27 @@ def open_item(item: int) -> bool:
         row = waiting.filter(id=item, state=ItemState.WAITING, rejudging__state=RejudgingState.WORKING).first()
         if row is None:
             return False
-        note = _obstacle(locked, row)
-        settled = {"state": ItemState.SKIPPED, "note": note} if note else _opened(locked, row)
+        settled = _settle(locked, row)
         RejudgingItem.objects.filter(id=item).update(**settled)
         locked.write()
     return True
 
 
-def _obstacle(locked: LockedThread, row: RejudgingItem) -> str:
-    """Why no attempt is opened now, empty when one is: what waits is never ended by a rejudging of many."""
-    if row.submission.deleted_at is not None:
-        return WITHDRAWN
-    return QUEUED if superseded_by_new(locked.jobs.values(), submission=row.submission_id) else ""
+def _settle(locked: LockedThread, row: RejudgingItem) -> dict[str, object]:
+    """See that the present version judges the submission next, and return the item's new values."""
+    submission = row.submission
+    if submission.deleted_at is not None:
+        return {"state": ItemState.SKIPPED, "note": WITHDRAWN}
+    waiting = superseded_by_new(locked.jobs.values(), submission=submission.id)
+    if not waiting:
+        return _opened(locked, row)
+    # What waits stays outside the rejudging, so that Discard and Undo cannot take its verdict.
+    # That verdict counts only if no later attempt has overtaken it.
+    last, present = waiting[-1], present_version(submission.lane)
+    assert present is not None
+    if last.version != present.id or last.attempt < submission.attempts:
+        replace_waiting(locked, waiting, reason=IS_REJUDGED)
+    return {"state": ItemState.SKIPPED, "note": QUEUED}
 
 
 def _opened(locked: LockedThread, row: RejudgingItem) -> dict[str, object]:
@@ -89,7 +99,11 @@ def _opened(locked: LockedThread, row: RejudgingItem) -> dict[str, object]:
     before = counting_attempt(row.submission_id)
     attempt = row.submission.attempts + 1
     chosen = None if batch.priority is None else Priority(batch.priority)
-    open_job(locked, row.submission, job=job, attempt=attempt, urgent=batch.urgent, actor=batch.by, reason=batch.reason, priority=chosen)
+    urgent = batch.urgent
+    if urgent and batch.aside and any(other.submission == row.submission_id for other in locked.jobs.values()):
+        # An urgent attempt can displace the one that it follows. Discard would then leave no verdict.
+        urgent, chosen = False, Priority.URGENT
+    open_job(locked, row.submission, job=job, attempt=attempt, urgent=urgent, actor=batch.by, reason=batch.reason, priority=chosen)
     return {"state": ItemState.OPENED, "job": job, "before": before.job if before else None}
 
 

@@ -122,16 +122,21 @@ class ClientWithNeeds(Channel, Operators):
         return sorted((job for job in self.store.jobs.values() if job.state == "queued"), key=lambda job: job.place)
 
     def _open_rejudgings(self) -> None:
-        """A submission that is withdrawn, or waits anyway, is skipped."""
+        """A submission that is withdrawn, or waits anyway, is skipped. What waits gets the newest version."""
         for rejudging in self.store.rejudgings:
             for submission in list(rejudging.left):
                 sent = self.store.submissions[submission]
                 if not sent.thread.lane.newest.has_tests:
                     continue
                 rejudging.left.remove(submission)
-                waits = any(job.state == "queued" and not job.admitted for job in sent.jobs)
-                if not sent.deleted and not waits:
+                if sent.deleted:
+                    continue
+                waiting = [job for job in self._queued() if job.submission == submission and not job.admitted]
+                if not waiting:
                     self.store.open(submission, urgent=False, priority=rejudging.priority)
+                elif waiting[-1].version is not sent.thread.lane.newest or waiting[-1] is not sent.jobs[-1]:
+                    first = waiting[0]
+                    self.store.open(submission, urgent=first.urgent, priority=first.priority, instead_of=first)
 
     def _follow_generating(self) -> None:
         store = self.store

@@ -70,7 +70,7 @@ class ContestRejudgeForm(ReasonForm):
         seen = rejudging.preview(self.obj)
         yield f"{many(seen.submissions - seen.waiting - seen.elsewhere, 'submission')} will be judged again."
         if seen.waiting:
-            yield f"{seen.waiting} left out: they wait to be judged anyway."
+            yield f"{seen.waiting} left out: they wait to be judged anyway, and get the present tests."
         if seen.elsewhere:
             yield f"{seen.elsewhere} left out: another rejudging has them."
             if warning := warning_about(self.obj):

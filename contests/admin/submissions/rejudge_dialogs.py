@@ -28,9 +28,7 @@ from judging.text import many
 
 ORDINARY, URGENT = "ordinary", "urgent"
 REJUDGE = "judging.rejudge_submission"
-EACH_AGAIN = (
-    "Each is judged again, in the background. What still waits for its first verdict is left out; what is being judged is finished first."
-)
+EACH_AGAIN = "Each is judged again, in the background. What still waits gets the present tests; what is being judged is finished first."
 
 
 class RejudgeForm(ReasonForm):
