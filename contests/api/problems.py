@@ -1,5 +1,8 @@
 """Read a contest's problems as the jury does, set their limits, and check their warnings."""
 
+from collections import Counter
+from typing import Any
+
 from drf_spectacular.utils import extend_schema, extend_schema_serializer
 from rest_framework import serializers
 from rest_framework.decorators import action
@@ -14,6 +17,7 @@ from contests.api.changes import change_if_confirmed
 from contests.errors import ProblemUnknown
 from contests.problems import packages, trials
 from contests.problems.review import mark_checked
+from contests.problems.same_judging import outdated_in
 from judging.api.base import actor
 from judging.api.documents import Document
 from judging.api.fields import finite
@@ -61,6 +65,11 @@ class ProblemReview(Document):
     attention = serializers.SerializerMethodField()
     warnings = serializers.ListField(source="urgent_notes", child=serializers.CharField())
     notes = serializers.ListField(source="plain_notes", child=serializers.CharField())
+    outdatedVerdicts = serializers.SerializerMethodField()
+
+    def get_outdatedVerdicts(self, row: Row) -> int:
+        """How many verdicts that count are from earlier tests or limits."""
+        return self.context["outdated"][row.task.lane_id]
 
     def get_timeLimitSeconds(self, row: Row) -> float | None:
         return row.statement.time_ms / 1000 if row.statement.time_ms else None
@@ -89,12 +98,12 @@ class ProblemViewSet(ContestViewSet):
     @extend_schema(operation_id="activities_problems_list", responses=ProblemList)
     def list(self, request: Request, slug: str) -> Response:
         """The problems, with their limits and open warnings."""
-        return Response(ProblemList({"problems": rows_of(self.contest)}).data)
+        return Response(ProblemList({"problems": rows_of(self.contest)}, context=self._context()).data)
 
     @extend_schema(responses=ProblemReview)
     def retrieve(self, request: Request, slug: str, problem: str) -> Response:
         """One problem, by its letter."""
-        return Response(ProblemReview(self._row(problem)).data)
+        return Response(ProblemReview(self._row(problem), context=self._context()).data)
 
     @extend_schema(request=ProblemLimitsSerializer, responses=ProblemReview)
     def partial_update(self, request: Request, slug: str, problem: str) -> Response:
@@ -133,6 +142,10 @@ class ProblemViewSet(ContestViewSet):
             mark_checked(row.task, row.grave_findings)
             self.note(self.contest, f"Warnings of problem {problem} checked. {asked['reason']}")
         return self.retrieve(request, slug, problem)
+
+    def _context(self) -> dict[str, Any]:
+        outdated = outdated_in(self.contest.submissions.all())
+        return {"outdated": Counter(sent.lane_id for sent in outdated)}
 
     def _row(self, letter: str) -> Row:
         assignment = self.problem(letter)

@@ -53,7 +53,7 @@ class RejudgingDocument(Document):
     total = serializers.IntegerField()
     pending = serializers.IntegerField()
     skipped = serializers.DictField(child=serializers.IntegerField(), help_text="By the reason.")
-    outdated = serializers.IntegerField(help_text="Results from earlier tests or limits.")
+    outdated = serializers.IntegerField(help_text="Verdicts from earlier tests or limits that applying would leave.")
     verdicts = VerdictCount(many=True)
 
 
@@ -96,7 +96,7 @@ class RejudgingViewSet(ContestViewSet):
             outdated = count_outdated(row)
             rejudging.apply(batch, by=actor(request))
             judged = many(outdated, "submission")
-            sentence = f"The tests or the time limit changed after it judged {judged}."
+            sentence = f"{judged} would have a verdict from earlier tests or limits."
             return Unconfirmed([sentence], mark=digest_of(sentence)) if outdated else None
 
         change_if_confirmed(request, row, change, confirm=asked.get("confirm", ""))

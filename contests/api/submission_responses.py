@@ -96,6 +96,7 @@ class SubmissionDocument(Judged):
     deductionPercent = serializers.SerializerMethodField()
     withheld = serializers.SerializerMethodField()
     byHand = serializers.SerializerMethodField()
+    outdated = serializers.SerializerMethodField()
     excluded = serializers.SerializerMethodField()
     reason = serializers.SerializerMethodField()
     queuePlace = serializers.SerializerMethodField()
@@ -194,6 +195,10 @@ class SubmissionDocument(Judged):
     def get_byHand(self, sent: ContestSubmission) -> bool | None:
         """Present when the jury set the verdict and the score by hand. The attempts keep what the runners reported."""
         return True if sent.by_hand else None
+
+    def get_outdated(self, sent: ContestSubmission) -> bool | None:
+        """For operators: present when its verdict is from earlier tests or limits."""
+        return True if sent.id in self.context.get("outdated", ()) else None
 
     def get_late(self, sent: ContestSubmission) -> bool | None:
         """Present when it arrived after the end: it is excluded until the jury lets it count."""

@@ -18,6 +18,7 @@ from contests.api.submission_responses import SubmissionDocument, SubmissionList
 from contests.errors import NotEnrolled
 from contests.models import Activity, ContestSubmission, Participant, SubmissionKind, options_of
 from contests.operator_sight import OperatorSight
+from contests.problems.same_judging import outdated_among
 from contests.scoreboard.outside_time import outside_time
 from contests.scoreboard.stored import rules_of
 from contests.scoreboard.worth import problems_of
@@ -205,6 +206,7 @@ def _context(activity: Activity, rows: list[ContestSubmission], *, evidence: boo
         "problems": problems_of(scored) if has_points and scored else {},
         "lateness": _lateness_of(activity, rows) if times.takes_late_work else {},
         "overrulings": overrulings(activity, rows) if evidence else {},
+        "outdated": outdated_among(rows) if evidence else set(),
     }
 
 

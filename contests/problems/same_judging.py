@@ -40,7 +40,7 @@ def versions_alike(versions: Iterable[ProblemVersion]) -> dict[UUID, set[UUID]]:
 
 
 def outdated_among(submissions: Iterable[ContestSubmission], present: Mapping[UUID, ProblemVersion] | None = None) -> set[UUID]:
-    """Return the ids of those that count with a runner's verdict from replaced tests, or under another time limit.
+    """Return the ids of those that count with a runner's verdict from replaced tests, or under other limits.
 
     A rejudging that is on hold changes nothing. A caller that has the `present` version of each lane saves two queries.
     """
@@ -60,12 +60,16 @@ def with_other_tests(pairs: Mapping[UUID, tuple[UUID, UUID]]) -> set[UUID]:
     return {sent for sent, (then, now) in pairs.items() if (keys.get(then) or then) != (keys.get(now) or now)}
 
 
-def outdated_cells(submissions: ContestSubmissionQuerySet) -> dict[str, set[str]]:
-    """Return by team the lanes in which one of these submissions has such a verdict."""
+def outdated_in(submissions: ContestSubmissionQuerySet) -> list[ContestSubmission]:
+    """Return those of these submissions that count with such a verdict."""
     counting = list(submissions.counting().only("contest", "team", *OUTDATED_COLUMNS))
     outdated = outdated_among(counting)
+    return [sent for sent in counting if sent.id in outdated]
+
+
+def outdated_cells(submissions: ContestSubmissionQuerySet) -> dict[str, set[str]]:
+    """Return by team the lanes in which one of these submissions has such a verdict."""
     cells = defaultdict(set)
-    for sent in counting:
-        if sent.id in outdated:
-            cells[str(sent.team_id)].add(str(sent.lane_id))
+    for sent in outdated_in(submissions):
+        cells[str(sent.team_id)].add(str(sent.lane_id))
     return cells

@@ -10,11 +10,11 @@ from config.shared.database import database_now
 from contests.access import Feedback
 from contests.importing import participant_import
 from contests.models import Activity, Assignment, ContestOptions, Participant
-from contests.pools.routing import assign
+from contests.pools.routing import assign, configure
 from contests.problems import trials
 from contests.schedule import prepare
 from contests.submissions.erase import erase_participant, reset_rehearsal
-from judging import queue
+from judging import queue, rejudging
 from judging.models import KeptAnswer, LedgerRecord, Rejudging, Submission, Verification
 from judging.queue import Report
 from judging.queue.run_rejudgings import work_off
@@ -119,9 +119,75 @@ def test_a_rejudging_that_is_out_of_date_says_so_and_can_be_discarded(script):
 
     asked = post(script, f"{path}/apply").json()
 
-    assert asked["consequences"] == ["The tests or the time limit changed after it judged 1 submission."]
+    assert asked["consequences"] == ["1 submission would have a verdict from earlier tests or limits."]
     assert post(script, f"{path}/discard").json()["state"] in ("cancelling", "cancelled")
     assert post(script, f"{path}/apply", confirm=asked["confirm"]).status_code == 409
+
+
+def outdated(script) -> list[bool]:
+    """Return which submissions are marked, the oldest first. The problem must count as many."""
+    marks = [sent.get("outdated", False) for sent in script.get(f"{ADDRESS}/submissions").json()["submissions"]]
+    assert script.get(f"{ADDRESS}/problems").json()["problems"][0]["outdatedVerdicts"] == sum(marks)
+    return marks[::-1]
+
+
+def test_a_limit_that_changes_during_a_run_outdates_its_verdict(script):
+    submit(script)
+    submit(script)
+    job = factories.claimed(script.box).row
+    patch(script, "/problems/A", timeLimitSeconds=7)
+    queue.report(job.id, Report(verdict="Accepted"), token=job.token, runner=script.box.id)
+    judge(script, "Accepted")
+    assert outdated(script) == [True, False]
+
+    for config, is_other in (
+        ('{"limits":{"timeMs":7000,"memoryBytes":99000000}}', True),
+        ('{"limits":{"timeMs":7000,"outputBytes":99}}', True),
+        ('{"limits":{"timeMs":7000},"overrideLimits":{"python":{"timeMs":9000}}}', True),
+        ('{"limits":{"timeMs":7000},"languages":["python3"]}', False),
+    ):
+        configure(Assignment.objects.get(), config=config)
+        assert outdated(script) == [True, is_other], config
+
+
+@pytest.mark.parametrize("changed", ["tests", "limit"])
+def test_a_second_correction_outdates_what_a_rejudging_skipped_and_what_came_later(script, changed):
+    submit(script)
+    first = post(script, f"{COURSE}/rejudgings", problem="A").json()["id"]
+    work_off()
+    judge(script, "Accepted")
+    submit(script)
+    running = factories.claimed(script.box).row
+    assert script.get(f"{ADDRESS}/rejudgings/{first}").json()["outdated"] == 0
+
+    if changed == "tests":
+        upload(script, corrected(), replaces="A")
+    else:
+        patch(script, "/problems/A", timeLimitSeconds=7)
+    assert script.get(f"{ADDRESS}/rejudgings/{first}").json()["outdated"] == 2
+
+    logged_in(script.token.user).post(f"/admin/judging/rejudging/{first}/begin-again/", {"reason": "Again"})
+    second = Rejudging.objects.exclude(id=first).get().id
+    assert script.get(f"{ADDRESS}/rejudgings/{second}").json()["outdated"] == 0
+    work_off()
+    queue.report(running.id, Report(verdict="Accepted"), token=running.token, runner=script.box.id)
+    judge(script, "Accepted")
+    judge(script, "Accepted")
+    assert outdated(script) == [True, True]
+    assert post(script, f"{COURSE}/rejudgings/{second}/apply").status_code == 200
+    assert outdated(script) == [False, False]
+
+
+def test_a_rejudging_of_some_submissions_does_not_answer_for_the_others(script):
+    for _ in range(2):
+        chosen = submit(script).json()["id"]
+        judge(script, "Accepted")
+    upload(script, corrected(), replaces="A")
+    batch = rejudging.begin([chosen], by="user:1", wanted=rejudging.Wanted("One", aside=True))
+    work_off()
+    judge(script, "Accepted")
+
+    assert script.get(f"{ADDRESS}/rejudgings/{batch}").json()["outdated"] == 0
 
 
 def test_limits_are_set_one_by_one_and_taken_back(script):
