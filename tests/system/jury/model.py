@@ -28,6 +28,8 @@ class Problem:
     name: str = ""
     hides_output: bool = False
     points: float = 100
+    time_ms: int | None = None
+    """The contest's own time limit."""
     versions: list[Version] = field(default_factory=list)
 
     @property
@@ -62,6 +64,7 @@ class Judging(NamedTuple):
     report: Report
     version: Version
     rejudging: Rejudging | None
+    time_ms: int | None
 
 
 class Ruling(NamedTuple):

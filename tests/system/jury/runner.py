@@ -45,12 +45,12 @@ class Runner:
         self.box = factories.box(problem_types=("icpc@1",))
         self.editions: dict[str, int] = {}
 
-    def claim(self) -> dict | None:
+    def claim(self, **asked) -> dict | None:
         """Return the next job, if there is one."""
-        answer = Api(self.box).post("runner/jobs/claim", {})
+        answer = Api(self.box).post("runner/jobs/claim", asked)
         if answer.status_code == 401:  # half a day has passed
             self.box = replace(self.box, token=factories.new_token(self.box))
-            answer = Api(self.box).post("runner/jobs/claim", {})
+            answer = Api(self.box).post("runner/jobs/claim", asked)
         assert answer.status_code in {200, 204}, answer.content
         return answer.json() if answer.status_code == 200 else None
 
@@ -62,6 +62,12 @@ class Runner:
                 [statement] = [name for name in package.namelist() if name.endswith(".md")]
                 self.editions[file] = int(re.findall(rb"\d+", package.read(statement))[0])
         return self.editions[file]
+
+    def time_limit_of(self, job: dict) -> int | None:
+        return (job.get("config") or {}).get("limits", {}).get("timeMs")
+
+    def release(self, job: dict) -> None:
+        assert Api(self.box).about(job, "release").status_code == 204
 
     def accept_model_solution(self, job: dict) -> None:
         """The site tries the model solution of each new package. No team has sent it."""

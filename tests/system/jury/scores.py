@@ -66,7 +66,7 @@ def _subtasks_of(submission: Submission) -> tuple[Version, tuple[float, ...]] | 
     """Return the points of each subtask with their version. None if the submission counts only as a whole."""
     if ruling := submission.ruling:
         return (ruling.version, ruling.points) if len(ruling.points) > 1 else None
-    report, version, _ = submission.judging
+    report, version, *_ = submission.judging
     adds_up = abs(sum(report.group_scores) - report.score) < 0.001
     fits = len(report.group_scores) == len(version.identities)
     return (version, report.group_scores) if adds_up and fits else None

@@ -49,6 +49,8 @@ class Rule(StrEnum):
     ONLY_WHAT_WAS_TOUCHED = "no field changes that its user did not touch"
     THE_PAGES_PROBLEM = "a program goes to the problem that its page showed"
     TOLD = "a webhook's receiver knows what the gradebook has"
+    PRESENT_TESTS = "after a rejudging, every verdict comes from the present tests and limits"
+    NOBODY_UNJUDGED = "no rejudging leaves a submission without a verdict"
     CHECKER_AGREES = "the checker agrees"
 
 

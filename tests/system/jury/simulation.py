@@ -6,7 +6,7 @@ from tests.system.jury.invariants import check_all
 from tests.system.jury.opening import prepare
 from tests.system.jury.packages import Shape
 from tests.system.jury.session import Session
-from tests.system.jury.steps import editing, grades, judging, late_work, newcomers, open_pages, parts, removing, rulings, times
+from tests.system.jury.steps import backlog, editing, grades, judging, late_work, newcomers, open_pages, parts, removing, rulings, times
 from tests.system.jury.steps.publishing import publish
 from tests.system.jury.told import subscribe, the_receiver_knows_what_counts
 
@@ -30,6 +30,7 @@ def weights(session: Session) -> dict[Callable, float]:
         judging.submit: 14 * (is_running or takes_late_work) + 3 * is_over + 0.5 * is_coming,
         judging.replace_package: 1 + (4 * has_points + 1) * has_work,
         editing.edit_problem: 2.5,
+        backlog.correct_during_backlog: 2 * bool(backlog.correctable(session)),
         judging.rejudge: 2.5 * has_work,
         judging.settle_rejudging: 3 * any(one.state in {"on hold", "applied"} for one in contest.rejudgings),
         rulings.set_verdict: 3 * has_work,
@@ -85,6 +86,15 @@ def play(session: Session, kind: str, steps: int) -> None:
     if kind == "class":
         _meet_deductions(session)
     for step in LAST_STEPS:
+        take_step(session, step)
+
+
+def play_corrections(session: Session, kind: str, steps: int) -> None:
+    """Play only corrections during a backlog, of which chance brings few to a short play."""
+    prepare(session, kind)
+    subscribe(session)
+    for step in (times.start_now, *[backlog.correct_during_backlog] * steps, publish):
+        session.tick()
         take_step(session, step)
 
 

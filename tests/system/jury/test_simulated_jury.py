@@ -7,9 +7,10 @@ import os
 
 import pytest
 
+from tests.support.soundness import assert_sound
 from tests.support.webhooks import receiving
 from tests.system.jury.session import Session
-from tests.system.jury.simulation import play
+from tests.system.jury.simulation import play, play_corrections
 
 pytestmark = pytest.mark.slow
 KINDS = ("icpc", "olympiad", "class")
@@ -48,3 +49,16 @@ def test_every_invariant_holds_after_every_step(still_clock, tmp_path, receiver,
         assert session.tally["scores told"]
         assert session.tally["dialogs of the colleague"]
         assert session.tally["deductions"], "The short run must meet late work that loses points."
+
+
+@pytest.mark.exhaustive
+@pytest.mark.timeout(600)
+def test_a_correction_reaches_jobs_that_wait_run_and_lose_their_leases(still_clock, tmp_path, receiver):
+    session = Session("corrections", still_clock, tmp_path, receiver)
+    try:
+        play_corrections(session, "olympiad", 6)
+    except Exception as fault:
+        fault.add_note("\n".join(session.diary))
+        raise
+
+    assert_sound()

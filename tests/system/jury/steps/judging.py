@@ -25,13 +25,13 @@ def submit(session: Session) -> None:
         letters = contest.letters_for(team, session.now)
         readable = [problem for problem in contest.problems if problem.letter in letters]
         problem = random.choice(readable if readable and random.random() < 0.9 else contest.problems)
-        _send(session, team, *session.problem_pages.pop(team, (problem, {"problem": problem.letter})))
+        send(session, team, *session.problem_pages.pop(team, (problem, {"problem": problem.letter})))
         session.tick()
     if random.random() < 0.85:
         judge(session)
 
 
-def _send(session: Session, team: str, problem: Problem, form: dict[str, object]) -> None:
+def send(session: Session, team: str, problem: Problem, form: dict[str, object]) -> None:
     """Send the form of a page, which may have been open for long."""
     contest, browser = session.contest, session.browsers[team]
     name = f"program {len(session.sent) + 1}"
@@ -71,7 +71,7 @@ def judge(session: Session, rejudging: Rejudging | None = None) -> int:
         version = submission.problem.versions[edition]
         report = draw_report(version.package, Random(f"{seed} {submission.name}"))
         session.runner.report(job, report)
-        submission.judgings.append(Judging(report, version, rejudging))
+        submission.judgings.append(Judging(report, version, rejudging, session.runner.time_limit_of(job)))
         session.note(f"    {submission}: {report.verdict}, {report.score} of {report.max_score}, {list(report.group_scores)}")
         count += 1
     queue.work_off()
@@ -79,8 +79,8 @@ def judge(session: Session, rejudging: Rejudging | None = None) -> int:
     return count
 
 
-def replace_package(session: Session) -> None:
-    problem = session.random.choice(session.contest.problems)
+def replace_package(session: Session, problem: Problem | None = None) -> None:
+    problem = problem or session.random.choice(session.contest.problems)
     package = edited(problem.package, session.random)
     session.note(f"Replace ZIP of {problem.letter}: {package}")
     content = zipped(package, title=f"Riddle {problem.name}", edition=len(problem.versions))
