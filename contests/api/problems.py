@@ -68,7 +68,7 @@ class ProblemReview(Document):
     outdatedVerdicts = serializers.SerializerMethodField()
 
     def get_outdatedVerdicts(self, row: Row) -> int:
-        """How many verdicts that count are from earlier tests or limits."""
+        """The number of verdicts that count and are from earlier tests or limits."""
         return self.context["outdated"][row.task.lane_id]
 
     def get_timeLimitSeconds(self, row: Row) -> float | None:

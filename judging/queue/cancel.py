@@ -55,7 +55,7 @@ def _put_back(locked: LockedThread, job: UUID, *, by: str) -> UUID | None:
     open_job(locked, submission, job=again, attempt=attempt, urgent=replaced.urgent, actor=by, reason=reason, priority=priority)
     counting = counting_attempt(submission.id)
     if counting and counting.verdict:
-        # It keeps the hold, unless it is to bring the first verdict.
+        # It keeps the hold, unless it must bring the first verdict.
         item = RejudgingItem.objects.filter(job=replaced.id)
         item.exclude(rejudging__state=RejudgingState.APPLIED).update(job=again)
     return again

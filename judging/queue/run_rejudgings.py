@@ -85,7 +85,7 @@ def _settle(locked: LockedThread, row: RejudgingItem) -> dict[str, object]:
     waiting = superseded_by_new(locked.jobs.values(), submission=submission.id)
     if not waiting:
         return _opened(locked, row)
-    # What waits stays outside the rejudging, so that Discard and Undo cannot take its verdict.
+    # A waiting job stays outside the rejudging, so that Discard and Undo cannot take its verdict.
     # That verdict counts only if no later attempt has overtaken it.
     last, present = waiting[-1], present_version(submission.lane)
     assert present is not None

@@ -60,10 +60,10 @@ class Preview:
 def preview(submissions: Sequence[UUID]) -> Preview:
     """Count, by what each submission is doing now."""
     gone = Submission.objects.filter(id__in=_among(submissions), deleted_at__isnull=False).count()
-    states: Counter[str] = Counter()
-    seen = Job.objects.filter(submission__in=_among(submissions), state__in=OPEN).values_list("submission", "state").distinct()
-    for _, state in seen:
-        states[state] += 1
+    seen = Job.objects.filter(submission__in=_among(submissions), state__in=OPEN).values_list("submission", "state", "admitted")
+    # A new attempt follows one that an outside judge has, as it follows a running one.
+    doing = {(each, JobState.RUNNING if admitted else state) for each, state, admitted in seen}
+    states = Counter(state for _, state in doing)
     return Preview(len(submissions), states[JobState.QUEUED], states[JobState.RUNNING], gone, len(_elsewhere(submissions)))
 
 

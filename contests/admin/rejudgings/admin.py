@@ -24,7 +24,7 @@ from config.shared.limit import Limit
 from config.shared.signing import actor
 from contests.admin.rejudgings import views
 from contests.admin.rejudgings.effects import changed_scores
-from contests.admin.rejudgings.outdated import count_outdated, outdated_after, warning_of
+from contests.admin.rejudgings.outdated import count_outdated, covered_by, warning_of
 from contests.admin.shared.with_jury_page import JuryPageMixin
 from judging import rejudging
 from judging.markup.pieces import verdict_name
@@ -120,14 +120,15 @@ class RejudgingAdmin(JuryPageMixin, SearchByIdMixin, ReadOnlyAdmin):
         description="Begin again",
         permissions=["judging.rejudge_submission"],
         help_text="Its results are discarded. A new rejudging judges the same submissions with the present tests, and is on hold too. "
-        "If it had a whole problem, later submissions with outdated verdicts are added.",
+        "If it had a whole problem, later submissions to that are added.",
         form_submit_text="Begin again",
         form_class=ActionForm,
         is_available=lambda row: count_outdated(row) > 0,
     )
     def begin_again(self, request: HttpRequest, obj: Rejudging, form: ActionForm) -> SafeString:
         submissions = list(dict.fromkeys(obj.items.order_by("id").values_list("submission", flat=True)))
-        submissions += sorted(outdated_after(obj).difference(submissions))
+        later = covered_by(obj).exclude(rejudged__rejudging=obj).order_by("created_at")
+        submissions += later.values_list("id", flat=True)[: rejudging.MOST - len(submissions)]
         wanted = rejudging.Wanted(obj.reason, obj.chosen, aside=True, repeats=obj.repeats, organization=obj.organization)
         rejudging.cancel(obj.id, by=actor(request))
         new = Rejudging.objects.get(id=rejudging.begin(submissions, by=actor(request), wanted=wanted))

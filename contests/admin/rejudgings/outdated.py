@@ -17,35 +17,31 @@ ON_HOLD = (RejudgingState.WORKING, RejudgingState.OPEN)
 
 
 def count_outdated(batch: Rejudging) -> int:
-    return len(outdated_after(batch))
-
-
-def outdated_after(batch: Rejudging) -> set[UUID]:
-    """Return the submissions that would have such a verdict, if the rejudging is on hold."""
+    """Return how many submissions would have such a verdict, if the rejudging is on hold."""
     if not batch.aside or batch.state not in ON_HOLD:
-        return set()
+        return 0
     is_own = Q(id__in=batch.items.filter(state=ItemState.OPENED).values("job"))
-    attempts = Job.objects.filter(is_own | ~on_hold(), submission__in=_covered_by(batch), voided_at=None)
+    attempts = Job.objects.filter(is_own | ~on_hold(), submission__in=covered_by(batch), voided_at=None)
     attempts = attempts.filter(state__in=[*OPEN, JobState.COMPLETED])
     newest = attempts.order_by("submission_id", "-attempt").distinct("submission_id")
     # The sweep carries its own waiting jobs over, and it cannot be applied before they end.
     deciding = Job.objects.filter(id__in=newest.values("id")).exclude(is_own, state=JobState.QUEUED)
-    jobs = list(deciding.only("submission", "lane", "version"))
+    jobs = list(deciding.only("lane", "version"))
     present = present_versions(Lane.objects.filter(id__in={job.lane_id for job in jobs}))
     versions = {job.id: (job.version_id, present[job.lane_id].id) for job in jobs if job.lane_id in present}
     outdated = with_other_tests(versions)
     if with_other_limit := results_with_other_limit(present, Coalesce(CLAIMED_AT, "claimed_at")):
         outdated |= set(deciding.filter(with_other_limit).values_list("id", flat=True))
-    return {job.submission_id for job in jobs if job.id in outdated}
+    return len(outdated)
 
 
-def _covered_by(batch: Rejudging) -> QuerySet[Submission]:
+def covered_by(batch: Rejudging) -> QuerySet[Submission]:
     """Return the submissions that it has dealt with, and later ones to problems that it took whole."""
     in_lanes = Submission.objects.filter(lane__in=batch.items.values("submission__lane"), deleted_at=None)
     is_chosen = Q(id__in=batch.items.values("submission"))
     passed_over = in_lanes.filter(~is_chosen, created_at__lt=batch.created_at).order_by()
     covered = in_lanes.filter(is_chosen | ~Q(lane__in=passed_over.values("lane").distinct()))
-    # What is yet to be opened gets the present tests, and another rejudging has its own warning.
+    # An unopened item gets the present tests, and another rejudging has its own warning.
     taken = RejudgingItem.objects.filter(rejudging__state__in=ON_HOLD).exclude(state=ItemState.SKIPPED)
     is_opened = Q(id__in=batch.items.filter(state=ItemState.OPENED).values("submission"))
     return covered.filter(is_opened | ~Q(id__in=taken.values("submission")))

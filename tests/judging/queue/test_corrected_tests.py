@@ -52,6 +52,7 @@ def test_jobs_in_every_state_get_a_verdict(hall, box_1, ending):
     next_version(hall)
     release(back_before)
     release(forwarded)
+    assert rejudging.preview([sent.submission for sent in receipts]).waiting == 2
     batch = hold(*receipts)
     release(back_after)
     if ending == "correct again":
