@@ -17,8 +17,17 @@ from judging.models import Incident
 LONGEST_TITLE = 120
 MOST_NAMED, NAMED_OF_MANY = 30, 5
 """A message names every fault of a kind, unless they are more than the first number. Then it names only the second."""
-SIGNS_OF_CHATS = re.compile(r"(?<![A-Za-z0-9])@|\](?=\()")
-"""With these, a contest's title could mention a whole chat, or hide a link."""
+SIGNS_OF_CHATS = re.compile(
+    r"""
+    (?<![A-Za-z0-9])@ | @(?![0-9]\b)  # @all, also inside a word, but not a problem type such as icpc@1
+    | <(?=\S)                         # <!here>, <users/all>, <at>name</at>, <address|words>
+    | !(?=\S)                         # for Slack, Apprise completes !here> to a mention
+    | &(?=\#?\w+;)                    # any of these as an entity
+    | \](?=\()                        # [words](address)
+    """,
+    re.VERBOSE,
+)
+"""With these, a contest's title or a runner's words could mention a whole chat, or hide a link."""
 ZERO_WIDTH_SPACE = "\u200b"
 
 

@@ -44,7 +44,10 @@ def test_only_what_was_mended_is_called_resolved():
     assert message.kind == "info"
 
 
-@pytest.mark.parametrize("sign", ["@all", "@channel", "<@&12>", "](https://example.org)", "\nResolved:"])
+MENTIONS = ["@all", "x@everyone", "<@&12>", "<!here>", "!here>", "<users/all>", "<at>", "&#64;all"]
+
+
+@pytest.mark.parametrize("sign", [*MENTIONS, "](https://example.org)", "<https://example.org|", "\nResolved:"])
 def test_a_title_stays_text(sign):
     message = stopped(f"[Class {sign}")
 
