@@ -1,6 +1,7 @@
 """When a contest begins and ends, in the words of its director: the start, the length, and the freeze before the end."""
 
 from collections.abc import Iterator
+from contextlib import suppress
 from datetime import datetime, timedelta
 from typing import Any
 
@@ -15,6 +16,7 @@ from config.shared.admin.forms import ActionForm, ReasonForm
 from config.shared.admin.time_fields import LengthField, MomentField
 from config.shared.database import database_now
 from contests.access import clock_start, has_ended, has_started, is_frozen, who_sees_the_scoreboard
+from contests.admin.problems.rows import rows_of
 from contests.admin.shared.time_change import TimeChangeForm, switch
 from contests.models import Activity, WindowLength, countdown_pause_of
 from contests.models.options import is_class
@@ -24,6 +26,7 @@ from contests.schedule.values import Change
 from contests.scoreboard.board import assignments_of
 from contests.site.wording import worded
 from contests.standings.compute import MINUTE
+from judging.errors import StorageUnavailable
 from judging.text import many
 
 MOST_MINUTES, MOST_ADDED, USUALLY_ADDED = 100_000, 1440, 15
@@ -225,6 +228,12 @@ class StartNowForm(FixedChangeForm):
         problems = many(assignments_of(self.contest).count(), "problem")
         teams = many(self.contest.participants.count(), worded("$team", self.contest))
         yield f"{problems}, {teams}."
+        # A package that cannot be opened now has its own alert, and must not stop the start.
+        with suppress(OSError, StorageUnavailable):
+            for row in rows_of(self.contest):
+                if state := row.fault or row.warning:
+                    why = " ".join(one.sentence for one in row.why_unsolvable) or f"{state}."
+                    yield format_html("<b>Problem {} is not ready:</b> {}", row.task.slug, why)
         if self.change.dates_stay:
             yield "All deadlines stay as they are."
         else:

@@ -13,6 +13,7 @@ from contests.admin.overview.faults import fault_matters
 from contests.admin.overview.packages import Versions, failed_trials
 from contests.admin.overview.timetable import timetable_matters
 from contests.admin.problems.detail_view import failing_tests
+from contests.admin.problems.rows import rows_of
 from contests.admin.rejudgings.outdated import count_outdated
 from contests.admin.shared.replaced import not_rejudged
 from contests.matters import Matter
@@ -20,6 +21,8 @@ from contests.models import Activity, Assignment
 from contests.problems.failed_tests import ReportedTest, name_tests
 from contests.problems.limits import limits_of
 from contests.problems.offered import leaves_no_language, offered
+from contests.problems.statements import statement_of
+from contests.problems.wrong_programs.unsolvable import UNSOLVABLE_KINDS
 from contests.registry import MATTERS
 from contests.scoreboard.board import Balloon, Board, assignments_of
 from contests.site.wording import worded
@@ -47,7 +50,7 @@ def lines(contest: Activity, board: Board, *, now: datetime, is_polled: bool = F
     found += timetable_matters(contest, now)
     found += of_features(contest, now)
     if not has_ended(contest, at=now):  # after the end, the list of what is left to do names rejudgings
-        found += [*_without_language(contest, versions), *_on_hold(contest)]
+        found += [*_without_language(contest, versions), *_unsolvable(contest, versions), *_on_hold(contest)]
     return sorted(found, key=lambda line: not line.red)
 
 
@@ -81,6 +84,22 @@ def _without_language(contest: Activity, versions: Versions) -> Iterator[Matter]
         rest = "Nobody can submit a program until the settings allow one that it takes, and a runner has it."
         address = reverse("jury_settings", args=[contest.slug])
         yield Matter("no language", f"No language is left for {letters}.", rest, "Open settings", address)
+
+
+def _unsolvable(contest: Activity, versions: Versions) -> Iterator[Matter]:
+    """Yield the problems whose tests no program can pass."""
+    try:
+        with storage():
+            kinds = {one.kind for version in versions.values() for one in statement_of(version).findings}
+            # The rows cost many queries, and this page is polled.
+            rows = rows_of(contest) if kinds & UNSOLVABLE_KINDS else []
+    except StorageUnavailable:
+        return
+    for row in rows:
+        if rest := " ".join(one.sentence for one in row.why_unsolvable):
+            bold = f"Nobody can solve {row.task.slug}."
+            address = reverse("jury_problems", args=[contest.slug])
+            yield Matter(f"unsolvable {row.task.id}", bold, rest, "Open problems", address)
 
 
 def _versions(tasks: list[Assignment]) -> Versions:

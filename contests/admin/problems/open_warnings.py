@@ -14,6 +14,7 @@ class SharedWarning:
 
     kind: str
     sentence: str
+    can_be_checked: bool
     rows: list[Row] = field(default_factory=list)
     rows_by_text: defaultdict[str, list[Row]] = field(default_factory=lambda: defaultdict(list))
 
@@ -56,17 +57,17 @@ class OpenWarnings:
 
 
 def open_warnings(rows: Iterable[Row]) -> list[OpenWarnings]:
-    by_sentence: dict[str, SharedWarning] = {}
+    by_sentence: dict[tuple[str, bool], SharedWarning] = {}
     for row in rows:
         for finding in row.open_findings:
-            heading = finding.heading
-            warning = by_sentence.setdefault(heading, SharedWarning(finding.kind, heading))
+            key = finding.heading, finding not in row.why_unsolvable
+            warning = by_sentence.setdefault(key, SharedWarning(finding.kind, *key))
             warning.rows_by_text[finding.sentence].append(row)
             if not warning.rows or warning.rows[-1] is not row:
                 warning.rows.append(row)
-    by_letters: defaultdict[str, list[SharedWarning]] = defaultdict(list)
+    by_letters: defaultdict[tuple[str, bool], list[SharedWarning]] = defaultdict(list)
     for warning in by_sentence.values():
-        by_letters[warning.letters].append(warning)
+        by_letters[warning.letters, warning.can_be_checked].append(warning)
     return [OpenWarnings(shared) for shared in by_letters.values()]
 
 

@@ -20,6 +20,7 @@ from contests.problems.review import SUGGESTED_TIME, digest_of, findings_on, is_
 from contests.problems.same_judging import versions_alike
 from contests.problems.statements import Readability, State, Statement, readability, statement_of
 from contests.problems.statements.translations import translations_of
+from contests.problems.wrong_programs.unsolvable import UNSOLVABLE_KINDS
 from contests.registry import GENERATING, INCOMING, IncomingProblems
 from contests.scoreboard.board import POINTS, Balloon, assignments_of, balloon
 from contests.site.viewer import Viewer
@@ -169,8 +170,15 @@ class Row:
         return [*(one for one in self._findings if one.gravity == "warning"), *of_trial]
 
     @cached_property
+    def why_unsolvable(self) -> list[Finding]:
+        """Return the warnings that no mark closes."""
+        found = [one for one in self._findings if one.kind in UNSOLVABLE_KINDS]
+        # An accepted program disproves them. A checker can take a large answer as a mere hint.
+        return [] if found and self._has_given(Verdict.ACCEPTED) else found
+
+    @cached_property
     def open_findings(self) -> list[Finding]:
-        return [one for one in self.grave_findings if not is_checked(one, self.checked)]
+        return [one for one in self.grave_findings if one in self.why_unsolvable or not is_checked(one, self.checked)]
 
     @property
     def warnings(self) -> list[str]:

@@ -12,6 +12,8 @@ from runners.agent.packages.icpc.data import Case
 from runners.agent.packages.icpc.package import Package, default_flags
 from runners.agent.packages.sizes import MB
 
+LARGE_ANSWERS, CONTRADICTING_TESTS = "large answers", "contradicting tests"
+UNSOLVABLE_KINDS = {LARGE_ANSWERS, CONTRADICTING_TESTS}
 TOO_LARGE = (
     "No program can print these answers within the output limit of {detail}: {files}. "
     "Raise it in the package's settings, and replace the ZIP."
@@ -29,13 +31,13 @@ def why_unsolvable(package: Any, *, own_program: str) -> Iterator[Note]:
     tests = [test for test in all_tests(package) if test.answer]
     large = [test.name for test in tests if _size(test) > limits.output_bytes]
     if large:
-        yield warning("large answers", TOO_LARGE, large, detail=f"{limits.output_bytes / MB:g} MB")
+        yield warning(LARGE_ANSWERS, TOO_LARGE, large, detail=f"{limits.output_bytes / MB:g} MB")
     # The jury's programs can accept several answers, and teams can send an answer for each test.
     has_own_programs = own_program or (is_icpc and package.validators)
     if has_own_programs or limits_of_package(package).wants_answers:
         return
     if names := _contradicting(tests):
-        yield warning("contradicting tests", CONTRADICTION, names)
+        yield warning(CONTRADICTING_TESTS, CONTRADICTION, names)
 
 
 def _size(test: Test) -> int:

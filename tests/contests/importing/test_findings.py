@@ -5,6 +5,7 @@ from datetime import timedelta
 
 import pytest
 import yaml
+from django.urls import reverse
 from django.utils import timezone
 
 from contests.admin.problems.rows import rows_of
@@ -12,7 +13,7 @@ from contests.importing.formats import writer
 from contests.importing.problems.folders import digests
 from contests.importing.problems.listing import Entry
 from contests.importing.problems.preparing import _add_time_limit
-from contests.models import Assignment, VersionOrigin
+from contests.models import Activity, Assignment, VersionOrigin
 from contests.models.problems import CheckedWarnings
 from contests.problems import review
 from contests.problems.measured_limits import set_measured_limits
@@ -23,6 +24,7 @@ from judging import queue
 from judging.models import ProblemVersion, VerificationItem
 from judging.queue import Report
 from tests import factories
+from tests.support import queue as verbs
 from tests.support.dropping import drop, problem, under
 from tests.support.foreign_problems import ADD, converted, pairs, tps
 from tests.support.operators import client
@@ -174,6 +176,35 @@ def test_a_problem_that_nobody_can_solve_is_not_ready(client, contest, more, war
     [row] = rows_of(contest)
     assert [warning in text for text in row.urgent_notes] == [True] * bool(warning)
     assert (row.warning == "1 warning") is bool(warning)
+
+
+def test_a_problem_that_nobody_can_solve_is_named_until_it_is_mended(client, contest):
+    named, start = "No program can pass these tests", reverse("admin:contests_activity_start_now", args=[contest.id])
+    drop(client, contest, oak=OAK | {"data/secret/1.ans": "5\n"})
+    [row] = rows_of(contest)
+    review.mark_checked(row.task, row.grave_findings)
+
+    page = client.get(LIST)
+    assert named in words(page)
+    assert elements(page, ".az-warnings button") == []
+    assert f"Problem A is not ready: {named}" in words(client.get(start))
+    Activity.objects.update(opens_at=timezone.now() - timedelta(minutes=1))
+    assert f"Nobody can solve A. {named}" in words(client.get(reverse("jury_overview", args=["cup"])))
+
+    Activity.objects.update(opens_at=contest.opens_at)
+    drop(client, contest, oak=OAK)
+    assert named not in words(client.get(start))
+
+
+def test_an_accepted_program_lets_that_warning_be_checked(client, contest):
+    drop(client, contest, oak=OAK | {"data/secret/1.ans": "5\n"})
+    [row] = rows_of(contest)
+    review.mark_checked(row.task, row.grave_findings)
+    factories.submission(factories.Work(row.task.problem, row.version, row.task.lane))
+
+    verbs.report(verbs.claimed(factories.box(problem_types=["icpc@1"]).id))
+
+    assert rows_of(contest)[0].urgent_notes == []
 
 
 @pytest.mark.parametrize(
