@@ -18,7 +18,7 @@ from django.db import connection
 from psycopg.conninfo import make_conninfo
 from psycopg.sql import SQL
 
-from config.dev_postgres.binaries import DOWNLOADS
+from config.dev_postgres.binaries import DOWNLOADS, obtain
 from runners import conda_forge
 
 Session = psycopg.Connection[Any]
@@ -170,7 +170,7 @@ def _program(name: str, database: Session, *, restricted: bool = False) -> Path:
     if major not in DOWNLOADS:
         raise CommandError(remedy)
     try:
-        return conda_forge.obtain(conda_forge.Package("postgresql", DOWNLOADS[major])) / name
+        return obtain(major) / name
     except conda_forge.Unavailable as error:
         raise CommandError(f"{error}\n{remedy}") from error
 

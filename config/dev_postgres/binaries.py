@@ -11,8 +11,10 @@ from config.dev_postgres.os_user import Account, Impossible
 from runners import conda_forge
 
 OLDEST = 15
-DOWNLOADS = {15: "15.18", 16: "16.14", 17: "17.10", 18: "18.4"}
-DEFAULT_DOWNLOAD = 16
+DOWNLOADS = {15: "15.18", 16: "16.14", 17: "17.10", 18: "18.6"}
+DEFAULT_DOWNLOAD = 18
+EARLIER_DOWNLOADS = {None: "16.14", 18: "18.4"}
+"""What earlier releases downloaded instead. None stands for a new site."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -44,13 +46,23 @@ def _download(major: int | None) -> Path:
     lack = f"The data needs PostgreSQL {major}, which this machine lacks." if major else "This machine has no PostgreSQL that serves here."
     package = f"postgresql-{major}" if major else "postgresql"
     remedy = f"Install it (Debian: apt-get install {package}), or set ASSIZE_PG_BIN to the folder of its programs."
-    version = DOWNLOADS.get(major or DEFAULT_DOWNLOAD)
-    if version is None:
+    if major and major not in DOWNLOADS:
         raise Impossible(f"{lack}\n{remedy}")
     try:
-        return conda_forge.obtain(conda_forge.Package("postgresql", version))
+        return obtain(major)
     except conda_forge.Unavailable as error:
         raise Impossible(f"{lack}\n{error}\n{remedy}") from error.__cause__
+
+
+def obtain(major: int | None) -> Path:
+    """Return the folder of the downloaded programs. Raises Unavailable."""
+    try:
+        return conda_forge.obtain(conda_forge.Package("postgresql", DOWNLOADS[major or DEFAULT_DOWNLOAD]))
+    except conda_forge.Unavailable:
+        if major not in EARLIER_DOWNLOADS:
+            raise
+    # A machine without a network may have this one, and some processors get their builds late.
+    return conda_forge.obtain(conda_forge.Package("postgresql", EARLIER_DOWNLOADS[major]))
 
 
 def _required(folder: Path, account: Account, major: int | None) -> Binaries:

@@ -11,11 +11,13 @@ from collections.abc import Callable
 from functools import partial
 from pathlib import Path
 
+from config import disk
 from config.dev_postgres.binaries import Binaries, find
 from config.dev_postgres.os_user import ENVIRONMENT, Impossible
 from config.dev_postgres.paths import NAME, PORT, Place
 
 START_SECONDS = 120.0  # a recovery after a crash is part of the start
+FULL_DISK_SECONDS = 10.0
 STOP_SECONDS = 30.0
 POLL_SECONDS = 0.02
 RETRY_SECONDS = (0.5, 2.0, 5.0)
@@ -82,9 +84,9 @@ def _has_tables(cluster: Path) -> bool:
     return any(path.name.isdecimal() and int(path.name) >= FIRST_USER_OID for path in cluster.glob("base/*/*"))
 
 
-def stop(place: Place) -> None:
+def stop(place: Place, *, first: signal.Signals = signal.SIGINT) -> None:
     """End the server and wait until it is gone: politely at first, at once after `STOP_SECONDS`."""
-    for word in (signal.SIGINT, signal.SIGQUIT, signal.SIGKILL):
+    for word in (first, signal.SIGQUIT, signal.SIGKILL):
         pid = _postmaster(place)
         if pid is None:
             break
@@ -169,6 +171,10 @@ def _comes_up(place: Place, cluster: Path) -> bool:
     def decided() -> bool:
         return _state(cluster) == "ready" or not (_postmaster(place) or _beginning())
 
+    if not _wait(decided, FULL_DISK_SECONDS) and disk.free_bytes(cluster) < disk.MIB:
+        # Without room, it crashes and recovers for ever.
+        stop(place, first=signal.SIGQUIT)
+        raise Impossible(f"The disk of {cluster} is full. Make room there.")
     return _wait(decided, START_SECONDS) and accepts(place)
 
 

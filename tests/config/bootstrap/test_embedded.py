@@ -383,7 +383,7 @@ def test_a_machine_without_postgresql_downloads_one(folder, nobody, monkeypatch,
     os.chown(place.folder, nobody.uid, nobody.gid)
     server._make_cluster(place, found, place.folder / "pg", durable=False)
 
-    assert (place.folder / "pg" / "PG_VERSION").read_text().strip() == "16"
+    assert (place.folder / "pg" / "PG_VERSION").read_text().strip() == "18"
     assert binaries.find(nobody) == found
     assert capsys.readouterr().err.count("Downloading") == 1
 

@@ -1,5 +1,7 @@
 """The embedded PostgreSQL never opens empty beside existing data."""
 
+from unittest.mock import Mock
+
 import pytest
 
 from config import dev_postgres
@@ -53,6 +55,16 @@ def test_the_version_of_the_data_is_downloaded(home, folder, monkeypatch):
     assert server.programs_for(reach(home)).major == 18
 
 
+@pytest.mark.parametrize(("major", "version"), [(18, "18.4"), (None, "16.14")])
+def test_without_a_network_the_download_of_an_earlier_release_serves(folder, monkeypatch, major, version):
+    monkeypatch.setattr(conda_forge, "_download", Mock(side_effect=conda_forge.Unavailable))
+    monkeypatch.setattr(conda_forge, "folders", lambda: [folder])
+    earlier = folder / conda_forge.Package("postgresql", version).folder_name
+    earlier.mkdir()
+
+    assert binaries.obtain(major) == earlier / "bin"
+
+
 @pytest.mark.server
 @pytest.mark.parametrize("major", [16, 99])
 def test_a_version_that_cannot_be_had_is_named_and_nothing_is_made(home, major):
@@ -89,6 +101,18 @@ def test_of_two_filled_clusters_the_operator_chooses(home, folder, monkeypatch):
         dev_postgres.ensure(home)
     monkeypatch.setenv("ASSIZE_PG_BIN", str(folder / "bin15"))
     assert server.programs_for(reach(home)).major == 15
+
+
+def test_a_server_that_never_gets_ready_on_a_full_disk_is_stopped(home, monkeypatch):
+    cluster(home, 15)
+    monkeypatch.setattr(server, "FULL_DISK_SECONDS", 0)
+    monkeypatch.setattr(server, "_postmaster", lambda _: True)
+    monkeypatch.setattr(server, "stop", stop := Mock())
+    monkeypatch.setattr("config.disk.free_bytes", lambda _: 0)
+
+    with pytest.raises(dev_postgres.Impossible, match="is full"):
+        server._comes_up(reach(home), home / "pg15")
+    stop.assert_called_once()
 
 
 def test_a_link_to_missing_data_is_not_filled_anew(home, folder):
