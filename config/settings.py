@@ -168,6 +168,11 @@ DATABASE_CALL_SECONDS = number("ASSIZE_DB_CALL_MS", _longest_wait_ms) / 1000
 _statement_ms = number("ASSIZE_DB_STATEMENT_MS", 30_000)
 # By then the server has answered, if only that the statement was ended. A server that has not is gone.
 DATABASE_ANSWER_SECONDS = _statement_ms / 1000 + 5 if _statement_ms else math.inf
+DATABASE_TIMEOUTS_MS = {
+    "lock_timeout": number("ASSIZE_DB_LOCK_MS", int(DATABASE_CALL_SECONDS * 950)),
+    "statement_timeout": _statement_ms,
+    "idle_in_transaction_session_timeout": number("ASSIZE_DB_IDLE_MS", 30_000),
+}
 
 
 def _pool() -> dict[str, Any] | bool:
@@ -196,13 +201,8 @@ def _session() -> str:
     """
     if switch("ASSIZE_DB_POOLER"):
         return ""
-    bounds = {
-        "lock_timeout": number("ASSIZE_DB_LOCK_MS", int(DATABASE_CALL_SECONDS * 950)),
-        "statement_timeout": _statement_ms,
-        "idle_in_transaction_session_timeout": number("ASSIZE_DB_IDLE_MS", 30_000),
-    }
     level = r"-c default_transaction_isolation=read\ committed"
-    return " ".join([*(f"-c {name}={value}" for name, value in bounds.items()), level])
+    return " ".join([*(f"-c {name}={value}" for name, value in DATABASE_TIMEOUTS_MS.items()), level])
 
 
 # What libpq does not do by itself: give up a machine that went silent instead of refusing. The kernel asks after two idle seconds,
@@ -484,10 +484,14 @@ def _limits() -> Limits:
     """The judging core's numbers, each from ASSIZE_<NAME>, or ASSIZE_<NAME>_SECONDS for a length
     of time: ASSIZE_LEASE_MIN_SECONDS, ASSIZE_UPLOAD_BYTES. The defaults are the published ones; a contest needs none."""
     given = limits_from_environment(Limits)
-    for name in ("tag_length", "verdict_length"):
-        if given[name] > (most := getattr(Limits(), name)):
+    columns = {"tag_length": Limits().tag_length, "verdict_length": Limits().verdict_length, "deliveries": 2**15 - 1}
+    for name, most in columns.items():
+        if given[name] > most:
             warnings.warn(f"ASSIZE_{name.upper()} is taken as {most}: the database holds no more.", stacklevel=1)
             given[name] = most
+    if given["deliveries"] == 0:
+        warnings.warn("ASSIZE_DELIVERIES is ignored: a job needs at least one lease.", stacklevel=1)
+        del given["deliveries"]
     return Limits(**given)
 
 

@@ -23,7 +23,7 @@ from contests.api.base import ContestViewSet, is_operator, only_of
 from contests.api.changes import change_if_confirmed, change_times
 from contests.api.new_contest import ActivityChangeSerializer, NewActivitySerializer, new_times
 from contests.api.responses import ActivityList, ActivityWithRounds, EnrolmentDocument
-from contests.models import Assignment
+from contests.models import Activity, Assignment
 from contests.pools import routing
 from contests.schedule import prepare
 from contests.schedule.contest_changes import EndNow
@@ -50,6 +50,13 @@ class ActivityViewSet(ContestViewSet):
     lookup_url_kwarg = "slug"
     lookup_value_converter = "slug"
 
+    def check_rights(self) -> None:
+        if not is_operator(self.request, ADD) or is_for_single_contests(only_of(self.request)):
+            raise NotAllowed
+
+    def contests_in(self, answer: Any) -> list[UUID]:
+        return [Activity.objects.get(slug=answer["slug"]).id]
+
     @extend_schema(operation_id="activities_list", responses=ActivityList)
     def list(self, request: Request) -> Response:
         """Those I take part in or may join; for operators all."""
@@ -59,9 +66,8 @@ class ActivityViewSet(ContestViewSet):
     @extend_schema(request=NewActivitySerializer, responses={201: ActivityWithRounds})
     def create(self, request: Request) -> Response:
         """Make a contest. It needs an operator who is not limited to single contests."""
+        self.check_rights()
         only = only_of(request)
-        if not is_operator(request, ADD) or is_for_single_contests(only):
-            raise NotAllowed
         said = self.validated(request.data, NewActivitySerializer)
         with signed(actor(request)):
             made = prepare.create(organization=only.organization if only else None, **said)

@@ -37,6 +37,10 @@ class ContestViewSet(PeopleViewSet):
             raise NotFound
         return found
 
+    def check_rights(self) -> None:
+        if "slug" in self.kwargs:
+            _ = self.contest
+
     def require(self, permission: str) -> None:
         """Raise NotAllowed unless an operator with this permission asks."""
         if not is_operator(self.request, permission):
@@ -66,6 +70,9 @@ class ForTeamViewSet(ContestViewSet):
         if not operator.is_superuser and protected([team.user], only=own_limit_of(operator)):
             raise NotAllowed("This team's account is not yours to manage.")
         return team
+
+    def check_rights(self) -> None:
+        _ = self.team
 
 
 def is_operator(request: Request, permission: str) -> bool:

@@ -109,6 +109,9 @@ class RunViewSet(PeopleViewSet):
     def team(self) -> Participant:
         return participant_of(account(self.request).pk, self.kwargs["slug"])
 
+    def check_rights(self) -> None:
+        _ = self.team
+
     @extend_schema(
         request=NewRunSerializer,
         parameters=[WAIT],

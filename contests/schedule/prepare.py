@@ -57,4 +57,4 @@ def remove(contest: UUID) -> None:
         colleagues = list(row.colleagues.values_list("user", flat=True))
         remove_unused(row, parts=[tasks, Lane.objects.filter(id__in=lanes), row.rounds.all(), row.participants.all()])
         retire_colleagues(colleagues)
-        blank_answers()
+        blank_answers(contest)

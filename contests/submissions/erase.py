@@ -89,7 +89,7 @@ def _delete_teams(found: QuerySet[Participant]) -> None:
     for feature in ERASING:
         feature.with_teams(teams)
     found.delete()
-    blank_answers()
+    blank_answers(*(team.activity_id for team in teams))
 
 
 def _erase_content(submissions: QuerySet[Submission], contests: Collection[UUID], *, by: str) -> int:
@@ -129,7 +129,7 @@ def reset_rehearsal(activity: UUID, *, by: str, reason: str) -> int:
         found.select_for_update().get().personal_times.update(started_at=None)
         for feature in ERASING:
             feature.with_reset(activity)
-        blank_answers()
+        blank_answers(activity)
 
     withdrawn = queue.delete_work_of(lanes=lanes, by=by, reason=reason, forget_keys=True, lock_out=reset_windows)
     _erase_content(Submission.objects.filter(lane__in=lanes), [activity], by=by)

@@ -1,6 +1,7 @@
 """Add, list and delete webhooks."""
 
 from http import HTTPStatus
+from typing import Any
 from uuid import UUID
 
 from django.contrib.admin.models import ADDITION, DELETION
@@ -104,6 +105,10 @@ class WebhookViewSet(PeopleViewSet):
         verb = {"create": "add", "destroy": "delete"}.get(self.action, "view")
         self.required_permission = f"contests.{verb}_webhook"
         super().check_permissions(request)
+
+    def contests_in(self, answer: Any) -> list[UUID]:
+        contest = Webhook.objects.get(id=answer["id"]).activity_id
+        return [contest] if contest else []
 
     @extend_schema(operation_id="webhooks_list", responses=WebhookList)
     def list(self, request: Request) -> Response:

@@ -118,7 +118,21 @@ class PeopleViewSet(ApiViewSet):
         if self.action in self.creating_actions:
             create = partial(getattr(self, self.action), request, *args, **kwargs)
             # DRF looks for the method's handler next.
-            self.post = lambda *_, **__: answer_once(request, create, caller=actor(request))
+            self.post = lambda *_, **__: answer_once(
+                request,
+                create,
+                caller=actor(request),
+                check_rights=self.check_rights,
+                contests_in=self.contests_in,
+            )
+
+    def check_rights(self) -> None:
+        """Refuse a caller who has lost a right that the action itself checks. A repeat skips the action."""
+
+    def contests_in(self, answer: Any) -> list[UUID] | None:
+        """Return the contests whose erasing must blank this kept answer. None means any."""
+        contest = contests().contest_ids().get(self.kwargs.get("slug"))
+        return [contest] if contest else None
 
     def note(self, row: Model, words: str, flag: int = CHANGE) -> None:
         """Keep an act in the history of its row, as the pages do."""

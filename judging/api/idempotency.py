@@ -9,6 +9,7 @@ import json
 from collections.abc import Callable
 from http import HTTPStatus
 from typing import Any
+from uuid import UUID
 
 from cryptography.fernet import Fernet
 from django.http import QueryDict
@@ -20,13 +21,14 @@ from rest_framework.response import Response
 from config.shared.database import Clock
 from config.shared.turns import take_turn
 from judging.api.parsers import Renderer
-from judging.errors import MalformedRequest, Refusal
+from judging.errors import MalformedRequest, Refusal, StorageBusy
 from judging.models import KeptAnswer
 from judging.text import storable
-from judging.transactions import slow_transaction
+from judging.transactions import one_read, slow_transaction
 
 HEADER = "Idempotency-Key"
 KEY_LENGTH = 200
+STILL_RUNNING = f"The first call with this {HEADER} seems to be still running. Repeat it with the same key."
 KEY = OpenApiParameter(
     HEADER,
     str,
@@ -51,7 +53,14 @@ def key_of(request: Request) -> str | None:
     return key or None
 
 
-def answer_once(request: Request, create: Callable[[], Response], *, caller: str) -> Response:
+def answer_once(
+    request: Request,
+    create: Callable[[], Response],
+    *,
+    caller: str,
+    check_rights: Callable[[], None],
+    contests_in: Callable[[Any], list[UUID] | None],
+) -> Response:
     """Call `create`, unless this caller has had an answer for the request's key at this address.
 
     The answer is stored in one transaction with what was made. A refusal stores nothing.
@@ -66,13 +75,19 @@ def answer_once(request: Request, create: Callable[[], Response], *, caller: str
     fingerprint = _fingerprint(request.data)
 
     with slow_transaction():
-        take_turn(digest)
+        try:
+            with one_read():
+                take_turn(digest)
+        except StorageBusy as error:
+            # Its usual "nothing was changed" would invite a second call with a new key.
+            raise StorageBusy(STILL_RUNNING) from error
         kept = KeptAnswer.objects.filter(digest=digest).first()
         if kept is None:
             response = create()
             answer = [fingerprint, response.status_code, response.get("Location"), response.data]
             encrypted = cipher.encrypt(Renderer().render(answer))
-            KeptAnswer.objects.create(digest=digest, encrypted=encrypted, created_at=Clock())
+            contests = contests_in(response.data)
+            KeptAnswer.objects.create(digest=digest, encrypted=encrypted, contests=contests, created_at=Clock())
             return response
 
     if not kept.encrypted:
@@ -80,6 +95,7 @@ def answer_once(request: Request, create: Callable[[], Response], *, caller: str
     first_fingerprint, status, location, data = json.loads(cipher.decrypt(bytes(kept.encrypted)))
     if first_fingerprint != fingerprint:
         raise KeyOfOtherRequest
+    check_rights()
     headers = {"Location": location} if location else {}
     return Response(data, status=status, headers=headers | {"Idempotent-Replayed": "true"})
 

@@ -26,12 +26,19 @@ class AttemptViewSet(PeopleViewSet):
     lookup_value_converter = "uuid"
     creating_actions = ("rejudge",)
 
+    def check_rights(self) -> None:
+        if not contests().reaches_submission(self.request.user, self.kwargs["submission"]):
+            raise NotFound
+
+    def contests_in(self, answer: object) -> list[UUID]:
+        """It holds only a job's id, which the ledger keeps anyway."""
+        return []
+
     @extend_schema(responses={201: JobOpened})
     @action(detail=True, methods=["post"], serializer_class=RejudgeSerializer, required_permission="judging.rejudge_submission")
     def rejudge(self, request: Request, submission: UUID) -> Response:
         """Open another attempt; one that waits gives way to it, one that is held goes on."""
-        if not contests().reaches_submission(request.user, submission):
-            raise NotFound
+        self.check_rights()
         asked = self.validated(request.data)
         if asked["urgent"] and is_for_single_contests(contests().limit_of(request.user)):
             raise NotAllowed("An urgent rejudging goes before every running contest. Only the site's operators can ask for one.")

@@ -1,7 +1,9 @@
 """The answers that the API keeps for requests with an Idempotency-Key."""
 
 from datetime import timedelta
+from uuid import UUID
 
+from django.contrib.postgres.fields import ArrayField
 from django.db import models
 
 from config.shared.database import Clock
@@ -18,6 +20,7 @@ class KeptAnswer(models.Model):
         help_text="Of caller, address and key.",
     )
     encrypted = models.BinaryField()
+    contests = ArrayField(models.UUIDField(), null=True, help_text="Those that it is about. Null if unknown.")
     created_at = models.DateTimeField()
 
     class Meta:
@@ -31,6 +34,7 @@ def forget_old_answers() -> None:
     KeptAnswer.objects.filter(created_at__lt=Clock() - KEPT_FOR).delete()
 
 
-def blank_answers() -> None:
-    """Blank all: any may name an erased team. The digests still stop a repeat."""
-    KeptAnswer.objects.exclude(encrypted=b"").update(encrypted=b"")
+def blank_answers(*contests: UUID) -> None:
+    """Blank all that may be about these contests. The digests still stop a repeat."""
+    is_affected = models.Q(contests__overlap=contests) | models.Q(contests=None)
+    KeptAnswer.objects.filter(is_affected).exclude(encrypted=b"").update(encrypted=b"")

@@ -1,5 +1,6 @@
 """Problems, their immutable versions, and the files everything refers to."""
 
+from django.conf import settings
 from django.contrib.postgres.fields import ArrayField
 from django.core.validators import MinValueValidator, RegexValidator
 from django.db import models
@@ -44,6 +45,10 @@ MOST_FILE_PATHS = 16
 """Clients on the channel refuse a job with more files to collect."""
 
 
+def default_deliveries() -> int:
+    return settings.LIMITS.deliveries
+
+
 class Problem(models.Model):
     """A library problem. Its type is a word the server only compares.
 
@@ -58,7 +63,7 @@ class Problem(models.Model):
     title = models.CharField(max_length=200)
     problem_type = models.CharField(max_length=128, default="standard-io@1")
     external = models.BooleanField("judged elsewhere", default=False)
-    max_deliveries = models.PositiveSmallIntegerField("leases, at most", default=5, validators=[MinValueValidator(1)])
+    max_deliveries = models.PositiveSmallIntegerField("leases, at most", default=default_deliveries, validators=[MinValueValidator(1)])
     timeout_seconds = models.PositiveIntegerField(
         "longest run, in seconds", default=DEFAULT_TIMEOUT_SECONDS, validators=[MinValueValidator(1)]
     )

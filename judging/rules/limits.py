@@ -24,7 +24,7 @@ class Limits:
     lease: timedelta = timedelta(seconds=600)
     lease_min: timedelta = timedelta(seconds=60)
     lease_max: timedelta = timedelta(seconds=3600)
-    # A job is given up after so many deliveries, unless its problem has a number of its own. Not counted are the first releases
+    # A new problem's jobs are given up after so many deliveries. Not counted are the first releases
     # by a runner that stops, and the first losses ("refunds") of deliveries whose runner never responded.
     deliveries: int = 5
     free_releases: int = 3

@@ -150,6 +150,10 @@ class DropViewSet(Paged, ListModelMixin, ContestViewSet):
     def get_queryset(self) -> QuerySet[Drop]:
         return self.contest.drops.exclude(purpose=DropPurpose.CONTEST).prefetch_related("candidates__assignment")
 
+    def check_rights(self) -> None:
+        purpose = DropPurpose.REPLACEMENT if "replaces" in self.request.data else DropPurpose.PROBLEMS
+        self.require(Drop(contest=self.contest, purpose=purpose).permission)
+
     @extend_schema(request=NewDropsSerializer, responses={202: DropsMade, 415: None})
     def create(self, request: Request, slug: str) -> Response:
         """Import files in the background. Until the start, a file replaces its namesake."""
