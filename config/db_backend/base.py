@@ -45,6 +45,12 @@ class DatabaseWrapper(base.DatabaseWrapper):
         finally:
             now.spend(monotonic() - began)
 
+    def init_connection_state(self) -> None:
+        super().init_connection_state()
+        if self.settings_dict["DISABLE_SERVER_SIDE_CURSORS"]:
+            # A pooler passes no session options on, so each BEGIN names the level.
+            self.connection.isolation_level = IsolationLevel.READ_COMMITTED
+
     def connect_beside_pool(self) -> Connection:
         """Open a connection that commits each statement by itself and never enters the pool. Raises what connecting raises."""
         parameters: dict[str, Any] = {**self.get_connection_params(), "autocommit": True}

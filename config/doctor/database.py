@@ -11,6 +11,7 @@ from django.db import connection
 from django.utils import timezone
 
 from config.dev_postgres.binaries import OLDEST
+from config.disk import why_full
 from contests.accounts.ownership import openid_accounts_with_password
 from judging.health import schema
 from runners.agent.packages.validation import first_names
@@ -38,7 +39,10 @@ def check_server() -> Findings:
         with psycopg.connect(**connection.get_connection_params()) as direct:
             server: dict[str, str] = dict(direct.execute("SELECT name, setting FROM pg_settings").fetchall())
     except psycopg.Error as error:
-        yield checks.Error(f"Cannot connect: {error}", "Start PostgreSQL, or correct DATABASE_URL.", id="assize.unreachable")
+        remedy = "Start PostgreSQL, or correct DATABASE_URL."
+        if settings.EMBEDDED:
+            remedy = why_full(settings.DATA_DIR) or remedy
+        yield checks.Error(f"Cannot connect: {error}", remedy, id="assize.unreachable")
         return
     if int(server["server_version_num"]) < OLDEST * 10_000:
         yield checks.Error(f"PostgreSQL {server['server_version']} is too old.", f"Use {OLDEST} or newer.", id="assize.version")
@@ -49,6 +53,21 @@ def check_server() -> Findings:
         yield checks.Warning(f"The database's encoding is {server['server_encoding']}.", remedy, id="assize.encoding")
     if off := ", ".join(name for name in ("fsync", "synchronous_commit", "full_page_writes") if server[name] == "off"):
         yield checks.Warning("A power cut can lose accepted submissions.", f"Turn on {off} in PostgreSQL.", id="assize.durability")
+    yield from _check_session(server)
+
+
+def _check_session(server: dict[str, str]) -> Findings:
+    """A pooler passes no session options on, so the role must have them."""
+    remedy = "As the site's role, run: ALTER ROLE CURRENT_USER SET {} = '{}'; Then restart the pooler."
+    name, level = "default_transaction_isolation", "read committed"
+    if server[name] != level:
+        finding = f"Transactions are {server[name]}, so calls at the same time can fail."
+        yield checks.Error(finding, remedy.format(name, level), id="assize.isolation")
+    for name, limit in settings.DATABASE_TIMEOUTS_MS.items():
+        if server[name] != str(limit):
+            finding = f"The database's {name} is {server[name]} ms, not the site's {limit}."
+            gravity = checks.WARNING if server[name] == "0" else checks.INFO
+            yield checks.CheckMessage(gravity, finding, remedy.format(name, limit), id="assize.timeouts")
 
 
 def check_grants() -> Findings:

@@ -1,5 +1,6 @@
 """Register the checks, each under the tag by which `doctor` lists it."""
 
+import logging
 from collections.abc import Callable, Iterable
 from functools import partial
 from typing import Any
@@ -67,9 +68,13 @@ def registry() -> CheckRegistry:
 
 def _system_check(check: Check) -> Callable[..., list[checks.CheckMessage]]:
     def run(**_: Any) -> list[checks.CheckMessage]:
+        # The findings say it. The log would add a traceback for each try of a broken storage.
+        logging.disable(logging.ERROR)
         try:
             return list(check())
         except Exception as error:  # one broken part must not hide the findings about the others
             return [checks.Error(f"The check failed: {error}", "Remove this cause, and run `doctor` again.", id="assize.failed")]
+        finally:
+            logging.disable(logging.NOTSET)
 
     return run

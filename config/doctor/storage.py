@@ -1,6 +1,8 @@
 """Checks of the disk, the stored files and the last backup."""
 
+import errno
 from collections.abc import Iterator
+from contextlib import suppress
 from uuid import uuid4
 
 from django.conf import settings
@@ -44,6 +46,10 @@ def check_storage() -> Iterator[checks.CheckMessage]:
     except Exception as error:  # each kind of storage has its own exceptions
         folder = local_path("")
         remedy = f"Let this user write to {folder}, or correct ASSIZE_DATA." if folder else "Check the bucket's name, address and keys."
+        if folder and getattr(error, "errno", None) in {errno.ENOSPC, errno.EDQUOT}:
+            remedy = f"The disk of {folder} is full. Make room there."
+            with suppress(OSError):
+                default_storage.delete(name)
         yield checks.Error(f"A file cannot be written, read and deleted: {error}", remedy, id="assize.storage")
 
 

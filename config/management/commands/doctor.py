@@ -1,6 +1,5 @@
 """`assize doctor`: what is wrong with this installation, and the remedy."""
 
-import logging
 from argparse import ArgumentParser
 from typing import Any
 
@@ -20,7 +19,6 @@ class Command(BaseCommand):
         add_data_option(parser)
 
     def handle(self, *, fail_level: str, **_: Any) -> None:
-        logging.getLogger("httpx").setLevel(logging.WARNING)
         registered = registry()
         broken: set[str] = set()
         failed = []

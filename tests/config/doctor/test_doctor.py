@@ -1,8 +1,10 @@
 """`doctor`, and `serve` on a database that needs `migrate`."""
 
-from contextlib import suppress
+import errno
+from contextlib import closing, suppress
 from datetime import timedelta
 from io import StringIO
+from unittest.mock import Mock
 
 import httpx
 import pytest
@@ -12,7 +14,7 @@ from django.db import connection, transaction
 from django.utils import timezone
 from msgspec.structs import replace
 
-from config.doctor import proxy
+from config.doctor import database, proxy
 from contests.tasks.tables import rows
 from contests.tasks.worker import Worker
 from tests import factories
@@ -116,6 +118,42 @@ def test_a_wrong_folder_a_broken_storage_and_a_full_disk_are_found(settings, tmp
     assert "ERROR storage: A file cannot be written" in doctor()
     monkeypatch.setattr("config.disk.free_bytes", lambda _: 1024)
     assert "ERROR disk: The disk of" in doctor()
+
+
+def test_a_full_disk_is_named_in_each_remedy_and_logs_no_traceback(monkeypatch, settings, caplog):
+    factories.stored_file()
+    full = Mock(side_effect=OSError(errno.ENOSPC, "No space left on device"))
+    monkeypatch.setattr("config.disk.free_bytes", lambda _: 0)
+    monkeypatch.setattr("django.core.files.storage.FileSystemStorage.save", full)
+    monkeypatch.setattr("django.core.files.storage.FileSystemStorage.exists", full)
+    settings.EMBEDDED = True
+
+    assert "No space left on device Remedy: The disk of" in doctor()
+    assert caplog.records == []
+    with using("no_such_database"):
+        assert "does not exist Remedy: The disk of" in doctor()
+
+
+def test_session_options_that_a_pooler_loses_are_found(monkeypatch):
+    lost = {"options": "-c default_transaction_isolation=serializable -c lock_timeout=0"}
+    parameters = connection.get_connection_params() | lost
+    monkeypatch.setattr(connection, "get_connection_params", lambda: parameters)
+
+    said = [(one.is_serious(), one.hint) for one in database.check_server()]
+
+    assert [is_error for is_error, hint in said if "isolation = 'read committed'" in hint] == [True]
+    assert [is_error for is_error, hint in said if "SET lock_timeout" in hint] == [False]
+
+
+def test_behind_a_pooler_each_transaction_names_its_level():
+    pooled = connection.copy()
+    pooled.settings_dict["DISABLE_SERVER_SIDE_CURSORS"] = True
+    pooled.settings_dict["OPTIONS"]["options"] = "-c default_transaction_isolation=serializable"
+    pooled.set_autocommit(False)
+
+    with closing(pooled), pooled.cursor() as cursor:
+        cursor.execute("SHOW transaction_isolation")
+        assert cursor.fetchone() == ("read committed",)
 
 
 def test_uncollected_static_files_are_found(settings, tmp_path):
