@@ -1,7 +1,8 @@
 import django.contrib.postgres.fields
 import django.core.validators
-import judging.models.problems
 from django.db import migrations, models
+
+import judging.models.problems
 
 
 class Migration(migrations.Migration):

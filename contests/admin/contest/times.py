@@ -231,8 +231,8 @@ class StartNowForm(FixedChangeForm):
         # A package that cannot be opened now has its own alert, and must not stop the start.
         with suppress(OSError, StorageUnavailable):
             for row in rows_of(self.contest):
-                if state := row.fault or row.warning:
-                    why = " ".join(one.sentence for one in row.why_unsolvable) or f"{state}."
+                if row.fault or row.open_findings:
+                    why = " ".join(one.sentence for one in row.why_unsolvable) or f"{row.fault or row.warning}."
                     yield format_html("<b>Problem {} is not ready:</b> {}", row.task.slug, why)
         if self.change.dates_stay:
             yield "All deadlines stay as they are."
