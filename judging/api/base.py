@@ -20,11 +20,11 @@ from rest_framework.viewsets import GenericViewSet
 from config.shared.contests import contests
 from config.shared.signing import signed
 from judging.api.authentication import RunnerBearer, SessionLogin, TokenLogin, standing
-from judging.api.idempotency import answer_once
+from judging.api.idempotency import HEADER, STILL_RUNNING, answer_once
 from judging.api.parsers import IgnoreAccept, IgnoreContentType, PeoplesParser, Renderer, RunnersParser
 from judging.api.permissions import IsApprovedRunner
 from judging.api.throttling import TokenThrottle
-from judging.errors import NotFound, Refusal, ServerMaintenance, Unauthenticated
+from judging.errors import NotFound, Refusal, ServerMaintenance, StorageBusy, Unauthenticated
 from judging.models import ApiToken, Installation, Maintenance
 from judging.text import identifier
 from runners.authentication import Bearer
@@ -126,12 +126,18 @@ class PeopleViewSet(ApiViewSet):
                 contests_in=self.contests_in,
             )
 
+    def handle_exception(self, exc: Exception) -> Response:
+        if type(exc) is StorageBusy and HEADER in self.request.headers:
+            # Its usual "nothing was changed" would invite a second call with a new key.
+            exc = StorageBusy(STILL_RUNNING)
+        return super().handle_exception(exc)
+
     def check_rights(self) -> None:
         """Refuse a caller who has lost a right that the action itself checks. A repeat skips the action."""
 
     def contests_in(self, answer: Any) -> list[UUID] | None:
         """Return the contests whose erasing must blank this kept answer. None means any."""
-        contest = contests().contest_ids().get(self.kwargs.get("slug"))
+        contest = contests().contest_ids().get(self.kwargs.get("slug", ""))
         return [contest] if contest else None
 
     def note(self, row: Model, words: str, flag: int = CHANGE) -> None:

@@ -21,14 +21,14 @@ from rest_framework.response import Response
 from config.shared.database import Clock
 from config.shared.turns import take_turn
 from judging.api.parsers import Renderer
-from judging.errors import MalformedRequest, Refusal, StorageBusy
+from judging.errors import MalformedRequest, Refusal
 from judging.models import KeptAnswer
 from judging.text import storable
-from judging.transactions import one_read, slow_transaction
+from judging.transactions import slow_transaction
 
 HEADER = "Idempotency-Key"
 KEY_LENGTH = 200
-STILL_RUNNING = f"The first call with this {HEADER} seems to be still running. Repeat it with the same key."
+STILL_RUNNING = f"The site is busy, or the first call with this {HEADER} is still running. Repeat it with the same key."
 KEY = OpenApiParameter(
     HEADER,
     str,
@@ -75,12 +75,7 @@ def answer_once(
     fingerprint = _fingerprint(request.data)
 
     with slow_transaction():
-        try:
-            with one_read():
-                take_turn(digest)
-        except StorageBusy as error:
-            # Its usual "nothing was changed" would invite a second call with a new key.
-            raise StorageBusy(STILL_RUNNING) from error
+        take_turn(digest)
         kept = KeptAnswer.objects.filter(digest=digest).first()
         if kept is None:
             response = create()

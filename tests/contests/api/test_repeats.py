@@ -2,11 +2,11 @@
 
 import pytest
 from django.contrib.auth.models import Group
-from django.db import connection, transaction
+from django.db import connection
 
+from config.shared.turns import take_turn
 from contests.schedule import prepare
 from contests.submissions.erase import erase_participant, reset_rehearsal
-from judging.models import KeptAnswer
 from tests import factories
 from tests.support.tokens import program_of
 
@@ -70,15 +70,12 @@ def test_a_repeat_needs_the_rights_of_the_first_call(script, calls):
     assert statuses(script, calls) == [404] * 4
 
 
-def test_a_repeat_that_cannot_wait_longer_says_that_the_first_call_runs(script):
+def test_a_repeat_that_cannot_wait_longer_says_that_the_first_call_runs(script, monkeypatch):
     factories.ActivityFactory(slug="school")
-    with transaction.atomic():
-        send(script, *TEAMS)
-        digest = KeptAnswer.objects.get().digest
-        transaction.set_rollback(True)
+    monkeypatch.setattr("judging.api.idempotency.take_turn", lambda _: take_turn("the key"))
 
     with connection.connect_beside_pool() as first, connection.cursor() as cursor:
-        first.execute("SELECT pg_advisory_lock(hashtextextended(%s, 0))", [digest])
+        first.execute("SELECT pg_advisory_lock(hashtextextended(%s, 0))", ["the key"])
         cursor.execute("SET LOCAL lock_timeout = 50")
         repeat = send(script, *TEAMS)
 
