@@ -7,7 +7,7 @@ import judging.models.problems
 
 class Migration(migrations.Migration):
     dependencies = [
-        ("judging", "0017_kept_answers"),
+        ("judging", "0018_room"),
     ]
 
     operations = [
