@@ -6,6 +6,7 @@ from judging.models import Delivery
 from judging.rules.job import JobRow
 from runners.models import Runner
 
+LARGEST_MARGIN_MIB = 128
 _LEAST_ROOM = "SELECT judge_least_room(%s, judge_needs(%s))"
 
 
@@ -20,7 +21,8 @@ def ask_for_larger_runner(row: JobRow, *, room_mib: int) -> bool:
         declared = Runner.objects.filter(id=str(row.runner)).values_list("room_mib", flat=True).first()
         room_mib = max(room_mib, declared or 0)
     # Equal machines differ a little, and must not each take one of the job's leases.
-    leases.filter(fence=row.fence).update(needs_mib=room_mib + room_mib // 10 + 1)
+    margin = min(room_mib // 10 + 1, LARGEST_MARGIN_MIB)
+    leases.filter(fence=row.fence).update(needs_mib=room_mib + margin)
     with connection.cursor() as cursor:
         cursor.execute(_LEAST_ROOM, [row.lane, row.id])
         return bool(cursor.fetchone()[0])

@@ -12,7 +12,9 @@ BEGIN
     SELECT j.version_id, j.fence, s.props, l.problem_type INTO job
         FROM judging_job j JOIN judging_submission s ON s.id = j.submission_id JOIN judging_lane l ON l.id = j.lane_id WHERE j.id = p_job;
     IF job.fence > 0 THEN
-        SELECT coalesce('MIB' || max(d.needs_mib), '') INTO room FROM judging_delivery d WHERE d.job_id = p_job;
+        -- Through JSON, because an early migration calls this function before the column exists.
+        SELECT coalesce('MIB' || max((to_jsonb(d)->>'needs_mib')::integer), '') INTO room
+            FROM judging_delivery d WHERE d.job_id = p_job;
     END IF;
     -- A job that generates tests needs only its type, unless its plan is too new for some runners. Nobody can judge its version,
     -- so the needs say what the job does, in capitals, which no language has.

@@ -49,7 +49,14 @@ class Shortage(InfrastructureFailure):
 
 
 class OutOfRoom(Shortage):
-    """A job failed for want of memory that its limits allow. Its author may read the sentence."""
+    """A job failed for want of memory that its limits allow. Its author may read the sentence.
+
+    `room_bytes` is what was free, where other jobs may have held the rest.
+    """
+
+    def __init__(self, sentence: str, room_bytes: int | None = None) -> None:
+        super().__init__(sentence)
+        self.room_bytes = room_bytes
 
 
 class Invalid(InfrastructureFailure):

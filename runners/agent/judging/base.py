@@ -5,7 +5,7 @@ from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from pathlib import PurePosixPath
 
-from runners.agent.errors import InfrastructureFailure, WrongLanguage
+from runners.agent.errors import InfrastructureFailure, Shortage, WrongLanguage
 from runners.agent.judging.blame import interactor_first
 from runners.agent.judging.checkers import LIMITS, SPOKEN_CHARACTERS, Bench, Word, cms_result, cms_word, provokes, word_of
 from runners.agent.judging.compilation import Built, Program, Source
@@ -131,6 +131,8 @@ class Trial:
                     with contextlib.closing(self.box.run(command, self.cancelled)) as again:
                         return cms_word(again)
                 return word_of(outcome, checker.language, "checker", outcome.stdout.read(SPOKEN_CHARACTERS))
+            except Shortage:
+                raise
             except InfrastructureFailure as failure:
                 if provokes(output, checker.language):
                     return Word(0, str(failure))

@@ -6,7 +6,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import asdict, dataclass
 from typing import Any, TypeVar
 
-from runners.agent.errors import InfrastructureFailure
+from runners.agent.errors import InfrastructureFailure, Shortage
 from runners.agent.judging.base import Trial
 from runners.agent.judging.compilation import Program
 from runners.agent.judging.data import open_answer, open_input
@@ -57,6 +57,8 @@ def try_checker(tests: Sequence[SomeTest], is_right: Callable[[SomeTest, Blob], 
         try:
             with contextlib.closing(Blob.of(output)) as blob:
                 return is_right(test, blob)
+        except Shortage:
+            raise  # That says nothing about the checker.
         except InfrastructureFailure as failure:
             findings.failure = findings.failure or printable(f"{what} to {test.name}: {failure}", FAILURE_CHARACTERS)
             return None
@@ -82,6 +84,8 @@ def _passes_all(output: bytes, tests: Sequence[SomeTest], is_right: Callable[[So
     try:
         with contextlib.closing(Blob.of(output)) as blob:
             return all(is_right(test, blob) for test in reversed(secret))
+    except Shortage:
+        raise
     except InfrastructureFailure:
         return False
 

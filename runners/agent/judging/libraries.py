@@ -59,7 +59,13 @@ def prove_library(box: Box, toolchains: Toolchains, language: Language, cancelle
     began = time.time_ns()
     try:
         lines = _run_trial(box, toolchains, language, cancelled)
+    except LanguageBroken:
+        _surveys.setdefault(repr(language), Survey({}, is_whole=False))
+        raise
     except OutOfRoom:
+        if last:
+            # The trial has fitted before, and the library has changed or failed since.
+            raise
         # A whole library needs more than most programs, and those must still get their verdicts.
         log.warning("the library of %s cannot be tried in this little memory", language.id)
         _postponed_until[repr(language)] = time.monotonic() + POSTPONED_S

@@ -13,6 +13,7 @@ import zlib
 from dataclasses import dataclass
 from pathlib import Path
 
+from runners.agent.errors import OutOfRoom
 from runners.agent.judging.compilation import Built, Program
 from runners.agent.judging.languages import Language
 from runners.agent.sandbox.memfd import Blob
@@ -54,7 +55,7 @@ class ProgramCache:
             _write(draft, program, compiler_log)
             draft.rename(path)
             self._evict(path.parent)
-        except OSError as error:
+        except (OSError, OutOfRoom) as error:
             log.warning("a compiled program was not kept: %s", error)
             with contextlib.suppress(OSError):
                 draft.unlink()

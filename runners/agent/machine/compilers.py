@@ -98,6 +98,8 @@ class Compilers:
         except OutOfRoom:
             # That is no damage. Each of its jobs goes to a larger runner by itself.
             log.warning("%s cannot be tried in this little memory", language.id)
+            self._retry_at[language.id] = time.monotonic() + RETRY_REST * RETRY_S
+            return
         except LanguageBroken as error:
             ended = time.monotonic()
             self._retry_at[language.id] = ended + max(RETRY_S, RETRY_REST * (ended - began))

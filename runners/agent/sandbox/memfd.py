@@ -15,14 +15,12 @@ import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 
-from runners.agent.sandbox.room import own_room, require_own
+from runners.agent.sandbox.room import LARGE, own_room, require_own
 
 PIECE = 1 << 16
 """Pieces of this size stay in the processor's cache. With a megabyte, comparing output takes twice as long."""
 
 MOST_IN_MEMORY = 256 << 20
-LARGE = 4 << 20
-"""The agent looks at its free memory before it takes this much more."""
 
 # Linux's own numbers and the C library's function: some builds of Python, such as conda-forge's, lack them.
 MFD_CLOEXEC, MFD_ALLOW_SEALING = 1, 2

@@ -20,9 +20,11 @@ KEPT_IN_MEMORY = (("total_rss", "anon"), ("total_shmem", "shmem"))
 
 SPARE_BYTES = 24 << 20
 """For the kernel, and for what the agent takes while a program runs."""
-REMEMBERED_S = 600.0
+LARGE = 8 << 20
+"""The agent looks at its room before it takes this much more."""
+PERIOD_S = 300.0
 PATIENCE_S, LOOK_EVERY_S = 30.0, 0.05
-ROUNDED_BITS = 5
+ROUNDED_BITS = 6
 
 CACHES: list[Callable[[], None]] = []
 """Each empties a cache in the agent's memory."""
@@ -34,21 +36,24 @@ class Room:
     def __init__(self, groups: tuple[Path, ...]) -> None:
         self._files = cgroup.files_above(groups, LIMIT_FILES)
         self._limits: dict[Path, int] = {}
-        self._read_at = self._most_at = -math.inf
-        self._most = 0
+        self._read_at = self._period_at = -math.inf
+        self._most = self._most_before = 0
+        """The most that was free in this period and in the last. One look can meet a large run."""
 
     def free(self) -> int:
         """Return the bytes that a program could take now. Below zero, the spare is in use."""
         now = time.monotonic()
         free = min(self._free_by_file().values()) - SPARE_BYTES
-        if free >= self._most or now - self._most_at > REMEMBERED_S:
-            self._most, self._most_at = free, now
+        if now - self._period_at > PERIOD_S:
+            self._period_at = now
+            self._most_before, self._most = self._most, 0
+        self._most = max(self._most, free)
         return free
 
     def usual(self) -> int:
         """Return the most that was free lately. It is rounded down, so that it seldom changes."""
         self.free()
-        most = max(self._most, 0)
+        most = max(self._most, self._most_before)
         dropped = max(most.bit_length() - ROUNDED_BITS, 0)
         return most >> dropped << dropped
 
@@ -88,7 +93,7 @@ class Room:
                 if limit is not None and limit < UNLIMITED:
                     limits[file] = limit
             if limits != self._limits:
-                self._most_at = -math.inf
+                self._most = self._most_before = 0
             self._limits, self._read_at = limits, time.monotonic()
         return self._limits
 
@@ -107,11 +112,13 @@ def require_own(size: int) -> None:
 
     A team decides the size of its program and of its output, and the agent holds copies of both.
     """
-    if size < SPARE_BYTES // 8 or size <= own_room().free():
+    if size < LARGE or size <= own_room().free():
         return
     _empty_caches()
-    if size > own_room().free():
-        raise OutOfRoom("The runner has too little memory to hold this program or its output.")
+    free = max(own_room().free(), 0)
+    if size > free:
+        sentence = "The runner has too little memory to hold this program or its output."
+        raise OutOfRoom(sentence, free)
 
 
 def _empty_caches() -> None:

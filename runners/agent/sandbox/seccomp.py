@@ -25,8 +25,10 @@ ALLOW = 0x7FFF0000
 KILL_PROCESS = 0x80000000
 ATTRIBUTE_BAD_ARCH = 2
 ATTRIBUTE_OPTIMIZE = 8
-NOT_EQUAL, EQUAL, GREATER, MASKED_EQUAL = 1, 4, 6, 7
+NOT_EQUAL, EQUAL, MASKED_EQUAL = 1, 4, 7
 MAP_NORESERVE = 0x4000
+REQUEST_BITS = range(12, 40)
+"""From a page to a terabyte. Every machine refuses more, so such a program keeps its verdict."""
 
 TRACING = ("ptrace", "process_vm_readv", "process_vm_writev", "process_madvise", "pidfd_getfd", "kcmp")
 KEYS = ("keyctl", "add_key", "request_key")
@@ -148,11 +150,14 @@ def _ignore_what_differs_by_machine(library: ctypes.CDLL, context: ctypes.c_void
 
 def _end_at_request(library: ctypes.CDLL, context: ctypes.c_void_p, size: int) -> None:
     # The kernel counts only writable memory, so Java and Go can reserve any amount.
-    is_large = _Argument(1, GREATER, size, 0)
     is_writable = _Argument(2, MASKED_EQUAL, mmap.PROT_WRITE, mmap.PROT_WRITE)
     is_counted = _Argument(3, MASKED_EQUAL, MAP_NORESERVE, 0)
-    _rule(library, context, "mmap", None, is_large, is_writable, is_counted)
-    _rule(library, context, "mprotect", None, is_large, is_writable)
+    # A rule cannot compare one argument twice. A larger number first differs in a bit that `size` lacks.
+    for bit in (1 << place for place in REQUEST_BITS):
+        if not size & bit:
+            is_large = _Argument(1, MASKED_EQUAL, -bit, (size | bit) & -bit)
+            _rule(library, context, "mmap", None, is_large, is_writable, is_counted)
+            _rule(library, context, "mprotect", None, is_large, is_writable)
 
 
 def _is(position: int, value: int) -> _Argument:

@@ -148,7 +148,7 @@ class Workshop:
         except Unjudgeable as failure:
             finished = unjudgeable(claim, failure)
         except OutOfRoom as failure:
-            return replace(failed(claim, str(failure)), does_not_fit=True)
+            return replace(failed(claim, str(failure)), out_of_room=failure)
         except InfrastructureFailure as failure:
             finished = failed(claim, str(failure))
         except AgentError:

@@ -237,11 +237,13 @@ class Worker:
 
     def _examined(self, claim: Claim, failure: Finished) -> Finished:
         """Check the machine before a failure is reported, or the job could come straight back."""
-        if failure.does_not_fit:
+        if failure.out_of_room:
             # The server compares this room with the declared ones, so ours must be up to date.
             self._tell_condition()
-            report = {**failure.report, "roomBytes": self._checkup.present_room()}
-            return replace(failure, report=report)
+            room = failure.out_of_room.room_bytes
+            if room is None:
+                room = self._checkup.present_room()
+            return replace(failure, report={**failure.report, "roomBytes": room})
         if not self._checkup.is_to_blame(claim, failure.suspects):
             return failure
         self._tell_condition()

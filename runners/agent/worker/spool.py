@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Self
 
+from runners.agent.errors import OutOfRoom
 from runners.agent.sandbox.sweep import remove_tree
 
 log = logging.getLogger(__name__)
@@ -27,7 +28,7 @@ class Finished:
     suspects: frozenset[str] = frozenset()
     """Of a failure: the ids of the languages that the job used. They are not kept on disk."""
 
-    does_not_fit: bool = False
+    out_of_room: OutOfRoom | None = None
     """Of a failure: the job needs a runner with more memory."""
 
 

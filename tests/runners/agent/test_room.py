@@ -43,6 +43,16 @@ def test_other_work_crowds_the_room_and_does_not_change_its_usual_size(pod):
     assert (left.usual(), left.is_crowded()) == (432 * MIB, True)
 
 
+def test_one_crowded_moment_never_becomes_the_usual_room(pod, monkeypatch):
+    monkeypatch.setattr(room, "PERIOD_S", -1)
+    left = Room((pod,))
+    left.free()
+
+    (pod / "memory.stat").write_text(f"anon {400 * MIB}\n")
+
+    assert [left.usual(), left.usual()] == [432 * MIB, 88 * MIB]
+
+
 def test_a_cancelled_wait_to_be_alone_holds_nobody_up():
     turns = Turns()
     with turns.run(never), pytest.raises(Interrupted), turns.alone(lambda: True):
@@ -98,3 +108,4 @@ def test_another_crash_on_such_a_machine_has_its_verdict(judge, beyond_the_machi
     source = "int main() { return *(volatile int *) 0; }"
 
     assert judge(beyond_the_machine, "c", "a.c", source).verdict == "Runtime error"
+    assert judge(beyond_the_machine, "python3", "a.py", "[0] * 10**12").verdict == "Memory limit exceeded"
