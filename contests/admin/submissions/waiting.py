@@ -207,6 +207,8 @@ def history(submission: Submission, job: Job, team: str, *, now: datetime) -> It
 
 
 def _ending(delivery: Delivery, name: str) -> str:
+    if delivery.needs_mib:
+        return f"{name} had too little memory for it."
     if delivery.failure == LEASE_RAN_OUT:  # our words: a machine that is lost gives no reason
         return _ENDINGS[RecordType.EXPIRED].format(name)
     words = _ENDINGS.get(RecordType(delivery.ending), "Judging by {} ended.") if delivery.ending else "Judging by {} ended."
