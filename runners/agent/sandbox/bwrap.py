@@ -223,6 +223,9 @@ class BwrapVessel:
     def read_bytes(self) -> int:
         return cgroup.read_bytes(self._group.pids()) if self._group else 0
 
+    def pids(self) -> list[int]:
+        return self._group.pids() if self._group else []
+
     def sleeps(self) -> bool:
         return self._group is not None and cgroup.sleep(set(self._group.pids()) - {self._first_pid})
 

@@ -93,6 +93,9 @@ class Vessel(Protocol):
     def read_bytes(self) -> int:
         """Return how much its processes have read, from files and pipes."""
 
+    def pids(self) -> list[int]:
+        """Return its processes."""
+
     def sleeps(self) -> bool:
         """Return True if all its threads wait for something."""
 

@@ -109,7 +109,7 @@ class Ended(StrEnum):
     """Stopped: more output than allowed."""
 
     DESERTED = "deserted"
-    """Stopped: it wrote on and on to the other program of its dialogue, which had ended."""
+    """Stopped: an interactor wrote on and on to a program that had ended."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -139,6 +139,9 @@ class UnsafeVessel:
     def read_bytes(self) -> int:
         return cgroup.read_bytes(session_pids(self._process.pid)) if self._process else 0
 
+    def pids(self) -> list[int]:
+        return session_pids(self._process.pid) if self._process else []
+
     def sleeps(self) -> bool:
         return self._process is not None and cgroup.sleep(session_pids(self._process.pid))
 

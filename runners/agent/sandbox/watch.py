@@ -11,6 +11,7 @@ from collections.abc import Sequence
 from runners.agent.errors import Interrupted
 from runners.agent.sandbox.line import Line
 from runners.agent.sandbox.memfd import Blob, Capture
+from runners.agent.sandbox.pauses import is_pausing
 from runners.agent.sandbox.process import PIPE_BYTES, Vessel
 from runners.agent.sandbox.run import Cancelled, Command, Ended, Limits, Outcome, Usage
 
@@ -86,6 +87,9 @@ class Watched:
         self._unheard = 0
         """The number of bytes that it wrote to a partner that had ended."""
 
+        self._pause_ns = self._earlier_pauses_ns = 0
+        """How long an interactor has paused since either side last read something, and before that."""
+
         self.waited_ns = 0
         """The time it had waited for a processor at the last measurement."""
 
@@ -143,9 +147,12 @@ class Watched:
             self._measured_ns = elapsed_ns
         if ended is Ended.CPU and self._undecided(usage):
             ended = None
+        other_ns = 0
         if self.partner:
-            self._read_bytes = max(self._read_bytes, self.vessel.read_bytes())
-        other_ns = self.partner.vessel.usage().cpu_ns + self.partner.waited_ns if self.partner else 0
+            self._follow_dialogue(self.partner, min(self._looked_ns - last_ns, PUNCTUAL_NS))
+            other_ns = self.partner.taken_ns()
+        if self._pause_ns > self.limits.cpu_ms * 1_000_000:
+            ended = ended or Ended.IDLE
         self.stopped = ended or out_of_time(elapsed_ns - self.waited_ns - other_ns, self.waited_ns, self.limits)
         if self.stopped is not None:
             self.end()
@@ -154,6 +161,28 @@ class Watched:
             # A long calculation must not hold this up.
             if self._was_left or line.is_closed():
                 line.hang_up()
+
+    def _follow_dialogue(self, partner: Watched, passed_ns: int) -> None:
+        """Note what it has read, and whether it lets its partner wait without working."""
+        read_bytes = self.vessel.read_bytes()
+        if read_bytes > self._read_bytes:
+            self._read_bytes = read_bytes
+            self.end_pause()
+            partner.end_pause()
+        if self.is_interactor and self.line and partner.line and partner.ended_at is None:
+            pipes = self.line.reading, partner.line.reading
+            if any(is_pausing(pid, pipes) for pid in self.vessel.pids()):
+                self._pause_ns += passed_ns
+
+    def end_pause(self) -> None:
+        self._earlier_pauses_ns += self._pause_ns
+        self._pause_ns = 0
+
+    def taken_ns(self) -> int:
+        """Return the part of a dialogue's time that its partner is not charged for."""
+        # Bounded, or a program could go on asking an interactor that pauses before each answer.
+        earlier_ns = min(self._earlier_pauses_ns, self.limits.cpu_ms * 1_000_000)
+        return self.vessel.usage().cpu_ns + self.waited_ns + earlier_ns + self._pause_ns
 
     def _silent_line(self) -> Line | None:
         """Return the line from its partner if the partner has stopped writing and the program cannot see that yet."""

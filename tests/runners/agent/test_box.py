@@ -656,3 +656,36 @@ def test_standard_streams_can_be_opened_by_name(box, run):
 
     assert (outcome.text, outcome.errors) == ("hello\n", "e")
     assert speaks.status == 7
+
+
+ASKS = "while True: print(1, flush=True); input()"
+WATCHDOG = "import threading; threading.Thread(target=time.sleep, args=[99]).start()"
+
+
+@pytest.mark.slow
+@pytest.mark.each_user
+@pytest.mark.parametrize(
+    ("program", "interactor", "idle"),
+    [
+        ("input()", "time.sleep(2); print(1)", []),
+        ("for _ in range(40): input()", "for _ in range(40): time.sleep(.05); print(1, flush=True)", []),
+        ("input()", "import subprocess; subprocess.run(['sleep', '2'], capture_output=True); print(1)", []),
+        ("input()", "import select; select.select([], [], [], 2); print(1)", []),
+        ("input()", "import select; select.select([0], [], [])", ["program"]),
+        ("input()", "time.sleep(1); input()", ["program"]),
+        ("input()", f"{WATCHDOG}; os.read(0, 1); os._exit(0)", ["program"]),
+        ("input()", "import select; e = select.epoll(); e.register(0); e.poll()", ["program"]),
+        ("time.sleep(99)", "input()", ["program"]),
+        (ASKS, "while input(): time.sleep(.05); print(1, flush=True)", ["program"]),
+        ("input()", "time.sleep(99)", ["interactor"]),
+    ],
+    ids=["pause", "short pauses", "child", "as in PyPy", "select", "deadlock", "watchdog", "epoll", "own pause", "asks for ever", "hangs"],
+)
+def test_a_program_is_not_charged_for_the_pauses_of_its_interactor(box, program, interactor, idle):
+    one_second = Limits(1000, 64 << 20, 1 << 20, extra_wall_ms=-5000)
+    sides = [(program, one_second), (interactor, Limits(3000, 64 << 20, 1 << 20))]
+    commands = [Command((needs.PYTHON, "-c", f"import os, time\n{code}"), limits) for code, limits in sides]
+
+    outcomes = dict(zip(["program", "interactor"], map(Ran, box.converse(*commands, never)), strict=True))
+
+    assert [side for side, outcome in outcomes.items() if outcome.ended is Ended.IDLE] == idle
