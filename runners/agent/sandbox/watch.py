@@ -171,7 +171,7 @@ class Watched:
             partner.end_pause()
         if self.is_interactor and self.line and partner.line and partner.ended_at is None:
             pipes = self.line.reading, partner.line.reading
-            if any(is_pausing(pid, pipes) for pid in self.vessel.pids()):
+            if is_pausing(self.vessel.pids(), pipes):
                 self._pause_ns += passed_ns
 
     def end_pause(self) -> None:

@@ -675,11 +675,25 @@ WATCHDOG = "import threading; threading.Thread(target=time.sleep, args=[99]).sta
         ("input()", "time.sleep(1); input()", ["program"]),
         ("input()", f"{WATCHDOG}; os.read(0, 1); os._exit(0)", ["program"]),
         ("input()", "import select; e = select.epoll(); e.register(0); e.poll()", ["program"]),
+        ("input()", "import subprocess; subprocess.run(['head', '-1'], timeout=99)", ["program"]),
         ("time.sleep(99)", "input()", ["program"]),
         (ASKS, "while input(): time.sleep(.05); print(1, flush=True)", ["program"]),
         ("input()", "time.sleep(99)", ["interactor"]),
     ],
-    ids=["pause", "short pauses", "child", "as in PyPy", "select", "deadlock", "watchdog", "epoll", "own pause", "asks for ever", "hangs"],
+    ids=[
+        "pause",
+        "short pauses",
+        "child",
+        "as in PyPy",
+        "select",
+        "deadlock",
+        "watchdog",
+        "epoll",
+        "wrapper",
+        "own pause",
+        "asks for ever",
+        "hangs",
+    ],
 )
 def test_a_program_is_not_charged_for_the_pauses_of_its_interactor(box, program, interactor, idle):
     one_second = Limits(1000, 64 << 20, 1 << 20, extra_wall_ms=-5000)
