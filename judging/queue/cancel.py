@@ -2,6 +2,8 @@
 
 from uuid import UUID
 
+from django.db.models import Exists, OuterRef
+
 from judging.errors import JobStateWrong
 from judging.models import Job, RejudgingItem, RejudgingState, Submission
 from judging.models.carried import was_carried_over
@@ -42,8 +44,12 @@ def _put_back(locked: LockedThread, job: UUID, *, by: str) -> UUID | None:
     Where one rejudge had replaced another, it is what waited before the first of them: the new attempt replaced nothing, so
     cancelling it ends the submission's judging. An attempt that was carried over is the job that it replaced, and no rejudge.
     """
+    # Discard would have ended a job of its rejudging, had that still waited.
+    discarded = (RejudgingState.CANCELLING, RejudgingState.CANCELLED)
+    unwanted = RejudgingItem.objects.filter(job=OuterRef("id"), rejudging__state__in=discarded)
+    wanted = Job.objects.filter(~Exists(unwanted), thread=locked.thread.id)
     replaced, heir = None, job
-    while found := Job.objects.filter(thread=locked.thread.id, replaced_by=heir).order_by("-attempt").first():
+    while found := wanted.filter(replaced_by=heir).order_by("-attempt").first():
         if not was_carried_over(heir):
             replaced = found
         heir = found.id

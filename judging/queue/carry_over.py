@@ -107,10 +107,12 @@ def replace_waiting(locked: LockedThread, waiting: list[JobRow], *, reason: str)
         priority=Priority(row.priority),
         place=row.place,
     )
-    # The heir is on hold only if they all were: a first verdict must not depend on Apply.
+    # A first verdict must depend on neither Apply nor Discard.
+    # So the heir is in a rejudging only if they all were, and on hold only if they all were.
     items = RejudgingItem.objects.filter(job__in=[each.id for each in waiting])
-    held = set(items.filter(aside=True).values_list("job", flat=True))
-    free = [each for each in waiting if each.id not in held]
-    continued = (free or waiting)[-1]
+    is_held = dict(items.values_list("job", "aside"))
+    outside = [each for each in waiting if each.id not in is_held]
+    free = [each for each in waiting if not is_held.get(each.id)]
+    continued = (outside or free or waiting)[-1]
     items.exclude(job=continued.id).update(state=ItemState.SKIPPED, note=QUEUED, job=None)
     items.filter(job=continued.id).update(job=heir)

@@ -52,7 +52,7 @@ class ContestRejudgeForm(ReasonForm):
         required=False,
         initial=True,
         widget=UnfoldBooleanSwitchWidget,
-        help_text="No $team sees a new verdict until you apply the rejudging. You see its effect on the ranking first.",
+        help_text="No $team sees this rejudging's verdicts until you apply it. You see its effect on the ranking first.",
     )
     field_order = ("reason", "aside")
 
@@ -71,6 +71,7 @@ class ContestRejudgeForm(ReasonForm):
         yield f"{many(seen.submissions - seen.waiting - seen.elsewhere, 'submission')} will be judged again."
         if seen.waiting:
             yield f"{seen.waiting} left out: they wait to be judged anyway, and get the present tests."
+            yield "This rejudging does not put their verdicts on hold."
         if seen.elsewhere:
             yield f"{seen.elsewhere} left out: another rejudging has them."
             if warning := warning_about(self.obj):

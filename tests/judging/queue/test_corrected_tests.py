@@ -116,3 +116,46 @@ def test_an_attempt_that_is_put_back_keeps_its_hold(hall, box_1):
     rejudging.apply(batch, by=OPERATOR)
     assert counting_attempt(sent.submission).job == again
     assert_sound()
+
+
+def test_an_attempt_of_a_discarded_rejudging_is_not_put_back(hall, box_1):
+    sent = hall.submit()
+    report(claimed(box_1))
+    batch = hold(sent)
+    single = hall.rejudge(sent.submission)
+    rejudging.cancel(batch, by=OPERATOR)
+    queue.work_off()
+
+    assert queue.cancel(single, by=OPERATOR, reason="a slip") is None
+    assert RejudgingItem.objects.get(rejudging=hold(sent)).state == "opened"
+    assert_sound()
+
+
+def test_a_first_attempt_that_is_merged_with_a_rejudge_outlives_discard(hall, box_1):
+    sent = hall.submit()
+    first = claimed(box_1)
+    version = next_version(hall)
+    hold(hall.submit())
+    batch = rejudging.begin([sent.submission], by=OPERATOR, wanted=rejudging.Wanted("at once"))
+    queue.work_off()
+    release(first)
+    assert queue.carry_over() == 1
+
+    rejudging.cancel(batch, by=OPERATOR)
+    queue.work_off()
+    judge_all(box_1)
+
+    assert judged_by(sent) == {version}
+    assert_sound()
+
+
+def test_a_waiting_rejudge_without_hold_stays_without(hall, box_1):
+    sent = hall.submit()
+    report(claimed(box_1))
+    hall.rejudge(sent.submission)
+    version = next_version(hall)
+
+    hold(sent)
+    judge_all(box_1)
+
+    assert judged_by(sent) == {version}
