@@ -53,7 +53,7 @@ class RejudgingDocument(Document):
     total = serializers.IntegerField()
     pending = serializers.IntegerField()
     skipped = serializers.DictField(child=serializers.IntegerField(), help_text="By the reason.")
-    outdated = serializers.IntegerField(help_text="Verdicts from earlier tests or limits that applying would leave.")
+    outdated = serializers.IntegerField(help_text="Verdicts from earlier tests or limits that beginning again would replace.")
     verdicts = VerdictCount(many=True)
 
 
@@ -62,10 +62,14 @@ class RejudgingViewSet(ContestViewSet):
     lookup_url_kwarg = "batch"
     lookup_value_converter = "uuid"
 
+    def check_rights(self) -> None:
+        self.require(BEGIN)
+        super().check_rights()
+
     @extend_schema(request=NewRejudgingSerializer, responses={201: RejudgingDocument})
     def create(self, request: Request, slug: str) -> Response:
         """Begin one. No new verdict counts until it is applied."""
-        self.require(BEGIN)
+        self.check_rights()
         submissions = submissions_in(self.contest).order_by("created_at")
         asked = self.validated(request.data, NewRejudgingSerializer)
         chosen = submissions.filter(lane=self.problem(asked["problem"]).lane_id)

@@ -1,7 +1,7 @@
 """A repeated call when its contest, its caller's rights or its first call are not as they were."""
 
 import pytest
-from django.contrib.auth.models import Group
+from django.contrib.auth.models import Group, Permission
 from django.db import connection
 
 from config.shared.turns import take_turn
@@ -68,6 +68,15 @@ def test_a_repeat_needs_the_rights_of_the_first_call(script, calls):
     factories.OperatorFactory(user=script.token.user, organization=factories.OrganizationFactory())
 
     assert statuses(script, calls) == [404] * 4
+
+
+def test_a_repeated_rejudging_needs_the_right_to_rejudge(script, calls):
+    assert statuses(script, calls[2:]) == [201, 201]
+
+    right = Permission.objects.get(codename="rejudge_submission")
+    Group.objects.get(name="administrator").permissions.remove(right)
+
+    assert statuses(script, calls[2:]) == [403, 403]
 
 
 def test_a_repeat_that_cannot_wait_longer_says_that_the_first_call_runs(script, monkeypatch):
