@@ -2,22 +2,30 @@
 
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
 from datetime import datetime
 from typing import Any
 from uuid import UUID
 
 from django.db.models import Func, OuterRef, Q, Subquery
-from django.db.models.functions import Coalesce
-from django.db.models.lookups import GreaterThanOrEqual, LessThan
+from django.db.models.functions import Coalesce, Lower
+from django.db.models.lookups import GreaterThanOrEqual, In, LessThan
 
 from contests.models import ContestSubmission
+from contests.problems.statements import statement_of
+from judging.errors import StorageUnavailable
 from judging.json_documents import read_object
 from judging.models import Delivery, LedgerRecord, ProblemVersion, facts_of
 from judging.rules.states import RecordType
+from runners.agent.judging.language_table import languages
+from runners.agent.judging.languages import Language
 from runners.agent.packages.fact_records import Limits
 
 Change = tuple[datetime, Mapping[str, Any]]
 """When a contest's configuration of a problem changed, and the ledger's data of that."""
+
+CHANGES = LedgerRecord.objects.filter(type=RecordType.CHANGED, data__table="configuration")
+"""Their thread is the lane."""
 
 _LEASE = Delivery.objects.filter(token=OuterRef("result__token")).order_by()
 CLAIMED_AT = Coalesce(Subquery(_LEASE.values("claimed_at")), "result__created_at")
@@ -36,37 +44,72 @@ def judged_with_other_limit(judged: Sequence[ContestSubmission], present: Mappin
 
 def results_with_other_limit(present: Mapping[UUID, ProblemVersion], claimed_at: Func = CLAIMED_AT) -> Q:
     """Return the condition for rows of these lanes that were claimed under another limit. It is empty if there was none."""
-    records = LedgerRecord.objects.filter(thread__in=list(present), type=RecordType.CHANGED, data__table="configuration")
+    records = CHANGES.filter(thread__in=list(present))
     changes: dict[UUID, list[Change]] = defaultdict(list)
     for lane, at, data in records.order_by("thread", "n").values_list("thread", "at", "data"):
         changes[lane].append((at, data))
 
     in_other_times = Q()
     for lane, of_lane in changes.items():
-        facts = facts_of(present[lane])
-        for period in _periods_with_other_limit(of_lane, facts.limits if facts else Limits(), claimed_at):
+        for period in _periods_with_other_limit(lane, of_lane, present[lane], claimed_at):
             in_other_times |= Q(lane=lane) & period
     return in_other_times
 
 
-def _periods_with_other_limit(changes: Sequence[Change], own: Limits, claimed_at: Func) -> Iterator[Q]:
+def _periods_with_other_limit(
+    lane: UUID,
+    changes: Sequence[Change],
+    version: ProblemVersion,
+    claimed_at: Func,
+) -> Iterator[Q]:
     """Yield the conditions for claims of those times. Without a time limit, nothing was judged."""
-    now = _limits(changes[-1][1]["now"], own)
+    now = _limits(changes[-1][1]["now"], version)
     since = Q()
     for at, data in changes:
-        then = _limits(data["was"], own)
+        then = _limits(data["was"], version)
         if then["timeMs"] and then != now:
-            yield since & Q(LessThan(claimed_at, at))
+            spared = [one for one in languages() if _limits_in(one, then) == _limits_in(one, now)]
+            yield since & Q(LessThan(claimed_at, at)) & _in_other_language(lane, spared)
         since = Q(GreaterThanOrEqual(claimed_at, at))
 
 
-def _limits(row: Mapping[str, str] | None, own: Limits) -> dict[str, object]:
-    """Return the limits under a configuration. Repeating the package's time or memory changes nothing."""
+def _in_other_language(lane: UUID, spared: Sequence[Language]) -> Q:
+    """Return the condition that a row's submission names none of these languages."""
+    if not spared:
+        return Q()
+    names = [name for language in spared for name in (language.id, *language.names)]
+    sent = ContestSubmission.objects.filter(In(Lower("language"), names), lane=lane)
+    return ~Q(submission__in=sent.values("id"))
+
+
+def _limits(row: Mapping[str, str] | None, version: ProblemVersion) -> dict[str, object]:
+    """Return the limits under a configuration. Repeating a general limit of the package changes nothing."""
     config = read_object((row or {}).get("config") or "")
-    limits, said = own.under(config), config.get("limits")
+    facts = facts_of(version)
+    limits = (facts.limits if facts else Limits()).under(config)
+    output = _members(config.get("limits")).get("outputBytes")
+    # A package that cannot be opened now must not stop a page.
+    with suppress(OSError, StorageUnavailable):
+        if output and output == statement_of(version).output_bytes:
+            output = None
     return {
         "timeMs": limits.time_ms,
         "memoryBytes": limits.memory_bytes,
-        "outputBytes": said.get("outputBytes") if isinstance(said, dict) else None,
+        "outputBytes": output,
         "overrideLimits": config.get("overrideLimits") or None,
     }
+
+
+def _limits_in(language: Language, limits: dict[str, object]) -> dict[str, object]:
+    """Return one language's limits, in the order of `Allowance.limits_of`."""
+    overrides = _members(limits["overrideLimits"])
+    own = _members(overrides.get(language.family))
+    for name, said in overrides.items():
+        if name != language.family and language.is_called(name):
+            own |= _members(said)
+    # They are kept apart too: unlike the general limits, they replace those of a group.
+    return limits | own | {"overrideLimits": own}
+
+
+def _members(value: object) -> dict[str, object]:
+    return dict(value) if isinstance(value, dict) else {}

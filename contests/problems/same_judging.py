@@ -4,7 +4,6 @@ from collections import defaultdict
 from collections.abc import Iterable, Mapping
 from uuid import UUID
 
-from django.db.models import Q, Subquery
 from django.db.models.functions import Coalesce
 
 from contests.models import ContestSubmission, SubmissionKind
@@ -17,12 +16,6 @@ JUDGING_KEY = Coalesce("origin__judges_like", "package__sha256")
 
 OUTDATED_COLUMNS = ("lane", "kind", "verdict", "by_hand", "version")
 """What `outdated_among` reads of a submission."""
-
-
-def judged_like(version: ProblemVersion) -> Q:
-    """Return the condition for rows whose `version` judges like this one. It adds no query."""
-    key = Subquery(ProblemVersion.objects.filter(id=version.id).values(key=JUDGING_KEY))
-    return Q(version=version) | Q(version__package__sha256=key) | Q(version__origin__judges_like=key)
 
 
 def versions_alike(versions: Iterable[ProblemVersion]) -> dict[UUID, set[UUID]]:
@@ -60,10 +53,13 @@ def with_other_tests(pairs: Mapping[UUID, tuple[UUID, UUID]]) -> set[UUID]:
     return {sent for sent, (then, now) in pairs.items() if (keys.get(then) or then) != (keys.get(now) or now)}
 
 
-def outdated_in(submissions: ContestSubmissionQuerySet) -> list[ContestSubmission]:
+def outdated_in(
+    submissions: ContestSubmissionQuerySet,
+    present: Mapping[UUID, ProblemVersion] | None = None,
+) -> list[ContestSubmission]:
     """Return those of these submissions that count with such a verdict."""
     counting = list(submissions.counting().only("contest", "team", *OUTDATED_COLUMNS))
-    outdated = outdated_among(counting)
+    outdated = outdated_among(counting, present)
     return [sent for sent in counting if sent.id in outdated]
 
 

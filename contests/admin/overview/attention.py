@@ -15,7 +15,7 @@ from contests.admin.overview.timetable import timetable_matters
 from contests.admin.problems.detail_view import failing_tests
 from contests.admin.problems.rows import rows_of
 from contests.admin.rejudgings.outdated import count_outdated
-from contests.admin.shared.replaced import not_rejudged
+from contests.admin.shared.replaced import awaiting_rejudge
 from contests.matters import Matter
 from contests.models import Activity, Assignment
 from contests.problems.failed_tests import ReportedTest, name_tests
@@ -109,16 +109,18 @@ def _versions(tasks: list[Assignment]) -> Versions:
 
 
 def _packages(contest: Activity, versions: Versions) -> Iterator[Matter]:
-    """Yield the problems whose jury solutions failed, and those with verdicts from a package that was replaced."""
+    """Yield the problems whose jury solutions failed, and those with verdicts from earlier tests or limits."""
     for task, trial, tally in failed_trials(versions):
         what = "got another verdict than expected" if tally.broken else "could not be judged"
         rest = f"{tally.broken or tally.unjudged} of {tally.total} {what}."
         address = reverse("admin:judging_verification_change", args=[trial.id])
         bold = worded("$Jury solutions of {}:", contest).format(task.slug)
         yield Matter(f"trial {task.id}", bold, rest, "Look at them", address, red=False)
-    for task, version in versions.items():
-        if count := not_rejudged(task, version):
-            bold, rest = f"The package of {task.slug} was replaced.", f"Not rejudged with it: {many(count, 'submission')}."
+    outdated = awaiting_rejudge({task.lane_id: version for task, version in versions.items()})
+    for task in versions:
+        if count := outdated[task.lane_id]:
+            bold = f"The tests or limits of {task.slug} have changed."
+            rest = f"Still with an earlier verdict: {many(count, 'submission')}."
             address = reverse("jury_submissions", args=[contest.slug], query={"problem": task.slug})
             yield Matter(f"replaced {task.id}", bold, rest, f"Open submissions to {task.slug}", address, red=False, icon="replay")
 
@@ -198,5 +200,5 @@ def _on_hold(contest: Activity) -> Iterator[Matter]:
         address = reverse("jury_rejudging", args=[contest.slug, one.id])
         words = f"“{one.reason[:80]}” is on hold. Apply it or discard it."
         if count_outdated(one):
-            words = f"“{one.reason[:80]}” is out of date: the problem has changed since. Begin it again."
+            words = f"“{one.reason[:80]}” is out of date. Begin it again."
         yield Matter(f"rejudging {one.id}", "A rejudging waits for you:", words, "Look at its effect", address, red=False, icon="replay")

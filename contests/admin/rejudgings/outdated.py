@@ -6,6 +6,7 @@ from uuid import UUID
 from django.db.models import Q, QuerySet
 from django.db.models.functions import Coalesce
 
+from contests.models import ContestSubmission
 from contests.problems.earlier_limits import CLAIMED_AT, results_with_other_limit
 from contests.problems.same_judging import with_other_tests
 from judging.models import ItemState, Job, Lane, Rejudging, RejudgingItem, RejudgingState, Submission, present_versions
@@ -21,8 +22,11 @@ def count_outdated(batch: Rejudging) -> int:
     if not batch.aside or batch.state not in ON_HOLD:
         return 0
     is_own = Q(id__in=batch.items.filter(state=ItemState.OPENED).values("job"))
-    attempts = Job.objects.filter(is_own | ~on_hold(), submission__in=covered_by(batch), voided_at=None)
-    attempts = attempts.filter(state__in=[*OPEN, JobState.COMPLETED])
+    counting = ContestSubmission.objects.counting().filter(by_hand=False)
+    covered = counting.among(covered_by(batch).values("id")).values("id")
+    may_count = Q(~on_hold(), state__in=[*OPEN, JobState.COMPLETED], voided_at=None)
+    # Its own attempt decides even if it was given up: beginning again would not mend that.
+    attempts = Job.objects.filter(is_own | may_count, submission__in=covered)
     newest = attempts.order_by("submission_id", "-attempt").distinct("submission_id")
     # The sweep carries its own waiting jobs over, and it cannot be applied before they end.
     deciding = Job.objects.filter(id__in=newest.values("id")).exclude(is_own, state=JobState.QUEUED)

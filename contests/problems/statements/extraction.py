@@ -107,6 +107,8 @@ def _limits(package: Any) -> Statement:
         statement = replace(statement, time_factor=max(limits.multiplier, 1.0), time_step=max(limits.resolution_s, 0.001))
     with suppress(Invalid):
         statement = replace(statement, solutions=len(promised_by(package)))
+    own = limits or package.config.allowance.limits
+    statement = replace(statement, output_bytes=own.output_bytes)
     return with_limits(statement, limits_of_package(package))
 
 

@@ -1,5 +1,6 @@
 """The dialog that publishes final results, and the line that says what was published."""
 
+from collections import Counter
 from collections.abc import Iterator
 from dataclasses import asdict, replace
 from functools import cached_property
@@ -14,16 +15,15 @@ from config.shared.admin import html
 from config.shared.admin.confirmation import ConfirmSummaryMixin
 from config.shared.admin.forms import ReasonForm
 from contests import publishing
-from contests.admin.shared.replaced import not_rejudged
 from contests.models import Activity
 from contests.models.options import is_class
+from contests.problems.same_judging import outdated_in
 from contests.publishing import Override, Readiness
 from contests.publishing.admin.cut_offs import cut_offs
 from contests.publishing.medals import proposed_medals
 from contests.registry import BEFORE_PUBLISHING
 from contests.scoreboard.board import assignments_of
 from contests.site.wording import worded
-from judging.models import present_versions
 from judging.text import many
 
 LATER = {"required": "Tick this, or publish later."}
@@ -114,12 +114,10 @@ class PublishResultsForm(ConfirmSummaryMixin, ReasonForm):
 
 
 def _replaced(contest: Activity) -> Iterator[str]:
-    problems = list(assignments_of(contest))
-    versions = present_versions(problems)
-    for problem in problems:
-        count = not_rejudged(problem, versions[problem.id]) if problem.id in versions else 0
-        if count:
-            yield f"The package of {problem.slug} was replaced. Not rejudged with it: {many(count, 'submission')}."
+    outdated = Counter(sent.lane_id for sent in outdated_in(contest.submissions.all()))
+    for problem in assignments_of(contest):
+        if count := outdated[problem.lane_id]:
+            yield (f"The tests or limits of {problem.slug} have changed. Still with an earlier verdict: {many(count, 'submission')}.")
 
 
 def _audited(ready: Readiness) -> Iterator[object]:

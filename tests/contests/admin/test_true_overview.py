@@ -5,7 +5,8 @@ import pytest
 from contests.models import Activity, Assignment, Participant
 from contests.pools import reservation
 from contests.standings import Scoring
-from judging import queue
+from judging import queue, rejudging
+from judging.models import Rejudging
 from tests import factories
 from tests.support.dialogs import filled
 from tests.support.dropping import drop, problem
@@ -24,13 +25,21 @@ def test_a_replaced_package_needs_attention_until_it_is_rejudged(cup, client):
     cup.judged(cup.ravens, "Accepted")
     cup.new_version()
     cup.judged(cup.otters, "Accepted")
-    assert "The package of A was replaced. Not rejudged with it: 1 submission." in words(client.get(OVERVIEW))
+    assert "The tests or limits of A have changed. Still with an earlier verdict: 1 submission." in words(client.get(OVERVIEW))
 
     dialog = f"{OVERVIEW}rejudge/?problem=A"
     assert client.post(dialog, filled(client.get(dialog)) | {"reason": "New tests"}).status_code == 302
     queue.sweep()
 
-    assert "was replaced" not in words(client.get(OVERVIEW))
+    assert "have changed" not in words(client.get(OVERVIEW))
+    cup.judge("Accepted")
+    cup.judge("Accepted")
+    assert "have changed" not in words(client.get(OVERVIEW))
+
+    rejudging.cancel(Rejudging.objects.get(aside=True).id, by="system")
+
+    for page in (OVERVIEW, f"/admin/contests/activity/{Activity.objects.get().id}/publish/"):
+        assert "Still with an earlier verdict: 1 submission." in words(client.get(page))
 
 
 @pytest.mark.parametrize("verdict", ["Accepted", "Wrong answer"])

@@ -14,9 +14,11 @@ from contests.pools.routing import assign, configure
 from contests.problems import trials
 from contests.schedule import prepare
 from contests.submissions.erase import erase_participant, reset_rehearsal
+from contests.submissions.rulings import set_verdict
 from judging import queue, rejudging
 from judging.models import KeptAnswer, LedgerRecord, Rejudging, Submission, Verification
 from judging.queue import Report
+from judging.queue.exclude import exclude
 from judging.queue.run_rejudgings import work_off
 from tests import factories
 from tests.factories import StaffFactory, UserFactory, logged_in
@@ -144,10 +146,15 @@ def test_a_limit_that_changes_during_a_run_outdates_its_verdict(script):
         ('{"limits":{"timeMs":7000,"memoryBytes":99000000}}', True),
         ('{"limits":{"timeMs":7000,"outputBytes":99}}', True),
         ('{"limits":{"timeMs":7000},"overrideLimits":{"python":{"timeMs":9000}}}', True),
+        ('{"limits":{"timeMs":7000},"overrideLimits":{"java":{"timeMs":9000}}}', False),
+        ('{"limits":{"timeMs":8000},"overrideLimits":{"java":{"timeMs":9000}}}', True),
+        ('{"limits":{"timeMs":7000,"outputBytes":8388608}}', False),
         ('{"limits":{"timeMs":7000},"languages":["python3"]}', False),
     ):
         configure(Assignment.objects.get(), config=config)
         assert outdated(script) == [True, is_other], config
+    overview = logged_in(script.token.user).get("/admin/contest/course/")
+    assert "Still with an earlier verdict: 1 submission." in overview.text
 
 
 @pytest.mark.parametrize("changed", ["tests", "limit"])
@@ -188,6 +195,26 @@ def test_a_rejudging_of_some_submissions_does_not_answer_for_the_others(script):
     judge(script, "Accepted")
 
     assert script.get(f"{ADDRESS}/rejudgings/{batch}").json()["outdated"] == 0
+
+
+def test_a_rejudging_is_not_out_of_date_where_beginning_again_would_not_help(script):
+    sent = [submit(script).json()["id"] for _ in range(3)]
+    for _ in sent:
+        judge(script, "Accepted")
+    upload(script, corrected(), replaces="A")
+    batch = post(script, f"{COURSE}/rejudgings", problem="A").json()["id"]
+    work_off()
+    judge(script, "Accepted")
+    judge(script, "Accepted")
+    queue.cancel(factories.claimed(script.box).row.id, by="system", reason="It hangs")
+    assert script.get(f"{ADDRESS}/rejudgings/{batch}").json()["outdated"] == 0
+
+    upload(script, corrected() | {"data/secret/9.in": "9", "data/secret/9.ans": "9"}, replaces="A")
+    configure(Assignment.objects.get(), config='{"overrideLimits":{"java":{"timeMs":9000}}}')
+    assert script.get(f"{ADDRESS}/rejudgings/{batch}").json()["outdated"] == 3
+    exclude(sent[0], by="system", reason="Sent by the coach")
+    set_verdict(sent[1], verdict="Wrong answer", points=[0], max_score=1, by="system", reason="Copied")
+    assert script.get(f"{ADDRESS}/rejudgings/{batch}").json()["outdated"] == 1
 
 
 def test_limits_are_set_one_by_one_and_taken_back(script):

@@ -334,4 +334,4 @@ def test_the_dialogs_for_a_verdict_and_for_publishing_name_a_replaced_package():
 
     assert "It was judged by an earlier package with other subtasks." in words(olympiad.jury.get(dialog))
     publish = words(olympiad.jury.get(f"/admin/contests/activity/{olympiad.contest.id}/publish/"))
-    assert "The package of A was replaced. Not rejudged with it: 1 submission." in publish
+    assert "The tests or limits of A have changed. Still with an earlier verdict: 1 submission." in publish

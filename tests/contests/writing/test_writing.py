@@ -241,13 +241,13 @@ def test_a_changed_text_needs_no_rejudging_and_changed_tests_offer_one(client, c
     Form(client, EDIT).fill(title="Addition", **{"starter-java": "class Main {}"}).save()
 
     assert "Rejudge" not in " ".join(told(client))
-    assert "was replaced" not in words(client.get("/admin/contest/cup/"))
+    assert "have changed" not in words(client.get("/admin/contest/cup/"))
     assert (version().number, version().problem.title, version().facts.subtasks) == (3, "Addition", first.facts.subtasks)
 
     Form(client, EDIT).row(2, output="5").save()
     assert "Rejudge A" in " ".join(told(client))
     Form(client, EDIT).fill(text="Another typo.").save()
-    assert "The package of A was replaced." in words(client.get("/admin/contest/cup/"))
+    assert "The tests or limits of A have changed." in words(client.get("/admin/contest/cup/"))
     equal()
 
 
