@@ -96,7 +96,7 @@ class Compilers:
         try:
             self._bench.prove(language, cancelled)
         except OutOfRoom:
-            # That is no damage. Each of its jobs goes to a larger runner by itself.
+            # It is not broken. Each of its jobs goes to a larger runner by itself.
             log.warning("%s cannot be tried in this little memory", language.id)
             self._retry_at[language.id] = time.monotonic() + RETRY_REST * RETRY_S
             return

@@ -19,6 +19,10 @@ class Turns:
         self._alone: int | None = None
         """The thread that runs alone, or will when the present runs have ended."""
 
+    @property
+    def is_wanted_alone(self) -> bool:
+        return self._alone is not None
+
     @contextlib.contextmanager
     def run(self, cancelled: Cancelled) -> Iterator[None]:
         """Begin a run, unless another thread wants to be alone."""

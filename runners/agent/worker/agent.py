@@ -199,7 +199,7 @@ class Agent:
 
     def _on_signal(self, number: int, _frame: FrameType | None) -> None:
         if number == signal.SIGHUP:
-            # The shell sends it, and then the kernel. So a second one is no reason to hurry.
+            # The shell sends it, and then the kernel. So a second one does not force the end.
             leave_closed_terminal()
         elif self._stop.is_set():
             os._exit(128 + number)

@@ -8,9 +8,12 @@ from runners.agent.errors import InfrastructureFailure, Interrupted
 from runners.agent.judging.compiler import Compiler
 from runners.agent.judging.places import Places
 from runners.agent.judging.precompiled import Precompiler
+from runners.agent.sandbox.alone import TURNS
+from runners.agent.sandbox.room import own_room
 
 log = logging.getLogger(__name__)
 EVERY_S = 3.0
+SHARED_ROOM_BYTES = 768 << 20
 URGENT = 3
 """After so many compilations without the file it is made beside jobs: a busy runner needs it most, and has no pause."""
 
@@ -48,5 +51,7 @@ class Precompile:
 
     def _must_wait(self, language_id: str, precompiler: Precompiler) -> bool:
         is_urgent = self._compiler.missed[language_id, precompiler] >= URGENT
-        allowed = len(os.sched_getaffinity(0)) - 1 if is_urgent else 0
+        # It can take a minute, and no job must wait that long for its memory.
+        has_room = own_room().usual() >= SHARED_ROOM_BYTES and not TURNS.is_wanted_alone
+        allowed = len(os.sched_getaffinity(0)) - 1 if is_urgent and has_room else 0
         return self._stop.is_set() or self._places.jobs > allowed

@@ -5,8 +5,9 @@ import random
 
 import pytest
 
-from judging import queue
 from judging.models import Delivery
+from runners.models import Runner
+from tests import factories
 from tests.support.machines import alerts, send
 from tests.support.patience import until
 from tests.support.runs import SUM
@@ -87,13 +88,14 @@ def started(limited, *options):
 def test_under_each_lowered_hard_limit_programs_get_their_true_verdicts_or_wait(lesson, machine, limit):
     limited = sandboxed(machine, "limited")
     limited.launcher = ["prlimit", f"--{limit}={random.Random(limit).randint(*LOWERED[limit])}"]
-    sound = sandboxed(machine, "sound").start()
-    queue.pause_runner(sound.row.id, reason="The limited one goes first.")
+    # Without an approved larger runner, a job that lacks stack would fail instead of waiting.
+    factories.box(problem_types=["icpc@1"])
+    Runner.objects.update(room_mib=4096)
     started(limited)
     receipts = both(problem(lesson, "B", 256))
 
     until(lambda: has_judged_or_refused(limited, receipts), 120)
-    queue.resume_runner(sound.row.id)
+    sandboxed(machine, "sound").start()
 
     assert verdicts(*receipts) == TRUE_VERDICTS
     assert most_failures_of_a_job() == 0
