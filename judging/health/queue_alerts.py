@@ -10,6 +10,7 @@ from django.conf import settings
 
 from judging.health.alerts import AUDIT_LATE, SWEEP_LATE, Alert, Mend, shortened
 from judging.health.blame import NOBODY, Blame
+from judging.rules.failures import MORE_MEMORY
 from judging.text import many
 
 FRESH = timedelta(hours=1)
@@ -122,7 +123,7 @@ def _of_failures(facts: Facts) -> Iterator[Alert]:
         cause, remedy = "", "Remove the cause"
         if failed.out_of_room:
             cause = f"The runners had too little memory for {many(failed.out_of_room, 'job')}."
-            remedy = "Give a runner more memory or lower the problem's memory limit"
+            remedy = MORE_MEMORY
         yield Alert(
             f"given-up {failed.problem}",
             f"{many(failed.jobs, 'job')} given up at {failed.problem}.",

@@ -7,6 +7,7 @@ from django.db.models.functions import Now
 from judging.json_documents import read_object
 from judging.models.problems import ProblemVersion, StoredFile
 from judging.models.submissions import PRIORITIES, Lane, Submission, Thread
+from judging.rules.failures import MORE_MEMORY
 from judging.rules.job import DEFAULT_TIMEOUT_SECONDS
 from judging.rules.states import FINISHED, OPEN, JobState, Priority
 from runners.keys import new_id
@@ -204,6 +205,14 @@ class Job(models.Model):
 
     def __str__(self) -> str:
         return f"{self.id} (attempt {self.attempt}, {self.state})"
+
+    @property
+    def memory_remedy(self) -> str:
+        """Return what to do if it failed because its last runner had too little memory."""
+        last = self.delivery_set.filter(fence=self.fence).exclude(needs_mib=None)
+        if self.state != JobState.FAILED or not last.exists():
+            return ""
+        return f"{MORE_MEMORY}, then rejudge."
 
     @property
     def unjudgeable_because(self) -> str | None:

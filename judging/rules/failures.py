@@ -8,6 +8,7 @@ from judging.rules.states import Cause, JobState, RecordType
 OUT_OF_TIME = "it gave way to other jobs, and so ran out of time"
 OVER_LIMIT = "the run exceeded its limit"
 LEASE_RAN_OUT = "the lease ran out"
+MORE_MEMORY = "Give a runner more memory, or lower the memory limit in the problem's package"
 LONGEST = 500
 _LOST = {Cause.INFRASTRUCTURE, Cause.SILENT, Cause.UNDONE}
 

@@ -69,7 +69,8 @@ def why(job: Job, *, now: datetime) -> Why:
             "Rejudge", reverse("admin:judging_submission_rejudge", args=[job.submission_id]), "judging.rejudge_submission", asks=True
         )
         reason = reworded(job.reason) or "No reason was given."
-        return Why("Judging ended without a verdict.", f"{reason} Find the cause, then rejudge.", (rejudge,))
+        remedy = job.memory_remedy or "Find the cause, then rejudge."
+        return Why("Judging ended without a verdict.", f"{reason} {remedy}", (rejudge,))
     if job.runner is None:
         return Why("Its runner has left.", "The reaper reads its report, or returns it to the queue. You do not have to do anything.")
     assert job.claimed_at is not None

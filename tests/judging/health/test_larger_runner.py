@@ -58,6 +58,13 @@ def test_without_a_larger_runner_for_it_the_job_fails_at_once_and_blames_nobody(
     ledger.equal()
 
 
+def test_the_page_of_such_a_job_names_the_remedy(lesson, small, operator):
+    job = send(lesson.problem).job
+    run_out(small)
+
+    assert "Give a runner more memory" in words(operator.get(f"/admin/judging/job/{job}/change/"))
+
+
 def current_alerts_after_sweep():
     queue.sweep()
     return [alert for alert in current_alerts() if alert.red]
