@@ -52,9 +52,6 @@ class Statement:
     """False for a pass-fail problem, which is worth what its contest says."""
     has_partial_points: bool = False
 
-    output_bytes: int | None = None
-    """The package's own output limit. A configuration does not change this value."""
-
     own_program: str = ""
     """What runners must build of the package: a checker, an interactor or a grader."""
     accepts_by_default: bool = False
@@ -88,6 +85,9 @@ class Statement:
 
     findings: tuple[Finding, ...] = ()
     """The records of `package_notes`, and the reasons why nobody can solve it."""
+
+    output_bytes: int | None = None
+    """The package's own output limit. A configuration does not change this value."""
 
     @property
     def limits(self) -> Limits:
