@@ -15,9 +15,11 @@ from runners.agent.judging.details import LOG_CHARACTERS
 from runners.agent.judging.hidden_code import OwnCode
 from runners.agent.judging.judgement import RunLimits
 from runners.agent.judging.languages import SCRIPT, SEARCHED, Language, Toolchains, memory_sizes
+from runners.agent.packages.zip_reader import BadArchive, open_archive
 from runners.agent.sandbox import Box, Cancelled, Command, Ended, Limits, Outcome
 from runners.agent.sandbox.artefacts import BadArtefact
 from runners.agent.sandbox.memfd import Blob, holding
+from runners.agent.sandbox.room import require_own
 from runners.agent.sandbox.run import HOME
 from runners.agent.text import printable
 
@@ -263,11 +265,14 @@ def _with_main_class(program: Program, log: str) -> Built:
     with contextlib.closing(program):
         packed = io.BytesIO(program.files[program.entry].read())
     try:
-        with zipfile.ZipFile(packed) as archive:
-            if sum(entry.file_size for entry in archive.infolist()) > PROGRAM_BYTES:
+        with open_archive(packed) as archive:
+            size = sum(entry.file_size for entry in archive.entries)
+            if size > PROGRAM_BYTES:
                 return Built(None, STOPPED[Ended.OUTPUT])
-            files = {name: archive.read(name) for name in archive.namelist()}
-    except zipfile.BadZipFile:
+            # The files, and a new jar of them.
+            require_own(2 * size)
+            files = {entry.filename: archive.read(entry, limit=size) for entry in archive.entries}
+    except BadArchive:
         return Built(None, "The compiler left a damaged jar.", is_doubtful=True)
     if b"Main-Class:" not in files.get(MANIFEST, b""):
         # The functions of a-b.kt are in the class A_bKt, and those of 1.kt in _1Kt.
