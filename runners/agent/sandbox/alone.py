@@ -23,6 +23,10 @@ class Turns:
     def is_wanted_alone(self) -> bool:
         return self._alone is not None
 
+    @property
+    def is_alone(self) -> bool:
+        return self._alone == threading.get_ident()
+
     @contextlib.contextmanager
     def run(self, cancelled: Cancelled) -> Iterator[None]:
         """Begin a run, unless another thread wants to be alone."""

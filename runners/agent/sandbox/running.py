@@ -22,6 +22,8 @@ from runners.agent.sandbox.watch import Watched, watch
 ATTEMPTS = 3
 LEAST_BYTES = 4 << 20
 """No program starts in less."""
+LENT_BYTES = 16 << 20
+"""A run that is alone gets this much of the spare too: the agent then builds no other box."""
 
 
 def until_decided(run: Callable[[], tuple[Outcome, ...]]) -> tuple[Outcome, ...]:
@@ -138,9 +140,10 @@ class VesselBox(abc.ABC):
                 runs[0].meet(runs[1], prepared.lines[0])
                 runs[1].meet(runs[0], prepared.lines[1])
             free = max(self.room.free(), LEAST_BYTES)
+            lent = LENT_BYTES if TURNS.is_alone else 0
             for run in runs:
-                run.vessel.go(min(run.limits.memory_bytes, free))
-            watch(runs, self._guarding_spare(commands[0], cancelled))
+                run.vessel.go(min(run.limits.memory_bytes, free + lent))
+            watch(runs, self._guarding_spare(commands[0], cancelled, lent))
             with contextlib.ExitStack() as undo:
                 outcomes = []
                 for run, command in zip(runs, commands, strict=True):
@@ -151,19 +154,20 @@ class VesselBox(abc.ABC):
                 undo.pop_all()
             return tuple(outcomes)
 
-    def _guarding_spare(self, command: Command, cancelled: Cancelled) -> Cancelled:
-        """Return `cancelled`, which now also raises OutOfRoom when half of the spare is used.
+    def _guarding_spare(self, command: Command, cancelled: Cancelled, lent: int) -> Cancelled:
+        """Return `cancelled`, which now also raises OutOfRoom when half of the kept spare is used.
 
         Others can take memory after a run began. At `memory.high`, or with swap, the kernel
         would then kill nothing, and slow the run down.
         """
         looked_at = time.monotonic()
+        least_free = -(SPARE_BYTES + lent) // 2
 
         def look() -> bool:
             nonlocal looked_at
             if time.monotonic() - looked_at > LOOK_EVERY_S:
                 looked_at = time.monotonic()
-                if self.room.free() < -SPARE_BYTES // 2:
+                if self.room.free() < least_free:
                     raise out_of_room(command)
             return cancelled()
 
@@ -173,7 +177,8 @@ class VesselBox(abc.ABC):
         """Return True if a run failed, and might have passed with all the memory of its limit."""
         limits = command.limits
         if free < limits.memory_bytes:
-            if outcome.ended in {Ended.CPU, Ended.IDLE} and vessel.was_full():
+            is_slow = outcome.ended in {Ended.CPU, Ended.IDLE}
+            if is_slow and (vessel.was_full() or (outcome.memory_bytes or 0) >= free):
                 return True
             # Without a control group, nothing counts the kernel's kills.
             if not self.isolated and outcome.has_crashed and outcome.status == 128 + signal.SIGKILL:

@@ -76,6 +76,15 @@ def test_a_slow_run_has_its_verdict_unless_it_filled_a_smaller_room(run, monkeyp
         run("while True: pass", cpu_ms=200, memory=200 * MIB)
 
 
+@pytest.mark.box
+@pytest.mark.slow
+def test_a_run_that_is_alone_gets_most_of_the_spare(run, monkeypatch):
+    monkeypatch.setattr(Room, "free", lambda _: 100 * MIB)
+    monkeypatch.setattr(Room, "is_crowded", lambda _: False)
+
+    assert run("kept = b'x' * (102 << 20)", cpu_ms=5000, memory=200 * MIB).status == 0
+
+
 REFUSED = {
     "heap": ("c", "#include <stdlib.h>\nint main() { char *volatile all = malloc(SIZEL); return 0; }"),
     "static": ("c", "char all[SIZEL];\nint main() { return 0; }"),
