@@ -62,12 +62,12 @@ from runners.agent.judging.details import EVIDENCE_ROLE
 from runners.agent.running import OUTPUT_ROLE, RAN
 from runners.models import Pool, Runner
 from tests import factories
-from tests.contests.opinions.conftest import Hall
 from tests.support import contests as people
 from tests.support import dropping, foreign_problems, machines, other_systems, runs, webhooks
 from tests.support import queue as verbs
 from tests.support.contest_api import Tool
 from tests.support.fleets import Fleet
+from tests.support.opinions import Hall
 from tests.support.tokens import showing
 from tests.support.writing import Form
 
