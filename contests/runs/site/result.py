@@ -62,7 +62,7 @@ class RunResult:
 def _without_transcript(job: Job) -> RunResult:
     if job.state == JobState.CANCELLED:
         return RunResult(_("The run was cancelled, because no computer was free for it. Run again."))
-    if job.unjudgeable_because:
+    if job.memory_remedy and job.unjudgeable_because:
         # To run it again would not help.
         return RunResult(_("Could not be judged"), (job.unjudgeable_because,))
     return RunResult(_("The run failed, and that is not your program's fault. Run again."))
