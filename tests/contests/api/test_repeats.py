@@ -73,8 +73,10 @@ def test_a_repeat_needs_the_rights_of_the_first_call(script, calls):
 def test_a_repeated_rejudging_needs_the_right_to_rejudge(script, calls):
     assert statuses(script, calls[2:]) == [201, 201]
 
-    right = Permission.objects.get(codename="rejudge_submission")
-    Group.objects.get(name="administrator").permissions.remove(right)
+    # The roles outlast a test, so only the account changes.
+    account = script.token.user
+    account.user_permissions.set(Permission.objects.exclude(codename="rejudge_submission"))
+    account.groups.clear()
 
     assert statuses(script, calls[2:]) == [403, 403]
 
