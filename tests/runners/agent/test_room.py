@@ -1,13 +1,19 @@
 """The memory that is left for programs, and failures that a lack of it can explain."""
 
+import contextlib
+from unittest import mock
+
 import pytest
 
 from runners.agent.errors import Interrupted, OutOfRoom
+from runners.agent.packages.output_only.answers import opened
 from runners.agent.sandbox import Ended, refusals, room
 from runners.agent.sandbox.alone import Turns
 from runners.agent.sandbox.cgroup import Group1, Group2
+from runners.agent.sandbox.memfd import Blob, Capture
 from runners.agent.sandbox.room import SPARE_BYTES, Room
 from tests.support.judging import PLAIN, never
+from tests.support.runs import packed
 
 MIB = 1 << 20
 
@@ -51,6 +57,17 @@ def test_one_crowded_moment_never_becomes_the_usual_room(pod, monkeypatch):
     (pod / "memory.stat").write_text(f"anon {400 * MIB}\n")
 
     assert [left.usual(), left.usual()] == [432 * MIB, 88 * MIB]
+
+
+def test_an_answer_that_does_not_fit_gives_its_memory_back(monkeypatch):
+    sent = Blob.of(packed({"1.out": "0" * room.LARGE}))
+    monkeypatch.setattr(Room, "free", lambda _: 0)
+    spying = mock.patch.object(Capture, "discard", autospec=True, side_effect=Capture.discard)
+
+    with contextlib.closing(sent), opened(sent) as answers, spying as discard, pytest.raises(OutOfRoom):
+        answers.first(["1.out"], 64 * MIB)
+
+    discard.assert_called_once()
 
 
 def test_a_cancelled_wait_to_be_alone_holds_nobody_up():

@@ -39,16 +39,12 @@ class Answers:
             return None
         if entry.file_size > limit:
             raise TooLarge
-        capture = Capture(limit)
         try:
-            for piece in self.archive.pieces(entry):
-                capture.write(piece)
+            with Capture(limit).filling() as capture:
+                for piece in self.archive.pieces(entry):
+                    capture.write(piece)
         except BadArchive as error:
-            capture.discard()
             raise Unreadable from error
-        except OSError:
-            capture.discard()
-            raise
         return capture.seal()
 
 
