@@ -96,7 +96,8 @@ def _unsolvable(contest: Activity, versions: Versions) -> Iterator[Matter]:
     except StorageUnavailable:
         return
     for row in rows:
-        if rest := " ".join(one.sentence for one in row.why_unsolvable):
+        rest = " ".join(one.sentence for one in row.why_unsolvable)
+        if rest:
             bold = f"Nobody can solve {row.task.slug}."
             address = reverse("jury_problems", args=[contest.slug])
             yield Matter(f"unsolvable {row.task.id}", bold, rest, "Open problems", address)
