@@ -3,7 +3,9 @@
 from collections import Counter
 from typing import Any
 
-from drf_spectacular.utils import extend_schema, extend_schema_serializer
+from django.conf import settings
+from drf_spectacular.types import OpenApiTypes
+from drf_spectacular.utils import extend_schema, extend_schema_field, extend_schema_serializer
 from rest_framework import serializers
 from rest_framework.decorators import action
 from rest_framework.request import Request
@@ -15,17 +17,32 @@ from contests.admin.problems.rows import Row, rows_of
 from contests.api.base import ContestViewSet
 from contests.api.changes import change_if_confirmed
 from contests.errors import ProblemUnknown
+from contests.pools.routing import configure
 from contests.problems import packages, trials
 from contests.problems.review import mark_checked
 from contests.problems.same_judging import outdated_in
 from judging.api.base import actor
 from judging.api.documents import Document
-from judging.api.fields import finite
+from judging.api.fields import Opaque, finite
 from judging.api.strict import ActSerializer
+from judging.errors import Refusal
+from judging.json_documents import compact
+from judging.notify import Everyone, announce
 from runners.agent.packages.harmless_settings import MAX_SECONDS
 
 VIEW, CHANGE = "contests.view_assignment", "contests.change_assignment"
 MOST_TRIES = 10_000
+
+
+@extend_schema_field(OpenApiTypes.OBJECT)
+class ConfigMember(serializers.Field):
+    """A problem's configuration: a JSON object, or in a form its text."""
+
+    def to_internal_value(self, data: Any) -> str:
+        try:
+            return compact(data, most_bytes=settings.LIMITS.opaque_bytes)
+        except Refusal as refusal:
+            raise serializers.ValidationError(refusal.detail) from refusal
 
 
 class ProblemLimitsSerializer(ActSerializer):
@@ -48,6 +65,7 @@ class ProblemLimitsSerializer(ActSerializer):
         max_value=MOST_TRIES,
         help_text="A team's tries. With null, there is no limit.",
     )
+    config = ConfigMember(required=False, help_text="It replaces the whole configuration, with its time limit.")
 
 
 class ProblemReview(Document):
@@ -55,6 +73,8 @@ class ProblemReview(Document):
 
     slug = serializers.CharField(source="task.slug", help_text="Its letter.")
     title = serializers.CharField(source="task.problem.title")
+    problemType = serializers.CharField(source="task.problem.problem_type")
+    config = Opaque(source="task.lane.config")
     submissionLimit = serializers.IntegerField(source="task.submission_limit")
     timeLimitSeconds = serializers.SerializerMethodField()
     proposedSeconds = serializers.FloatField(
@@ -107,13 +127,17 @@ class ProblemViewSet(ContestViewSet):
 
     @extend_schema(request=ProblemLimitsSerializer, responses=ProblemReview)
     def partial_update(self, request: Request, slug: str, problem: str) -> Response:
-        """Set its time limit, or its number of tries."""
+        """Set its time limit, its number of tries, or its configuration."""
         self.require(CHANGE)
         assignment = self.problem(problem)
         asked = self.validated(request.data, ProblemLimitsSerializer)
         is_first_limit = asked.get("seconds") and self._row(problem).needs_limit
 
         def change() -> None:
+            if "config" in asked:
+                configure(assignment, config=asked["config"])
+                # Submissions may have waited for a limit.
+                announce(Everyone())
             present = self.problem(problem)
             stored = {
                 "letter": present.slug,

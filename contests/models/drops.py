@@ -69,6 +69,8 @@ class Drop(models.Model):
 
     `part_id` and `replaces_id` outlive their rows, so that the import notices when one is gone.
     `total` counts the problems to import, and `done` those of them that were imported or refused.
+
+    With a `problem_type`, the file is one problem's package and is not read. Only such a drop has `title` and `config`.
     """
 
     id = models.UUIDField(primary_key=True, default=new_id, editable=False)
@@ -89,6 +91,9 @@ class Drop(models.Model):
     is_hidden = models.BooleanField(default=False)
     created_at = models.DateTimeField()
     ended_at = models.DateTimeField(null=True)
+    problem_type = models.TextField(default="", db_default="")
+    title = models.TextField(default="", db_default="")
+    config = models.TextField(default="", db_default="")
 
     class Meta:
         default_permissions = ()

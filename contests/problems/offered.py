@@ -5,14 +5,18 @@ from contextlib import suppress
 from dataclasses import replace
 from functools import lru_cache
 
+from django.utils.text import slugify
+
 from contests.errors import LanguageRefused
 from contests.models import Activity, Assignment, options_of
 from contests.problems.languages import TYPES
 from contests.problems.limits import limits_of
+from contests.problems.own_types import is_own_type
 from judging.health.queries import need_of
 from judging.health.why_waiting import Squad
 from judging.json_documents import read_object
 from judging.models import Lane, ProblemVersion, present_versions
+from judging.text import storable
 from runners.agent import PRODUCT
 from runners.agent.errors import Unavailable
 from runners.agent.judging.language_table import find_language, languages
@@ -22,8 +26,11 @@ from runners.agent.packages.output_only import LANGUAGE
 from runners.agent.packages.output_only import TYPE as OUTPUT_ONLY
 from runners.models import Runner, RunnerState
 
+ENDING_LENGTH = 20
 ANSWERS = Language(LANGUAGE, LANGUAGE, (f".{LANGUAGE}",), compile=(), run=())
 """Not a programming language: what teams send to problems that want answers instead of a program. Its file's ending chooses it."""
+ANOTHER = Language("", "", ("",), compile=(), run=())
+"""Whatever a team sends to a problem of an own type that lists no languages."""
 
 
 def allowed(contest: Activity) -> list[Language]:
@@ -78,11 +85,24 @@ def leaves_no_language(limits: Limits, among: Sequence[Language]) -> bool:
 
 
 def taken_by(task: Assignment, version: ProblemVersion | None, among: Sequence[Language]) -> list[Language]:
-    """Return those of these languages that a problem takes in this version, or ANSWERS alone."""
+    """Return those of these languages that a problem takes in this version, or ANSWERS alone.
+
+    A problem of an own type takes those that its configuration lists, or else ANOTHER alone.
+    """
+    if is_own_type(task.lane.problem_type):
+        listed = Limits().under(read_object(task.lane.config)).languages
+        return [_listed_language(storable(name)) for name in dict.fromkeys(listed) if name] or [ANOTHER]
     limits = limits_of(version, task.lane.config)
     if limits.wants_answers or task.lane.problem_type == OUTPUT_ONLY:
         return [ANSWERS]
     return [language for language in among if not limits.languages or language.is_listed(limits.languages)]
+
+
+def _listed_language(name: str) -> Language:
+    """Return a language whose id is this very name, because that is the word that its judge knows."""
+    if known := find_language(name):
+        return replace(known, id=name)
+    return Language(name, name, (f".{slugify(name)[:ENDING_LENGTH] or 'txt'}",), compile=(), run=(), title=name)
 
 
 def require_allowed(task: Assignment, props: str) -> None:

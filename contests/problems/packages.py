@@ -22,6 +22,7 @@ from contests.access import has_started
 from contests.errors import ContestHasBegun, PackageRefused, ProblemInUse
 from contests.models import Activity, Assignment, Round, VersionOrigin
 from contests.pools.routing import assign, configure, pin
+from contests.problems.own_types import is_own_type
 from contests.problems.sharing import free_slug, unshare
 from contests.problems.statements import oversized
 from contests.problems.stored_findings import records_of
@@ -111,7 +112,7 @@ def scratch() -> Iterator[Path]:
 def use(contest: Activity, package: Package, kept: StoredFile, *, after_start: bool = False, part: Round | None = None) -> Assignment:
     """Do what `add` does with a package that was read and stored, in the caller's transaction."""
     contest = Activity.objects.select_for_update(no_key=True).get(id=contest.id)
-    known = from_file(contest, kept.name)
+    known = namesake(contest, package, kept)
     if known is None:
         return add_new(contest, package, kept, part)
     if is_unchanged(known, package, kept) or was_edited_since(known, package, kept):
@@ -192,7 +193,11 @@ def _replace(task: Assignment, package: Package, kept: StoredFile, *, props: str
             "While nobody has sent anything, you can also remove the problem and drop this file again."
         )
     unshare(task)
-    Problem.objects.filter(id=task.problem_id).update(title=package.title)
+    if not is_own_type(package.problem_type):
+        Problem.objects.filter(id=task.problem_id).update(title=package.title)
+    elif present := present_version(task):
+        # A file that is not read brings neither a title nor properties.
+        props = props or present.props
     made = _add_version(task.problem_id, package, kept, props=props)
     if task.version_id:
         pin(task.id, made)
@@ -244,6 +249,15 @@ def refusal(found: Sequence[str]) -> PackageRefused:
 def identity(name: str) -> str:
     """Return what names a problem in the name of its folder or ZIP. Polygon adds a revision: ferry-7$linux.zip."""
     return re.sub(r"(-[0-9]+\$(linux|windows))?(\.zip)?$", "", name.casefold())
+
+
+def namesake(contest: Activity, package: Package, kept: StoredFile) -> Assignment | None:
+    """Return the problem that a drop of this package replaces."""
+    if not is_own_type(package.problem_type):
+        return from_file(contest, kept.name)
+    # Several such problems can share one file, and differ in their configuration.
+    of_type = Assignment.objects.filter(round__activity=contest, problem__problem_type=package.problem_type)
+    return of_type.filter(problem__title=package.title).first()
 
 
 def from_file(contest: Activity, name: str) -> Assignment | None:

@@ -11,9 +11,6 @@ from runners.agent.judging.file_names import pasted_name
 from runners.agent.judging.language_table import find_language
 from runners.agent.judging.languages import Language, memory_sizes
 
-ANOTHER = Language("", "", ("",), compile=(), run=())
-"""A language that is not in the list. A judge image knows by itself what it can run."""
-
 
 def name_of(identifier: str) -> str:
     """Return a language's name for people; an unknown id stays as it is."""

@@ -17,17 +17,17 @@ from contests.errors import ActivityClosed
 from contests.models import Assignment, options_of
 from contests.models.letters import letters_of, present_letters
 from contests.models.options import ContestKind
-from contests.problems.offered import ANSWERS
+from contests.problems.offered import ANOTHER, ANSWERS
+from contests.problems.own_types import is_own_type
 from contests.problems.starter_code import starter_code
 from contests.problems.statements import statement_of
-from contests.site.languages import ANOTHER, endings, guessed, name_of
+from contests.site.languages import endings, guessed, name_of
 from contests.site.parts import PartState
 from contests.site.problem_set import read_problem_set
 from contests.site.viewer import Viewer
 from contests.site.wording import translated
 from contests.submissions.sources import MAX_FILES, Source, main_first, store_sources
 from contests.submissions.submit import is_repeat, submit
-from judging.files.images import IMAGE_TYPE
 from judging.files.source_text import decode
 from judging.queue import Receipt
 from runners.agent.judging.file_names import pasted_name
@@ -103,13 +103,14 @@ class SubmitForm(forms.Form):
     def _offer_languages(self) -> None:
         """List the languages of the chosen problem. The page's script lists them anew for another, and guesses from a file's name."""
         field: Any = self.fields["language"]
-        usable = {language.id for taken in self.taken.values() for language in taken}
-        choices = [*self.languages, ANSWERS] if ANSWERS.id in usable else self.languages
+        usable = {one.id: one for taken in self.taken.values() for one in taken if one is not ANOTHER}
+        of_contest = {language.id: language for language in self.languages}
+        choices = list((of_contest | usable).values())
         offered = [language for language in choices if language.id in usable]
         menus = {"": _language_choices(offered)}
         for letter, taken in self.taken.items():
-            if len(taken) < len(offered):
-                menus[letter] = _language_choices([one for one in offered if one in taken])
+            if taken != offered:
+                menus[letter] = _language_choices([one for one in taken if one is not ANOTHER])
         field.choices = [(language.id, language.title) for language in choices]
         field.error_messages["invalid_choice"] = translated(NOT_OFFERED, self.contest)
         field.widget.choices = menus.get(self["problem"].value(), menus[""])
@@ -267,18 +268,25 @@ class SubmitForm(forms.Form):
         return ANSWERS
 
     def _tool(self, given: dict[str, Any], name: str, task: Assignment | None) -> Language | None:
-        chosen = next((language for language in self.languages if language.id == given.get("language")), None)
         taken = self.taken[task.slug] if task else self.languages
+        is_own = task is not None and is_own_type(task.problem.problem_type)
+        by_id = {one.id: one for one in (*self.languages, *taken) if one is not ANOTHER}
+        chosen = by_id.get(given.get("language", ""))
+        if taken == [ANOTHER]:
+            return chosen or guessed(name, self.languages) or ANOTHER
+        if is_own and chosen is None and len(taken) == 1:
+            return taken[0]
         by_name = guessed(name, (*taken, *self.languages, ANSWERS))
         # A file's ending says more than a language that nobody chose.
         if chosen and by_name and chosen.id == given.get("proposed") and not guessed(name, [chosen]):
             chosen = None
         found = chosen or by_name
-        if found is None and task is not None and task.problem.problem_type == IMAGE_TYPE:
-            return ANOTHER
+        if is_own and found and found not in taken:
+            # Its list may call this language by another name.
+            found = next((one for one in taken if found.is_listed([one.id])), found)
         if found is None and "language" not in self.errors:
             self.add_error("language", translated(NOT_OFFERED, self.contest) if guessed(name, languages()) else _("Choose the language."))
-        elif task and found and found not in (*taken, ANSWERS):
+        elif task and found and found not in taken and (is_own or found is not ANSWERS):
             facts = {"letter": task.slug, "languages": ", ".join(language.title for language in taken)}
             only = _("Problem %(letter)s takes only: %(languages)s.") % facts
             self.add_error("language", only if taken else translated(NONE_OFFERED, self.contest))

@@ -22,10 +22,12 @@ from judging import queue
 from judging.admin.filters import HeldBy
 from judging.admin.given_up import GivenUpActionMixin
 from judging.admin.priorities import PriorityActionsMixin, is_open
+from judging.admin.run_output import shown_output
 from judging.admin.timeline import history_of
 from judging.health import waits
 from judging.health.why_waiting import URGENT
 from judging.markup import pieces
+from judging.markup.json_preview import document
 from judging.models import Delivery, Job
 from judging.models.submissions import is_private
 from judging.rules.states import Cause, JobState
@@ -115,7 +117,11 @@ class JobAdmin(PriorityActionsMixin, GivenUpActionMixin, SearchByIdMixin, ReadOn
         """One job: why it waits or who holds it, its deliveries, its history, its result."""
         self.prepare_objects(request, [obj])
         siblings = Job.objects.filter(submission=obj.submission_id).exclude(id=obj.id).select_related("result").order_by("attempt")
+        # Only its team reads what a run has printed.
+        is_readable = not obj.lane.private_work
         return {
+            "extra": document(obj.result.extra) if is_readable and hasattr(obj, "result") else None,
+            "output": shown_output(obj.id) if is_readable else None,
             "title": pieces.job_name(obj),
             "job_pools": obj.pools,
             "job": obj,

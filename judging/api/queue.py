@@ -18,10 +18,11 @@ from config.shared.limit import is_for_single_contests
 from judging import queue
 from judging.api.base import PeopleViewSet, actor
 from judging.api.documents import AttemptDocument, Document
-from judging.api.fields import Instant
+from judging.api.fields import Instant, Opaque
 from judging.api.permissions import IsOperator, IsOperatorOfSite
 from judging.api.strict import ActSerializer, FinalActSerializer, Paged
-from judging.errors import NotAllowed, NotFound
+from judging.errors import NotAllowed, NotFound, StorageUnavailable
+from judging.files import run_outputs
 from judging.health import waits
 from judging.health.current_alerts import current_alerts
 from judging.models import Delivery, Job
@@ -41,6 +42,9 @@ class JobDocument(AttemptDocument):
     leaseExpiresAt = Instant(source="lease_until")
     pools = serializers.SerializerMethodField()
     why = serializers.SerializerMethodField()
+    extra = Opaque(source="result.extra", help_text="As its runner reported it.")
+    output = Opaque(help_text="Of a run on the channel: `results`, and `error` if it failed. Lists do not tell.")
+    outputUnavailable = serializers.BooleanField(source="lacks_output", required=False, help_text="The storage does not answer.")
 
     def get_pools(self, job: Job) -> list[str] | None:
         """While it waits: the pools whose runners may take it."""
@@ -92,8 +96,12 @@ class QueuedJobViewSet(Paged, ListModelMixin, PeopleViewSet):
         return _with_reasons(super().paginate_queryset(queryset))
 
     def retrieve(self, request: Request, job: UUID) -> Response:
-        """One job, with why it waits, and its leases."""
+        """One job, with why it waits, its leases, and its output."""
         [found] = _with_reasons([self._one(job)])
+        try:
+            found.output = (run_outputs.of_job(job) or b"").decode()
+        except StorageUnavailable:
+            found.lacks_output = True
         return Response(JobDocument(found).data)
 
     @extend_schema(responses=JobDocument)

@@ -4,16 +4,17 @@ from typing import Any
 from uuid import UUID
 
 import msgspec
-from django.contrib import admin
-from django.http import HttpRequest, HttpResponse
-from django.views.decorators.csrf import csrf_exempt
+from django.db.models import Q
+from rest_framework.request import Request
+from rest_framework.response import Response
 
-from judging.api.errors import MethodNotAllowed, problem
-from judging.errors import NotAllowed, NotFound, Refusal, Unauthenticated
+from judging.api.base import PeopleViewSet, path_id
+from judging.api.permissions import IsOperatorOfSite
+from judging.errors import NotFound
 from judging.files import run_outputs
 from judging.models import Job, LedgerRecord
 from judging.rules.states import JobState, RecordType
-from judging.text import identifier, instant
+from judging.text import identifier, instant, storable
 
 READ = "judging.view_job"
 _WORDS = {
@@ -25,33 +26,20 @@ _WORDS = {
 }
 
 
-@csrf_exempt
-def job(request: HttpRequest, named: str, job: str) -> HttpResponse:
-    """The document of one job, with its output once there is one."""
-    try:
-        if request.method not in {"GET", "HEAD"}:
-            raise MethodNotAllowed
-        _must_be_operator(request)
-        of, wanted = identifier(named), identifier(job)
-        row = Job.objects.filter(id=wanted, version__problem=of).first() if of and wanted else None
-        if row is None or of is None:
-            raise NotFound
-        response = HttpResponse(msgspec.json.encode(document(row, of)), content_type="application/json")
-    except Refusal as refused:
-        return problem(refused, challenge="Session")
-    response["Cache-Control"] = "no-store"
-    return response
-
-
-def _must_be_operator(request: HttpRequest) -> None:
-    user = request.user
-    if not user.is_authenticated or not user.is_active:
-        raise Unauthenticated
-    site: Any = admin.site
+class ProjectJobViewSet(PeopleViewSet):
     # The channel serves all organizations together.
-    limited = site.organization_of(user) is not None
-    if limited or not (site.has_permission(request) and user.has_perm(READ)):
-        raise NotAllowed
+    permission_classes = [IsOperatorOfSite]
+    required_permission = READ
+    shut_at = frozenset()
+    schema = None
+
+    def retrieve(self, request: Request, named: str, job: str) -> Response:
+        """One job, with its output once there is one. `named` is its problem's id or short name."""
+        of_problem = Q(version__problem=identifier(named)) | Q(version__problem__slug=storable(named))
+        row = Job.objects.filter(of_problem, id=path_id(job)).select_related("version").first()
+        if row is None:
+            raise NotFound
+        return Response(document(row, row.version.problem_id))
 
 
 def document(row: Job, of: UUID) -> dict[str, Any]:

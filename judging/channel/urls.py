@@ -14,7 +14,7 @@ class Reference(StringConverter):
 
 register_converter(Reference, "reference")
 urlpatterns = [
-    path("v0/projects/<str:named>/jobs/<str:job>", jobs.job),
+    path("v0/projects/<str:named>/jobs/<str:job>", jobs.ProjectJobViewSet.as_view({"get": "retrieve"})),
     path("v2/", oci.api),
     path("v2/token", oci.token),
     path("v2/<str:problem>/manifests/<reference:reference>", oci.manifests),

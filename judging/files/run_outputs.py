@@ -9,6 +9,7 @@ from django.core.files.storage import default_storage
 
 from judging.files.blobs import local_path, storage, sync_folder
 from judging.files.uploads import draft_file
+from judging.models import Outcome
 
 
 def folder_of(problem: UUID) -> str:
@@ -41,6 +42,12 @@ def read(problem: UUID, job: UUID) -> bytes | None:
             return None
         with default_storage.open(name) as document:
             return document.read()
+
+
+def of_job(job: UUID) -> bytes | None:
+    """Return the same. The storage is asked only about a job that ran on the channel."""
+    problem = Outcome.objects.filter(job=job).values_list("problem", flat=True).first()
+    return read(problem, job) if problem else None
 
 
 def remove(problem: UUID, job: UUID) -> None:

@@ -15,6 +15,7 @@ CREATE OR REPLACE FUNCTION judge_fits(p_needs text, p_config text, p_generation 
 RETURNS text LANGUAGE plpgsql STABLE AS $$
 DECLARE
     named text := split_part(substr(p_needs, 38), 'MIB', 1);
+    lacks_language boolean := named = ANY (p_missing);
     wanted text[];
     needed smallint;
     lacks_limit boolean;
@@ -25,11 +26,16 @@ BEGIN
             FROM judging_versionfacts f WHERE f.version_id = left(p_needs, 36)::uuid;
         RETURN CASE WHEN 'recipes' = ANY (p_features) AND (p_generation IS NULL OR wanted <@ p_features) THEN 'yes' ELSE 'old' END;
     END IF;
-    IF named = ANY (p_missing) THEN
-        RETURN 'language';
+    IF lacks_language IS NOT TRUE AND named <> '' AND named <> ALL (p_languages) THEN
+        lacks_language := EXISTS (SELECT 1 FROM runners_runner u WHERE u.state = 'approved' AND named = ANY (u.languages));
     END IF;
-    IF named <> '' AND named <> ALL (p_languages) THEN
-        IF EXISTS (SELECT 1 FROM runners_runner u WHERE u.state = 'approved' AND named = ANY (u.languages)) THEN
+    IF lacks_language THEN
+        -- Our runner declares its compilers. An image brings its own, and without a list a file's ending named the language.
+        IF p_generation IS NULL OR NOT EXISTS (
+            SELECT 1 FROM judging_problemversion v JOIN judging_problem p ON p.id = v.problem_id
+            WHERE v.id = left(p_needs, 36)::uuid AND p.problem_type NOT IN ('standard-io@1', 'icpc@1', 'output-only@1')
+                AND (p.problem_type = 'image@1' OR strpos(p_config, '"languages"') = 0)
+        ) THEN
             RETURN 'language';
         END IF;
     END IF;

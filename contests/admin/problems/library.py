@@ -28,6 +28,7 @@ from contests.admin.problems.verifications import TONES, OwnHistoryMixin, Verify
 from contests.admin.shared.one_path import change_from
 from contests.admin.shared.page import sight_of
 from contests.admin.shared.row_contest import contests_changed_by
+from contests.problems.own_types import is_own_type
 from contests.problems.sharing import contests_with
 from judging import verification
 from judging.channel import tokens
@@ -80,6 +81,10 @@ class NewVersionForm(ConfirmWarningsMixin, ReasonForm):
             self.fields["package"].help_text = "A ZIP file, which the judge image finds as /judge/package.zip, or nothing."
         else:
             del self.fields["image"]
+        # An image finds its package as a ZIP file.
+        self.is_unread = is_own_type(self.obj.problem_type) and "image" not in self.fields
+        if self.is_unread:
+            self.fields["package"].help_text = "Any file. Its judge gets it as it is."
 
     def get_summary(self) -> Iterable[object]:
         """Yield the contests that get the new version."""
@@ -104,7 +109,7 @@ class NewVersionForm(ConfirmWarningsMixin, ReasonForm):
             self.add_error("package", "Choose the ZIP file again.")
         self.data = self.data.copy()
         self.data["had_package"] = package is not None
-        if package is None:
+        if package is None or self.is_unread:
             return cleaned_data
         if self.is_from_person or not cleaned_data.get("anyway"):
             self.faults = self._faults(package)
@@ -170,8 +175,9 @@ class ProblemForm(MergingModelForm):
         """Refuse a kind that nothing judges: a slip of the pen would show only when the first team waits."""
         cleaned_data: str = self.cleaned_data["problem_type"].strip()
         known = {*KINDS, IMAGE_TYPE, *Runner.objects.annotate(kind=Func("problem_types", function="unnest")).values_list("kind", flat=True)}
-        if cleaned_data not in known:
-            raise forms.ValidationError(f"No runner knows {cleaned_data}. Known are {', '.join(sorted(known))}.")
+        if cleaned_data not in {*known, self.instance.problem_type}:
+            advice = "For a new type, choose Add a problem of your own type on a contest's page Problems."
+            raise forms.ValidationError(f"No runner knows {cleaned_data}. Known are {', '.join(sorted(known))}. {advice}")
         return cleaned_data
 
 

@@ -13,6 +13,7 @@ from contests.access import has_started
 from contests.importing import contest_copy, copying, import_contest, participant_import
 from contests.importing.admin.contest_package import ImportPackageForm
 from contests.importing.admin.copy_dialog import CopyContestForm
+from contests.importing.admin.own_type import OwnTypeForm
 from contests.importing.admin.participant_import import ImportTeamsForm, after_import
 from contests.importing.admin.source import CopyProblemsForm, SourceContestForm, takes_parts
 from contests.importing.drops import contest_reading
@@ -23,7 +24,7 @@ from judging.text import many
 
 @register_extension(Activity)
 class ContestImportExtension(AdminExtension):
-    actions_detail = ["import_package", "take_in", "copy_teams", "copy_problems", "copy_contest"]
+    actions_detail = ["import_package", "take_in", "copy_teams", "copy_problems", "add_own_type", "copy_contest"]
 
     @dialog_action(
         description="Add $teams",
@@ -89,6 +90,18 @@ class ContestImportExtension(AdminExtension):
         saved = form.save(copy)
         added = len(saved.plan.after.problems) - len(saved.plan.before.problems)
         return saved.message(f"{many(added, 'problem')} added to {contest.title}.")
+
+    @dialog_action(
+        description="Add a problem of your own type",
+        permissions=["contests.add_assignment"],
+        help_text="Assize does not read the file, and $teams cannot. Your judge gets it with each submission.",
+        form_submit_text="Add it",
+        form_class=OwnTypeForm,
+        atomic=False,
+    )
+    def add_own_type(self, request: HttpRequest, contest: Activity, form: OwnTypeForm) -> ActionResult:
+        drop = form.save()
+        return Redirect(f"{drop.name} was uploaded.", reverse("jury_problems", args=[contest.slug]))
 
     @dialog_action(
         description="Copy this $contest",

@@ -1,6 +1,7 @@
 """Replace the package of one problem by an uploaded ZIP, which is read like any drop."""
 
 from collections.abc import Iterable
+from typing import Any
 
 from django import forms
 from django.contrib.auth.models import User
@@ -17,6 +18,7 @@ from contests.importing.admin.drop_reports import replacement_result
 from contests.importing.drops import receiving
 from contests.importing.drops.running import import_now
 from contests.models import Assignment, CandidateState, Drop, DropPurpose, DropState
+from contests.problems.own_types import is_own_type
 from contests.problems.sharing import contests_with
 
 
@@ -26,6 +28,11 @@ class ReplacePackageForm(ReasonForm):
     package = forms.FileField(label="ZIP file", widget=UnfoldAdminFileFieldWidget)
     background = forms.BooleanField(required=False, initial=True, widget=forms.HiddenInput)
     field_order = ("package", "reason")
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        if is_own_type(self.obj.problem.problem_type):
+            self.fields["package"].label = "File"
 
     def get_summary(self) -> Iterable[object]:
         """Yield the other contests that have this problem."""

@@ -17,12 +17,15 @@ from rest_framework.response import Response
 from config.shared.errors import Unconfirmed
 from contests.admin.problems.rows import rows_of
 from contests.api.base import ContestViewSet
+from contests.api.problems import ConfigMember
 from contests.errors import DropDecided
 from contests.importing.drops import states
 from contests.importing.drops.receiving import Upload, receive, receive_files
 from contests.importing.drops.running import confirm_and_import
 from contests.models import CandidateState, Drop, DropCandidate, DropPurpose, DropState
 from contests.models.drops import IN_PROGRESS
+from contests.problems.own_types import TYPE_LENGTH, validate_new_type
+from contests.problems.packages import TITLE_LENGTH
 from judging.api.base import account, actor
 from judging.api.documents import Document
 from judging.api.fields import Instant
@@ -51,10 +54,23 @@ class NewDropsSerializer(StrictSerializer):
         max_length=64,
         help_text="The letter of the problem that this one ZIP replaces, also after the start.",
     )
+    problemType = serializers.CharField(
+        required=False,
+        max_length=TYPE_LENGTH,
+        validators=[validate_new_type],
+        help_text="A type that is not built in. The one file is its package, and is not read.",
+    )
+    title = serializers.CharField(required=False, max_length=TITLE_LENGTH, help_text="With `problemType`.")
+    config = ConfigMember(required=False, help_text="With `problemType`: a JSON object for the judge.")
 
     def validate(self, attrs: dict[str, Any]) -> dict[str, Any]:
         if "replaces" in attrs and (len(attrs["package"]) > 1 or "round" in attrs):
             raise serializers.ValidationError({"replaces": "It takes one ZIP, and no `round`."})
+        if "problemType" in attrs and len(attrs["package"]) > 1:
+            raise serializers.ValidationError({"problemType": "It takes one file. Make a ZIP of several."})
+        for name in ("title", "config"):
+            if name in attrs and ("problemType" not in attrs or "replaces" in attrs):
+                raise serializers.ValidationError({name: "It needs `problemType`, and no `replaces`."})
         return attrs
 
 
@@ -164,12 +180,21 @@ class DropViewSet(Paged, ListModelMixin, ContestViewSet):
         like = Drop(contest=contest, user=account(request), actor=actor(request), purpose=purpose)
         self.require(like.permission)
         uploads = [Upload(file.name, file.file) for file in validated_data["package"]]
+        problem_type = validated_data.get("problemType", "")
         if letter:
-            like.replaces_id = self.problem(letter).id
-            like.name = uploads[0].name
-            drops = [receive(like, uploads, in_background=True)]
+            replaced = self.problem(letter)
+            if problem_type not in ("", replaced.problem.problem_type):
+                raise MalformedRequest(errors={"problemType": [f"Problem {letter} has another type, and keeps it."]})
+            like.replaces_id = replaced.id
         else:
             like.part_id = self._part(validated_data.get("round"))
+        if letter or problem_type:
+            like.name = uploads[0].name
+            like.problem_type = problem_type
+            like.title = validated_data.get("title", "")
+            like.config = validated_data.get("config", "")
+            drops = [receive(like, uploads, in_background=True)]
+        else:
             drops = receive_files(uploads, like=like, in_background=True)
         stored = self.get_queryset().filter(id__in=[drop.id for drop in drops])
         made = DropsMade({"drops": stored}, context=self.get_serializer_context())

@@ -16,7 +16,7 @@ from contests.access import has_started
 from contests.changes.effects import Topic, sentences_of
 from contests.changes.path import EffectsUnconfirmed, current_attempt, make_change
 from contests.changes.trial import new_problem_may_have_effects
-from contests.errors import PackageRefused
+from contests.errors import ContestHasBegun, PackageRefused
 from contests.importing.drops import states
 from contests.importing.drops.turns import Turn
 from contests.importing.problems.adding import (
@@ -31,13 +31,15 @@ from contests.importing.problems.adding import (
 from contests.importing.problems.finding import Search
 from contests.importing.problems.found import Found, Readings
 from contests.models import Assignment, CandidateState, Drop, DropCandidate, DropPurpose, DropState
+from contests.pools.routing import configure
 from contests.problems import packages, trials
 from contests.problems.measured_limits import give_way_to_package, set_usual_limit
 from contests.problems.statements import statement_of
+from contests.problems.titles import title_from_name
 from contests.visibility import limit_of
 from judging.errors import Refusal, StorageBusy, StorageUnavailable
 from judging.models import present_version
-from judging.text import storable
+from judging.text import cut, storable
 from judging.transactions import one_transaction
 
 
@@ -63,6 +65,24 @@ def import_problems_of(drop: Drop, upload: Path, *, for_program: bool = False, t
             turn.end_if_due()
             _import(drop, candidate, by_key.get(candidate.key), asks=not for_program)
             turn.note_step()
+
+
+def import_unread(drop: Drop, *, for_program: bool) -> None:
+    """Make the upload itself the package of one problem. Raises DropEnded, a Refusal."""
+    _record(drop, Readings([Found(drop.name, key=drop.name)]), Search())
+    while candidate := _next_or_finish(drop):
+        _import(drop, candidate, None, asks=not for_program)
+
+
+def _prepare(drop: Drop, found: Found | None) -> PreparedPackage:
+    if drop.problem_type:
+        assert drop.upload is not None
+        title = drop.title or cut(title_from_name(drop.name), packages.TITLE_LENGTH)
+        package = packages.Package(drop.problem_type, title)
+        return PreparedPackage(package, drop.upload, limits={}, external_id="")
+    if found is None:
+        raise PackageRefused("Assize was updated, and now reads this file differently. Drop it again.")
+    return prepare_limited(found)
 
 
 def _without_old_questions(readings: Readings) -> Readings:
@@ -151,9 +171,7 @@ def _next_or_finish(drop: Drop) -> DropCandidate | None:
 
 def _import(drop: Drop, candidate: DropCandidate, found: Found | None, *, asks: bool) -> None:
     try:
-        if found is None:
-            raise PackageRefused("Assize was updated, and now reads this file differently. Drop it again.")
-        _add_or_ask(drop, candidate, prepare_limited(found), asks=asks)
+        _add_or_ask(drop, candidate, _prepare(drop, found), asks=asks)
     except (StorageBusy, StorageUnavailable):
         raise
     except Refusal as refusal:
@@ -225,7 +243,7 @@ def _replaced_by(drop: Drop, prepared: PreparedPackage) -> Assignment | None:
     if drop.purpose == DropPurpose.REPLACEMENT:
         assert drop.replaces_id is not None
         return Assignment.objects.filter(id=drop.replaces_id, round__activity=drop.contest_id).first()
-    known = packages.from_file(drop.contest, prepared.file.name)
+    known = packages.namesake(drop.contest, prepared.package, prepared.file)
     if known is None or packages.was_edited_since(known, prepared.package, prepared.file):
         return None
     now = database_now()
@@ -255,6 +273,12 @@ def _add(drop: Drop, candidate: DropCandidate, prepared: PreparedPackage) -> Non
         if drop.part_id and part is None:
             raise PackageRefused("The part that was to get it has been removed. Drop it again.")
         state, problem = use_prepared(drop.contest, prepared, after_start=False, part=part)
+    if drop.config and drop.config != problem.lane.config:
+        if state is State.UNCHANGED:
+            if _replaced_by(drop, prepared) is None:
+                raise ContestHasBegun(f"The contest has begun. To configure problem {problem.slug}, open it.")
+            state = State.REPLACED
+        configure(problem, config=drop.config)
     if state is not State.UNCHANGED and "timeMs" not in prepared.limits:
         set_usual_limit(problem)
     mark(candidate, CandidateState[state.name], assignment=problem)

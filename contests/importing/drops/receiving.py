@@ -4,7 +4,7 @@ import re
 import shutil
 import zipfile
 from collections.abc import Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, nullcontext
 from dataclasses import dataclass
 from itertools import count
 from pathlib import PurePosixPath
@@ -16,8 +16,9 @@ from contests.errors import PackageRefused
 from contests.importing.drops import states
 from contests.importing.drops.running import STALLED_AFTER, import_drops, resume_if_stalled
 from contests.importing.problems.finding import natural_order
-from contests.models import Activity, Drop, DropState
+from contests.models import Activity, Assignment, Drop, DropState
 from contests.problems import packages
+from contests.problems.own_types import is_own_type
 from judging.errors import Refusal
 from judging.files import clean_name
 from judging.models import StoredFile
@@ -67,8 +68,13 @@ def _named(like: Drop, name: str) -> Drop:
 def receive(drop: Drop, uploads: Sequence[Upload], *, in_background: bool) -> Drop:
     """Store the files and save the new drop. One that cannot be stored is saved with its refusal."""
     drop.name = clean_name(drop.name)
+    if drop.replaces_id:
+        replaced = Assignment.objects.filter(id=drop.replaces_id).first()
+        if replaced and is_own_type(replaced.problem.problem_type):
+            drop.problem_type = replaced.problem.problem_type
+    one_file = nullcontext(uploads[0].content) if drop.problem_type else _as_one_file(uploads)
     try:
-        with _as_one_file(uploads) as content:
+        with one_file as content:
             file = packages.keep(content, name=drop.name)
     except Refusal as refusal:
         drop.state = DropState.DONE

@@ -11,7 +11,7 @@ from django.contrib.auth.models import User
 
 from contests.importing.drops import states
 from contests.importing.drops.contest_reading import read_contest_drop
-from contests.importing.drops.problem_import import import_problems_of, mark
+from contests.importing.drops.problem_import import import_problems_of, import_unread, mark
 from contests.importing.drops.turns import Turn, TurnOver
 from contests.models import CandidateState, Drop, DropPurpose, DropState
 from contests.models.drops import IN_PROGRESS
@@ -95,6 +95,8 @@ def _run(drop: Drop, *, for_program: bool = False, turn: Turn | None = None) -> 
         with _on_disk(drop.upload) as path:
             if drop.purpose == DropPurpose.CONTEST:
                 read_contest_drop(drop, path)
+            elif drop.problem_type:
+                import_unread(drop, for_program=for_program)
             else:
                 import_problems_of(drop, path, for_program=for_program, turn=turn)
     except states.DropEnded:

@@ -116,7 +116,7 @@ def dismiss_refusals(contest: UUID, names: Iterable[str], *, before: Drop | None
 def _namesakes(drop: Drop) -> QuerySet[Drop]:
     """Return the other drops that are meant for the same thing. The later of two is a correction."""
     others = Drop.objects.filter(contest=drop.contest_id, purpose=drop.purpose, replaces_id=drop.replaces_id).exclude(id=drop.id)
-    return others.filter(name=drop.name) if drop.purpose == DropPurpose.PROBLEMS else others
+    return others.filter(name=drop.name, title=drop.title) if drop.purpose == DropPurpose.PROBLEMS else others
 
 
 def ask(drop: Drop) -> None:

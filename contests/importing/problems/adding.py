@@ -162,7 +162,7 @@ def use_prepared(contest: Activity, prepared: PreparedPackage, *, after_start: b
     """Add or replace a problem, in the caller's transaction. Raises ContestHasBegun, PackageRefused."""
     # Read it again: the contest may have begun while the package was prepared.
     contest = Activity.objects.select_for_update(no_key=True).get(id=contest.id)
-    known = packages.from_file(contest, prepared.file.name)
+    known = packages.namesake(contest, prepared.package, prepared.file)
     if known is None:
         state = State.ADDED
     elif packages.is_unchanged(known, prepared.package, prepared.file):

@@ -101,6 +101,7 @@ document.addEventListener("DOMContentLoaded", () => {
   }
 
   function showNote() {
+    language.parentElement.hidden = !offeredLanguages().length;
     for (const note of form.querySelectorAll("[data-note-of]")) note.hidden = note.dataset.noteOf !== language.value;
   }
 

@@ -128,6 +128,7 @@ ACTS = {
         "copy_contest": "AC",
         "copy_teams": "AC",
         "copy_problems": "AC",
+        "add_own_type": "AC",
         "add_part": "AC",
         "add_week": "AC",
         "print_passwords": "AC",

@@ -20,7 +20,7 @@ from contests.models import Activity, Assignment, Clarification
 from contests.pools.routing import assign
 from judging import queue
 from judging.files.images import IMAGE_TYPE
-from judging.models import Problem, Submission
+from judging.models import Lane, Problem, Submission
 from judging.queue import Report
 from runners.models import Runner
 from tests import factories
@@ -251,6 +251,7 @@ def test_pasted_code_gets_the_file_name_that_its_compiler_wants(team, code, lang
 
 def test_a_judge_image_is_sent_programs_in_languages_that_are_not_in_the_list(team):
     Problem.objects.update(problem_type=IMAGE_TYPE)
+    Lane.objects.update(problem_type=IMAGE_TYPE)
 
     answer = team.post("/contests/cup/submit", {"key": "one", "problem": "A", "code": "read a b\necho $((a + b))\n"})
 

@@ -9,6 +9,8 @@ from judging.rules.run_output import Iteration
 from tests import factories
 from tests.factories import StaffFactory, UserFactory, logged_in
 from tests.support.channel import claimed_by, outcome_of, token_of
+from tests.support.reading import words
+from tests.support.tokens import program_of
 
 OUTPUT = messages.document([Iteration(0, "hello", "", {"out.txt": "1"})])
 
@@ -59,6 +61,22 @@ def test_a_judged_job_is_processed_and_a_cancelled_one_is_canceled(operator, wor
 
     assert read(operator, work, job).json()["status"] == "processed"
     assert read(operator, work, other).json()["status"] == "canceled"
+
+
+def test_the_page_and_a_token_read_the_output_of_a_mistaken_image(operator, work):
+    job = factories.submission(work).job
+    box = factories.box()
+    queue.start(job, token=token_of(claimed_by(box.id)))
+    queue.process(outcome_of(job, box.id, messages.document([Iteration(127, stderr="<x>: not found")])))
+    script = program_of(StaffFactory(permissions=["judging.view_job"]))
+
+    page = words(operator.get(f"/admin/judging/job/{job}/change/"))
+
+    assert "Exit code 127." in page
+    assert "<x>: not found" in page
+    for path in ("/api/v1", f"/v0/projects/{work.problem.id}", f"/v0/projects/{work.problem.slug}"):
+        assert script.get(f"{path}/jobs/{job}").json()["output"] == {"results": [{"exit_code": 127, "stderr": "<x>: not found"}]}
+    assert read(program_of(StaffFactory()), work, job).status_code == 403
 
 
 def test_who_is_no_operator_sees_nothing(work):

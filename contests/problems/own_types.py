@@ -1,0 +1,26 @@
+"""Problem types that are not built in. The server reads none of their packages."""
+
+import re
+
+from django.core.exceptions import ValidationError
+
+from judging.files.images import IMAGE_TYPE
+from runners.agent.problem_types import PROBLEM_TYPES
+
+TYPE_LENGTH = 128
+TYPE_NAME = re.compile(r"[\w.:/+@-]+")
+
+
+def is_own_type(problem_type: str) -> bool:
+    """Return True if a function, an image or another maker's runner judges this type."""
+    return problem_type not in PROBLEM_TYPES
+
+
+def validate_new_type(problem_type: str) -> None:
+    """Raise ValidationError unless one file makes a problem of this type."""
+    if not TYPE_NAME.fullmatch(problem_type):
+        raise ValidationError("Use letters, digits and . : / + @ _ -, as in riddle@1.")
+    if not is_own_type(problem_type):
+        raise ValidationError(f"{problem_type} is built in. Drop its ZIP without a type.")
+    if problem_type == IMAGE_TYPE:
+        raise ValidationError("Such a problem needs its image first. Create it in the Problem library.")
