@@ -1,22 +1,29 @@
-"""The command line: `run`, `doctor`, `verify`, `bench`."""
+"""The command line: `run`, `doctor`, `verify`, `try`, `bench`."""
 
 import argparse
+import contextlib
+import json
 import os
+import re
 import signal
 import socket
 import sys
 import threading
 from collections.abc import Sequence
 from pathlib import Path
+from typing import Any
 
 import httpx
 
 from runners.agent import bench, doctor
 from runners.agent.client.identity import read_fleet_token
 from runners.agent.errors import EXIT_REFUSED, Interrupted, Unavailable
+from runners.agent.functions.judges import JUDGE_S
+from runners.agent.functions.local import try_function
 from runners.agent.packages import verify
 from runners.agent.packages.cache import CAPACITY
 from runners.agent.packages.sizes import max_package_bytes
+from runners.agent.problem_types import IMAGE_TYPE, PROBLEM_TYPES
 from runners.agent.sandbox import UNPRIVILEGED_UID, BoxSettings, Cancelled
 from runners.agent.worker import agent
 from runners.agent.worker.init import stopping_signals
@@ -68,6 +75,22 @@ def parser() -> argparse.ArgumentParser:
     run.add_argument("--wait-seconds", type=int, default=25, metavar="N", help="how long a claim waits for work")
     run.add_argument("--cache", type=Path, metavar="DIR", help="may be shared by agents of one user")
     run.add_argument("--cache-bytes", type=int, default=CAPACITY, metavar="N")
+    run.add_argument(
+        "--judge",
+        action="append",
+        default=[],
+        metavar="TYPE=FILE.py:FUNCTION",
+        help="judge an own problem type with a function of a file or a module; can be repeated",
+    )
+    trying = commands.add_parser("try", help="judge a local file with a function, without a server")
+    trying.set_defaults(command=_try)
+    trying.add_argument("function", metavar="FILE.py:FUNCTION", help="or MODULE:FUNCTION")
+    trying.add_argument("package", type=Path, metavar="PACKAGE", help="the problem's file")
+    trying.add_argument("source", type=Path, metavar="SUBMISSION", help="a team's file")
+    for option in ("--props", "--config"):
+        trying.add_argument(option, type=_json_object, default={}, metavar="JSON")
+    for command in (run, trying):
+        command.add_argument("--judge-seconds", type=_seconds, default=JUDGE_S, metavar="N", help="a function's time for one job")
     look = commands.add_parser("doctor", help="say what this machine can judge, and what to mend")
     look.set_defaults(command=_doctor)
     judge = commands.add_parser("verify", help="judge a package's own submissions and compare with what their folders promise")
@@ -76,7 +99,7 @@ def parser() -> argparse.ArgumentParser:
     judge.add_argument("--all-tests", action="store_true", help="do not stop at the test that decides; slow programs take long")
     speed = commands.add_parser("bench", help="measure how many tests a second this machine judges")
     speed.set_defaults(command=_bench)
-    for command in (run, look, judge, speed):
+    for command in (run, trying, look, judge, speed):
         command.add_argument("--unsafe", action="store_true", help="no isolation: for a demonstration with trusted programs only")
         command.add_argument("--uid", type=int, default=UNPRIVILEGED_UID, metavar="N", help="whom an agent of root becomes to run programs")
         command.add_argument("--cgroup", metavar="NAME", help="the control group to work below")
@@ -114,8 +137,56 @@ def _run(asked: argparse.Namespace) -> int:
         cache=asked.cache,
         cache_bytes=asked.cache_bytes,
         habits=Habits(lease_s=min(max(asked.lease_seconds, MIN_LEASE_S), MAX_LEASE_S), wait_s=max(asked.wait_seconds, 0)),
+        judges=_judges(asked.judge),
+        judge_s=asked.judge_seconds,
     )
     return agent.run(settings)
+
+
+def _judges(options: Sequence[str]) -> dict[str, str]:
+    """Return the function of each problem type. Raises Unavailable."""
+    judges: dict[str, str] = {}
+    for option in options:
+        problem_type, _, target = option.partition("=")
+        if not problem_type or not target:
+            raise Unavailable(f"--judge {option} lacks a type or a function", "write it like riddle@1=riddle.py:judge")
+        if problem_type in (*PROBLEM_TYPES, IMAGE_TYPE, *judges):
+            raise Unavailable(f"the type {problem_type} has a judge already", "give your type a name of its own")
+        judges[problem_type] = _target(target)
+    return judges
+
+
+def _target(text: str) -> str:
+    if not re.fullmatch(r".+:\w+", text):
+        raise Unavailable(f"{text} names no function", "write it like riddle.py:judge or judges.riddle:judge")
+    return text
+
+
+def _seconds(text: str) -> int:
+    if not text.isdecimal() or int(text) < 1:
+        raise argparse.ArgumentTypeError("give 1 or more whole seconds")
+    return int(text)
+
+
+def _json_object(text: str) -> dict[str, Any]:
+    with contextlib.suppress(ValueError):
+        if isinstance(document := json.loads(text), dict):
+            return document
+    raise argparse.ArgumentTypeError("give a JSON object")
+
+
+def _try(asked: argparse.Namespace) -> int:
+    stopped = _stopped_by_signal()
+    with doctor.scratch() as folder:
+        return try_function(
+            _target(asked.function),
+            _box_settings(asked, folder),
+            stopped,
+            package=asked.package,
+            source=asked.source,
+            documents={"props": asked.props, "config": asked.config},
+            seconds=asked.judge_seconds,
+        )
 
 
 def _is_url(server: str) -> bool:

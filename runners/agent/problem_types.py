@@ -7,3 +7,4 @@ from runners.agent.running import RUN_TYPE
 PACKAGE_TYPES = (standard_io.TYPE, output_only.TYPE, icpc.TYPE)
 """The keys of `formats.KINDS`, for callers that read no package. The readers are slow to import."""
 PROBLEM_TYPES = (*PACKAGE_TYPES, GENERATING_TYPE, RUN_TYPE)
+IMAGE_TYPE = "image@1"

@@ -18,6 +18,13 @@ def never() -> bool:
     return False
 
 
+def is_running(pid):
+    """A zombie has no command line."""
+    with contextlib.suppress(OSError):
+        return bool(Path(f"/proc/{pid}/cmdline").read_bytes())
+    return False
+
+
 def processes_named(key):
     """bwrap processes of a box by the mark on their command line."""
     found = []

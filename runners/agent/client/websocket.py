@@ -10,6 +10,7 @@ import logging
 import threading
 import time
 from collections.abc import Mapping
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -35,7 +36,7 @@ BEAT_S = 1.0
 OVERDUE_S = 30.0
 """After a job's own time: half of the grace that a server usually gives."""
 MAX_ANSWER_BYTES = 16 << 20
-REPORTED = ("verdict", "score", "maxScore", "extra", "props")
+REPORTED = ("verdict", "score", "maxScore", "extra", "props", "metrics")
 
 
 class ChannelApi(Api):
@@ -83,7 +84,8 @@ class ChannelApi(Api):
         )
         match answer.get("event"):
             case "job":
-                self._running = Claim.read(_document(answer.get("claim")), granted_s=HELD_S)
+                claim = Claim.read(_document(answer.get("claim")), granted_s=HELD_S)
+                self._running = replace(claim, frame=answer)
                 self._last_claim = self._running
                 timeout = answer.get("timeout")
                 if isinstance(timeout, int):

@@ -25,6 +25,7 @@ from runners.agent.client.registration import Enrolment
 from runners.agent.client.responses import Revoked
 from runners.agent.client.websocket import ChannelApi
 from runners.agent.errors import EXIT_FAILED, EXIT_FINE, EXIT_REFUSED, EXIT_REVOKED, AgentError, Interrupted, Unavailable
+from runners.agent.functions.judges import JUDGE_S, Functions
 from runners.agent.judging.compiler import PROGRAMS_SHARE
 from runners.agent.judging.judgement import Progress
 from runners.agent.judging.language_table import languages
@@ -83,6 +84,9 @@ class Settings:
     cache: Path | None = None
     cache_bytes: int = CAPACITY
     habits: Habits = field(default_factory=Habits)
+    judges: Mapping[str, str] = field(default_factory=dict)
+    """The function of each own problem type, as FILE.py:NAME or MODULE:NAME."""
+    judge_s: int = JUDGE_S
 
     @property
     def spool(self) -> Path:
@@ -109,6 +113,8 @@ class Agent:
             with contextlib.suppress(OSError):
                 store.open()
         workshop = Workshop(box, find_toolchains(languages()), cache, Places(settings.parallel_tests))
+        self._functions = Functions(settings.judges, box, cache, scratch=settings.box().scratch, seconds=settings.judge_s)
+        self._functions.check()
         folders = (spool.root, settings.box().scratch, Path(tempfile.gettempdir()))
         self._checkup = Checkup(workshop, box, folders=folders, well_file=settings.state / "well", stop=self._drain)
         self._checkup.check(with_sandbox=not is_open)
@@ -130,6 +136,7 @@ class Agent:
                 habits=settings.habits,
                 stop=self._stop,
                 drain=self._drain,
+                functions=self._functions,
             )
             for _ in range(settings.workers)
         ]
@@ -159,6 +166,7 @@ class Agent:
             self._stop.set()
             self._let_end([*threads, *helpers], since=began)
         self._sign_off()
+        self._functions.close()
         return self._code
 
     def _idle_s(self) -> float | None:
@@ -327,4 +335,5 @@ def _facts(settings: Settings) -> dict[str, Any]:
 
 
 def _profile(settings: Settings, machine: Mapping[str, Any]) -> Profile:
-    return Profile(settings.name, PRODUCT, VERSION, PROBLEM_TYPES, settings.tags, machine, settings.fleet_token)
+    problem_types = (*PROBLEM_TYPES, *settings.judges)
+    return Profile(settings.name, PRODUCT, VERSION, problem_types, settings.tags, machine, settings.fleet_token)

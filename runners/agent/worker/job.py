@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from email.utils import parsedate_to_datetime
 from typing import Any, Self
@@ -44,6 +44,8 @@ class Claim:
     """The length of the lease when the answer came."""
 
     document: Mapping[str, Any]
+    frame: Mapping[str, Any] = field(default_factory=dict)
+    """The channel's whole message. It is empty over REST."""
 
     @classmethod
     def read(cls, document: Mapping[str, Any], *, granted_s: float) -> Self:
@@ -127,6 +129,11 @@ class Claim:
             if item.get("name") == role:
                 return file_of(role, "", item.get("fileId"), item.get("sha256"))
         return None
+
+    @property
+    def files(self) -> list[File]:
+        """All files of the submission."""
+        return [file_of(str(item.get("name")), item.get("fileName"), item.get("fileId"), item.get("sha256")) for item in self._files]
 
     @property
     def _files(self) -> list[Mapping[str, Any]]:

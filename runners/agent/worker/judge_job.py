@@ -140,6 +140,10 @@ class Workshop:
 
         return self._reported(claim, trial, partial(_with_sound_cache, trial, run))
 
+    def delegate(self, claim: Claim, judge: Callable[[], Finished], cancelled: Cancelled) -> Finished:
+        """Let a function or an image judge the job. Fails and raises as `work` does."""
+        return self._reported(claim, Trial(self.box, self.toolchains, self.bench, cancelled), judge)
+
     def _reported(self, claim: Claim, trial: Trial, do_job: Callable[[], Finished]) -> Finished:
         """Return the job's report, or that of its failure."""
         try:

@@ -15,6 +15,7 @@ from runners.agent.client.backoff import NEEDED_REPEATS, REPEATS, Backoff, insis
 from runners.agent.client.registration import Enrolment
 from runners.agent.client.responses import Blocked, LeaseLost, MaybeForgotten, NotEnrolled, Refused, Revoked, Unreachable
 from runners.agent.errors import AgentError, InfrastructureFailure, Interrupted, Unavailable
+from runners.agent.functions.judges import Functions
 from runners.agent.judging.judgement import Progress
 from runners.agent.machine.checkup import Checkup
 from runners.agent.machine.declaration import Declaration
@@ -70,9 +71,11 @@ class Worker:
         habits: Habits,
         stop: threading.Event,
         drain: threading.Event | None = None,
+        functions: Functions | None = None,
     ) -> None:
         self._api = api
         self._workshop = workshop
+        self._functions = functions
         self._outbox = outbox
         self._enrolment = enrolment
         self._checkup = checkup
@@ -264,6 +267,9 @@ class Worker:
             with Teller(self._api, claim, progress) as teller:
                 fetch = self._fetcher(claim, cancelled)
                 pause = self._pauses(claim, cancelled, progress)
+                if self._functions and claim.problem_type in self._functions.targets:
+                    judge = partial(self._functions.judge, claim, fetch, cancelled)
+                    return self._workshop.delegate(claim, judge, cancelled)
                 if claim.problem_type == GENERATING_TYPE:
                     attach = partial(self._courier(keeper).attach_now, claim)
                     return self._workshop.generate(claim, fetch, attach, cancelled, teller, pause=pause)

@@ -1,0 +1,1 @@
+"""Judge a problem type with an operator's Python function."""

@@ -1,0 +1,135 @@
+"""The classes that `runners.judge` offers. They need only the standard library."""
+
+import json
+import math
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import KW_ONLY, dataclass, field
+from pathlib import Path
+from typing import Any
+
+Content = Path | bytes | str
+"""A file's path, or the content itself."""
+LONGEST_VERDICT = LONGEST_NAME = 64
+MOST_METRICS = 32
+
+
+@dataclass(frozen=True, slots=True)
+class Run:
+    """How a command ended in the sandbox."""
+
+    failure: str | None
+    """A verdict such as "Time limit exceeded". None if it exited with 0 within its limits."""
+
+    exit_code: int
+    stdout: str
+    stderr: str
+    seconds: float = 0
+    memory_bytes: int | None = None
+    kept: Mapping[str, bytes] = field(default_factory=dict)
+
+
+@dataclass(frozen=True, slots=True)
+class RunRequest:
+    """The arguments of `Job.run`, on their way to the runner."""
+
+    command: tuple[str, ...]
+    files: Mapping[str, Path | bytes]
+    stdin: Path | bytes
+    cpu_ms: int
+    memory_bytes: int
+    output_bytes: int
+    keep: str | None
+
+
+@dataclass(frozen=True, slots=True)
+class Job:
+    """One submission. `files` are by role, and a team's file has the role "source"."""
+
+    files: Mapping[str, Path]
+    package: Path
+    """The problem's file, as it was uploaded. It is empty if the problem has none."""
+
+    props: Mapping[str, Any]
+    config: Mapping[str, Any]
+    _sandbox: Callable[[RunRequest], Run] = field(repr=False)
+
+    def run(
+        self,
+        command: Sequence[str],
+        *,
+        files: Mapping[str, Content] | None = None,
+        stdin: Content = b"",
+        seconds: float = 2,
+        memory_mib: int = 256,
+        output_mib: int = 8,
+        keep: str | None = None,
+    ) -> Run:
+        """Run a command in a new sandbox, whose working folder has only `files`."""
+        if isinstance(command, str) or not command or not all(isinstance(word, str) for word in command):
+            raise TypeError('the command must be a list of strings, such as ["python3", "main.py"]')
+        if min(seconds, memory_mib, output_mib) <= 0:
+            raise ValueError("the limits of a run must be above 0")
+        request = RunRequest(
+            command=tuple(command),
+            files={name: _sendable(content) for name, content in (files or {}).items()},
+            stdin=_sendable(stdin),
+            cpu_ms=math.ceil(seconds * 1000),
+            memory_bytes=int(memory_mib * 2**20),
+            output_bytes=int(output_mib * 2**20),
+            keep=keep,
+        )
+        return self._sandbox(request)
+
+
+def _sendable(content: Content) -> Path | bytes:
+    if isinstance(content, Path):
+        # The runner has another working folder.
+        return content.resolve(strict=True)
+    if isinstance(content, str):
+        return content.encode()
+    # Plain `bytes` would take a number for a length.
+    return bytes(memoryview(content))
+
+
+@dataclass(frozen=True, slots=True)
+class Result:
+    """A verdict. Only the word "Accepted" solves a problem."""
+
+    verdict: str
+    _: KW_ONLY
+    score: float | None = None
+    max_score: float | None = None
+    extra: Mapping[str, Any] = field(default_factory=dict)
+    props: Mapping[str, Any] = field(default_factory=dict)
+    metrics: Mapping[str, float] = field(default_factory=dict)
+
+    def __post_init__(self) -> None:
+        """Refuse a mistake here, where the traceback shows the author's line."""
+        is_text = isinstance(self.verdict, str) and self.verdict.strip()
+        if not is_text or len(self.verdict) > LONGEST_VERDICT:
+            raise ValueError(f"a verdict must be a text of 1 to {LONGEST_VERDICT} characters")
+        scores = [score for score in (self.score, self.max_score) if score is not None]
+        for number in (*scores, *self.metrics.values()):
+            if isinstance(number, bool) or not isinstance(number, int | float):
+                raise TypeError(f"a score or a metric must be an int or a float, not {number!r}")
+        if len(self.metrics) > MOST_METRICS:
+            raise ValueError(f"a result can have at most {MOST_METRICS} metrics")
+        for name in map(str, self.metrics):
+            if not name.isprintable() or not 1 <= len(name) <= LONGEST_NAME:
+                raise ValueError(f"a metric's name must have 1 to {LONGEST_NAME} printable characters")
+        report_of(self)
+
+
+def report_of(result: Result) -> dict[str, Any]:
+    """Return a report's members as plain JSON values. Raises TypeError, ValueError."""
+    members = {
+        "verdict": result.verdict,
+        "score": result.score,
+        "maxScore": result.max_score,
+        "extra": dict(result.extra) or None,
+        "props": dict(result.props) or None,
+        "metrics": dict(result.metrics) or None,
+    }
+    given = {name: value for name, value in members.items() if value is not None}
+    # Encoding refuses half of a character, which could not be sent.
+    return json.loads(json.dumps(given, allow_nan=False, ensure_ascii=False).encode())

@@ -1,0 +1,232 @@
+"""A judge that is one function, without a server."""
+
+import json
+import re
+import subprocess
+import sys
+import textwrap
+from contextlib import ExitStack, closing
+from pathlib import Path
+
+import pytest
+
+from config.launch import PROJECT
+from runners.agent import cli
+from runners.agent.errors import InfrastructureFailure, Interrupted, OutOfRoom, Unavailable
+from runners.agent.functions.judges import Functions
+from runners.agent.packages.cache import Cache
+from runners.agent.sandbox.room import Room
+from runners.agent.sandbox.unsafe import UnsafeBox
+from runners.agent.worker.job import Claim
+from tests.support.judging import is_running, never
+from tests.support.patience import until
+
+PAGE = (PROJECT / "docs/contest/judge-function.md").read_text()
+RIDDLE, COMPILING = re.findall(r"(?s)```python\n(.*?)```", PAGE)
+HEAD = "import os, subprocess, sys, time\nfrom runners.judge import Job, Result\n"
+
+
+class Author:
+    """Writes a judge, and gives it jobs."""
+
+    def __init__(self, folder, box, target=None, **more):
+        self.file = folder / "riddle.py"
+        self.scratch = folder / "scratch"
+        self.scratch.mkdir()
+        self.fetched = []
+        targets = {"riddle@1": target or f"{self.file}:judge"}
+        self.functions = Functions(targets, box, Cache(folder / "cache").open(), scratch=self.scratch, **more)
+
+    def write(self, body):
+        self.file.write_text(f"{HEAD}def judge(job):\n{textwrap.indent(body, '    ')}\n")
+
+    def judge(self, source=b"a piano", *, name="guess.txt", cancelled=never, frame=None, **document):
+        def fetch(file, target):
+            self.fetched.append(file.role)
+            target.write_bytes(b"piano\n" if file.role == "package" else source)
+
+        files = [{"name": "source", "fileName": name, "fileId": "s", "sha256": "1" * 64}]
+        usual = {"problemType": "riddle@1", "packageFileId": "p", "packageSha256": "2" * 64, "files": files}
+        finished = self.functions.judge(Claim("job", "token", 60, usual | document, frame or {}), fetch, cancelled)
+        self.log = finished.attachments.get("log", b"").decode()
+        assert list(self.scratch.iterdir()) == []
+        return finished.report
+
+
+@pytest.fixture
+def author_with(tmp_path):
+    with ExitStack() as stack:
+
+        def made(box=None, **more):
+            author = Author(tmp_path, box or UnsafeBox("prlimit", tmp_path), **more)
+            stack.enter_context(closing(author.functions))
+            return author
+
+        yield made
+
+
+@pytest.fixture
+def author(author_with):
+    return author_with()
+
+
+@pytest.mark.quick
+def test_the_manuals_judge_gives_both_verdicts_and_its_package_is_fetched_once(author):
+    author.file.write_text(RIDDLE)
+
+    right, wrong = author.judge(), author.judge(b"\xff\0")
+
+    assert (right["verdict"], right["score"], right["extra"]) == ("Accepted", 100, {"words": 2, "isolated": False})
+    assert wrong["verdict"] == "Wrong answer"
+    assert wrong.keys().isdisjoint({"score", "metrics"})
+    assert author.fetched.count("package") == 1
+
+
+def test_a_module_gets_the_jobs_documents_and_keeps_nothing_between_jobs(author_with, tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    author = author_with(target="riddle:judge")
+    author.write(
+        "sys.calls = getattr(sys, 'calls', 0) + 1\nprint('hello')\n"
+        "numbers = {'calls': sys.calls, 'size': job.package.stat().st_size, 'django': int('django' in sys.modules)}\n"
+        "return Result(job.files['source'].name, score=0, props=job.props | job.config, metrics=numbers)"
+    )
+
+    assert author.judge()["verdict"] == "guess.txt"
+    report = author.judge(name="../../key", props={"a": 1}, config={"b": 2}, packageFileId="")
+
+    assert (report["verdict"], report["score"], report["props"]) == ("file", 0, {"a": 1, "b": 2})
+    assert report["metrics"] == {"calls": 1, "size": 0, "django": 0}
+    assert author.log == "hello\n"
+
+
+@pytest.mark.parametrize(
+    ("body", "cause"),
+    [
+        ("1 / 0", "raised ZeroDivisionError: division by zero"),
+        ("sys.exit(0)", "raised SystemExit"),
+        ("os._exit(0)", "exited without a result"),
+        ("os.kill(os.getpid(), 9)", "crashed: ended by SIGKILL"),
+        ("return 'Accepted'", "returned str instead of a Result"),
+        ("return Result(None)", "a verdict must be a text"),
+        ("return Result('Accepted', score=float('nan'))", "raised ValueError"),
+        ("return Result('Accepted', metrics={'rows': '3'})", "must be an int or a float"),
+        ("return Result('Accepted', metrics={'': 3})", "a metric's name"),
+        ("job.run('ls -l')", "must be a list of strings"),
+    ],
+)
+def test_a_failing_function_names_its_cause_and_stops_no_other_job(author, body, cause):
+    author.write(body)
+    report = author.judge()
+
+    assert report["infrastructureFailure"]
+    assert cause in report["failureReason"]
+    assert ("Traceback" in author.log) == (" raised " in report["failureReason"])
+
+    author.file.write_text(RIDDLE)
+    assert author.judge()["verdict"] == "Accepted"
+
+
+@pytest.mark.parametrize(("seconds", "frame"), [(1, {}), (600, {"timeout": 1})])
+def test_a_function_that_prints_for_ever_is_killed_at_the_shorter_time(author_with, seconds, frame):
+    author = author_with(seconds=seconds)
+    author.write("while True: print('x' * 999)")
+    author.functions.check()
+
+    assert "did not end within 1 s" in author.judge(frame=frame)["failureReason"]
+    assert len(author.log) == 64 << 10
+
+
+def test_what_a_function_started_ends_with_its_result_or_with_a_cancel(author, tmp_path):
+    author.write("return Result(str(subprocess.Popen(['sleep', '100']).pid))")
+    pid = author.judge()["verdict"]
+    until(lambda: not is_running(pid))
+
+    mark = tmp_path / "pid"
+    author.write(f"os.symlink(str(subprocess.Popen(['sleep', '100']).pid), '{mark}')\ntime.sleep(100)")
+    with pytest.raises(Interrupted):
+        author.judge(cancelled=mark.is_symlink)
+    until(lambda: not is_running(mark.readlink()))
+
+
+def test_a_function_that_cannot_be_loaded_is_refused_at_the_start(author):
+    author.file.write_text("judge = 3")
+
+    with pytest.raises(Unavailable, match="judge is not a function"):
+        author.functions.check()
+
+
+@pytest.mark.parametrize(
+    ("call", "cause"),
+    [
+        ("['no-such-tool']", "neither below /usr"),
+        ("['./main']", "nor among its files"),
+        ("['true'], files={'../a': ''}", "leads out"),
+        ("['true'], keep='out/key'", "only a name in the working folder"),
+    ],
+)
+def test_a_mistaken_command_is_not_the_teams_runtime_error(author, call, cause):
+    author.write(f"return Result(job.run({call}).failure)")
+
+    with pytest.raises(InfrastructureFailure, match=cause):
+        author.judge()
+
+
+def test_the_sandbox_holds_a_teams_program_to_its_limits(author_with, box, monkeypatch):
+    author = author_with(box)
+    author.write(
+        "run = job.run(['python3', 'a.py'], files={'a.py': job.files['source']}, seconds=1, memory_mib=64, keep='out')\n"
+        "return Result(run.failure or run.kept['out'].decode())"
+    )
+    verdicts = {
+        f"import os; print(os.path.exists('{author.file}'), end='', file=open('out', 'w'))": "False",
+        "pass": "Runtime error",
+        "while True: pass": "Time limit exceeded",
+        "b'x' * (99 << 20)": "Memory limit exceeded",
+        "while True: print('x' * 9999)": "Output limit exceeded",
+    }
+
+    assert {source: author.judge(source.encode())["verdict"] for source in verdicts} == verdicts
+
+    monkeypatch.setattr(Room, "free", lambda _: 20 << 20)
+    monkeypatch.setattr(Room, "is_crowded", lambda _: False)
+    with pytest.raises(OutOfRoom):
+        author.judge(b"b'x' * (50 << 20)")
+
+
+@pytest.mark.languages("c")
+def test_the_manuals_second_judge_compiles_and_runs(author_with, box):
+    author = author_with(box)
+    author.file.write_text(HEAD + COMPILING)
+    right = b'#include <stdio.h>\nint main() { int a, b; scanf("%d %d", &a, &b); printf("%d", a + b); }'
+
+    assert [author.judge(source)["verdict"] for source in (right, b"int")] == ["Accepted", "Compilation error"]
+
+
+@pytest.mark.box
+@pytest.mark.exhaustive
+def test_the_manuals_command_tries_a_judge(tmp_path):
+    (tmp_path / "riddle.py").write_text(RIDDLE)
+    [commands], [printed] = (re.findall(rf"(?s)```{kind}\n(.*?)```", PAGE) for kind in ("bash", "console"))
+    script = commands.replace("assize-runner", f"PYTHONPATH={PROJECT} {sys.executable} -m runners.agent")
+
+    assert json.loads(subprocess.check_output(["bash", "-ec", script], cwd=tmp_path)) == json.loads(printed)
+
+
+@pytest.mark.parametrize(
+    ("options", "reason"),
+    [
+        ("--judge a.py:f", "lacks a type"),
+        ("--judge a@1=a.py", "names no function"),
+        ("--judge icpc@1=a.py:f", "has a judge already"),
+        ("--judge a@1=a.py:f --judge a@1=b.py:f", "has a judge already"),
+    ],
+)
+def test_a_mistyped_option_is_refused(options, reason, tmp_path):
+    asked = cli.parser().parse_args(["run", "--server", "http://127.0.0.1:1", "--state", str(tmp_path), *options.split()])
+
+    with pytest.raises(Unavailable, match=reason):
+        asked.command(asked)
+
+
+def test_both_packages_offer_the_same_module():
+    assert Path(PROJECT, "runners/judge.py").read_text() == Path(PROJECT, "runners/agent/judge.py").read_text()
