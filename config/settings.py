@@ -98,7 +98,7 @@ INSTALLED_APPS = [
     "config.backup",
     # After contests, whose createsuperuser and changepassword know when two logins are the same.
     "django.contrib.auth",
-    # After config, whose runserver names what a production site lacks.
+    # After config, whose runserver takes the place of this one's.
     "django.contrib.staticfiles",
 ]
 

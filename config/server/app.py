@@ -72,6 +72,11 @@ class Application:
         scope["assize.arrived"] = time.monotonic()
         await serve(with_client_address(scope, proxies=settings.PROXIES), receive, send)
 
+    def stop_waiting(self) -> None:
+        """Answer the requests that wait, as a signal does. Any thread can call it."""
+        if self._process is not None:
+            self._process.hub.loop.call_soon_threadsafe(self._process.hub.stop)
+
     async def _http(self, scope: Scope, receive: Receive, send: Send) -> None:
         try:
             await self._serve(scope, receive, send)

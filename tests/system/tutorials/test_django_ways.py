@@ -1,6 +1,7 @@
 """A checkout, used as a Django engineer would: the README's lines, `.env`, runserver and gunicorn."""
 
 import contextlib
+import json
 import os
 import pty
 import re
@@ -10,12 +11,15 @@ import socket
 import subprocess
 import sys
 import tempfile
+import time
 from pathlib import Path
 
 import httpx
 import psycopg
 import pytest
 from psycopg.conninfo import conninfo_to_dict
+from websockets.exceptions import ConnectionClosedOK
+from websockets.sync.client import connect
 
 from config import dev_postgres
 from config.dev_postgres import paths, server
@@ -92,6 +96,11 @@ class Checkout:
 
         until(answers, 200, pause=0.2)
         return log
+
+    def interrupt(self):
+        """Press Ctrl-C in the newest command, and return its exit code."""
+        os.killpg(self._processes[-1].pid, signal.SIGINT)
+        return self._processes[-1].wait(60)
 
     def post(self, address, **fields):
         """Open a form, and send it."""
@@ -213,6 +222,49 @@ def test_plain_gunicorn_judges_on_the_embedded_database(checkout):
     checkout.serve(gunicorn)
 
     assert judge_a_program(checkout) == "Accepted"
+
+
+TWO_RUNNERS = """
+from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
+from base64 import b64encode
+from judging import queue
+from runners import authentication, keys
+from runners.models import Runner
+key = Ed25519PrivateKey.generate()
+public = key.public_key().public_bytes_raw()
+rest = Runner.objects.create(name='rest', public_key=public, fingerprint=keys.fingerprint(public), problem_types=['a@1'])
+queue.approve(rest.id)
+nonce = authentication.challenge(rest.fingerprint).text
+token = authentication.token(rest.fingerprint, nonce=nonce, signature=b64encode(key.sign(nonce.encode())).decode())
+print(token.text, queue.add_channel_runner('box', problem_types=['a@1'], tags=[])[1])
+"""
+
+
+def test_runserver_holds_a_claim_serves_the_channel_and_reloads(checkout):
+    checkout.run("python3 manage.py migrate")
+    token, key = checkout.run(f'python3 manage.py shell -c "{TWO_RUNNERS}"').split()[-2:]
+
+    for flags in ("--noreload --nothreading --nostatic", "--insecure"):
+        log = checkout.serve(f"exec python3 -u manage.py runserver {flags} {checkout.port}")
+        began = time.monotonic()
+        claim = checkout.browser.post("/api/v1/runner/jobs/claim", json={"waitSeconds": 2}, headers={"Authorization": f"Bearer {token}"})
+        assert claim.status_code == 204
+        assert time.monotonic() - began > 1.8
+        assert checkout.browser.get("/static/site/site.js").status_code == 200
+        address = f"ws://127.0.0.1:{checkout.port}/v0/runners/box/channel"
+        with connect(address, additional_headers={"Authorization": f"Bearer {key}"}, proxy=None) as channel:
+            channel.send(json.dumps({"event": "ready", "poll_timeout": 1}))
+            assert json.loads(channel.recv(60))["event"] == "no_job"
+            if "--noreload" not in flags:
+                (checkout.folder / "config" / "urls.py").touch()
+                with pytest.raises(ConnectionClosedOK):
+                    channel.recv(60)
+                until(lambda log=log: log.read_text().count("Starting development server") == 2, 100, pause=0.2)
+                assert checkout.browser.get("/api/v1/health").status_code == 200
+
+        assert checkout.interrupt() == 0
+        assert '"POST /api/v1/runner/jobs/claim HTTP/1.1" 204' in log.read_text()
+        assert "Traceback" not in log.read_text()
 
 
 def test_production_names_all_that_it_lacks_at_once(checkout, own_postgresql):
