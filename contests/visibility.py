@@ -238,6 +238,12 @@ def counting_result(sent: ContestSubmission) -> Result | None:
     return getattr(counting_job(sent), "result", None) if sent.result_id else None
 
 
+def shown_metrics(sent: ContestSubmission) -> list[tuple[str, float]]:
+    """Return the metrics of the verdict that counts, if that verdict is shown."""
+    result = counting_result(sent)
+    return result.metric_pairs if result and shows_verdict(sent) else []
+
+
 def unjudgeable_because(job: Job | None) -> str | None:
     """Return the sentence with which a runner said that no runner can judge this attempt; None if none said so."""
     return job.unjudgeable_because if job else None

@@ -19,6 +19,7 @@ from contests.api.changes import change_if_confirmed
 from contests.errors import ProblemUnknown
 from contests.pools.routing import configure
 from contests.problems import packages, trials
+from contests.problems.metric_bounds import validate_bounds
 from contests.problems.review import mark_checked
 from contests.problems.same_judging import outdated_in
 from judging.api.base import actor
@@ -37,6 +38,8 @@ MOST_TRIES = 10_000
 @extend_schema_field(OpenApiTypes.OBJECT)
 class ConfigMember(serializers.Field):
     """A problem's configuration: a JSON object, or in a form its text."""
+
+    default_validators = [validate_bounds]
 
     def to_internal_value(self, data: Any) -> str:
         try:

@@ -21,7 +21,7 @@ from contests.scoreboard.outside_time import ids_outside_time
 from contests.situations.scores import records_of
 from contests.standings.late import Lateness
 from contests.standings.points import Problem
-from contests.visibility import counting_job, shows_verdict, unjudgeable_because
+from contests.visibility import counting_job, shown_metrics, shows_verdict, unjudgeable_because
 from judging.api.documents import AttemptDocument, Document, Judged
 from judging.api.fields import Instant
 from judging.health.why_waiting import WAITS_FOR
@@ -150,6 +150,10 @@ class SubmissionDocument(Judged):
     def judged(self, instance: ContestSubmission) -> ContestSubmission | None:
         """Return the submission itself; an excluded one has no verdict unless it is practice."""
         return instance if shows_verdict(instance) else None
+
+    def get_metrics(self, instance: ContestSubmission) -> dict[str, float] | None:
+        """Beside the verdict: the numbers that its runner measured."""
+        return dict(shown_metrics(instance)) or None
 
     def get_points(self, sent: ContestSubmission) -> float | None:
         """Present where points decide the ranking: what the score gives now, after any deduction for late work."""

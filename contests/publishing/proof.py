@@ -148,7 +148,7 @@ def reports_of(jobs: list[str]) -> dict[str, dict[str, str]]:
     """
     results = Result.objects.filter(job__in=[UUID(job) for job in jobs]).order_by("job")
     found = [row for row in results if row.salt or row.documents != BLANK_DOCUMENTS]
-    return {str(row.job_id): dict(zip(DOCUMENTS, public_documents(row.documents, row.salt), strict=True)) for row in found}
+    return {str(row.job_id): dict(zip(DOCUMENTS, public_documents(row.documents, row.salt, row.metrics), strict=True)) for row in found}
 
 
 def _recorded_at(publication: Publication) -> datetime:

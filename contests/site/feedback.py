@@ -11,6 +11,7 @@ from contests.standings.points import Problem
 from contests.submissions.details import Test
 from contests.submissions.feedback import feedback_on
 from contests.submissions.short_messages import in_readers_language
+from contests.visibility import shown_metrics
 from judging.models import Job
 
 
@@ -23,6 +24,7 @@ def feedback_of(viewer: Viewer, sent: ContestSubmission, problem: Problem | None
     return {
         "compiler": in_readers_language(told.compiler),
         "subtasks": told.subtasks if shows_subtasks else (),
+        "metrics": shown_metrics(sent),
         "has_points": told.has_points,
         "tests": told.tests,
         "tests_by_subtask": shows_subtasks and report.allowed.tests and len(report.subtasks) > 1,

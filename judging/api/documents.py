@@ -106,6 +106,7 @@ class Judged(Document):
     verdict = serializers.SerializerMethodField()
     score = serializers.SerializerMethodField()
     maxScore = serializers.SerializerMethodField()
+    metrics = serializers.SerializerMethodField()
 
     def judged(self, instance: Any) -> Any:
         """Return what has the verdict and the scores; None without a verdict that counts."""
@@ -115,6 +116,10 @@ class Judged(Document):
         """The runner's word, while it counts."""
         verdict = getattr(self.judged(instance), "verdict", None) or None
         return self.context.get("simpler_verdicts", {}).get(verdict, verdict)
+
+    def get_metrics(self, instance: Any) -> dict[str, float] | None:
+        """Beside the verdict: the numbers that its runner measured."""
+        return dict(getattr(self.judged(instance), "metric_pairs", ())) or None
 
     def get_score(self, instance: Any) -> float | None:
         """Points, if the problem's type gives any and the contest's level of feedback shows them."""

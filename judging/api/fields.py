@@ -172,6 +172,10 @@ class Opaque(Strict):
         return Raw(value.encode()) if value else None
 
 
+class Metrics(Opaque):
+    """Its text as it was sent, which cannot fail a request."""
+
+
 class Instant(serializers.DateTimeField):
     """UTC, `Z`, and always six fractional digits: clients compare them as text."""
 

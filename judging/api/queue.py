@@ -46,6 +46,10 @@ class JobDocument(AttemptDocument):
     output = Opaque(help_text="Of a run on the channel: `results`, and `error` if it failed. Lists do not tell.")
     outputUnavailable = serializers.BooleanField(source="lacks_output", required=False, help_text="The storage does not answer.")
 
+    def get_reason(self, job: Job) -> str | None:
+        """Why it came back or ended, or why its metrics were not kept."""
+        return super().get_reason(job) or getattr(self.judged(job), "failure_reason", "") or None
+
     def get_pools(self, job: Job) -> list[str] | None:
         """While it waits: the pools whose runners may take it."""
         return list(job.lane.pools) if job.state == JobState.QUEUED else None

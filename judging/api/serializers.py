@@ -13,10 +13,26 @@ from rest_framework import serializers
 from rest_framework.fields import empty
 
 from judging import json_documents, queue
-from judging.api.fields import Count, Flag, Id, Instant, List, Number, Opaque, Sha256, StorableText, Text, Texts, WholeNumber, finite
+from judging.api.fields import (
+    Count,
+    Flag,
+    Id,
+    Instant,
+    List,
+    Metrics,
+    Number,
+    Opaque,
+    Sha256,
+    StorableText,
+    Text,
+    Texts,
+    WholeNumber,
+    finite,
+)
 from judging.errors import BatchSize, ChecksumMismatch, FileRequired, FileTooMany
 from judging.files import SentFile
 from judging.queue.long_jobs import gives_way
+from judging.queue.metrics import reported_metrics
 from judging.rules.states import JobState
 from judging.text import storable
 from runners.condition import room_mib
@@ -42,7 +58,7 @@ class RequestSerializer(serializers.Serializer):
             # Null is the same as a member that is left out.
             if values.get(field.source) is None and field.default is not empty:
                 values[field.source] = field.get_default()
-            if isinstance(field, Opaque):
+            if isinstance(field, Opaque) and not isinstance(field, Metrics):
                 written = values.get(field.source)
                 values[field.source] = json_documents.compact(written, most_bytes=field.most_bytes())
         return values
@@ -286,6 +302,7 @@ class ReportSerializer(HeldLeaseSerializer):
     runnerVersion = StorableText(source="runner_version", max_length=64, default="")
     extra = Opaque(most_bytes=lambda: settings.LIMITS.extra_bytes, help_text="At most 2 KiB, public on boards.")
     props = Opaque(most_bytes=lambda: settings.LIMITS.opaque_bytes, help_text="At most 256 KiB, for this participant.")
+    metrics = Metrics(help_text="Up to 32 finite numbers by name. They cannot fail the report.")
     files = List(
         child=RunnerAttachmentSerializer(),
         first=lambda: settings.LIMITS.batch_items,
@@ -298,6 +315,11 @@ class ReportSerializer(HeldLeaseSerializer):
             attrs["infrastructure_failure"] = True
             # Without a sentence for its author it is an infrastructure failure like any other.
             attrs["unjudgeable"] = bool(attrs["failure_reason"].strip())
+        written = attrs.pop("metrics", None)
+        if not attrs["infrastructure_failure"]:
+            attrs["metrics"], fault = reported_metrics(written)
+            if fault:
+                attrs["failure_reason"] = f"{fault} {attrs['failure_reason']}".strip()
         attrs["room_mib"] = room_mib(attrs.pop("room_bytes"))
         attrs["files"] = tuple((item["name"], item["file"]) for item in attrs["files"])
         return attrs

@@ -18,16 +18,19 @@ MOST_SHOWN = 64 * 1024
 class JsonField(forms.CharField):
     """A JSON object as text. It is kept compact, and an empty one as nothing."""
 
-    def __init__(self, *, label: str, help_text: str, rows: int = 3) -> None:
+    def __init__(self, *, label: str, help_text: str, rows: int = 3, **kwargs: Any) -> None:
         widget = UnfoldAdminTextareaWidget({"rows": rows, "class": "az-json", "spellcheck": "false"})
-        super().__init__(label=label, help_text=help_text, required=False, widget=widget)
+        super().__init__(label=label, help_text=help_text, required=False, widget=widget, **kwargs)
 
     def clean(self, value: Any) -> str:
-        text = super().clean(value)
+        """Validators get only what is a JSON object."""
+        text = self.to_python(value)
         try:
-            return compact(text, most_bytes=settings.LIMITS.opaque_bytes) if text else ""
+            stored = compact(text or None, most_bytes=settings.LIMITS.opaque_bytes)
         except Refusal as refusal:
             raise forms.ValidationError(refusal.detail) from refusal
+        self.run_validators(stored)
+        return stored
 
 
 @dataclass(frozen=True, slots=True)

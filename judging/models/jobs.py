@@ -356,6 +356,8 @@ class Result(models.Model):
     salt = models.CharField(max_length=32, default="", db_default="", editable=False)
     """judging/ledger/salts.py explains it."""
     created_at = models.DateTimeField()
+    metrics = models.TextField(blank=True, default="", db_default="")
+    """Numbers by name, as compact JSON or empty. Beside a verdict, `failure_reason` says why they were not kept."""
 
     class Meta:
         constraints = [
@@ -374,6 +376,11 @@ class Result(models.Model):
     def documents(self) -> tuple[str, str, str, str]:
         """Return what it holds besides verdict and scores."""
         return self.failure_reason, self.runner_version, self.extra, self.props
+
+    @property
+    def metric_pairs(self) -> list[tuple[str, float]]:
+        """Return names and numbers. In a template, a metric called `items` would hide a dictionary's method."""
+        return list(read_object(self.metrics).items())
 
     @property
     def slowest_ms(self) -> int | None:

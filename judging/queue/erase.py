@@ -52,8 +52,8 @@ def _erase_content(locked: LockedThread, submission: UUID, *, by: str, proving: 
     locked.write()
     results.filter(job__in=[UUID(job) for job in blanked]).update(**dict(zip(DOCUMENTS, BLANK_DOCUMENTS, strict=True)))
     for result in results.exclude(salt=""):
-        public = public_documents(result.documents, result.salt)
-        results.filter(id=result.id).update(salt="", **dict(zip(DOCUMENTS, public, strict=True)))
+        public = public_documents(result.documents, result.salt, result.metrics)
+        results.filter(id=result.id).update(salt="", metrics="", **dict(zip(DOCUMENTS, public, strict=True)))
     Submission.objects.filter(id=submission).update(props="", salt="")
     Delivery.objects.filter(job__submission=submission).update(runs=None)
     return _delete_files([submission])

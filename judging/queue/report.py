@@ -39,7 +39,7 @@ class _EitherOrder(type):
 
 @dataclass(frozen=True, slots=True)
 class Report(metaclass=_EitherOrder):
-    """A runner's report on a delivery. `extra` and `props` are compact JSON or empty, and their size is checked already.
+    """A runner's report on a delivery. `extra`, `props` and `metrics` are compact JSON or empty, and are checked already.
 
     `unjudgeable` says of an infrastructure failure that no runner can ever judge the job as it is; `failure_reason` is then a
     sentence for its author.
@@ -58,6 +58,7 @@ class Report(metaclass=_EitherOrder):
     props: str = ""
     files: tuple[tuple[str, UUID | None], ...] = ()
     room_mib: int | None = None
+    metrics: str = ""
 
     @property
     def judged(self) -> bool:
@@ -75,7 +76,7 @@ def data_of(said: Report, *, token: UUID, result: UUID, salt: str, verdict: str,
         "verdict": verdict,
         "score": _written(said.score) if judged else None,
         "max_score": _written(said.max_score) if judged else None,
-        "documents": documents_digest(*public_documents(documents_of(said), salt)),
+        "documents": documents_digest(*public_documents(documents_of(said), salt, said.metrics)),
     }
     return data | {"unjudgeable": True} if said.unjudgeable else data
 
@@ -115,6 +116,7 @@ def result_of(locked: LockedThread, row: JobRow, said: Report, *, verdict: str) 
         runner_version=runner_version,
         extra=extra,
         props=props,
+        metrics=said.metrics,
         salt=new_salt(),
         created_at=locked.at,
     )
@@ -125,7 +127,7 @@ def store(locked: LockedThread, result: Result) -> None:
     locked.also_run(STORE, [getattr(result, field.attname) for field in _FIELDS])
 
 
-AT_ONCE = f"SELECT * FROM judge_report({', '.join(['%s'] * 13)})"
+AT_ONCE = f"SELECT * FROM judge_report({', '.join(['%s'] * 14)})"
 """The gate, the result, its record and the thread's next head: one statement, which is its own transaction."""
 COUNT = "UPDATE runners_runner SET jobs_done = jobs_done + 1 WHERE id = %s"
 
@@ -190,7 +192,7 @@ def _at_once(job: UUID, said: Report, *, token: UUID | None, runner: UUID) -> Re
     result, documents, salt = new_id(), documents_of(said), new_salt()
     data = data_of(said, token=token, result=result, salt=salt, verdict=verdict, judged=True, reason=None)
     scores = stored_score(said.score), stored_score(said.max_score)
-    values = [job, token, runner, result, verdict, *scores, *documents, salt, canonical(data).decode()]
+    values = [job, token, runner, result, verdict, *scores, *documents, salt, canonical(data).decode(), said.metrics]
     with one_statement(), prepared_cursor() as cursor:
         cursor.execute(AT_ONCE, values)
         answer, submission, fresh, problem_type, external, pools = cursor.fetchone()

@@ -8,6 +8,7 @@ import msgspec
 
 from judging import json_documents
 from judging.errors import Refusal
+from judging.queue.metrics import reported_metrics
 from judging.rules.limits import Limits
 from judging.rules.run_output import Iteration, Output
 
@@ -24,6 +25,9 @@ class Verdict:
     max_score: float | None = None
     extra: str = ""
     props: str = ""
+    metrics: str = ""
+    failure_reason: str = ""
+    """Why the metrics were not kept."""
 
 
 class Unreadable(ValueError):
@@ -92,7 +96,8 @@ def _report(members: dict[str, str], limits: Limits) -> Verdict:
         props = json_documents.compact(members.get("props"), most_bytes=limits.opaque_bytes)
     except Refusal as refused:
         raise Unreadable(refused.detail) from refused
-    return Verdict(verdict=verdict, score=score, max_score=most, extra=extra, props=props)
+    metrics, fault = reported_metrics(members.get("metrics"))
+    return Verdict(verdict, score, most, extra=extra, props=props, metrics=metrics, failure_reason=fault)
 
 
 def _score(members: dict[str, str], name: str) -> float | None:

@@ -10,7 +10,7 @@
 -- claim.sql explains the planner's settings.
 CREATE OR REPLACE FUNCTION judge_report(
     p_job uuid, p_token uuid, p_runner uuid, p_result uuid, p_verdict text, p_score double precision, p_max_score double precision,
-    p_failure_reason text, p_runner_version text, p_extra text, p_props text, p_salt text, p_data text)
+    p_failure_reason text, p_runner_version text, p_extra text, p_props text, p_salt text, p_data text, p_metrics text DEFAULT '')
 RETURNS TABLE (answer text, submission uuid, fresh boolean, problem_type varchar, external boolean, pools varchar[])
 LANGUAGE plpgsql VOLATILE SET enable_seqscan = off SET jit = off AS $$
 DECLARE
@@ -55,9 +55,9 @@ BEGIN
     INSERT INTO judging_ledgerrecord (thread, n, at, v, type, job, actor, data, after, hash)
         VALUES (held.id, held.n + 1, moment, 1, 'reported', p_job, 'runner:' || p_runner, p_data::jsonb, after, chained);
     INSERT INTO judging_result (id, token, job_id, submission_id, attempt, runner_id, verdict, score, max_score,
-            infrastructure_failure, failure_reason, runner_version, extra, props, salt, created_at)
+            infrastructure_failure, failure_reason, runner_version, extra, props, metrics, salt, created_at)
         VALUES (p_result, p_token, p_job, r.submission_id, r.attempt, p_runner, p_verdict, p_score, p_max_score,
-            false, p_failure_reason, p_runner_version, p_extra, p_props, p_salt, moment);
+            false, p_failure_reason, p_runner_version, p_extra, p_props, p_metrics, p_salt, moment);
     UPDATE judging_job j SET
         n = held.n + 1, closed_at_seq = held.n + 1, state = 'completed', finished_at = moment, admitted = true, reason = NULL,
         token = NULL, runner_id = NULL, claimed_at = NULL, lease_until = NULL, granted = NULL, heard = false, channel = false,

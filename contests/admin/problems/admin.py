@@ -26,6 +26,7 @@ from contests.pools import routing
 from contests.problems import hidden_output
 from contests.problems import packages as problem_packages
 from contests.problems.limits import limits_of
+from contests.problems.metric_bounds import validate_bounds
 from judging.health import queries
 from judging.markup.json_preview import JsonField
 from judging.models import ProblemVersion, present_version
@@ -37,7 +38,12 @@ ROUND, PROBLEM = "round", "problem"
 class AssignmentForm(MergingModelForm):
     """Everything about a problem of a contest, with its configuration as JSON."""
 
-    config = JsonField(label="Configuration", help_text="A JSON object laid over the package's own configuration, or nothing.", rows=12)
+    config = JsonField(
+        label="Configuration",
+        help_text="A JSON object laid over the package's own configuration, or nothing.",
+        rows=12,
+        validators=[validate_bounds],
+    )
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)

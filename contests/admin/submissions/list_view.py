@@ -16,11 +16,13 @@ from contests.admin.submissions.rows import rows_of, with_test_names
 from contests.models import Activity, Assignment, Participant
 from contests.models.letters import named
 from contests.models.submissions import ContestSubmissionQuerySet
+from contests.problems.metric_bounds import beyond_bounds
 from contests.scoreboard.board import board_of
 from contests.site.submissions import VERDICTS
 from contests.site.viewer import Viewer
 from contests.standings.compute import ACCEPTED
 from contests.visibility import PAGE, page_before, submissions_in
+from judging.models import Lane
 from judging.rules.states import OPEN, JobState
 
 NUMBER = re.compile(r"[sS]?([0-9]{1,18})")
@@ -31,6 +33,7 @@ KINDS = {
     "accepted": "Accepted",
     "rejected": "Rejected",
     "manual": "Set by hand",
+    "beyond": "Beyond a bound",
 } | {verdict: verdict for verdict in VERDICTS}
 _FILTERS = {
     "open": Q(verdict=None, state__in=sorted(OPEN)),
@@ -82,6 +85,8 @@ def narrowed(viewer: Viewer, request: HttpRequest) -> ContestSubmissionQuerySet:
         found = found.filter(lane__in=Assignment.objects.filter(named(problem), round__activity=viewer.contest).values("lane"))
     if words := chosen.get("q"):
         found = found.filter(_fits(viewer.contest, words))
+    if chosen.get("kind") == "beyond":
+        found = found.filter(beyond_bounds(Lane.objects.filter(assignment__round__activity=viewer.contest)))
     return found.filter(_FILTERS.get(chosen.get("kind", ""), Q()), MoreFilters(chosen, viewer.contest).condition())
 
 

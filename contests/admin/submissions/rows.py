@@ -1,12 +1,14 @@
 """Submissions as rows that people can say on the radio: number, team, problem, time, verdict."""
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
+from uuid import UUID
 
 from contests.admin.submissions.verdicts import Shown, state_of
 from contests.models import ContestSubmission, disqualification_of
 from contests.problems.failed_tests import ReportedTest
+from contests.problems.metric_bounds import bounds_of
 from contests.problems.same_judging import outdated_among
 from contests.scoreboard.board import Balloon, Board
 from contests.scoreboard.outside_time import Outside, outside_time
@@ -15,6 +17,7 @@ from contests.standings.compute import Submission as Sent
 from contests.standings.late import Lateness
 from contests.submissions.evidence import names_of_tests
 from contests.visibility import counting_result
+from judging.models import Lane
 
 
 @dataclass(frozen=True, slots=True)
@@ -35,6 +38,8 @@ class Row:
     lateness: Lateness | None
     is_outdated: bool = False
     """Its verdict is from tests that have been replaced."""
+    breaches: Sequence[str] = ()
+    """Its metrics that are beyond their bounds, in words."""
 
 
 def rows_of(submissions: Iterable[ContestSubmission], board: Board, *, now: datetime) -> list[Row]:
@@ -42,6 +47,7 @@ def rows_of(submissions: Iterable[ContestSubmission], board: Board, *, now: date
     balloons = {balloon.id: balloon for balloon in board.balloons}
     submissions = list(submissions)
     outdated = outdated_among(submissions)
+    breaches = _breaches(submissions)
     rows = []
     for sent in submissions:
         lane = str(sent.lane_id)
@@ -60,9 +66,23 @@ def rows_of(submissions: Iterable[ContestSubmission], board: Board, *, now: date
             outside=outside_time(sent, board.rules, board.start),
             lateness=sent.lateness(board.rules, board.start),
             is_outdated=sent.id in outdated,
+            breaches=breaches.get(sent.id, ()),
         )
         rows.append(row)
     return rows
+
+
+def _breaches(submissions: list[ContestSubmission]) -> dict[UUID, list[str]]:
+    results = {sent: counting_result(sent) for sent in submissions}
+    measured = {sent: dict(result.metric_pairs) for sent, result in results.items() if result and result.metrics}
+    if not measured:
+        return {}
+    bounds = bounds_of(Lane.objects.filter(id__in={sent.lane_id for sent in measured}))
+    found = {}
+    for sent, metrics in measured.items():
+        breaches = (bound.breach(metrics) for bound in bounds.get(sent.lane_id, ()))
+        found[sent.id] = [breach for breach in breaches if breach]
+    return found
 
 
 def with_test_names(rows: list[Row]) -> list[Row]:

@@ -10,6 +10,7 @@ from contests.admin.shared.part_field import PartField, asks_for_part
 from contests.errors import PackageRefused
 from contests.importing.drops.receiving import Upload, receive
 from contests.models import Drop, DropPurpose
+from contests.problems.metric_bounds import validate_bounds
 from contests.problems.own_types import TYPE_LENGTH, validate_new_type
 from contests.problems.packages import TITLE_LENGTH
 from contests.site.wording import worded
@@ -37,6 +38,7 @@ class OwnTypeForm(ActionForm):
     )
     config = JsonField(
         label="Configuration",
+        validators=[validate_bounds],
         help_text='Optional. A JSON object for the judge, such as {"languages": ["sql"]}.',
     )
 

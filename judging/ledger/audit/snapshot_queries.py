@@ -46,7 +46,7 @@ FROM judging_delivery d LEFT JOIN judging_job j ON j.id = d.job_id WHERE {_THREA
 RESULTS = """
 SELECT uuid_send(s.thread_id), uuid_send(r.id), uuid_send(r.token), uuid_send(r.job_id), uuid_send(r.submission_id),
     r.attempt, uuid_send(r.runner_id), r.verdict, r.score, r.max_score,
-    r.infrastructure_failure, r.failure_reason, r.runner_version, r.extra, r.props, r.salt, r.created_at
+    r.infrastructure_failure, r.failure_reason, r.runner_version, r.extra, r.props, r.metrics, r.salt, r.created_at
 FROM judging_result r JOIN judging_submission s ON s.id = r.submission_id WHERE s.thread_id {} ORDER BY s.thread_id
 """
 
@@ -105,8 +105,8 @@ def _delivery(row: tuple[Any, ...]) -> Delivery:
 
 
 def _judgement(row: tuple[Any, ...]) -> Judgement:
-    _, key, token, job, submission, attempt, runner, verdict, score, most, failed, *documents, salt, created_at = row
+    _, key, token, job, submission, attempt, runner, verdict, score, most, failed, *documents, metrics, salt, created_at = row
     keys = (id_of_bytes(key), id_of_bytes(token), id_of_bytes(job), id_of_bytes(submission), attempt, _id(runner), verdict)
     scores = (None if score is None else repr(score), None if most is None else repr(most))
-    values: list[Any] = [*keys, *scores, failed, documents_digest(*public_documents(tuple(documents), salt)), created_at]
+    values: list[Any] = [*keys, *scores, failed, documents_digest(*public_documents(tuple(documents), salt, metrics)), created_at]
     return Judgement(*values)

@@ -134,6 +134,7 @@ RESULT_COLUMNS = [
     ("extra", "'{}'", "documents"),
     ("props", "'{}'", "documents"),
     ("runner_version", "'9'", "documents"),
+    ("metrics", "'{}'", "documents"),
     ("failure_reason", "'none'", "documents"),
     ("runner_id", NOBODY, "runner"),
     ("token", NOBODY, "token"),

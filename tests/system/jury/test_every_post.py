@@ -328,6 +328,10 @@ def _problems(jury: Operating) -> None:
         calls.row(1, input="twice(1)", output="2").row(2, input="twice(2)", output="4").save()
     jury.send("contests_assignment_renew", Assignment.objects.get(problem__title="Calls"))
 
+    riddle = SimpleUploadedFile("riddle.txt", b"echo")
+    jury.send("contests_activity_add_own_type", contest, problem_type="riddle@1", package=riddle, part=jury.cup.later.id)
+    run_tasks()
+
     drop_from_page(client, contest, {"late.zip": archive(problem("Late"))}, part=jury.cup.later.id)
     waiting = Drop.objects.get(name="late.zip")
     jury.press("jury_drop_cancel", waiting.id)
