@@ -432,7 +432,7 @@ FOR_RUNNERS = switch("ASSIZE_FOR_RUNNERS")
 # ever waits for a client. Submissions get as many again as `pages`. While all of ASSIZE_DB_POOL_MAX are in use, a thread waits.
 SERVER_THREADS = {
     name: number(f"ASSIZE_THREADS_{name.upper()}", default)
-    for name, default in {"calls": 7, "again": 3, "files": 4, "pages": 3, "logins": 2, "ticks": 1}.items()
+    for name, default in {"calls": 7, "again": 3, "files": 4, "pages": 3, "logins": 2}.items()
 }
 
 # ASSIZE_CHANNEL_KEY_PREFIX: what keys of the runner channel begin with. Existing clients insist on this one.

@@ -9,7 +9,8 @@ from django.utils.safestring import SafeString
 
 from config.shared.hooks import StartupHook
 from contests.models import Activity
-from judging.health.alerts import Alert, Mend
+from judging.health.alerts import Alert, Kind, Mend, source
+from judging.health.survey import Survey
 
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
@@ -86,9 +87,13 @@ def troubles_of(contest: Activity | None, now: datetime) -> list[Trouble]:
     return [trouble for find in TROUBLES for trouble in find(contest, now)]
 
 
-def alerts_of_contests(now: datetime) -> Iterator[Alert]:
-    for trouble in troubles_of(None, now):
-        key, words = f"trouble {trouble.matter}", trouble.bold
+TROUBLE = Kind("trouble", Mend.CONTEST, "a-problem-cannot-be-judged-or-run")
+
+
+@source("the contests' problems", TROUBLE)
+def alerts_of_contests(survey: Survey) -> Iterator[Alert]:
+    for trouble in troubles_of(None, survey.now):
+        subject, words = trouble.matter, trouble.bold
         if trouble.where is not None:
-            key, words = f"{key} {trouble.where.id}", f"{trouble.where}: {words}"
-        yield Alert(key, words, trouble.rest, trouble.mend, red=trouble.red, address=trouble.address)
+            subject, words = f"{subject} {trouble.where.id}", f"{trouble.where}: {words}"
+        yield Alert(TROUBLE, words, trouble.rest, subject, trouble.mend, red=trouble.red, address=trouble.address)

@@ -48,11 +48,11 @@ def _restore_pruned() -> str:
     return f"{restored} pruned jobs restored from the audit log" if restored else ""
 
 
-PERIODIC.add(Periodic(Every.SWEEP, delete_old_logins))
-PERIODIC.add(Periodic(Every.SWEEP, set_measured_limits))
-PERIODIC.add(Periodic(Every.MINUTE, prepare_statements))
-PERIODIC.add(Periodic(Every.MINUTE, remove_old_exports))
-PERIODIC.add(Periodic(Every.DAY, _finish_erasing))
-PERIODIC.add(Periodic(Every.DAY, remove_unused_statements))
-PERIODIC.add(Periodic(Every.DAY, remove_old_exports))
-PERIODIC.add(Periodic(Every.DAY, _restore_pruned))
+PERIODIC.add(Periodic(Every.SWEEP, delete_old_logins, "forgetting old logins"))
+PERIODIC.add(Periodic(Every.SWEEP, set_measured_limits, "setting measured time limits"))
+PERIODIC.add(Periodic(Every.MINUTE, prepare_statements, "converting statements"))
+PERIODIC.add(Periodic(Every.MINUTE, remove_old_exports, "removing old exports"))
+PERIODIC.add(Periodic(Every.DAY, _finish_erasing, "deleting files of erased teams"))
+PERIODIC.add(Periodic(Every.DAY, remove_unused_statements, "removing unused statements"))
+PERIODIC.add(Periodic(Every.DAY, remove_old_exports, "pruning old exports"))
+PERIODIC.add(Periodic(Every.DAY, _restore_pruned, "restoring pruned jobs"))

@@ -3,14 +3,17 @@
 from django.conf import settings
 
 from config.shared.admin.side_bar import MENU, Group, MenuEntry
+from config.shared.loop import Loop
 from config.shared.registry import COMPANIONS
 from judging.admin.dashboard import health_mark
-from judging.health.watch import Watcher
+from judging.health.watch import EVERY, Watcher, show_life
 from judging.models import Delivery, Installation, Job, Lane, LedgerRecord
 
 # The runners' own server leaves this to the site and to cron.
 if not settings.FOR_RUNNERS:
-    COMPANIONS.add(Watcher())
+    # At once, or this server's own pages would say that none answers.
+    COMPANIONS.add(Loop("life", EVERY.seconds, show_life, begins_at_once=True))
+    COMPANIONS.add(Loop("watch", EVERY.seconds, Watcher().look))
 
 MENU.add(MenuEntry(Group.JUDGING, 30, "Jobs", "gavel", Job))
 MENU.add(MenuEntry(Group.JUDGING, 35, "Health", "monitoring", Job, route="health", mark=health_mark))

@@ -1,15 +1,44 @@
 """The app's periodic work, and what follows a login. Every command imports this, so keep it light."""
 
+from datetime import timedelta
+
 from config.shared.registry import HASH_RENEWED, PERIODIC, Every, Periodic
 from config.shared.scratch_folders import tidy_data_folder
+from judging.files import collect_unattached
 from judging.health.fleets import time_starts
+from judging.health.ping import ping_if_due
+from judging.health.watch import note_alerts, tell_receivers
 from judging.models.answers import forget_old_answers
 from judging.models.tokens import keep_tokens
-from judging.queue import forget_gone, learn_abilities
+from judging.queue import close_if_drained, forget_gone, learn_abilities, verify, work_off
+from judging.queue.pause_failing import pause_failing
+from judging.queue.process_outcome import process_left_over
+from judging.queue.reap import Swept, end_expired_leases, take_back_orphans
+from judging.queue.rest_lanes import rest_lanes
+from judging.text import many
 
-PERIODIC.add(Periodic(Every.SWEEP, forget_gone))
-PERIODIC.add(Periodic(Every.SWEEP, learn_abilities))
-PERIODIC.add(Periodic(Every.SWEEP, time_starts))
-PERIODIC.add(Periodic(Every.DAY, tidy_data_folder))
-PERIODIC.add(Periodic(Every.DAY, forget_old_answers))
+
+def _remove_uploads() -> str:
+    # An upload that was left is due after a day. Older ones were removed before, or are left to `prune`.
+    removed = collect_unattached(looking_back=timedelta(days=7))
+    return f"{many(removed, 'unused upload')} removed" if removed else ""
+
+
+PERIODIC.add(Periodic(Every.SWEEP, end_expired_leases, "ending expired leases"))
+PERIODIC.add(Periodic(Every.SWEEP, take_back_orphans, "taking jobs from revoked runners"))
+PERIODIC.add(Periodic(Every.SWEEP, lambda: Swept(processed=process_left_over()), "reading results of the channel"))
+PERIODIC.add(Periodic(Every.SWEEP, lambda: Swept(repaired=rest_lanes()), "marking idle queues"))
+PERIODIC.add(Periodic(Every.SWEEP, close_if_drained, "closing a drained site"))
+PERIODIC.add(Periodic(Every.SWEEP, lambda: Swept(paused=pause_failing()), "pausing failing runners"))
+PERIODIC.add(Periodic(Every.SWEEP, lambda: Swept(rejudged=work_off()), "continuing rejudgings"))
+PERIODIC.add(Periodic(Every.SWEEP, lambda: Swept(verified=verify()), "judging jury solutions"))
+PERIODIC.add(Periodic(Every.SWEEP, forget_gone, "forgetting gone members of fleets"))
+PERIODIC.add(Periodic(Every.SWEEP, learn_abilities, "noting what fleets can judge"))
+PERIODIC.add(Periodic(Every.SWEEP, time_starts, "timing the starts of fleets"))
+PERIODIC.add(Periodic(Every.REAP, _remove_uploads, "removing unused uploads"))
+PERIODIC.add(Periodic(Every.WATCH, note_alerts, "finding alerts"))
+PERIODIC.add(Periodic(Every.WATCH, tell_receivers, "sending alerts"))
+PERIODIC.add(Periodic(Every.WATCH, ping_if_due, "sending the ping"))
+PERIODIC.add(Periodic(Every.DAY, tidy_data_folder, "tidying the data folder"))
+PERIODIC.add(Periodic(Every.DAY, forget_old_answers, "forgetting kept answers of the API"))
 HASH_RENEWED.add(keep_tokens)

@@ -48,6 +48,12 @@ def printable(text: str) -> str:
     return "".join(letter if letter.isprintable() else ascii(letter)[1:-1] for letter in text)
 
 
+def error_line(error: BaseException) -> str:
+    """Return an error's class and first line. The database's further lines can quote a row."""
+    first_line = str(error).partition("\n")[0]
+    return cut(storable(f"{type(error).__name__}: {first_line}"), 300)
+
+
 def many(number: int, word: str) -> str:
     """Return how many of what: `1 job`, `2 jobs`."""
     return f"{number} {word}{'' if number == 1 else 's'}"

@@ -114,6 +114,12 @@ def remove_unused(row: Model, *, parts: Iterable[QuerySet[Any]] = ()) -> None:
         raise StillUsed(f"{row} stays, because {' and '.join(kinds)} depend on it.") from error
 
 
+def require_database() -> None:
+    """Raise StorageUnavailable if the database is away. Work that has failed asks this before it tries the next item."""
+    with one_read(), connection.cursor() as cursor:
+        cursor.execute("SELECT 1")
+
+
 def let_go() -> None:
     """Give the database connection back while bytes come or go: a slow client must not keep it from the others."""
     if not connection.in_atomic_block:

@@ -9,13 +9,11 @@ from datetime import datetime, timedelta
 
 from django.conf import settings
 from django.core.files.storage import default_storage
-from django.urls import reverse_lazy
 from django.utils.timesince import timesince
 
-from judging.errors import StorageUnavailable
 from judging.files.blobs import storage
-from judging.health.alerts import Alert, Mend, shortened
-from judging.models import Incident
+from judging.health.alerts import Alert, Kind, Mend, known_alerts, shortened, source
+from judging.health.survey import Survey
 
 LAST_BACKUP = "last-backup"
 LAST_FAILURE = "last-backup-failure"
@@ -35,20 +33,25 @@ def _read(name: str) -> str:
     return ""
 
 
-def alerts_of_backups(now: datetime) -> Iterator[Alert]:
+def _still_no_backup(_subject: str, _survey: Survey) -> str:
+    return "" if last_backup_at() else "No backup has been made."
+
+
+BACKUP = Kind("backup", Mend.BACKUPS, "the-server-is-in-trouble", _still_no_backup, has_own_check=True)
+
+
+@source("backups", BACKUP)
+def alerts_of_backups(survey: Survey) -> Iterator[Alert]:
     """A site that has never made a backup is only reminded, on Health and by `doctor`."""
-    page = reverse_lazy("backups")
-    try:
-        with storage():
-            failure, last = _read(LAST_FAILURE), last_backup_at()
-    except StorageUnavailable:
+    if not survey.has_storage:
         # The storage has an alert of its own, and mends no backup by being away.
-        for known in Incident.objects.filter(key="backup"):
-            yield Alert(known.key, known.headline, known.remedy, Mend.BACKUPS, address=page, cause=known.cause)
+        yield from known_alerts(survey, BACKUP)
         return
+    with storage():
+        failure, last = _read(LAST_FAILURE), last_backup_at()
     if failure:
         remedy = f"Remove the cause, and run “{settings.COMMAND} backup” again."
-        yield Alert("backup", "The last backup failed.", remedy, Mend.BACKUPS, address=page, cause=shortened(failure))
-    elif last is not None and now - last > BACKUP_LATE:
-        headline = f"The last backup is {timesince(last, now, depth=1)} old."
-        yield Alert("backup", headline, REMEDY, Mend.BACKUPS, since=last + BACKUP_LATE, address=page)
+        yield Alert(BACKUP, "The last backup failed.", remedy, cause=shortened(failure))
+    elif last is not None and survey.now - last > BACKUP_LATE:
+        headline = f"The last backup is {timesince(last, survey.now, depth=1)} old."
+        yield Alert(BACKUP, headline, REMEDY, since=last + BACKUP_LATE)

@@ -24,7 +24,7 @@ from judging.health.schema import known_migrations
 # `migrate` and the periodic jobs fill these in an installation that nobody has used.
 _BOOKKEEPING = {
     *("django_migrations", "django_content_type", "auth_permission", "auth_group", "auth_group_permissions"),
-    *("judging_installation", "judging_audit", "judging_feedepoch", "judging_incident", "judging_receiver"),
+    *("judging_installation", "judging_audit", "judging_feedepoch", "judging_incident", "judging_receiver", "judging_reaperstep"),
     *TASK_TABLES,
 }
 _TABLES = "SELECT quote_ident(tablename) FROM pg_tables WHERE schemaname = current_schema() ORDER BY 1"

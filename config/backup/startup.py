@@ -6,4 +6,4 @@ from config.shared.registry import PERIODIC, Every, Periodic
 from judging.health.alerts import ALERTS
 
 ALERTS.add(alerts_of_backups)
-PERIODIC.add(Periodic(Every.DAY, leftovers.remove_from_data_folder))
+PERIODIC.add(Periodic(Every.DAY, leftovers.remove_from_data_folder, "removing unfinished backups"))

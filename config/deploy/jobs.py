@@ -4,11 +4,12 @@ import os
 import time
 
 from config import launch
-from config.standalone.parts import PeriodicJobs
+from config.standalone.parts import SIDE_BY_SIDE, PeriodicJobs
 
 if __name__ == "__main__":
     os.environ.setdefault("DJANGO_SETTINGS_MODULE", "config.settings")
-    jobs = PeriodicJobs(launch.data_folder() / "logs", print)
+    parts = [PeriodicJobs(launch.data_folder() / "logs", print, jobs) for jobs in SIDE_BY_SIDE]
     while True:
-        jobs.check()
+        for part in parts:
+            part.check()
         time.sleep(1)

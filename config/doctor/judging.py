@@ -4,42 +4,40 @@ from collections.abc import Iterator
 
 from django.core import checks
 
-from judging.health.alerts import MAINTENANCE, NO_SERVER, Alert
+from judging.health.alerts import Alert
 from judging.health.coverage import expected_work
 from judging.health.current_alerts import current_alerts
 from judging.health.receivers import addresses
-from judging.health.server_alerts import disk_alerts
+from judging.health.server_alerts import NO_SERVER, disk_alerts
+from judging.health.work_alerts import MAINTENANCE
 from judging.models import Installation, Maintenance
-
-OWN_CHECKS = frozenset({"reaper", "audit", "worker", "backup"})
-"""`doctor` lists these kinds of alert under their own names."""
 
 
 def finding_of(alert: Alert) -> checks.CheckMessage:
     if alert.key == "audit diverged":
         return checks.Error(alert.words, alert.remedy, id="assize.diverged")
-    level = checks.WARNING if alert.red or alert.kind in OWN_CHECKS else checks.INFO
+    level = checks.WARNING if alert.red or alert.kind.has_own_check else checks.INFO
     if alert.stops_contest and not _is_chosen(alert):
         level = checks.ERROR
-    return checks.CheckMessage(level, alert.words, alert.remedy, id=f"assize.{alert.kind}")
+    return checks.CheckMessage(level, alert.words, alert.remedy, id=f"assize.{alert.kind.name}")
 
 
 def _is_chosen(alert: Alert) -> bool:
     """An operator runs `doctor` during an upgrade, with the site closed or stopped."""
-    if alert.key == NO_SERVER:
+    if alert.kind is NO_SERVER:
         is_open = Installation.read().level == Maintenance.OPEN
         return not (is_open and any(work.is_running for work in expected_work()))
-    return alert.key == MAINTENANCE
+    return alert.kind is MAINTENANCE
 
 
 def check_kind(kind: str) -> list[checks.CheckMessage]:
-    return [finding_of(alert) for alert in current_alerts() if alert.kind == kind]
+    return [finding_of(alert) for alert in current_alerts() if alert.kind.name == kind]
 
 
 def check_judging() -> Iterator[checks.CheckMessage]:
     of_this_disk = {alert.key for alert in disk_alerts()}
     for alert in current_alerts():
-        if alert.kind not in OWN_CHECKS and alert.key not in of_this_disk:
+        if not alert.kind.has_own_check and alert.key not in of_this_disk:
             yield finding_of(alert)
     for address in addresses():
         if not address.name:

@@ -17,6 +17,7 @@ from config.disk import least_room
 from config.doctor.judging import finding_of
 from judging.files.blobs import blob_name, local_path
 from judging.health.server_alerts import disk_alerts
+from judging.health.survey import Survey
 from judging.models import StoredFile
 
 LOW_BYTES = 2 * 1024**3
@@ -65,7 +66,7 @@ def check_files() -> Iterator[checks.CheckMessage]:
 
 
 def check_backup() -> Iterator[checks.CheckMessage]:
-    if alerts := list(history.alerts_of_backups(timezone.now())):
+    if alerts := list(history.alerts_of_backups.find(Survey(timezone.now()))):
         yield from map(finding_of, alerts)
     elif history.last_backup_at() is None:
         yield checks.Warning("No backup has been made.", history.REMEDY, id="assize.backup")

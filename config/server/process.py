@@ -2,13 +2,11 @@
 
 import asyncio
 import gc
-import random
 import signal
 import sys
 import threading
 from collections.abc import Callable, Iterable
 from contextlib import suppress
-from datetime import timedelta
 from functools import partial
 from types import FrameType
 from typing import Any
@@ -18,14 +16,14 @@ from django.db import connections
 from django.urls import get_resolver
 from django.utils.module_loading import import_string
 
+from config.server import ticker
 from config.server.admission import Admission
 from config.server.long_poll import LongPoll
 from config.server.mass_writing import Updates
 from config.server.threads import Pools, in_thread, run_verb
-from config.server.ticker import UPKEEP_SECONDS
 from config.server.transfers import Transfers
 from config.server.wsgi_request import Wsgi
-from config.shared.registry import COMPANIONS, SERVICES, WARM_UP, Every
+from config.shared.registry import COMPANIONS, SERVICES, WARM_UP, Companion
 from judging.notify import Event, Hub, Listener, attach
 
 COLLECTING = (5_000, 2, 200)
@@ -67,7 +65,7 @@ class ServerProcess:
 
     def __init__(self, app: Wsgi, *, client_of: str, sweep: str, undo: str) -> None:
         self.app = app
-        self._sweep = sweep
+        self._companions: list[Companion] = [*ticker.loops(sweep), *COMPANIONS]
         self.pools = Pools.start()
         self.admission = Admission(settings.SERVER_THREADS["pages"], self.pools.submissions.is_busy)
         self.transfers = Transfers(import_string(client_of), disk=self.pools.files)
@@ -82,8 +80,6 @@ class ServerProcess:
             undo=lambda job, token: run_verb(undo, job, token=token),
         )
         self.services = [make(self) for make in SERVICES]
-        self._ticker = self.hub.loop.create_task(self._tick())
-        self._upkeep = self.hub.loop.create_task(self._keep_up())
         self.warming_up = self.hub.loop.create_task(self.warm_up())
 
     def holder_of(self, subscription: Any) -> Any:
@@ -99,7 +95,7 @@ class ServerProcess:
         take_turns()
         attach(self.hub)
         self.listener.start()
-        for companion in COMPANIONS:
+        for companion in self._companions:
             companion.start()
         _heed(lambda: self.hub.loop.call_soon_threadsafe(self.hub.stop))
 
@@ -113,28 +109,12 @@ class ServerProcess:
     async def end(self) -> None:
         """Let go of everything; waits have been answered by now."""
         self.hub.stop()
-        self._ticker.cancel()
-        self._upkeep.cancel()
         self.warming_up.cancel()
         await self.listener.close()
         attach(None)
-        for companion in COMPANIONS:
+        for companion in self._companions:
             await asyncio.to_thread(companion.stop)
         self.pools.stop()
-
-    async def _tick(self) -> None:
-        """Sweep every few seconds: the ticker is the speed, cron the guarantee."""
-        period = float(settings.TICKER_SECONDS)
-        while period > 0:
-            # The processes of a machine start together and need not sweep together.
-            await asyncio.sleep(random.uniform(0.75, 1.25) * period)
-            await self.updates.let_pass()
-            await self.hub.loop.run_in_executor(self.pools.ticks, run_verb, self._sweep, timedelta(seconds=period))
-
-    async def _keep_up(self) -> None:
-        while settings.TICKER_SECONDS:
-            await asyncio.sleep(random.uniform(0.75, 1.25) * UPKEEP_SECONDS)
-            await self.hub.loop.run_in_executor(self.pools.files, run_verb, "judging.queue.periodic.run_periodic", Every.MINUTE)
 
 
 def warm_up() -> None:

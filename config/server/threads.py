@@ -31,7 +31,7 @@ SUBMISSIONS = re.compile(r"/contests/[^/]+/submit|/api/.+/submissions/?")
 """Where the teams' form and the APIs take a submission, by POST."""
 
 # Each thread may hold one connection while it works; settings.SERVER_THREADS says how many there are of each kind.
-THREADS = ("calls", "again", "files", "pages", "logins", "ticks")
+THREADS = ("calls", "again", "files", "pages", "logins")
 
 
 class Pool(ThreadPoolExecutor):
@@ -67,7 +67,6 @@ class Pools:
     pages: ThreadPoolExecutor
     submissions: Pool
     logins: ThreadPoolExecutor
-    ticks: ThreadPoolExecutor
     health: ThreadPoolExecutor
     shared: ThreadPoolExecutor
 

@@ -38,6 +38,10 @@ class Every(Enum):
     """Every minute in a server, and with `reap`."""
     DAY = auto()
     """With `prune`."""
+    REAP = auto()
+    """Only with `reap`."""
+    WATCH = auto()
+    """Every ten seconds in a server, and at the end of `reap`."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -49,13 +53,17 @@ class JobsRemoved:
 
 @dataclass(frozen=True, slots=True)
 class Periodic:
-    """Work that must be safe to run in several processes at once. If daily work returns a sentence, `prune` prints that."""
+    """A step that must be safe to run in several processes at once. It can return a sentence on what it did.
+
+    `name` completes "The reaper failed at …".
+    """
 
     every: Every
     work: Callable[[], object]
+    name: str = ""
 
     def __str__(self) -> str:
-        return f"{self.work.__module__}.{self.work.__name__}"
+        return self.name or f"{self.work.__module__}.{getattr(self.work, '__name__', 'work')}"
 
 
 PERIODIC = StartupHook[Periodic]()

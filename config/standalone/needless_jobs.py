@@ -6,10 +6,12 @@ from django.db import connection
 
 from config.db_backend.call import limited
 from config.shared.database import Clock
+from config.shared.registry import PERIODIC, Every
 from judging.errors import StorageBusy, StorageUnavailable
 from judging.ledger.audit import Scope, newest_mark
 from judging.ledger.audit.unique_ids import guards
 from judging.models import AuditScope, Installation
+from judging.queue.step_runs import failing_steps
 from judging.transactions import one_read
 
 LATELY = timedelta(seconds=30)
@@ -27,6 +29,8 @@ def is_needless(job: str) -> bool:
 
 
 def _servers_are_on_time() -> bool:
+    if failing_steps(step for step in PERIODIC if step.every is not Every.DAY):
+        return False
     since = Clock() - LATELY
     return Installation.objects.filter(last_server_at__gt=since, last_sweep_at__gt=since, last_watch_at__gt=since).exists()
 

@@ -21,6 +21,8 @@ CRON_JOBS = {
     "audit": timedelta(weeks=1),
 }
 JOBS = CRON_JOBS | {"backup --daily": timedelta(days=1)}
+SIDE_BY_SIDE = (["reap"], [job for job in JOBS if job != "reap"])
+"""The reaper never waits for another job."""
 RETRY = timedelta(minutes=5)
 """A job that could not run is tried again after this time, or when it is due anyway."""
 LONGEST_SKIP = timedelta(hours=1)
@@ -62,12 +64,13 @@ class Part:
 
 
 class PeriodicJobs:
-    """Runs cron's jobs, one at a time. A job's log tells when it last ran through, so a machine that was off catches up."""
+    """Runs some of cron's jobs, one at a time. A job's log tells when it last ran through, so a machine that was off catches up."""
 
-    def __init__(self, logs: Path, say: Say, *, is_needless: Callable[[str], bool] = lambda _: False) -> None:
+    def __init__(self, logs: Path, say: Say, jobs: Sequence[str], *, is_needless: Callable[[str], bool] = lambda _: False) -> None:
         """`is_needless` says whether a job would find nothing to do now. Then its turn is skipped."""
         self._logs = logs
         self._say = say
+        self._jobs = jobs
         self._is_needless = is_needless
         self._child: Child | None = None
         self._retry_at: dict[str, float] = {}
@@ -76,7 +79,7 @@ class PeriodicJobs:
 
     def check(self) -> None:
         if self._child is None:
-            job = next(filter(self._is_due, JOBS), None)
+            job = next(filter(self._is_due, self._jobs), None)
             if job and self._can_skip(job):
                 self._retry_at[job] = time.monotonic() + JOBS[job].total_seconds()
             elif job:
@@ -96,7 +99,7 @@ class PeriodicJobs:
             self._child = None
 
     def _start(self, job: str) -> None:
-        log = self._logs / "current-job.log"
+        log = self._log(job).with_suffix(".running")
         log.unlink(missing_ok=True)
         self._child = Child(job, [*ASSIZE, *job.split()], log=log, env={})
 

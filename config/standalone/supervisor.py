@@ -24,7 +24,7 @@ from config.standalone.logs import cut_if_long
 from config.standalone.needless_jobs import is_needless
 from config.standalone.network import LOOPBACK, Listener
 from config.standalone.own_python import offer_own_python
-from config.standalone.parts import ASSIZE, Part, PeriodicJobs, Say
+from config.standalone.parts import ASSIZE, SIDE_BY_SIDE, Part, PeriodicJobs, Say
 from config.standalone.processes import STOP_SECONDS, Child, Died
 from config.standalone.restoring import restore_handed_over
 from config.standalone.signals import ignore_signals, interrupt_at_signals
@@ -90,7 +90,7 @@ class Supervisor:
         self._serve(self._urls()[0])
         if with_runner:
             self._judge()
-        self._parts.append(PeriodicJobs(self._logs, self._say, is_needless=is_needless))
+        self._parts += [PeriodicJobs(self._logs, self._say, jobs, is_needless=is_needless) for jobs in SIDE_BY_SIDE]
 
     def _stop_parts(self) -> None:
         while self._parts:

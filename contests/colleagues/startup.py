@@ -3,4 +3,4 @@
 from config.shared.registry import PERIODIC, Every, Periodic
 from contests.colleagues import invitations
 
-PERIODIC.add(Periodic(Every.DAY, invitations.delete_expired))
+PERIODIC.add(Periodic(Every.DAY, invitations.delete_expired, "deleting expired invitations"))

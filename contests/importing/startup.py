@@ -6,6 +6,6 @@ from contests.importing.generating.jobs import follow_jobs
 from contests.importing.generating.troubles import troubles
 from contests.matters import TROUBLES
 
-PERIODIC.add(Periodic(Every.SWEEP, follow_jobs))
-PERIODIC.add(Periodic(Every.DAY, forget_old_drops))
+PERIODIC.add(Periodic(Every.SWEEP, follow_jobs, "following the generating of tests"))
+PERIODIC.add(Periodic(Every.DAY, forget_old_drops, "forgetting old imports"))
 TROUBLES.add(troubles)

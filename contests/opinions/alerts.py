@@ -3,7 +3,7 @@
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
-from datetime import datetime, timedelta
+from datetime import timedelta
 from typing import NamedTuple
 from uuid import UUID
 
@@ -11,7 +11,8 @@ from django.urls import reverse_lazy
 
 from contests.models import ContestSubmission, SubmissionKind
 from contests.models.opinions import Finding, VerdictCheck
-from judging.health.alerts import Alert, Mend
+from judging.health.alerts import Alert, Kind, Mend, source
+from judging.health.survey import Survey
 from judging.text import listed, many
 from runners.models import Runner, RunnerState
 
@@ -32,7 +33,12 @@ class Dispute(NamedTuple):
 ByRunner = dict[UUID, list[Dispute]]
 
 
-def alerts_of_opinions(now: datetime) -> Iterator[Alert]:
+# Its end shows that an operator has acted, or that another runner is wrong. It does not show a repair.
+VERDICTS = Kind("verdicts", Mend.RUNNERS, "verdicts-are-wrong-or-vary")
+
+
+@source("second opinions", VERDICTS)
+def alerts_of_opinions(survey: Survey) -> Iterator[Alert]:
     disputes = _disputes()
     if not disputes:
         return
@@ -48,7 +54,7 @@ def alerts_of_opinions(now: datetime) -> Iterator[Alert]:
     # A runner that is wrong elsewhere explains its ties too.
     unexplained = [one for one in disputes if proved.keys().isdisjoint(one.check.suspects)]
     for runner, ties in _open_ties(unexplained, runners).items():
-        if ties[0].check.found_at < now - TIE_BREAK:
+        if ties[0].check.found_at < survey.now - TIE_BREAK:
             named = {names[one] for tie in ties for one in tie.check.suspects}
             headline = f"{listed(sorted(named))} disagree about {many(len(ties), 'verdict')}."
             yield _alert(runner, headline, "A third runner would tell which is wrong.", ties)
@@ -109,10 +115,10 @@ def _was_dealt_with(runner: Runner | None, check: VerdictCheck) -> bool:
 def _alert(runner: UUID, headline: str, outlook: str, disputes: Sequence[Dispute]) -> Alert:
     numbers = listed(f"s{dispute.number}" for dispute in disputes)
     alert = Alert(
-        f"verdicts {runner}",
+        VERDICTS,
         headline,
         REMEDY,
-        Mend.RUNNERS,
+        subject=runner,
         since=disputes[0].check.found_at,
         row=str(runner),
         cause=f"Repeated runs of {numbers} show that. {outlook}",
@@ -122,7 +128,7 @@ def _alert(runner: UUID, headline: str, outlook: str, disputes: Sequence[Dispute
     if shown is None:
         return alert
     address = reverse_lazy("admin:judging_submission_change", args=[shown.check.result.submission_id])
-    return replace(alert, mend=Mend.SUBMISSION, address=address)
+    return replace(alert, page=Mend.SUBMISSION, address=address)
 
 
 def names_of(runners: Iterable[UUID]) -> dict[UUID, str]:

@@ -9,7 +9,6 @@ from django.http import HttpRequest
 from django.template import Context
 from django.urls import reverse
 
-from config.shared.database import database_now
 from config.shared.registry import PANELS, Panel
 from contests.admin.shared.page import sight_of
 from contests.models import Activity, Assignment
@@ -19,7 +18,7 @@ from contests.opinions.checking import Case
 from contests.registry import BEFORE_PUBLISHING
 from contests.standings.points import format_points
 from judging.admin.dashboard import address_of
-from judging.health.alerts import subject_of
+from judging.health.survey import Survey
 from judging.text import listed, many
 from runners.models import Runner, RunnerState, pools_of
 
@@ -62,8 +61,8 @@ def _opinions(page: Context) -> dict[str, Any]:
 
 
 def _alert_of_runner(page: Context) -> dict[str, Any]:
-    alerts = {subject_of(alert.key): alert for alert in alerts_of_opinions(database_now())}
-    alert = alerts.get(str(page["runner"].id))
+    alerts = {alert.subject: alert for alert in alerts_of_opinions.find(Survey())}
+    alert = alerts.get(page["runner"].id)
     return {"alert": alert, "address": address_of(alert)} if alert else {}
 
 

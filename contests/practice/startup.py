@@ -13,4 +13,4 @@ def _follow_originals() -> None:
     follow_originals()
 
 
-PERIODIC.add(Periodic(Every.MINUTE, _follow_originals))
+PERIODIC.add(Periodic(Every.MINUTE, _follow_originals, "updating copies for practice"))

@@ -10,7 +10,7 @@ def _prune() -> JobsRemoved:
     return JobsRemoved(prune_runs())
 
 
-PERIODIC.add(Periodic(Every.SWEEP, cancel_waiting))
-PERIODIC.add(Periodic(Every.SWEEP, prune_some_runs))
-PERIODIC.add(Periodic(Every.DAY, _prune))
+PERIODIC.add(Periodic(Every.SWEEP, cancel_waiting, "cancelling runs that waited too long"))
+PERIODIC.add(Periodic(Every.SWEEP, prune_some_runs, "deleting some old runs"))
+PERIODIC.add(Periodic(Every.DAY, _prune, "deleting all old runs"))
 TROUBLES.add(troubles)

@@ -1,21 +1,35 @@
-"""The alert about the worker. Every command imports this, so keep it light."""
+"""The alerts about background tasks. Every command imports this, so keep it light."""
 
 from collections.abc import Iterator
-from datetime import datetime
+from datetime import timedelta
 
 from django.conf import settings
 
 from contests.tasks import status
-from judging.health.alerts import Alert, Mend
+from judging.health.alerts import Alert, Kind, Mend, shortened, source
+from judging.health.survey import Survey
+from judging.text import many
 
+
+def _still_no_worker(_subject: str, _survey: Survey) -> str:
+    return "" if status.live_workers() else "No worker runs, but no task waits."
+
+
+WORKER = Kind("worker", Mend.SERVER, "the-server-is-in-trouble", _still_no_worker, hidden_by_maintenance=True, has_own_check=True)
+TASKS = Kind("tasks", Mend.SERVER, "the-server-is-in-trouble", has_own_check=True)
 NO_WORKER = Alert(
-    "worker",
+    WORKER,
     "No worker is running: imports, statements, large exports and mail wait.",
     f"It has ended or hangs, so restart the site. If that does not help, run “{settings.COMMAND} work” to see the cause.",
-    Mend.SERVER,
 )
 
 
-def alerts_of_tasks(_now: datetime) -> Iterator[Alert]:
+@source("background tasks", WORKER, TASKS)
+def alerts_of_tasks(_survey: Survey) -> Iterator[Alert]:
     if status.is_worker_lost():
         yield NO_WORKER
+    # A note, because one mistyped mail address is enough for it.
+    if failures := status.failures(within=timedelta(days=1)):
+        headline = f"{many(len(failures), 'background task')} given up in the last day."
+        cause = f"The last was in the queue {failures[0].queue}. {shortened(failures[0].reason)}"
+        yield Alert(TASKS, headline, "Remove the cause, and ask for the work again.", red=False, cause=cause)

@@ -10,12 +10,12 @@ from datetime import timedelta
 from uuid import UUID, uuid4
 
 import structlog
-from django.conf import settings
 from django.db import connections
 from django.db.models import Exists, QuerySet
 
 from config.shared.database import Clock
 from config.shared.errors import Refusal
+from config.shared.loop import Loop
 from contests.models import Webhook
 from contests.webhooks.news import note_news
 from contests.webhooks.sending import AT_ONCE, send_due
@@ -38,33 +38,22 @@ class Sender:
 
     def __init__(self) -> None:
         self._stopped = threading.Event()
-        self._searcher: threading.Thread | None = None
+        self._search = Loop("webhooks", SEARCH_SECONDS, self._take_free)
         self._threads: dict[UUID, threading.Thread] = {}
 
     def start(self) -> None:
-        if settings.TICKER_SECONDS and self._searcher is None:
-            self._stopped = threading.Event()
-            self._searcher = threading.Thread(target=self._search, args=[self._stopped], name="webhooks", daemon=True)
-            self._searcher.start()
+        self._stopped.clear()
+        self._search.start()
 
     def stop(self) -> None:
         """Give the threads a moment to hand their webhooks back, so that the next process need not wait for the leases."""
         self._stopped.set()
-        self._searcher = None
+        self._search.stop()
         until = time.monotonic() + STOP_SECONDS
         for thread in list(self._threads.values()):
             thread.join(max(0, until - time.monotonic()))
 
-    def _search(self, stopped: threading.Event) -> None:
-        while not stopped.wait(SEARCH_SECONDS):
-            try:
-                self._take_free(stopped)
-            except Exception as error:
-                log.warning("webhooks_not_read", error=repr(error))
-            finally:
-                connections.close_all()
-
-    def _take_free(self, stopped: threading.Event) -> None:
+    def _take_free(self) -> None:
         self._threads = {id_: thread for id_, thread in self._threads.items() if thread.is_alive()}
         free = _while_open().filter(held_until__lte=Clock()).exclude(id__in=list(self._threads))
         with one_read():
@@ -74,7 +63,7 @@ class Sender:
             with one_transaction():
                 is_taken = free.filter(id=webhook).update(sender=sender, held_until=Clock() + LEASE)
             if is_taken:
-                thread = threading.Thread(target=_serve, args=[webhook, sender, stopped], name="webhook", daemon=True)
+                thread = threading.Thread(target=_serve, args=[webhook, sender, self._stopped], name="webhook", daemon=True)
                 thread.start()
                 self._threads[webhook] = thread
 

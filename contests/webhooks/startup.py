@@ -6,4 +6,4 @@ from judging.health.alerts import ALERTS
 
 AFTER_RESTORE.add(paused_by_restore)
 ALERTS.add(alerts_of_webhooks)
-PERIODIC.add(Periodic(Every.DAY, delete_old_messages))
+PERIODIC.add(Periodic(Every.DAY, delete_old_messages, "deleting old messages of webhooks"))

@@ -1,6 +1,7 @@
 """Say which webhooks need a person, and delete old messages. Every command imports this, so keep it light."""
 
 from collections.abc import Iterator
+from dataclasses import replace
 from datetime import datetime, timedelta
 from typing import NamedTuple
 
@@ -9,8 +10,9 @@ from django.urls import reverse_lazy
 
 from config.shared.database import Clock
 from contests.models import MessageState, Participant, Webhook, WebhookMessage
-from judging.health.alerts import Alert, Mend
-from judging.models import Installation, Maintenance
+from judging.health.alerts import Alert, Kind, Mend, source
+from judging.health.survey import Survey
+from judging.models import Maintenance
 from judging.text import many
 
 PATIENCE = timedelta(minutes=5)
@@ -33,19 +35,36 @@ def failure_of(webhook: Webhook) -> Failure | None:
     return Failure(oldest.failing_since, webhook.last_failure or oldest.attempts[-1]["failure"])
 
 
-def alerts_of_webhooks(now: datetime) -> Iterator[Alert]:
+def _still_undelivered(webhook_id: str, survey: Survey) -> str:
+    webhook = Webhook.objects.filter(id=webhook_id).first()
+    if webhook is None:
+        return "The webhook was deleted."
+    if webhook.paused_because or failure_of(webhook) or survey.now - webhook.followed_at > PATIENCE:
+        return "Its messages still do not arrive."
+    is_given_up = webhook.messages.filter(state=MessageState.GIVEN_UP, is_latest=True).exists()
+    return "Some of its messages were given up." if is_given_up else ""
+
+
+PAUSED = Kind("webhook-paused", Mend.WEBHOOKS, "a-webhook-fails", _still_undelivered)
+UNSENT = replace(PAUSED, name="webhook-unsent", hidden_by_maintenance=True)
+MISSED = replace(PAUSED, name="webhook-missed")
+KEEPS_FAILING = replace(PAUSED, name="webhook-failing")
+
+
+@source("webhooks", PAUSED, UNSENT, MISSED, KEEPS_FAILING)
+def alerts_of_webhooks(survey: Survey) -> Iterator[Alert]:
     for webhook in Webhook.objects.all():
         failure = failure_of(webhook)
-        is_unsent = now - webhook.followed_at > PATIENCE
+        is_unsent = survey.now - webhook.followed_at > PATIENCE
         if webhook.paused_because:
             words = f"The webhook {webhook} is paused. {webhook.get_paused_because_display()}"
             remedy = "If this site should tell that receiver, choose Resume. Otherwise delete it."
-            yield _alert(webhook, "paused", words, remedy)
-        elif is_unsent and Installation.read().level != Maintenance.CLOSED:
+            yield _alert(webhook, PAUSED, words, remedy)
+        elif is_unsent and survey.installation.level != Maintenance.CLOSED:
             words = f"No server sends the messages of the webhook {webhook}."
             remedy = "Run a server whose ASSIZE_TICKER_SECONDS is not 0. If one runs, its log says why."
-            yield _alert(webhook, "unsent", words, remedy, since=webhook.followed_at)
-        elif failure and now - failure.since > PATIENCE:
+            yield _alert(webhook, UNSENT, words, remedy, since=webhook.followed_at)
+        elif failure and survey.now - failure.since > PATIENCE:
             yield _alert_of_failure(webhook, failure)
 
 
@@ -53,16 +72,16 @@ def _alert_of_failure(webhook: Webhook, failure: Failure) -> Alert:
     failed = webhook.messages.filter(state=MessageState.FAILED).count()
     if failed and not webhook.failing_since:
         words = f"The webhook {webhook} did not get {many(failed, 'message')} within a day."
-        return _alert(webhook, "missed", words, "Choose Send again, or Give up.")
+        return _alert(webhook, MISSED, words, "Choose Send again, or Give up.")
     words = f"The webhook {webhook} keeps failing. {failure.words}"
     remedy = "Mend the receiver and choose Send again, choose Give up, or delete the webhook."
-    return _alert(webhook, "failing", words, remedy, since=failure.since)
+    return _alert(webhook, KEEPS_FAILING, words, remedy, since=failure.since)
 
 
-def _alert(webhook: Webhook, kind: str, words: str, remedy: str, *, since: datetime | None = None) -> Alert:
+def _alert(webhook: Webhook, kind: Kind, words: str, remedy: str, *, since: datetime | None = None) -> Alert:
     page = reverse_lazy("admin:contests_webhook_change", args=[webhook.id])
     concerns = frozenset([webhook.activity_id] if webhook.activity_id else [])
-    return Alert(f"webhook-{kind} {webhook.id}", words, remedy, Mend.WEBHOOKS, since=since, address=page, concerns=concerns)
+    return Alert(kind, words, remedy, str(webhook.id), since=since, address=page, concerns=concerns)
 
 
 def delete_old_messages() -> None:

@@ -3,4 +3,4 @@
 from config.shared.registry import PERIODIC, Every, Periodic
 from contests.writing.drafts import forget_ended_drafts
 
-PERIODIC.add(Periodic(Every.DAY, forget_ended_drafts))
+PERIODIC.add(Periodic(Every.DAY, forget_ended_drafts, "forgetting ended drafts"))

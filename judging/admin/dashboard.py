@@ -26,6 +26,7 @@ MOST_OF_A_KIND = 10
 ROUTES = {
     Mend.MAINTENANCE: "admin:judging_installation_changelist",
     Mend.REAPER: "reaper",
+    Mend.BACKUPS: "backups",
     Mend.RUNNERS: "admin:runners_runner_changelist",
     Mend.POOLS: "admin:runners_pool_changelist",
     Mend.PROBLEMS: "admin:judging_problem_changelist",
@@ -113,8 +114,8 @@ def address_of(alert: Alert) -> str:
         return str(alert.address)
     if alert.mend is Mend.HEALTH:
         return reverse("health") + "#receivers"
-    if alert.mend is Mend.SERVER:
-        return reverse("manual") + alert.manual_section
+    if alert.mend not in ROUTES:
+        return reverse("manual") + alert.kind.manual_section
     if alert.mend is Mend.PROBLEMS and not admin.site.is_registered(Problem):
         return reverse(ROUTES[Mend.JOBS])
     if alert.row:

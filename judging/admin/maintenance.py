@@ -15,10 +15,12 @@ from config.shared.admin.forms import NoteForm, ReasonForm
 from config.shared.admin.html import spoken
 from config.shared.admin.options import ReadOnlyAdmin
 from config.shared.database import Clock
+from config.shared.registry import Every
 from judging import queue
 from judging.errors import Refusal
 from judging.health import queries, receivers
 from judging.models import Installation, Job, Maintenance
+from judging.queue.periodic import run_periodic, swept_by
 from judging.rules.states import JobState
 from judging.text import listed, many
 
@@ -137,7 +139,9 @@ class InstallationAdmin(ReadOnlyAdmin):
         form_class=RunReaperForm,
     )
     def sweep_now(self, request: HttpRequest, installation: Installation, form: RunReaperForm) -> str:
-        return f"Done: {queue.sweep().summary}."
+        runs = run_periodic(Every.SWEEP, may_wait=True)
+        failures = "".join(f" It failed at {run.step}." for run in runs if run.error)
+        return f"Done: {swept_by(runs).summary}.{failures}"
 
     @dialog_action(
         description="Send a test",

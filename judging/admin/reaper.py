@@ -11,12 +11,22 @@ from django.http import HttpRequest, HttpResponse
 from django.template.response import TemplateResponse
 
 from config.shared.database import database_now
+from config.shared.registry import Every
 from judging.health.alerts import SWEEP_LATE
 from judging.models import Delivery, Installation, Job
+from judging.queue.periodic import steps_of
+from judging.queue.step_runs import failing_steps, stored_steps
 from judging.rules.failures import LEASE_RAN_OUT
 from judging.rules.states import JobState
 
 MOST_EXPIRED = 10
+PACES = {
+    Every.SWEEP: "Every few seconds",
+    Every.WATCH: "Every ten seconds",
+    Every.MINUTE: "Every minute",
+    Every.REAP: "Only by cron",
+    Every.DAY: "Daily, by prune",
+}
 
 
 def page(request: HttpRequest) -> HttpResponse:
@@ -37,6 +47,8 @@ def page(request: HttpRequest) -> HttpResponse:
         "overdue": overdue.count(),
         "not_ended": list(overdue.select_related("lane__problem", "submission", "runner").order_by("lease_until")[:MOST_EXPIRED]),
         "expired": list(expired.order_by("-ended_at")[:MOST_EXPIRED]),
+        "paces": {words: stored_steps(steps_of(every)) for every, words in PACES.items()},
+        "failing": failing_steps(),
         "cron_line": cron_line(),
         "has_own_database": settings.EMBEDDED,
     }

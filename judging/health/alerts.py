@@ -1,8 +1,8 @@
 """An alert: one thing that is wrong, and its remedy. `current_alerts.py` makes the list of them."""
 
 from collections import Counter
-from collections.abc import Callable, Iterable, Sequence
-from dataclasses import dataclass
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 from enum import StrEnum
 from typing import TYPE_CHECKING
@@ -11,7 +11,7 @@ from uuid import UUID
 from django.utils.text import Truncator
 
 from config.shared.hooks import StartupHook
-from judging.health.troubles_page import section_for
+from judging.health.survey import Survey
 from judging.health.why_waiting import Obstacle
 
 if TYPE_CHECKING:
@@ -22,9 +22,8 @@ SWEEP_LATE = timedelta(minutes=2)
 AUDIT_LATE = timedelta(hours=2)
 """Long enough for a site whose cron audits only once an hour."""
 LONGEST_REASON = 300
-MAINTENANCE = "maintenance"
-NO_SERVER = "server"
-"""The keys of the two alerts that stand for all others about work."""
+FRESH = timedelta(hours=1)
+NO_PROOF = "Nothing shows that it was mended."
 
 
 class Mend(StrEnum):
@@ -65,18 +64,49 @@ _PAGES = {
 
 
 @dataclass(frozen=True, slots=True)
+class Kind:
+    """A kind of alert, with the page that mends it and its `section` of docs/operate/troubles.md. Its name is stored."""
+
+    name: str
+    mend: Mend
+    section: str
+    why_not_mended: Callable[[str, Survey], str] = lambda *_: NO_PROOF
+    """Gets the subject of an alert that has ended. Only an empty answer makes that "Resolved"."""
+    good_news: Callable[[str, Survey], str] | None = None
+    """Words a mended fault, in place of its headline."""
+    for_colleagues: bool = False
+    """Its headline names no runner, and nothing of the whole site."""
+    hidden_by_maintenance: bool = False
+    has_own_check: bool = False
+    """`doctor` lists it under its own name."""
+
+    def key(self, subject: object = "") -> str:
+        return f"{self.name} {subject}".rstrip()
+
+    @property
+    def manual_section(self) -> str:
+        return f"operate/troubles.html#{self.section}".rstrip("#")
+
+
+def measured_again(_subject: str, _survey: Survey) -> str:
+    """The proof for a kind whose source measures the fault itself, so that only a mend ends its alert."""
+    return ""
+
+
+@dataclass(frozen=True, slots=True)
 class Alert:
     """A `red` one needs a person now, and is sent to the receivers. The others are notes.
 
-    `key` stays the same for as long as the fault lasts: the kind of alert, then its subject.
+    `subject` tells alerts of one kind apart, and stays the same for as long as the fault lasts.
     `stops_contest`: teams cannot submit, or a running contest cannot be judged, because of it.
-    The link leads to `address`, or else to the page of `mend`: to one `row` there, or with a `filter`.
+    The link leads to `address`, or else to its kind's or its own `page`: to one `row` there, or with a `filter`.
     """
 
-    key: str
+    kind: Kind
     headline: str
     remedy: str
-    mend: Mend
+    subject: UUID | str = ""
+    page: Mend | None = None
     red: bool = True
     since: datetime | None = None
     stops_contest: bool = False
@@ -102,16 +132,32 @@ class Alert:
         return f"{self.headline} {self.cause}".rstrip()
 
     @property
-    def kind(self) -> str:
-        return kind_of(self.key)
+    def key(self) -> str:
+        return self.kind.key(self.subject)
 
     @property
-    def manual_section(self) -> str:
-        return section_for(self.kind)
+    def mend(self) -> Mend:
+        return self.page or self.kind.mend
 
 
-ALERTS = StartupHook[Callable[[datetime], Iterable[Alert]]]()
-"""Each returns further alerts at a moment. `reap` asks too, so addresses must be lazy."""
+Find = Callable[[Survey], Iterable[Alert]]
+
+
+@dataclass(slots=True)
+class Source:
+    """A function that finds alerts of these kinds. Its name completes "Assize cannot check …"."""
+
+    name: str
+    kinds: Sequence[Kind]
+    find: Find
+
+
+def source(name: str, *kinds: Kind) -> Callable[[Find], Source]:
+    return lambda find: Source(name, kinds, find)
+
+
+ALERTS = StartupHook[Source]()
+"""The sources of other apps. `reap` asks them too, so addresses must be lazy."""
 
 
 def kind_of(key: str) -> str:
@@ -122,10 +168,19 @@ def subject_of(key: str) -> str:
     return key.partition(" ")[2]
 
 
+def known_alerts(survey: Survey, *kinds: Kind) -> Iterator[Alert]:
+    """Yield the alerts of these kinds as they were last stored."""
+    by_name = {kind.name: kind for kind in kinds}
+    for key, known in survey.incidents.items():
+        if kind := by_name.get(kind_of(key)):
+            alert = Alert(kind, known.headline, known.remedy, subject_of(key), cause=known.cause)
+            yield replace(alert, red=known.red, stops_contest=known.stops_contest, host=known.host)
+
+
 def first_of_each_kind(alerts: Sequence[Alert], most: int) -> list[tuple[Alert, int]]:
     """Shorten a list for a page. Each alert comes with the number of like ones that are left out after it."""
     totals = Counter((alert.kind, alert.red) for alert in alerts)
-    seen: Counter[tuple[str, bool]] = Counter()
+    seen: Counter[tuple[Kind, bool]] = Counter()
     shown = []
     for alert in alerts:
         kind = alert.kind, alert.red

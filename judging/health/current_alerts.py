@@ -1,104 +1,67 @@
 """The one list of what is wrong. Health, the overviews, `doctor`, the metrics and messages all read it."""
 
-import re
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from datetime import datetime
 
-from django.db.models import Min
+import structlog
 
-from config.shared.database import database_now
-from judging.health import blame, queries, receivers, server_alerts, waits
-from judging.health.alerts import ALERTS, Alert, Mend
-from judging.health.coverage import ExpectedWork, covers_of, expected_work
-from judging.health.given_up import given_up_lately
-from judging.health.late_jobs import holding_alerts, is_of_team, is_over_time, late_job_alerts
-from judging.health.queue_alerts import AuditFacts, Facts, queue_alerts
+from config.db_backend import call
+from judging.health import late_jobs, queue_alerts, runner_alerts, server_alerts, waits, work_alerts
+from judging.health.alerts import ALERTS, Alert, Kind, Mend, Source, kind_of, known_alerts, measured_again
 from judging.health.recent import Recent
-from judging.health.runner_alerts import runner_alerts
-from judging.health.work_alerts import maintenance_alert, work_alerts
-from judging.ledger.audit import shown
-from judging.models import Incident, Installation, Job, Maintenance
+from judging.health.survey import Survey
+from judging.text import error_line
+from judging.transactions import one_read, require_database
 
-_THREAD = re.compile(r"\bthread ([0-9a-f-]{36}), record")
+log = structlog.get_logger()
+UNCHECKED = Kind("unchecked", Mend.SERVER, "the-server-is-in-trouble", measured_again)
+SOURCES = (
+    server_alerts.of_servers,
+    work_alerts.of_work,
+    runner_alerts.of_runners,
+    late_jobs.of_late_jobs,
+    queue_alerts.of_the_ledger,
+    queue_alerts.of_the_reaper,
+    queue_alerts.of_failures,
+    server_alerts.of_receivers,
+)
+
+
+def declared_kinds() -> dict[str, Kind]:
+    of_sources = [kind for source in (*SOURCES, *ALERTS) for kind in source.kinds]
+    return {kind.name: kind for kind in (UNCHECKED, *of_sources)}
+
+
+def kind_for(key: str) -> Kind:
+    """A stored key can be of a feature that was removed since."""
+    return declared_kinds().get(kind_of(key)) or Kind(kind_of(key), Mend.SERVER, "")
 
 
 def current_alerts(heaps: Sequence[waits.Heap] | None = None) -> list[Alert]:
     """Return all alerts, the gravest first. Pass the `heaps` if they were read already."""
-    now = database_now()
-    installation = Installation.read()
-    incidents = Incident.objects.in_bulk()
-    expected = expected_work()
-    running = queries.running()
-
-    # While no server answers, every runner seems dead.
-    found = list(server_alerts.no_server(installation, now))
-    found = found or _of_judging(installation, expected, heaps, now)
-    found += [
-        *late_job_alerts(running, now),
-        *queue_alerts(_facts(installation, expected, running, now)),
-        *server_alerts.of_machines(incidents),
-        *_of_receivers(),
-    ]
-    for find in ALERTS:
-        found += find(now)
-
-    began = {key: incident.began_at for key, incident in incidents.items()}
-    dated = [alert if alert.since else replace(alert, since=began.get(alert.key, now)) for alert in found]
+    survey = Survey()
+    if heaps is not None:
+        survey.heaps = heaps
+    began = {key: incident.began_at for key, incident in survey.incidents.items()}
+    found = {alert.key: alert for source in (*SOURCES, *ALERTS) for alert in _ask(source, survey)}
+    dated = [replace(alert, since=alert.since or began.get(key, survey.now)) for key, alert in found.items()]
     return sorted(dated, key=lambda alert: (not alert.red, not alert.stops_contest))
 
 
 RECENT_ALERTS = Recent(current_alerts)
 
 
-def _of_judging(
-    installation: Installation, expected: Sequence[ExpectedWork], heaps: Sequence[waits.Heap] | None, now: datetime
-) -> list[Alert]:
-    covers = covers_of(expected)
-    if installation.level != Maintenance.OPEN:
-        return [maintenance_alert(installation.level, expected), *runner_alerts(covers, now)]
-    waiting = waits.heaps() if heaps is None else heaps
-    return [*work_alerts(expected, covers, waiting, now), *holding_alerts(waiting, now), *runner_alerts(covers, now)]
-
-
-def _facts(installation: Installation, expected: Sequence[ExpectedWork], running: Sequence[Job], now: datetime) -> Facts:
-    return Facts(
-        now=now,
-        last_sweep_at=installation.last_sweep_at,
-        audit=_audit_facts(),
-        pending=queries.pending_runners(),
-        overdue=sum(_is_overdue(job, now) for job in running),
-        overtime=sum(is_over_time(job, now) and not is_of_team(job) for job in running),
-        given_up=given_up_lately((work.lane for work in expected), now),
-        blame=blame.lately(),
-    )
-
-
-def _is_overdue(job: Job, now: datetime) -> bool:
-    return job.lease_until is not None and job.lease_until <= now
-
-
-def _audit_facts() -> AuditFacts:
-    audits = shown()
-    words = audits.diverged.words if audits.diverged else ""
-    # A new site's first audit is not late yet.
-    at = audits.newest.at if audits.newest else _first_verdict_at()
-    thread = next(iter(_THREAD.findall(words)), "")
-    return AuditFacts(at, audits.behind, words, thread)
-
-
-def _first_verdict_at() -> datetime | None:
-    return Job.objects.aggregate(first=Min("finished_at"))["first"]
-
-
-def _of_receivers() -> Iterator[Alert]:
-    for address, receiver in receivers.with_rows():
-        if receiver.failing_since is not None:
-            yield Alert(
-                f"receiver {address.digest}",
-                f"Alerts do not reach address {address.number} of ASSIZE_ALERT_URLS.",
-                "Check the address, each of its recipients and its service, then send a test.",
-                Mend.HEALTH,
-                red=False,
-                since=receiver.failing_since,
-            )
+def _ask(source: Source, survey: Survey) -> Iterator[Alert]:
+    """Yield a source's alerts. If it fails, that is an alert, and its earlier ones stand."""
+    try:
+        # A source that waits for a lock must not use up the others' time.
+        with call.limited(call.current().left), one_read():
+            found = list(source.find(survey))
+    except Exception as error:
+        require_database()
+        log.exception("alerts_not_found", source=source.name)
+        headline = f"Assize cannot check {source.name}, so alerts may be missing or outdated."
+        yield Alert(UNCHECKED, headline, "The server's log says more.", source.name, cause=error_line(error))
+        # Their contests are not stored, and no contest may see another's.
+        found = [replace(alert, concerns=frozenset([source.name])) for alert in known_alerts(survey, *source.kinds)]
+    yield from found

@@ -3,6 +3,7 @@
 import json
 from collections.abc import Iterable
 from datetime import datetime
+from typing import NamedTuple
 from uuid import UUID
 
 from django.contrib.postgres.aggregates import ArrayAgg
@@ -11,7 +12,6 @@ from django.db.models import Count, Exists, F, Max, Min, OuterRef, Q, QuerySet
 from config.shared.hooks import StartupHook
 from judging.health.coverage import WITH_LANGUAGES
 from judging.health.queries import GIVEN_UP_WITHIN
-from judging.health.queue_alerts import GivenUp
 from judging.models import Delivery, Job
 from judging.models.submissions import PRIVATE_WORK
 from judging.rules.states import JobState
@@ -22,6 +22,16 @@ from runners.agent.packages.icpc.generating_plan import GENERATING_TYPE
 
 SETTLED = StartupHook[Q]()
 """Each is a condition on a job: its submission needs no verdict of a runner any more."""
+
+
+class GivenUp(NamedTuple):
+    problem: str
+    jobs: int
+    first_at: datetime
+    last_at: datetime
+    lanes: frozenset[UUID] = frozenset()
+    out_of_room: int = 0
+    """For so many of the jobs, the runners had too little memory."""
 
 
 def unsettled(jobs: QuerySet[Job]) -> QuerySet[Job]:

@@ -5,20 +5,24 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import NamedTuple
 
+import structlog
+from django.db import transaction
+
 from config.shared.database import Clock, database_now
-from judging.health.alerts import MAINTENANCE, NO_SERVER, SWEEP_LATE, Alert, kind_of
-from judging.health.endings import Endings
-from judging.health.server_alerts import this_host
-from judging.health.work_alerts import WORK_KINDS
+from judging.health.alerts import NO_PROOF, SWEEP_LATE, Alert, subject_of
+from judging.health.current_alerts import kind_for
+from judging.health.server_alerts import NO_SERVER, this_host
+from judging.health.survey import Survey
+from judging.health.work_alerts import MAINTENANCE
 from judging.models import Incident, Installation
 from judging.transactions import one_transaction
 
+log = structlog.get_logger()
 GRACE = timedelta(seconds=35)
 """A fault is told once it has been seen for so long. A runner retries within 30 seconds."""
 HOST_SILENT, HOST_GONE = timedelta(minutes=3), timedelta(hours=1)
 """What a server has found on its machine becomes a note, and is then dropped, when it no longer says so."""
 COLUMNS = ("words", "cause", "remedy", "red", "stops_contest", "host")
-HIDDEN_BY_MAINTENANCE = WORK_KINDS | {"holding", "worker", "webhook-unsent"}
 
 
 class Ending(NamedTuple):
@@ -87,7 +91,8 @@ def _incident(alert: Alert, known: Incident | None, now: datetime) -> Incident:
 
 def news_for(told: Mapping[str, str], unsure: Mapping[str, str]) -> News:
     """Return what has changed for a listener. It knows the `told` alerts as red, and the `unsure` ones perhaps."""
-    now, incidents = database_now(), Incident.objects.in_bulk()
+    survey = Survey()
+    incidents = survey.incidents
     red = {key: incident for key, incident in incidents.items() if incident.red}
     untold = [incident for key, incident in red.items() if key not in told]
     watched_at = Installation.read().last_watch_at if untold else None
@@ -95,18 +100,26 @@ def news_for(told: Mapping[str, str], unsure: Mapping[str, str]) -> News:
 
     over = {key: headline for key, headline in sorted({**told, **unsure}.items()) if key not in red}
     # One fault may just have turned into another. Without a server, little can be known.
-    if len(begun) < len(untold) or NO_SERVER in incidents:
+    if len(begun) < len(untold) or NO_SERVER.key() in incidents:
         over = {}
-    if MAINTENANCE in incidents:
-        over = {key: headline for key, headline in over.items() if kind_of(key) not in HIDDEN_BY_MAINTENANCE}
+    if MAINTENANCE.key() in incidents:
+        over = {key: headline for key, headline in over.items() if not kind_for(key).hidden_by_maintenance}
+    return News(begun, [_ending(key, headline, survey) for key, headline in over.items()])
 
-    endings = Endings(over, incidents, now)
-    ended = []
-    for key, headline in over.items():
-        why = "It is not mended, and stays on Health as a note." if key in incidents else endings.why_not_mended(key)
-        words = headline if why else endings.good_news(key) or headline
-        ended.append(Ending(key, words, why))
-    return News(begun, ended)
+
+def _ending(key: str, headline: str, survey: Survey) -> Ending:
+    if key in survey.incidents:
+        return Ending(key, headline, "It is not mended, and stays on Health as a note.")
+    kind, subject = kind_for(key), subject_of(key)
+    try:
+        with transaction.atomic():
+            why_not_mended = kind.why_not_mended(subject, survey)
+    except Exception:
+        log.exception("mend_not_checked", alert=key)
+        why_not_mended = NO_PROOF
+    if kind.good_news and not why_not_mended:
+        headline = kind.good_news(subject, survey)
+    return Ending(key, headline, why_not_mended)
 
 
 def _has_lasted(incident: Incident, watched_at: datetime | None) -> bool:

@@ -9,9 +9,9 @@ from uuid import UUID
 from django.conf import settings
 from django.db.models import Exists, OuterRef, Q, Subquery
 
-from judging.health.alerts import Alert, Mend
+from judging.health.alerts import FRESH, Alert, Kind, Mend, source
 from judging.health.given_up import unsettled
-from judging.health.queue_alerts import FRESH
+from judging.health.survey import Survey
 from judging.health.waits import Heap
 from judging.health.why_waiting import Obstacle
 from judging.models import Delivery, Job
@@ -26,25 +26,44 @@ HELD_TOO_LONG = timedelta(seconds=90)
 """A runner that gives way does so sooner: a program of the jury's runs for a minute at most."""
 
 
-def late_job_alerts(running: Sequence[Job], now: datetime) -> Iterator[Alert]:
-    late = [job for job in running if job.runner and is_of_team(job) and is_over_time(job, now)]
-    if late:
+def _still_unjudged(_subject: str, survey: Survey) -> str:
+    cancelled = cancelled_by_the_clock(since=survey.now - timedelta(weeks=1))
+    return "Submissions are still without a verdict." if cancelled else ""
+
+
+def _still_unfinished(job: str, _survey: Survey) -> str:
+    return "" if Job.objects.filter(id=job, state=JobState.COMPLETED).exists() else "The long job is not done."
+
+
+LATE = Kind("late", Mend.JOBS, "jobs-fail", _still_unjudged)
+OVERTIME = Kind("overtime", Mend.JOBS, "jobs-fail")
+HOLDING = Kind("holding", Mend.JOBS, "submissions-wait", _still_unfinished, hidden_by_maintenance=True)
+
+
+@source("long jobs", LATE, OVERTIME)
+def of_late_jobs(survey: Survey) -> Iterator[Alert]:
+    over_time = [job for job in survey.running if is_over_time(job, survey.now)]
+    if of_jury := sum(not is_of_team(job) for job in over_time):
+        headline = f"{many(of_jury, 'job')} taking longer than the problem allows, on runners that still answer."
+        remedy = "Cancel them, or return them to the queue."
+        yield Alert(OVERTIME, headline, remedy, red=False, filter="state__exact=running")
+    if late := [job for job in over_time if job.runner and is_of_team(job)]:
         names = listed(sorted(job.runner.name for job in late if job.runner))
         yield Alert(
-            "late running",
+            LATE,
             f"{many(len(late), 'submission')} taking longer than the problem allows, on {names}.",
             "If the runner hangs, pause it and return its jobs to the queue.",
-            Mend.JOBS,
+            subject="running",
             filter="state__exact=running",
             concerns=frozenset(job.lane_id for job in late),
         )
-    if cancelled := cancelled_by_the_clock(since=now - FRESH):
+    if cancelled := cancelled_by_the_clock(since=survey.now - FRESH):
         names = listed(sorted(job.runner_name or "a forgotten runner" for job in cancelled))
         yield Alert(
-            "late cancelled",
+            LATE,
             f"{many(len(cancelled), 'submission')} cancelled for taking too long, on {names}.",
             "Check the runner and the problem's longest run, then rejudge.",
-            Mend.JOBS,
+            subject="cancelled",
             filter="state__exact=cancelled",
             concerns=frozenset(job.lane_id for job in cancelled),
         )
@@ -67,10 +86,10 @@ def holding_alerts(heaps: Sequence[Heap], now: datetime) -> Iterator[Alert]:
     holding = Job.objects.filter(is_long, ~Exists(gave_way), state=JobState.RUNNING, runner__in=lanes, claimed_at__lt=since)
     for job, runner, name, claimed_at in holding.values_list("id", "runner", "runner__name", "claimed_at"):
         yield Alert(
-            f"holding {job}",
+            HOLDING,
             f"{name} is busy with one long job, and submissions wait for it.",
             "Start another runner. If this one is older than Assize 0.4.0, upgrade it so that it gives way.",
-            Mend.JOBS,
+            subject=job,
             since=claimed_at,
             row=str(job),
             concerns=frozenset(lanes[runner]),

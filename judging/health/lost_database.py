@@ -14,11 +14,10 @@ from judging.health import receivers
 from judging.health.incidents import News
 from judging.health.messages import message_of
 from judging.health.receivers import Reached
-from judging.health.server_alerts import disk_alerts
+from judging.health.server_alerts import DATABASE, disk_alerts
 from judging.models import Incident, Receiver
 from judging.transactions import one_transaction
 
-KEY = "database"
 HEADLINE = "The database is away, so nobody can submit and nothing is judged."
 REMEDY = "Check the database's server, and its log."
 PATIENCE_SECONDS = 50
@@ -39,7 +38,7 @@ def tell_if_lasting() -> None:
         return
 
     cause = " ".join([trouble.sentence, *(alert.words for alert in disk_alerts())])
-    incident = Incident(key=KEY, words=f"{HEADLINE} {cause}", cause=cause, remedy=REMEDY)
+    incident = Incident(key=DATABASE.key(), words=f"{HEADLINE} {cause}", cause=cause, remedy=REMEDY)
     message = message_of(News([incident], []))
     untold = [address for address in receivers.addresses() if _mark(address.digest)]
     for address, reached in receivers.send_all(dict.fromkeys(untold, message)).items():
@@ -56,7 +55,7 @@ def note_return() -> None:
         with one_transaction():
             receiver, _ = Receiver.objects.select_for_update().get_or_create(digest=address.digest)
             if _unmark(address.digest):
-                receiver.unsure[KEY] = "The database answers again."
+                receiver.unsure[DATABASE.key()] = "The database answers again."
                 receiver.save(update_fields=["unsure"])
 
 

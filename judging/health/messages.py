@@ -9,9 +9,9 @@ from typing import NamedTuple
 from django.conf import settings
 
 from judging.health.alerts import kind_of
+from judging.health.current_alerts import kind_for
 from judging.health.incidents import Ending, News
 from judging.health.receivers import Message
-from judging.health.troubles_page import section_for
 from judging.models import Incident
 
 LONGEST_TITLE = 120
@@ -43,7 +43,7 @@ def message_of(news: News) -> Message:
     body = [*begun_paragraphs(news.begun), *ended_paragraphs(news.ended)]
     title = textwrap.shorten(f"Assize: {body[0].splitlines()[0].partition('. ')[0]}", LONGEST_TITLE, placeholder=" …")
     if settings.PUBLIC_URL:
-        sections = dict.fromkeys(section_for(kind_of(incident.key)) for incident in news.begun)
+        sections = dict.fromkeys(kind_for(incident.key).manual_section for incident in news.begun)
         body.append(f"{settings.PUBLIC_URL}/admin/health/")
         body += [f"Help: {settings.PUBLIC_URL}/manual/{section}" for section in sections]
 

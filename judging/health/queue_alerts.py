@@ -1,158 +1,121 @@
-"""PURE: the alerts about the queue itself: the reaper, the ledger, and jobs without a verdict."""
+"""The alerts about the queue itself: the reaper, the ledger, and jobs without a verdict."""
 
+import re
 from collections.abc import Iterator
-from dataclasses import dataclass
-from datetime import datetime, timedelta
-from typing import NamedTuple
-from uuid import UUID
+from datetime import timedelta
 
 from django.conf import settings
+from django.db.models import F, Min, Q
 
-from judging.health.alerts import AUDIT_LATE, SWEEP_LATE, Alert, Mend, shortened
-from judging.health.blame import NOBODY, Blame
+from config.shared.registry import Every
+from judging.health import blame
+from judging.health.alerts import AUDIT_LATE, FRESH, SWEEP_LATE, Alert, Kind, Mend, measured_again, shortened, source
+from judging.health.given_up import given_up, given_up_lately
+from judging.health.survey import Survey
+from judging.ledger.audit import shown
+from judging.models import Job, ReaperStep
+from judging.queue.periodic import steps_of
+from judging.queue.step_runs import failing_steps
 from judging.rules.failures import MORE_MEMORY
 from judging.text import many
 
-FRESH = timedelta(hours=1)
+KEEPS_FAILING = timedelta(seconds=50)
+"""Two runs of cron are further apart."""
+_THREAD = re.compile(r"\bthread ([0-9a-f-]{36}), record")
 
 
-@dataclass(frozen=True, slots=True)
-class AuditFacts:
-    """`at` is the time of the newest audit, or else of the first verdict. `behind`: a verdict is unaudited.
-
-    `diverged` tells of a divergence that no later audit has found mended, and `thread` where it is.
-    """
-
-    at: datetime | None
-    behind: bool
-    diverged: str = ""
-    thread: str = ""
+def _step_still_fails(step: str, survey: Survey) -> str:
+    has_run = ReaperStep.objects.filter(name=step, failing_since=None).exists() if step else _has_swept(survey)
+    return "" if has_run else "It has not succeeded since."
 
 
-class GivenUp(NamedTuple):
-    problem: str
-    jobs: int
-    first_at: datetime
-    last_at: datetime
-    lanes: frozenset[UUID] = frozenset()
-    out_of_room: int = 0
-    """For so many of the jobs, the runners had too little memory."""
+def _still_given_up(problem: str, _survey: Survey) -> str:
+    return "Submissions are still without a verdict." if given_up(Q(lane__problem__slug=problem)) else ""
 
 
-@dataclass(frozen=True, slots=True)
-class Facts:
-    """`given_up` are the problems with jobs that failed lately, and were not tried again."""
-
-    now: datetime
-    last_sweep_at: datetime | None
-    audit: AuditFacts
-    pending: int = 0
-    overdue: int = 0
-    overtime: int = 0
-    given_up: tuple[GivenUp, ...] = ()
-    blame: Blame = NOBODY
+AUDIT = Kind("audit", Mend.LEDGER, "the-audit-warns", measured_again, has_own_check=True)
+REAPER = Kind("reaper", Mend.REAPER, "the-reaper-has-stopped", _step_still_fails, has_own_check=True)
+OVERDUE = Kind("overdue", Mend.JOBS, "the-reaper-has-stopped")
+FAILING = Kind("failing", Mend.RUNNERS, "jobs-fail")
+PROBLEM = Kind("problem", Mend.PROBLEMS, "jobs-fail", for_colleagues=True)
+GIVEN_UP = Kind("given-up", Mend.JOBS, "jobs-fail", _still_given_up, for_colleagues=True)
 
 
-def queue_alerts(facts: Facts) -> list[Alert]:
-    return [*_of_the_ledger(facts), *_of_the_reaper(facts), *_of_failures(facts), *_of_the_rest(facts)]
+@source("the audit log", AUDIT)
+def of_the_ledger(survey: Survey) -> Iterator[Alert]:
+    audits = shown()
+    if audits.diverged:
+        thread = _THREAD.search(audits.diverged.words)
+        headline = f"The audit log diverges: {shortened(audits.diverged.words)}"
+        remedy = f"After mending it, run “{settings.COMMAND} audit”."
+        yield Alert(AUDIT, headline, remedy, "diverged", filter=f"q={thread[1]}" if thread else "")
+
+    # A new site's first audit is not late yet.
+    since = audits.newest.at if audits.newest else Job.objects.aggregate(first=Min("finished_at"))["first"]
+    if audits.behind and (since is None or survey.now - since > AUDIT_LATE):
+        headline = "The audit log was not checked since the last verdicts."
+        remedy = f"Is “{settings.COMMAND} audit --since-mark” in cron?"
+        yield Alert(AUDIT, headline, remedy, "late", red=False, since=since)
 
 
-def _of_the_ledger(facts: Facts) -> Iterator[Alert]:
-    audit = facts.audit
-    if audit.diverged:
-        yield Alert(
-            "audit diverged",
-            f"The audit log diverges: {shortened(audit.diverged)}",
-            f"After mending it, run “{settings.COMMAND} audit”.",
-            Mend.LEDGER,
-            filter=f"q={audit.thread}" if audit.thread else "",
-        )
-    if audit.behind and (audit.at is None or facts.now - audit.at > AUDIT_LATE):
-        yield Alert(
-            "audit late",
-            "The audit log was not checked since the last verdicts.",
-            f"Is “{settings.COMMAND} audit --since-mark” in cron?",
-            Mend.LEDGER,
-            red=False,
-            since=audit.at,
-        )
+def _has_swept(survey: Survey) -> bool:
+    last = survey.installation.last_sweep_at
+    return last is not None and survey.now - last <= SWEEP_LATE
 
 
-def _of_the_reaper(facts: Facts) -> Iterator[Alert]:
-    if facts.last_sweep_at is None or facts.now - facts.last_sweep_at > SWEEP_LATE:
-        yield Alert(
-            "reaper",
-            "The reaper has not run lately, so jobs of lost runners do not return to the queue.",
-            f"Is “{settings.COMMAND} reap” in cron?",
-            Mend.REAPER,
-            since=facts.last_sweep_at,
-        )
-    if facts.overdue:
-        yield Alert(
-            "overdue",
-            f"{many(facts.overdue, 'lease')} expired, and not yet ended by the reaper.",
-            "Its next run returns the jobs to the queue.",
-            Mend.JOBS,
-            red=False,
-            filter="state__exact=running",
-        )
+@source("the reaper", REAPER, OVERDUE)
+def of_the_reaper(survey: Survey) -> Iterator[Alert]:
+    for step in failing_steps().filter(failed_at__gte=F("failing_since") + KEEPS_FAILING):
+        headline = f"The reaper keeps failing at {step}."
+        yield Alert(REAPER, headline, "The log says more.", step.name, since=step.failing_since, cause=step.error)
+
+    runs_in_vain = failing_steps(steps_of(Every.SWEEP)[:1]).filter(failed_at__gt=survey.now - SWEEP_LATE)
+    if not _has_swept(survey) and not runs_in_vain:
+        headline = "The reaper has not run lately, so jobs of lost runners do not return to the queue."
+        yield Alert(REAPER, headline, f"Is “{settings.COMMAND} reap” in cron?", since=survey.installation.last_sweep_at)
+
+    if overdue := [job for job in survey.running if job.lease_until and job.lease_until <= survey.now]:
+        headline = f"{many(len(overdue), 'lease')} expired, and not yet ended by the reaper."
+        remedy = "Its next run returns the jobs to the queue."
+        yield Alert(OVERDUE, headline, remedy, red=False, filter="state__exact=running")
 
 
-def _of_failures(facts: Facts) -> Iterator[Alert]:
-    for each in facts.blame.runners:
+@source("failed jobs", FAILING, PROBLEM, GIVEN_UP)
+def of_failures(survey: Survey) -> Iterator[Alert]:
+    blamed = blame.lately()
+    for each in blamed.runners:
         words = f"{each.name} brought no verdict for {many(each.failed, 'job')}, and others do better."
         yield Alert(
-            f"failing {each.id}",
+            FAILING,
             f"{words} The last reason it gave: {shortened(each.reason)}",
             "Look at it, or pause it.",
-            Mend.RUNNERS,
+            subject=each.id,
             red=False,
             row=str(each.id),
         )
-    for each in facts.blame.problems:
+    for each in blamed.problems:
         yield Alert(
-            f"problem {each.id}",
+            PROBLEM,
             f"Submissions to {each.name} get no verdict, whichever runner tries.",
             "Look at its package.",
-            Mend.PROBLEMS,
+            subject=each.id,
             row=str(each.id),
             cause=f"The last reason: {shortened(each.reason)}",
             concerns=frozenset([each.id]),
         )
-    for failed in facts.given_up:
+    for failed in given_up_lately((work.lane for work in survey.expected), survey.now):
         cause, remedy = "", "Remove the cause"
         if failed.out_of_room:
             cause = f"The runners had too little memory for {many(failed.out_of_room, 'job')}."
             remedy = MORE_MEMORY
         yield Alert(
-            f"given-up {failed.problem}",
+            GIVEN_UP,
             f"{many(failed.jobs, 'job')} given up at {failed.problem}.",
             f"{remedy}, then choose Judge given-up jobs again.",
-            Mend.JOBS,
+            subject=failed.problem,
             cause=cause,
-            red=facts.now - failed.last_at < FRESH,
+            red=survey.now - failed.last_at < FRESH,
             since=failed.first_at,
             filter="state__exact=failed",
             concerns=failed.lanes,
-        )
-
-
-def _of_the_rest(facts: Facts) -> Iterator[Alert]:
-    if facts.overtime:
-        jobs = many(facts.overtime, "job")
-        yield Alert(
-            "overtime",
-            f"{jobs} taking longer than the problem allows, on runners that still answer.",
-            "Cancel them, or return them to the queue.",
-            Mend.JOBS,
-            red=False,
-            filter="state__exact=running",
-        )
-    if facts.pending:
-        yield Alert(
-            "pending",
-            f"{many(facts.pending, 'runner')} waiting for approval.",
-            "Compare the fingerprint first.",
-            Mend.RUNNERS,
-            red=False,
         )

@@ -1,27 +1,36 @@
 """The alerts about runners and pools: unwell, cloned, silent, paused, late or unequal ones."""
 
+import hashlib
+import os
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from datetime import datetime, timedelta
+from functools import partial
 from typing import Any, NamedTuple
 from uuid import UUID
 
 from django.conf import settings
 from django.db.models import Q, QuerySet
 
-from judging.files import blob_name
+from judging.errors import StorageUnavailable
+from judging.files import blob_name, open_file
 from judging.health import queries
-from judging.health.alerts import Alert, Mend, shortened
+from judging.health.alerts import Alert, Kind, Mend, shortened, source
 from judging.health.coverage import Covers
+from judging.health.server_alerts import is_without_server
+from judging.health.survey import Survey
 from judging.health.why_waiting import Obstacle, language_title
 from judging.models import ProblemVersion
-from judging.text import identifier, listed
+from judging.text import identifier, listed, many
 from runners.abilities import machine_document
 from runners.agent.judging.languages import LIBRARIES
 from runners.models import IS_FLEET, Runner, RunnerState, pools_of
 
 LATELY = timedelta(minutes=30)
 """A runner that has been silent for longer was probably switched off on purpose."""
+MOST_HASHED = 50 << 20
+"""Of a larger package only the size is checked, because a transaction waits meanwhile."""
 UNEQUAL_SPEED = 1.5
 """The slowest runner of a pool may need less than this many times the time of the fastest."""
 
@@ -32,23 +41,59 @@ class Machine(NamedTuple):
     speed_ms: float | None
 
 
-def runner_alerts(covers: Covers, now: datetime) -> list[Alert]:
-    found = [*_broken(now), *_silent(now), *_late_fleets(now), *_paused()]
-    found += [*_short(covers, now), *_lost_packages(now), *_shared_keys(now)]
-    return [*found, *unequal_pools(now).values()]
+def why_not_at_work(runner_id: str, _survey: Survey) -> str:
+    """A runner that is stopped or dead reports no fault, which proves no mend."""
+    runner = queries.with_contact(Runner.objects.filter(id=runner_id)).first()
+    if runner is None or runner.state == RunnerState.REVOKED:
+        return "The runner was removed."
+    if runner.paused_at is not None:
+        return "The runner was paused."
+    if queries.answers(runner):
+        return ""
+    return "No member has joined." if runner.is_fleet else "The runner no longer answers."
 
 
-def _about(runner: Runner, kind: str, headline: str, remedy: str, **details: Any) -> Alert:
+def _still_damaged(version_id: str, _survey: Survey) -> str:
+    version = ProblemVersion.objects.filter(id=version_id).select_related("package").first()
+    if version is None or version.package is None:
+        return "The problem was deleted."
+    is_whole = False
+    with suppress(OSError, StorageUnavailable), open_file(version.package) as file:
+        if version.package.size_bytes > MOST_HASHED:
+            is_whole = file.seek(0, os.SEEK_END) == version.package.size_bytes
+        else:
+            is_whole = hashlib.sha256(file.read()).hexdigest() == version.package.sha256
+    return "" if is_whole else "Its file is still missing or damaged, but no runner asks for it."
+
+
+_runner_kind = partial(Kind, mend=Mend.RUNNERS, section="a-runner-takes-no-work", why_not_mended=why_not_at_work)
+PENDING = Kind("pending", Mend.RUNNERS, "a-runner-takes-no-work")
+UNWELL = _runner_kind("unwell")
+COMPILER = _runner_kind("compiler")
+SILENT = _runner_kind("silent")
+FLEET = _runner_kind("fleet")
+SHORTAGE = _runner_kind("shortage")
+SHARED_KEY = _runner_kind("shared-key")
+PAUSED = _runner_kind("paused", section="judging-is-paused")
+PACKAGE = Kind("package", Mend.PROBLEMS, "a-problem-cannot-be-judged-or-run", _still_damaged, for_colleagues=True)
+UNEQUAL = Kind("unequal", Mend.POOLS, "verdicts-are-wrong-or-vary")
+
+
+@source("the runners", PENDING, UNWELL, COMPILER, SILENT, FLEET, SHORTAGE, SHARED_KEY, PAUSED, PACKAGE, UNEQUAL)
+def of_runners(survey: Survey) -> Iterator[Alert]:
+    now = survey.now
+    if not is_without_server(survey):
+        yield from [*_broken(now), *_silent(now), *_late_fleets(now), *_paused()]
+        yield from [*_short(survey.covers, now), *_lost_packages(now), *_shared_keys(now)]
+        yield from unequal_pools(now).values()
+    if pending := queries.pending_runners():
+        headline = f"{many(pending, 'runner')} waiting for approval."
+        yield Alert(PENDING, headline, "Compare the fingerprint first.", red=False)
+
+
+def _about(runner: Runner, kind: Kind, headline: str, remedy: str, **details: Any) -> Alert:
     """Return an alert that leads to the runner's page, and concerns its pools."""
-    return Alert(
-        f"{kind} {runner.id}",
-        headline,
-        remedy,
-        Mend.RUNNERS,
-        row=str(runner.id),
-        concerns=frozenset(runner.pools),
-        **details,
-    )
+    return Alert(kind, headline, remedy, runner.id, row=str(runner.id), concerns=frozenset(runner.pools), **details)
 
 
 def _working() -> QuerySet[Runner]:
@@ -67,12 +112,12 @@ def _broken(now: datetime) -> Iterator[Alert]:
             # A fault without a full stop ends with a command to copy, so nothing may follow it.
             remedy = "After the repair it goes on by itself." if runner.fault.endswith(".") else ""
             headline = f"{runner.name} is unwell, and claims nothing."
-            yield _about(runner, "unwell", headline, remedy, cause=runner.fault)
+            yield _about(runner, UNWELL, headline, remedy, cause=runner.fault)
             continue
         titles = listed([language_title(language) for language in runner.broken_languages])
         reason = shortened(next(iter(runner.broken_languages.values())))
         remedy = "Install that compiler again. The runner notices it by itself."
-        yield _about(runner, "compiler", f"{runner.name} cannot judge {titles}:", remedy, cause=reason, red=False)
+        yield _about(runner, COMPILER, f"{runner.name} cannot judge {titles}:", remedy, cause=reason, red=False)
 
 
 def _short(covers: Covers, now: datetime) -> Iterator[Alert]:
@@ -80,7 +125,7 @@ def _short(covers: Covers, now: datetime) -> Iterator[Alert]:
     for runner in _present(now).exclude(shortages=[]):
         headline = f"{runner.name} cannot do all of its work."
         is_needed = not stopped.isdisjoint(runner.withdrawn)
-        yield _about(runner, "shortage", headline, "", cause=" ".join(runner.shortages), red=is_needed)
+        yield _about(runner, SHORTAGE, headline, "", cause=" ".join(runner.shortages), red=is_needed)
 
 
 def _lost_packages(now: datetime) -> Iterator[Alert]:
@@ -94,10 +139,10 @@ def _lost_packages(now: datetime) -> Iterator[Alert]:
         assert version.package is not None
         name, reason = next(iter(reasons[version.id].items()))
         yield Alert(
-            f"package {version.id}",
+            PACKAGE,
             f"The server does not deliver the package of {version.problem.slug}.",
             f"Check the file storage. If {blob_name(version.package.sha256)} is missing or damaged there, copy it from a backup.",
-            Mend.PROBLEMS,
+            subject=version.id,
             row=str(version.problem_id),
             cause=f"{name} cannot fetch it: {reason.strip(' .')}.",
             concerns=frozenset([version.problem_id]),
@@ -110,7 +155,7 @@ def _shared_keys(now: datetime) -> Iterator[Alert]:
     for runner in shared:
         names = " and ".join(sorted([runner.process_name, runner.shared_with]))
         remedy = "On the copy, delete the file “key” in the runner's state folder. Restart both runners, and approve the new key."
-        yield _about(runner, "shared-key", f"Two computers use one key: {names}.", remedy)
+        yield _about(runner, SHARED_KEY, f"Two computers use one key: {names}.", remedy)
 
 
 def _silent(now: datetime) -> Iterator[Alert]:
@@ -119,14 +164,14 @@ def _silent(now: datetime) -> Iterator[Alert]:
         if not queries.answers(runner) and not queries.has_gone(runner):
             remedy = "Check its computer and network, or pause it."
             headline = f"{runner.name} does not answer."
-            yield _about(runner, "silent", headline, remedy, red=False, since=runner.last_seen_at)
+            yield _about(runner, SILENT, headline, remedy, red=False, since=runner.last_seen_at)
 
 
 def _late_fleets(now: datetime) -> Iterator[Alert]:
     for fleet in Runner.objects.filter(IS_FLEET, member_due_at__lte=now).order_by("name"):
         headline = f"The fleet {fleet.name} needs a runner, but no sound one has joined."
         remedy = "Check its autoscaler, and the log of a runner that tries to join."
-        yield _about(fleet, "fleet", headline, remedy, since=fleet.member_due_at)
+        yield _about(fleet, FLEET, headline, remedy, since=fleet.member_due_at)
 
 
 def _paused() -> Iterator[Alert]:
@@ -138,7 +183,7 @@ def _paused() -> Iterator[Alert]:
         stop = "." if reason[-1:].isalnum() else ""
         yield _about(
             runner,
-            "paused",
+            PAUSED,
             f"{runner.name} is paused.",
             "Resume it when the cause is mended.",
             cause=f"{reason}{stop}",
@@ -165,10 +210,10 @@ def unequal_pools(now: datetime) -> dict[str, Alert]:
         differences = [*_unequal_versions(machines), *_unequal_libraries(machines), *_unequal_speeds(machines)]
         if differences:
             found[pool] = Alert(
-                f"unequal {pool}",
+                UNEQUAL,
                 f"The runners of the pool {pool} differ.",
                 "A verdict can depend on the runner. Make them alike, or retag one.",
-                Mend.POOLS,
+                subject=pool,
                 red=False,
                 cause=" ".join(differences),
                 concerns=frozenset([pool]),

@@ -1,16 +1,18 @@
 """The alerts about the servers themselves: none answers, a disk fills up, or the storage takes no file."""
 
 import socket
-from collections.abc import Iterator, Mapping
-from datetime import datetime, timedelta
+from collections.abc import Iterator
+from datetime import timedelta
 
 from django.conf import settings
 
 from config.disk import MIB, NEARLY_FULL_BYTES, least_room
 from config.shared.database import Clock
 from judging.files.uploads import drafts_folder, storage_trouble
-from judging.health.alerts import NO_SERVER, Alert, Mend
-from judging.models import Incident, Installation
+from judging.health import receivers
+from judging.health.alerts import Alert, Kind, Mend, known_alerts, measured_again, source
+from judging.health.survey import Survey
+from judging.models import Installation
 from judging.transactions import one_transaction
 
 SERVER_LATE = timedelta(seconds=45)
@@ -18,6 +20,12 @@ SERVER_LATE = timedelta(seconds=45)
 RELIEF = 2
 """A disk's alert ends at this many times its limit. Free space goes up and down by itself."""
 STORAGE_SECONDS = 3
+
+NO_SERVER = Kind("server", Mend.SERVER, "the-server-is-in-trouble", measured_again)
+DATABASE = Kind("database", Mend.SERVER, "the-server-is-in-trouble", measured_again)
+DISK = Kind("disk", Mend.SERVER, "the-server-is-in-trouble", measured_again)
+STORAGE = Kind("storage", Mend.SERVER, "the-server-is-in-trouble", measured_again)
+RECEIVER = Kind("receiver", Mend.HEALTH, "alerts-do-not-arrive")
 
 
 def this_host() -> str:
@@ -30,37 +38,38 @@ def note_server() -> None:
         Installation.objects.update(last_server_at=Clock())
 
 
-def no_server(installation: Installation, now: datetime) -> Iterator[Alert]:
-    """Only cron and commands find this. Servers without a ticker note nothing."""
-    last = installation.last_server_at
-    if settings.TICKER_SECONDS and last is not None and now - last > SERVER_LATE:
-        remedy = "Start the site. If it runs, read its log and restart it."
-        yield Alert(NO_SERVER, "No server answers, so nobody can submit.", remedy, Mend.SERVER, since=last, stops_contest=True)
+def is_without_server(survey: Survey) -> bool:
+    """Only cron and commands find this. Every runner then seems dead. Servers without a ticker note nothing."""
+    last = survey.installation.last_server_at
+    return bool(settings.TICKER_SECONDS and last and survey.now - last > SERVER_LATE)
 
 
-def of_machines(incidents: Mapping[str, Incident]) -> Iterator[Alert]:
+@source("the servers", NO_SERVER, DATABASE, DISK, STORAGE)
+def of_servers(survey: Survey) -> Iterator[Alert]:
     """Yield what is wrong with this machine, and what the others have last found on theirs."""
-    host = this_host()
-    yield from disk_alerts(is_known=f"disk {host}" in incidents)
+    if is_without_server(survey):
+        remedy = "Start the site. If it runs, read its log and restart it."
+        since = survey.installation.last_server_at
+        yield Alert(NO_SERVER, "No server answers, so nobody can submit.", remedy, since=since, stops_contest=True)
 
-    is_worth_trying = f"storage {host}" in incidents or _was_storage_used()
+    host = this_host()
+    yield from disk_alerts(is_known=DISK.key(host) in survey.incidents)
+    is_worth_trying = STORAGE.key(host) in survey.incidents or _was_storage_used()
     if is_worth_trying and (trouble := storage_trouble(within=STORAGE_SECONDS)):
         headline = f"Teams cannot submit to the server {host}."
         remedy = "Make room there, or repair it. The site goes on by itself."
-        yield Alert(f"storage {host}", headline, remedy, Mend.SERVER, stops_contest=True, cause=trouble, host=host)
+        survey.has_storage = False
+        yield Alert(STORAGE, headline, remedy, host, stops_contest=True, cause=trouble, host=host)
+    yield from (alert for alert in known_alerts(survey, DISK, STORAGE) if alert.host != host)
 
-    for incident in incidents.values():
-        if incident.host not in {"", host}:
-            yield Alert(
-                incident.key,
-                incident.headline,
-                incident.remedy,
-                Mend.SERVER,
-                red=incident.red,
-                stops_contest=incident.stops_contest,
-                cause=incident.cause,
-                host=incident.host,
-            )
+
+@source("the addresses for alerts", RECEIVER)
+def of_receivers(_survey: Survey) -> Iterator[Alert]:
+    for address, receiver in receivers.with_rows():
+        if receiver.failing_since is not None:
+            headline = f"Alerts do not reach address {address.number} of ASSIZE_ALERT_URLS."
+            remedy = "Check the address, each of its recipients and its service, then send a test."
+            yield Alert(RECEIVER, headline, remedy, address.digest, red=False, since=receiver.failing_since)
 
 
 def _was_storage_used() -> bool:
@@ -81,10 +90,10 @@ def disk_alerts(*, is_known: bool = False) -> Iterator[Alert]:
         return
     if free < NEARLY_FULL_BYTES * (RELIEF if is_known else 1):
         yield Alert(
-            f"disk {host}",
+            DISK,
             f"The disk of {folder} on {host} is nearly full.",
             f"Make room there. “{settings.COMMAND} prune” removes unused uploads.",
-            Mend.SERVER,
+            subject=host,
             cause=f"Only {free // MIB} MB are free.",
             host=host,
         )

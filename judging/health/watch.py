@@ -1,26 +1,23 @@
 """watch: note what is wrong now, and tell each receiver what has begun or ended. Any number can run."""
 
-import threading
 import time
-from collections.abc import Callable
 from datetime import timedelta
 
 import structlog
-from django.conf import settings
-from django.db import connections
 from django.db.models import Q
 
 from config.db_backend.call import limited
 from config.shared.database import Clock
+from config.shared.registry import Every
 from judging.errors import StorageBusy, StorageUnavailable
 from judging.health import incidents, lost_database, receivers
 from judging.health.current_alerts import current_alerts
 from judging.health.incidents import News
 from judging.health.messages import message_of
-from judging.health.ping import ping_if_due
 from judging.health.receivers import Address, Reached
 from judging.health.server_alerts import note_server
-from judging.models import Installation, Receiver
+from judging.models import Receiver
+from judging.queue.periodic import run_periodic, take_turn
 from judging.transactions import one_read, one_transaction
 
 log = structlog.get_logger()
@@ -36,9 +33,7 @@ ANSWER_SECONDS = 5
 
 def watch() -> None:
     """Raises StorageBusy, StorageUnavailable."""
-    note_alerts()
-    tell_receivers()
-    ping_if_due()
+    run_periodic(Every.WATCH, may_wait=True)
 
 
 def note_alerts() -> None:
@@ -85,62 +80,26 @@ def _note_as_told(address: Address, news: News) -> None:
         receiver.save()
 
 
-class Watcher:
-    """Watches in a server's own thread, so that a slow receiver delays no request and no sweep."""
-
-    def __init__(self) -> None:
-        self._stopped = threading.Event()
-        self._thread: threading.Thread | None = None
-        self._listed_at = time.monotonic()
-        self._rest = EVERY
-
-    def start(self) -> None:
-        if settings.TICKER_SECONDS and self._thread is None:
-            self._stopped = threading.Event()
-            self._thread = threading.Thread(target=self._work, args=[self._stopped], name="watcher", daemon=True)
-            self._thread.start()
-
-    def stop(self) -> None:
-        self._stopped.set()
-        self._thread = None
-
-    def _work(self, stopped: threading.Event) -> None:
-        # The first sign of life comes at once, or this server's own pages would say that none answers.
-        self._guarded(self._show_life)
-        while not stopped.wait(EVERY.total_seconds()):
-            self._guarded(self.look)
-
-    def _guarded(self, work: Callable[[], None]) -> None:
-        try:
-            work()
-        except Exception as error:
-            log.warning("watch_failed", error=repr(error))
-        finally:
-            connections.close_all()
-
-    def look(self) -> None:
-        try:
-            self._show_life()
-            self._note_if_due()
-        except (StorageBusy, StorageUnavailable):
-            lost_database.tell_if_lasting()
-            raise
-        tell_receivers()
-        ping_if_due()
-
-    def _show_life(self) -> None:
+def show_life() -> None:
+    try:
         # A frozen database would keep this thread waiting for as long as it is frozen.
         with limited(ANSWER_SECONDS):
             note_server()
+    except (StorageBusy, StorageUnavailable):
+        lost_database.tell_if_lasting()
+        raise
 
-    def _note_if_due(self) -> None:
-        """Note the alerts, unless a process has just done so."""
-        began = time.monotonic()
-        with one_read():
-            is_fresh = Installation.objects.filter(last_watch_at__gt=Clock() - self._rest * 0.9).exists()
-        if is_fresh and began - self._listed_at < LONGEST_REST.total_seconds():
-            return
-        note_alerts()
-        self._listed_at = time.monotonic()
-        took = timedelta(seconds=self._listed_at - began)
-        self._rest = min(max(EVERY, took * REST), LONGEST_REST)
+
+class Watcher:
+    """Watches in a server, unless a process has just done so."""
+
+    def __init__(self) -> None:
+        self._looked_at = time.monotonic()
+        self._rest = EVERY
+
+    def look(self) -> None:
+        is_overdue = time.monotonic() - self._looked_at >= LONGEST_REST.seconds
+        if is_overdue or take_turn(Every.WATCH, self._rest * 0.75):
+            listing, *_ = run_periodic(Every.WATCH)
+            self._looked_at = time.monotonic()
+            self._rest = min(max(EVERY, listing.took * REST), LONGEST_REST)

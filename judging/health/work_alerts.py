@@ -7,14 +7,18 @@ from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 from uuid import UUID
 
-from judging.health.alerts import MAINTENANCE, Alert, Mend
+from judging.health.alerts import FRESH, Alert, Kind, Mend, kind_of, measured_again, source
 from judging.health.coverage import Cover, Covers, ExpectedWork
+from judging.health.late_jobs import HOLDING, holding_alerts
+from judging.health.runner_alerts import PAUSED
+from judging.health.server_alerts import is_without_server
+from judging.health.survey import Survey
 from judging.health.waits import Heap, Work, explain
 from judging.health.why_waiting import WAITS_FOR, Obstacle, WaitsFor, language_title, sentence
 from judging.models import Maintenance
 from judging.models.submissions import PRIVATE_WORK
-from judging.text import listed
-from runners.models import Runner
+from judging.text import identifier, listed
+from runners.models import Runner, RunnerState
 
 LONG_WAIT = timedelta(minutes=10)
 MOST_CAUSES = 2
@@ -30,7 +34,55 @@ REMEDIES = {
     Obstacle.PAUSED: "Resume the queue.",
 }
 """The sentences of the other causes have their remedy."""
-WORK_KINDS = frozenset({"contest", "languages", "stuck", "slow", "no_limit", "no_tests", "external_off"})
+REPLACED = "Another alert about these submissions has taken its place."
+
+
+def _title_of(contest: str, survey: Survey) -> str:
+    return next((work.title for work in survey.expected if str(work.contest) == contest), "")
+
+
+def _still_stopped(place: str, survey: Survey) -> str:
+    """`place` is a contest's id, or the names of pools."""
+    if identifier(place) is None:
+        # A pool's jobs count for their contest from an hour before the start.
+        stoppages = {kind.name for kind in (CONTEST, STUCK, SLOW, NO_LIMIT, NO_TESTS, EXTERNAL_OFF)}
+        if any(kind_of(key) in stoppages for key in survey.incidents):
+            return REPLACED
+    elif not _title_of(place, survey):
+        return "The contest is over, or was moved or deleted."
+    return REPLACED if any(kind.key(place) in survey.incidents for kind in (CONTEST, STUCK, PAUSED)) else ""
+
+
+def _still_waiting(place: str, survey: Survey) -> str:
+    languages = survey.incidents.get(LANGUAGES.key(place))
+    return REPLACED if languages and languages.red else _still_stopped(place, survey)
+
+
+def _still_lacking(contest: str, survey: Survey) -> str:
+    if Runner.objects.filter(state=RunnerState.REVOKED, revoked_at__gt=survey.now - FRESH).exists():
+        return "A runner was removed. Teams cannot choose a language that no runner has."
+    return _still_stopped(contest, survey)
+
+
+def _judged_again(contest: str, survey: Survey) -> str:
+    return f"{_title_of(contest, survey)} is judged again."
+
+
+_work_kind = functools.partial(Kind, for_colleagues=True, hidden_by_maintenance=True)
+CONTEST = _work_kind("contest", Mend.RUNNERS, "submissions-wait", _still_stopped, _judged_again)
+LANGUAGES = _work_kind("languages", Mend.RUNNERS, "submissions-wait", _still_lacking)
+STUCK = _work_kind("stuck", Mend.RUNNERS, "submissions-wait", _still_waiting)
+SLOW = _work_kind("slow", Mend.LANES, "submissions-wait", _still_waiting)
+NO_LIMIT = _work_kind("no_limit", Mend.JOBS, "a-problem-cannot-be-judged-or-run", _still_stopped)
+NO_TESTS = _work_kind("no_tests", Mend.JOBS, "a-problem-cannot-be-judged-or-run", _still_stopped)
+EXTERNAL_OFF = _work_kind("external_off", Mend.MAINTENANCE, "judging-is-paused", _still_stopped)
+MAINTENANCE = Kind("maintenance", Mend.MAINTENANCE, "judging-is-paused", measured_again, for_colleagues=True)
+KINDS = dict.fromkeys(ABOUT_RUNNERS, STUCK) | {
+    Obstacle.NO_LIMIT: NO_LIMIT,
+    Obstacle.NO_TESTS: NO_TESTS,
+    Obstacle.EXTERNAL_OFF: EXTERNAL_OFF,
+    Obstacle.PAUSED: PAUSED,
+}
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,18 +95,25 @@ class Gap:
     cover: Cover
 
     @property
-    def kind(self) -> str:
+    def kind(self) -> Kind:
         if self.obstacle is Obstacle.NO_LIMIT:
-            return "no_limit"
-        return "languages" if self.language else "contest"
+            return NO_LIMIT
+        return LANGUAGES if self.language else CONTEST
 
     def holds_up(self, heap: Heap) -> bool:
         return self.language in {"", heap.wait.language}
 
 
-def work_alerts(expected: Sequence[ExpectedWork], covers: Covers, heaps: Sequence[Heap], now: datetime) -> list[Alert]:
+@source("waiting work", CONTEST, LANGUAGES, STUCK, SLOW, NO_LIMIT, NO_TESTS, EXTERNAL_OFF, HOLDING, MAINTENANCE)
+def of_work(survey: Survey) -> list[Alert]:
     """Return one alert for each fault. Waiting jobs add none to their contest's."""
-    gaps = list(_gaps(covers))
+    if is_without_server(survey):
+        return []
+    if survey.installation.level != Maintenance.OPEN:
+        return [maintenance_alert(survey.installation.level, survey.expected)]
+
+    expected, heaps, now = survey.expected, survey.heaps, survey.now
+    gaps = list(_gaps(survey.covers))
     gaps_by_lane: dict[UUID, list[Gap]] = defaultdict(list)
     for gap in gaps:
         gaps_by_lane[gap.work.lane].append(gap)
@@ -71,7 +130,7 @@ def work_alerts(expected: Sequence[ExpectedWork], covers: Covers, heaps: Sequenc
             others.append(heap)
 
     problems = Counter(work.contest for work in expected)
-    return [*_of_gaps(gaps, waiting, problems), *_of_heaps(others, expected, problems, now)]
+    return [*_of_gaps(gaps, waiting, problems), *_of_heaps(others, expected, problems, now), *holding_alerts(heaps, now)]
 
 
 def maintenance_alert(level: str, expected: Sequence[ExpectedWork]) -> Alert:
@@ -84,7 +143,6 @@ def maintenance_alert(level: str, expected: Sequence[ExpectedWork]) -> Alert:
         MAINTENANCE,
         words,
         "Reopen it when the work is done.",
-        Mend.MAINTENANCE,
         red=is_closed or stops_contest,
         stops_contest=stops_contest,
     )
@@ -113,17 +171,17 @@ def _of_gaps(gaps: Sequence[Gap], waiting: Counter[Gap], problems: Counter[UUID]
         """Hundreds of contests can share one. It is empty if the problem was deleted just now."""
         return sentence(obstacle, waits[work]) if work in waits else ""
 
-    grouped: dict[str, list[Gap]] = defaultdict(list)
+    grouped: dict[tuple[Kind, UUID], list[Gap]] = defaultdict(list)
     for gap in gaps:
-        grouped[f"{gap.kind} {gap.work.contest}"].append(gap)
-    for key, alike in grouped.items():
+        grouped[gap.kind, gap.work.contest].append(gap)
+    for (kind, place), alike in grouped.items():
         first, works = alike[0], [gap.work for gap in alike]
         causes = dict.fromkeys(cause(gap.obstacle, gap.cover.work) for gap in alike)
         alert = Alert(
-            key,
+            kind,
             _cannot_be_judged(works, problems),
             REMEDIES.get(first.obstacle, ""),
-            Mend.RUNNERS,
+            subject=place,
             stops_contest=any(work.is_running for work in works),
             cause=" ".join(list(causes)[:MOST_CAUSES]),
             concerns=frozenset(work.lane for work in works),
@@ -155,7 +213,7 @@ def _named(works: Sequence[ExpectedWork], problems: Counter[UUID]) -> str:
 def _of_limits(alert: Alert, works: Sequence[ExpectedWork]) -> Alert:
     headline = f"No time limit for {listed(work.problem for work in works)} of {works[0].title}."
     remedy = "Set one in the contest's list of problems, and judging begins."
-    return replace(alert, headline=headline, cause="", remedy=remedy, mend=Mend.JOBS, filter="state__exact=queued", stops_contest=False)
+    return replace(alert, headline=headline, cause="", remedy=remedy, filter="state__exact=queued", stops_contest=False)
 
 
 def _of_languages(alert: Alert, gaps: Sequence[Gap]) -> Alert:
@@ -173,21 +231,22 @@ def _of_languages(alert: Alert, gaps: Sequence[Gap]) -> Alert:
 
 def _of_heaps(heaps: Sequence[Heap], expected: Sequence[ExpectedWork], problems: Counter[UUID], now: datetime) -> Iterator[Alert]:
     works = {work.lane: work for work in expected}
-    grouped: dict[str, list[Heap]] = defaultdict(list)
+    grouped: dict[tuple[Kind, UUID | str], list[Heap]] = defaultdict(list)
     for heap in heaps:
         place = works[heap.lane].contest if heap.lane in works else _pools_of(heap)
         if kind := _kind_of(heap, now):
-            grouped[f"{kind} {place}"].append(heap)
+            grouped[kind, place].append(heap)
 
     # The longest wait is in front.
-    for key, alike in grouped.items():
+    for (kind, place), alike in grouped.items():
         of_contest = [works[heap.lane] for heap in alike if heap.lane in works]
         subject = f"to {_named(of_contest, problems)}" if of_contest else f"in the pool {_pools_of(alike[0])}"
-        alert = _of_heap(key, f"Submissions {subject}", alike[0])
+        alert = _of_heap(kind, f"Submissions {subject}", alike[0])
         # One team's greedy program stops no contest.
-        stops_all = alert.kind == "stuck" and not all(heap.wait.needs_room for heap in alike)
+        stops_all = kind is STUCK and not all(heap.wait.needs_room for heap in alike)
         yield replace(
             alert,
+            subject=place,
             stops_contest=stops_all and any(work.is_running for work in of_contest),
             concerns=frozenset(heap.lane for heap in alike),
             waiting=sum(heap.depth for heap in alike),
@@ -198,28 +257,25 @@ def _pools_of(heap: Heap) -> str:
     return ", ".join(sorted(heap.wait.need.pools))
 
 
-def _kind_of(heap: Heap, now: datetime) -> str:
+def _kind_of(heap: Heap, now: datetime) -> Kind | None:
     """Return the kind of alert that waiting work deserves, if any."""
     if heap.wait.lasting:
-        obstacle = heap.wait.lasting[0]
-        return "stuck" if obstacle in ABOUT_RUNNERS else obstacle.name.lower()
+        return KINDS.get(heap.wait.lasting[0])
     # A large rejudging or the jury's own programs may take their time.
     is_slow = heap.oldest_of_teams is not None and now - heap.oldest_of_teams > LONG_WAIT
-    return "slow" if is_slow else ""
+    return SLOW if is_slow else None
 
 
-def _of_heap(key: str, subject: str, heap: Heap) -> Alert:
+def _of_heap(kind: Kind, subject: str, heap: Heap) -> Alert:
     if not heap.wait.lasting:
         headline = f"{subject} have been waiting for more than ten minutes."
-        return Alert(key, headline, "Start more runners.", Mend.LANES, since=heap.oldest_of_teams)
+        return Alert(kind, headline, "Start more runners.", since=heap.oldest_of_teams)
 
     first = heap.wait.first
     remedy = REMEDIES.get(first.obstacle, "")
-    alert = Alert(key, f"{subject} wait.", remedy, Mend.RUNNERS, since=heap.oldest, cause=first.words, obstacle=first.obstacle)
+    alert = Alert(kind, f"{subject} wait.", remedy, since=heap.oldest, cause=first.words, obstacle=first.obstacle)
     if WAITS_FOR.get(first.obstacle) is WaitsFor.PROBLEM:
-        return replace(alert, mend=Mend.JOBS, filter="state__exact=queued")
-    if first.obstacle is Obstacle.EXTERNAL_OFF:
-        return replace(alert, mend=Mend.MAINTENANCE)
+        return replace(alert, filter="state__exact=queued")
     if first.obstacle is Obstacle.PAUSED:
-        return replace(alert, mend=Mend.LANES, red=False)
+        return replace(alert, page=Mend.LANES, red=False)
     return alert

@@ -1,4 +1,4 @@
-"""The installation's own switches: maintenance and external judging."""
+"""The installation's own switches: maintenance and external judging. And what its reaper last did."""
 
 from typing import Self
 
@@ -44,3 +44,22 @@ class Installation(models.Model):
     @classmethod
     def read(cls) -> Self:
         return cls.objects.filter(id=1).first() or cls(id=1)
+
+
+class ReaperStep(models.Model):
+    """The last success, the last work and the last error of one periodic step."""
+
+    name = models.TextField(primary_key=True)
+    tried_at = models.DateTimeField()
+    succeeded_at = models.DateTimeField(null=True)
+    work = models.TextField()
+    worked_at = models.DateTimeField(null=True)
+    error = models.TextField()
+    failed_at = models.DateTimeField(null=True)
+    failing_since = models.DateTimeField(null=True, help_text="Its first failure since its last success.")
+
+    class Meta:
+        default_permissions = ()
+
+    def __str__(self) -> str:
+        return self.name

@@ -63,10 +63,11 @@ from judging.queue.give_way import give_way
 from judging.queue.lend_priority import lend_priority
 from judging.queue.maintenance import close_if_drained, switch_external, switch_maintenance
 from judging.queue.members import forget_gone, join, leave
+from judging.queue.periodic import sweep, sweep_if_due
 from judging.queue.prioritise import prioritise
 from judging.queue.process_outcome import process
 from judging.queue.prune import delete_evidence, prune
-from judging.queue.reap import Swept, sweep, sweep_if_due
+from judging.queue.reap import Swept
 from judging.queue.rejudge import rejudge
 from judging.queue.release import release
 from judging.queue.renew import Lease, progress, renew

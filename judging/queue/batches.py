@@ -1,7 +1,6 @@
 """Apply one act to many items, some at a time and each in a transaction of its own."""
 
-from collections.abc import Callable, Iterable, Iterator
-from contextlib import contextmanager
+from collections.abc import Callable, Iterable
 from contextvars import ContextVar
 from typing import TypeVar
 from uuid import UUID
@@ -15,24 +14,12 @@ log = structlog.get_logger()
 T = TypeVar("T")
 
 
-_failures: ContextVar[list[str] | None] = ContextVar("failures", default=None)
+FAILURES: ContextVar[list[Exception]] = ContextVar("failures")
+"""The errors of the reaper's present step, also those that it only logs."""
 
 
-@contextmanager
-def collected_failures() -> Iterator[list[str]]:
-    """Give the names of the steps that fail in this block, however deep, and are only logged."""
-    names: list[str] = []
-    token = _failures.set(names)
-    try:
-        yield names
-    finally:
-        _failures.reset(token)
-
-
-def note_failure(name: str) -> None:
-    names = _failures.get()
-    if names is not None and name not in names:
-        names.append(name)
+def note_failure(error: Exception) -> None:
+    FAILURES.get([]).append(error)
 
 
 def some_of(batches: Iterable[T], step: Callable[[T, int], int], *, most: int) -> int:
@@ -55,9 +42,9 @@ def _safely(item: T, act: Callable[[T], bool], of: str) -> bool:
         return act(item)
     except Refusal as refusal:
         log.warning("item_refused", of=of, item=str(item), code=refusal.code)
-    except Exception:
+    except Exception as error:
         log.exception("item_failed", of=of, item=str(item))
-        note_failure(of)
+        note_failure(error)
     return False
 
 

@@ -1,30 +1,139 @@
-"""Run the table of periodic work."""
+"""Run the table of periodic steps, for servers, `reap` and `prune` alike. Any number can run at once."""
 
-from collections.abc import Callable
+import threading
+import time
+from collections import Counter, deque
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from dataclasses import asdict
+from datetime import timedelta
+from queue import Empty, SimpleQueue
 
 import structlog
+from django.db import connections
 
-from config.shared.registry import PERIODIC, Every
-from judging.errors import Refusal
-from judging.queue.batches import note_failure
+from config.shared.database import Clock
+from config.shared.registry import PERIODIC, Every, Periodic
+from judging.errors import StorageBusy, StorageUnavailable
+from judging.models import Installation, ReaperStep
+from judging.queue.batches import FAILURES
+from judging.queue.reap import Swept
+from judging.queue.step_runs import StepRun, store_runs
+from judging.transactions import let_go, one_read, require_database
 
 log = structlog.get_logger()
+PATIENCE_SECONDS = 30
+HANGS = f"It has not ended within {PATIENCE_SECONDS} seconds."
+_left_behind: dict[Periodic, threading.Thread] = {}
 
 
-def run_periodic(every: Every) -> None:
-    """Run each piece of work of this pace. One that fails runs again the next time."""
-    for periodic in PERIODIC:
-        if periodic.every is every:
-            run_step(str(periodic), periodic.work)
+def steps_of(every: Every) -> list[Periodic]:
+    """Return the steps of one pace. The queue's own come first, and so do expired leases."""
+    steps = [step for step in PERIODIC if step.every is every]
+    return sorted(steps, key=lambda step: not step.work.__module__.startswith("judging."))
 
 
-def run_step(name: str, work: Callable[[], object]) -> None:
-    """Do the work. If it fails, log that and note its name, so that the next steps still run."""
+def run_periodic(every: Every, *, may_wait: bool = False) -> list[StepRun]:
+    """Run each step of a pace, and store how it ended. Only a lost database stops this, with StorageUnavailable.
+
+    A caller that `may_wait` runs them in its own thread, however long they take.
+    """
+    steps = steps_of(every)
+    runs = []
+    for run in map(_run, steps) if may_wait else _run_aside(steps):
+        if run.error:
+            require_database()
+        runs.append(run)
+    # A locked table must not keep `reap` from its next pace.
+    with suppress(StorageBusy), one_read():
+        if every is Every.SWEEP:
+            _note_sweep(runs)
+        store_runs(runs)
+    return runs
+
+
+def _run(step: Periodic) -> StepRun:
+    if step in _left_behind and _left_behind[step].is_alive():
+        return StepRun(step, error=TimeoutError(HANGS))
+    errors: list[Exception] = []
+    result, began = None, time.monotonic()
+    token = FAILURES.set(errors)
     try:
-        work()
-    except Refusal as refusal:
-        log.warning("item_refused", of="periodic work", item=name, code=refusal.code)
-        note_failure(name)
-    except Exception:
-        log.exception("item_failed", of="periodic work", item=name)
-        note_failure(name)
+        with one_read():
+            result = step.work()
+    except Exception as error:
+        log.error("item_failed", of="periodic work", item=str(step), exc_info=not isinstance(error, StorageUnavailable))
+        errors.append(error)
+    FAILURES.reset(token)
+    return StepRun(step, result, errors[-1] if errors else None, timedelta(seconds=time.monotonic() - began))
+
+
+def _run_aside(steps: Sequence[Periodic]) -> Iterator[StepRun]:
+    """Run the steps in another thread. If one hangs, leave that thread behind and go on in a new one."""
+    waiting = deque(steps)
+    ended: SimpleQueue[StepRun] = SimpleQueue()
+
+    def work() -> None:
+        with suppress(IndexError):
+            while step := waiting.popleft():
+                ended.put(_run(step))
+        connections.close_all()
+
+    let_go()
+    # Not an executor, whose threads would keep the process from ending.
+    thread = threading.Thread(target=work, name="reaper", daemon=True)
+    thread.start()
+    done = 0
+    try:
+        while done < len(steps):
+            yield ended.get(timeout=PATIENCE_SECONDS)
+            done += 1
+    except Empty:
+        _left_behind[steps[done]] = thread
+    finally:
+        waiting.clear()
+    if done < len(steps):
+        yield StepRun(steps[done], error=TimeoutError(HANGS))
+        yield from _run_aside(steps[done + 1 :])
+
+
+def take_turn(every: Every, period: timedelta) -> bool:
+    """Return False if a process has begun or ended this pace within the period.
+
+    This is a guarded update, because a transaction pooler would leak an advisory lock.
+    """
+    first = ReaperStep.objects.filter(name=str(steps_of(every)[0]))
+    with suppress(StorageBusy), one_read():
+        is_taken = first.filter(tried_at__lt=Clock() - period).update(tried_at=Clock())
+        return bool(is_taken) or not first.exists()
+    return True
+
+
+def sweep() -> Swept:
+    """Do all that the clock decides. Raises StorageUnavailable."""
+    return swept_by(run_periodic(Every.SWEEP, may_wait=True))
+
+
+def sweep_if_due(every: timedelta) -> Swept | None:
+    """Sweep, unless some process did less than `every` ago."""
+    return swept_by(run_periodic(Every.SWEEP)) if take_turn(Every.SWEEP, every) else None
+
+
+def swept_by(runs: Sequence[StepRun]) -> Swept:
+    counts: Counter[str] = Counter()
+    for run in runs:
+        if isinstance(run.result, Swept):
+            counts.update(asdict(run.result))
+    return Swept(**counts)
+
+
+def _note_sweep(runs: Sequence[StepRun]) -> None:
+    """A sweep counts only if it has ended the expired leases."""
+    swept = swept_by(runs)
+    columns: dict[str, object] = {"last_sweep": swept.summary[:200]}
+    if not runs[0].error:
+        columns["last_sweep_at"] = Clock()
+    if str(swept):
+        columns.update(last_work_at=Clock(), last_work=swept.summary[:200])
+    if not Installation.objects.update(**columns):
+        Installation.objects.get_or_create(id=1, defaults=columns)

@@ -10,6 +10,7 @@ from config.shared.database import Clock
 from judging.errors import NotFound, Refusal
 from judging.files import run_outputs
 from judging.models import Outcome, OutcomeKind, Problem, Submission
+from judging.queue.batches import each_safely
 from judging.queue.lock import LockedThread, lock_job
 from judging.queue.report import Report, judge
 from judging.queue.verdicts import Unreadable, verdict_of
@@ -43,6 +44,10 @@ def left_over() -> list[UUID]:
     """Return the outcomes that were stored and never processed, the oldest first."""
     late = Outcome.objects.filter(processed_at=None, created_at__lte=Clock() - LEFT_OVER).order_by("created_at")
     return list(late.values_list("id", flat=True)[:_BATCH])
+
+
+def process_left_over() -> int:
+    return each_safely(left_over(), process, of="results of the channel")
 
 
 def is_live(submission: UUID) -> bool:

@@ -1,55 +1,25 @@
-"""sweep: end what is over by the database's clock, such as expired leases. Servers sweep every few seconds, cron without them."""
+"""End expired leases, and take back the jobs of revoked runners. `judging/startup.py` lists the reaper's other steps."""
 
 import time
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
-from datetime import timedelta
 from uuid import UUID
 
 import structlog
 from django.conf import settings
 from django.db import connection
 
-from config.shared.database import Clock
-from config.shared.registry import Every
-from judging.errors import Refusal, StorageUnavailable
-from judging.models import Delivery, Installation, Job, Lane, Thread
+from judging.models import Delivery, Job, Lane
 from judging.queue.batches import note_failure
 from judging.queue.lock import LockedThread, lock_free_jobs, write_all
 from judging.queue.long_jobs import gives_way
-from judging.queue.maintenance import close_if_drained
-from judging.queue.pause_failing import pause_failing
-from judging.queue.periodic import run_periodic
-from judging.queue.process_outcome import left_over, process
-from judging.queue.run_rejudgings import work_off
-from judging.queue.run_verifications import verify
 from judging.rules.failures import OUT_OF_TIME, OVER_LIMIT
 from judging.rules.job import JobRow
 from judging.rules.limits import Overdue, overdue
 from judging.rules.states import Cause, JobState, RecordType
 from judging.text import many
-from judging.transactions import one_read, one_transaction
+from judging.transactions import one_read, one_transaction, require_database
 from runners.models import Runner, RunnerState
-
-_BATCH = 500
-
-
-def rest_lanes() -> int:
-    """Clear `active` on lanes with nothing claimable; how many.
-
-    The lane is locked first and looked at again in a new statement: work that becomes claimable holds the
-    lane FOR KEY SHARE until it commits, so it is either seen here, or sets `active` again after us.
-    """
-    with one_read():
-        idle = list(Lane.objects.filter(active=True).exclude(threads__claimable=True).values_list("id", flat=True)[:_BATCH])
-    rested = 0
-    for lane in idle:
-        with one_transaction():
-            free = Lane.objects.select_for_update(skip_locked=True).filter(id=lane, active=True).first()
-            if free and not Thread.objects.filter(lane=lane, claimable=True).exists():
-                rested += Lane.objects.filter(id=lane, active=True).update(active=False)
-    return rested
-
 
 log = structlog.get_logger()
 
@@ -114,13 +84,6 @@ TOGETHER = 10
 """A sweep locks this many threads at once: a runner's own call may have to wait until all of them are written."""
 REST = 0.2
 """Its pause after each batch, as a multiple of the batch's time: ten thousand leases that expire together must not stop the claims."""
-_DUE = """
-INSERT INTO judging_installation AS i (id, level, reason, external_judging, last_sweep_at, last_sweep)
-VALUES (1, 'open', '', false, judge_now(), '')
-ON CONFLICT (id) DO UPDATE SET last_sweep_at = EXCLUDED.last_sweep_at
-WHERE i.last_sweep_at IS NULL OR i.last_sweep_at < EXCLUDED.last_sweep_at - %s::interval
-RETURNING 1
-"""
 _LAPSED = """
 SELECT id FROM judging_job WHERE state = 'running' AND outcome IS NULL
     AND (lease_until <= judge_now() AND claimed_at + make_interval(secs => granted) <= judge_now()
@@ -182,31 +145,12 @@ def _gave_way(row: JobRow) -> bool:
     return Delivery.objects.filter(runner=row.runner, claimed_at__gt=row.claimed_at).exists()
 
 
-def sweep() -> Swept:
-    """One pass over everything the clock decides; any number may run at once. Raises StorageBusy, StorageUnavailable."""
-    swept = Swept()
-    _each(swept, _lapsed(), _end_lapsed)
-    _each(swept, _orphans(), _take_back)
-    swept.processed = sum(_process(outcome) for outcome in left_over())
-    swept.repaired = rest_lanes()
-    close_if_drained()
-    swept.paused = pause_failing()
-    swept.rejudged = work_off()
-    swept.verified = verify()
-    run_periodic(Every.SWEEP)
-    _note(swept)
-    return swept
+def end_expired_leases() -> Swept:
+    return _each(_lapsed(), _end_lapsed)
 
 
-def sweep_if_due(every: timedelta) -> Swept | None:
-    """As sweep, unless some process swept less than `every` ago: then None (the ticker's form).
-
-    A compare-and-set on the installation's row rather than an advisory lock, which a transaction pooler would leak.
-    """
-    with one_transaction(), connection.cursor() as cursor:
-        cursor.execute(_DUE, [str(every)])
-        due = cursor.fetchone() is not None
-    return sweep() if due else None
+def take_back_orphans() -> Swept:
+    return _each(_orphans(), _take_back)
 
 
 @one_read()
@@ -224,29 +168,24 @@ def _orphans() -> list[UUID]:
     return list(Job.objects.filter(state=JobState.RUNNING).exclude(runner__in=approved).values_list("id", flat=True))
 
 
-def _each(swept: Swept, jobs: Sequence[UUID], act: Act) -> None:
+def _each(jobs: Sequence[UUID], act: Act) -> Swept:
     """So many at a time, in one transaction; of a batch that fails each alone, so that a bad row keeps no other back.
 
     Raises StorageUnavailable when the database is gone: the next sweep goes on from what is left.
     """
+    swept = Swept()
     for batch in batches(jobs):
         began = time.perf_counter()
         try:
             ended = _together(batch, act)
-        except Exception as failed:  # each item is tried by itself below, and logs its own failure
-            if isinstance(failed, StorageUnavailable):
-                _ask_for_nothing()
+        except Exception:  # each item is tried by itself below, and logs its own failure
+            require_database()
             for job in batch:
                 _alone(swept, job, act)
         else:
             swept.count(ended)
         time.sleep((time.perf_counter() - began) * REST)
-
-
-def _ask_for_nothing() -> None:
-    """Ten thousand jobs are not to be tried one by one at a database that is away. Raises StorageUnavailable when it is."""
-    with one_read(), connection.cursor() as cursor:
-        cursor.execute("SELECT 1")
+    return swept
 
 
 def batches(jobs: Sequence[UUID]) -> Iterator[Sequence[UUID]]:
@@ -267,22 +206,10 @@ def _alone(swept: Swept, job: UUID, act: Act) -> None:
     """A bad row is logged and left."""
     try:
         swept.count(_together([job], act))
-    except Refusal as refusal:
-        swept.bad += 1
-        log.warning("sweep_refused", job=str(job), code=refusal.code)
-    except Exception:
+    except Exception as error:
         swept.bad += 1
         log.exception("sweep_failed", job=str(job))
-
-
-def _process(outcome: UUID) -> bool:
-    """Process what was stored and not processed; what cannot be is logged, and tried again by the next sweep."""
-    try:
-        return process(outcome)
-    except Exception:
-        log.exception("outcome_not_processed", outcome=str(outcome))
-        note_failure("results of the channel")
-        return False
+        note_failure(error)
 
 
 def _end_lapsed(locked: LockedThread, job: UUID) -> Ended | None:
@@ -297,23 +224,3 @@ def _take_back(locked: LockedThread, job: UUID) -> Ended | None:
         return None
     locked.move(job, RecordType.REQUEUED, actor="reaper", cause=Cause.REVOKED, token=str(row.token))
     return Ended(row, locked.returned(job, actor="reaper").state, orphaned=True)
-
-
-def _note(swept: Swept) -> None:
-    """Store when the reaper ran and what it did, for its page."""
-    summary = swept.summary[:200]
-    with one_transaction(), connection.cursor() as cursor:
-        cursor.execute(
-            "INSERT INTO judging_installation (id, level, reason, external_judging, last_sweep_at, last_sweep) "
-            "VALUES (1, 'open', '', false, judge_now(), %s) ON CONFLICT (id) DO UPDATE "
-            "SET last_sweep_at = EXCLUDED.last_sweep_at, last_sweep = EXCLUDED.last_sweep",
-            [summary],
-        )
-        if str(swept):
-            Installation.objects.update(last_work_at=Clock(), last_work=summary)
-
-
-def note_reap_command() -> None:
-    """Store that the `reap` command has just swept. By this the reaper's page tells whether cron works."""
-    with one_transaction():
-        Installation.objects.update(last_reap_command_at=Clock())

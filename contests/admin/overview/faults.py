@@ -10,19 +10,19 @@ from django.utils.html import conditional_escape
 
 from contests.admin.shared.senders import sender
 from contests.admin.submissions.waiting import after_silence, cures_of
-from contests.matters import Matter, troubles_of
+from contests.matters import TROUBLE, Matter, troubles_of
 from contests.models import Activity, Assignment
 from judging.admin.dashboard import address_of
 from judging.health.alerts import Alert, Mend, first_of_each_kind
 from judging.health.current_alerts import RECENT_ALERTS
+from judging.health.queue_alerts import GIVEN_UP
+from judging.health.runner_alerts import SILENT
 from judging.models import Job
 from judging.rules.states import JobState
 from judging.rules.wording import reworded
 from judging.text import many
 
 MOST_OF_A_KIND = 5
-WITHOUT_RUNNERS = frozenset({"maintenance", "package", "problem", "given-up"})
-"""The kinds of alert whose headline a colleague may read, beside those about waiting work. The others name runners or the site."""
 
 
 def fault_matters(contest: Activity, tasks: Sequence[Assignment], now: datetime, *, is_polled: bool) -> Iterator[Matter]:
@@ -30,7 +30,7 @@ def fault_matters(contest: Activity, tasks: Sequence[Assignment], now: datetime,
     lanes = [task.lane for task in tasks]
     ours = {contest.id, *(each for lane in lanes for each in (lane.id, lane.problem_id, *lane.pools))}
     # Troubles are worded for one contest below.
-    alerts = [alert for alert in RECENT_ALERTS.get(is_polled=is_polled) if alert.kind != "trouble"]
+    alerts = [alert for alert in RECENT_ALERTS.get(is_polled=is_polled) if alert.kind is not TROUBLE]
     concerning = [alert for alert in alerts if alert.concerns & ours or (alert.red and not alert.concerns)]
     for alert, more in first_of_each_kind(concerning, MOST_OF_A_KIND):
         task = next((task for task in tasks if task.lane_id in alert.concerns), None)
@@ -57,14 +57,14 @@ def _matter(alert: Alert, contest: Activity, task: Assignment | None, now: datet
         address_of(alert),
         alert.since,
         red=alert.red,
-        names_runners=not is_about_work and alert.kind not in WITHOUT_RUNNERS,
+        names_runners=not is_about_work and not alert.kind.for_colleagues,
         detail=f"{alert.cause} {alert.remedy}".strip(),
     )
     if task and alert.obstacle and (cures := cures_of(alert.obstacle, task.lane)):
         return replace(matter, button=cures[0].words, address=cures[0].address)
-    if task and alert.kind == "given-up":
+    if task and alert.kind is GIVEN_UP:
         return _with_its_submissions(matter, contest, task)
-    if alert.kind == "silent":
+    if alert.kind is SILENT:
         return _with_its_job(matter, contest, UUID(alert.row), now)
     return matter
 

@@ -2,16 +2,14 @@
 
 from typing import Any
 
-import structlog
 from django.core.management import call_command
 from django.core.management.base import BaseCommand
 from django.db import connection
 
-from config.shared.registry import PERIODIC, Every, JobsRemoved
+from config.shared.registry import Every, JobsRemoved
 from judging.files import collect_unattached
+from judging.queue.periodic import run_periodic
 from runners.authentication import drop_expired
-
-log = structlog.get_logger()
 
 
 class Command(BaseCommand):
@@ -26,7 +24,8 @@ class Command(BaseCommand):
         # First, so that the same holds for a database without tables.
         secrets = drop_expired()
         jobs = self.prune_jobs(options)
-        said, failures = _do_daily_work()
+        runs = run_periodic(Every.DAY, may_wait=True)
+        said = [run.result for run in runs]
         jobs += sum(removed.count for removed in said if isinstance(removed, JobsRemoved))
         call_command("clearsessions")
         # Last, because the work above leaves files that nothing refers to.
@@ -35,23 +34,9 @@ class Command(BaseCommand):
         for sentence in said:
             if sentence and isinstance(sentence, str):
                 self.stdout.write(sentence)
-        if failures:
+        if failures := [run.error for run in runs if run.error]:
             raise failures[0]
 
     def prune_jobs(self, options: dict[str, Any]) -> int:
         """Remove the jobs that the options ask for, and return their number. The queue by itself keeps all."""
         return 0
-
-
-def _do_daily_work() -> tuple[list[object], list[Exception]]:
-    """Return what each piece returned or raised. One that fails every night must not keep the others from erasing."""
-    said, failures = [], []
-    for periodic in PERIODIC:
-        if periodic.every is not Every.DAY:
-            continue
-        try:
-            said.append(periodic.work())
-        except Exception as error:
-            log.exception("item_failed", of="periodic work", item=str(periodic))
-            failures.append(error)
-    return said, failures

@@ -1,24 +1,24 @@
 """`manage.py reap`: the cron job that gives lost work back."""
 
-from datetime import timedelta
+from contextlib import suppress
+from datetime import datetime
 from typing import Any
 
 from django.core.management.base import BaseCommand, CommandError
 from django.db import DatabaseError, InterfaceError
 
+from config.shared.database import Clock
 from config.shared.registry import Every
-from judging import queue
-from judging.errors import Refusal
-from judging.files import collect_unattached
+from judging.errors import Refusal, StorageBusy
 from judging.health import lost_database
-from judging.health.watch import watch
-from judging.queue.batches import collected_failures, note_failure
-from judging.queue.periodic import run_periodic, run_step
-from judging.queue.reap import note_reap_command
+from judging.models import Installation, ReaperStep
+from judging.queue.periodic import run_periodic, steps_of, swept_by
+from judging.queue.step_runs import stored_steps
 from judging.text import many
+from judging.transactions import one_read
 
-# An upload that was left is due a day after it came. Older ones were collected before, or are `prune`'s.
-COLLECTED_WITHIN = timedelta(days=7)
+# Alerts come last, because they tell of the other steps.
+PACES = (Every.SWEEP, Every.REAP, Every.MINUTE, Every.WATCH)
 
 
 class Command(BaseCommand):
@@ -28,33 +28,37 @@ class Command(BaseCommand):
     # Once a minute; the checks are for deployments.
     requires_system_checks = []
 
-    def handle(self, *_: Any, **__: Any) -> None:
-        """One sweep, one line. Every step runs, and the command fails if any of them did."""
-        done: list[str] = []
-        with collected_failures() as failed:
-            try:
-                self._sweep(done)
-            except (Refusal, DatabaseError, InterfaceError) as error:
-                lost_database.tell_if_lasting()
-                raise CommandError(f"The reaper could not run: {error}") from error
-            run_step("removing unused uploads", lambda: _collect(done))
-            run_periodic(Every.MINUTE)
-            # Last, because a receiver can take some seconds to fail.
-            run_step("alerts", watch)
-        if done or not failed:
-            self.stdout.write(", ".join(done) or "Nothing to do")
+    def handle(self, *_: Any, verbosity: int, **__: Any) -> None:
+        """Run every step, and fail if any of them did."""
+        try:
+            # A database without tables is then explained in a sentence, and not logged by each step.
+            with suppress(StorageBusy), one_read():
+                ReaperStep.objects.exists()
+            runs = [run for every in PACES for run in run_periodic(every)]
+            Installation.objects.update(last_reap_command_at=Clock())
+        except (Refusal, DatabaseError, InterfaceError) as error:
+            lost_database.tell_if_lasting()
+            raise CommandError(f"The reaper could not run: {error}") from error
+
+        swept = swept_by(runs)
+        done = [str(swept), *(run.work for run in runs if run.step.every is Every.REAP)]
+        failed = [many(swept.bad, "row")] if swept.bad else []
+        failed += [str(run.step) for run in runs if run.error]
+        if any(done) or not failed:
+            self.stdout.write(", ".join(filter(None, done)) or "Nothing to do")
+        if verbosity > 1:
+            self._list_steps()
         if failed:
             raise CommandError(f"The reaper failed at {', '.join(failed)}; the log says why.")
 
-    def _sweep(self, done: list[str]) -> None:
-        swept = queue.sweep()
-        note_reap_command()
-        if str(swept):
-            done.append(str(swept))
-        if swept.bad:
-            note_failure(many(swept.bad, "row"))
+    def _list_steps(self) -> None:
+        for step in stored_steps(step for every in Every for step in steps_of(every)):
+            self.stdout.write(f"{step}: last success {_when(step.succeeded_at)}")
+            if step.work:
+                self.stdout.write(f"  last work {_when(step.worked_at)}: {step.work}")
+            if step.error:
+                self.stdout.write(f"  last error {_when(step.failed_at)}: {step.error}")
 
 
-def _collect(done: list[str]) -> None:
-    if collected := collect_unattached(looking_back=COLLECTED_WITHIN):
-        done.append(f"{many(collected, 'unused upload')} removed")
+def _when(moment: datetime | None) -> str:
+    return f"{moment:%Y-%m-%d %H:%M:%S %Z}" if moment else "never"

@@ -14,7 +14,6 @@ from django.db import connection
 
 from config.backup import history, postgres, restore, stored
 from config.backup.archive import verified
-from config.shared.database import database_now
 from contests.models import Webhook
 from contests.webhooks.sending import send_due
 from contests.webhooks.upkeep import alerts_of_webhooks
@@ -23,7 +22,9 @@ from judging.files import run_outputs, uploads
 from judging.files.blobs import blob_name, local_path
 from judging.files.garbage import remove_unattached
 from judging.health import incidents
-from judging.health.alerts import Alert, Mend
+from judging.health.alerts import Alert
+from judging.health.queue_alerts import REAPER
+from judging.health.survey import Survey
 from judging.models import Job, StoredFile, Submission
 from runners.models import Runner
 from tests import factories
@@ -121,7 +122,7 @@ def test_a_new_site_that_has_raised_an_alert_is_still_empty(file, elsewhere):
     run("backup", file)
     with elsewhere():
         run("migrate")
-        incidents.record([Alert("reaper", "The reaper has stopped.", "Start it.", Mend.RUNNERS)])
+        incidents.record([Alert(REAPER, "The reaper has stopped.", "Start it.")])
 
         assert "Every file matches" in restored(file)
 
@@ -315,7 +316,7 @@ def test_a_restored_webhook_sends_nothing_and_says_so(file, elsewhere, monkeypat
     with elsewhere():
         assert "Paused 1 webhook." in restored(file)
         assert send_due(Webhook.objects.get()) == 0
-        [alert] = alerts_of_webhooks(database_now())
+        [alert] = alerts_of_webhooks.find(Survey())
         assert "restored from a backup" in alert.words
     assert Webhook.objects.get().paused_because == ""
 

@@ -147,7 +147,7 @@ def test_each_job_runs_when_it_is_due_and_a_failure_is_said(monkeypatch, tmp_pat
     (tmp_path / "reap.log").touch()
     os.utime(tmp_path / "reap.log", (0, 0))
     said = []
-    jobs = parts.PeriodicJobs(tmp_path, said.append)
+    jobs = parts.PeriodicJobs(tmp_path, said.append, list(parts.JOBS))
 
     until(lambda: jobs.check() or (tmp_path / "audit.log").exists())
 

@@ -63,7 +63,7 @@ def test_on_a_full_disk_no_job_begins_and_only_the_cause_is_said(disk, supervise
     supervisor._check()
     monkeypatch.setattr(dev_postgres, "revive", fail_to_start)
     monkeypatch.setattr(parts, "ASSIZE", ["true"])
-    supervisor._parts.append(parts.PeriodicJobs(tmp_path / "logs", said.append))
+    supervisor._parts.append(parts.PeriodicJobs(tmp_path / "logs", said.append, list(parts.JOBS)))
 
     supervisor._check()
 
@@ -151,7 +151,7 @@ class Jobs:
         self.said, self.ahead, self._patch = [], 0, monkeypatch
         monkeypatch.setattr(parts, "JOBS", {job: parts.JOBS[job]})
         monkeypatch.setattr(parts, "time", SimpleNamespace(time=time.time, monotonic=lambda: time.monotonic() + self.ahead))
-        self._jobs = parts.PeriodicJobs(folder, self.said.append)
+        self._jobs = parts.PeriodicJobs(folder, self.said.append, list(parts.JOBS))
 
     def runs(self, *, after_minutes, ending):
         """Return whether the job runs at that time."""

@@ -93,7 +93,7 @@ def reaper(tmp_path, monkeypatch):
 
     monkeypatch.setattr(parts, "JOBS", {"reap": parts.JOBS["reap"]})
     monkeypatch.setattr(parts, "time", SimpleNamespace(time=time.time, monotonic=lambda: time.monotonic() + state.ahead))
-    jobs = parts.PeriodicJobs(tmp_path, lambda _: None, is_needless=is_needless)
+    jobs = parts.PeriodicJobs(tmp_path, lambda _: None, list(parts.JOBS), is_needless=is_needless)
     last_ran(minutes_ago=2)
     state.runs, state.last_ran = runs, last_ran
     return state

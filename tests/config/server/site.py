@@ -49,7 +49,7 @@ settings.configure(
     FOR_RUNNERS=False,
     WORKER_DELAY_SECONDS=None,
     PROXIES=0,
-    SERVER_THREADS={"calls": 7, "again": 3, "files": 2, "pages": 3, "logins": 1, "ticks": 1},
+    SERVER_THREADS={"calls": 7, "again": 3, "files": 2, "pages": 3, "logins": 1},
 )
 
 # Whoever stands still is cut off sooner than in an installation.

@@ -27,7 +27,7 @@ def accept_all(_source):
 
 
 def alerts():
-    return [(alert.red, alert.words) for alert in current_alerts() if alert.kind == "verdicts"]
+    return [(alert.red, alert.words) for alert in current_alerts() if alert.kind.name == "verdicts"]
 
 
 def page_of(jury, sent):
@@ -145,7 +145,7 @@ def test_the_alert_outlasts_a_repair_while_the_verdict_counts_and_erasing_while_
     assert len(alerts()) == 1
 
     erase_participant(hall.lesson.ada.id, by="user:1", reason="a rehearsal")
-    [alert] = [alert for alert in current_alerts() if alert.kind == "verdicts"]
+    [alert] = [alert for alert in current_alerts() if alert.kind.name == "verdicts"]
     assert address_of(alert) == reverse("admin:runners_runner_change", args=[liar.id])
     queue.pause_runner(liar.id, reason="")
     assert alerts() == []

@@ -38,7 +38,7 @@ def send(hall, source, problem=None):
 
 
 def headlines():
-    return [alert.headline for alert in current_alerts() if alert.kind == "verdicts"]
+    return [alert.headline for alert in current_alerts() if alert.kind.name == "verdicts"]
 
 
 @pytest.mark.timeout(400)

@@ -16,6 +16,8 @@ from contests.webhooks import sender as senders
 from contests.webhooks.upkeep import alerts_of_webhooks, delete_old_messages
 from judging import queue
 from judging.health.current_alerts import current_alerts
+from judging.health.incidents import news_for
+from judging.health.survey import Survey
 from tests.factories import StaffFactory, logged_in
 from tests.support.patience import until
 from tests.support.reading import words
@@ -34,7 +36,7 @@ def let_pass(time):
 
 
 def alerts():
-    return [alert.kind for alert in alerts_of_webhooks(database_now())]
+    return [alert.kind.name for alert in alerts_of_webhooks.find(Survey())]
 
 
 def stored():
@@ -56,7 +58,7 @@ def test_a_message_is_retried_for_a_day_with_one_id_and_can_be_sent_again(cup, r
     assert timedelta(hours=23.9) < waited < timedelta(hours=25)
     assert {id_ for id_, _ in receiver.got} == {str(message.id)}
     assert [attempt["status"] for attempt in message.attempts] == [500] * len(receiver.got)
-    [alert] = [alert for alert in current_alerts() if alert.kind == "webhook-failing"]
+    [alert] = [alert for alert in current_alerts() if alert.kind.name == "webhook-failing"]
     assert alert.red
     assert "secret-path" not in alert.words
 
@@ -242,3 +244,22 @@ def test_both_secrets_sign_for_a_day(cup, receiver, changes):
     assert [is_accepted_with(old), is_accepted_with(new)] == [True, True]
     let_pass(timedelta(hours=1))
     assert [is_accepted_with(new), is_accepted_with(old)] == [True, False]
+
+
+@pytest.mark.parametrize(
+    ("status", "why"), [(204, ""), (410, "Its messages still do not arrive."), (None, "Its messages still do not arrive.")]
+)
+def test_a_failing_webhook_is_resolved_only_when_its_messages_arrive(cup, receiver, status, why):
+    receiver.status = 500
+    cup.judged(cup.otters, "Accepted")
+    receiver.news()
+    let_pass(timedelta(minutes=9))
+
+    if status:
+        receiver.status = status
+        receiver.news()
+    else:
+        Webhook.objects.update(followed_at=F("followed_at") - timedelta(minutes=9))
+
+    [ending] = news_for({f"webhook-failing {receiver.webhook.id}": "It keeps failing."}, {}).ended
+    assert ending.why_not_mended == why

@@ -1,4 +1,4 @@
-"""PURE: a job's records in words, and what the dashboard's facts mean."""
+"""PURE: a job's records in words."""
 
 from datetime import UTC, datetime, timedelta
 from typing import Any
@@ -6,8 +6,6 @@ from uuid import uuid4
 
 import pytest
 
-from judging.health.blame import Blame, Blamed
-from judging.health.queue_alerts import AuditFacts, Facts, GivenUp, queue_alerts
 from judging.ledger.history import Told, tell
 from judging.rules.states import RecordType
 
@@ -93,37 +91,3 @@ def test_every_kind_of_record_has_words(kind):
 
     assert words
     assert "does not know" not in words
-
-
-def facts(**other):
-    quiet: dict[str, Any] = {"now": NOON, "last_sweep_at": NOON, "audit": AuditFacts(NOON, behind=False)}
-    return Facts(**(quiet | other))
-
-
-def test_a_quiet_installation_raises_nothing():
-    assert queue_alerts(facts()) == []
-
-
-@pytest.mark.parametrize(
-    ("other", "red"),
-    [
-        ({"last_sweep_at": None}, True),
-        ({"last_sweep_at": NOON - timedelta(minutes=2, seconds=1)}, True),
-        ({"audit": AuditFacts(NOON, behind=False, diverged="thread 1, record 2: table")}, True),
-        ({"audit": AuditFacts(NOON - timedelta(hours=2, seconds=1), behind=True)}, False),
-        ({"audit": AuditFacts(None, behind=True)}, False),
-        ({"pending": 1}, False),
-        ({"overdue": 1}, False),
-        ({"overtime": 1}, False),
-        ({"blame": Blame(runners=(Blamed(uuid4(), "dusty", 5, "no disk"),))}, False),
-        ({"blame": Blame(problems=(Blamed(uuid4(), "sum", 5, "the checker crashed"),))}, True),
-        ({"given_up": (GivenUp("sum", 1, NOON, NOON),)}, True),
-        ({"given_up": (GivenUp("sum", 1, NOON, NOON - timedelta(hours=1)),)}, False),
-    ],
-)
-def test_each_fact_raises_its_alarm(other, red):
-    assert [alarm.red for alarm in queue_alerts(facts(**other))] == [red]
-
-
-def test_at_the_limit_all_is_well():
-    assert queue_alerts(facts(last_sweep_at=NOON - timedelta(minutes=2))) == []

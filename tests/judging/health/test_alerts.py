@@ -1,22 +1,19 @@
 """The one list of what is wrong, and all who read it."""
 
 from datetime import timedelta
-from io import StringIO
 
 import pytest
 from django.core import checks
-from django.core.management import CommandError, call_command
 from django.test import Client
 
 from config.doctor.judging import check_judging
 from config.shared.database import database_now
-from config.shared.registry import PERIODIC, Every, Periodic
 from contests.models import Activity, ContestOptions, PersonalTime, Round
 from contests.pools.routing import retag_activity, retag_round
 from judging import queue
 from judging.health.current_alerts import current_alerts
 from judging.health.watch import watch
-from judging.models import Installation, Job, Maintenance, present_version
+from judging.models import Job, Maintenance, present_version
 from judging.queue import Nothing, Report
 from judging.queue.claim import waits_for
 from judging.rules.states import Priority
@@ -88,7 +85,7 @@ def test_an_alert_keeps_the_time_at_which_it_was_first_seen(hall_1, clock):
     watch()
     clock.forward(minutes=5)
 
-    [alert] = [each for each in current_alerts() if each.kind == "contest"]
+    [alert] = [each for each in current_alerts() if each.kind.name == "contest"]
 
     assert timedelta(minutes=5) <= clock.now() - alert.since < timedelta(minutes=6)
 
@@ -351,23 +348,6 @@ def test_the_backlog_is_charted_with_a_scale(lesson, hall_1, operator, clock):
     assert texts(page, "section:first-child .az-scale span") == ["4", "2", "0"]
     bars = [title.rpartition(" ")[2] for title in texts(page, "section:first-child rect title")]
     assert (bars[0], bars[-4], bars[-1]) == ("0", "3", "2")
-
-
-@pytest.mark.parametrize("every", [Every.SWEEP, Every.MINUTE])
-def test_reap_finishes_its_steps_names_the_failed_one_and_fails(transactional_db, monkeypatch, every):
-    done = []
-
-    def broken_step():
-        raise OSError("no disk")
-
-    monkeypatch.setattr(PERIODIC, "_added", [Periodic(every, broken_step), Periodic(Every.MINUTE, lambda: done.append(1))])
-    output = StringIO()
-
-    with pytest.raises(CommandError, match=r"failed at \S+broken_step; the log says why"):
-        call_command("reap", stdout=output)
-
-    assert (done, output.getvalue()) == ([1], "")
-    assert Installation.read().last_watch_at is not None
 
 
 @pytest.mark.parametrize(

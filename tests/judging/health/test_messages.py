@@ -90,3 +90,12 @@ def test_one_dead_mailbox_is_told_from_a_dead_address(recipients, reached):
         server.shutdown()
 
     assert len(server.mails) == recipients.count("me")
+
+
+@pytest.mark.parametrize("letter", ["a", "語"])
+def test_no_piece_has_over_4000_bytes(letter):
+    with receiving() as receiver:
+        Address(1, receiver.url).send(Message("Assize", "\n".join([letter * 150] * 30)))
+
+    assert max(len(piece.encode()) for piece in receiver.messages) <= 4000
+    assert "".join(receiver.messages).count(letter) == 4500

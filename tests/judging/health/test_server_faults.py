@@ -185,7 +185,7 @@ def test_a_storage_that_cannot_even_be_looked_at_is_an_alert_and_mends_no_backup
 
     # Other steps of the reaper need the storage.
     for _ in range(2):
-        with pytest.raises(CommandError, match="remove_old_exports; the log"):
+        with pytest.raises(CommandError, match="removing old exports; the log"):
             minutes(1, hall_1)
 
     assert Client().get(UPTIME_CHECK).status_code == 503

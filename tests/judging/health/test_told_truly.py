@@ -3,12 +3,15 @@
 import random
 import re
 from contextlib import ExitStack, suppress
+from uuid import UUID
 
 import pytest
 
 from config.doctor.judging import check_judging
 from judging import queue
 from judging.health import receivers
+from judging.health.alerts import ALERTS, Alert
+from judging.health.current_alerts import SOURCES, UNCHECKED, declared_kinds
 from judging.health.watch import watch
 from judging.models import Job
 from judging.queue import Report
@@ -206,3 +209,53 @@ def test_an_unwell_runner_that_dies_is_not_called_mended(lesson, clock, listener
         cron(hall, [])
 
     assert listeners[0].receiver.messages[1:] == ["No longer an alert: lab-01 is unwell, and claims nothing. The runner no longer answers."]
+
+
+MEASURED = {"server", "database", "disk", "storage", "audit", "maintenance", "given-up", "late"}
+"""On a sound site, these faults are over whatever they were about. Any other ends unmended if its subject has vanished."""
+
+
+@pytest.mark.exhaustive
+def test_every_declared_kind_is_told_and_only_its_proof_resolves_it(clock, receiver, monkeypatch):
+    chance = random.Random(1)
+    sources = [*SOURCES, *ALERTS]
+    kinds = sorted(declared_kinds().keys() - {UNCHECKED.name})
+    assert sorted(kind.name for source in sources for kind in source.kinds) == kinds
+    is_red, failing, believed, resolved = {}, set(), set(), set()
+
+    def find(source):
+        assert source.name not in failing
+        standing = [kind for kind in source.kinds if kind.name in is_red]
+        return [Alert(kind, f"[{kind.name}].", "", UUID(int=1), red=is_red[kind.name]) for kind in standing]
+
+    def listen(times, status=200):
+        receiver.status = status
+        for _ in range(times):
+            clock.forward(minutes=1)
+            watch()
+        for line in "\n".join(receiver.messages).splitlines():
+            named = set(re.findall(r"(?:\[|cannot check )([^\],]+)", line.partition(".")[0]))
+            believed.update(named)
+            if line.startswith(("Resolved", "No longer")):
+                believed.difference_update(named)
+            if line.startswith("Resolved"):
+                assert not named & {*is_red, *failing}, line
+                resolved.update(named)
+        receiver.messages.clear()
+
+    for source in sources:
+        monkeypatch.setattr(source, "find", lambda _, source=source: find(source))
+    for _ in range(6):
+        is_red = {kind: chance.random() < 0.7 for kind in chance.sample(kinds, len(kinds) // 2)}
+        listen(2, status=chance.choice([200, 500]))
+        failing = {source.name for source in chance.sample(sources, 4)}
+        listen(2)
+        assert believed == {kind for kind, red in is_red.items() if red} | failing
+        failing = set()
+
+    is_red = dict.fromkeys(kinds, True)
+    listen(2)
+    assert believed == set(kinds)
+    is_red = {}
+    listen(1)
+    assert (believed, resolved & set(kinds)) == (set(), MEASURED)

@@ -1,21 +1,21 @@
 """Alerts link to the section of the manual that explains them."""
 
 from config.launch import PROJECT
+from judging.health.current_alerts import declared_kinds, kind_for
 from judging.health.incidents import News
 from judging.health.messages import message_of
-from judging.health.troubles_page import KINDS_BY_SECTION, section_for
 from judging.models import Incident
 
 
 def test_every_section_that_alerts_name_is_in_the_manual():
     lines = (PROJECT / "docs/operate/troubles.md").read_text().lower().splitlines()
-    headings = {"## " + section.replace("-", " ") for section in KINDS_BY_SECTION}
+    headings = {"## " + kind.section.replace("-", " ") for kind in declared_kinds().values()}
 
     assert headings - set(lines) == set()
 
 
 def test_an_unknown_kind_gets_the_whole_page():
-    assert section_for("notepad") == "operate/troubles.html"
+    assert kind_for("notepad").manual_section == "operate/troubles.html"
 
 
 def test_a_message_links_to_each_section_once(settings):

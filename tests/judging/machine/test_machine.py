@@ -8,7 +8,6 @@ from hypothesis import HealthCheck, seed, settings
 from hypothesis.internal.conjecture.engine import ConjectureRunner
 from hypothesis.stateful import run_state_machine_as_test
 
-from judging.queue import reap
 from tests.judging.machine.needs_rules import NeedsMachine
 from tests.judging.machine.rules import QueueMachine
 from tests.judging.machine.twins import Twins
@@ -23,7 +22,7 @@ EXAMPLES = 200
 def on_database(still_clock, monkeypatch):
     """Return a function that gives a machine its clock."""
     # The model does not know when a sweep pauses a failing runner. tests/judging/queue has the tests of that.
-    monkeypatch.setattr(reap, "pause_failing", lambda: 0)
+    monkeypatch.setattr("judging.startup.pause_failing", lambda: 0)
     # Hypothesis would make two of three examples by repeating a part of the one before. New ones find more in the same time.
     monkeypatch.setattr(ConjectureRunner, "generate_mutations_from", lambda *_: None)
     return lambda rules: type(rules.__name__, (rules,), {"clock": still_clock})

@@ -196,7 +196,7 @@ def test_the_reapers_page_keeps_what_it_did_and_tells_whether_cron_runs(client, 
     assert "Last run Never" in words(client.get(REAPER))
     clock.forward(hours=1)
     assert "Waiting for the next run 1 expired lease" in words(client.get(REAPER))
-    assert texts(client.get(REAPER), "#live td:last-child") == ["waits for the reaper"]
+    assert texts(client.get(REAPER), "#live section:not(#steps) td:last-child") == ["waits for the reaper"]
 
     queue.sweep()
     queue.sweep()
@@ -206,7 +206,7 @@ def test_the_reapers_page_keeps_what_it_did_and_tells_whether_cron_runs(client, 
     assert last_run.endswith("Nothing to do")
     assert last_work.endswith("1 lease expired, 1 job returned to the queue")
     assert by_cron == "Never"
-    assert texts(page, "#live td:last-child") == ["queued"]
+    assert texts(page, "#live section:not(#steps) td:last-child") == ["queued"]
     call_command("reap", stdout=io.StringIO())
     assert "ago" in texts(client.get(REAPER), ".az-facts dd")[2]
 

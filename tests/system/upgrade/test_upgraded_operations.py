@@ -127,7 +127,7 @@ def test_opinions_still_confirm_one_verdict_and_prove_another_wrong(release):
     def page_of(submission):
         return words(director.get(reverse("jury_submission", args=["checked", submission])))
 
-    [alert] = [alert for alert in current_alerts() if alert.kind == "verdicts"]
+    [alert] = [alert for alert in current_alerts() if alert.kind.name == "verdicts"]
     assert (alert.red, alert.words.split(".")[0]) == (True, "lenient gives wrong verdicts")
     assert "confirmed by lab-" in page_of(release.confirmed)
     assert "lenient gave a wrong verdict." in page_of(release.disputed)

@@ -1,0 +1,42 @@
+"""The facts that several sources of alerts share. Each is read once, when it is first used."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+from datetime import datetime
+from functools import cached_property
+
+from config.shared.database import database_now
+from judging.health import queries, waits
+from judging.health.coverage import Covers, ExpectedWork, covers_of, expected_work
+from judging.models import Incident, Installation, Job
+
+
+@dataclass
+class Survey:
+    now: datetime = field(default_factory=database_now)
+    has_storage: bool = True
+    """False once the file storage has failed. Reading from it could then hang."""
+
+    @cached_property
+    def installation(self) -> Installation:
+        return Installation.read()
+
+    @cached_property
+    def incidents(self) -> dict[str, Incident]:
+        return Incident.objects.in_bulk()
+
+    @cached_property
+    def expected(self) -> Sequence[ExpectedWork]:
+        return expected_work()
+
+    @cached_property
+    def covers(self) -> Covers:
+        return covers_of(self.expected)
+
+    @cached_property
+    def heaps(self) -> Sequence[waits.Heap]:
+        return waits.heaps()
+
+    @cached_property
+    def running(self) -> Sequence[Job]:
+        return queries.running()

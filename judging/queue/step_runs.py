@@ -1,0 +1,64 @@
+"""Store how the reaper's steps ended, for its page, its alert and `start`."""
+
+from collections.abc import Iterable
+from datetime import timedelta
+from typing import NamedTuple
+
+from django.db import connection
+from django.db.models import QuerySet
+
+from config.shared.registry import PERIODIC, JobsRemoved, Periodic
+from judging.models import ReaperStep
+from judging.queue.reap import Swept
+from judging.text import error_line, many
+
+# One statement for a whole sweep. A run without work or without an error keeps the last one.
+_STORE = """
+INSERT INTO judging_reaperstep AS old (name, tried_at, succeeded_at, work, worked_at, error, failed_at, failing_since)
+SELECT name, at, CASE WHEN error = '' THEN at END, work, CASE WHEN work <> '' THEN at END,
+    error, CASE WHEN error <> '' THEN at END, CASE WHEN error <> '' THEN at END
+FROM unnest(%s::text[], %s::text[], %s::text[]) run (name, work, error), judge_now() at ORDER BY name
+ON CONFLICT (name) DO UPDATE SET
+    tried_at = EXCLUDED.tried_at,
+    succeeded_at = coalesce(EXCLUDED.succeeded_at, old.succeeded_at),
+    work = coalesce(nullif(EXCLUDED.work, ''), old.work),
+    worked_at = coalesce(EXCLUDED.worked_at, old.worked_at),
+    error = coalesce(nullif(EXCLUDED.error, ''), old.error),
+    failed_at = coalesce(EXCLUDED.failed_at, old.failed_at),
+    failing_since = CASE WHEN EXCLUDED.error <> '' THEN coalesce(old.failing_since, EXCLUDED.failed_at) END
+"""
+
+
+class StepRun(NamedTuple):
+    step: Periodic
+    result: object = None
+    error: Exception | None = None
+    took: timedelta = timedelta()
+
+    @property
+    def work(self) -> str:
+        """Return what it did, or nothing."""
+        if isinstance(self.result, str | Swept):
+            return str(self.result)
+        if isinstance(self.result, JobsRemoved):
+            return f"{many(self.result.count, 'job')} removed" if self.result.count else ""
+        return "Found work" if self.result else ""
+
+
+def store_runs(runs: Iterable[StepRun]) -> None:
+    # Of steps with one name, a failed one is kept.
+    by_name = {str(run.step): run for run in sorted(runs, key=lambda run: bool(run.error))}
+    works = [run.work for run in by_name.values()]
+    errors = [error_line(run.error) if run.error else "" for run in by_name.values()]
+    with connection.cursor() as cursor:
+        cursor.execute(_STORE, [list(by_name), works, errors])
+
+
+def stored_steps(steps: Iterable[Periodic]) -> list[ReaperStep]:
+    stored = ReaperStep.objects.in_bulk()
+    return [stored.get(str(step), ReaperStep(str(step))) for step in steps]
+
+
+def failing_steps(steps: Iterable[Periodic] = PERIODIC) -> QuerySet[ReaperStep]:
+    """The row of a feature that was removed stays, and must not count."""
+    return ReaperStep.objects.filter(name__in=list(map(str, steps))).exclude(failing_since=None)
