@@ -4,15 +4,20 @@ from collections import defaultdict
 from collections.abc import Iterable, Mapping
 from uuid import UUID
 
-from django.db.models.functions import Coalesce
+from django.db.models import Case, TextField, When
+from django.db.models.functions import Coalesce, Concat
 
 from contests.models import ContestSubmission, SubmissionKind
 from contests.models.submissions import ContestSubmissionQuerySet
 from contests.problems.earlier_limits import judged_with_other_limit
 from judging.models import Lane, ProblemVersion, present_versions
 
-JUDGING_KEY = Coalesce("origin__judges_like", "package__sha256")
-"""Equal for versions that judge alike. NULL for a version without a package."""
+JUDGING_KEY = Case(
+    When(image=None, then=Coalesce("origin__judges_like", "package__sha256")),
+    default=Concat("image__digest", "package__sha256", "props", output_field=TextField()),
+    output_field=TextField(),
+)
+"""Equal for versions that judge alike. NULL for a version with neither package nor image."""
 
 OUTDATED_COLUMNS = ("lane", "kind", "verdict", "by_hand", "version")
 """What `outdated_among` reads of a submission."""

@@ -15,7 +15,7 @@ CREATE OR REPLACE FUNCTION judge_fits(p_needs text, p_config text, p_generation 
 RETURNS text LANGUAGE plpgsql STABLE AS $$
 DECLARE
     named text := split_part(substr(p_needs, 38), 'MIB', 1);
-    lacks_language boolean := named = ANY (p_missing);
+    lacks_language boolean := false;
     wanted text[];
     needed smallint;
     lacks_limit boolean;
@@ -26,7 +26,9 @@ BEGIN
             FROM judging_versionfacts f WHERE f.version_id = left(p_needs, 36)::uuid;
         RETURN CASE WHEN 'recipes' = ANY (p_features) AND (p_generation IS NULL OR wanted <@ p_features) THEN 'yes' ELSE 'old' END;
     END IF;
-    IF lacks_language IS NOT TRUE AND named <> '' AND named <> ALL (p_languages) THEN
+    IF named = ANY (p_missing) THEN
+        lacks_language := true;
+    ELSIF named <> '' AND named <> ALL (p_languages) THEN
         lacks_language := EXISTS (SELECT 1 FROM runners_runner u WHERE u.state = 'approved' AND named = ANY (u.languages));
     END IF;
     IF lacks_language THEN

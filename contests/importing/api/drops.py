@@ -68,8 +68,8 @@ class NewDropsSerializer(StrictSerializer):
             raise serializers.ValidationError({"replaces": "It takes one ZIP, and no `round`."})
         if "problemType" in attrs and len(attrs["package"]) > 1:
             raise serializers.ValidationError({"problemType": "It takes one file. Make a ZIP of several."})
-        for name in ("title", "config"):
-            if name in attrs and ("problemType" not in attrs or "replaces" in attrs):
+        for name in attrs.keys() & {"title", "config"}:
+            if "problemType" not in attrs or "replaces" in attrs:
                 raise serializers.ValidationError({name: "It needs `problemType`, and no `replaces`."})
         return attrs
 

@@ -10,6 +10,7 @@ from django.urls import reverse
 from django.utils import timezone
 
 from contests.models import Activity, Assignment, ContestSubmission, Drop
+from contests.problems.same_judging import versions_alike
 from judging import queue
 from judging.models import Problem
 from runners.models import Runner
@@ -78,6 +79,14 @@ def test_before_the_start_the_title_tells_which_problem_a_file_replaces(course):
 
     assert [(one["state"], one["problem"]) for one in found] == [("unchanged", "A"), ("replaced", "A"), ("added", "B")]
     assert Assignment.objects.get(slug="A").lane.config == '{"a":1}'
+
+
+def test_another_image_judges_otherwise_with_the_same_package(db):
+    problem, package = factories.ProblemFactory(problem_type="image@1"), factories.package()
+    old, new = (problem.images.create(digest=f"sha256:{digit * 64}", size_bytes=1) for digit in "12")
+    versions = [problem.versions.create(number=number, package=package, image=image) for number, image in enumerate((old, new, old), 1)]
+
+    assert versions_alike(versions)[versions[0].id] == {versions[0].id, versions[2].id}
 
 
 def test_a_wrong_drop_names_its_member(course):

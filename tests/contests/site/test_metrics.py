@@ -86,7 +86,7 @@ def test_the_jurys_list_marks_and_filters_what_counts_and_is_beyond_a_bound(cour
     whole, filtered = course.jury.get(address), course.jury.get(address, {"kind": "beyond"})
 
     for page, count in ((whole, 6), (filtered, 2)):
-        assert texts(page, ".az-rows div.az-warn") == ["95 above 1", "items above 80", "95 below 0.5"]
+        assert texts(page, ".az-rows div > .az-warn") == ["95 above 1", "items above 80", "95 below 0.5"]
         assert len(page.context["rows"]) == count
     first = reverse("jury_submission", args=["course", Submission.objects.earliest("number").id])
     assert "Metrics items 93 95 0.25" in words(course.jury.get(first))
