@@ -19,7 +19,7 @@ from contests.api.changes import change_if_confirmed
 from contests.errors import ProblemUnknown
 from contests.pools.routing import configure
 from contests.problems import packages, trials
-from contests.problems.metric_bounds import validate_bounds
+from contests.problems.own_types import validate_config
 from contests.problems.review import mark_checked
 from contests.problems.same_judging import outdated_in
 from judging.api.base import actor
@@ -39,7 +39,7 @@ MOST_TRIES = 10_000
 class ConfigMember(serializers.Field):
     """A problem's configuration: a JSON object, or in a form its text."""
 
-    default_validators = [validate_bounds]
+    default_validators = [validate_config]
 
     def to_internal_value(self, data: Any) -> str:
         try:

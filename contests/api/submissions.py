@@ -33,6 +33,7 @@ from contests.submissions.sources import store_sources
 from contests.visibility import PAGE, activity_of, is_open, one_of, page_before, queued_job, submissions_in
 from judging.api.base import PeopleViewSet, account, actor
 from judging.api.idempotency import KEY, key_of
+from judging.api.permissions import READ_REPORT
 from judging.errors import MalformedRequest, NotFound, StorageUnavailable
 from judging.health.place_in_queue import waiting
 from judging.models import present_version
@@ -40,8 +41,6 @@ from judging.notify import Poll
 from judging.queue import Receipt
 
 VIEW = "judging.view_submission"
-READ_REPORT = ("judging.view_attachment", "judging.view_submissionfile")
-"""The tests are in an attachment, and a compiler quotes the program."""
 WAIT = OpenApiParameter("waitSeconds", float, description="Answer when it is judged, or after this long at most.")
 BEFORE = OpenApiParameter("before", UUID, description="The last submission of the page before.")
 

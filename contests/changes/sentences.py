@@ -12,6 +12,7 @@ from contests.changes.compare import new_leaks
 from contests.changes.disclosures import disclosures
 from contests.changes.effects import PROBLEMS, Effect
 from contests.models import Activity
+from contests.problems.offered import ANOTHER, listed_language
 from contests.situations.elsewhere import Leak, gravest
 from contests.situations.secrets import PUBLIC, Secret
 from contests.situations.setup import Setup
@@ -20,7 +21,6 @@ from contests.situations.terms import Deadline
 from contests.standings.compute import MINUTE
 from contests.standings.points import format_points
 from judging.text import many
-from runners.agent.judging.language_table import languages
 
 DISCLOSED = {
     Secret.STATEMENT: PROBLEMS,
@@ -91,9 +91,10 @@ class Wording:
             if not one.after:
                 yield Effect(f"No language is left for {PROBLEMS}, so {teams.lower()} cannot submit.", self._letter(one))
                 continue
-            for language in languages():
-                is_lost = language.id in one.before and language.id not in one.after
-                if is_lost and any(language.is_called(name) for name in used):
+            if ANOTHER.id in (*one.before, *one.after):
+                continue
+            for language in map(listed_language, one.before):
+                if language.id not in one.after and any(language.is_called(name) for name in used):
                     text = f"{teams} have sent programs in {language.title}, and can then no longer use it for {PROBLEMS}."
                     yield Effect(text, self._letter(one))
 

@@ -69,7 +69,7 @@ def _languages_of(machine: str) -> list[str] | None:
 
 def offered_by_problem(tasks: Collection[Assignment], among: Sequence[Language]) -> dict[str, list[Language]]:
     """Return, by letter, those of these languages that each problem takes, or ANSWERS alone. Two queries for any number."""
-    found = Assignment.objects.filter(id__in=[task.id for task in tasks]).select_related("lane")
+    found = Assignment.objects.filter(id__in=[task.id for task in tasks]).select_related("lane", "problem")
     versions = present_versions(found)
     taken = {task.slug: list(among) for task in tasks}
     for task in found:
@@ -91,14 +91,17 @@ def taken_by(task: Assignment, version: ProblemVersion | None, among: Sequence[L
     """
     if is_own_type(task.lane.problem_type):
         listed = Limits().under(read_object(task.lane.config)).languages
-        return [_listed_language(storable(name)) for name in dict.fromkeys(listed) if name] or [ANOTHER]
+        own = [listed_language(storable(name)) for name in dict.fromkeys(listed) if name]
+        if task.problem.offers_all_languages:
+            return [*among, *(one for one in own if not find_language(one.id))]
+        return own or [ANOTHER]
     limits = limits_of(version, task.lane.config)
     if limits.wants_answers or task.lane.problem_type == OUTPUT_ONLY:
         return [ANSWERS]
     return [language for language in among if not limits.languages or language.is_listed(limits.languages)]
 
 
-def _listed_language(name: str) -> Language:
+def listed_language(name: str) -> Language:
     """Return a language whose id is this very name, because that is the word that its judge knows."""
     if known := find_language(name):
         return replace(known, id=name)
@@ -114,6 +117,8 @@ def require_allowed(task: Assignment, props: str) -> None:
     if not ticked:
         return
     name = str(read_object(props).get("language") or "")
+    if is_own_type(task.lane.problem_type) and name in {one.id for one in taken_by(task, None, ())}:
+        return
     known = None
     with suppress(Unavailable):
         known = find_language(name)

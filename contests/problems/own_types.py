@@ -4,7 +4,11 @@ import re
 
 from django.core.exceptions import ValidationError
 
+from contests.problems.metric_bounds import validate_bounds
 from judging.files.images import IMAGE_TYPE
+from judging.json_documents import read_object
+from runners.agent.packages.fact_records import Limits
+from runners.agent.packages.harmless_settings import MAX_SECONDS
 from runners.agent.problem_types import PROBLEM_TYPES
 
 TYPE_LENGTH = 128
@@ -24,3 +28,13 @@ def validate_new_type(problem_type: str) -> None:
         raise ValidationError(f"{problem_type} is built in. Drop its ZIP without a type.")
     if problem_type == IMAGE_TYPE:
         raise ValidationError("Such a problem needs its image first. Create it in the Problem library.")
+
+
+def validate_config(config: str) -> None:
+    """Raise ValidationError if the contest cannot use one of the members that it reads."""
+    validate_bounds(config)
+    members = read_object(config)
+    if not isinstance(members.get("languages", []), list):
+        raise ValidationError('languages must be a list, such as ["sql"].')
+    if (Limits().under(members).time_ms or 0) > MAX_SECONDS * 1000:
+        raise ValidationError(f"limits.timeMs can be at most {MAX_SECONDS * 1000}.")

@@ -29,7 +29,7 @@ from contests.problems.stored_findings import records_of
 from judging.errors import NotFound
 from judging.files import problem_versions, store
 from judging.json_documents import read_object
-from judging.models import Problem, ProblemVersion, StoredFile, Submission, present_version, present_versions
+from judging.models import JudgeImage, Problem, ProblemVersion, StoredFile, Submission, present_version, present_versions
 from judging.notify.announce import announce
 from judging.notify.events import Everyone
 from judging.text import cut, storable
@@ -172,8 +172,8 @@ def is_typed(version: ProblemVersion | None) -> bool:
     return version is not None and VersionOrigin.objects.filter(version=version, is_typed=True).exists()
 
 
-def _add_version(problem: UUID, package: Package, kept: StoredFile, *, props: str = "") -> ProblemVersion:
-    version = problem_versions.add_version(problem, package=kept, props=props, facts=package.facts)
+def _add_version(problem: UUID, package: Package, kept: StoredFile, *, props: str = "", image: JudgeImage | None = None) -> ProblemVersion:
+    version = problem_versions.add_version(problem, package=kept, props=props, image=image, facts=package.facts)
     if package.digest:
         VersionOrigin.objects.create(
             version=version,
@@ -193,12 +193,15 @@ def _replace(task: Assignment, package: Package, kept: StoredFile, *, props: str
             "While nobody has sent anything, you can also remove the problem and drop this file again."
         )
     unshare(task)
+    image = None
     if not is_own_type(package.problem_type):
         Problem.objects.filter(id=task.problem_id).update(title=package.title)
     elif present := present_version(task):
         # A file that is not read brings neither a title nor properties.
         props = props or present.props
-    made = _add_version(task.problem_id, package, kept, props=props)
+        # A pinned version need not have the newest image.
+        image = present.image
+    made = _add_version(task.problem_id, package, kept, props=props, image=image)
     if task.version_id:
         pin(task.id, made)
     task.refresh_from_db()

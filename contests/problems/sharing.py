@@ -8,7 +8,7 @@ from config.shared.limit import Limit, reaches
 from config.shared.turns import take_slug
 from contests.models import Activity, Assignment, VersionOrigin
 from contests.models.external_ids import keep_problem_id, problem_ids
-from judging.models import FactsSupplement, Lane, Problem, ProblemVersion, VersionFacts
+from judging.models import FactsSupplement, JudgeImage, Lane, Problem, ProblemVersion, VersionFacts
 
 SLUG_LENGTH = 56
 
@@ -41,8 +41,15 @@ def unshare(task: Assignment) -> None:
     keep_problem_id(task, problem_ids(task.round.activity)[task.id])  # the copy gets another short name
     columns = {**Problem.objects.values().get(id=shared.id), "organization": organization, "slug": free_slug(organization, shared.slug)}
     own = Problem.objects.create(**{name: value for name, value in columns.items() if name not in {"id", "created_at"}})
+    images: dict[UUID | None, JudgeImage] = {old.id: _copy_image(old, own) for old in shared.images.all()}
     copies: dict[UUID | None, ProblemVersion] = {
-        old.id: own.versions.create(number=old.number, package_id=old.package_id, props=old.props, created_at=old.created_at)
+        old.id: own.versions.create(
+            number=old.number,
+            package_id=old.package_id,
+            props=old.props,
+            image=images.get(old.image_id),
+            created_at=old.created_at,
+        )
         for old in shared.versions.all()
     }
     for origin in VersionOrigin.objects.filter(version__problem=shared):
@@ -57,3 +64,12 @@ def unshare(task: Assignment) -> None:
     Assignment.objects.filter(id=task.id).update(problem=own, version=copies.get(task.version_id))
     Lane.objects.filter(id=task.lane_id).update(problem=own, version=copies.get(task.version_id))
     task.refresh_from_db()
+
+
+def _copy_image(image: JudgeImage, problem: Problem) -> JudgeImage:
+    """The registry serves a problem only its own images. The stored files stay shared."""
+    columns = ("digest", "manifest", "size_bytes", "pushed_by", "created_at")
+    copy = problem.images.create(**{name: getattr(image, name) for name in columns})
+    for blob in image.blobs.all():
+        copy.blobs.create(problem=problem, file_id=blob.file_id)
+    return copy

@@ -28,6 +28,7 @@ from contests.site.viewer import Viewer
 from contests.site.wording import translated
 from contests.submissions.sources import MAX_FILES, Source, main_first, store_sources
 from contests.submissions.submit import is_repeat, submit
+from judging.files.images import IMAGE_TYPE
 from judging.files.source_text import decode
 from judging.queue import Receipt
 from runners.agent.judging.file_names import pasted_name
@@ -269,7 +270,7 @@ class SubmitForm(forms.Form):
 
     def _tool(self, given: dict[str, Any], name: str, task: Assignment | None) -> Language | None:
         taken = self.taken[task.slug] if task else self.languages
-        is_own = task is not None and is_own_type(task.problem.problem_type)
+        is_own = task is not None and is_own_type(task.problem.problem_type) and not task.problem.offers_all_languages
         by_id = {one.id: one for one in (*self.languages, *taken) if one is not ANOTHER}
         chosen = by_id.get(given.get("language", ""))
         if taken == [ANOTHER]:
@@ -281,6 +282,8 @@ class SubmitForm(forms.Form):
         if chosen and by_name and chosen.id == given.get("proposed") and not guessed(name, [chosen]):
             chosen = None
         found = chosen or by_name
+        if found is None and task and task.problem.problem_type == IMAGE_TYPE and not is_own:
+            return ANOTHER
         if is_own and found and found not in taken:
             # Its list may call this language by another name.
             found = next((one for one in taken if found.is_listed([one.id])), found)

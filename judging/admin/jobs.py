@@ -24,6 +24,7 @@ from judging.admin.given_up import GivenUpActionMixin
 from judging.admin.priorities import PriorityActionsMixin, is_open
 from judging.admin.run_output import shown_output
 from judging.admin.timeline import history_of
+from judging.api.permissions import READ_REPORT
 from judging.health import waits
 from judging.health.why_waiting import URGENT
 from judging.markup import pieces
@@ -121,7 +122,7 @@ class JobAdmin(PriorityActionsMixin, GivenUpActionMixin, SearchByIdMixin, ReadOn
         is_readable = not obj.lane.private_work
         return {
             "extra": document(obj.result.extra) if is_readable and hasattr(obj, "result") else None,
-            "output": shown_output(obj.id) if is_readable else None,
+            "output": shown_output(obj.id) if is_readable and request.user.has_perms(READ_REPORT) else None,
             "title": pieces.job_name(obj),
             "job_pools": obj.pools,
             "job": obj,

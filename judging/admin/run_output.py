@@ -8,14 +8,14 @@ import msgspec
 
 from judging.errors import StorageUnavailable
 from judging.files import run_outputs
-from judging.markup.json_preview import Document, document
+from judging.markup.json_preview import Document, as_written
 from judging.rules.run_output import Output
 
 
 @dataclass(frozen=True, slots=True)
 class ShownOutput:
     summary: str
-    texts: Sequence[tuple[str, Document | None]] = ()
+    texts: Sequence[tuple[str, Document]] = ()
 
 
 def shown_output(job: UUID) -> ShownOutput | None:
@@ -32,4 +32,4 @@ def shown_output(job: UUID) -> ShownOutput | None:
     if len(results) > 1 or first.output:
         summary += " The JSON also has collected files and further iterations."
     streams = {"Standard error": first.stderr, "Standard output": first.stdout}
-    return ShownOutput(summary, [(title, document(text)) for title, text in streams.items() if text])
+    return ShownOutput(summary, [(title, as_written(text)) for title, text in streams.items() if text])

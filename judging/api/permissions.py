@@ -10,6 +10,9 @@ from config.shared.limit import may
 from runners.errors import RunnerNotApproved
 from runners.models import Runner, RunnerState
 
+READ_REPORT = ("judging.view_attachment", "judging.view_submissionfile")
+"""What a judge printed can quote the team's program and secret tests."""
+
 
 class IsApprovedRunner(BasePermission):
     def has_permission(self, request: Request, view: Any) -> bool:

@@ -19,7 +19,7 @@ from judging import queue
 from judging.api.base import PeopleViewSet, actor
 from judging.api.documents import AttemptDocument, Document
 from judging.api.fields import Instant, Opaque
-from judging.api.permissions import IsOperator, IsOperatorOfSite
+from judging.api.permissions import READ_REPORT, IsOperator, IsOperatorOfSite
 from judging.api.strict import ActSerializer, FinalActSerializer, Paged
 from judging.errors import NotAllowed, NotFound, StorageUnavailable
 from judging.files import run_outputs
@@ -103,7 +103,8 @@ class QueuedJobViewSet(Paged, ListModelMixin, PeopleViewSet):
         """One job, with why it waits, its leases, and its output."""
         [found] = _with_reasons([self._one(job)])
         try:
-            found.output = (run_outputs.of_job(job) or b"").decode()
+            if request.user.has_perms(READ_REPORT):
+                found.output = (run_outputs.of_job(job) or b"").decode()
         except StorageUnavailable:
             found.lacks_output = True
         return Response(JobDocument(found).data)

@@ -1,7 +1,7 @@
 """JSON documents on the operators' pages: shown indented and bounded, and edited as text."""
 
 import json
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
 from django import forms
@@ -50,6 +50,11 @@ def document(stored: str) -> Document | None:
         text = json.dumps(json.loads(stored), indent=2, ensure_ascii=False)
     except (ValueError, RecursionError):
         text = stored
+    return replace(as_written(text), size=len(stored))
+
+
+def as_written(text: str) -> Document:
+    """Return the beginning of a text that need not be JSON."""
     raw = text.encode("utf-8", "replace")
     shown = legible(raw[:MOST_SHOWN], whole=len(raw) <= MOST_SHOWN)
-    return Document(shown, len(stored), len(raw) > MOST_SHOWN or shown.is_cut)
+    return Document(shown, len(text), len(raw) > MOST_SHOWN or shown.is_cut)

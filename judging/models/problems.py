@@ -75,6 +75,8 @@ class Problem(models.Model):
         blank=True,
         size=MOST_FILE_PATHS,
     )
+    # Own types from before 0.7.0: their runners may rely on being told a language.
+    offers_all_languages = models.BooleanField(default=False, db_default=False, editable=False)
     created_at = models.DateTimeField(db_default=Now(), editable=False)
 
     class Meta:

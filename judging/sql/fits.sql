@@ -36,7 +36,7 @@ BEGIN
         IF p_generation IS NULL OR NOT EXISTS (
             SELECT 1 FROM judging_problemversion v JOIN judging_problem p ON p.id = v.problem_id
             WHERE v.id = left(p_needs, 36)::uuid AND p.problem_type NOT IN ('standard-io@1', 'icpc@1', 'output-only@1')
-                AND (p.problem_type = 'image@1' OR strpos(p_config, '"languages"') = 0)
+                AND (p.problem_type = 'image@1' OR p_config !~ '"languages":\s*\[\s*"')
         ) THEN
             RETURN 'language';
         END IF;

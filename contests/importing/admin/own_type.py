@@ -10,8 +10,7 @@ from contests.admin.shared.part_field import PartField, asks_for_part
 from contests.errors import PackageRefused
 from contests.importing.drops.receiving import Upload, receive
 from contests.models import Drop, DropPurpose
-from contests.problems.metric_bounds import validate_bounds
-from contests.problems.own_types import TYPE_LENGTH, validate_new_type
+from contests.problems.own_types import TYPE_LENGTH, validate_config, validate_new_type
 from contests.problems.packages import TITLE_LENGTH
 from contests.site.wording import worded
 from judging.markup.json_preview import JsonField
@@ -27,7 +26,6 @@ class OwnTypeForm(ActionForm):
     # The file stays chosen when the dialog comes back with a fault.
     package = forms.FileField(
         label="File",
-        allow_empty_file=True,
         widget=UnfoldAdminFileFieldWidget({"hx-preserve": True}),
     )
     title = forms.CharField(
@@ -38,7 +36,7 @@ class OwnTypeForm(ActionForm):
     )
     config = JsonField(
         label="Configuration",
-        validators=[validate_bounds],
+        validators=[validate_config],
         help_text='Optional. A JSON object for the judge, such as {"languages": ["sql"]}.',
     )
 

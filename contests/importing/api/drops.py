@@ -192,7 +192,8 @@ class DropViewSet(Paged, ListModelMixin, ContestViewSet):
             like.name = uploads[0].name
             like.problem_type = problem_type
             like.title = validated_data.get("title", "")
-            like.config = validated_data.get("config", "")
+            if "config" in validated_data:
+                like.config = validated_data["config"] or "{}"
             drops = [receive(like, uploads, in_background=True)]
         else:
             drops = receive_files(uploads, like=like, in_background=True)

@@ -273,12 +273,14 @@ def _add(drop: Drop, candidate: DropCandidate, prepared: PreparedPackage) -> Non
         if drop.part_id and part is None:
             raise PackageRefused("The part that was to get it has been removed. Drop it again.")
         state, problem = use_prepared(drop.contest, prepared, after_start=False, part=part)
-    if drop.config and drop.config != problem.lane.config:
+        if drop.problem_type and part and problem.round_id != part.id:
+            raise PackageRefused(f"Problem {problem.slug} of another part has this title. Give the new one its own.")
+    if drop.config and drop.config != (problem.lane.config or "{}"):
         if state is State.UNCHANGED:
             if _replaced_by(drop, prepared) is None:
                 raise ContestHasBegun(f"The contest has begun. To configure problem {problem.slug}, open it.")
             state = State.REPLACED
-        configure(problem, config=drop.config)
+        configure(problem, config="" if drop.config == "{}" else drop.config)
     if state is not State.UNCHANGED and "timeMs" not in prepared.limits:
         set_usual_limit(problem)
     mark(candidate, CandidateState[state.name], assignment=problem)

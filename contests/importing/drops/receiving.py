@@ -21,6 +21,7 @@ from contests.problems import packages
 from contests.problems.own_types import is_own_type
 from judging.errors import Refusal
 from judging.files import clean_name
+from judging.files.images import IMAGE_TYPE
 from judging.models import StoredFile
 from judging.transactions import one_transaction, slow_transaction
 from runners.agent.packages.zip_reader import is_archive
@@ -75,6 +76,8 @@ def receive(drop: Drop, uploads: Sequence[Upload], *, in_background: bool) -> Dr
     one_file = nullcontext(uploads[0].content) if drop.problem_type else _as_one_file(uploads)
     try:
         with one_file as content:
+            if drop.problem_type == IMAGE_TYPE and not is_archive(content):
+                raise PackageRefused("It is not a ZIP file, and the image gets it as package.zip.")
             file = packages.keep(content, name=drop.name)
     except Refusal as refusal:
         drop.state = DropState.DONE

@@ -9,16 +9,18 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.urls import reverse
 from django.utils import timezone
 
-from contests.models import Activity, Assignment, ContestSubmission, Drop
+from contests.models import Activity, Assignment, ContestOptions, ContestSubmission, Drop
+from contests.pools.routing import assign
 from contests.problems.same_judging import versions_alike
 from judging import queue
-from judging.models import Problem
+from judging.models import Problem, present_version
 from runners.models import Runner
 from tests import factories
 from tests.support.own_types import API, GOLF, Course
 from tests.support.reading import attributes, elements, words
 from tests.support.tasks import run_tasks
 from tests.support.tokens import post
+from tests.support.zip_files import entry, zip_file
 
 
 @pytest.fixture
@@ -79,6 +81,8 @@ def test_before_the_start_the_title_tells_which_problem_a_file_replaces(course):
 
     assert [(one["state"], one["problem"]) for one in found] == [("unchanged", "A"), ("replaced", "A"), ("added", "B")]
     assert Assignment.objects.get(slug="A").lane.config == '{"a":1}'
+    assert course.drop(problemType=GOLF, title="Golf", config="{}")["state"] == "replaced"
+    assert Assignment.objects.get(slug="A").lane.config == ""
 
 
 def test_another_image_judges_otherwise_with_the_same_package(db):
@@ -92,7 +96,13 @@ def test_another_image_judges_otherwise_with_the_same_package(db):
 def test_a_wrong_drop_names_its_member(course):
     for problem_type in ("icpc@1", "run@1", "image@1", "a b", "a\0", "x" * 129, ""):
         assert list(course.upload(problemType=problem_type).json()["errors"]) == ["problemType"]
-    for config in ("[]", "{", SimpleUploadedFile("config.json", b"{}")):
+    for config in (
+        "[]",
+        "{",
+        '{"languages": "sql"}',
+        json.dumps({"limits": {"timeMs": 10**400}}),
+        SimpleUploadedFile("config.json", b"{}"),
+    ):
         assert list(course.upload(problemType=GOLF, config=config).json()["errors"]) == ["config"]
     assert list(course.upload(title="Golf").json()["errors"]) == ["title"]
     assert not Drop.objects.exists()
@@ -126,9 +136,50 @@ def test_a_team_chooses_only_among_listed_languages(course, listed, sent, langua
     [(GOLF, False, True), (GOLF, True, False), ("image@1", True, True), ("icpc@1", False, False)],
 )
 def test_our_runner_needs_a_compiler_only_where_the_problem_does(transactional_db, problem_type, listed, is_claimed):
-    config = json.dumps({"languages": ["cpp17"]}) if listed else ""
+    config = json.dumps({"languages": ["cpp17"] if listed else []})
     factories.submission(factories.work(problem_type=problem_type, config=config), props='{"language":"cpp17"}')
     box = factories.box(problem_types=(problem_type,))
     Runner.objects.update(generation=3, languages=["python3"], missing_languages=["cpp17"])
 
     assert isinstance(queue.claim(box.id), queue.ClaimedJob) == is_claimed
+
+
+def test_a_listed_language_is_taken_although_the_contest_has_others(course):
+    course.add(languages=["python3"])
+    ContestOptions.objects.update_or_create(activity=course.contest, defaults={"languages": ["cpp17"]})
+
+    course.send()
+
+    assert ContestSubmission.objects.get().language == "python3"
+
+
+def test_the_runner_of_a_problem_from_before_0_7_is_still_told_the_language(course):
+    course.add(languages=["cpp"])
+    Problem.objects.update(offers_all_languages=True)
+
+    assert course.send().status_code == 422
+    course.send(language="cpp17")
+
+    assert ContestSubmission.objects.get().language == "cpp17"
+
+
+@pytest.mark.exhaustive
+def test_a_shared_and_pinned_problem_keeps_its_image_with_a_new_package(course):
+    problem, layer = factories.ProblemFactory(problem_type="image@1"), factories.package()
+    good, bad = (problem.images.create(digest=f"sha256:{digit * 64}", size_bytes=1) for digit in "12")
+    good.blobs.create(problem=problem, file=layer)
+    pinned = problem.versions.create(number=1, image=good)
+    problem.versions.create(number=2, image=bad)
+    task = assign(course.contest.rounds.get(), problem, slug="A", version=pinned)
+    assign(factories.RoundFactory(), problem, slug="A")
+    archive = zip_file({"1.in": entry(b"1")})
+
+    assert course.upload(replaces="A").json()["drops"][0]["candidates"][0]["state"] == "refused"
+    assert course.drop(archive, replaces="A")["state"] == "replaced"
+
+    task.refresh_from_db()
+    version = present_version(task)
+    assert (version.image.digest, version.image.problem) == (good.digest, task.problem)
+    assert version.image.blobs.get().file == layer
+    assert version.package.sha256 == hashlib.sha256(archive).hexdigest()
+    assert problem.versions.count() == 2

@@ -63,14 +63,18 @@ def test_a_judged_job_is_processed_and_a_cancelled_one_is_canceled(operator, wor
     assert read(operator, work, other).json()["status"] == "canceled"
 
 
-def test_the_page_and_a_token_read_the_output_of_a_mistaken_image(operator, work):
+def test_the_page_and_a_token_read_the_output_of_a_mistaken_image(work):
     job = factories.submission(work).job
     box = factories.box()
     queue.start(job, token=token_of(claimed_by(box.id)))
     queue.process(outcome_of(job, box.id, messages.document([Iteration(127, stderr="<x>: not found")])))
-    script = program_of(StaffFactory(permissions=["judging.view_job"]))
+    judge = StaffFactory(role="judge")
+    script, observer = program_of(judge), StaffFactory(permissions=["judging.view_job"])
 
-    page = words(operator.get(f"/admin/judging/job/{job}/change/"))
+    for address in (f"/admin/judging/job/{job}/change/", f"/api/v1/jobs/{job}"):
+        answer = logged_in(observer).get(address)
+        assert (answer.status_code, b": not found" in answer.content) == (200, False)
+    page = words(logged_in(judge).get(f"/admin/judging/job/{job}/change/"))
 
     assert "Exit code 127." in page
     assert "<x>: not found" in page
