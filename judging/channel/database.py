@@ -63,7 +63,7 @@ class Database:
         self.who = who
         self._pool = pool
         self._again = again
-        self._registry = registry
+        self.registry = registry
 
     async def ask(self, act: Callable[[Standing], T]) -> T:
         """Do this in a thread, told how the key stands."""
@@ -111,7 +111,7 @@ class Database:
         assert answer.row.token is not None
         run = Run(answer.row.id, answer.row.token)
         try:
-            return Handed(run, messages.write(job_frame(answer, registry=self._registry)))
+            return Handed(run, messages.write(job_frame(answer, registry=self.registry)))
         except Exception as error:
             # While the storage is away, all runners together would soon use up the job's deliveries. Once an undone delivery
             # counts, the end of the lease gives the job back instead.

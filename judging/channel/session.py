@@ -196,7 +196,7 @@ class Connection:
         if said.runner is not None:
             with suppress(Refusal):
                 await self._database.introduce(said.runner)
-        update = None if self._offered else offer(said.runner)
+        update = None if self._offered else await offer(said.runner, site=self._database.registry)
         if update is not None:
             self._offered = True
             await self._outgoing.send(update)

@@ -5,6 +5,7 @@ import contextlib
 import json
 import os
 import re
+import shutil
 import signal
 import socket
 import sys
@@ -24,7 +25,9 @@ from runners.agent.packages import verify
 from runners.agent.packages.cache import CAPACITY
 from runners.agent.packages.sizes import max_package_bytes
 from runners.agent.problem_types import IMAGE_TYPE, PROBLEM_TYPES
-from runners.agent.sandbox import UNPRIVILEGED_UID, BoxSettings, Cancelled
+from runners.agent.sandbox import UNPRIVILEGED_UID, BoxSettings, Cancelled, remedies
+from runners.agent.updating.install import require_safe_way
+from runners.agent.updating.start import TRIAL_OPTION
 from runners.agent.worker import agent
 from runners.agent.worker.init import stopping_signals
 from runners.agent.worker.job import MAX_LEASE_S, MIN_LEASE_S
@@ -82,6 +85,9 @@ def parser() -> argparse.ArgumentParser:
         metavar="TYPE=FILE.py:FUNCTION",
         help="judge an own problem type with a function of a file or a module; can be repeated",
     )
+    run.add_argument("--images", action="store_true", help="also judge image@1, with Podman; needs the channel")
+    run.add_argument("--self-update", action="store_true", help="install and start the server's newer runner; needs the channel")
+    run.add_argument(TRIAL_OPTION, dest="is_trial", action="store_true", help=argparse.SUPPRESS)
     trying = commands.add_parser("try", help="judge a local file with a function, without a server")
     trying.set_defaults(command=_try)
     trying.add_argument("function", metavar="FILE.py:FUNCTION", help="or MODULE:FUNCTION")
@@ -119,6 +125,7 @@ def _run(asked: argparse.Namespace) -> int:
         raise Unavailable(f"--exit-when-idle {asked.exit_when_idle} leaves no time to claim a job", "give 1 or more seconds")
     if asked.fleet_token is not None:
         read_fleet_token(asked.fleet_token)  # A missing file is refused now, not after the sandbox's checks.
+    _check_channel_options(asked)
     settings = agent.Settings(
         server=asked.server,
         state=asked.state,
@@ -139,8 +146,21 @@ def _run(asked: argparse.Namespace) -> int:
         habits=Habits(lease_s=min(max(asked.lease_seconds, MIN_LEASE_S), MAX_LEASE_S), wait_s=max(asked.wait_seconds, 0)),
         judges=_judges(asked.judge),
         judge_s=asked.judge_seconds,
+        images=asked.images,
+        self_update=asked.self_update,
+        is_trial=asked.is_trial,
     )
     return agent.run(settings)
+
+
+def _check_channel_options(asked: argparse.Namespace) -> None:
+    if asked.images and not shutil.which("podman"):
+        raise Unavailable("--images needs Podman, which is not installed", remedies.install("podman runc slirp4netns"))
+    for option, is_given in (("--images", asked.images), ("--self-update", asked.self_update)):
+        if is_given and asked.transport != "channel":
+            raise Unavailable(f"{option} works only on the channel", "add --transport channel")
+    if asked.self_update:
+        require_safe_way(asked.server)
 
 
 def _judges(options: Sequence[str]) -> dict[str, str]:

@@ -20,6 +20,7 @@ from tests.benchmarks.measure import Figure
 from tests.benchmarks.opening import opening
 from tests.benchmarks.opinions import opinions
 from tests.benchmarks.overload import overload
+from tests.benchmarks.own_judges import own_judges
 from tests.benchmarks.pages import pages
 from tests.benchmarks.pairs import pairs
 from tests.benchmarks.previews import large_previews, previews
@@ -48,6 +49,7 @@ SCENARIOS = {
     "judging": Scenario("usual submissions, against the same compiler and runs with no sandbox", judging, needs_database=False),
     "rarer-judging": Scenario("Java, a checker, a dialogue and a large input, against the same", rarer_judging, needs_database=False),
     "compiling": Scenario("compilers with their precompiled files, against without", compiling, needs_database=False),
+    "own-judges": Scenario("a function against a Python submission, and an image against bare Podman", own_judges),
     "runs": Scenario("from Run to the output, alone and for a whole class, against compiling and running bare", runs),
     "opinions": Scenario("a team's wait for its verdict, and claims with reports, with second opinions against without", opinions),
     "claims": Scenario("the claim as the queue grows, against a bare SKIP LOCKED claim", claims),

@@ -64,3 +64,9 @@ def _sandbox_refusal():
         except Unavailable as refusal:
             return refusal
     return None
+
+
+def podman():
+    programs("podman", "slirp4netns", "skopeo", "busybox", install="podman runc slirp4netns skopeo busybox-static")
+    if os.geteuid() != 0:
+        pytest.skip("needs root, for Podman's limits")

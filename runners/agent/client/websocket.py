@@ -9,7 +9,7 @@ import json
 import logging
 import threading
 import time
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
@@ -25,6 +25,10 @@ from runners.agent.client.identity import Identity
 from runners.agent.client.proxies import route_to
 from runners.agent.client.responses import Answer, LeaseLost, NotEnrolled, Refused, Unreachable, problem_of, retry_after_s
 from runners.agent.errors import Interrupted
+from runners.agent.judging.verdicts import Verdict
+from runners.agent.packages.icpc.generating_plan import GENERATED
+from runners.agent.running import RAN
+from runners.agent.versions import SITE_CHANNEL
 from runners.agent.watchdog import resting
 from runners.agent.worker.job import Claim
 
@@ -37,21 +41,25 @@ OVERDUE_S = 30.0
 """After a job's own time: half of the grace that a server usually gives."""
 MAX_ANSWER_BYTES = 16 << 20
 REPORTED = ("verdict", "score", "maxScore", "extra", "props", "metrics")
+SUCCESSES = (Verdict.ACCEPTED, RAN, GENERATED)
+OnUpdate = Callable[[Mapping[str, Any]], None]
 
 
 class ChannelApi(Api):
     """One runner's calls. One connection, so one worker.
 
     `key` is the file with the key that an operator gave it; None for a member of a fleet, which gets one when it registers.
+    With `on_update`, it asks the site for newer releases, and passes each offer on.
     """
 
     renew_every_s = BEAT_S
 
-    def __init__(self, http: Http, identity: Identity, *, server: str, key: Path | None) -> None:
+    def __init__(self, http: Http, identity: Identity, *, server: str, key: Path | None, on_update: OnUpdate | None = None) -> None:
         super().__init__(http, identity)
         self._server = server.rstrip("/").replace("http", "ws", 1)
         self._route = route_to(self._server)
         self._key = key
+        self._on_update = on_update
         self._given_key = ""
         self._refused_key: str | None = None
         self._machine: Mapping[str, Any] = {}
@@ -75,6 +83,8 @@ class ChannelApi(Api):
     def claim(self, *, lease_s: int, wait_s: int, cancelled: Cancelled = lambda: False) -> Claim | None:
         """A job, or None when there was none. Raises Refused when the key is not accepted, Unreachable, Interrupted."""
         machine = {"os": "linux", "arch": str(self._machine.get("arch", "")), "version": VERSION}
+        if self._on_update:
+            machine["channel"] = SITE_CHANNEL
         answer = self._ask(
             "ready",
             silence_s=wait_s + ANSWER_S,
@@ -92,6 +102,9 @@ class ChannelApi(Api):
                     self.overdue_at = time.monotonic() + timeout + OVERDUE_S
                 return self._running
             case "no_job":
+                return None
+            case "update" if self._on_update:
+                self._on_update(answer)
                 return None
             case "update":
                 log.warning("the server offers release %s of the runner", answer.get("version"))
@@ -130,6 +143,10 @@ class ChannelApi(Api):
         On the channel a failed run is not given to another runner. A failure of this machine is not the run's: it is reported over REST,
         so that another runner gets the job. Raises LeaseLost, Refused for such a report.
         """
+        if "results" in body:
+            # Only the channel takes a container's output, also one that was kept before a restart.
+            self._end("completed", job_id, results=body["results"])
+            return {}
         if self._running is None or body.get("leaseToken") != self._running.lease_token:
             return self._report_other(job_id, body)
         if body.get("infrastructureFailure"):
@@ -155,7 +172,9 @@ class ChannelApi(Api):
 
     def _complete(self, job_id: str, body: Mapping[str, Any]) -> dict[str, Any]:
         verdict = {name: body[name] for name in REPORTED if name in body}
-        self._end("completed", job_id, results=[{"exit_code": 0, "stdout": json.dumps(verdict)}])
+        # The problem may have the adapter `exit-code`, which accepts every run that ends with 0.
+        exit_code = 0 if body.get("verdict") in SUCCESSES else 1
+        self._end("completed", job_id, results=[{"exit_code": exit_code, "stdout": json.dumps(verdict)}])
         return {}
 
     def _end(self, event: str, job_id: str, **members: Any) -> None:

@@ -8,7 +8,7 @@ import contextlib
 import logging
 import threading
 import time
-from collections.abc import Collection, Sequence
+from collections.abc import Callable, Collection, Sequence
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
@@ -51,7 +51,9 @@ class Checkup:
         folders: Sequence[Path],
         well_file: Path,
         stop: threading.Event,
+        prove_podman: Callable[[], None] = lambda: None,
     ) -> None:
+        self._prove_podman = prove_podman
         self._workshop = workshop
         self._box = box
         self._folders = folders
@@ -175,6 +177,7 @@ class Checkup:
     def _fault_of_sandbox(self) -> str:
         try:
             self._prove_or_reopen()
+            self._prove_podman()
         except Unavailable as error:
             # The remedy may end with a command, so it must arrive whole and without a full stop.
             remedy = f". Remedy: {error.remedy}"

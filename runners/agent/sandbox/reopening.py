@@ -24,10 +24,13 @@ class ReopeningBox:
 
     def open(self) -> None:
         """Open a proven box. That ends all runs of the one before. Raises Unavailable, OSError."""
+        self.close()
+        self._box = open_box(self._settings)
+
+    def close(self) -> None:
         earlier, self._box = self._box, None
         if earlier is not None:
             close_box(earlier)
-        self._box = open_box(self._settings)
 
     def prove(self) -> None:
         """Repeat the self-test. Raises Unavailable, InfrastructureFailure, OSError."""

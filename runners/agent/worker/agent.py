@@ -8,6 +8,7 @@ import os
 import platform
 import signal
 import socket
+import sys
 import tempfile
 import threading
 import time
@@ -23,9 +24,10 @@ from runners.agent.client.http import Http
 from runners.agent.client.identity import Identity, load_identity
 from runners.agent.client.registration import Enrolment
 from runners.agent.client.responses import Revoked
-from runners.agent.client.websocket import ChannelApi
+from runners.agent.client.websocket import ChannelApi, OnUpdate
 from runners.agent.errors import EXIT_FAILED, EXIT_FINE, EXIT_REFUSED, EXIT_REVOKED, AgentError, Interrupted, Unavailable
 from runners.agent.functions.judges import JUDGE_S, Functions
+from runners.agent.images.judges import Images
 from runners.agent.judging.compiler import PROGRAMS_SHARE
 from runners.agent.judging.judgement import Progress
 from runners.agent.judging.language_table import languages
@@ -35,9 +37,11 @@ from runners.agent.machine.checkup import Checkup
 from runners.agent.machine.declaration import Declaration
 from runners.agent.packages.cache import CAPACITY, Cache
 from runners.agent.packages.features import FEATURES
-from runners.agent.problem_types import PROBLEM_TYPES
+from runners.agent.problem_types import IMAGE_TYPE, PROBLEM_TYPES
 from runners.agent.sandbox import UNPRIVILEGED_UID, BoxSettings
 from runners.agent.sandbox.reopening import ReopeningBox
+from runners.agent.updating.install import install
+from runners.agent.updating.start import start_again, start_newest
 from runners.agent.worker.init import stopping_signals
 from runners.agent.worker.judge_job import Workshop
 from runners.agent.worker.log import Bars, leave_closed_terminal
@@ -87,6 +91,14 @@ class Settings:
     judges: Mapping[str, str] = field(default_factory=dict)
     """The function of each own problem type, as FILE.py:NAME or MODULE:NAME."""
     judge_s: int = JUDGE_S
+    images: bool = False
+    self_update: bool = False
+    is_trial: bool = False
+    """Only show that this release can start."""
+
+    @property
+    def releases(self) -> Path:
+        return self.state / "releases"
 
     @property
     def spool(self) -> Path:
@@ -105,7 +117,8 @@ class Agent:
         self._drain = threading.Event()
         self._stop = threading.Event()
         self._code = EXIT_FINE
-        self._api = _api(settings, identity)
+        self._is_updated = self._is_told_to_end = False
+        self._api = _api(settings, identity, self._update if settings.self_update else None)
         cache = Cache(settings.cache or settings.state / "cache", settings.cache_bytes * PROGRAMS_SHARE // (PROGRAMS_SHARE + 1))
         spool = Spool(settings.spool)
         for store in (spool, cache):
@@ -116,7 +129,18 @@ class Agent:
         self._functions = Functions(settings.judges, box, cache, scratch=settings.box().scratch, seconds=settings.judge_s)
         self._functions.check()
         folders = (spool.root, settings.box().scratch, Path(tempfile.gettempdir()))
-        self._checkup = Checkup(workshop, box, folders=folders, well_file=settings.state / "well", stop=self._drain)
+        self._images = None
+        if settings.images:
+            self._images = Images(settings.server, settings.state / "images", settings.box())
+            is_open = _prove_at_start(self._images, settings) and is_open
+        self._checkup = Checkup(
+            workshop,
+            box,
+            folders=folders,
+            well_file=settings.state / "well",
+            stop=self._drain,
+            prove_podman=self._images.prove if self._images else lambda: None,
+        )
         self._checkup.check(with_sandbox=not is_open)
         self._declaration = Declaration(self._api, _facts(settings), self._checkup.condition)
         profile = _profile(settings, self._declaration.document)
@@ -137,6 +161,7 @@ class Agent:
                 stop=self._stop,
                 drain=self._drain,
                 functions=self._functions,
+                images=self._images,
             )
             for _ in range(settings.workers)
         ]
@@ -167,7 +192,26 @@ class Agent:
             self._let_end([*threads, *helpers], since=began)
         self._sign_off()
         self._functions.close()
+        if self._images:
+            self._images.close()
         return self._code
+
+    def end_trial(self) -> int:
+        """Tell the release that waits for this trial start how it went."""
+        sys.stdout.write(f"{VERSION}\n")
+        return EXIT_REFUSED if self._checkup.fault else EXIT_FINE
+
+    @property
+    def starts_again(self) -> bool:
+        return self._is_updated and not self._is_told_to_end
+
+    def _update(self, offer: Mapping[str, Any]) -> None:
+        """The only worker calls this, between two jobs."""
+        settings = self._settings
+        if install(offer, settings.releases, server=settings.server, cancelled=self._drain.is_set):
+            log.info("release %s is installed: starting again", offer["version"])
+            self._is_updated = True
+            self._drain.set()
 
     def _idle_s(self) -> float | None:
         """Return the seconds since the last job; None while a worker has one."""
@@ -206,6 +250,7 @@ class Agent:
         self._drain.set()
 
     def _on_signal(self, number: int, _frame: FrameType | None) -> None:
+        self._is_told_to_end = True
         if number == signal.SIGHUP:
             # The shell sends it, and then the kernel. So a second one does not force the end.
             leave_closed_terminal()
@@ -239,7 +284,7 @@ class Agent:
             time.sleep(POLL_S)
 
     def _sign_off(self) -> None:
-        if self._settings.fleet_token is None or self._code == EXIT_REVOKED:
+        if self._settings.fleet_token is None or self._code == EXIT_REVOKED or self.starts_again:
             return
         try:
             self._api.leave()
@@ -263,23 +308,46 @@ class Agent:
                 self._stop.wait(HEARTBEAT_S)
 
 
-def _api(settings: Settings, identity: Identity) -> Api:
+def _api(settings: Settings, identity: Identity, on_update: OnUpdate | None) -> Api:
     http = Http(settings.server)
     if settings.channel_key is None and not settings.on_channel:
         return Api(http, identity)
-    return ChannelApi(http, identity, server=settings.server, key=settings.channel_key)
+    return ChannelApi(http, identity, server=settings.server, key=settings.channel_key, on_update=on_update)
 
 
 def run(settings: Settings) -> int:
     """Open the state and the box, then work. Raises Unavailable: then nothing has been claimed."""
     settings.state.mkdir(parents=True, exist_ok=True, mode=0o700)
+    if settings.self_update and not settings.is_trial:
+        start_newest(settings.releases)
     with _only_agent_of(settings.state):
         identity = load_identity(settings.state / "key")
         box = ReopeningBox(settings.box())
         is_open = _open_at_start(box, settings)
         if not box.isolated:
             log.warning(BANNER)
-        return Agent(settings, identity, box, is_open=is_open).run()
+        agent = Agent(settings, identity, box, is_open=is_open)
+        code = agent.end_trial() if settings.is_trial else agent.run()
+        if agent.starts_again:
+            box.close()
+    # Asked again, because a signal may have come meanwhile.
+    if agent.starts_again:
+        start_again()
+    return code
+
+
+def _prove_at_start(images: Images, settings: Settings) -> bool:
+    """Return whether Podman works. Raises Unavailable by the rule of `_open_at_start`."""
+    has_worked = images.podman.folder / "proven"
+    try:
+        images.prove()
+    except Unavailable:
+        if settings.fleet_token is None and not has_worked.exists():
+            images.close()
+            raise
+        return False
+    has_worked.touch()
+    return True
 
 
 def _open_at_start(box: ReopeningBox, settings: Settings) -> bool:
@@ -335,5 +403,7 @@ def _facts(settings: Settings) -> dict[str, Any]:
 
 
 def _profile(settings: Settings, machine: Mapping[str, Any]) -> Profile:
-    problem_types = (*PROBLEM_TYPES, *settings.judges)
+    problem_types: tuple[str, ...] = (*PROBLEM_TYPES, *settings.judges)
+    if settings.images:
+        problem_types += (IMAGE_TYPE,)
     return Profile(settings.name, PRODUCT, VERSION, problem_types, settings.tags, machine, settings.fleet_token)

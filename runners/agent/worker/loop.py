@@ -16,10 +16,12 @@ from runners.agent.client.registration import Enrolment
 from runners.agent.client.responses import Blocked, LeaseLost, MaybeForgotten, NotEnrolled, Refused, Revoked, Unreachable
 from runners.agent.errors import AgentError, InfrastructureFailure, Interrupted, Unavailable
 from runners.agent.functions.judges import Functions
+from runners.agent.images.judges import Images
 from runners.agent.judging.judgement import Progress
 from runners.agent.machine.checkup import Checkup
 from runners.agent.machine.declaration import Declaration
 from runners.agent.packages.icpc.generating_plan import GENERATING_TYPE
+from runners.agent.problem_types import IMAGE_TYPE
 from runners.agent.running import RUN_TYPE
 from runners.agent.watchdog import Watchdog, resting, working
 from runners.agent.worker.give_way import Pauses
@@ -72,10 +74,12 @@ class Worker:
         stop: threading.Event,
         drain: threading.Event | None = None,
         functions: Functions | None = None,
+        images: Images | None = None,
     ) -> None:
         self._api = api
         self._workshop = workshop
         self._functions = functions
+        self._images = images
         self._outbox = outbox
         self._enrolment = enrolment
         self._checkup = checkup
@@ -263,6 +267,8 @@ class Worker:
             return keeper.lost() or self._stop.is_set()
 
         try:
+            if self._images and claim.problem_type == IMAGE_TYPE:
+                return self._judge_image(self._images, claim, cancelled)
             self._say_it_arrived(claim)
             with Teller(self._api, claim, progress) as teller:
                 fetch = self._fetcher(claim, cancelled)
@@ -288,9 +294,19 @@ class Worker:
             log.info("judging of job %s stopped", claim.job_id)
         return None
 
+    def _judge_image(self, images: Images, claim: Claim, cancelled: Callable[[], bool]) -> Finished:
+        def on_pulled() -> None:
+            self._troubles.note_fetched(claim.version_id)
+            # Only now, because the server counts the problem's time from this message.
+            self._say_it_arrived(claim)
+
+        judge = partial(images.judge, claim, cancelled, on_pulled=on_pulled)
+        return self._workshop.delegate(claim, judge, cancelled)
+
     def _pauses(self, claim: Claim, cancelled: Callable[[], bool], progress: Progress) -> Callable[[], None]:
         """Return what the job calls between two of its programs."""
-        if not claim.gives_way:
+        # The urgent job would come over REST, which has no token for an image.
+        if not claim.gives_way or self._images:
             return lambda: None
 
         def ask(paused_s: float) -> Claim | None:

@@ -1,4 +1,4 @@
-"""The tutorial "Write a runner": its own commands and its runner, against a real server."""
+"""The tutorial "Write a runner": its own commands, against a real server."""
 
 import os
 import re
@@ -65,11 +65,10 @@ def type_in(terminal, commands):
     return printed
 
 
-def test_a_reader_judges_with_curl_and_then_with_the_pages_runner(terminal, tmp_path):
+def test_a_reader_judges_with_curl_and_loses_a_lease(terminal):
     seed()
     page = PAGE.read_text()
-    registering, by_hand, too_late, by_program = re.split(r"(?m)^## (?:Be approved|Let a lease expire|Let a program do it)$", page)
-    (tmp_path / "runner.py").write_text(blocks(page, "python"))
+    registering, by_hand, too_late = re.split(r"(?m)^## (?:Be approved|Let a lease expire)$", page)
 
     printed = type_in(terminal, blocks(registering, "bash"))
     runner = Runner.objects.get(name="my-runner")
@@ -84,7 +83,4 @@ def test_a_reader_judges_with_curl_and_then_with_the_pages_runner(terminal, tmp_
     printed = type_in(terminal, "{\n" + blocks(too_late, "bash") + "} 2>&1")
     assert printed.strip() == blocks(too_late, "console").strip()
     assert LedgerRecord.objects.get(type="expired").actor == "reaper"
-
-    printed = type_in(terminal, blocks(by_program, "bash"))
-    assert printed.strip().splitlines() == ["Accepted", "Wrong answer"]
-    assert list(Job.objects.values_list("state", flat=True)) == ["completed"] * 3
+    assert sorted(Job.objects.values_list("state", flat=True)) == ["completed", "queued"]

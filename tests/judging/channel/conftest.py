@@ -1,6 +1,6 @@
 """Runners on real WebSockets against the site as it is served, on the test's own database."""
 
-from contextlib import ExitStack
+from contextlib import ExitStack, closing
 from uuid import UUID
 
 import pytest
@@ -11,6 +11,7 @@ from tests import factories
 from tests.factories import StaffFactory
 from tests.judging.channel.pushing import package
 from tests.support.channel import Hall, Wire, is_quiet, serving
+from tests.support.own_runner import OwnRunner
 from tests.support.patience import until
 
 
@@ -54,3 +55,10 @@ def problem(hall):
 @pytest.fixture
 def key(author, problem):
     return tokens.mint_push(f"user:{author.pk}", problem=problem.id)
+
+
+@pytest.fixture
+def own(hall, tmp_path):
+    """Our runner for the common server, not yet started."""
+    with closing(OwnRunner(hall.served.port, tmp_path)) as made:
+        yield made

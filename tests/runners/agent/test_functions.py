@@ -216,12 +216,15 @@ def test_the_manuals_command_tries_a_judge(tmp_path):
     ("options", "reason"),
     [
         ("--judge a.py:f", "lacks a type"),
+        ("--self-update", "only on the channel"),
+        ("--images --transport channel", "needs Podman"),
         ("--judge a@1=a.py", "names no function"),
         ("--judge icpc@1=a.py:f", "has a judge already"),
         ("--judge a@1=a.py:f --judge a@1=b.py:f", "has a judge already"),
     ],
 )
-def test_a_mistyped_option_is_refused(options, reason, tmp_path):
+def test_a_mistyped_option_is_refused(options, reason, tmp_path, monkeypatch):
+    monkeypatch.setenv("PATH", str(tmp_path))
     asked = cli.parser().parse_args(["run", "--server", "http://127.0.0.1:1", "--state", str(tmp_path), *options.split()])
 
     with pytest.raises(Unavailable, match=reason):

@@ -1,0 +1,1 @@
+"""Judge `image@1` with Podman."""

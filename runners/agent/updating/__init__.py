@@ -1,0 +1,1 @@
+"""`--self-update`: install the release that the server offers, and start it."""
