@@ -17,7 +17,7 @@ class Finding(models.TextChoices):
     DOUBTED = "doubted"
     """One disagrees. The runners repeat it, which leads to one of the three below."""
     UNSTEADY = "unsteady"
-    """The program's verdict varies, or it ends near a limit. Nobody is blamed."""
+    """The program's verdict varies, or it ends near a limit. Further runs can show that one runner stands alone."""
     TIED = "tied"
     """Runners disagree steadily, and nothing tells which is wrong. More opinions can lead to DECIDED."""
     DECIDED = "decided"
@@ -28,7 +28,7 @@ DISAGREEMENTS = (Finding.DOUBTED, Finding.TIED, Finding.DECIDED)
 
 
 class VerdictCheck(models.Model):
-    """The checking of one verdict. All but the times follows from its opinions, and is written under this row's lock."""
+    """The checking of one verdict. All but the times and `distrusted` follows from its opinions, and is written under this row's lock."""
 
     result = models.OneToOneField(
         Result,
@@ -49,6 +49,13 @@ class VerdictCheck(models.Model):
         default=list,
         help_text="The runners that have nothing more to add.",
     )
+    distrusted = ArrayField(
+        models.UUIDField(),
+        default=list,
+        db_default=[],
+        help_text="The runners whose opinions do not count, because they were found at fault.",
+    )
+    is_open = models.BooleanField(default=False, db_default=False, help_text="It is unsteady, and more runs may tell why.")
 
     class Meta:
         default_permissions = ()

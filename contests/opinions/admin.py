@@ -18,8 +18,9 @@ from config.shared.admin.forms import NoteForm
 from config.shared.database import Clock
 from config.shared.signing import actor
 from contests.admin.submissions.rejudge_dialogs import REJUDGE
-from contests.models import ContestSubmission
+from contests.models import ContestSubmission, Opinion
 from contests.opinions.alerts import names_of
+from contests.opinions.faults import take_back_opinions
 from judging import queue, rejudging
 from judging.admin.actors import with_members
 from judging.models import Delivery, Job, Rejudging
@@ -102,6 +103,9 @@ class RejudgeWorkForm(StrandingMixin, NoteForm):
             begun = rejudging.begin(submissions, by=actor(self.request), wanted=wanted)
         # In the same transaction, so the runner cannot claim one of the new jobs.
         state = "is paused" if self.pause(reason) else "judges no more"
+        opinions = Opinion.objects.filter(runner_id__in=with_members(self.runner_id) if self.runner_id else [])
+        for runner in opinions.values_list("runner_id", flat=True).distinct():
+            take_back_opinions(runner, within=timedelta(days=self.cleaned_data["days"]))
         if begun is None:
             return f"{name} {state}. None of its verdicts from that time counts."
         address = html.page_of(Rejudging.objects.get(id=begun))

@@ -1,9 +1,9 @@
-"""Raise a red alert for each runner in a steady disagreement, until an operator has acted."""
+"""Raise a red alert for each runner that is at fault or in a tie, until an operator has acted."""
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
-from datetime import timedelta
+from datetime import datetime, timedelta
 from typing import NamedTuple
 from uuid import UUID
 
@@ -11,6 +11,7 @@ from django.urls import reverse_lazy
 
 from contests.models import ContestSubmission, SubmissionKind
 from contests.models.opinions import Finding, VerdictCheck
+from contests.opinions.faults import accusations, often_stands_alone
 from judging.health.alerts import Alert, Kind, Mend, source
 from judging.health.survey import Survey
 from judging.text import listed, many
@@ -22,7 +23,7 @@ REMEDY = "Choose Pause and rejudge its work. Then look at that computer, and app
 
 
 class Dispute(NamedTuple):
-    """A steady disagreement, and what has become of its submission."""
+    """A disagreement, and what has become of its submission."""
 
     check: VerdictCheck
     number: int
@@ -39,7 +40,7 @@ VERDICTS = Kind("verdicts", Mend.RUNNERS, "verdicts-are-wrong-or-vary")
 
 @source("second opinions", VERDICTS)
 def alerts_of_opinions(survey: Survey) -> Iterator[Alert]:
-    disputes = _disputes()
+    disputes = _disputes(survey.now)
     if not disputes:
         return
     suspects = {runner for dispute in disputes for runner in dispute.check.suspects}
@@ -49,6 +50,8 @@ def alerts_of_opinions(survey: Survey) -> Iterator[Alert]:
     proved = _proved_wrong(disputes, runners)
     for runner, its_disputes in proved.items():
         headline = f"{names[runner]} gives wrong verdicts."
+        if all(dispute.check.finding == Finding.UNSTEADY for dispute in its_disputes):
+            headline = f"{names[runner]} is wrong now and then, or slow."
         yield _alert(runner, headline, "Its other work may not be checked yet.", its_disputes)
 
     # A runner that is wrong elsewhere explains its ties too.
@@ -57,20 +60,22 @@ def alerts_of_opinions(survey: Survey) -> Iterator[Alert]:
         if ties[0].check.found_at < survey.now - TIE_BREAK:
             named = {names[one] for tie in ties for one in tie.check.suspects}
             headline = f"{listed(sorted(named))} disagree about {many(len(ties), 'verdict')}."
-            yield _alert(runner, headline, "A third runner would tell which is wrong.", ties)
+            yield _alert(runner, headline, "A third runner would tell which is wrong, unless the limits have changed since.", ties)
 
 
-def _disputes() -> list[Dispute]:
-    steady = VerdictCheck.objects.filter(finding__in=[Finding.TIED, Finding.DECIDED])
-    checks = list(steady.select_related("result").defer("result__props").order_by("found_at"))
+def _disputes(now: datetime) -> list[Dispute]:
+    checks = list(accusations(now).select_related("result").defer("result__props").order_by("found_at"))
+    loners = {check.suspects[0] for check in checks if check.finding == Finding.UNSTEADY}
+    at_fault = {runner for runner in loners if often_stands_alone(runner, now)}
+    checks = [check for check in checks if check.finding != Finding.UNSTEADY or check.suspects[0] in at_fault]
     if not checks:
         return []
-    sent = ContestSubmission.objects.among(steady.values("result__submission"))
+    sent = ContestSubmission.objects.filter(id__in=[check.result.submission_id for check in checks])
     rows = {row.id: row for row in sent.values_list("id", "number", "contest", "result", "kind", named=True)}
     disputes = []
     for check in checks:
         row = rows[check.result.submission_id]
-        counts = row.result == check.result_id and row.kind != SubmissionKind.DELETED
+        counts = row.result == check.result_id and row.kind == SubmissionKind.COUNTING
         disputes.append(Dispute(check, row.number, row.contest, counts))
     return disputes
 
@@ -80,7 +85,7 @@ def _proved_wrong(disputes: Sequence[Dispute], runners: Mapping[UUID, Runner]) -
     proved: ByRunner = defaultdict(list)
     for dispute in disputes:
         check = dispute.check
-        for runner in check.suspects if check.finding == Finding.DECIDED else ():
+        for runner in check.suspects if check.finding != Finding.TIED else ():
             is_at_work = runner in runners and not _was_dealt_with(runners[runner], check)
             if is_at_work or (runner == check.result.runner_id and dispute.verdict_counts):
                 proved[runner].append(dispute)

@@ -9,6 +9,7 @@ from uuid import UUID
 from config.shared.database import database_now
 from config.shared.signing import signed
 from contests.models.opinions import Finding, Opinion, VerdictCheck
+from contests.opinions.faults import is_distrusted, take_back_opinions
 from contests.opinions.rules import Evidence, agree
 from contests.submissions.details import tests_of
 from judging.errors import StorageUnavailable
@@ -17,6 +18,7 @@ from judging.models import PromiseState, Result, VerificationItem
 from judging.transactions import one_transaction
 from judging.verification.expected import has_demands, not_kept
 from runners.agent.judging.near_limit import OVER_A_LIMIT, is_near_limit
+from runners.models import Runner
 
 MOST_SOLUTIONS = 10
 MEGABYTE = 2**20
@@ -27,7 +29,8 @@ class Case:
 
     def __init__(self, result: Result) -> None:
         self.result = result
-        self.opinions = list(result.opinions.order_by("created_at"))
+        trusted = result.opinions.exclude(runner_id__in=result.verdict_check.distrusted)
+        self.opinions = list(trusted.order_by("created_at"))
 
     @cached_property
     def evidence(self) -> Evidence:
@@ -103,18 +106,25 @@ def add_opinion(opinion: Opinion, *, limits: Mapping[str, Any]) -> None:
         opinion.is_near_limit |= _was_near_limit(result, limits)
 
     with signed(f"runner:{opinion.runner_id}"), one_transaction():
-        check = VerdictCheck.objects.select_for_update().get(result=result)
+        check = result.verdict_check = VerdictCheck.objects.select_for_update().get(result=result)
         opinion.created_at = database_now()
         opinion.save(force_insert=True)
 
         case = Case(result)
         finding, suspects = case.evidence.conclusion
-        if finding != check.finding:
+        is_news = (finding, sorted(suspects)) != (check.finding, check.suspects)
+        if is_news:
             check.finding, check.found_at = finding, opinion.created_at
         check.suspects = sorted(suspects)
         runners = {one.runner_id for one in case.opinions}
         check.finished = sorted(runner for runner in runners if case.work_for(runner) is None)
+        check.is_open = case.evidence.is_open
         check.save()
+
+        for suspect in suspects if is_news and finding is not Finding.TIED else ():
+            # A member of a fleet may have left.
+            if is_distrusted(Runner.objects.filter(id=suspect).first() or Runner(id=suspect)):
+                take_back_opinions(suspect)
 
 
 def _was_near_limit(result: Result, limits: Mapping[str, Any]) -> bool:

@@ -1,37 +1,51 @@
 """Choose the verdict on which an idle runner gives its opinion. Nothing waits: each is chosen when a runner asks."""
 
-from collections.abc import Iterator
+from collections import Counter
+from collections.abc import Iterator, Sequence
 from datetime import timedelta
 from typing import NamedTuple
 from uuid import UUID
 
 from django.conf import settings
-from django.db.models import BooleanField, Count, Exists, F, OuterRef, Q, QuerySet
+from django.db import connection
+from django.db.models import BooleanField, Exists, OuterRef, Q, QuerySet
 from django.db.models.expressions import RawSQL
 
 from config.shared.database import Clock, database_now
 from contests.access import ended_now
 from contests.models.opinions import Finding, VerdictCheck
 from contests.opinions.checking import Case
+from contests.opinions.faults import is_distrusted
+from contests.opinions.rules import PANEL
 from judging.ledger.covered import CONFIGURATION
 from judging.models import Job, LedgerRecord, Result
 from judging.rules.states import JobState
 from judging.transactions import one_read, one_transaction
+from runners.agent.problem_types import PACKAGE_TYPES
 from runners.models import Runner
 
 RECENT = timedelta(days=1)
 MOST_RECENT = 10_000
 """Of a busier day only the newest verdicts are looked at, so that asking stays cheap."""
-MOST_CANDIDATES, FIRST_CANDIDATES = 1000, 20
+MOST_CANDIDATES, FEW_CANDIDATES, FIRST_CANDIDATES = 1000, 100, 20
 MOST_DISAGREEMENTS = 5
 RESERVED = timedelta(minutes=2)
 """Then another runner may be asked. An opinion that is given twice does no harm."""
-PANEL = 2
-"""So many runners besides the first repeat a disagreement. Many with one run each would prove nothing."""
 
 _FITS = """
 EXISTS (SELECT FROM judging_job j, judge_runners_for(j.lane_id, judge_needs(j.id)) u
-    WHERE j.id = judging_result.job_id AND u.id = %s AND u.approved AND NOT u.paused AND u.fits = 'yes')
+    WHERE j.id = judging_result.job_id AND u.id = %s AND u.approved AND NOT u.paused AND u.fits = 'yes'
+        AND j.id = (SELECT job FROM judge_counting(j.submission_id)) OFFSET 0)
+"""
+# Walks the newest jobs by their index, and stops when it has enough. OFFSET 0 keeps the planner from joining whole tables.
+_UNCHECKED = """
+SELECT r.id
+FROM (SELECT id, lane_id FROM judging_job WHERE finished_at > %(since)s ORDER BY finished_at DESC LIMIT %(recent)s) j,
+    LATERAL (SELECT id FROM judging_result WHERE job_id = j.id AND runner_id <> %(runner)s AND verdict <> '' OFFSET 0) r
+WHERE NOT EXISTS (SELECT FROM contests_verdictcheck WHERE result_id = r.id OFFSET 0)
+    AND j.lane_id IN (SELECT l.id FROM judging_lane l JOIN contests_assignment a ON a.lane_id = l.id
+        WHERE l.id = j.lane_id AND l.pools::text[] && %(pools)s::text[] AND l.problem_type = ANY (%(types)s) OFFSET 0)
+LIMIT %(most)s
 """
 
 
@@ -48,21 +62,23 @@ def choose_for(runner: Runner) -> Request | None:
     if not _gives_opinions(runner):
         return None
     with one_read():
-        request = next(_repeats(runner), None)
+        judgeable = _judgeable_by(runner)
+        request = next(_repeats(runner, judgeable), None)
     if request:
         with one_transaction():
             VerdictCheck.objects.filter(result=request.result).update(asked_at=Clock())
         return request
 
-    with one_read():
-        candidates = _unchecked(runner)
     # The check of a runner's abilities is costly, and one of the first usually passes it.
-    for some in (candidates[:FIRST_CANDIDATES], candidates[FIRST_CANDIDATES:]):
+    for listed, tried in ((FEW_CANDIDATES, FIRST_CANDIDATES), (MOST_CANDIDATES, None)):
         with one_read():
-            fitting = _judgeable_by(runner).in_bulk(some)
-        for candidate in some:
+            candidates = _by_urgency(_unchecked(runner, listed))
+            fitting = judgeable.exclude(runner=runner.id).in_bulk(candidates[:tried])
+        for candidate in candidates:
             if candidate in fitting and _reserve(candidate):
                 return Request(fitting[candidate], fitting[candidate].submission_id)
+        if len(candidates) <= FIRST_CANDIDATES:
+            break
     return None
 
 
@@ -70,9 +86,8 @@ def asked_of(runner: Runner, result: UUID) -> Result | None:
     """Return a verdict that is being checked, if this runner may judge its program."""
     if not _gives_opinions(runner):
         return None
-    being_checked = _judgeable_by(runner).filter(verdict_check__isnull=False)
     with one_read():
-        return being_checked.filter(id=result).first()
+        return _judgeable_by(runner).filter(id=result, verdict_check__asked_at__gt=Clock() - RECENT).first()
 
 
 def _gives_opinions(runner: Runner) -> bool:
@@ -80,18 +95,24 @@ def _gives_opinions(runner: Runner) -> bool:
     return settings.SECOND_OPINIONS and is_ours and runner.paused_at is None
 
 
-def _checkable_by(runner: Runner) -> QuerySet[Result]:
-    """Return the teams' recent verdicts in this runner's pools that a sound runner would give again."""
+def _types_of(runner: Runner) -> list[str]:
+    return [name for name in runner.problem_types if name in PACKAGE_TYPES]
+
+
+def _judgeable_by(runner: Runner) -> QuerySet[Result]:
+    """Return the teams' verdicts that count, that a sound runner would give again, and that this one may check."""
     # After a new time limit, another verdict would be no disagreement.
     reconfigured = LedgerRecord.objects.filter(
         job=OuterRef("job__lane"),
         data__table=CONFIGURATION.name,
         at__gt=OuterRef("job__created_at"),
     )
-    return Result.objects.filter(
+    rejudged = Job.objects.filter(submission=OuterRef("submission"), finished_at=None)
+    results = Result.objects.filter(
+        RawSQL(_FITS, [runner.id], BooleanField()),
+        ~Q(verdict_check__distrusted__contains=[runner.id]),
+        ~Exists(rejudged),
         ~Exists(reconfigured),
-        attempt=F("submission__attempts"),
-        created_at__gt=Clock() - RECENT,
         runner__isnull=False,
         submission__author__isnull=False,
         submission__deleted_at=None,
@@ -100,22 +121,21 @@ def _checkable_by(runner: Runner) -> QuerySet[Result]:
         job__lane__assignment__isnull=False,
         job__lane__external=False,
         job__lane__paused_at=None,
-        job__lane__pools__overlap=list(runner.pools),
-        job__lane__problem_type__in=runner.problem_types,
+        job__lane__problem_type__in=_types_of(runner),
     )
+    if is_distrusted(runner):
+        # Only its own repeats can show which of its other verdicts are wrong.
+        results = results.filter(runner=runner.id)
+    return results.select_related("job__lane", "job__version__package", "verdict_check")
 
 
-def _judgeable_by(runner: Runner) -> QuerySet[Result]:
-    fits = RawSQL(_FITS, [runner.id], BooleanField())
-    return _checkable_by(runner).filter(fits).select_related("job__lane", "job__version__package")
-
-
-def _repeats(runner: Runner) -> Iterator[Request]:
+def _repeats(runner: Runner, judgeable: QuerySet[Result]) -> Iterator[Request]:
     """Yield the work on disagreements, the oldest first: one that is settled says more than many that are open."""
-    undecided = VerdictCheck.objects.filter(finding__in=[Finding.DOUBTED, Finding.TIED])
-    checks = undecided.filter(found_at__gt=Clock() - RECENT)
-    ids = list(checks.exclude(finished__contains=[runner.id]).values_list("result", flat=True))
-    results = _judgeable_by(runner).filter(id__in=ids).order_by("verdict_check__found_at")
+    is_open = Q(finding=Finding.DOUBTED) | Q(finding=Finding.UNSTEADY, is_open=True)
+    checks = VerdictCheck.objects.filter(Q(finding=Finding.TIED) | Q(is_open, found_at__gt=database_now() - RECENT))
+    newest = checks.exclude(finished__contains=[runner.id]).order_by("-found_at")
+    ids = list(newest.values_list("result", flat=True)[:MOST_CANDIDATES])
+    results = judgeable.filter(id__in=ids).order_by("verdict_check__is_open", "verdict_check__found_at")
     for result in results[:MOST_DISAGREEMENTS]:
         case = Case(result)
         submission = case.work_for(runner.id)
@@ -132,26 +152,29 @@ def _has_room(case: Case, runner: UUID) -> bool:
     return len(active - {first}) < PANEL
 
 
-def _unchecked(runner: Runner) -> list[UUID]:
-    """Return the results of others that lack an opinion: of running contests, of the runners checked least, the newest."""
-    finished = Job.objects.filter(finished_at__gt=Clock() - RECENT).order_by("-finished_at")
-    recent = finished.values("id")[:MOST_RECENT]
-    was_dropped = Q(
-        ~Q(verdict_check__finished__contains=[runner.id]),
-        verdict_check__finding=Finding.ASKED,
-        verdict_check__asked_at__lt=Clock() - RESERVED,
-    )
-    unchecked = _checkable_by(runner).filter(Q(verdict_check=None) | was_dropped, job__in=recent)
-    is_over = ended_now("job__lane__assignment__round__activity__")
-    ordered = unchecked.exclude(runner=runner.id).annotate(is_over=is_over).order_by("is_over", "-created_at")
-    candidates = list(ordered.values_list("id", "runner", "is_over", named=True)[:MOST_CANDIDATES])
-    if not candidates:
-        return []
+def _unchecked(runner: Runner, most: int) -> list[UUID]:
+    """Return the newest results of others that lack an opinion. A fixed time, unlike Clock(), lets an index bound the day."""
+    now = database_now()
+    asked = VerdictCheck.objects.filter(finding=Finding.ASKED, found_at__gt=now - RECENT, asked_at__lt=now - RESERVED)
+    dropped = asked.exclude(finished__contains=[runner.id]).order_by("-found_at").values_list("result", flat=True)
+    abilities = {"runner": runner.id, "pools": list(runner.pools), "types": _types_of(runner)}
+    with connection.cursor() as cursor:
+        cursor.execute(_UNCHECKED, {"since": now - RECENT, "recent": MOST_RECENT, "most": most, **abilities})
+        return [*dropped[:most], *(result for (result,) in cursor.fetchall())]
 
-    checks = VerdictCheck.objects.filter(result__job__in=recent)
-    times_checked = dict(checks.values_list("result__runner").annotate(Count("result")))
-    candidates.sort(key=lambda row: (row.is_over, times_checked.get(row.runner, 0)))
-    return [row.id for row in candidates]
+
+def _by_urgency(results: Sequence[UUID]) -> list[UUID]:
+    """Order them: of running contests, of the runners checked least, the newest."""
+    if not results:
+        return []
+    times_checked: Counter[UUID] = Counter()
+    for finding in (Finding.ASKED, Finding.CONFIRMED):
+        newest = VerdictCheck.objects.filter(finding=finding).order_by("-found_at")
+        times_checked.update(newest.values_list("result__runner", flat=True)[:FEW_CANDIDATES])
+    is_over = ended_now("job__lane__assignment__round__activity__")
+    rows = Result.objects.filter(id__in=results).annotate(is_over=is_over).order_by("-created_at")
+    candidates = rows.values_list("id", "runner", "is_over", named=True)
+    return [row.id for row in sorted(candidates, key=lambda row: (row.is_over, times_checked[row.runner]))]
 
 
 def _reserve(result: UUID) -> bool:

@@ -11,7 +11,7 @@ from django.urls import reverse
 
 from config.shared.registry import PANELS, Panel
 from contests.admin.shared.page import sight_of
-from contests.models import Activity, Assignment
+from contests.models import Activity, Assignment, SubmissionKind
 from contests.models.opinions import DISAGREEMENTS, Finding, VerdictCheck
 from contests.opinions.alerts import alerts_of_opinions, names_of
 from contests.opinions.checking import Case
@@ -25,12 +25,16 @@ from runners.models import Runner, RunnerState, pools_of
 
 def _opinions(page: Context) -> dict[str, Any]:
     """Return the check of the verdict that counts, with what each runner made of the program."""
-    if page["sent"].result_id is None or not sight_of(page["request"]).sees_the_site:
+    if page["sent"].result_id is None:
         return {}
     checks = VerdictCheck.objects.select_related("result").exclude(finding=Finding.ASKED)
     check = checks.filter(result=page["sent"].result_id).first()
     if check is None:
         return {}
+
+    counts = page["sent"].kind == SubmissionKind.COUNTING
+    if not sight_of(page["request"]).sees_the_site:
+        return {"is_disputed": counts and check.result.runner_id in check.suspects}
 
     evidence = Case(check.result).evidence
     first = evidence.first.runner_id
@@ -54,7 +58,8 @@ def _opinions(page: Context) -> dict[str, Any]:
         "confirmed_by": listed(names[one] for one in evidence.runs_for if one != first),
         "suspects": listed(sorted(names[runner] for runner in check.suspects)),
         "is_upheld": first not in check.suspects,
-        "is_near_limit": any(run.is_near_limit for run in evidence.runs),
+        "is_near_limit": evidence.is_near_limit,
+        "counts": counts,
         "runs": [(*outcome, count) for outcome, count in runs.items()],
         "buttons": buttons,
     }

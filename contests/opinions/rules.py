@@ -10,19 +10,26 @@ from uuid import UUID
 from contests.models.opinions import Finding, Opinion
 from contests.standings.compute import ACCEPTED, FREE
 from contests.standings.points import TOLERANCE
+from runners.agent.judging.near_limit import OVER_A_LIMIT
 
 STEADY = 10
 """Equal runs on each of two runners. A program that tosses a coin splits them so twice in a million."""
-UNANSWERED = 50
-"""Equal runs against a runner that does not repeat its own, such as another maker's."""
+UNANSWERED = 200
+"""Equal runs against a runner that does not repeat its own, such as another maker's. One random program in 20,000 has them."""
+MOST_RUNS = 50
+"""Of an unsteady program on one runner. A fault of three runs in ten nearly always shows STEADY times by then."""
 MOST_FAILURES = 3
+PANEL = 2
+"""So many runners besides the first repeat a disagreement. Many with one run each would prove nothing."""
+
+
+def _outcome(run: Opinion) -> tuple[bool, bool]:
+    return run.verdict == ACCEPTED, run.verdict in FREE
 
 
 def agree(one: Opinion, other: Opinion) -> bool:
     """Return True if both would count alike. Runners may name the same failure differently."""
-    if (one.verdict == ACCEPTED) != (other.verdict == ACCEPTED):
-        return False
-    if (one.verdict in FREE) != (other.verdict in FREE):
+    if _outcome(one) != _outcome(other):
         return False
     if one.score is None or other.score is None:
         return True
@@ -32,6 +39,26 @@ def agree(one: Opinion, other: Opinion) -> bool:
         coarsest = min(abs(one.max_score), abs(other.max_score))
         return math.isclose(*shares, abs_tol=TOLERANCE / coarsest)
     return math.isclose(one.score, other.score, abs_tol=TOLERANCE)
+
+
+@dataclass(frozen=True, slots=True)
+class Loner:
+    """The only runner whose runs of an unsteady program differ. `odd` of its `runs` do, and all the `others` agree."""
+
+    runner: UUID
+    runs: int
+    odd: int
+    others: int
+
+    @property
+    def others_needed(self) -> int:
+        """With as many runs as it has, chance gives it all ten odd ones once in a thousand times."""
+        # A runner that has not repeated its run may be unable to.
+        return MOST_RUNS if self.runs == 1 else max(self.runs, STEADY)
+
+    @property
+    def stands_alone(self) -> bool:
+        return (self.odd >= STEADY or self.runs == 1) and self.others >= self.others_needed
 
 
 @dataclass
@@ -64,12 +91,41 @@ class Evidence:
         return Counter(run.runner_id for run in self.dissent)
 
     @cached_property
+    def is_near_limit(self) -> bool:
+        """Return True if a limit can explain the disagreement. A score also has tests that its verdict does not name."""
+        is_over = any(run.verdict in OVER_A_LIMIT for run in self.runs)
+        differs_in_score = len({_outcome(run) for run in self.runs}) == 1
+        return (is_over or differs_in_score) and any(run.is_near_limit for run in self.runs)
+
+    @cached_property
+    def loner(self) -> Loner | None:
+        for runner in self.runs_for + self.runs_against:
+            own = [run for run in self.runs if run.runner_id == runner]
+            others = [run for run in self.runs if run.runner_id != runner]
+            if not others or not all(agree(run, others[0]) for run in others):
+                continue
+            odd = sum(not agree(run, others[0]) for run in own)
+            # Near a limit, a sound machine is a little slower now and then. A slow one always is.
+            if odd and (not self.is_near_limit or all(run.verdict in OVER_A_LIMIT for run in own)):
+                return Loner(runner, len(own), odd, len(others))
+        return None
+
+    @cached_property
+    def is_open(self) -> bool:
+        """Return True if more runs of an unsteady program can show or refute that a runner stands alone."""
+        if self.conclusion[0] is not Finding.UNSTEADY or self.loner is None:
+            return False
+        if self.loner.stands_alone:
+            return len(self.runs_for + self.runs_against) <= PANEL
+        return self.loner.odd >= STEADY or self.loner.runs < MOST_RUNS
+
+    @cached_property
     def conclusion(self) -> tuple[Finding, set[UUID]]:
         """Return the finding, and the runners that are or may be wrong."""
         if not self.dissent:
             return Finding.CONFIRMED if len(self.runs_for) > 1 else Finding.ASKED, set()
-        if self._varies() or any(run.is_near_limit for run in self.runs):
-            return Finding.UNSTEADY, set()
+        if self._varies() or self.is_near_limit:
+            return Finding.UNSTEADY, {self.loner.runner} if self.loner and self.loner.stands_alone else set()
 
         supporters, opponents = _steady(self.runs_for), _steady(self.runs_against)
         is_repeated = bool(supporters) or len(self.dissent) >= UNANSWERED
@@ -91,6 +147,10 @@ class Evidence:
         if sum(one.runner_id == runner for one in failures) >= MOST_FAILURES:
             return False
         lacks_runs = self.runs_for[runner] + self.runs_against[runner] < STEADY
+        if self.is_open and self.loner:
+            if runner == self.loner.runner:
+                return self.loner.odd < STEADY
+            return lacks_runs or self.loner.others < self.loner.others_needed
         if finding is Finding.DOUBTED:
             return lacks_runs or runner in self.runs_against
         return lacks_runs and finding is Finding.TIED

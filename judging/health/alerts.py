@@ -37,6 +37,7 @@ class Mend(StrEnum):
     CONTEST = "contest"
     LANES = "lanes"
     JOBS = "jobs"
+    GIVEN_UP = "the rejudging of given-up jobs"
     SUBMISSION = "submission"
     LEDGER = "ledger"
     HEALTH = "health"

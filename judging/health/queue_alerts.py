@@ -8,16 +8,17 @@ from django.conf import settings
 from django.db.models import F, Min, Q
 
 from config.shared.registry import Every
-from judging.health import blame
 from judging.health.alerts import AUDIT_LATE, FRESH, SWEEP_LATE, Alert, Kind, Mend, measured_again, shortened, source
 from judging.health.given_up import given_up, given_up_lately
 from judging.health.survey import Survey
 from judging.ledger.audit import shown
-from judging.models import Job, ReaperStep
+from judging.models import Job, Problem, ReaperStep
+from judging.queue.blame import blamed_problems, blamed_runners, recent_leases
 from judging.queue.periodic import steps_of
 from judging.queue.step_runs import failing_steps
 from judging.rules.failures import MORE_MEMORY
 from judging.text import many
+from runners.models import Runner, RunnerState
 
 KEEPS_FAILING = timedelta(seconds=50)
 """Two runs of cron are further apart."""
@@ -82,26 +83,22 @@ def of_the_reaper(survey: Survey) -> Iterator[Alert]:
 
 @source("failed jobs", FAILING, PROBLEM, GIVEN_UP)
 def of_failures(survey: Survey) -> Iterator[Alert]:
-    blamed = blame.lately()
-    for each in blamed.runners:
-        words = f"{each.name} brought no verdict for {many(each.failed, 'job')}, and others do better."
-        yield Alert(
-            FAILING,
-            f"{words} The last reason it gave: {shortened(each.reason)}",
-            "Look at it, or pause it.",
-            subject=each.id,
-            red=False,
-            row=str(each.id),
-        )
-    for each in blamed.problems:
+    leases = recent_leases()
+    blamed = blamed_runners(leases) | blamed_problems(leases)
+    for runner in Runner.objects.filter(id__in=blamed, state=RunnerState.APPROVED, paused_at=None):
+        jobs, reason, _ = blamed[runner.id]
+        headline = f"{runner.name} brought no verdict for {jobs} jobs, and others do better."
+        cause = f"The last reason it gave: {shortened(reason)}"
+        yield Alert(FAILING, headline, "Look at it, or pause it.", runner.id, red=False, row=str(runner.id), cause=cause)
+    for problem in Problem.objects.filter(id__in=blamed):
         yield Alert(
             PROBLEM,
-            f"Submissions to {each.name} get no verdict, whichever runner tries.",
+            f"Submissions to {problem.slug} get no verdict, whichever runner tries.",
             "Look at its package.",
-            subject=each.id,
-            row=str(each.id),
-            cause=f"The last reason: {shortened(each.reason)}",
-            concerns=frozenset([each.id]),
+            subject=problem.id,
+            row=str(problem.id),
+            cause=f"The last reason: {shortened(blamed[problem.id].reason)}",
+            concerns=frozenset([problem.id]),
         )
     for failed in given_up_lately((work.lane for work in survey.expected), survey.now):
         cause, remedy = "", "Remove the cause"

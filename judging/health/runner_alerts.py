@@ -5,6 +5,7 @@ import os
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
+from dataclasses import replace
 from datetime import datetime, timedelta
 from functools import partial
 from typing import Any, NamedTuple
@@ -12,6 +13,7 @@ from uuid import UUID
 
 from django.conf import settings
 from django.db.models import Q, QuerySet
+from django.urls import reverse_lazy
 
 from judging.errors import StorageUnavailable
 from judging.files import blob_name, open_file
@@ -181,7 +183,7 @@ def _paused() -> Iterator[Alert]:
         reason = shortened(runner.paused_reason)
         # The remedy follows, and an operator's note may have no full stop.
         stop = "." if reason[-1:].isalnum() else ""
-        yield _about(
+        alert = _about(
             runner,
             PAUSED,
             f"{runner.name} is paused.",
@@ -191,6 +193,10 @@ def _paused() -> Iterator[Alert]:
             red=runner.paused_by == "system",
             since=runner.paused_at,
         )
+        if alert.red and queries.given_up().filter(delivery_set__runner=runner).exists():
+            remedy = f"Choose Judge given-up jobs again. {alert.remedy}"
+            alert = replace(alert, remedy=remedy, page=Mend.GIVEN_UP, address=reverse_lazy("admin:judging_job_judge_given_up"))
+        yield alert
 
 
 def unequal_pools(now: datetime) -> dict[str, Alert]:

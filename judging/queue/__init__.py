@@ -41,7 +41,7 @@ The clock
   end_cancelled           end a cancelled verification without waiting for the sweep
   carry_over              give the present version to waiting jobs that lacked tests or a time limit, or are rejudged
   lend_priority           give a job that generates tests the class of the work that waits for them
-  pause_failing           pause runners whose jobs others judge after they failed at them
+  pause_failing           pause runners that keep failing where others succeed
   forget_gone             forget the members of fleets that have long been silent
   learn_abilities         give each fleet the abilities of its present members
   prune                   remove finished jobs when their time is over

@@ -41,9 +41,16 @@ class Nothing(Enum):
     PASSED_BY = "there may be work, but other transactions held it: no announcement will follow, so the runner must ask again soon"
     PAUSED = "the runner is paused: no work is news to it, only that it is resumed"
     SHUT = "maintenance, or external judging is off: final for this call"
+    HELD_BACK = "the runner has failed several times in a row, and leaves some work to others"
 
 
-_NOTHING = {"nothing": Nothing.WANT_OF_WORK, "passed": Nothing.PASSED_BY, "paused": Nothing.PAUSED, "shut": Nothing.SHUT}
+_NOTHING = {
+    "nothing": Nothing.WANT_OF_WORK,
+    "passed": Nothing.PASSED_BY,
+    "paused": Nothing.PAUSED,
+    "shut": Nothing.SHUT,
+    "held back": Nothing.HELD_BACK,
+}
 
 
 def waits_for(runner: Runner, answer: Nothing) -> Fits:
@@ -51,7 +58,9 @@ def waits_for(runner: Runner, answer: Nothing) -> Fits:
     types = frozenset() if answer is Nothing.PAUSED else frozenset(runner.problem_types)
     languages = None if runner.languages is None else tuple(runner.languages)
     abilities = (runner.generation, runner.room_mib, languages, tuple(runner.withdrawn), *(runner.features or ()))
-    return Fits(types, runner.external, runner.pools, abilities=hash(abilities))
+    # A runner that is held back must not use up the wake of its equals.
+    own = runner.id if answer is Nothing.HELD_BACK else None
+    return Fits(types, runner.external, runner.pools, abilities=hash(own or abilities))
 
 
 @dataclass(frozen=True, slots=True)

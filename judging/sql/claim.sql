@@ -9,6 +9,7 @@
 --   unread      the runner is an older one of ours: the caller must first find what the next job of `thread` needs (fits.sql)
 --   expired     no work was ready, but `thread` is locked and its running job is past its deadline: the caller must end that lease first
 --   passed      there was work, but other transactions had locked it: ask again soon
+--   held back   no work is waiting for this runner but what it leaves to others (held_back.sql)
 --   nothing     no work is waiting for this runner
 --
 -- With p_granted NULL nothing is leased: the answer says what a claim would find, and `ready` names the thread.
@@ -30,6 +31,7 @@ DECLARE
     who record;
     switches record;
     others_first uuid[];
+    held_back text[] := '{}';
     candidate record;
     passed boolean := false;
     r record;
@@ -58,6 +60,9 @@ BEGIN
         RETURN;
     END IF;
     others_first := CASE WHEN who.has_failed THEN judge_others_first(p_runner, p_seen) || p_passed_over ELSE p_passed_over END;
+    IF who.has_failed THEN
+        held_back := judge_held_back(p_runner);
+    END IF;
 
     -- Try the 16 oldest waiting threads in strict order, which is almost always enough. The lane is checked before the
     -- thread is locked, so work of other runners is never locked. OFFSET 0 keeps the planner from joining all lanes.
@@ -74,7 +79,7 @@ BEGIN
                         IN ('yes', 'unread') AND NOT judge_withdrawn(f.head_needs, who.withdrawn)
                     AND (who.room_mib < judge_least_room(l.id, f.head_needs)) IS NOT TRUE
                     AND f.id = c.id AND f.lane_id = l.id AND f.claimable AND f.head <> ALL (others_first) FOR NO KEY UPDATE SKIP LOCKED) t
-        LIMIT 1;
+        WHERE held_back = '{}' LIMIT 1;
 
     -- Otherwise look at the first thread of each version and language, in each active lane that this runner may judge. The cost
     -- grows with the number of those, and never with the number of jobs that it may not take.
@@ -103,6 +108,8 @@ BEGIN
               AND judge_fits(h.head_needs, l.config, who.generation, who.features, who.languages, who.missing_languages) IN ('yes', 'unread')
             ORDER BY h.head_priority, h.head_place, h.head
         LOOP
+            CONTINUE WHEN split_part(candidate.head_needs, ' ', 1) = ANY (held_back)
+                AND judge_has_stand_in(p_runner, candidate.id, candidate.head_needs, p_seen);
             -- BETWEEN, because with = the planner may walk the lane's other index, past all the jobs with other needs.
             SELECT t.id, t.n, t.tail, t.last_at, t.head, t.head_priority, t.head_needs, l.problem_type, l.config INTO held
                 FROM judging_thread t JOIN judging_lane l ON l.id = t.lane_id
@@ -121,7 +128,8 @@ BEGIN
             WHERE j.state = 'running' AND j.lease_until <= judge_now() AND j.outcome IS NULL
                 AND j.claimed_at + make_interval(secs => j.granted) <= judge_now()
             ORDER BY j.lease_until LIMIT 1 FOR NO KEY UPDATE OF t SKIP LOCKED;
-        answer := CASE WHEN thread IS NOT NULL THEN 'expired' WHEN passed THEN 'passed' ELSE 'nothing' END;
+        answer := CASE WHEN thread IS NOT NULL THEN 'expired' WHEN passed THEN 'passed'
+            WHEN held_back <> '{}' THEN 'held back' ELSE 'nothing' END;
         RETURN NEXT;
         RETURN;
     END IF;

@@ -19,10 +19,11 @@ from config.shared.signing import actor
 from judging import queue
 from judging.admin.actors import actors
 from judging.files.file_responses import saved
-from judging.health import blame, fleets
+from judging.health import fleets
 from judging.health.queries import answers, with_contact
 from judging.markup.json_preview import document
 from judging.models import Delivery, Job, RunnerAttachment
+from judging.queue.blame import blamed_runners, recent_leases
 from judging.rules.states import JobState
 from judging.text import many
 from runners.admin import forms
@@ -269,7 +270,7 @@ class RunnerAdmin(FleetActionsMixin, ChannelActionsMixin, ReadOnlyAdmin):
             "languages": _languages_of(row),
             "held": list(held.order_by("lease_until")[:100]),
             "deliveries": list(lately[:MOST_DELIVERIES]),
-            "blamed": next((each for each in blame.lately().runners if each.id == row.id), None),
+            "blamed": None if row.paused_at or row.revoked_at else blamed_runners(recent_leases()).get(row.id),
         }
 
     def download(self, request: HttpRequest, runner: UUID, file: UUID, **kwargs: Any) -> FileResponse:

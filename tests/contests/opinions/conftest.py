@@ -21,3 +21,4 @@ def few_repeats(monkeypatch):
     """test_rules.py has the real numbers."""
     monkeypatch.setattr("contests.opinions.rules.STEADY", 2)
     monkeypatch.setattr("contests.opinions.rules.UNANSWERED", 6)
+    monkeypatch.setattr("contests.opinions.rules.MOST_RUNS", 8)

@@ -10,7 +10,7 @@ from config.shared.database import database_now
 from contests.models import Activity, Opinion
 from contests.pools.routing import assign, configure
 from contests.submissions.erase import erase_participant
-from judging import queue
+from judging import queue, rejudging
 from judging.ledger.audit import audit
 from judging.models import AuditResult, Job, LedgerRecord, Maintenance, Submission
 from tests import factories
@@ -178,3 +178,15 @@ def test_the_setting_and_maintenance_switch_opinions_off(hall, jury, settings):
     settings.SECOND_OPINIONS = True
     queue.switch_maintenance(Maintenance.DRAINING, reason="upgrade")
     assert second.api.post("runner/opinions/ask").status_code == 503
+
+
+def test_after_a_discarded_rejudging_the_verdict_that_counts_is_checked(hall):
+    first, second = hall.runner("hall-1"), hall.runner("hall-2")
+    sent = hall.judged(first)
+    batch = rejudging.begin([sent.id], by="user:1", wanted=rejudging.Wanted("a trial", aside=True))
+    queue.work_off()
+    first.judge()
+    rejudging.cancel(batch, by="user:1")
+
+    assert second.ask()["resultId"] == str(sent.results.get(attempt=1).id)
+    assert second.ask() is None

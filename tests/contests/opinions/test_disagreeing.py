@@ -1,5 +1,8 @@
 """Runners that disagree: who is named, what the jury sees, and the button that has their work judged again."""
 
+from contests.colleagues import invitations
+from contests.models.options import ContestKind, ContestOptions
+from tests.support.colleagues import invite
 from itertools import cycle
 
 import pytest
@@ -11,8 +14,10 @@ from judging import queue, rejudging, verification
 from judging.admin.dashboard import address_of
 from judging.health.current_alerts import current_alerts
 from judging.models import Job, Rejudging
+from judging.queue.exclude import exclude
 from judging.verification.start import Wanted
 from runners.models import Runner
+from tests.support.colleagues import accepting, link_in
 from tests.support.dialogs import filled
 from tests.support.fleets import Fleet
 from tests.support.reading import attributes, texts, words
@@ -158,7 +163,7 @@ def test_a_program_that_varies_is_unsteady_and_nobody_is_blamed(hall, jury):
     hall.idle(*runners)
 
     assert alerts() == []
-    assert "This program is unsteady. Its verdict varies from run to run." in words(page_of(jury, sent))
+    assert "This verdict is unsteady. It varies from run to run." in words(page_of(jury, sent))
     assert "unsteady" not in words(hall.lesson.browser.get(f"/contests/school/submissions/{sent.id}"))
 
 
@@ -166,8 +171,8 @@ def test_a_first_run_near_the_limit_is_unsteady_although_its_runner_cannot_repea
     sent = hall.judged(hall.runner("other", product="other"), props={"timeMs": 950})
     hall.idle(hall.runner("hall-1", lambda _: "Time limit exceeded"))
 
-    assert (alerts(), Opinion.objects.count()) == ([], 1)
-    assert "This program is unsteady. It ends near a limit." in words(page_of(jury, sent))
+    assert (alerts(), Opinion.objects.count()) == ([], 2)
+    assert "This verdict is unsteady. The program ends near a limit." in words(page_of(jury, sent))
 
 
 def test_only_two_other_runners_repeat_a_disagreement(hall):
@@ -194,3 +199,63 @@ def test_the_work_of_a_member_that_has_left_is_found_and_judged_again(hall, jury
     assert {job.submission for job in jury.get(others).context["cl"].result_list} == set(sent)
 
     assert {item.submission for item in press_the_button(jury, sent[1]).items.all()} == set(sent)
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("verdicts", [["Runtime error", "Accepted"], ["Time limit exceeded"]])
+def test_a_runner_that_stands_alone_on_three_programs_is_named(hall, jury, verdicts):
+    odd, sound = hall.runner("odd"), hall.runner("hall-1")
+    for _ in range(3):
+        assert alerts() == []
+        turns = cycle(verdicts)
+        odd.verdict_for = lambda _, turns=turns: next(turns)
+        sent = hall.judged(odd)
+        assert sound.give_opinion(nearLimit=True)
+        hall.idle(odd, sound)
+
+    assert [words.split(".")[0] for _, words in alerts()] == ["odd is wrong now and then, or slow"]
+    assert "Only odd judges this program differently." in words(page_of(jury, sent))
+    hall.judged(sound)
+    assert odd.ask() is None
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("found_by", ["opinions", "the jury"])
+def test_a_runner_at_fault_confirms_nothing(hall, jury, clock, found_by):
+    liar, first, second = hall.runner("liar", accept_all), hall.runner("hall-1"), hall.runner("hall-2")
+    earlier = hall.judged(first)
+    hall.idle(liar)
+    if found_by == "opinions":
+        hall.judged(liar, "wrong")
+        hall.idle(first, second, liar)
+    else:
+        button = reverse("admin:runners_runner_rejudge_work", args=[liar.id])
+        jury.post(button, filled(jury.get(button)))
+    later = hall.judged(first)
+    clock.forward(minutes=3)
+
+    assert liar.ask() is None
+    assert texts(page_of(jury, earlier), "#opinions") == []
+    hall.idle(second)
+    for sent in (earlier, later):
+        assert texts(page_of(jury, sent), "#opinions") == ["This verdict was confirmed by hall-2."]
+
+
+@pytest.mark.exhaustive
+def test_an_old_tie_is_decided_a_colleague_is_told_and_not_counting_ends_the_alert(hall, jury, clock):
+    liar = hall.runner("liar", accept_all)
+    sent = hall.judged(liar, "wrong")
+    hall.idle(hall.runner("hall-1"), liar)
+    clock.forward(days=3)
+    hall.idle(hall.runner("hall-2"))
+    queue.pause_runner(liar.id, reason="")
+    assert [words.split(".")[0] for _, words in alerts()] == ["liar gives wrong verdicts"]
+
+    ContestOptions.objects.update_or_create(activity=hall.lesson.contest, defaults={"kind": ContestKind.CLASS})
+    seen = words(page_of(accepting(invite(jury, hall.lesson.contest)), sent))
+    assert "Other runners give this program another verdict." in seen
+    assert "liar" not in seen
+
+    exclude(sent.id, by="user:1", reason="a test")
+    assert alerts() == []
+    assert "It counts until" not in words(page_of(jury, sent))

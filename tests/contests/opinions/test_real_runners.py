@@ -41,7 +41,7 @@ def headlines():
     return [alert.headline for alert in current_alerts() if alert.kind.name == "verdicts"]
 
 
-@pytest.mark.timeout(400)
+@pytest.mark.timeout(800)
 def test_two_sound_runners_find_the_one_wrong_verdict_of_a_third(hall, machine):
     liar = hall.runner("liar", lambda _: "Accepted", product="other")
     wrong = hall.judged(liar, "print(0)")
@@ -49,7 +49,7 @@ def test_two_sound_runners_find_the_one_wrong_verdict_of_a_third(hall, machine):
     machine("hall-1").start()
     machine("hall-2").start()
 
-    until(headlines, 300, pause=1)
+    until(headlines, 700, pause=1)
 
     assert headlines() == ["liar gives wrong verdicts."]
     findings = VerdictCheck.objects.values_list("result__submission", "finding")

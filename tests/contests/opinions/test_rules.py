@@ -1,16 +1,19 @@
 """What the opinions on one verdict show, and how rarely that blames a sound runner."""
 
 import random
+from collections import Counter
+from types import SimpleNamespace
 from uuid import UUID
 
 import pytest
 
 from contests.models.opinions import Finding, Opinion
 from contests.opinions.rules import STEADY, UNANSWERED, Evidence, agree
+from judging.rules.blame import is_at_fault
 from runners.agent.judging.near_limit import is_near_limit
 
 A, B, C, SOLUTION = (UUID(int=number) for number in range(1, 5))
-RIGHT, WRONG = "Accepted", "Wrong answer"
+RIGHT, WRONG, SLOW = "Accepted", "Wrong answer", "Time limit exceeded"
 
 
 def runs(runner, verdict, times=1, **more):
@@ -31,7 +34,12 @@ def after_accepted_on_a(*opinions, kept=None):
         ([runs(B, RIGHT)], Finding.CONFIRMED, set()),
         ([runs(B, RIGHT, is_near_limit=True)], Finding.CONFIRMED, set()),
         ([runs(B, WRONG)], Finding.DOUBTED, set()),
-        ([runs(B, WRONG, is_near_limit=True)], Finding.UNSTEADY, set()),
+        ([runs(B, WRONG, is_near_limit=True)], Finding.DOUBTED, set()),
+        ([runs(B, SLOW, is_near_limit=True)], Finding.UNSTEADY, set()),
+        ([runs(B, SLOW, 10, is_near_limit=True), runs(A, RIGHT, 9)], Finding.UNSTEADY, {B}),
+        ([runs(B, SLOW, 10, is_near_limit=True), runs(B, RIGHT), runs(A, RIGHT, 20)], Finding.UNSTEADY, set()),
+        ([runs(B, WRONG, 10), runs(B, RIGHT, 20), runs(A, RIGHT, 28)], Finding.UNSTEADY, set()),
+        ([runs(B, WRONG, 10), runs(B, RIGHT, 20), runs(A, RIGHT, 29)], Finding.UNSTEADY, {B}),
         ([runs(B, WRONG, 9), runs(B, RIGHT)], Finding.UNSTEADY, set()),
         ([runs(B, WRONG, UNANSWERED), runs(A, WRONG)], Finding.UNSTEADY, set()),
         ([runs(B, WRONG, score=4), runs(B, WRONG, score=5)], Finding.UNSTEADY, set()),
@@ -90,33 +98,71 @@ def test_only_a_test_that_kept_the_limits_can_be_near_one(test, is_near):
     assert is_near_limit([test], {"timeMs": 1000, "memoryBytes": 1000}) is is_near
 
 
-def blames_somebody(chance, *, first_repeats, runners, dice):
-    """Let sound runners check a program that is accepted with this chance, until none is asked again."""
+class SimulatedClass:
+    """Runners judge programs, and repeat them until none is asked again. `named` are those that an alert would name."""
 
-    def run(runner):
-        return Opinion(runner_id=runner, verdict=RIGHT if dice.random() < chance else WRONG)
+    def __init__(self, dice, runners, *, first_repeats=True):
+        self.dice, self.runners, self.first_repeats = dice, runners, first_repeats
+        self.alone, self.compared, self.named = Counter(), Counter(), set()
 
-    first, opinions = run(A), [run(B)]
-    able = [runner for runner in runners if first_repeats or runner != A]
-    while True:
-        evidence = Evidence(first, opinions)
-        if evidence.conclusion[1]:
-            return True
-        wanted = [runner for runner in able if evidence.needs_run_of(runner)]
-        if not wanted:
-            return False
-        opinions.append(run(dice.choice(wanted)))
+    def judge(self, verdict_on, *, is_near=False):
+        """Return the first run."""
+
+        def run(runner):
+            return SimpleNamespace(runner_id=runner, verdict=verdict_on(runner), score=None, solution_id=None, is_near_limit=is_near)
+
+        first, *opinions = map(run, self.dice.sample(self.runners, 2))
+        able = [runner for runner in self.runners if self.first_repeats or runner != first.runner_id]
+        while True:
+            evidence = Evidence(first, opinions)
+            finding, suspects = evidence.conclusion
+            if finding in {Finding.TIED, Finding.DECIDED}:
+                self.named |= suspects
+            wanted = [runner for runner in able if evidence.needs_run_of(runner)]
+            if not wanted:
+                break
+            opinions.append(run(self.dice.choice(wanted)))
+        if is_near or finding is Finding.UNSTEADY:
+            self.alone.update(suspects)
+            self.compared.update({one.runner_id for one in evidence.runs})
+        self.named |= {runner for runner in suspects if is_at_fault(alone=self.alone[runner], of=self.compared[runner])}
+        return first
+
+    def send_random_program(self):
+        chance = self.dice.random()
+        self.judge(lambda _: RIGHT if self.dice.random() < chance else WRONG)
+
+    def send_program_at_the_limit(self):
+        """It needs the limit, give or take a tenth. A run varies by 3 %, and one runner is 3 % slower."""
+        time = self.dice.uniform(0.9, 1.1)
+        self.judge(lambda runner: SLOW if self.dice.gauss(time + 0.03 * (runner == A), 0.03) > 1 else RIGHT, is_near=True)
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("send", [SimulatedClass.send_random_program, SimulatedClass.send_program_at_the_limit])
+@pytest.mark.parametrize("first_repeats", [True, False])
+def test_fewer_than_one_in_ten_thousand_verdicts_blames_a_sound_runner(send, first_repeats):
+    """Every program of every class is such a one."""
+    dice, classes, programs = random.Random(81), 200, 300
+    blamed = 0
+    for number in range(classes):
+        simulated = SimulatedClass(dice, (A, B, C)[: 2 + number % 2], first_repeats=first_repeats)
+        for _ in range(programs):
+            send(simulated)
+        blamed += bool(simulated.named)
+    print(f"{blamed} of {classes * programs}")  # noqa: T201
+    assert blamed / (classes * programs) < 1 / 10_000
+
+
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("runners", [(A, B), (A, B, C)])
-@pytest.mark.parametrize("first_repeats", [True, False])
-def test_fewer_than_one_in_ten_thousand_verdicts_blames_a_sound_runner(first_repeats, runners):
-    """One program in twenty is random, with any chance of being accepted. The others cannot disagree."""
-    dice, verdicts = random.Random(81), 400_000
-    blamed = 0
-    for _ in range(verdicts // 20):
-        blamed += blames_somebody(dice.random(), first_repeats=first_repeats, runners=runners, dice=dice)
-    print(f"{blamed} of {verdicts}")  # noqa: T201
-    assert blamed / verdicts < 1 / 10_000
+def test_a_runner_that_crashes_three_runs_in_ten_is_named_within_twenty_wrong_verdicts(runners):
+    dice, most = random.Random(95), 0
+    for _ in range(100):
+        simulated, wrong = SimulatedClass(dice, runners), 0
+        while not simulated.named and wrong < 20:
+            first = simulated.judge(lambda runner: "Runtime error" if runner == A and dice.random() < 0.3 else RIGHT)
+            wrong += first.verdict != RIGHT
+        assert simulated.named == {A}
+        most = max(most, wrong)
+    print(f"at most {most} wrong verdicts")  # noqa: T201

@@ -1,17 +1,18 @@
 """The dashboard names a runner or a problem only where the facts blame it, with the way to its page."""
 
-from uuid import UUID
+from uuid import UUID, uuid4
 
 import pytest
 
 from judging import queue
-from judging.health.blame import Tally, blame, lately
+from judging.queue.blame import blamed_problems, blamed_runners, recent_leases
+from judging.rules.blame import EndedLease
 from tests import factories
 from tests.support.reading import words
 
 pytestmark = [pytest.mark.django_db, pytest.mark.slow]
 
-A, B, C = (UUID(int=n) for n in (1, 2, 3))
+A, B, C, D = (UUID(int=n) for n in (1, 2, 3, 4))
 SUM, SORT = UUID(int=11), UUID(int=12)
 
 
@@ -19,22 +20,25 @@ SUM, SORT = UUID(int=11), UUID(int=12)
     ("told", "blamed"),
     [
         ([(A, SUM, 0, 10), (B, SUM, 10, 0)], [A]),
-        ([(A, SUM, 0, 50), (B, SUM, 49, 1)], [A]),
+        ([(A, SUM, 0, 50), (B, SUM, 49, 1), (C, SUM, 9, 0), (D, SUM, 9, 0)], [A]),
         ([(A, SUM, 0, 10), (B, SUM, 0, 10)], [SUM]),
         ([(A, SUM, 5, 5), (B, SUM, 6, 5), (C, SUM, 4, 5)], [SUM]),
         ([(A, SUM, 0, 10), (A, SORT, 10, 0)], [SUM]),
-        ([(A, SUM, 0, 10), (A, SORT, 0, 10)], [A]),
+        ([(A, SUM, 0, 10), (A, SORT, 0, 10)], []),
         ([(A, SUM, 0, 10)], []),
         ([(A, SUM, 0, 2), (B, SUM, 10, 0)], []),
         ([(A, SUM, 100, 3), (B, SUM, 100, 0)], []),
-        ([(A, SUM, 0, 10), (B, SUM, 0, 9), (A, SORT, 0, 5), (B, SORT, 5, 0)], [SUM, A]),
+        ([(A, SUM, 0, 10), (B, SUM, 0, 9), (C, SUM, 0, 9), (A, SORT, 0, 5), (B, SORT, 5, 0)], [SUM, A]),
         ([], []),
     ],
 )
 def test_the_facts_decide_who_is_to_blame(told, blamed):
-    tallies = [Tally(runner, problem, judged, failed) for runner, problem, judged, failed in told]
+    leases = []
+    for runner, problem, judged, failed in told:
+        leases += [EndedLease(runner, problem, problem, uuid4(), uuid4(), 1, "broken") for _ in range(failed)]
+        leases += [EndedLease(runner, problem, problem, uuid4(), None, 2, "") for _ in range(judged)]
 
-    assert set(blame(tallies)) == set(blamed)
+    assert {*blamed_runners(leases), *blamed_problems(leases)} == set(blamed)
 
 
 def fail(box, claimed, reason="no disk"):
@@ -56,9 +60,10 @@ def end(box, *, failed, into=None):
 def dusty(db):
     """A machine that fails, beside one that does not."""
     dusty, clean = factories.box(name="dusty"), factories.box(name="clean")
+    work = factories.work(cap=100)
     for _ in range(10):
-        end(dusty, failed=True)
-        end(clean, failed=False)
+        end(dusty, failed=True, into=work)
+        end(clean, failed=False, into=work)
     return dusty
 
 
@@ -110,7 +115,7 @@ def test_a_machine_that_is_out_of_the_fleet_is_named_no_more(client, dusty):
 def test_what_was_long_ago_is_not_counted(client, dusty, clock):
     clock.forward(seconds=7200)
 
-    assert (lately().runners, lately().came_back) == ((), 0)
+    assert recent_leases() == []
 
 
 def test_work_for_outside_judges_behind_the_switch_is_red(client):

@@ -1,5 +1,6 @@
 """The server's own faults reach the receivers, and a dead site is noticed from outside."""
 
+from contests.tasks import status
 import os
 import threading
 import time
@@ -190,3 +191,9 @@ def test_a_storage_that_cannot_even_be_looked_at_is_an_alert_and_mends_no_backup
 
     assert Client().get(UPTIME_CHECK).status_code == 503
     assert [words.partition(" to the")[0] for words in beginnings(receiver)] == ["The last backup failed", "Teams cannot submit"]
+
+
+def test_a_task_that_was_given_up_is_a_note(db, monkeypatch):
+    monkeypatch.setattr(status, "failures", lambda within: [status.Failure("mail", "451 Try again later")])
+
+    assert alerts(red=False) == ["1 background task given up in the last day. The last was in the queue mail. 451 Try again later"]

@@ -3,15 +3,22 @@
 import time
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
+from uuid import uuid4
 
 import pytest
 from django.db import connections
 
 from judging import queue
+from judging.admin.dashboard import address_of
+from judging.health.current_alerts import current_alerts
 from judging.models import Job
 from judging.queue import ClaimedJob, Nothing, Report
+from judging.queue.claim import waits_for
 from runners.authentication import Bearer, seen
 from runners.models import Runner
+from tests import factories
+from tests.support.channel import outcome_of
+from tests.support.dialogs import filled
 from tests.support.queue import BROKEN, claimed, release, report
 
 pytestmark = pytest.mark.slow
@@ -32,7 +39,7 @@ def greet(*boxes):
 
 def fail(hall, broken, *others, judged_by=None):
     """One job that these runners fail at, one after the other, and another judges."""
-    hall.submit()
+    hall.submit(author=uuid4())
     for box in (broken, *others):
         report(claimed(box), BROKEN)
     if judged_by is not None:
@@ -50,37 +57,127 @@ def test_a_runner_is_paused_at_the_third_job_that_it_fails_and_another_judges(ha
         assert paused() == expected
 
     reason = Runner.objects.get(id=boxes[0]).paused_reason
-    assert "3 jobs that other runners then judged. The last reason it gave: the checker crashed" in reason
+    assert "3 jobs, and others do better. The last reason it gave: the checker crashed" in reason
     assert queue.claim(boxes[0]) is Nothing.PAUSED
 
 
-def test_it_is_paused_while_it_still_fails_more_than_the_others_can_judge(hall, boxes):
-    for _ in range(15):
-        hall.submit()
-    for _ in range(15):
-        report(claimed(boxes[0]), BROKEN)
+def fail_on_channel(box, *, output=None):
+    """Return False if it gets no job."""
+    job = queue.claim_on_channel(box)
+    if isinstance(job, Nothing):
+        return False
+    if output:
+        queue.process(outcome_of(job.row.id, box, output))
+    else:
+        queue.fail(job.row.id, runner=box, token=job.row.token, output=b"{}", error="no virtual machine")
+    return True
+
+
+def send(hall, count, team=None):
+    for _ in range(count):
+        hall.submit(author=team or uuid4())
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("output", [None, b'{"results":[]}'])
+def test_a_broken_channel_runner_fails_three_of_thirty_and_its_alert_rejudges_them(hall, boxes, clock, output):
+    send(hall, 30)
+    while Job.objects.filter(state="queued").exists():
+        held = [claimed(box) for box in boxes[1:]]
+        while fail_on_channel(boxes[0], output=output):
+            pass
+        clock.forward(seconds=5)
+        for job in held:
+            report(job)
+        queue.sweep()
+
+    assert Counter(Job.objects.values_list("state", flat=True)) == {"completed": 27, "failed": 3}
+    assert paused() == ["box 0"]
+    red = {alert.kind.name: alert for alert in current_alerts() if alert.red}
+    assert red.keys() == {"paused", "given-up"}
+    operator = factories.logged_in(factories.UserFactory(is_staff=True, is_superuser=True))
+    button = address_of(red["paused"])
+    operator.post(button, filled(operator.get(button)))
+    queue.sweep()
+    assert Job.objects.filter(state="queued").count() == 3
+
+
+@pytest.mark.exhaustive
+def test_a_broken_problem_pauses_no_runner_and_none_waits_for_another(hall, boxes):
+    send(hall, 20)
+    while [box for box in boxes if fail_on_channel(box)]:
+        queue.sweep()
+
+    assert (paused(), Job.objects.filter(state="failed").count()) == ([], 20)
+    assert {alert.kind.name for alert in current_alerts()} == {"problem", "given-up"}
+
+
+def test_one_teams_programs_neither_hold_back_nor_pause_a_runner(hall, boxes):
+    send(hall, 4, team=uuid4())
+    send(hall, 5)
+    assert all(fail_on_channel(boxes[0]) for _ in range(4))
+    for _ in range(5):
+        report(claimed(boxes[1]))
+
+    assert queue.sweep().paused == 0
+
+
+def test_a_runner_is_held_back_for_five_minutes_from_that_problem_only(hall, boxes, clock):
+    send(hall, 5)
+    while fail_on_channel(boxes[0]):
+        pass
+    other_problem = factories.submission()
+    assert claimed(boxes[0]).row.id == other_problem.job
+    held, equal = (Runner.objects.get(id=box) for box in boxes[:2])
+    assert waits_for(held, queue.claim(held.id)).abilities != waits_for(equal, Nothing.WANT_OF_WORK).abilities
+
+    for seconds, gets_one in [(280, False), (20, True), (0, False)]:
+        clock.forward(seconds=seconds)
+        greet(*boxes)
+        assert fail_on_channel(boxes[0]) is gets_one
+    assert queue.sweep().paused == 0
+
+
+def test_leases_that_expire_together_are_no_row(hall, boxes, clock):
+    send(hall, 4)
+    for _ in range(3):
+        claimed(boxes[0], lease_seconds=60)
+    clock.forward(seconds=61)
+    queue.sweep()
     for _ in range(3):
         report(claimed(boxes[1]))
 
-    assert queue.sweep().paused == 1
+    assert queue.sweep().paused == 0
+    assert [alert.words for alert in current_alerts() if alert.red] == []
+    assert isinstance(queue.claim(boxes[0]), ClaimedJob)
+
+
+def test_the_only_runner_of_a_pool_is_named_and_not_paused(hall, boxes):
+    hall.other_lane(pools=["finals"])
+    queue.retag(boxes[0], tags=["default", "finals"])
+    for _ in range(3):
+        fail(hall, boxes[0], judged_by=boxes[1])
+
+    assert queue.sweep().paused == 0
+    assert [alert.kind.name for alert in current_alerts()] == ["failing"]
 
 
 @pytest.mark.parametrize("case", ["nobody judged them", "others failed too", "it judges most", "long ago", "released"])
 def test_a_runner_that_is_not_to_blame_goes_on(hall, boxes, clock, case):
-    for _ in range(4):
+    for _ in range(3):
         if case == "nobody judged them":
             fail(hall, boxes[0])
         elif case == "others failed too":
             fail(hall, *boxes[:2], judged_by=boxes[2])
         elif case == "released":
-            hall.submit()
+            hall.submit(author=uuid4())
             release(claimed(boxes[0]))
             report(claimed(boxes[1]))
         else:
             fail(hall, boxes[0], judged_by=boxes[1])
-    for _ in range(4 if case == "it judges most" else 0):
-        hall.submit()
-        report(claimed(boxes[0]))
+        if case == "it judges most":
+            hall.submit()
+            report(claimed(boxes[0]))
     if case == "long ago":
         clock.forward(hours=2)
         greet(*boxes)
@@ -118,7 +215,7 @@ def test_a_resumed_runner_begins_anew(hall, boxes):
 def test_one_broken_runner_of_four_fails_no_submission_and_is_paused(hall, boxes, clock):
     """The broken one is the fastest: it fails at once what takes the others a moment."""
     for _ in range(200):
-        hall.submit()
+        hall.submit(author=uuid4())
 
     def judge(box):
         try:

@@ -1,0 +1,90 @@
+"""Find the runners and problems to blame for the leases of the last hour that brought no verdict.
+
+Where the facts blame neither, nothing is said: wrong advice takes a good machine out of a contest.
+"""
+
+from collections import defaultdict
+from collections.abc import Iterable, Sequence
+from typing import NamedTuple
+from uuid import UUID
+
+from django.db import connection
+
+from judging.rules.blame import SEVERAL, EndedLease, is_at_fault, lone_failures
+
+_FAILED = """
+SELECT d.runner_id, l.problem_id, j.version_id, s.id, s.author, d.ended_at, d.failure
+FROM judging_delivery d JOIN judging_job j ON j.id = d.job_id JOIN judging_lane l ON l.id = j.lane_id
+    JOIN judging_submission s ON s.id = j.submission_id LEFT JOIN runners_runner u ON u.id = d.runner_id
+WHERE d.failure <> '' AND d.ended_at > (SELECT judge_now()) - interval '1 hour' AND (d.ended_at < u.resumed_at) IS NOT TRUE
+ORDER BY d.ended_at DESC LIMIT 5000
+"""
+# Bounded by number, so that a busy hour costs no more.
+_JUDGED = """
+SELECT r.runner_id, l.problem_id, j.version_id, r.submission_id, NULL, j.finished_at, ''
+FROM (SELECT * FROM judging_job WHERE finished_at > (SELECT judge_now()) - interval '1 hour' AND state = 'completed'
+      ORDER BY finished_at DESC LIMIT 5000) j
+JOIN judging_result r ON r.job_id = j.id JOIN judging_lane l ON l.id = j.lane_id
+"""
+
+
+class Blamed(NamedTuple):
+    """`is_broken`: a runner has stood alone for several teams since its last verdict."""
+
+    failed: int
+    reason: str
+    is_broken: bool = False
+
+
+def recent_leases() -> list[EndedLease]:
+    """Return none while too few have failed to blame anything. The newest failure is in front."""
+    with connection.cursor() as cursor:
+        cursor.execute(_FAILED)
+        failed = [EndedLease(*row) for row in cursor.fetchall()]
+        if _programs(failed) < SEVERAL:
+            return []
+        cursor.execute(_JUDGED)
+        return failed + [EndedLease(*row) for row in cursor.fetchall()]
+
+
+def blamed_runners(leases: Sequence[EndedLease]) -> dict[UUID, Blamed]:
+    lone = {lease for alike in _by("version", leases).values() for lease in lone_failures(alike)}
+    blamed = {}
+    for runner, own in _by("runner", leases).items():
+        alone = [lease for lease in own if lease in lone]
+        judged = [lease for lease in own if not lease.failure]
+        last_verdict = max((lease.ended_at for lease in judged), default=None)
+        teams = {lease.team for lease in alone if not last_verdict or lease.ended_at > last_verdict}
+        is_broken = len(teams) >= SEVERAL
+        # Earlier verdicts do not speak for a machine that has just broken.
+        if is_at_fault(alone=_programs(alone), of=_programs(alone if is_broken else alone + judged)):
+            blamed[runner] = Blamed(_programs(alone), alone[0].failure, is_broken)
+    return blamed
+
+
+def blamed_problems(leases: Sequence[EndedLease]) -> dict[UUID, Blamed]:
+    """Return the problems that fail on several runners, or on the only one that tried, which judges others."""
+    at_fault = blamed_runners(leases)
+    sound = [lease for lease in leases if lease.runner not in at_fault]
+    blamed = {}
+    for problem, own in _by("problem", sound).items():
+        judged = {lease.program for lease in own if not lease.failure}
+        failed = [lease for lease in own if lease.program not in judged]
+        if not is_at_fault(alone=_programs(failed), of=_programs(own)):
+            continue
+        judges = {lease.runner for lease in sound if not lease.failure and lease.ended_at > failed[-1].ended_at}
+        failers = _by("runner", failed).keys()
+        if len(failers) > 1 or _by("runner", own).keys() == failers & judges:
+            blamed[problem] = Blamed(_programs(failed), failed[0].failure)
+    return blamed
+
+
+def _programs(leases: Iterable[EndedLease]) -> int:
+    return len({lease.program for lease in leases})
+
+
+def _by(member: str, leases: Iterable[EndedLease]) -> dict[UUID, list[EndedLease]]:
+    groups = defaultdict(list)
+    for lease in leases:
+        groups[getattr(lease, member)].append(lease)
+    return groups

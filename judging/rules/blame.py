@@ -1,0 +1,54 @@
+"""PURE: the one rule that says a machine is at fault, and the leases at which a runner stands alone."""
+
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from datetime import datetime
+from typing import NamedTuple
+from uuid import UUID
+
+SEVERAL = 3
+"""judging/sql/held_back.sql repeats this number."""
+ONE_IN = 5
+WITNESSES = 5
+"""So many verdicts on other programs show that a problem can be judged."""
+
+
+def is_at_fault(*, alone: int, of: int) -> bool:
+    """A machine is at fault if it stands alone on several different programs.
+
+    Among thousands, a sound one does that by chance. So they must also be a fifth `of` those that were compared.
+    """
+    return alone >= SEVERAL and alone * ONE_IN >= of
+
+
+class EndedLease(NamedTuple):
+    """It brought a verdict unless it has a `failure`. All work without an author counts as one `team`."""
+
+    runner: UUID
+    problem: UUID
+    version: UUID
+    program: UUID
+    team: UUID | None
+    ended_at: datetime
+    failure: str
+
+
+def lone_failures(leases: Sequence[EndedLease]) -> Iterator[EndedLease]:
+    """Yield the failures where other runners did better. The leases are of one version of a problem."""
+    failed = [lease for lease in leases if lease.failure]
+    judged = [lease for lease in leases if not lease.failure]
+    judges = {lease.program: lease.runner for lease in judged}
+    failers: dict[UUID | None, set[UUID]] = defaultdict(set)
+    for lease in failed:
+        failers[lease.team].add(lease.runner)
+
+    # A team whose programs fail on several runners says nothing of a machine.
+    suspicious = [lease for lease in failed if len(failers[lease.team]) == 1]
+    suspects = {lease.runner for lease in suspicious}
+    # No other runner gets a job that failed on the channel, so other programs must do for a comparison.
+    began_at = min((lease.ended_at for lease in suspicious), default=None)
+    witnesses = [lease.runner for lease in judged if began_at and lease.ended_at > began_at and lease.runner not in suspects]
+    is_problem_sound = len(witnesses) >= WITNESSES and len(set(witnesses)) >= len(suspects)
+    for lease in suspicious:
+        if is_problem_sound or judges.get(lease.program, lease.runner) not in suspects:
+            yield lease

@@ -1,0 +1,28 @@
+-- Return the versions of problems that this runner leaves to others for five minutes, after it failed for three teams in a row.
+--
+-- Its next verdict on a version ends the row there. Leases that were all held at once, as during an outage, are no row.
+CREATE OR REPLACE FUNCTION judge_held_back(p_runner uuid) RETURNS text[] LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    moment timestamptz := judge_now();
+    since timestamptz := (SELECT greatest(resumed_at, moment - interval '1 hour') FROM runners_runner WHERE id = p_runner);
+BEGIN
+    RETURN coalesce((
+        SELECT array_agg(DISTINCT version_id::text)
+        FROM (SELECT d.claimed_at, d.ended_at, d.failure, j.version_id, coalesce(s.author::text, '') AS team,
+                max(d.ended_at) FILTER (WHERE j.state = 'completed' AND j.fence = d.fence) OVER (PARTITION BY j.version_id) AS judged_at
+            FROM (SELECT * FROM judging_delivery WHERE runner_id = p_runner AND claimed_at > since ORDER BY claimed_at DESC LIMIT 50) d
+            JOIN judging_job j ON j.id = d.job_id JOIN judging_submission s ON s.id = j.submission_id) leases
+        WHERE failure <> '' AND (ended_at <= judged_at) IS NOT TRUE
+        HAVING count(DISTINCT team) >= 3 AND max(claimed_at) >= min(ended_at) AND max(ended_at) > moment - interval '5 minutes'), '{}');
+END
+$$;
+
+-- Whether another runner can take this work. One that is held back from it cannot, so runners never wait for each other.
+CREATE OR REPLACE FUNCTION judge_has_stand_in(p_runner uuid, p_lane uuid, p_needs text, p_seen interval) RETURNS boolean
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN EXISTS (SELECT FROM judge_runners_for(p_lane, p_needs) u
+        WHERE u.approved AND NOT u.paused AND NOT u.can_start AND u.seen_at > judge_now() - p_seen AND u.id <> p_runner
+            AND u.fits IN ('yes', 'unread') AND split_part(p_needs, ' ', 1) <> ALL (judge_held_back(u.id)));
+END
+$$;

@@ -1,0 +1,67 @@
+"""Choosing an opinion reads about as much on an old and busy site as on a small one."""
+
+import pytest
+from django.db import connection, transaction
+from django.test.utils import CaptureQueriesContext
+
+from config.db_backend.call import unlimited
+from tests import factories
+from tests.benchmarks import population
+
+DRAWN = """
+CREATE TEMPORARY TABLE drawn AS
+SELECT g, now() - CASE WHEN g > %(old)s THEN interval '1 hour' ELSE interval '9 days' END + g * interval '10 ms' AS at,
+    gen_random_uuid() AS submission, gen_random_uuid() AS thread, gen_random_uuid() AS job, %(author)s::uuid AS author,
+    'completed' AS state, %(runner)s::uuid AS runner, %(lane)s::uuid AS lane, 'Accepted' AS verdict
+FROM generate_series(1, %(count)s) g
+"""
+CONFIRMED = """
+INSERT INTO contests_verdictcheck (result_id, asked_at, finding, found_at, suspects, finished)
+SELECT job, at, 'confirmed', at, '{}', '{}' FROM drawn WHERE g <= %(old)s
+"""
+
+
+def add_verdicts(lesson, runner, *, old, unchecked):
+    values = {"old": old, "count": old + unchecked, "author": lesson.ada.id, "runner": runner.id, "lane": lesson.problem.lane_id}
+    values |= {"version": lesson.problem.problem.versions.get().id, "source": factories.stored_file().id}
+    with unlimited(), transaction.atomic(), connection.cursor() as cursor:
+        cursor.execute("SET LOCAL session_replication_role = replica; SET LOCAL statement_timeout = 0")
+        for statement in (DRAWN, *population.FROM_DRAWN, CONFIRMED, "DROP TABLE drawn", "ANALYZE"):
+            cursor.execute(statement, values)
+
+
+def rows_read(plan):
+    own = (plan["Actual Rows"] + plan.get("Rows Removed by Filter", 0)) * plan["Actual Loops"]
+    return own + sum(map(rows_read, plan.get("Plans", [])))
+
+
+def cost_of_an_ask(runner):
+    """Return the rows that pass through all steps of its queries."""
+    with CaptureQueriesContext(connection) as queries:
+        assert runner.ask()
+    rows = 0
+    for statement in [query["sql"] for query in queries if query["sql"].lstrip().startswith("SELECT")]:
+        with connection.cursor() as cursor:
+            cursor.execute(f"EXPLAIN (ANALYZE, FORMAT JSON) {statement}")
+            rows += rows_read(cursor.fetchone()[0][0]["Plan"])
+    import time
+
+    ts = []  # TMP
+    for _ in range(15):
+        t = time.perf_counter()
+        runner.ask()
+        ts.append(time.perf_counter() - t)  # TMP
+    print("COST", rows, min(ts), sorted(ts)[7])  # TMP
+    return rows
+
+
+@pytest.mark.exhaustive
+@pytest.mark.timeout(600)
+def test_a_hundred_times_the_verdicts_cost_at_most_three_times_as_much(hall):
+    busy, idle = hall.runner("busy"), hall.runner("idle")
+    add_verdicts(hall.lesson, busy, old=1000, unchecked=200)
+    small = cost_of_an_ask(idle)
+
+    add_verdicts(hall.lesson, busy, old=99_000, unchecked=19_800)
+
+    assert cost_of_an_ask(idle) <= 3 * small
