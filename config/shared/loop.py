@@ -35,7 +35,7 @@ class Loop:
     def _repeat(self, stopped: threading.Event) -> None:
         pause = 0 if self.begins_at_once else self.seconds
         # The processes of a machine start together, and need not work together.
-        while not stopped.wait(pause * random.uniform(0.75, 1.25)):
+        while not stopped.wait(pause * random.uniform(0.9, 1.1)):
             pause = self.seconds
             try:
                 self.work()

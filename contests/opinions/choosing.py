@@ -3,7 +3,7 @@
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from datetime import timedelta
-from typing import NamedTuple
+from typing import Any, NamedTuple
 from uuid import UUID
 
 from django.conf import settings
@@ -157,7 +157,7 @@ def _unchecked(runner: Runner, most: int) -> list[UUID]:
     now = database_now()
     asked = VerdictCheck.objects.filter(finding=Finding.ASKED, found_at__gt=now - RECENT, asked_at__lt=now - RESERVED)
     dropped = asked.exclude(finished__contains=[runner.id]).order_by("-found_at").values_list("result", flat=True)
-    abilities = {"runner": runner.id, "pools": list(runner.pools), "types": _types_of(runner)}
+    abilities: dict[str, Any] = {"runner": runner.id, "pools": list(runner.pools), "types": _types_of(runner)}
     with connection.cursor() as cursor:
         cursor.execute(_UNCHECKED, {"since": now - RECENT, "recent": MOST_RECENT, "most": most, **abilities})
         return [*dropped[:most], *(result for (result,) in cursor.fetchall())]

@@ -63,10 +63,13 @@ def record(alerts: Sequence[Alert]) -> None:
     """Make the table of incidents equal to these alerts. Other servers keep those about their machines."""
     with one_transaction():
         # The update also makes two watches take turns.
-        Installation.objects.get_or_create(id=1)
-        Installation.objects.update(last_watch_at=Clock())
+        while not Installation.objects.update(last_watch_at=Clock()):
+            Installation.objects.get_or_create(id=1)
+        known = Incident.objects.in_bulk()
+        if not known and not alerts:
+            return
         now, own_hosts = database_now(), ["", this_host()]
-        stored = Incident.objects.filter(host__in=own_hosts).in_bulk()
+        stored = {key: incident for key, incident in known.items() if incident.host in own_hosts}
         found = {alert.key: alert for alert in alerts if alert.host in own_hosts}
         Incident.objects.filter(key__in=stored.keys() - found.keys()).delete()
 

@@ -50,10 +50,12 @@ def of_the_ledger(survey: Survey) -> Iterator[Alert]:
         headline = f"The audit log diverges: {shortened(audits.diverged.words)}"
         remedy = f"After mending it, run “{settings.COMMAND} audit”."
         yield Alert(AUDIT, headline, remedy, "diverged", filter=f"q={thread[1]}" if thread else "")
+    if not audits.behind:
+        return
 
     # A new site's first audit is not late yet.
     since = audits.newest.at if audits.newest else Job.objects.aggregate(first=Min("finished_at"))["first"]
-    if audits.behind and (since is None or survey.now - since > AUDIT_LATE):
+    if since is None or survey.now - since > AUDIT_LATE:
         headline = "The audit log was not checked since the last verdicts."
         remedy = f"Is “{settings.COMMAND} audit --since-mark” in cron?"
         yield Alert(AUDIT, headline, remedy, "late", red=False, since=since)

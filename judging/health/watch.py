@@ -99,7 +99,7 @@ class Watcher:
 
     def look(self) -> None:
         is_overdue = time.monotonic() - self._looked_at >= LONGEST_REST.seconds
-        if is_overdue or take_turn(Every.WATCH, self._rest * 0.75):
+        if is_overdue or take_turn(Every.WATCH, self._rest * 0.9):
             listing, *_ = run_periodic(Every.WATCH)
             self._looked_at = time.monotonic()
             self._rest = min(max(EVERY, listing.took * REST), LONGEST_REST)

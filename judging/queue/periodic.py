@@ -62,7 +62,8 @@ def _run(step: Periodic) -> StepRun:
         with one_read():
             result = step.work()
     except Exception as error:
-        log.error("item_failed", of="periodic work", item=str(step), exc_info=not isinstance(error, StorageUnavailable))
+        is_outage = isinstance(error, StorageUnavailable)
+        log.error("item_failed", of="periodic work", item=str(step), error=str(error), exc_info=not is_outage)
         errors.append(error)
     FAILURES.reset(token)
     return StepRun(step, result, errors[-1] if errors else None, timedelta(seconds=time.monotonic() - began))

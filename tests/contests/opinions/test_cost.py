@@ -44,14 +44,7 @@ def cost_of_an_ask(runner):
         with connection.cursor() as cursor:
             cursor.execute(f"EXPLAIN (ANALYZE, FORMAT JSON) {statement}")
             rows += rows_read(cursor.fetchone()[0][0]["Plan"])
-    import time
 
-    ts = []  # TMP
-    for _ in range(15):
-        t = time.perf_counter()
-        runner.ask()
-        ts.append(time.perf_counter() - t)  # TMP
-    print("COST", rows, min(ts), sorted(ts)[7])  # TMP
     return rows
 
 

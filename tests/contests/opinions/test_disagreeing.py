@@ -1,14 +1,12 @@
 """Runners that disagree: who is named, what the jury sees, and the button that has their work judged again."""
 
-from contests.colleagues import invitations
-from contests.models.options import ContestKind, ContestOptions
-from tests.support.colleagues import invite
 from itertools import cycle
 
 import pytest
 from django.urls import reverse
 
 from contests.models import ContestSubmission, Opinion
+from contests.models.options import ContestKind, ContestOptions
 from contests.submissions.erase import erase_participant
 from judging import queue, rejudging, verification
 from judging.admin.dashboard import address_of
@@ -17,7 +15,7 @@ from judging.models import Job, Rejudging
 from judging.queue.exclude import exclude
 from judging.verification.start import Wanted
 from runners.models import Runner
-from tests.support.colleagues import accepting, link_in
+from tests.support.colleagues import accepting, invite
 from tests.support.dialogs import filled
 from tests.support.fleets import Fleet
 from tests.support.reading import attributes, texts, words

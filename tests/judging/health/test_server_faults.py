@@ -1,6 +1,5 @@
 """The server's own faults reach the receivers, and a dead site is noticed from outside."""
 
-from contests.tasks import status
 import os
 import threading
 import time
@@ -16,6 +15,7 @@ from config import disk
 from config.backup import stored
 from config.db_backend import availability
 from config.doctor.judging import check_judging
+from contests.tasks import status
 from contests.tasks.tables import rows
 from contests.tasks.worker import Worker
 from judging.errors import StorageUnavailable
