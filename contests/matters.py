@@ -8,9 +8,11 @@ from typing import TYPE_CHECKING
 from django.utils.safestring import SafeString
 
 from config.shared.hooks import StartupHook
-from contests.models import Activity
-from judging.health.alerts import Alert, Kind, Mend, source
+from contests.models import Activity, Assignment
+from judging.health.alerts import NO_PROOF, Alert, Kind, Mend, source
 from judging.health.survey import Survey
+from judging.models.present import lanes_without_tests
+from judging.text import identifier
 
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
@@ -87,7 +89,13 @@ def troubles_of(contest: Activity | None, now: datetime) -> list[Trouble]:
     return [trouble for find in TROUBLES for trouble in find(contest, now)]
 
 
-TROUBLE = Kind("trouble", Mend.CONTEST, "a-problem-cannot-be-judged-or-run")
+def _still_without_tests(subject: str, _survey: Survey) -> str:
+    """Only a trouble that names a problem has a proof."""
+    named = Assignment.objects.filter(id__in=list(filter(None, map(identifier, subject.split()))))
+    return "" if named.exclude(lane__in=lanes_without_tests()).exists() else NO_PROOF
+
+
+TROUBLE = Kind("trouble", Mend.CONTEST, "a-problem-cannot-be-judged-or-run", _still_without_tests)
 
 
 @source("the contests' problems", TROUBLE)

@@ -2,6 +2,8 @@
 
 from datetime import timedelta
 
+from django.core.management import call_command
+
 from config.shared.registry import HASH_RENEWED, PERIODIC, Every, Periodic
 from config.shared.scratch_folders import tidy_data_folder
 from judging.files import collect_unattached
@@ -16,6 +18,7 @@ from judging.queue.process_outcome import process_left_over
 from judging.queue.reap import Swept, end_expired_leases, take_back_orphans
 from judging.queue.rest_lanes import rest_lanes
 from judging.text import many
+from runners.authentication import drop_expired
 
 
 def _remove_uploads() -> str:
@@ -41,4 +44,6 @@ PERIODIC.add(Periodic(Every.WATCH, tell_receivers, "sending alerts"))
 PERIODIC.add(Periodic(Every.WATCH, ping_if_due, "sending the ping"))
 PERIODIC.add(Periodic(Every.DAY, tidy_data_folder, "tidying the data folder"))
 PERIODIC.add(Periodic(Every.DAY, forget_old_answers, "forgetting kept answers of the API"))
+PERIODIC.add(Periodic(Every.DAY, drop_expired, "removing expired secrets"))
+PERIODIC.add(Periodic(Every.DAY, lambda: call_command("clearsessions"), "removing expired sessions"))
 HASH_RENEWED.add(keep_tokens)

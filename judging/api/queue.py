@@ -155,7 +155,7 @@ class AlertDocument(Document):
     """One thing that is wrong."""
 
     key = serializers.CharField(help_text="The same for as long as the fault lasts.")
-    kind = serializers.CharField()
+    kind = serializers.CharField(source="kind.name")
     message = serializers.CharField(source="words")
     remedy = serializers.CharField()
     urgent = serializers.BooleanField(source="red", help_text="It needs a person now.")

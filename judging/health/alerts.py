@@ -41,7 +41,7 @@ class Mend(StrEnum):
     SUBMISSION = "submission"
     LEDGER = "ledger"
     HEALTH = "health"
-    WEBHOOKS = "webhooks"
+    OWN_PAGE = "its page"
     BACKUPS = "backups"
     SERVER = "server"
     """No page mends it."""

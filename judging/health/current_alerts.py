@@ -14,6 +14,7 @@ from judging.text import error_line
 from judging.transactions import one_read, require_database
 
 log = structlog.get_logger()
+SOURCE_SECONDS = 10
 UNCHECKED = Kind("unchecked", Mend.SERVER, "the-server-is-in-trouble", measured_again)
 SOURCES = (
     server_alerts.of_servers,
@@ -55,13 +56,14 @@ def _ask(source: Source, survey: Survey) -> Iterator[Alert]:
     """Yield a source's alerts. If it fails, that is an alert, and its earlier ones stand."""
     try:
         # A source that waits for a lock must not use up the others' time.
-        with call.limited(call.current().left), one_read():
-            found = list(source.find(survey))
+        with call.limited(min(call.current().left, SOURCE_SECONDS)), one_read():
+            yield from source.find(survey)
     except Exception as error:
         require_database()
         log.exception("alerts_not_found", source=source.name)
         headline = f"Assize cannot check {source.name}, so alerts may be missing or outdated."
-        yield Alert(UNCHECKED, headline, "The server's log says more.", source.name, cause=error_line(error))
+        # The uptime check and the ping must not say that all is well when they cannot know.
+        is_vital = source in (server_alerts.of_servers, work_alerts.of_work)
+        yield Alert(UNCHECKED, headline, "The log says more.", source.name, cause=error_line(error), stops_contest=is_vital)
         # Their contests are not stored, and no contest may see another's.
-        found = [replace(alert, concerns=frozenset([source.name])) for alert in known_alerts(survey, *source.kinds)]
-    yield from found
+        yield from (replace(alert, concerns=frozenset([source.name])) for alert in known_alerts(survey, *source.kinds))

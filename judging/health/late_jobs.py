@@ -9,7 +9,7 @@ from uuid import UUID
 from django.conf import settings
 from django.db.models import Exists, OuterRef, Q, Subquery
 
-from judging.health.alerts import FRESH, Alert, Kind, Mend, source
+from judging.health.alerts import FRESH, NO_PROOF, Alert, Kind, Mend, source
 from judging.health.given_up import unsettled
 from judging.health.survey import Survey
 from judging.health.waits import Heap
@@ -26,7 +26,9 @@ HELD_TOO_LONG = timedelta(seconds=90)
 """A runner that gives way does so sooner: a program of the jury's runs for a minute at most."""
 
 
-def _still_unjudged(_subject: str, survey: Survey) -> str:
+def _still_unjudged(subject: str, survey: Survey) -> str:
+    if subject == "running":
+        return NO_PROOF
     cancelled = cancelled_by_the_clock(since=survey.now - timedelta(weeks=1))
     return "Submissions are still without a verdict." if cancelled else ""
 

@@ -70,7 +70,9 @@ def _has_swept(survey: Survey) -> bool:
 def of_the_reaper(survey: Survey) -> Iterator[Alert]:
     for step in failing_steps().filter(failed_at__gte=F("failing_since") + KEEPS_FAILING):
         headline = f"The reaper keeps failing at {step}."
-        yield Alert(REAPER, headline, "The log says more.", step.name, since=step.failing_since, cause=step.error)
+        command = "prune" if step.name in map(str, steps_of(Every.DAY)) else "reap"
+        remedy = f"Read the log, mend the cause, and run “{settings.COMMAND} {command}”."
+        yield Alert(REAPER, headline, remedy, step.name, since=step.failing_since, cause=step.error)
 
     runs_in_vain = failing_steps(steps_of(Every.SWEEP)[:1]).filter(failed_at__gt=survey.now - SWEEP_LATE)
     if not _has_swept(survey) and not runs_in_vain:

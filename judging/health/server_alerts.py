@@ -87,6 +87,8 @@ def disk_alerts(*, is_known: bool = False) -> Iterator[Alert]:
     try:
         free, folder = least_room(settings.DATA_DIR)
     except OSError:  # A disk that is gone shows as a fault of the storage or the database.
+        if is_known:
+            raise
         return
     if free < NEARLY_FULL_BYTES * (RELIEF if is_known else 1):
         yield Alert(

@@ -32,7 +32,7 @@ ANSWER_SECONDS = 5
 
 
 def watch() -> None:
-    """Raises StorageBusy, StorageUnavailable."""
+    """Watch once, in this thread. Raises StorageUnavailable."""
     run_periodic(Every.WATCH, may_wait=True)
 
 

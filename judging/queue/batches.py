@@ -7,7 +7,7 @@ from uuid import UUID
 
 import structlog
 
-from judging.errors import JobStateWrong, NotFound, Refusal
+from judging.errors import JobStateWrong, NotFound, Refusal, StorageBusy, StorageUnavailable
 from judging.queue.cancel import cancel
 
 log = structlog.get_logger()
@@ -42,6 +42,8 @@ def _safely(item: T, act: Callable[[T], bool], of: str) -> bool:
         return act(item)
     except Refusal as refusal:
         log.warning("item_refused", of=of, item=str(item), code=refusal.code)
+        if isinstance(refusal, StorageBusy | StorageUnavailable):
+            note_failure(refusal)
     except Exception as error:
         log.exception("item_failed", of=of, item=str(item))
         note_failure(error)

@@ -23,6 +23,7 @@ from judging.transactions import let_go, one_read, require_database
 
 log = structlog.get_logger()
 PATIENCE_SECONDS = 30
+LAST_WAIT_SECONDS = 120
 HANGS = f"It has not ended within {PATIENCE_SECONDS} seconds."
 _left_behind: dict[Periodic, threading.Thread] = {}
 
@@ -30,7 +31,11 @@ _left_behind: dict[Periodic, threading.Thread] = {}
 def steps_of(every: Every) -> list[Periodic]:
     """Return the steps of one pace. The queue's own come first, and so do expired leases."""
     steps = [step for step in PERIODIC if step.every is every]
-    return sorted(steps, key=lambda step: not step.work.__module__.startswith("judging."))
+    return sorted(steps, key=lambda step: not _is_of_queue(step))
+
+
+def _is_of_queue(step: Periodic) -> bool:
+    return step.work.__module__.startswith("judging.")
 
 
 def run_periodic(every: Every, *, may_wait: bool = False) -> list[StepRun]:
@@ -75,9 +80,12 @@ def _run_aside(steps: Sequence[Periodic]) -> Iterator[StepRun]:
     ended: SimpleQueue[StepRun] = SimpleQueue()
 
     def work() -> None:
-        with suppress(IndexError):
+        with suppress(IndexError, StorageBusy, StorageUnavailable), one_read():
             while step := waiting.popleft():
-                ended.put(_run(step))
+                run = _run(step)
+                ended.put(run)
+                if _left_behind.get(step) is thread:
+                    store_runs([run])
         connections.close_all()
 
     let_go()
@@ -98,6 +106,13 @@ def _run_aside(steps: Sequence[Periodic]) -> Iterator[StepRun]:
         yield from _run_aside(steps[done + 1 :])
 
 
+def wait_for_slow_steps() -> None:
+    """Let the steps that were left behind end, before the process does. They may only be slow."""
+    deadline = time.monotonic() + LAST_WAIT_SECONDS
+    for thread in list(_left_behind.values()):
+        thread.join(deadline - time.monotonic())
+
+
 def take_turn(every: Every, period: timedelta) -> bool:
     """Return False if a process has begun or ended this pace within the period.
 
@@ -111,8 +126,12 @@ def take_turn(every: Every, period: timedelta) -> bool:
 
 
 def sweep() -> Swept:
-    """Do all that the clock decides. Raises StorageUnavailable."""
-    return swept_by(run_periodic(Every.SWEEP, may_wait=True))
+    """Do all that the clock decides. Then raise what a step of the queue has raised, such as StorageBusy."""
+    runs = run_periodic(Every.SWEEP, may_wait=True)
+    for run in runs:
+        if run.error and run.result is None and _is_of_queue(run.step):
+            raise run.error
+    return swept_by(runs)
 
 
 def sweep_if_due(every: timedelta) -> Swept | None:

@@ -10,11 +10,11 @@ from django.utils.html import conditional_escape
 
 from contests.admin.shared.senders import sender
 from contests.admin.submissions.waiting import after_silence, cures_of
-from contests.matters import TROUBLE, Matter, troubles_of
+from contests.matters import TROUBLE, Matter, alerts_of_contests, troubles_of
 from contests.models import Activity, Assignment
 from judging.admin.dashboard import address_of
 from judging.health.alerts import Alert, Mend, first_of_each_kind
-from judging.health.current_alerts import RECENT_ALERTS
+from judging.health.current_alerts import RECENT_ALERTS, UNCHECKED
 from judging.health.queue_alerts import GIVEN_UP
 from judging.health.runner_alerts import SILENT
 from judging.models import Job
@@ -42,6 +42,8 @@ def fault_matters(contest: Activity, tasks: Sequence[Assignment], now: datetime,
         if more:
             yield _more(matter, more)
 
+    if any(alert.key == UNCHECKED.key(alerts_of_contests.name) for alert in alerts):
+        return
     for trouble in troubles_of(contest, now):
         button = f"Open {trouble.mend.page}"
         yield Matter(trouble.matter, trouble.bold, trouble.rest, button, str(trouble.address), red=trouble.red)

@@ -2,12 +2,12 @@
 
 from typing import Any
 
-from django.core.management import call_command
 from django.core.management.base import BaseCommand
 from django.db import connection
 
 from config.shared.registry import Every, JobsRemoved
 from judging.files import collect_unattached
+from judging.models import ReaperStep
 from judging.queue.periodic import run_periodic
 from runners.authentication import drop_expired
 
@@ -22,12 +22,12 @@ class Command(BaseCommand):
         # A database that cannot be reached is then explained in a sentence, and not logged by the first verb.
         connection.ensure_connection()
         # First, so that the same holds for a database without tables.
-        secrets = drop_expired()
-        jobs = self.prune_jobs(options)
+        ReaperStep.objects.exists()
         runs = run_periodic(Every.DAY, may_wait=True)
         said = [run.result for run in runs]
+        secrets = next((run.result for run in runs if run.step.work is drop_expired and not run.error), 0)
+        jobs = self.prune_jobs(options)
         jobs += sum(removed.count for removed in said if isinstance(removed, JobsRemoved))
-        call_command("clearsessions")
         # Last, because the work above leaves files that nothing refers to.
         files = collect_unattached()
         self.stdout.write(f"{jobs} jobs, {secrets} expired secrets and {files} unattached files removed")

@@ -12,7 +12,7 @@ from config.shared.registry import Every
 from judging.errors import Refusal, StorageBusy
 from judging.health import lost_database
 from judging.models import Installation, ReaperStep
-from judging.queue.periodic import run_periodic, steps_of, swept_by
+from judging.queue.periodic import run_periodic, steps_of, swept_by, wait_for_slow_steps
 from judging.queue.step_runs import stored_steps
 from judging.text import many
 from judging.transactions import one_read
@@ -40,6 +40,7 @@ class Command(BaseCommand):
             lost_database.tell_if_lasting()
             raise CommandError(f"The reaper could not run: {error}") from error
 
+        wait_for_slow_steps()
         swept = swept_by(runs)
         done = [str(swept), *(run.work for run in runs if run.step.every is Every.REAP)]
         failed = [many(swept.bad, "row")] if swept.bad else []

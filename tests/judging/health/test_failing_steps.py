@@ -15,7 +15,9 @@ from django.test import Client
 from config.shared.registry import PERIODIC, Every
 from config.standalone import parts
 from config.standalone.needless_jobs import is_needless
+from contests.matters import TROUBLES
 from judging import queue
+from judging.errors import StorageBusy
 from judging.health.alerts import ALERTS
 from judging.health.current_alerts import SOURCES, current_alerts
 from judging.health.queue_alerts import of_the_ledger, of_the_reaper
@@ -25,6 +27,7 @@ from judging.health.watch import watch
 from judging.health.work_alerts import of_work
 from judging.models import Incident, Installation, Job, ReaperStep, Receiver
 from judging.queue import periodic
+from judging.queue.batches import each_safely
 from tests import factories
 from tests.support.machines import send
 from tests.support.patience import until
@@ -114,7 +117,8 @@ def test_a_step_that_hangs_stops_no_other_and_is_not_begun_twice(transactional_d
     assert begun == [1]
 
     released.set()
-    until(lambda: not periodic.run_periodic(Every.SWEEP)[0].error)
+    periodic.wait_for_slow_steps()
+    assert ReaperStep.objects.get(name=LEASES).failing_since is None
 
 
 def test_only_a_finished_run_counts(clock, monkeypatch):
@@ -137,7 +141,8 @@ def test_the_page_and_the_command_list_the_steps(lesson, hall_1, operator, clock
     clock.forward(minutes=11)
     with monkeypatch.context() as patch:
         plant(patch, "continuing rejudgings")
-        queue.sweep()
+        with pytest.raises(RuntimeError):
+            queue.sweep()
     printed = StringIO()
 
     call_command("reap", verbosity=2, stdout=printed)
@@ -156,7 +161,8 @@ def test_the_alerts_of_a_failed_source_stand(hall_1, receiver, minutes, operator
 
     assert [message.partition(" cannot")[0] for message in receiver.messages] == ["Programming 1", "Assize"]
     assert Client().get("/api/v1/health/judging").status_code == 503
-    assert STOPPED in operator.get("/api/v1/alerts").text
+    listed = operator.get("/api/v1/alerts").json()["alerts"]
+    assert {alert["kind"] for alert in listed if alert["stopsContest"]} == {"contest", "unchecked"}
     assert "cannot check waiting work" in words(operator.get("/admin/contest/school/"))
 
 
@@ -183,3 +189,20 @@ def test_reap_does_not_wait_for_a_backup(monkeypatch, tmp_path):
         assert others._child.exit_code is None
     finally:
         others.stop()
+
+
+def test_a_step_whose_items_meet_locks_has_failed(db, monkeypatch):
+    def locked(_item):
+        raise StorageBusy
+
+    plant(monkeypatch, LEASES, lambda: each_safely([1], locked, of="leases"))
+    queue.sweep()
+
+    assert ReaperStep.objects.get(name=LEASES).succeeded_at is None
+
+
+def test_the_overview_opens_while_a_features_troubles_cannot_be_read(hall_1, operator, monkeypatch):
+    monkeypatch.setattr(TROUBLES, "_added", [broken])
+
+    assert "cannot check the contests' problems" in words(operator.get("/admin/contest/school/"))
+    assert "unchecked" in [alert["kind"] for alert in operator.get("/api/v1/alerts").json()["alerts"]]
