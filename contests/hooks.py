@@ -31,7 +31,6 @@ WARM_UP.add(read_running_contests)
 METRICS.add(TaskCollector())
 
 PANELS.add(Panel("operators/pool", "operators/contest/in_pool.html", judged_in_pool))
-PANELS.add(Panel("operators/above runners", "operators/contest/reserve.html"))
 
 
 def _changed_results(page: Context) -> dict[str, object]:

@@ -59,6 +59,16 @@ def many(number: int, word: str) -> str:
     return f"{number} {word}{'' if number == 1 else 's'}"
 
 
+def roughly(seconds: float | None) -> str:
+    """Return a length of time in one unit, or a dash for an unknown one."""
+    if seconds is None:
+        return "\N{EN DASH}"
+    for least, size, unit in ((172_800, 86_400, "d"), (7200, 3600, "h"), (60, 60, "min")):
+        if seconds >= least:
+            return f"{int(seconds // size)} {unit}"
+    return f"{max(int(seconds), 0)} s"
+
+
 def instant(at: datetime) -> str:
     """UTC with exactly six fractional digits and a Z."""
     known, text = _latest[0]

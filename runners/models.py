@@ -13,11 +13,20 @@ from django.db.models.functions import Now
 from runners.keys import new_id
 
 DEFAULT_POOL = "default"
+_PADDED = r"regexp_replace(regexp_replace(lower(%(expressions)s), '\d+', '000000000\&', 'g'), '0*(\d{10,})', '\1', 'g')"
+BY_NAME = models.Func("name", template=_PADDED).asc()
+"""Sorts hall-2 before hall-10, by giving each number ten digits."""
 
 
 def pools_of(tags: Iterable[str]) -> list[str]:
     """Return the pools that tags stand for: no tags mean `default`."""
     return list(tags) or [DEFAULT_POOL]
+
+
+def serves(pool: str) -> Q:
+    """Return the condition that a runner is in a pool."""
+    named = Q(tags__contains=[pool])
+    return named | Q(tags=[]) if pool == DEFAULT_POOL else named
 
 
 class RunnerState(models.TextChoices):

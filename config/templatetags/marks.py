@@ -17,6 +17,7 @@ from judging.markup import pieces
 from judging.markup.json_preview import document
 from judging.models import Job
 from judging.rules.wording import reworded
+from judging.text import roughly
 
 register = template.Library()
 
@@ -24,7 +25,7 @@ for piece in (html.badge, pieces.state_badge, html.moment, html.span, html.count
     register.simple_tag(piece)
 for tag in (html.minute, html.fingerprint, html.need, pieces.runner_link, pieces.lease_outcome, html.copyable):
     register.simple_tag(tag)
-for change in (html.spoken, html.page_of, pieces.with_warnings, pieces.verdict_name, document, shown, reworded):
+for change in (html.spoken, html.page_of, pieces.with_warnings, pieces.verdict_name, document, shown, reworded, roughly):
     register.filter(change)
 
 

@@ -32,23 +32,19 @@ def side_bar(request: HttpRequest, judging: MenuGroup, outside: MenuGroup) -> li
     contest, others = _contests(request)
     if contest is None:
         return [judging, outside]
-    own = {"title": contest.title, "items": _of_contest(request, contest)}
+    own = {"title": contest.title, "items": _of_contest(request, contest), "switch": _switch(request, contest)}
     if is_class(contest):
         return _of_class(request, contest, own, judging, outside)
-    if contests_of(request).filter(options__kind=ContestKind.CLASS).exists():
-        # A teacher who switched to her club's contest goes back the same way.
-        own["switch"] = _switch(request, contest)
     items = [*_others(request, others), *outside["items"]]
     return [own, judging, {"title": worded("Outside this $contest", contest), "items": items}]
 
 
 def _of_class(request: HttpRequest, contest: Activity, own: MenuGroup, judging: MenuGroup, outside: MenuGroup) -> list[MenuGroup]:
-    """Let the class's name switch to the others, and keep judging out of a teacher's way until it needs her."""
-    switching = own | {"switch": _switch(request, contest)}
+    """Keep judging out of a teacher's way until it needs her."""
     if is_for_single_contests(limit_in(request)):
-        return [switching]
+        return [own]
     needs_care = bool(judging["items"]) and (any(entry["mark"] for entry in judging["items"]) or not _can_judge(contest))
-    return [switching, outside | {"title": ""}, judging | {"collapsible": True, "is_open": needs_care}]
+    return [own, outside | {"title": ""}, judging | {"collapsible": True, "is_open": needs_care}]
 
 
 def _switch(request: HttpRequest, contest: Activity) -> list[dict[str, Any]]:

@@ -3,6 +3,7 @@
 from collections import Counter, defaultdict
 from collections.abc import Iterator
 from typing import Any
+from uuid import UUID
 
 from django.conf import settings
 from django.http import HttpRequest
@@ -25,14 +26,29 @@ from runners.models import Runner, RunnerState, pools_of
 
 def _opinions(page: Context) -> dict[str, Any]:
     """Return the check of the verdict that counts, with what each runner made of the program."""
-    if page["sent"].result_id is None:
+    counts = page["sent"].kind == SubmissionKind.COUNTING
+    return _check_of(page["sent"].result_id, page, counts=counts)
+
+
+def _opinions_of_job(page: Context) -> dict[str, Any]:
+    result = getattr(page["job"], "result", None)
+    return _check_of(result.id, page) if result else {}
+
+
+def _confirmed(page: Context) -> dict[str, Any]:
+    """Count the verdicts that were confirmed in the period of the charts. By pool, that would read every one."""
+    confirmed = VerdictCheck.objects.filter(finding=Finding.CONFIRMED, found_at__gt=page["since"])
+    return {} if page["pool"] else {"confirmed": confirmed.count()}
+
+
+def _check_of(result: UUID | None, page: Context, *, counts: bool = False) -> dict[str, Any]:
+    if result is None:
         return {}
     checks = VerdictCheck.objects.select_related("result").exclude(finding=Finding.ASKED)
-    check = checks.filter(result=page["sent"].result_id).first()
+    check = checks.filter(result=result).first()
     if check is None:
         return {}
 
-    counts = page["sent"].kind == SubmissionKind.COUNTING
     if not sight_of(page["request"]).sees_the_site:
         return {"is_disputed": counts and check.result.runner_id in check.suspects}
 
@@ -55,6 +71,7 @@ def _opinions(page: Context) -> dict[str, Any]:
             buttons.append((names[runner], address))
     return {
         "finding": check.finding,
+        "found_at": check.found_at,
         "confirmed_by": listed(names[one] for one in evidence.runs_for if one != first),
         "suspects": listed(sorted(names[runner] for runner in check.suspects)),
         "is_upheld": first not in check.suspects,
@@ -72,6 +89,8 @@ def _alert_of_runner(page: Context) -> dict[str, Any]:
 
 
 PANELS.add(Panel("operators/submission", "opinions/panel.html", _opinions))
+PANELS.add(Panel("operators/job history", "opinions/job.html", _opinions_of_job))
+PANELS.add(Panel("operators/health totals", "opinions/confirmed.html", _confirmed))
 PANELS.add(Panel("operators/runner", "opinions/runner.html", _alert_of_runner))
 
 

@@ -6,9 +6,11 @@ from django.db.models import Q
 
 from config.shared.database import Clock
 from contests.access import ended_now, started_now
-from contests.models import Activity, Assignment
+from contests.models import Activity, Assignment, Reservation
+from contests.models.options import ContestKind
 from contests.visibility import not_over
 from judging.health.coverage import ExpectedWork
+from judging.rules.states import Priority
 
 CONTEST = "round__activity__"
 PART = "round__"
@@ -24,7 +26,8 @@ def expected_work(within: timedelta) -> list[ExpectedWork]:
     is_near = _is_near(CONTEST, within) | takes_late_work
     is_near &= ~has_own_pools | _is_near(PART, within)
     is_running = started_now(CONTEST) & (~has_own_pools | started_now(PART))
-    problems = Assignment.objects.filter(is_near).annotate(is_running=is_running)
+    can_wait = Q(round__activity__options__kind=ContestKind.CLASS) | Q(lane__priority__gt=Priority.CONTEST)
+    problems = Assignment.objects.filter(is_near).annotate(is_running=is_running, can_wait=can_wait)
     rows = problems.order_by(f"{CONTEST}title", "slug").values_list(
         "round__activity",
         f"{CONTEST}title",
@@ -32,11 +35,19 @@ def expected_work(within: timedelta) -> list[ExpectedWork]:
         "slug",
         "lane",
         f"{CONTEST}options__languages",
+        "lane__pools",
+        "can_wait",
     )
     return [
-        ExpectedWork(contest, title, running, letter, lane, tuple(languages or ()))
-        for contest, title, running, letter, lane, languages in rows
+        ExpectedWork(contest, title, running, letter, lane, tuple(languages or ()), tuple(pools), bool(is_patient))
+        for contest, title, running, letter, lane, languages, pools, is_patient in rows
     ]
+
+
+def reserved_pools() -> list[str]:
+    """Return the pools that are reserved for a contest that is not over."""
+    contests = not_over(Activity.objects.exclude(reservation=None))
+    return list(Reservation.objects.filter(activity__in=contests).values_list("pool", flat=True))
 
 
 def _is_near(path: str, within: timedelta) -> Q:

@@ -1,10 +1,15 @@
 """Health: whether judging is in order, at a glance. Its two live parts are fetched again by HTMX."""
 
-from typing import Any
+from collections import defaultdict
+from collections.abc import Callable
+from datetime import timedelta
+from functools import partial
+from typing import Any, TypeVar
 from uuid import uuid4
 
+import structlog
 from django.contrib import admin
-from django.core.exceptions import PermissionDenied
+from django.core.exceptions import BadRequest, PermissionDenied
 from django.http import HttpRequest, HttpResponse
 from django.template.response import TemplateResponse
 from django.urls import path, reverse
@@ -13,14 +18,19 @@ from config.shared.admin.side_bar import Mark
 from config.shared.database import database_now
 from judging.admin import reaper
 from judging.admin.charts import SECONDS, chart
-from judging.health import incidents, queries, receivers, waits
+from judging.admin.pool_rows import MOST_ROWS, pool_rows
+from judging.health import incidents, receivers
 from judging.health.alerts import Alert, Mend, first_of_each_kind
 from judging.health.current_alerts import current_alerts
+from judging.health.history import ALL_POOLS, History, histories
 from judging.health.recent import Recent
-from judging.health.why_waiting import WAITS_FOR, WaitsFor
-from judging.models import Problem
+from judging.health.survey import Survey
+from judging.models import Installation, Problem
 from judging.text import many
+from judging.transactions import one_read, require_database
 
+T = TypeVar("T")
+log = structlog.get_logger()
 SEE = "judging.view_job"
 MOST_OF_A_KIND = 10
 ROUTES = {
@@ -34,25 +44,35 @@ ROUTES = {
     Mend.JOBS: "admin:judging_job_changelist",
     Mend.LEDGER: "admin:judging_ledgerrecord_changelist",
 }
-STUCK = {obstacle for obstacle, what in WAITS_FOR.items() if what is not WaitsFor.PAUSE}
-"""The causes that nobody chose."""
+PERIODS = {"1": "Last hour", "6": "Last 6 hours", "24": "Last day", "168": "Last week"}
+"""By their hours."""
+MOST_LINES = 4
 
 
 def callback(request: HttpRequest, context: dict[str, Any]) -> dict[str, Any]:
     """Return the facts of the dashboard, for accounts that may see jobs."""
     if not _may_see(request):
         return context | {"dashboard": False}
-    return context | {"dashboard": True, "receivers": receivers.with_rows()} | _LIVE.get(is_polled=False) | _TEMPO.get(is_polled=False)
+    page = {"dashboard": True, "receivers": _unless_failing(receivers.with_rows), "periods": PERIODS}
+    charts = _unless_failing(partial(_charts, ALL_POOLS, "1", is_polled=False))
+    return context | page | _LIVE.get(is_polled=False) | (charts or {})
 
 
 def live(request: HttpRequest) -> HttpResponse:
     """The part that is fetched every two seconds."""
-    return _part(request, "operators/queue/live.html", _LIVE)
+    if not _may_see(request):
+        raise PermissionDenied
+    return TemplateResponse(request, "operators/queue/live.html", dict(_LIVE.get(is_polled=True)))
 
 
 def tempo(request: HttpRequest) -> HttpResponse:
-    """The charts, fetched less often: they read a whole hour."""
-    return _part(request, "operators/queue/tempo.html", _TEMPO)
+    """The charts, fetched less often: they read a whole period."""
+    if not _may_see(request):
+        raise PermissionDenied
+    pool, hours = request.GET.get("pool", ALL_POOLS), request.GET.get("hours", "1")
+    if hours not in PERIODS:
+        raise BadRequest("The charts have no such period.")
+    return TemplateResponse(request, "operators/queue/tempo.html", _charts(pool, hours, is_polled=True))
 
 
 def health_mark(request: HttpRequest) -> Mark:
@@ -70,12 +90,6 @@ def _may_see(request: HttpRequest) -> bool:
     return site.has_permission(request) and request.user.has_perm(SEE) and site.limit(request) is None
 
 
-def _part(request: HttpRequest, template: str, facts: Recent[dict[str, Any]]) -> HttpResponse:
-    if not _may_see(request):
-        raise PermissionDenied
-    return TemplateResponse(request, template, dict(facts.get(is_polled=True)))
-
-
 def urls() -> list[Any]:
     """The addresses of the page and of its live parts, behind the site's login."""
     site: Any = admin.site
@@ -87,24 +101,28 @@ def urls() -> list[Any]:
     ]
 
 
+def _unless_failing(read: Callable[[], T]) -> T | None:
+    """Return None for a part that cannot be read, so that the alerts still show."""
+    try:
+        with one_read():
+            return read()
+    except Exception:
+        require_database()
+        log.exception("health_not_read")
+        return None
+
+
 def _live() -> dict[str, Any]:
-    heaps = waits.heaps()
-    kinds = waits.kinds(heaps)
-    squads = queries.squads()
-    alerts = first_of_each_kind(current_alerts(heaps), MOST_OF_A_KIND)
+    survey = Survey()
+    alerts = current_alerts(survey)
+    rows = _unless_failing(partial(pool_rows, survey, alerts))
     return {
-        # The pages that share this answer share its rendered alerts too.
+        # The pages that share this answer share its rendering too.
         "answer": uuid4(),
-        "alerts": [(alert, address_of(alert), more) for alert, more in alerts],
-        "counts": queries.counts(),
-        "waits": kinds,
-        "stuck": STUCK,
-        "running": queries.running(),
-        "waiting": sum(kind.depth for kind in kinds),
-        "waiting_more": any(kind.more for kind in kinds),
-        "oldest": min((kind.oldest for kind in kinds), default=None),
-        "working": sum(squad.connected for squad in squads),
-        "approved": sum(squad.approved - squad.at_zero for squad in squads),
+        "alerts": [(alert, address_of(alert), more) for alert, more in first_of_each_kind(alerts, MOST_OF_A_KIND)],
+        "rows": rows and rows[:MOST_ROWS],
+        "pool_names": [row.name for row in rows or ()],
+        "now": survey.now,
     }
 
 
@@ -123,18 +141,29 @@ def address_of(alert: Alert) -> str:
     return reverse(ROUTES[alert.mend]) + (f"?{alert.filter}" if alert.filter else "")
 
 
-def _tempo() -> dict[str, Any]:
-    minutes = queries.tempo()
+def _past(period: timedelta) -> dict[str, Any]:
     now = database_now()
-    medians = {row.at: row.median for row in minutes}
-    slowest = {row.at: row.p95 for row in minutes}
-    return {
-        "backlog": chart(now, queries.backlog(now)),
-        "judged": chart(now, {row.at: float(row.judged) for row in minutes}),
-        "times": chart(now, medians, slowest, steps=SECONDS),
-        "judged_total": sum(row.judged for row in minutes),
-        "failed_total": sum(row.failed for row in minutes),
+    swept_at = Installation.read().last_sweep_at
+    return {"read_at": now, "since": now - period, "swept_at": swept_at, "histories": histories(period, now)}
+
+
+def _charts(pool: str, hours: str, *, is_polled: bool) -> dict[str, Any]:
+    """Draw one pool, or each. Of too many, draw their sum and those with the largest backlogs."""
+    past = _PAST[hours].get(is_polled=is_polled)
+    found = defaultdict(History, past["histories"])
+    names = [pool] if pool else sorted(found.keys() - {ALL_POOLS})
+    if len(names) > MOST_LINES:
+        names.sort(key=lambda name: -max(found[name].backlog))
+        names = [ALL_POOLS, *sorted(names[: MOST_LINES - 1])]
+    return past | {
+        "pool": pool,
+        "names": names,
+        "total": found[pool],
+        "backlog": chart([found[name].backlog for name in names]),
+        "judged": chart([found[name].verdicts for name in names]),
+        "times": chart([found[name].times for name in names], steps=SECONDS),
     }
 
 
-_LIVE, _TEMPO = Recent(_live), Recent(_tempo)
+_LIVE = Recent(_live)
+_PAST = {hours: Recent(partial(_past, timedelta(hours=int(hours)))) for hours in PERIODS}

@@ -66,6 +66,7 @@ class JobAdmin(PriorityActionsMixin, GivenUpActionMixin, SearchByIdMixin, ReadOn
     """Every attempt at judging a submission."""
 
     change_form_template = "operators/queue/job.html"
+    change_list_template = "operators/shared/live_list.html"
     list_display: Any = ["name", "now", "holder", "pools", "leases", "since"]
     list_filter: Any = [
         ("state", ChoicesCheckboxFilter),

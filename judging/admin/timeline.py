@@ -1,8 +1,9 @@
 """A job's deliveries and its history, with the names of who acted."""
 
-from collections.abc import Iterable
-from dataclasses import dataclass
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
+from itertools import groupby
 from typing import Any
 
 from django.db.models import Exists, OuterRef, Prefetch
@@ -69,7 +70,21 @@ def history_of(job: Job, *, now: datetime) -> History:
         for delivery in _deliveries(job)
     ]
     failures = _failures([each.delivery for each in held])
-    return History(held, [Entry(line, names[line.actor]) for line in lines], len(records) > MOST_RECORDS, failures, diagnose(failures))
+    entries = [Entry(line, names[line.actor]) for line in _readable(records, lines, held)]
+    return History(held, entries, len(records) > MOST_RECORDS, failures, diagnose(failures))
+
+
+def _readable(records: list[Told], lines: list[Line], held: list[Held]) -> Iterator[Line]:
+    """Fold renewals in a row into the last, and call each lease by its number."""
+    numbers = {str(each.delivery.token): each.delivery.fence for each in held}
+    for kind, group in groupby(zip(records, lines, strict=False), key=lambda pair: pair[0].type):
+        alike = list(group)
+        if kind == RecordType.RENEWED and len(alike) > 1:
+            yield replace(alike[-1][1], words=f"The lease was renewed {len(alike)} times.")
+            continue
+        for record, line in alike:
+            token = str(record.data.get("token"))
+            yield replace(line, words=line.words.replace(token, str(numbers.get(token, token))))
 
 
 def _failures(deliveries: Iterable[Any]) -> list[Failure]:

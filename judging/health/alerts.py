@@ -128,6 +128,10 @@ class Alert:
     host: str = ""
     """The server that found it, if others cannot."""
 
+    button: str = ""
+    retag_dialog: "StrOrPromise" = ""
+    """The dialog in which the runners that would help are chosen already."""
+
     @property
     def words(self) -> str:
         return f"{self.headline} {self.cause}".rstrip()

@@ -41,6 +41,9 @@ class ExpectedWork:
     problem: str
     lane: UUID
     languages: tuple[str, ...] = ()
+    pools: tuple[str, ...] = ()
+    can_wait: bool = False
+    """Homework and practice: a queue that is only slow wakes nobody."""
 
 
 EXPECTED_WORK = StartupHook[Callable[[timedelta], Iterable[ExpectedWork]]]()

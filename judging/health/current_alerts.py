@@ -1,12 +1,12 @@
 """The one list of what is wrong. Health, the overviews, `doctor`, the metrics and messages all read it."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from dataclasses import replace
 
 import structlog
 
 from config.db_backend import call
-from judging.health import late_jobs, queue_alerts, runner_alerts, server_alerts, waits, work_alerts
+from judging.health import late_jobs, queue_alerts, runner_alerts, server_alerts, work_alerts
 from judging.health.alerts import ALERTS, Alert, Kind, Mend, Source, kind_of, known_alerts, measured_again
 from judging.health.recent import Recent
 from judging.health.survey import Survey
@@ -38,11 +38,9 @@ def kind_for(key: str) -> Kind:
     return declared_kinds().get(kind_of(key)) or Kind(kind_of(key), Mend.SERVER, "")
 
 
-def current_alerts(heaps: Sequence[waits.Heap] | None = None) -> list[Alert]:
-    """Return all alerts, the gravest first. Pass the `heaps` if they were read already."""
-    survey = Survey()
-    if heaps is not None:
-        survey.heaps = heaps
+def current_alerts(survey: Survey | None = None) -> list[Alert]:
+    """Return all alerts, the gravest first. Pass a `survey` to share what it reads."""
+    survey = survey or Survey()
     began = {key: incident.began_at for key, incident in survey.incidents.items()}
     found = {alert.key: alert for source in (*SOURCES, *ALERTS) for alert in _ask(source, survey)}
     dated = [replace(alert, since=alert.since or began.get(key, survey.now)) for key, alert in found.items()]

@@ -11,6 +11,8 @@ from prometheus_client.registry import Collector
 
 from judging.health import fleets, queries, waits
 from judging.health.current_alerts import current_alerts
+from judging.health.pools import pool_states
+from judging.health.survey import Survey
 from judging.health.why_waiting import LASTING, Squad
 from judging.ledger.audit import shown
 from judging.models import Installation, Maintenance
@@ -37,22 +39,36 @@ WHERE state = 'completed' AND priority <> {Priority.JURY:d} AND lane_id NOT IN (
 class InstallationCollector(Collector):
     def collect(self) -> Iterator[GaugeMetricFamily]:
         counts, runners = queries.counts(), queries.squads()
-        heaps = waits.heaps()
-        yield from _alerts(heaps)
-        yield from _queue(runners, waits.kinds(heaps), counts.now)
+        survey = Survey()
+        yield from _alerts(survey)
+        yield from _pools(survey)
+        yield from _queue(runners, waits.kinds(survey.heaps), counts.now)
         yield from _judging(counts)
         yield _runners(runners)
         yield from _fleets()
         yield from _upkeep(counts.now)
 
 
-def _alerts(heaps: list[waits.Heap]) -> Iterator[GaugeMetricFamily]:
-    alerts = current_alerts(heaps)
+def _alerts(survey: Survey) -> Iterator[GaugeMetricFamily]:
+    alerts = current_alerts(survey)
     red = sum(alert.red for alert in alerts)
     by_severity = {"critical": red, "note": len(alerts) - red}
     is_stopped = any(alert.stops_contest for alert in alerts)
     yield _labelled("alerts", "Entries in the list of what is wrong.", "severity", by_severity)
     yield _gauge("contest_stopped", "1 while a running contest cannot be judged.", is_stopped)
+
+
+def _pools(survey: Survey) -> Iterator[GaugeMetricFamily]:
+    pools = {name: pool for name, pool in pool_states(survey).items() if pool.approved or pool.backlog.jobs}
+    jobs = {name: pool.backlog.jobs for name, pool in pools.items()}
+    seconds = {name: pool.wait for name, pool in pools.items() if pool.wait is not None}
+    yield _labelled("pool_waiting_jobs", "All queued jobs, as Health counts them.", "pool", jobs)
+    yield _labelled("pool_expected_wait_seconds", "How long a new job would wait; absent if unknown.", "pool", seconds)
+    runners = GaugeMetricFamily("assize_pool_runners_by_status", "Approved runners.", labels=["pool", "status"])
+    for name, pool in pools.items():
+        for status, count in pool.counts.items():
+            runners.add_metric([name, status], count)
+    yield runners
 
 
 def _queue(runners: tuple[Squad, ...], kinds: list[waits.Kind], now: datetime) -> Iterator[GaugeMetricFamily]:

@@ -8,6 +8,7 @@ from uuid import UUID
 
 from django.db import connection
 
+from judging.health.queries import PRIVATE_LANES
 from judging.health.waits import silence_limits
 from judging.health.why_waiting import STEPPED_OVER, Obstacle
 from judging.models import Job
@@ -16,9 +17,36 @@ from judging.rules.states import Priority
 MOST_AHEAD = 1000
 """So many jobs are counted before one: each count costs the database a few of its pages a job."""
 
+LATEST_VERDICTS = 100
+LATELY_SECONDS = 120
+
+# How fast the lanes in `rivals` are served. The jury's long jobs give way, so they are no measure of that.
+# Runners that also serve other pools come and go, so at least as many count as were at work lately, on average.
+PACE = f"""
+held AS (
+    SELECT j.claimed_at, j.priority <> {Priority.JURY:d} AS is_of_team FROM judging_job j
+    WHERE j.state = 'running' AND j.lane_id IN (SELECT id FROM rivals)
+), latest AS (
+    SELECT d.claimed_at, d.ended_at FROM (
+        SELECT j.id, j.fence FROM judging_job j
+        WHERE j.finished_at > (SELECT judge_now()) - interval '1 hour' AND j.state = 'completed' AND j.lane_id IN (SELECT id FROM rivals)
+            AND j.priority <> {Priority.JURY:d} AND j.lane_id NOT IN ({PRIVATE_LANES})
+        ORDER BY j.finished_at DESC LIMIT {LATEST_VERDICTS}) j
+    JOIN judging_delivery d ON d.job_id = j.id AND d.fence = j.fence
+), lately AS (
+    SELECT extract(epoch FROM sum(ended_at - greatest(claimed_at, since)))::float / {LATELY_SECONDS} AS runners
+    FROM (SELECT judge_now() - interval '{LATELY_SECONDS} seconds' AS since OFFSET 0) s,
+        (TABLE latest UNION ALL SELECT claimed_at, (SELECT judge_now()) FROM held WHERE is_of_team) leases
+    WHERE ended_at > since
+), pace AS (
+    SELECT coalesce(extract(epoch FROM avg(ended_at - claimed_at)), 0)::float AS took, count(*) AS verdicts, greatest(
+        (SELECT greatest(count(*) FILTER (WHERE is_of_team), least(count(*), 1)) FROM held),
+        (SELECT greatest(runners, 1) FROM lately WHERE runners > 0)) AS runners
+    FROM latest
+)"""
+
 # What competes for the same runners: lanes that have a pool in common. Of each thread only its next job is counted, which the
 # index of claims has in order. While the whole line stands still, the jobs with the same obstacles will go first.
-# The jury's long jobs give way, so they are no measure of the pace.
 _PLACE = f"""
 WITH own AS MATERIALIZED (
     SELECT judge_obstacles_of(%(job)s, %(silent)s, %(connected)s) AS causes
@@ -35,18 +63,8 @@ WITH own AS MATERIALIZED (
         SELECT 1 FROM judging_thread t WHERE t.claimable AND (t.head_priority, t.head_place) < (%(priority)s, %(place)s)
             AND t.lane_id IN (SELECT id FROM rivals) AND (t.lane_id, t.head_needs) NOT IN (SELECT lane, needs FROM blocked)
         LIMIT {MOST_AHEAD}) t
-), busy AS (
-    SELECT greatest(count(*) FILTER (WHERE j.priority <> {Priority.JURY:d}), least(count(*), 1)) AS runners
-    FROM judging_job j WHERE j.state = 'running' AND j.lane_id IN (SELECT id FROM rivals)
-), latest AS (
-    SELECT avg(extract(epoch FROM d.ended_at - d.claimed_at))::float AS took FROM (
-        SELECT j.id, j.fence FROM judging_job j
-        WHERE j.finished_at > (SELECT judge_now()) - interval '1 hour' AND j.state = 'completed' AND j.lane_id IN (SELECT id FROM rivals)
-            AND j.priority <> {Priority.JURY:d}
-        ORDER BY j.finished_at DESC LIMIT 20) j
-    JOIN judging_delivery d ON d.job_id = j.id AND d.fence = j.fence
-)
-SELECT own.causes, ahead.jobs, busy.runners, latest.took FROM own, ahead, busy, latest
+), {PACE}
+SELECT own.causes, ahead.jobs, pace.runners, pace.took FROM own, ahead, pace
 """
 _OBSTACLES = "SELECT job, judge_obstacles_of(job, %(silent)s, %(connected)s) FROM unnest(%(jobs)s::uuid[]) job"
 
@@ -73,7 +91,7 @@ def waiting(job: Job) -> Waiting:
         place = ahead + 1 if STEPPED_OVER.isdisjoint(causes) else None
         return Waiting(place, None, Obstacle(causes[0]))
     rounds = 1 + ahead / runners if runners else 0
-    return Waiting(ahead + 1, math.ceil(rounds * took) if rounds and took is not None else None)
+    return Waiting(ahead + 1, math.ceil(rounds * took) if rounds and took else None)
 
 
 def waiting_of(jobs: Iterable[Job]) -> dict[UUID, Waiting]:

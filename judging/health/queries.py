@@ -15,7 +15,7 @@ from judging.health.why_waiting import Need, Squad
 from judging.models import Delivery, Job, Lane
 from judging.models.submissions import PRIVATE_WORK
 from judging.rules.failures import LEASE_RAN_OUT
-from judging.rules.states import JobState, Priority
+from judging.rules.states import JobState
 from runners.agent.packages.icpc.generating_plan import GENERATING_TYPE
 from runners.models import IS_FLEET, Runner, RunnerState
 from runners.silence import is_silent
@@ -28,35 +28,7 @@ GIVEN_UP_WITHIN = timedelta(days=1)
 _PRIVATE_TYPES = ", ".join(f"'{name}'" for name in PRIVATE_WORK)
 PRIVATE_LANES = f"SELECT id FROM judging_lane WHERE problem_type IN ({_PRIVATE_TYPES})"
 
-# The jury's own submissions wait behind everybody's: how long says nothing of how the others fare. Private work does not count either.
 # (SELECT judge_now()): asked once. As it stands it would be asked for every row, and no index could serve.
-_TEMPO = f"""
-SELECT date_trunc('minute', f.finished_at), count(*) FILTER (WHERE f.state = 'completed'),
-       count(*) FILTER (WHERE f.state = 'failed'),
-       percentile_cont(0.5) WITHIN GROUP (ORDER BY f.took) FILTER (WHERE f.state = 'completed'),
-       percentile_cont(0.95) WITHIN GROUP (ORDER BY f.took) FILTER (WHERE f.state = 'completed')
-FROM (SELECT j.finished_at, j.state, extract(epoch FROM j.finished_at - j.created_at)::float AS took
-      FROM judging_job j WHERE j.finished_at > (SELECT judge_now()) - interval '1 hour' AND j.priority <> {Priority.JURY:d}
-          AND j.lane_id NOT IN ({PRIVATE_LANES})
-      ORDER BY j.finished_at DESC LIMIT {JUDGED_CAP}) f
-GROUP BY 1 ORDER BY 1
-"""
-
-# Each job adds one when it is made, and takes one away when it ends. A row has a minute's peak and its change.
-_BACKLOG = f"""
-WITH jobs AS (
-    (SELECT created_at, finished_at, lane_id FROM judging_job WHERE finished_at > (SELECT judge_now()) - interval '1 hour'
-        ORDER BY finished_at DESC LIMIT {JUDGED_CAP})
-    UNION ALL (SELECT created_at, finished_at, lane_id FROM judging_job WHERE state = 'running' LIMIT {JUDGED_CAP})
-    UNION ALL (SELECT created_at, finished_at, lane_id FROM judging_job WHERE state = 'queued' LIMIT {JUDGED_CAP})
-), levels AS (
-    SELECT e.at, e.change, sum(e.change) OVER (ORDER BY e.at) AS level
-    FROM jobs j, LATERAL (VALUES (j.created_at, 1), (j.finished_at, -1)) e (at, change)
-    WHERE e.at IS NOT NULL AND j.lane_id NOT IN ({PRIVATE_LANES})
-)
-SELECT date_trunc('minute', at), max(level)::int, sum(change)::int FROM levels GROUP BY 1
-"""
-
 _COUNTS = f"""
 SELECT (SELECT count(*) FROM (SELECT 1 FROM judging_job WHERE state = 'running' LIMIT 10001) r),
        (SELECT count(*) FROM runners_runner WHERE state = 'pendingApproval'),
@@ -78,23 +50,6 @@ class Counts:
     failed: int
     failed_private: int
     now: datetime
-
-
-@dataclass(frozen=True, slots=True)
-class Minute:
-    """The verdicts of one minute; `median` and `p95` are seconds from submission to verdict, None without any."""
-
-    at: datetime
-    judged: int
-    failed: int
-    median: float | None
-    p95: float | None
-
-
-def _rows(statement: str, *parameters: Any) -> list[tuple[Any, ...]]:
-    with connection.cursor() as cursor:
-        cursor.execute(statement, parameters or None)
-        return list(cursor.fetchall())
 
 
 def with_contact(runners: QuerySet[Runner]) -> QuerySet[Any]:
@@ -200,25 +155,9 @@ def given_up() -> QuerySet[Job]:
 
 def counts() -> Counts:
     """The few numbers that are exact."""
-    return Counts(*_rows(_COUNTS)[0])
-
-
-def backlog(now: datetime) -> dict[datetime, float]:
-    """Return the most jobs without a verdict in each minute of the last hour."""
-    rows = _rows(_BACKLOG)
-    peaks = {minute: peak for minute, peak, _ in rows}
-    last = now.replace(second=0, microsecond=0)
-    found: dict[datetime, float] = {}
-    for ago in range(60):
-        minute = last - timedelta(minutes=ago)
-        left_over = sum(change for at, _, change in rows if at < minute)
-        found[minute] = max(left_over, peaks.get(minute, 0))
-    return found
-
-
-def tempo() -> list[Minute]:
-    """The last hour by minutes, those without a verdict left out."""
-    return [Minute(*row) for row in _rows(_TEMPO)]
+    with connection.cursor() as cursor:
+        cursor.execute(_COUNTS)
+        return Counts(*cursor.fetchone())
 
 
 def running() -> list[Job]:

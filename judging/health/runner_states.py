@@ -1,12 +1,17 @@
 """The one state of a runner or a fleet, as its row shows it."""
 
-from datetime import timedelta
+from collections.abc import Sequence
 from typing import Any, NamedTuple
 
-from judging.health.queries import answers
+from judging.health.queries import answers, has_gone, with_contact
 from judging.health.why_waiting import language_title
-from judging.text import listed, many
-from runners.models import RunnerState
+from judging.models import Job
+from judging.models.submissions import PRIVATE_WORK
+from judging.rules.states import JobState
+from judging.text import listed, many, roughly
+from runners.models import BY_NAME, Runner, RunnerState
+
+STATUSES = ("busy", "idle", "away", "paused", "unwell")
 
 
 class State(NamedTuple):
@@ -45,8 +50,8 @@ def _of_fleet(fleet: Any) -> State:
 
 def _of_silent(runner: Any) -> State:
     if runner.last_seen_at is None:
-        return State("never seen", "off")
-    return State(f"silent for {_roughly(runner.now - runner.last_seen_at)}", "bad")
+        return State("away", "off", "It has never called.")
+    return State(f"away {roughly((runner.now - runner.last_seen_at).total_seconds())}", "bad")
 
 
 def _of_answering(runner: Any) -> State:
@@ -57,12 +62,36 @@ def _of_answering(runner: Any) -> State:
         detail = f"Cannot judge {listed(map(language_title, runner.broken_languages))}."
     if runner.granted is None:
         return State("idle", "good", detail)
-    return State("judging", "busy", detail)
+    return State("busy", "busy", detail)
 
 
-def _roughly(length: timedelta) -> str:
-    seconds = int(length.total_seconds())
-    for size, unit in ((86_400, "d"), (3600, "h"), (60, "min")):
-        if seconds >= size:
-            return f"{seconds // size} {unit}"
-    return f"{seconds} s"
+def status_of(runner: Any) -> str:
+    """Return one of STATUSES for an approved runner. A fleet that can take work is idle: its members hold the jobs."""
+    if runner.state != RunnerState.APPROVED:
+        return runner.state
+    if runner.paused_at is not None:
+        return "paused"
+    if not answers(runner) and not runner.can_start(runner.now):
+        return "away"
+    if runner.fault:
+        return "unwell"
+    return "idle" if runner.granted is None else "busy"
+
+
+def present_runners() -> list[Any]:
+    """Return the runners that are neither revoked nor replaced, by name, each with its `status`."""
+    rows = Runner.objects.exclude(state=RunnerState.REVOKED).defer("machine", "versions", "languages", "features")
+    runners = [runner for runner in with_contact(rows.order_by(BY_NAME, "id")) if not has_gone(runner)]
+    for runner in runners:
+        runner.status = status_of(runner)
+    return runners
+
+
+def add_jobs(runners: Sequence[Any]) -> None:
+    """Give each runner the name and age of the oldest `job` that it holds."""
+    by_id = {runner.id: runner for runner in runners}
+    held = Job.objects.filter(state=JobState.RUNNING, runner__in=by_id).order_by("-claimed_at")
+    for holder, number, kind, claimed_at in held.values_list("runner", "submission__number", "lane__problem_type", "claimed_at"):
+        name = PRIVATE_WORK.get(kind, f"s{number}")
+        runner = by_id[holder]
+        runner.job = f"{name} · {roughly((runner.now - claimed_at).total_seconds())}"

@@ -4,10 +4,13 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from datetime import datetime
 from functools import cached_property
+from typing import Any
 
 from config.shared.database import database_now
 from judging.health import queries, waits
+from judging.health.backlogs import Backlog, backlogs
 from judging.health.coverage import Covers, ExpectedWork, covers_of, expected_work
+from judging.health.runner_states import present_runners
 from judging.models import Incident, Installation, Job
 
 
@@ -40,3 +43,11 @@ class Survey:
     @cached_property
     def running(self) -> Sequence[Job]:
         return queries.running()
+
+    @cached_property
+    def runners(self) -> Sequence[Any]:
+        return present_runners()
+
+    @cached_property
+    def backlogs(self) -> dict[str, Backlog]:
+        return backlogs(self.now)

@@ -219,7 +219,7 @@ def sentence(obstacle: Obstacle, wait: Wait) -> str:
         words = _WORDS[obstacle].format(
             kind=f"{'external ' if need.external else ''}{need.problem_type}",
             pools=", ".join(sorted(need.pools)),
-            connected=many(able.connected, "runner"),
+            connected="runner is" if able.connected == 1 else f"{able.connected} runners are",
             other="non-external" if need.external else "external",
             idle=many(able.idle, "runner"),
             paused=f"{many(able.paused, 'runner')} {'is' if able.paused == 1 else 'are'}",
@@ -295,7 +295,7 @@ _WORDS = {
     Obstacle.NO_TESTS: NO_TESTS_YET,
     Obstacle.NO_LIMIT: "The problem has no time limit. Set one in the contest's list of problems, and judging begins.",
     Obstacle.ALL_PAUSED: "{paused} paused, and no other runner that may judge it answers.",
-    Obstacle.ALL_BUSY: "All of {connected} connected that may judge it are busy.",
+    Obstacle.ALL_BUSY: "Its {connected} busy.",
     Obstacle.STARTING: "It waits until a fleet has started a runner.",
     Obstacle.IN_LINE: "It is in line: {idle} may take it at any moment.",
 }

@@ -4,12 +4,14 @@ import functools
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
-from datetime import datetime, timedelta
+from datetime import datetime
 from uuid import UUID
 
 from judging.health.alerts import FRESH, Alert, Kind, Mend, kind_of, measured_again, source
+from judging.health.backlogs import LONG_WAIT
 from judging.health.coverage import Cover, Covers, ExpectedWork
 from judging.health.late_jobs import HOLDING, holding_alerts
+from judging.health.pool_alerts import BEHIND, behind_alerts
 from judging.health.runner_alerts import PAUSED
 from judging.health.server_alerts import is_without_server
 from judging.health.survey import Survey
@@ -20,7 +22,6 @@ from judging.models.submissions import PRIVATE_WORK
 from judging.text import identifier, listed
 from runners.models import Runner, RunnerState
 
-LONG_WAIT = timedelta(minutes=10)
 MOST_CAUSES = 2
 ABOUT_RUNNERS = frozenset(obstacle for obstacle, what in WAITS_FOR.items() if what in {WaitsFor.RUNNER, WaitsFor.LANGUAGE})
 REMEDIES = {
@@ -41,11 +42,11 @@ def _title_of(contest: str, survey: Survey) -> str:
     return next((work.title for work in survey.expected if str(work.contest) == contest), "")
 
 
-def _still_stopped(place: str, survey: Survey) -> str:
+def _still_stopped(place: str, survey: Survey, own_kind: str = "") -> str:
     """`place` is a contest's id, or the names of pools."""
     if identifier(place) is None:
         # A pool's jobs count for their contest from an hour before the start.
-        stoppages = {kind.name for kind in (CONTEST, STUCK, SLOW, NO_LIMIT, NO_TESTS, EXTERNAL_OFF)}
+        stoppages = {CONTEST.name, STUCK.name, own_kind}
         if any(kind_of(key) in stoppages for key in survey.incidents):
             return REPLACED
     elif not _title_of(place, survey):
@@ -53,9 +54,12 @@ def _still_stopped(place: str, survey: Survey) -> str:
     return REPLACED if any(kind.key(place) in survey.incidents for kind in (CONTEST, STUCK, PAUSED)) else ""
 
 
-def _still_waiting(place: str, survey: Survey) -> str:
+def _still_waiting(place: str, survey: Survey, own_kind: str = "") -> str:
+    pools = [pool for work in survey.expected if str(work.contest) == place for pool in work.pools]
+    if any(BEHIND.key(pool) in survey.incidents for pool in pools or place.split(", ")):
+        return REPLACED
     languages = survey.incidents.get(LANGUAGES.key(place))
-    return REPLACED if languages and languages.red else _still_stopped(place, survey)
+    return REPLACED if languages and languages.red else _still_stopped(place, survey, own_kind)
 
 
 def _still_lacking(contest: str, survey: Survey) -> str:
@@ -72,10 +76,10 @@ _work_kind = functools.partial(Kind, for_colleagues=True, hidden_by_maintenance=
 CONTEST = _work_kind("contest", Mend.RUNNERS, "submissions-wait", _still_stopped, _judged_again)
 LANGUAGES = _work_kind("languages", Mend.RUNNERS, "submissions-wait", _still_lacking)
 STUCK = _work_kind("stuck", Mend.RUNNERS, "submissions-wait", _still_waiting)
-SLOW = _work_kind("slow", Mend.LANES, "submissions-wait", _still_waiting)
-NO_LIMIT = _work_kind("no_limit", Mend.JOBS, "a-problem-cannot-be-judged-or-run", _still_stopped)
-NO_TESTS = _work_kind("no_tests", Mend.JOBS, "a-problem-cannot-be-judged-or-run", _still_stopped)
-EXTERNAL_OFF = _work_kind("external_off", Mend.MAINTENANCE, "judging-is-paused", _still_stopped)
+SLOW = _work_kind("slow", Mend.LANES, "submissions-wait", functools.partial(_still_waiting, own_kind="slow"))
+NO_LIMIT = _work_kind("no_limit", Mend.JOBS, "a-problem-cannot-be-judged-or-run", functools.partial(_still_stopped, own_kind="no_limit"))
+NO_TESTS = _work_kind("no_tests", Mend.JOBS, "a-problem-cannot-be-judged-or-run", functools.partial(_still_stopped, own_kind="no_tests"))
+EXTERNAL_OFF = _work_kind("external_off", Mend.MAINTENANCE, "judging-is-paused", functools.partial(_still_stopped, own_kind="external_off"))
 MAINTENANCE = Kind("maintenance", Mend.MAINTENANCE, "judging-is-paused", measured_again, for_colleagues=True)
 KINDS = dict.fromkeys(ABOUT_RUNNERS, STUCK) | {
     Obstacle.NO_LIMIT: NO_LIMIT,
@@ -104,7 +108,7 @@ class Gap:
         return self.language in {"", heap.wait.language}
 
 
-@source("waiting work", CONTEST, LANGUAGES, STUCK, SLOW, NO_LIMIT, NO_TESTS, EXTERNAL_OFF, HOLDING, MAINTENANCE)
+@source("waiting work", CONTEST, LANGUAGES, STUCK, SLOW, NO_LIMIT, NO_TESTS, EXTERNAL_OFF, BEHIND, HOLDING, MAINTENANCE)
 def of_work(survey: Survey) -> list[Alert]:
     """Return one alert for each fault. Waiting jobs add none to their contest's."""
     if is_without_server(survey):
@@ -118,6 +122,8 @@ def of_work(survey: Survey) -> list[Alert]:
     for gap in gaps:
         gaps_by_lane[gap.work.lane].append(gap)
 
+    behind = list(behind_alerts(survey))
+    lanes_behind = {lane for alert in behind for lane in alert.concerns}
     waiting: Counter[Gap] = Counter()
     others = []
     # Private work that waits is cancelled soon, which has an alert of its own.
@@ -126,11 +132,11 @@ def of_work(survey: Survey) -> list[Alert]:
         holding = [gap for gap in gaps_by_lane[heap.lane] if gap.holds_up(heap)]
         if holding:
             waiting[holding[0]] += heap.depth
-        else:
+        elif heap.wait.lasting or heap.lane not in lanes_behind:
             others.append(heap)
 
     problems = Counter(work.contest for work in expected)
-    return [*_of_gaps(gaps, waiting, problems), *_of_heaps(others, expected, problems, now), *holding_alerts(heaps, now)]
+    return [*_of_gaps(gaps, waiting, problems), *behind, *_of_heaps(others, expected, problems, now), *holding_alerts(heaps, now)]
 
 
 def maintenance_alert(level: str, expected: Sequence[ExpectedWork]) -> Alert:
@@ -262,7 +268,7 @@ def _kind_of(heap: Heap, now: datetime) -> Kind | None:
     if heap.wait.lasting:
         return KINDS.get(heap.wait.lasting[0])
     # A large rejudging or the jury's own programs may take their time.
-    is_slow = heap.oldest_of_teams is not None and now - heap.oldest_of_teams > LONG_WAIT
+    is_slow = heap.oldest_of_teams is not None and (now - heap.oldest_of_teams).total_seconds() > LONG_WAIT
     return SLOW if is_slow else None
 
 

@@ -1,11 +1,11 @@
 -- The runners that match a lane as a claim asks it (claim.sql), approved or not yet, and whether each has these needs (fits.sql).
--- Those with too little memory (least_room.sql) are left out.
+-- Those with too little memory (least_room.sql) are left out. With p_any_pool, those that a retag would make match count too.
 --
 -- `fits` is 'unwell' for a runner that will fit again when its machine or its compiler is mended.
 -- `can_start` is true for a fleet that is trusted to start a member when there is work. `Runner.can_start` repeats it.
 --
 -- One SELECT, so that PostgreSQL can put it into the query that calls it, and stop at the first runner that will do.
-CREATE OR REPLACE FUNCTION judge_runners_for(p_lane uuid, p_needs text)
+CREATE OR REPLACE FUNCTION judge_runners_for(p_lane uuid, p_needs text, p_any_pool boolean DEFAULT false)
 RETURNS TABLE (id uuid, approved boolean, paused boolean, product text, seen_at timestamptz, fits text, can_start boolean)
 LANGUAGE sql STABLE AS $$
 SELECT u.id, u.state = 'approved', u.paused_at IS NOT NULL, u.product::text, u.last_seen_at,
@@ -16,6 +16,6 @@ SELECT u.id, u.state = 'approved', u.paused_at IS NOT NULL, u.product::text, u.l
     u.max_members IS NOT NULL AND coalesce(u.member_due_at > (SELECT judge_now()), true)
 FROM judging_lane l JOIN runners_runner u ON u.state <> 'revoked'
     AND l.problem_type = ANY (u.problem_types) AND l.external = u.external
-    AND l.pools && CASE WHEN u.tags = '{}' THEN '{default}' ELSE u.tags END
+    AND (p_any_pool OR l.pools && CASE WHEN u.tags = '{}' THEN '{default}' ELSE u.tags END)
 WHERE l.id = p_lane AND (u.room_mib < (SELECT judge_least_room(p_lane, p_needs))) IS NOT TRUE
 $$;

@@ -7,8 +7,7 @@ from django.http import HttpRequest
 from unfold.contrib.filters.admin import DropdownFilter
 
 from judging.health.queries import answers
-from runners.admin.pool_usage import serves
-from runners.models import IS_FLEET, Pool, Runner, RunnerState
+from runners.models import IS_FLEET, Pool, Runner, RunnerState, serves
 
 
 class ConnectedFilter(DropdownFilter):

@@ -11,7 +11,7 @@ from runners.models import Pool, Runner, RunnerState
 def _mark(request: HttpRequest) -> Mark:
     """Return how many runners are silent, else how many wait for approval."""
     if silent := silent_machines(timezone.now()):
-        return Mark(f"{silent} silent", "bad")
+        return Mark(f"{silent} away", "bad")
     new = Runner.objects.filter(state=RunnerState.PENDING).count()
     return Mark(f"{new} new" if new else "", "warn")
 

@@ -10,7 +10,7 @@ from django.db.models import Min
 
 from config.shared.database import Clock
 from judging.health.runner_alerts import UNEQUAL_SPEED
-from judging.health.runner_states import state_of
+from judging.health.runner_states import add_jobs, state_of
 from runners.models import Runner, RunnerState
 
 RECENT = 200
@@ -49,7 +49,8 @@ class Performance:
 
 
 def add_standing(runners: Sequence[Any]) -> None:
-    """Give runners that were read `with_contact` their `standing` and `performance`, in two queries."""
+    """Give runners that were read `with_contact` their `standing`, `job` and `performance`, in three queries."""
+    add_jobs(runners)
     with connection.cursor() as cursor:
         cursor.execute(_RECORDS, [[runner.id for runner in runners]])
         records = {runner: record for runner, *record in cursor.fetchall()}

@@ -10,8 +10,9 @@ from unfold.widgets import UnfoldAdminCheckboxSelectMultipleWidget, UnfoldAdminT
 
 from config.shared.admin.confirmation import ConfirmWarningsMixin
 from judging.errors import Refusal
+from judging.health.runner_states import state_of
 from runners.admin.stranding import StrandingMixin
-from runners.models import Pool, Runner
+from runners.models import BY_NAME, Pool, Runner
 from runners.pool_names import new_pool_warnings
 from runners.registration import clean_tags
 
@@ -20,7 +21,7 @@ MOST_POOLS = 500
 
 def pool_choices(worn: Iterable[str] = ()) -> list[tuple[str, str]]:
     """The pools to tick: those operators know, then others in use."""
-    known = Pool.objects.values_list("name", flat=True)[:MOST_POOLS]
+    known = Pool.objects.order_by(BY_NAME).values_list("name", flat=True)[:MOST_POOLS]
     return [(name, name) for name in dict.fromkeys([*known, *worn])]
 
 
@@ -90,10 +91,10 @@ class RetagMixin(PoolChoiceMixin, StrandingMixin):
 
 
 def runner_choices(runners: Collection[Runner]) -> list[tuple[str, str]]:
-    """Return each runner's id, with its name and pools. Runners of one name also show the beginning of their fingerprints."""
+    """Return id and label of runners that were read `with_contact`. Those of one name also show the beginning of their fingerprints."""
     names = Counter(runner.name for runner in runners)
     choices = []
     for runner in runners:
         name = runner.name if names[runner.name] == 1 else str(runner)
-        choices.append((str(runner.id), f"{name}: {', '.join(sorted(runner.pools))}"))
+        choices.append((str(runner.id), f"{name}: {', '.join(sorted(runner.pools))} ({state_of(runner).words})"))
     return choices

@@ -5,6 +5,7 @@ from typing import Any
 from uuid import UUID
 
 from django import forms
+from django.db.models import Case, When
 from unfold.widgets import UnfoldAdminCheckboxSelectMultipleWidget
 
 from config.shared.admin.confirmation import ConfirmSummaryMixin
@@ -12,9 +13,11 @@ from config.shared.admin.forms import NoteForm
 from config.shared.confirmation import digest_of
 from config.shared.hooks import Hook
 from judging import queue
+from judging.health.queries import with_contact
+from judging.text import identifier
 from runners.admin.pool_choice import pool_names, runner_choices
 from runners.admin.stranding import StrandingMixin
-from runners.models import DEFAULT_POOL, Runner, RunnerState
+from runners.models import BY_NAME, DEFAULT_POOL, Runner, RunnerState, serves
 
 MOST_RUNNERS = 500
 POOL_NOTES = Hook[Callable[[str], Iterable[str]]]()
@@ -29,12 +32,16 @@ class PoolMembersForm(StrandingMixin, ConfirmSummaryMixin, NoteForm):
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         self.pool: str = kwargs["obj"].name
-        self.offered = list(Runner.objects.filter(fleet=None).exclude(state=RunnerState.REVOKED).order_by("name", "id")[:MOST_RUNNERS])
+        # An alert proposes runners in the address. They and the members come first, so the limit leaves none of them out.
+        proposed = [runner for runner in map(identifier, kwargs["request"].GET.getlist("add")) if runner]
+        place = Case(When(id__in=proposed, then=0), When(serves(self.pool), then=1), default=2)
+        runners = Runner.objects.filter(fleet=None).exclude(state=RunnerState.REVOKED)
+        self.offered = list(with_contact(runners).order_by(place, BY_NAME, "id")[:MOST_RUNNERS])
         self.members = [runner.id for runner in self.offered if self.pool in runner.pools]
         super().__init__(*args, **kwargs)
         # An empty POST must not empty the pool.
         self.fields["seen"].required = True
-        self.initial["runners"] = self.members
+        self.initial["runners"] = [*self.members, *proposed]
         field: Any = self.fields["runners"]
         field.choices = runner_choices(self.offered)
 
@@ -43,7 +50,7 @@ class PoolMembersForm(StrandingMixin, ConfirmSummaryMixin, NoteForm):
         return self.pool
 
     def get_digest(self) -> str:
-        return digest_of(self.members)
+        return digest_of(sorted(self.members))
 
     def get_refusal(self) -> str:
         return "" if self.offered else "There is no runner yet. Add one under Runners."

@@ -10,20 +10,21 @@ from config.shared.admin import html
 from config.shared.admin.decorators import column, dialog_action
 from config.shared.admin.merging import MergingModelForm
 from config.shared.admin.options import BaseAdmin
-from config.shared.database import database_now
 from judging import queue
+from judging.admin.pool_rows import tone_of
 from judging.health import queries, waits
-from judging.health.coverage import expected_work
+from judging.health.pool_alerts import behind_alerts
+from judging.health.pools import pool_states
 from judging.health.runner_alerts import unequal_pools
+from judging.health.survey import Survey
 from judging.health.why_waiting import URGENT
-from judging.models import Job, Lane
+from judging.models import Job
 from judging.rules.states import JobState
-from judging.text import many
-from runners.admin import pool_usage
+from judging.text import many, roughly
 from runners.admin.performance import add_standing
 from runners.admin.pool_choice import pool_name
 from runners.admin.pool_members import PoolMembersForm
-from runners.models import Pool, Runner, RunnerState, pools_of
+from runners.models import BY_NAME, Pool, Runner, RunnerState, pools_of, serves
 
 MOST_WAITING = 20
 HARDWARE = ["architecture", "cpu", "memory_mib", "disk_mib", "network"]
@@ -42,8 +43,10 @@ class PoolAdmin(BaseAdmin):
     """Every pool that a runner, a round or an activity has named."""
 
     form = PoolForm
+    ordering = [BY_NAME]
+    change_list_template = "operators/shared/live_list.html"
     list_before_template = "operators/runners/pools_intro.html"
-    list_display: Any = ["pool", "runners", "waiting", "oldest", "description"]
+    list_display: Any = ["pool", "runners", "waiting", "wait", "oldest", "description"]
     search_fields = ("name", "description")
     fieldsets: Any = [
         (None, {"fields": ["name", "description"]}),
@@ -56,18 +59,18 @@ class PoolAdmin(BaseAdmin):
     actions_detail = ["retag_runners"]
 
     def prepare_objects(self, request: HttpRequest, objects: list[Any]) -> None:
-        staffs = pool_usage.staffs()
-        backlogs = pool_usage.backlogs()
-        now = database_now()
-        unequal = unequal_pools(now)
-        lanes = Lane.objects.filter(id__in=[work.lane for work in expected_work()])
-        needed = {pool for pools in lanes.values_list("pools", flat=True).distinct() for pool in pools}
+        survey = Survey()
+        states = pool_states(survey)
+        alerts = list(behind_alerts(survey))
+        unequal = unequal_pools(survey.now)
+        needed = {pool for work in survey.expected for pool in work.pools}
         for row in objects:
-            row.backlog = backlogs.get(row.name, pool_usage.Backlog())
-            row.staff = staffs.get(row.name, pool_usage.Staff())
-            row.standing = row.staff.state(is_needed=row.backlog.jobs > 0 or row.name in needed)
+            row.state = states[row.name]
+            row.backlog = row.state.backlog
+            row.tone = tone_of(row.name, row.state, alerts, is_needed=row.name in needed)
+            row.is_behind = any(alert.subject == row.name for alert in alerts)
             row.unequal = unequal.get(row.name)
-            row.oldest_wait = html.span(row.backlog.since, now)
+            row.oldest_wait = html.span(row.backlog.since, survey.now)
         super().prepare_objects(request, objects)
 
     def get_readonly_fields(self, request: HttpRequest, obj: Any = None) -> Any:
@@ -77,6 +80,7 @@ class PoolAdmin(BaseAdmin):
     pool = column("Pool", lambda row: html.named(row.name))
     runners = column("Runners", "runners/pool_runners_cell")
     waiting = column("Waiting jobs", lambda row: f"{row.backlog.jobs:,}")
+    wait = column("A new job waits", lambda row: roughly(row.state.wait))
     oldest = column("Oldest wait", lambda row: row.oldest_wait or html.NOTHING)
 
     def change_view(self, request: HttpRequest, object_id: str, form_url: str = "", extra_context: Any = None) -> HttpResponse:
@@ -91,7 +95,7 @@ class PoolAdmin(BaseAdmin):
 
     def get_object_context(self, request: HttpRequest, pool: Any) -> dict[str, Any]:
         self.prepare_objects(request, [pool])
-        members = Runner.objects.filter(pool_usage.serves(pool.name), fleet=None).exclude(state=RunnerState.REVOKED).order_by("name", "id")
+        members = Runner.objects.filter(serves(pool.name), fleet=None).exclude(state=RunnerState.REVOKED).order_by(BY_NAME, "id")
         runners = list(queries.with_contact(members))
         add_standing(runners)
         waiting = Job.objects.filter(state=JobState.QUEUED, lane__pools__contains=[pool.name])
@@ -101,7 +105,8 @@ class PoolAdmin(BaseAdmin):
             "title": f"Pool {pool.name}",
             "pool": pool,
             "runners": runners,
-            "waiting": [(job, why[job.id][0]) for job in jobs],
+            "waiting": jobs,
+            "causes": dict.fromkeys(why[job.id][0] for job in jobs),
             "urgent": URGENT,
         }
 

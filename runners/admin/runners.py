@@ -20,7 +20,9 @@ from judging import queue
 from judging.admin.actors import actors
 from judging.files.file_responses import saved
 from judging.health import fleets
+from judging.health.pools import PoolState
 from judging.health.queries import answers, with_contact
+from judging.health.runner_states import present_runners
 from judging.markup.json_preview import document
 from judging.models import Delivery, Job, RunnerAttachment
 from judging.queue.blame import blamed_runners, recent_leases
@@ -34,11 +36,13 @@ from runners.admin.runner_actions import ChannelActionsMixin
 from runners.admin.setup import setup_for
 from runners.admin.stranding import revoke_after
 from runners.agent.judging.language_table import languages
-from runners.models import Runner, RunnerState, pools_of
+from runners.models import BY_NAME, Runner, RunnerState, pools_of
 
 MOST_DELIVERIES = 30
 MOST_PENDING = 20
 MOST_MEMBERS = 20
+PENDING_FIRST = Case(When(state=RunnerState.PENDING, then=0), When(state=RunnerState.APPROVED, then=1), default=2)
+LAST_SEEN_FIRST = F("last_seen_at").desc(nulls_last=True)
 APPROVE = "runners.approve_runner"
 READ_FILES = "judging.view_runnerattachment"
 
@@ -73,6 +77,7 @@ class RunnerAdmin(FleetActionsMixin, ChannelActionsMixin, ReadOnlyAdmin):
         FleetFilter,
         ("external", BooleanRadioFilter),
     ]
+    ordering = [PENDING_FIRST.asc(), BY_NAME]
     search_fields = ("name", "fingerprint")
     search_help_text = "A name or a fingerprint"
     when_empty = "Choose Add a runner. A new runner's key then waits here for your approval."
@@ -198,7 +203,7 @@ class RunnerAdmin(FleetActionsMixin, ChannelActionsMixin, ReadOnlyAdmin):
         may_add = request.user.has_perm(APPROVE) or request.user.has_perm("runners.key_runner")
         if not (self.has_view_permission(request) and may_add):
             raise PermissionDenied
-        pending = self.get_queryset(request).filter(state=RunnerState.PENDING)
+        pending = self.get_queryset(request).filter(state=RunnerState.PENDING).order_by(LAST_SEEN_FIRST)
         context = {
             **self.admin_site.each_context(request),
             "title": "Add a runner",
@@ -208,11 +213,12 @@ class RunnerAdmin(FleetActionsMixin, ChannelActionsMixin, ReadOnlyAdmin):
         return TemplateResponse(request, "operators/runners/add.html", context)
 
     def get_queryset(self, request: HttpRequest) -> QuerySet[Runner]:
-        """Runners, the pending first, with what tells whether they answer."""
-        place = Case(When(state=RunnerState.PENDING, then=0), When(state=RunnerState.APPROVED, then=1), default=2)
+        """Runners, with what tells whether they answer."""
         found: QuerySet[Any] = with_contact(super().get_queryset(request).select_related("fleet"))
-        found = found.annotate(may_approve=Value(request.user.has_perm(APPROVE)))
-        return found.order_by(place, F("last_seen_at").desc(nulls_last=True), "name")
+        return found.annotate(may_approve=Value(request.user.has_perm(APPROVE)))
+
+    def totals(self) -> str:
+        return f"In all: {PoolState(present_runners()).summary}"
 
     def get_search_results(self, request: HttpRequest, queryset: QuerySet[Any], search_term: str) -> tuple[QuerySet[Any], bool]:
         """By name, or by a fingerprint in the groups it is read aloud in."""
@@ -255,7 +261,7 @@ class RunnerAdmin(FleetActionsMixin, ChannelActionsMixin, ReadOnlyAdmin):
         return context | (self._of_fleet(request, obj) if obj.is_fleet else self._of_runner(obj))
 
     def _of_fleet(self, request: HttpRequest, row: Any) -> dict[str, Any]:
-        members = list(self.get_queryset(request).filter(fleet=row)[:MOST_MEMBERS])
+        members = list(self.get_queryset(request).filter(fleet=row).order_by(PENDING_FIRST, LAST_SEEN_FIRST)[:MOST_MEMBERS])
         add_standing(members)
         return {
             "load": next((load for load in fleets.loads() if load.fleet == row.id), None),

@@ -19,8 +19,9 @@ from judging.api.fields import Instant
 from judging.api.permissions import IsOperatorOfSite
 from judging.api.strict import ConfirmMember, Paged, StrictSerializer
 from judging.errors import MalformedRequest, NotFound
+from judging.health.pools import pool_states
 from judging.health.stranding import stranded_by
-from runners.admin import pool_usage
+from judging.health.survey import Survey
 from runners.admin.pool_members import MOST_RUNNERS
 from runners.admin.stranding import runners_lock
 from runners.models import DEFAULT_POOL, Pool, Runner, RunnerState
@@ -32,10 +33,16 @@ class PoolDocument(Document):
     id = serializers.UUIDField(source="uuid")
     name = serializers.CharField()
     description = serializers.CharField()
-    runners = serializers.IntegerField(source="staff.members")
-    working = serializers.IntegerField(source="staff.working", help_text="The runners that take jobs now.")
-    waitingJobs = serializers.IntegerField(source="backlog.jobs")
-    waitingSince = Instant(source="backlog.since")
+    runners = serializers.IntegerField(source="size")
+    working = serializers.IntegerField(source="state.working", help_text="The runners that take jobs now.")
+    waitingJobs = serializers.IntegerField(source="state.backlog.jobs")
+    waitingSince = Instant(source="state.backlog.since")
+    expectedWaitSeconds = serializers.IntegerField(source="state.wait", allow_null=True, help_text="Until a new job is claimed.")
+    runnersByStatus = serializers.DictField(
+        source="state.counts",
+        child=serializers.IntegerField(),
+        help_text="How many are `busy`, `idle`, `away`, `paused` and `unwell`. A fleet's members count singly.",
+    )
 
 
 class PoolMembersSerializer(StrictSerializer):
@@ -110,8 +117,8 @@ def _new_pools(pool: str, validated_data: dict[str, Any]) -> list[tuple[UUID, fr
 
 
 def _with_usage(pools: Any) -> Any:
-    staffs, backlogs = pool_usage.staffs(), pool_usage.backlogs()
+    states = pool_states(Survey())
     for pool in pools:
-        pool.staff = staffs.get(pool.name, pool_usage.Staff())
-        pool.backlog = backlogs.get(pool.name, pool_usage.Backlog())
+        pool.state = states[pool.name]
+        pool.size = len(pool.state.approved)
     return pools

@@ -23,7 +23,6 @@ from judging.health.queries import with_contact
 from judging.health.stranding import stranded_by
 from judging.queue.runners import end_key
 from runners import registration
-from runners.admin.pool_usage import serves
 from runners.admin.stranding import revoke_after, runners_lock
 from runners.api.serializers import (
     NewTagsSerializer,
@@ -33,7 +32,7 @@ from runners.api.serializers import (
     RunnerRevoked,
     TagsDocument,
 )
-from runners.models import IS_FLEET, Runner, RunnerState, pools_of
+from runners.models import IS_FLEET, Runner, RunnerState, pools_of, serves
 from runners.pool_names import new_pool_warnings
 
 

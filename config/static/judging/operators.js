@@ -101,18 +101,51 @@
     }
   });
 
+  // While somebody works with a live list, its rows stay in place, and only their cells are renewed.
+  const keyOf = (row) => row.querySelector("a[href]")?.getAttribute("href");
+  const rowsIn = (place) => new Map([...place.querySelectorAll("tr.data-row")].map((row) => [keyOf(row), row]));
+  function renewRow(row, fresh) {
+    row.classList.toggle("az-unlisted", !fresh);
+    for (const cell of fresh?.cells ?? []) {
+      const old = row.cells[cell.cellIndex];
+      if (old.matches(":focus-within") || old.querySelector("input") || old.textContent === cell.textContent) continue;
+      old.innerHTML = cell.innerHTML;
+      htmx.process(old);
+    }
+  }
+  document.addEventListener("htmx:beforeSwap", ({ detail }) => {
+    const part = detail.target;
+    // A click is lost if its button is replaced before it is let go.
+    if (part?.matches("[hx-trigger^=every]") && part.querySelector("a:active")) detail.shouldSwap = false;
+    if (!detail.shouldSwap || !part?.matches("[data-list]")) return;
+    const page = new DOMParser().parseFromString(detail.serverResponse, "text/html");
+    document.getElementById("totals")?.replaceWith(page.getElementById("totals"));
+    const [rows, fresh] = [rowsIn(part), rowsIn(page)];
+    const isInUse = part.querySelector("input:checked, :focus-visible, :active") || document.getElementById("dialog")?.offsetParent;
+    if (!isInUse && [...rows.keys()].join() !== [...fresh.keys()].join()) return;
+    detail.shouldSwap = false;
+    part.classList.remove("az-stale");
+    for (const [key, row] of rows) renewRow(row, fresh.get(key));
+  });
+  // Unfold sets up a list's boxes only when the page loads. It never lets go of them, so a new list waits for its first click.
+  document.addEventListener("htmx:afterSwap", ({ target: list }) => {
+    const boxes = list.matches("[data-list]") ? list.querySelectorAll("tr input.action-select") : [];
+    if (boxes.length) list.addEventListener("click", () => Actions(boxes, { parent: list }), { capture: true, once: true });
+  });
+
   // A part that keeps itself fresh must not take the focus from whoever walks through its links by keyboard.
   let walked = null;
-  const linksTo = (part, address) => [...(part?.querySelectorAll("a[href]") ?? [])].filter((link) => link.getAttribute("href") === address);
+  const addressOf = (link) => link.getAttribute("hx-get") ?? link.getAttribute("href");
+  const linksTo = (part, address) => [...(part?.querySelectorAll("a[href]") ?? [])].filter((link) => addressOf(link) === address);
   document.addEventListener("htmx:beforeSwap", ({ detail: { target, shouldSwap } }) => {
     if (!shouldSwap) return;
     const focused = document.activeElement;
     if (!target?.getAttribute("hx-trigger")?.startsWith("every") || !target.contains(focused) || !focused.matches("a[href]")) return;
-    const address = focused.getAttribute("href");
+    const address = addressOf(focused);
     walked = { part: target.id, address, place: linksTo(target, address).indexOf(focused) };
   });
   document.addEventListener("htmx:afterSettle", () => {
-    if (walked) linksTo(document.getElementById(walked.part), walked.address)[walked.place]?.focus();
+    if (walked) linksTo(document.getElementById(walked.part), walked.address)[walked.place]?.focus({ preventScroll: true });
     walked = null;
   });
 
@@ -237,6 +270,8 @@
     const dialog = document.getElementById("dialog");
     if (!dialog || dialog.offsetParent === null) return;
     if (event.key === "Escape") {
+      // A live part may have replaced the button meanwhile.
+      if (opener && !opener.isConnected) [opener] = linksTo(document, addressOf(opener));
       opener?.focus();
     } else if (event.key === "Tab") {
       const stops = [...dialog.querySelectorAll("a[href], button, input:not([type=hidden]), select, textarea")];

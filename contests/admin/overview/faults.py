@@ -15,6 +15,7 @@ from contests.models import Activity, Assignment
 from judging.admin.dashboard import address_of
 from judging.health.alerts import Alert, Mend, first_of_each_kind
 from judging.health.current_alerts import RECENT_ALERTS, UNCHECKED
+from judging.health.pool_alerts import BEHIND
 from judging.health.queue_alerts import GIVEN_UP
 from judging.health.runner_alerts import SILENT
 from judging.models import Job
@@ -23,6 +24,7 @@ from judging.rules.wording import reworded
 from judging.text import many
 
 MOST_OF_A_KIND = 5
+RETAG = "runners.retag_runner"
 
 
 def fault_matters(contest: Activity, tasks: Sequence[Assignment], now: datetime, *, is_polled: bool) -> Iterator[Matter]:
@@ -66,6 +68,12 @@ def _matter(alert: Alert, contest: Activity, task: Assignment | None, now: datet
         return replace(matter, button=cures[0].words, address=cures[0].address)
     if task and alert.kind is GIVEN_UP:
         return _with_its_submissions(matter, contest, task)
+    if alert.kind is BEHIND:
+        # A colleague must not learn of pools, and the cause can name another organization's contest.
+        detail = f"{alert.headline} {alert.remedy}"
+        matter = replace(matter, bold="Submissions wait too long.", detail=detail, names_runners=False)
+    if alert.button:
+        return replace(matter, button=alert.button, address=str(alert.retag_dialog), permission=RETAG)
     if alert.kind is SILENT:
         return _with_its_job(matter, contest, UUID(alert.row), now)
     return matter

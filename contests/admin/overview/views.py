@@ -12,6 +12,7 @@ from config.shared.admin import html
 from contests.access import EVERYTHING, is_frozen
 from contests.admin.overview.attention import LATELY, lines, of_features, serves
 from contests.admin.overview.checklist import after_end, allowed, before_start
+from contests.admin.overview.faults import RETAG
 from contests.admin.overview.secrets import leak_matters
 from contests.admin.problems import list_view as problems
 from contests.admin.results.scoreboard import board_for, is_public
@@ -36,7 +37,7 @@ from judging.health import queries
 from judging.health.runner_states import state_of
 from judging.models import Job
 from judging.rules.states import JobState
-from runners.models import Runner, RunnerState
+from runners.models import BY_NAME, Runner, RunnerState
 
 LATEST = 14
 TOP = 10
@@ -68,13 +69,15 @@ def _for_reader(request: HttpRequest, viewer: Viewer, attention: list[tuple[Matt
     if leaks := list(leak_matters(viewer.contest, viewer.now, sight.limit)):
         taken = takers(viewer.contest, now=viewer.now)
         attention = [*attention, *((matter, taken.get(matter.matter)) for matter in leaks)]
+    if sight.limit:
+        attention = [(replace(matter, button="") if matter.permission == RETAG else matter, taker) for matter, taker in attention]
     if sight.sees_the_site:
         return attention
     told = []
     for matter, taker in attention:
         if matter.names_runners:
             continue
-        if may_open(request, matter.address):
+        if matter.permission != RETAG and may_open(request, matter.address):
             told.append((replace(matter, detail=""), taker))
         else:
             told.append((replace(matter, detail="Tell the administrator.", button=""), taker))
@@ -173,33 +176,24 @@ def machines(viewer: Viewer) -> list[tuple[Runner, str, str]]:
     approved = queries.with_contact(Runner.objects.filter(serves(viewer.contest), state=RunnerState.APPROVED))
     # A fleet stands for its idle members.
     approved = approved.filter(Q(fleet=None) | Q(granted__isnull=False))
-    runners = approved.prefetch_related(Prefetch("held_jobs", running)).order_by("name")[:60]
+    runners = approved.prefetch_related(Prefetch("held_jobs", running)).order_by(BY_NAME)[:60]
     held = {runner.id: next(iter(runner.held_jobs.all()), None) for runner in runners}
     own = viewer.contest.submissions.select_related("team", "assignment").only("contest", "team", "assignment")
     judged = own.in_bulk({job.submission_id for job in held.values() if job})
     found = []
     for runner in runners:
         job = held[runner.id]
-        away = not queries.answers(runner)
-        is_unwell = runner.fault and not away
-        if (runner.is_fleet or is_unwell) and not runner.paused_at:
-            words, tone, _ = state_of(runner)
-            state = (words, "alarm" if tone == "bad" else tone)
-        elif job:
-            state = ("silent", "alarm") if away else (_judges(judged.get(job.submission_id), by_name=is_class(viewer.contest)), "busy")
-        elif queries.has_gone(runner):
-            continue
-        else:
-            lately = runner.last_seen_at is not None and viewer.now - runner.last_seen_at < LATELY
-            silent = ("silent", "alarm" if lately else "off")
-            state = ("paused", "off") if runner.paused_at else silent if away else ("idle", "good")
-        found.append((runner, *state))
+        words, tone, _ = state_of(runner)
+        if job and words == "busy":
+            words = _judges(judged.get(job.submission_id), by_name=is_class(viewer.contest))
+        if not queries.has_gone(runner):
+            found.append((runner, words, tone))
     return found
 
 
 def _judges(sent: ContestSubmission | None, *, by_name: bool) -> str:
     """Return what a machine judges; nothing is told of other contests."""
     if sent is None or sent.team is None:
-        return "judging"
+        return "busy"
     team = f"team {sent.team.number}" if sent.team.number and not by_name else sent.team.name
     return f"{team}, {sent.assignment.slug}"

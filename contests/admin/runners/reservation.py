@@ -12,9 +12,10 @@ from unfold.widgets import UnfoldAdminCheckboxSelectMultipleWidget, UnfoldAdminT
 from config.shared.admin.forms import NoteForm
 from contests.models import Activity, Reservation, ReservedRunner
 from contests.pools import reservation
+from judging.health.queries import with_contact
 from runners.admin.pool_choice import pool_name, runner_choices
 from runners.admin.stranding import StrandingMixin
-from runners.models import Runner, RunnerState, pools_of
+from runners.models import BY_NAME, Runner, RunnerState, pools_of
 
 MOST_MACHINES = 500
 LASTS = timedelta(days=3650)
@@ -29,11 +30,10 @@ def has_room(row: Activity) -> bool:
 class ReserveRunnersForm(StrandingMixin, NoteForm):
     """Choose runners and a name for their pool, and warn of contests that would be left without a runner."""
 
-    # The list of runners, on which this dialog opens, has a filter with the id "id_pool".
     pool = forms.CharField(
         label="Name of the pool",
         max_length=64,
-        widget=UnfoldAdminTextInputWidget({"id": "id_reserved_pool"}),
+        widget=UnfoldAdminTextInputWidget,
         help_text="Of this $contest alone.",
     )
     runners = forms.TypedMultipleChoiceField(label="Runners", coerce=UUID, widget=UnfoldAdminCheckboxSelectMultipleWidget)
@@ -43,8 +43,8 @@ class ReserveRunnersForm(StrandingMixin, NoteForm):
         super().__init__(*args, **kwargs)
         self.initial["pool"] = f"room-{self.obj.slug.lower()}"[:64]
         taken = ReservedRunner.objects.values("runner")
-        free = Runner.objects.filter(state=RunnerState.APPROVED, fleet=None).exclude(id__in=taken).order_by("name", "id")
-        self.machines = {row.id: row for row in free[:MOST_MACHINES]}
+        free = Runner.objects.filter(state=RunnerState.APPROVED, fleet=None).exclude(id__in=taken).order_by(BY_NAME, "id")
+        self.machines = {row.id: row for row in with_contact(free)[:MOST_MACHINES]}
         field: Any = self.fields["runners"]
         field.choices = runner_choices(self.machines.values())
 
@@ -74,6 +74,6 @@ class GiveRunnersBackForm(NoteForm):
         if room is None:
             return
         kept = {each.runner: each.tags_before for each in room.runners.all()}
-        for runner in Runner.objects.filter(id__in=kept).order_by("name", "id"):
+        for runner in Runner.objects.filter(id__in=kept).order_by(BY_NAME, "id"):
             yield f"{runner.name}: {', '.join(pools_of(kept[runner.id]))}"
         yield f"The contest: {', '.join(pools_of(room.pools_before))}"

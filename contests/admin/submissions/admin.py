@@ -103,12 +103,13 @@ class SubmissionAdmin(JuryPageMixin, DownloadsMixin, SearchByIdMixin, ReadOnlyAd
         return reverse("jury_submission", args=[task.round.activity.slug, obj.id]) if task else ""
 
     @dialog_action(
-        description="Rejudge without hold",
+        description="Rejudge",
         permissions=["judging.rejudge_submission"],
         help_text="The submission is judged again, and the new verdict counts at once. If a runner judges it now, that is finished first.",
         form_submit_text="Rejudge",
         form_class=RejudgeForm,
-        is_available=_can_be_rejudged,
+        # In a contest, the page has the button that can also put the verdict on hold.
+        is_available=lambda row: _can_be_rejudged(row) and not hasattr(row.lane, "assignment"),
     )
     def rejudge(self, request: HttpRequest, submission: Submission, form: RejudgeForm) -> str:
         form.save(submission.id)

@@ -116,7 +116,7 @@ def _judging(job: Job, now: datetime) -> Shown:
     except ObjectDoesNotExist:
         runner = None
     if runner and is_silent(runner, now=now, granted=job.granted):
-        return Shown("Judging", "warn", "sync_problem", f"{since}, runner silent", needs_person=True)
+        return Shown("Judging", "warn", "sync_problem", f"{since}, runner away", needs_person=True)
     at = at_test(job)
     return Shown("Judging", "busy", "sync", f"test {at[0]} of {at[1]}, {since}" if at else since)
 

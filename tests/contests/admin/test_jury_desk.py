@@ -250,7 +250,7 @@ def test_what_a_lost_machine_judged_is_told_after_its_lease_ran_out(cup, jury, c
 
     overview, page = words(jury.get("/admin/contest/cup/")), words(jury.get(page_of(sent)))
 
-    assert "judge-04 silent" in overview
+    assert "judge-04 away" in overview
     assert "1 submission waits. judge-04 is not connected" in overview
     assert "judge-04 did not answer any more, so the submission was taken from it." in page
     assert "Its reason" not in page

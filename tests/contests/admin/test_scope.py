@@ -58,7 +58,7 @@ def test_what_all_share_is_closed(houses, role):
 
     assert set(answers.values()) == {403}, answers
     assert live == [403, 403, 403]
-    assert "wait to be judged" not in words(client.get("/admin/health/"))
+    assert "A new job waits" not in words(client.get("/admin/health/"))
     assert "Runners" not in words(client.get("/admin/health/"))
 
 

@@ -42,6 +42,9 @@ def test_another_runner_confirms_a_verdict_once_and_the_ledger_has_it(hall, jury
     assert [runner.ask() for runner in (first, second, third)] == [None] * 3
     page = jury.get(reverse("jury_submission", args=["school", sent.id]))
     assert texts(page, "#opinions") == ["This verdict was confirmed by hall-2."]
+    job = jury.get(f"/admin/judging/job/{Opinion.objects.get().result.job_id}/change/")
+    assert texts(job, ".az-story p")[-1] == "A second opinion of hall-2 confirmed the verdict."
+    assert "1 judged · 1 confirmed" in words(jury.get("/admin/live/tempo/"))
     assert "Confirmed by a second runner: 1 of 1 verdict." in publishing(jury, hall)
     record = LedgerRecord.objects.get(data__table="opinion")
     assert (record.actor, record.data["now"]["verdict"]) == (f"runner:{second.id}", "Accepted")

@@ -138,12 +138,11 @@ def test_the_numbers_are_those_of_the_queue(client, connected):
 
     page = dashboard(client)
 
-    assert "3 wait to be judged" in page
-    assert "1 being judged" in page
-    assert "1 of 1 runners work" in page
+    assert "3 oldest" in page
+    assert "1 busy No approved runner can judge quantum@9." in page
 
 
-def test_work_behind_a_running_sibling_does_not_count_as_waiting(client, judged):
+def test_work_behind_a_running_sibling_counts_as_waiting(client, judged):
     box, claimed = judged
     queue.rejudge(claimed.row.submission, by="user:1", reason="a")
     factories.claimed(box)
@@ -151,7 +150,7 @@ def test_work_behind_a_running_sibling_does_not_count_as_waiting(client, judged)
 
     page = dashboard(client)
 
-    assert "0 wait to be judged" in page
+    assert "1 oldest" in page
 
 
 def test_the_charts_count_the_last_hour(client, judged):

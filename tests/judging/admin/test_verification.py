@@ -3,17 +3,19 @@
 import io
 import json
 import zipfile
+from datetime import timedelta
 
 import pytest
 from django.contrib.auth.models import User
 from django.core.files.storage import default_storage
 from django.urls import reverse
 
+from config.shared.database import database_now
 from contests.submissions.retention import prune_verifications
 from judging import queue
 from judging.errors import LeaseStale
 from judging.files import blob_name
-from judging.health import queries
+from judging.health.history import histories
 from judging.ledger.audit import Scope, audit
 from judging.models import AuditResult, AuditScope, Job, Lane, Problem, Submission, Verification, VerificationItem
 from judging.queue import Report
@@ -275,12 +277,12 @@ def test_it_is_repeated_by_asking_again_but_not_while_one_goes_on(client):
 def test_its_work_is_in_no_assignment_and_in_no_statistic(client):
     factories.submission()
     judge(factories.box(), {"main.py": "Accepted"})
-    before = [(minute.judged, minute.failed) for minute in queries.tempo()]
+    before = sum(pool.judged + pool.failed for pool in histories(timedelta(hours=1), database_now()).values())
     batch = begun(client, version())
 
     judge(factories.box(), {"good.py": "Accepted", "bad.py": "Wrong answer", "slow.cpp": "Accepted"})
 
-    assert [(minute.judged, minute.failed) for minute in queries.tempo()] == before
+    assert sum(pool.judged + pool.failed for pool in histories(timedelta(hours=1), database_now()).values()) == before
     assert not Submission.objects.filter(lane=batch.lane, author__isnull=False).exists()
     assert not Lane.objects.filter(id=batch.lane_id, assignment__isnull=False).exists()
 

@@ -12,6 +12,7 @@ from contests.models import Activity, ContestOptions, PersonalTime, Round
 from contests.pools.routing import retag_activity, retag_round
 from judging import queue
 from judging.health.current_alerts import current_alerts
+from judging.health.history import histories
 from judging.health.watch import watch
 from judging.models import Job, Maintenance, present_version
 from judging.queue import Nothing, Report
@@ -298,8 +299,9 @@ def test_teams_read_the_versions_of_their_own_runners(lesson, hall_1):
 def test_a_dead_runner_does_not_look_well_in_the_lists(hall_1, operator):
     fall_silent(hall_1)
 
-    assert texts(operator.get("/admin/runners/runner/"), "#result_list .az-bad") == ["silent for 3 min"]
-    assert texts(operator.get("/admin/runners/pool/"), "#result_list .az-bad") == ["0 of 1 working"]
+    assert texts(operator.get("/admin/runners/runner/"), "#result_list .az-bad") == ["away 3 min"]
+    assert texts(operator.get("/admin/runners/pool/"), "#result_list .az-bad") == ["1 away"]
+    assert operator.get("/api/v1/runners").json()["runners"][0]["condition"] == "silent for 3 min"
 
 
 def test_a_long_rejudging_is_no_alert_but_a_teams_long_wait_is(lesson, hall_1, clock):
@@ -346,8 +348,8 @@ def test_the_backlog_is_charted_with_a_scale(lesson, hall_1, operator, clock):
     page = operator.get("/admin/live/tempo/")
 
     assert texts(page, "section:first-child .az-scale span") == ["4", "2", "0"]
-    bars = [title.rpartition(" ")[2] for title in texts(page, "section:first-child rect title")]
-    assert (bars[0], bars[-4], bars[-1]) == ("0", "3", "2")
+    backlog = histories(timedelta(hours=1), clock.now())["default"].backlog
+    assert (backlog[0], backlog[-4], backlog[-1]) == (0, 3, 2)
 
 
 @pytest.mark.parametrize(

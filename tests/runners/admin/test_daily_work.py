@@ -77,19 +77,6 @@ def test_adding_a_runner_shows_each_way_with_copy_and_the_keys_that_wait(client)
     assert links(page, "Approve") == [f"{RUNNERS}{box.id}/approve/"]
 
 
-def test_the_dialog_that_reserves_shares_no_id_with_the_list_of_runners(client):
-    factories.box()
-    ActivityFactory()
-    note_pools(["hall"])
-    page = client.get(RUNNERS)
-    [address] = links(page, "Reserve runners")
-
-    labelled = set(attributes(client.get(address), "label[for]", "for"))
-
-    assert labelled
-    assert not labelled & set(attributes(page, "[id]", "id"))
-
-
 def test_a_pools_page_shows_its_runners_and_its_waiting_work(client):
     factories.box(name="inside", tags=("hall",))
     factories.box(name="outside")
@@ -100,7 +87,7 @@ def test_a_pools_page_shows_its_runners_and_its_waiting_work(client):
 
     page = client.get(pool_page("hall"))
 
-    assert texts(page, ".az-figure")[:2] == ["0 of 1 runners work", "2 waiting jobs"]
+    assert texts(page, ".az-figure")[:2] == ["\N{EN DASH} a new job waits", "2 waiting jobs"]
     assert texts(page, ".az-figure")[2].endswith(" s oldest wait")
     assert texts(page, "#pool-runners td:first-child") == ["inside"]
     assert texts(page, "#pool-waiting td:first-child") == [

@@ -181,14 +181,14 @@ def test_a_runner_is_connected_while_it_was_seen_lately_by_the_database_s_clock(
 
     assert box.runner.name in fresh
     assert box.runner.name not in words(client.get(f"{RUNNERS}?connected=yes"))
-    assert "silent for 2 min" in words(client.get(reverse("admin:runners_runner_change", args=[box.id])))
+    assert "away 2 min" in words(client.get(reverse("admin:runners_runner_change", args=[box.id])))
 
 
 def is_connected(client, box):
     """Return what the list, its filter and the machine's own page say; they must agree."""
     row = texts(client.get(RUNNERS), f'tr:has(a[href*="{box.id}"]) .az-state')
     said = {
-        row[0] in {"idle", "judging", "waiting for approval Approve"},
+        row[0].startswith("busy s") or row[0] in {"idle", "waiting for approval Approve"},
         box.runner.name in words(client.get(f"{RUNNERS}?connected=yes")),
         box.runner.name not in words(client.get(f"{RUNNERS}?connected=no")),
     }

@@ -198,7 +198,9 @@ def test_rejudging_a_submission(visit, log_in, shoot, scene):
     page.goto(f"/admin/judging/submission/{scene.judged.submission_id}/change/")
     shoot(page, "submission")
 
-    page.get_by_role("button", name="Rejudge without hold").click()
+    assert page.get_by_role("button", name="Rejudge").count() == 1
+    page.goto(f"/admin/judging/job/{scene.judged.id}/change/")
+    page.get_by_role("button", name="Rejudge", exact=True).click()
     page.get_by_role("dialog").get_by_label(re.compile("Urgent")).check()
     confirm(page, "Rejudge")
 

@@ -54,7 +54,7 @@ def reserve_pool(reader, page):
     reader.press(page, "All contests")
     reader.press(page.locator("#result_list"), "Northern Lakes Collegiate")
     page.wait_for_url("**/admin/contest/lakes-1/")
-    open_page(reader, page, "Runners")
+    open_page(reader, page, "Settings")
 
     dialog = reader.open_dialog(page, "Reserve runners")
     reader.field(dialog, "Name of the pool").fill("hall")
@@ -124,7 +124,7 @@ def break_machine(reader, terminal, page, runner):
     open_page(reader, page, "Health")
     expect(page.locator("#mark-health")).to_have_text("3 alerts")
     shorten_home(terminal, page.locator("#live"))
-    reader.picture("health", page.locator(".az-alarms"), page.locator(".az-figures"))
+    reader.picture("health", page.locator(".az-alarms"), page.locator(".az-pools"))
 
     terminal.run(reader.code("sh"))
     runner.wait_for("well again")

@@ -1,0 +1,77 @@
+"""Health's row for each pool, with a tile for each runner."""
+
+from collections import defaultdict
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from judging.health.alerts import Alert
+from judging.health.pool_alerts import BEHIND
+from judging.health.pools import PoolState, pool_states
+from judging.health.runner_states import add_jobs, state_of
+from judging.health.survey import Survey
+from judging.text import listed
+from runners.models import BY_NAME, Pool, RunnerState
+
+MOST_ROWS = 20
+MOST_TILES, MOST_TILES_WHEN_FOLDED = 24, 6
+TONES = ("bad", "warn", "good", "off")
+
+
+@dataclass(frozen=True, slots=True)
+class PoolRow:
+    """`pk` is None for a pool without a page. `cause` says why some of its jobs cannot be claimed."""
+
+    name: str
+    pk: int | None
+    state: PoolState
+    contests: str
+    cause: str
+    tone: str
+    tiles: list[Any]
+
+
+def pool_rows(survey: Survey, alerts: Sequence[Alert]) -> list[PoolRow]:
+    """Return the pools that have runners, jobs or a contest, the worst first."""
+    states = pool_states(survey)
+    contests = defaultdict(list)
+    for work in survey.expected:
+        for pool in work.pools:
+            contests[pool].append(work.title)
+    blocked = {pool: heap for heap in reversed(survey.heaps) if heap.wait.lasting for pool in heap.wait.need.pools}
+    pages = dict(Pool.objects.order_by(BY_NAME).values_list("name", "pk"))
+
+    rows = []
+    for name in dict.fromkeys([*pages, *states, *contests]):
+        if name in states or name in contests:
+            state = states[name]
+            cause = blocked[name].wait.first.words if name in blocked else ""
+            tone = tone_of(name, state, alerts, is_needed=name in contests)
+            if cause and tone != "bad":
+                tone = "warn"
+            rows.append(PoolRow(name, pages.get(name), state, listed(contests[name], most=2), cause, tone, _tiles(state)))
+    # By whole minutes, so that rows do not swap places under the pointer.
+    rows.sort(key=lambda row: (TONES.index(row.tone), -((row.state.wait or 0) // 60)))
+    add_jobs([runner for row in rows[:MOST_ROWS] for runner in row.tiles])
+    return rows
+
+
+def tone_of(pool: str, state: PoolState, alerts: Sequence[Alert], *, is_needed: bool) -> str:
+    for alert in alerts:
+        if alert.kind is BEHIND and alert.subject == pool:
+            return "bad" if alert.red else "warn"
+    if is_needed or state.backlog.jobs or state.counts["busy"]:
+        return "good" if state.working else "bad"
+    return "off"
+
+
+def _tiles(state: PoolState) -> list[Any]:
+    """A fleet stands for its members. A large pool shows only fleets, and the runners that need a person."""
+    shown = [runner for runner in state.runners if runner.fleet_id is None]
+    if len(shown) > MOST_TILES:
+        unusual = [runner for runner in shown if runner.is_fleet or runner.status not in {"busy", "idle"}]
+        unusual.sort(key=lambda runner: runner.state != RunnerState.PENDING)
+        shown = unusual[:MOST_TILES_WHEN_FOLDED]
+    for runner in shown:
+        runner.standing = state_of(runner)
+    return shown

@@ -1,0 +1,124 @@
+"""What waits in each pool, and how long a new job would wait there."""
+
+from collections import defaultdict
+from dataclasses import dataclass, replace
+from datetime import datetime, timedelta
+from uuid import UUID
+
+from django.db import connection
+
+from judging.health.place_in_queue import PACE
+from judging.health.queries import JUDGED_CAP, PRIVATE_LANES
+from judging.health.waits import silence_limits
+from judging.rules.states import Priority
+
+TOO_LONG, BEARABLE, LONG_WAIT = 300, 180, 600
+"""Seconds. A pool is behind from an expected wait that is too long, until it is bearable again."""
+SHORT_BURST = 40
+FEWEST_VERDICTS = 3
+ARRIVALS_WITHIN = timedelta(minutes=3)
+MOST_OF_A_BURST = 3
+"""Of the jobs that one team sent within a minute. Teams take turns, so the rest delay only that team."""
+
+_WAITING = """
+SELECT p.pool, sum(w.jobs)::int, min(w.since)
+FROM (SELECT lane_id, count(*) AS jobs, min(created_at) AS since FROM judging_job WHERE state = 'queued' GROUP BY lane_id) w
+    JOIN judging_lane l ON l.id = w.lane_id, unnest(l.pools) p (pool)
+GROUP BY p.pool
+"""
+# The new job is one of the most urgent lane in which a runner can claim something.
+_ESTIMATES = f"""
+WITH served AS MATERIALIZED (
+    SELECT l.id, l.pools, l.external, l.priority, w.needs, w.place
+    FROM judging_lane l, judge_waiting_needs(l.id) w
+    WHERE l.active AND l.id NOT IN ({PRIVATE_LANES})
+        AND judge_obstacles(l.id, w.needs, %(silent)s, %(connected)s) = '{{}}'
+), firsts AS (
+    SELECT DISTINCT ON (pool) pool, pools, external, least(priority, {Priority.PRACTICE:d}) AS priority
+    FROM served, unnest(pools) pool ORDER BY pool, priority, place
+)
+SELECT mine.pool, found.* FROM firsts mine, LATERAL (
+    WITH rivals AS MATERIALIZED (
+        SELECT id FROM judging_lane WHERE external = mine.external AND pools && mine.pools AND paused_at IS NULL
+    ), {PACE}, heads AS (
+        SELECT j.lane_id, j.created_at, j.attempt, j.submission_id
+        FROM served w JOIN judging_thread t ON t.lane_id = w.id AND t.head_needs = w.needs
+            JOIN judging_job j ON j.id = t.head
+        WHERE w.external = mine.external AND w.pools && mine.pools AND t.claimable AND t.head_priority <= mine.priority
+        LIMIT {JUDGED_CAP}
+    ), teams AS (
+        SELECT count(*) AS jobs, max(h.created_at) - min(h.created_at) < interval '1 minute' AS is_burst
+        FROM heads h JOIN judging_submission s ON s.id = h.submission_id
+        GROUP BY coalesce(CASE WHEN h.attempt = 1 THEN s.author END, s.id)
+    )
+    SELECT pace.runners, pace.took, pace.verdicts,
+        (SELECT coalesce(sum(least(jobs, CASE WHEN is_burst THEN {MOST_OF_A_BURST} END)), 0)::int FROM teams) AS ahead,
+        (SELECT count(*) FROM judging_job WHERE created_at > %(now)s - %(within)s AND attempt = 1
+            AND priority <= mine.priority AND lane_id IN (SELECT id FROM rivals)) AS arrivals,
+        (SELECT coalesce(extract(epoch FROM %(now)s - min(created_at)), 0)::float FROM heads WHERE attempt = 1) AS waited,
+        ARRAY(SELECT DISTINCT lane_id FROM heads WHERE attempt = 1) AS lanes
+    FROM pace) found
+"""
+
+
+@dataclass(frozen=True, slots=True)
+class Estimate:
+    """So many `runners` work off the jobs `ahead` of a new one. The latest `verdicts` each `took` so many seconds.
+
+    Submissions of these `lanes` wait for their first verdict, and the oldest has `waited` so many seconds.
+    """
+
+    runners: float
+    took: float
+    verdicts: int
+    ahead: int
+    arrivals: int
+    waited: float
+    lanes: list[UUID]
+
+    @property
+    def wait(self) -> float:
+        return self.ahead * self.took / self.runners if self.ahead else 0
+
+    @property
+    def load(self) -> float:
+        """Return how many runners the arriving jobs would keep busy."""
+        return self.arrivals * self.took / ARRIVALS_WITHIN.seconds
+
+    def catch_up(self, more_runners: int = 0) -> float | None:
+        """Return the seconds until nothing waits, or None if the backlog grows."""
+        spare = self.runners + more_runners - self.load
+        return self.ahead * self.took / spare if spare > 0 else None
+
+    def is_behind(self, *, was_behind: bool) -> bool:
+        if not self.lanes:
+            return False
+        if was_behind:
+            return self.wait > BEARABLE or self.waited > LONG_WAIT
+        # A contest's first verdicts can be unusually slow ones.
+        patience = SHORT_BURST if self.verdicts >= FEWEST_VERDICTS else BEARABLE
+        return self.wait > TOO_LONG and self.waited > patience
+
+
+@dataclass(frozen=True, slots=True)
+class Backlog:
+    """The jobs that wait in a pool: how many, and when the oldest was made. Only a queue that moves has an `estimate`."""
+
+    jobs: int = 0
+    since: datetime | None = None
+    estimate: Estimate | None = None
+
+
+def backlogs(now: datetime) -> dict[str, Backlog]:
+    """Return the backlogs by pool. A job in several pools counts in each."""
+    found: dict[str, Backlog] = defaultdict(Backlog)
+    with connection.cursor() as cursor:
+        cursor.execute(_WAITING)
+        found.update({pool: Backlog(jobs, since) for pool, jobs, since in cursor.fetchall()})
+        if found:
+            cursor.execute(_ESTIMATES, silence_limits() | {"now": now, "within": ARRIVALS_WITHIN})
+            for pool, *numbers in cursor.fetchall():
+                estimate = Estimate(*numbers)
+                if not estimate.ahead or (estimate.runners and estimate.took):
+                    found[pool] = replace(found[pool], estimate=estimate)
+    return found

@@ -1,0 +1,141 @@
+"""The alert about a pool that falls behind, with the runners that could help it."""
+
+import math
+from collections import Counter, defaultdict
+from collections.abc import Callable, Iterable, Iterator
+from dataclasses import replace
+from typing import Any
+from uuid import UUID
+
+from django.conf import settings
+from django.db import connection
+from django.urls import reverse_lazy
+
+from config.shared.hooks import StartupHook
+from judging.health.alerts import Alert, Kind, Mend
+from judging.health.backlogs import ARRIVALS_WITHIN, LONG_WAIT, TOO_LONG, Backlog, Estimate
+from judging.health.survey import Survey
+from judging.text import listed, many, roughly
+from runners.models import Pool
+
+RESERVED_POOLS = StartupHook[Callable[[], Iterable[str]]]()
+"""Each returns the pools whose runners must not be proposed for other work."""
+MOST_PROPOSED = 50
+"""Their ids must fit into an address."""
+
+# The runners that a claim would give four in five of the next jobs, but for their pools.
+_ABLE = """
+WITH next AS (
+    SELECT lane_id, head_needs FROM judging_thread WHERE claimable AND lane_id = ANY (%(lanes)s)
+    ORDER BY head_priority, head_place LIMIT 50)
+SELECT u.id FROM (SELECT lane_id, head_needs, count(*) AS jobs FROM next GROUP BY 1, 2) w,
+    judge_runners_for(w.lane_id, w.head_needs, true) u
+WHERE u.id = ANY (%(idle)s) AND u.fits IN ('yes', 'unread')
+GROUP BY u.id HAVING sum(w.jobs) >= 0.8 * (SELECT count(*) FROM next)
+"""
+
+
+def _still_waiting(pool: str, survey: Survey) -> str:
+    backlog = survey.backlogs.get(pool, Backlog())
+    return "Jobs still wait there." if backlog.jobs and not backlog.estimate else ""
+
+
+BEHIND = Kind(
+    "behind",
+    Mend.POOLS,
+    "submissions-wait",
+    _still_waiting,
+    good_news=lambda pool, _: f"The pool {pool} keeps up again.",
+    hidden_by_maintenance=True,
+)
+
+
+def behind_alerts(survey: Survey) -> Iterator[Alert]:
+    works = {work.lane: work for work in survey.expected}
+    for pool, backlog in survey.backlogs.items():
+        estimate = backlog.estimate
+        if not estimate or not estimate.is_behind(was_behind=BEHIND.key(pool) in survey.incidents):
+            continue
+        waiting = [works[lane] for lane in estimate.lanes if lane in works]
+        titles = listed(sorted(work.title for work in waiting), most=2)
+        gets = 60 * estimate.arrivals / ARRIVALS_WITHIN.seconds
+        finishes = 60 * estimate.runners / estimate.took
+        alert = Alert(
+            BEHIND,
+            f"The pool {pool} is behind: a new job waits about {roughly(estimate.wait)}.",
+            f"It gets {gets:.1f} jobs a minute and finishes {finishes:.1f}.",
+            subject=pool,
+            cause=f"That delays {titles}." if titles else "",
+            red=sum(work.can_wait for work in waiting) < len(estimate.lanes),
+            concerns=frozenset(estimate.lanes),
+        )
+        yield _with_remedy(alert, pool, estimate, survey)
+
+
+def _with_remedy(alert: Alert, pool: str, estimate: Estimate, survey: Survey) -> Alert:
+    def saying(remedy: str, **changes: Any) -> Alert:
+        return replace(alert, remedy=f"{alert.remedy} {remedy}", **changes)
+
+    if fleet := _growing_fleet(pool, estimate, survey):
+        return saying(f"The fleet {fleet} is still growing.", red=False)
+    alone = estimate.catch_up()
+    if alone is not None and estimate.wait <= TOO_LONG:
+        return saying(f"It catches up in about {roughly(alone)}.")
+
+    # Enough for what arrives, and to work off the backlog in ten minutes.
+    wanted = estimate.load + estimate.ahead * estimate.took / LONG_WAIT
+    lacking = max(math.ceil(wanted - estimate.runners), 1)
+    donor, workers = _spare_runners(pool, estimate, lacking, survey)
+    row = Pool.objects.filter(name=pool).first()
+    if not workers or row is None:
+        return saying(f"No other runner is free for this work. It needs {many(lacking, 'more runner')}.")
+
+    helped = estimate.catch_up(workers.total())
+    outcome = f"still need {lacking - workers.total()} more"
+    if helped is not None:
+        outcome = f"catch up in about {roughly(helped)}"
+    chosen = {"add": sorted(map(str, workers))}
+    return saying(
+        f"With {many(len(workers), 'idle runner')} of {donor}, it would {outcome}.",
+        button=f"Add {many(len(workers), 'runner')} to {pool}",
+        retag_dialog=reverse_lazy("admin:runners_pool_retag_runners", args=[row.pk], query=chosen),
+    )
+
+
+def _growing_fleet(pool: str, estimate: Estimate, survey: Survey) -> str:
+    """Return a fleet with room that has just grown, or has had no time to."""
+    patience = settings.LIMITS.fleet_start.total_seconds()
+    for fleet in survey.runners:
+        if not (fleet.is_fleet and fleet.status == "idle" and pool in fleet.pools):
+            continue
+        unchanged_for = (survey.now - (fleet.joined_at or fleet.registered_at)).total_seconds()
+        has_time = min(unchanged_for, estimate.waited) < patience and estimate.waited < LONG_WAIT
+        if has_time and fleet.members_answering < fleet.max_members:
+            return fleet.name
+    return ""
+
+
+def _spare_runners(pool: str, estimate: Estimate, lacking: int, survey: Survey) -> tuple[str, Counter[UUID]]:
+    """Return the pool that can best spare runners, and their workers by the runner or fleet to retag."""
+    barred = {pool}.union(*(find() for find in RESERVED_POOLS))
+    idle = [runner for runner in survey.runners if runner.status == "idle" and not runner.is_fleet]
+    free = [runner for runner in idle if barred.isdisjoint(runner.pools)]
+    with connection.cursor() as cursor:
+        cursor.execute(_ABLE, {"lanes": estimate.lanes, "idle": [runner.id for runner in free]})
+        able = {runner for (runner,) in cursor.fetchall()}
+
+    in_use = {name for work in survey.expected for name in work.pools}
+    offers: dict[str, Counter[UUID]] = defaultdict(Counter)
+    for runner in free:
+        for donor in sorted(runner.pools):
+            # A pool with a contest of its own gives no more than is lacking.
+            is_enough = donor in in_use and offers[donor].total() >= lacking
+            if runner.id in able and not is_enough and len(offers[donor]) < MOST_PROPOSED:
+                offers[donor][runner.fleet_id or runner.id] += runner.workers
+
+    def merit(donor: str) -> tuple[bool, bool, int]:
+        workers = offers[donor].total()
+        return workers > 0, donor not in in_use, workers
+
+    best = max(offers, key=merit, default="")
+    return best, offers[best]
