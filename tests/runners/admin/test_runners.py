@@ -13,6 +13,7 @@ from runners.errors import RunnerNotApproved
 from runners.models import Pool, Runner, RunnerState
 from tests import factories
 from tests.factories import PoolFactory
+from tests.support.queue import report
 from tests.support.reading import texts, told, words
 
 pytestmark = [pytest.mark.django_db, pytest.mark.slow]
@@ -290,13 +291,17 @@ def test_a_runner_is_found_by_its_fingerprint_as_it_is_read_aloud(client):
 
 
 def test_a_runner_whose_failures_stand_out_is_suggested_for_a_look(client):
-    box = factories.box()
+    box, sound, work = factories.box(), factories.box(), factories.work(cap=1)
     for _ in range(10):
-        factories.submission(factories.work(cap=1))
+        factories.submission(work)
         claimed = factories.claimed(box)
         queue.report(
             claimed.row.id, queue.Report(infrastructure_failure=True, failure_reason="disk"), token=claimed.row.token, runner=box.id
         )
+    assert "others do better" not in words(client.get(f"{RUNNERS}{box.id}/change/"))
+    for _ in range(5):
+        factories.submission(work)
+        report(factories.claimed(sound))
 
     page = words(client.get(reverse("admin:runners_runner_change", args=[box.id])))
 
