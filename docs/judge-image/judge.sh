@@ -14,10 +14,11 @@ su -s /bin/sh nobody -c : || exit 1
 total=$(ls /tmp/judge/tests/*.in | wc -l)
 
 for input in /tmp/judge/tests/*.in; do
-  su -s /bin/sh nobody -c 'ulimit -f 2048; exec timeout -s KILL 2 sh /judge/submission/*' <"$input" >/tmp/judge/output 2>/dev/null
+  # The program can kill the inner timer. The outer one works only if the runner grants CAP_KILL.
+  timeout -s KILL 2 su -s /bin/sh nobody -c 'ulimit -f 2048; exec timeout -s KILL 2 sh /judge/submission/*' <"$input" >/tmp/judge/output 2>/dev/null
   case $? in
     0) ;;
-    137) verdict "Time limit exceeded" ;;
+    137) verdict "Time limit exceeded" ;; # A kill for memory has this code too.
     *) verdict "Runtime error" ;;
   esac
   cmp -s /tmp/judge/output "${input%.in}.out" || verdict "Wrong answer"

@@ -15,6 +15,8 @@ from judging.files.images.layers import Layer
 from judging.files.images.manifest import LAYERS, OCI_CONFIG, OCI_LAYER, Blob, Manifest, digest_of, read_config, read_manifest, with_layers
 from judging.models import Job, JudgeImage, StoredFile, SubmissionFile
 
+_NAME_BYTES, _SHORT_NAME = 255, 50
+"""A file system's limit, and a number of characters that always fits in it."""
 _SUBMISSION = f"{PROBLEM_FOLDER}/submission"
 
 
@@ -83,6 +85,8 @@ def _paths(names: list[str]) -> list[str]:
         plain = name.replace("/", "_")
         while plain in {"", ".", ".."} or plain.startswith(".wh.") or f"{_SUBMISSION}/{plain}" in found:
             plain = f"_{plain}"
+        if len(plain.encode()) > _NAME_BYTES:
+            return _paths([other[-_SHORT_NAME:] if other == name else other for other in names])
         found.append(f"{_SUBMISSION}/{plain}")
     return found
 

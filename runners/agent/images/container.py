@@ -26,7 +26,10 @@ PODMAN_BYTES = 64 << 20
 """Podman's own processes take this much of the room."""
 CAPABILITIES = "CHOWN,DAC_OVERRIDE,FOWNER,KILL,SETGID,SETUID"
 """With these a judge can run the submission as another user, stop it, and read its files."""
-CANNOT_EXECUTE = (126, 127)
+CANNOT_EXECUTE = ("process: exec:", "open executable", "executable file `")
+"""The words of runc and crun. Podman's exit code is the same for its own faults."""
+OTHERS_BYTES = 1 << 30
+"""Other programs may write this much to the disk during a run."""
 TOO_MUCH_OUTPUT = f"The judge's container gave more than {OUTPUT_BYTES >> 20} MiB of output."
 
 
@@ -57,7 +60,7 @@ class Container:
         self._group_path = folder.relative_to(mount)
         self._measured_at = 0.0
 
-    def run(self, arguments: Sequence[str], allowed: Allowance, cancelled: Cancelled) -> Called:
+    def run(self, arguments: Sequence[str], allowed: Allowance, cancelled: Cancelled, *, repeats: int = 1) -> Called:
         """Run an image to its own end. `remove` must follow. Raises InfrastructureFailure, Interrupted."""
         memory = min(allowed.memory, max(self._room.free() - PODMAN_BYTES, LEAST_BYTES))
         # The group's own limits are wider, so that the kernel kills inside the container.
@@ -65,11 +68,12 @@ class Container:
         short = OutOfRoom(f"The runner is short of memory: the container ran out below its limit of {allowed.memory >> 20} MiB.")
         deadline = time.monotonic() + allowed.seconds
         free_disk = shutil.disk_usage(self._podman.folder).free
+        kills = _machine_kills()
 
         def watch() -> None:
             if cancelled():
                 raise Interrupted
-            if self._room.free() < -SPARE_BYTES // 2:
+            if self._room.free() < -SPARE_BYTES // 2 or (group.oom_kills() and not group.reached_limit()):
                 raise short
             if memory < allowed.memory and _was_full(group, memory):
                 raise short
@@ -81,6 +85,11 @@ class Container:
         called = self._podman.call("run", *options, *arguments, watch=watch, seconds=allowed.seconds + PATIENCE_S)
         self._measured_at = 0.0
         watch()
+        # On cgroup v1 the container's count of kills ends with it. The machine's count includes its neighbours.
+        is_doubtful = _machine_kills() > kills and not _was_full(group, memory)
+        if is_doubtful and repeats and deadline - time.monotonic() > allowed.seconds / 2:
+            self.remove()
+            return self.run(arguments, allowed, cancelled, repeats=repeats - 1)
         if called.has_flooded:
             raise Unjudgeable(TOO_MUCH_OUTPUT)
         if called.code != 0:
@@ -116,13 +125,18 @@ class Container:
     def _check_disk(self, most: int, *, free_before: int) -> None:
         """Podman has a quota only on XFS. Measuring is slow, so it waits until the disk has lost enough."""
         free = shutil.disk_usage(self._podman.folder).free
+        too_much = Unjudgeable(f"The judge's container wrote more than {most >> 20} MiB of files.")
         if free_before - free > most and time.monotonic() - self._measured_at > 1:
             measured = self._podman.call("container", "inspect", "--size", "--format={{.SizeRw}}", NAME)
             self._measured_at = time.monotonic()
             if measured.code == 0 and int(measured.stdout) > most:
-                raise Unjudgeable(f"The judge's container wrote more than {most >> 20} MiB of files.")
-        if free < ENOUGH_BYTES:
-            raise Shortage("the runner's disk is too full for this container")
+                raise too_much
+        if free < ENOUGH_BYTES or free_before - free > most + OTHERS_BYTES:
+            # Podman does not count deleted files that are still open. They end with the container.
+            self.remove()
+            if shutil.disk_usage(self._podman.folder).free - free > most:
+                raise too_much
+            raise Shortage("the runner's disk is too full for this container, or another program fills it")
 
     def _require_own_end(self, called: Called) -> None:
         """A container can exit with any of Podman's own codes, so ask for its state."""
@@ -130,7 +144,7 @@ class Container:
         status, _, code = state.stdout.decode().strip().partition(" ")
         if status in {"exited", "stopped"} and code == str(called.code):
             return
-        if status == "created" and called.code in CANNOT_EXECUTE:
+        if status == "created" and any(words in called.complaint for words in CANNOT_EXECUTE):
             raise Unjudgeable("The command of the judge's image does not start.", called.complaint)
         raise PodmanFailed(f"podman run failed: {called.complaint}")
 
@@ -161,6 +175,10 @@ class Container:
                 folder.rmdir()
         for left in self._hierarchy.leftovers(self._group_name):
             left.remove()
+
+
+def _machine_kills() -> int:
+    return cgroup.read_table("/proc", "vmstat").get("oom_kill", 0)
 
 
 def _was_full(group: cgroup.Group, memory: int) -> bool:

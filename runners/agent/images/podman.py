@@ -29,6 +29,7 @@ events_logger = "none"
 lock_type = "file"
 """
 """It replaces the machine's own, which can give every container volumes and variables."""
+PODMANS_VARIABLES = ("PATH=", "HOME=", "XDG_", "CONTAINERS_", "STORAGE_DRIVER=", "STORAGE_OPTS=")
 
 
 class PodmanFailed(InfrastructureFailure):
@@ -101,12 +102,16 @@ class Podman:
     def _start(self, arguments: tuple[str, ...]) -> subprocess.Popen[bytes]:
         places = [f"--root={self.folder}/storage", f"--runroot={self.runtime}/run", f"--tmpdir={self.runtime}/tmp"]
         variables = {"CONTAINERS_CONF": f"{self.folder}/containers.conf", "TMPDIR": str(self.scratch)}
+        for name, value in os.environ.items():
+            # An image gets the value of each variable that it names without one.
+            if arguments[0] != "run" or f"{name}=".startswith(PODMANS_VARIABLES):
+                variables.setdefault(name, value)
         return subprocess.Popen(
             ["podman", *places, *arguments],
             stdin=subprocess.DEVNULL,
             stdout=subprocess.PIPE,
             stderr=subprocess.PIPE,
-            env=os.environ | variables,
+            env=variables,
             # After a kill for memory, Podman leaves a file in its working folder.
             cwd=self.scratch,
             # Podman would pass a terminal's Ctrl-C on, and the container would seem to have failed.

@@ -1,5 +1,6 @@
 """Our runner judges `image@1` with a real Podman."""
 
+import itertools
 import json
 import os
 import shutil
@@ -13,8 +14,9 @@ from judging.channel.messages import write
 from judging.models import Problem, Result
 from runners.agent.client.responses import Blocked
 from runners.agent.errors import OutOfRoom, Unavailable, Unjudgeable
+from runners.agent.images import container
 from runners.agent.images.judges import Images
-from runners.agent.images.podman import Podman
+from runners.agent.images.podman import Podman, PodmanFailed
 from runners.agent.sandbox import BoxSettings
 from runners.agent.sandbox.room import Room
 from runners.agent.worker.agent import Settings
@@ -72,6 +74,7 @@ def test_the_manuals_image_gives_its_four_verdicts_and_no_program_harms_the_runn
         (example, "echo 0", "Wrong answer"),
         (example, "exit 3", "Runtime error"),
         (example, LOOP, "Time limit exceeded"),
+        (example, f"kill -9 -1; busybox sleep 4; {SUM}", "Time limit exceeded"),
         (example, FLOOD, "Runtime error"),
         (careless, LOOP, "did not end within 6 s"),
         (careless, FLOOD, "more than 8 MiB of output"),
@@ -206,3 +209,34 @@ def test_the_self_test_notices_limits_that_podman_ignores(images, tmp_path, monk
 
     with pytest.raises(Unavailable, match="ignores the limits on memory, processes, processors"):
         images.prove()
+
+
+def test_an_image_cannot_ask_for_the_runners_variables(run, hall, author, monkeypatch):
+    monkeypatch.setenv("RUNNERS_OWN", "secret")
+    asking = image_problem(hall.served.port, author, judge="echo ${RUNNERS_OWN:-unset}", variables=["RUNNERS_OWN"])
+
+    assert run("", asking)["stdout"] == "unset\n"
+
+
+def test_deleted_files_that_stay_open_are_the_containers_own_failure(run, monkeypatch):
+    monkeypatch.setattr(container, "OTHERS_BYTES", 48 << 20)
+    hidden = "exec 3>/$n; busybox rm /$n; busybox dd if=/dev/zero bs=1M count=15 conv=fsync >&3; busybox sleep 20 &"
+
+    with pytest.raises(Unjudgeable, match="more than 16 MiB of files"):
+        run(f"for n in $(busybox seq 16); do {hidden} done; wait")
+
+
+def test_a_start_that_fails_for_another_cause_than_the_command_is_podmans_fault(run, tmp_path, monkeypatch):
+    create = f'{shutil.which("podman")} "${{@:1:3}}" create "${{@:5}}"'
+    monkeypatch.setenv("PATH", wrapped_podman(tmp_path, f'[ "$4" = run ] && {create} && echo "fork/exec: no memory" >&2 && exit 126'))
+
+    with pytest.raises(PodmanFailed, match="no memory"):
+        run("")
+
+
+def test_a_kill_for_memory_somewhere_on_the_machine_repeats_the_run_once(run, tmp_path, monkeypatch):
+    monkeypatch.setenv("PATH", wrapped_podman(tmp_path, f"echo $4 >>{tmp_path}/calls"))
+    monkeypatch.setattr(container, "_machine_kills", itertools.count().__next__)
+
+    assert run("echo well")["stdout"] == "well\n"
+    assert (tmp_path / "calls").read_text().split().count("run") == 2

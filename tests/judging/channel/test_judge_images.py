@@ -367,3 +367,10 @@ def test_what_no_manifest_names_is_removed_after_a_day(hall, key, problem, clock
 
     assert {blob.image and blob.image.digest for blob in ImageBlob.objects.all()} == {kept}
     assert not StoredFile.objects.filter(sha256=digest_of(b"left behind").removeprefix("sha256:")).exists()
+
+
+def test_a_name_that_no_file_system_takes_keeps_its_end():
+    names = ["é" * 130 + ".py", ".wh." + "a" * 251, "b" * 255]
+    kept = ["é" * 47 + ".py", "a" * 50, "b" * 255]
+
+    assert job_image._paths(names) == [f"judge/submission/{name}" for name in kept]
