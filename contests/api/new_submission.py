@@ -80,7 +80,7 @@ class ProgramSerializer(serializers.Serializer):
         problem_type = assignment.lane.problem_type
         language = text_of(attrs["language"], "language").strip()
         # `props` belong to their sender, so they get no guess.
-        if not language and not sent_props and problem_type in TYPES:
+        if not language and not sent_props:
             language = _guessed_language(sources[0].name, assignment)
         if not json_documents.read_object(props).get("language"):
             if language:
@@ -93,6 +93,10 @@ class ProgramSerializer(serializers.Serializer):
 def _guessed_language(file_name: str, assignment: Assignment) -> str:
     """Return the language that the page would choose for this file, or an empty text."""
     taken = taken_by(assignment, present_version(assignment), offered(assignment.round.activity))
+    if assignment.lane.problem_type not in TYPES:
+        # The runner of a problem from before 0.7.0 has never been sent a guess.
+        found = taken[0] if len(taken) == 1 else guessed(file_name, taken)
+        return found.id if found and not assignment.problem.offers_all_languages else ""
     # One that is not taken is then refused by its name.
     if found := guessed(file_name, [*taken, *languages()]):
         return found.id

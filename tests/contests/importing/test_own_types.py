@@ -183,3 +183,16 @@ def test_a_shared_and_pinned_problem_keeps_its_image_with_a_new_package(course):
     assert version.image.blobs.get().file == layer
     assert version.package.sha256 == hashlib.sha256(archive).hexdigest()
     assert problem.versions.count() == 2
+
+
+@pytest.mark.parametrize(
+    ("listed", "is_old", "language"),
+    [(["regex"], False, "regex"), (["sql", "python3"], False, "python3"), ([], False, None), (["python3"], True, None)],
+)
+def test_a_call_without_a_language_gets_the_listed_one_that_fits(course, listed, is_old, language):
+    course.add(languages=listed)
+    Problem.objects.update(offers_all_languages=is_old)
+
+    course.team.post("/api/v1/activities/course/problems/A/submissions", {"file": SimpleUploadedFile("a.py", b"1")})
+
+    assert (course.judge().get("props") or {}).get("language") == language
