@@ -6,7 +6,6 @@ and then a report, or a sentence that says why it has none. The host sends None 
 
 import contextlib
 import importlib
-import importlib.util
 import os
 import select
 import signal
@@ -17,6 +16,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from multiprocessing.connection import Connection
 from pathlib import Path
+from types import ModuleType
 from typing import Any
 
 from runners.agent.functions.interface import Job, Result, Run, RunRequest, report_of
@@ -94,19 +94,21 @@ def _answer(call: Call, runner: Connection) -> dict[str, Any] | str:
 
 def _load(target: str) -> Callable[[Job], object]:
     place, _, name = target.rpartition(":")
-    if place.endswith(".py"):
-        file = Path(place).resolve()
+    file = Path(place).resolve()
+    if place.lower().endswith((".py", ".py.txt")):
         # Last, so that a judge in sqlite3.py can import the library of that name.
         sys.path.append(str(file.parent))
-        spec = importlib.util.spec_from_file_location("__judge__", file)
-        assert spec is not None
-        assert spec.loader is not None
-        module = sys.modules[spec.name] = importlib.util.module_from_spec(spec)
-        spec.loader.exec_module(module)
+        try:
+            source = file.read_text(encoding="utf-8-sig")
+        except UnicodeDecodeError:
+            raise ValueError(f"save {place} as UTF-8") from None
+        module = sys.modules["__judge__"] = ModuleType("__judge__")
+        module.__file__ = str(file)
+        exec(compile(source, file, "exec"), vars(module))
     else:
         sys.path.append(str(Path.cwd()))
         module = importlib.import_module(place)
-    function = getattr(module, name)
+    function = getattr(module, name, None)
     if not callable(function):
-        raise TypeError(f"{name} is not a function")
+        raise TypeError(f"{place} has no function {name}")
     return function

@@ -9,8 +9,8 @@ from typing import Any
 
 Content = Path | bytes | str
 """A file's path, or the content itself."""
-LONGEST_VERDICT = LONGEST_NAME = 64
-MOST_METRICS = 32
+LONGEST_VERDICT = 64
+EXTRA_BYTES = 2048
 
 
 @dataclass(frozen=True, slots=True)
@@ -67,6 +67,8 @@ class Job:
         """Run a command in a new sandbox, whose working folder has only `files`."""
         if isinstance(command, str) or not command or not all(isinstance(word, str) for word in command):
             raise TypeError('the command must be a list of strings, such as ["python3", "main.py"]')
+        if not all(isinstance(name, str) for name in (*(files or ()), keep or "")):
+            raise TypeError('give files by name, as in {"main.c": path}, and one name to keep')
         if min(seconds, memory_mib, output_mib) <= 0:
             raise ValueError("the limits of a run must be above 0")
         request = RunRequest(
@@ -112,12 +114,9 @@ class Result:
         for number in (*scores, *self.metrics.values()):
             if isinstance(number, bool) or not isinstance(number, int | float):
                 raise TypeError(f"a score or a metric must be an int or a float, not {number!r}")
-        if len(self.metrics) > MOST_METRICS:
-            raise ValueError(f"a result can have at most {MOST_METRICS} metrics")
-        for name in map(str, self.metrics):
-            if not name.isprintable() or not 1 <= len(name) <= LONGEST_NAME:
-                raise ValueError(f"a metric's name must have 1 to {LONGEST_NAME} printable characters")
-        report_of(self)
+        extra = json.dumps(report_of(self).get("extra"), ensure_ascii=False, separators=(",", ":"))
+        if len(extra.encode()) > EXTRA_BYTES:
+            raise ValueError(f"extra can have at most {EXTRA_BYTES} bytes of JSON, but props has more room")
 
 
 def report_of(result: Result) -> dict[str, Any]:

@@ -9,14 +9,14 @@ from functools import partial
 from pathlib import Path
 
 from runners.agent import VERSION
-from runners.agent.errors import Unavailable
+from runners.agent.errors import LanguageBroken, Unavailable
 from runners.agent.functions.host import Call
-from runners.agent.functions.process import FunctionFailed, Host, Sandbox
+from runners.agent.functions.process import FunctionFailed, Host
 from runners.agent.functions.sandboxed import run_sandboxed
+from runners.agent.judging.checkers import Bench
 from runners.agent.judging.repeat import Repeat
 from runners.agent.packages.archive import name_fault
-from runners.agent.packages.cache import Cache
-from runners.agent.sandbox import Box, Cancelled
+from runners.agent.sandbox import Cancelled
 from runners.agent.text import printable
 from runners.agent.worker.job import Claim
 from runners.agent.worker.judge_job import Fetch, failed
@@ -28,20 +28,20 @@ JUDGE_S = 120
 class Functions:
     """`targets` names the function of each problem type. Safe for several threads."""
 
-    def __init__(self, targets: Mapping[str, str], box: Box, cache: Cache, *, scratch: Path, seconds: int = JUDGE_S) -> None:
+    def __init__(self, targets: Mapping[str, str], bench: Bench, *, scratch: Path, seconds: int = JUDGE_S) -> None:
         self.targets = targets
-        self._box = box
-        self._cache = cache
+        self._bench = bench
         self._scratch = scratch
         self._seconds = seconds
         self._idle: queue.SimpleQueue[Host] = queue.SimpleQueue()
 
     def check(self) -> None:
         """Load each function, so that a mistake shows before any job. Raises Unavailable."""
+        sandbox = partial(run_sandboxed, self._bench, Repeat())
         for target in self.targets.values():
             try:
                 with self._host() as host:
-                    host.call(Call(target), self._sandbox(), lambda: False, seconds=JUDGE_S)
+                    host.call(Call(target), sandbox, lambda: False, seconds=JUDGE_S)
             except FunctionFailed as failure:
                 raise Unavailable(str(failure), "correct it. “assize-runner try” shows the traceback") from failure
 
@@ -49,26 +49,24 @@ class Functions:
         """Return the function's result or its failure, with what it printed as the log."""
         # The channel would cancel a longer job for good, and not say why.
         seconds = min(self._seconds, claim.frame.get("timeout", self._seconds))
-        with self._call(claim, fetch) as call:
-            try:
-                with self._host() as host:
-                    try:
-                        report = host.call(call, self._sandbox(), cancelled, seconds=seconds)
-                    finally:
-                        log = printable(host.printed, 1 << 20).encode()
-                        attachments = {"log": log} if log else {}
-            except FunctionFailed as failure:
-                return replace(failed(claim, str(failure)), attachments=attachments)
-        if not self._box.isolated:
+        bench = replace(self._bench, used=set())
+        sandbox = partial(run_sandboxed, bench, Repeat())
+        try:
+            with self._call(claim, fetch) as call, self._host() as host:
+                try:
+                    report = host.call(call, sandbox, cancelled, seconds=seconds)
+                finally:
+                    log = printable(host.printed, 1 << 20).encode()
+                    attachments = {"log": log} if log else {}
+        except (FunctionFailed, LanguageBroken) as failure:
+            return replace(failed(claim, str(failure)), attachments=attachments, suspects=frozenset(bench.used))
+        if not bench.box.isolated:
             report["extra"] = {**report.get("extra", {}), "isolated": False}
         return Finished(claim.job_id, claim.lease_token, {**report, "runnerVersion": VERSION}, attachments)
 
     def close(self) -> None:
         while not self._idle.empty():
             self._idle.get().close()
-
-    def _sandbox(self) -> Sandbox:
-        return partial(run_sandboxed, self._box, Repeat())
 
     @contextlib.contextmanager
     def _host(self) -> Iterator[Host]:
@@ -111,5 +109,5 @@ class Functions:
             if file:
                 fetch(file, folder / "package")
 
-        with self._cache.entry(f"file-{file.sha256.lower() if file else 'none'}", make) as folder:
+        with self._bench.cache.entry(f"file-{file.sha256.lower() if file else 'none'}", make) as folder:
             yield folder.absolute() / "package"

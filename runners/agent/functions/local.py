@@ -9,6 +9,9 @@ from typing import Any
 
 from runners.agent.errors import EXIT_FAILED, EXIT_FINE, InfrastructureFailure, Unavailable
 from runners.agent.functions.judges import Functions
+from runners.agent.judging.checkers import Bench
+from runners.agent.judging.language_table import languages
+from runners.agent.judging.languages import find_toolchains
 from runners.agent.packages.cache import Cache
 from runners.agent.sandbox import BoxSettings, Cancelled, open_box
 from runners.agent.worker.job import Claim, File
@@ -45,9 +48,8 @@ def try_function(
         except OSError as error:
             raise Unavailable(f"{path} cannot be read: {error.strerror}", "name one file") from error
 
-    box = open_box(settings)
-    cache = Cache(settings.scratch / "cache").open()
-    with closing(Functions({"local": target}, box, cache, scratch=settings.scratch, seconds=seconds)) as functions:
+    bench = Bench(open_box(settings), find_toolchains(languages()), Cache(settings.scratch / "cache").open())
+    with closing(Functions({"local": target}, bench, scratch=settings.scratch, seconds=seconds)) as functions:
         try:
             finished = functions.judge(claim, fetch, cancelled)
         except InfrastructureFailure as failure:

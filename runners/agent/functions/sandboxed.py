@@ -5,13 +5,14 @@ from pathlib import Path
 
 from runners.agent.errors import InfrastructureFailure
 from runners.agent.functions.interface import Run, RunRequest
+from runners.agent.judging.checkers import Bench
 from runners.agent.judging.compilation import ENVIRON
 from runners.agent.judging.language_table import languages
-from runners.agent.judging.languages import tool_path
+from runners.agent.judging.languages import SCRIPT, tool_path
 from runners.agent.judging.repeat import Repeat
 from runners.agent.judging.verdicts import Verdict
 from runners.agent.packages.archive import name_fault
-from runners.agent.sandbox import Box, Cancelled, Command, Ended, Limits, Outcome
+from runners.agent.sandbox import Cancelled, Command, Ended, Limits, Outcome
 from runners.agent.sandbox.artefacts import BadArtefact
 from runners.agent.sandbox.memfd import Blob
 
@@ -23,14 +24,13 @@ FAILURES = {
 }
 
 
-def run_sandboxed(box: Box, repeat: Repeat, request: RunRequest, cancelled: Cancelled) -> Run:
+def run_sandboxed(bench: Bench, repeat: Repeat, request: RunRequest, cancelled: Cancelled) -> Run:
     """Raises InfrastructureFailure and Interrupted, which the function cannot catch."""
     _check_names(request)
     program, *arguments = request.command
-    # Java, for one, needs its files in /etc.
-    sees = next((language.sees for language in languages() if program in language.tools), ())
+    language = next((known for known in languages() if program in known.tools), SCRIPT)
     is_given = program.startswith("./") and program[2:] in request.files
-    path = program if is_given else tool_path(program, sees=sees)
+    path = program if is_given else tool_path(program, sees=language.sees)
     if path is None:
         # Otherwise every team would get a runtime error.
         raise InfrastructureFailure(f"the judge runs {program}, which is neither below /usr nor among its files")
@@ -47,17 +47,22 @@ def run_sandboxed(box: Box, repeat: Repeat, request: RunRequest, cancelled: Canc
             copies={name: blob(content) for name, content in request.files.items()},
             stdin=blob(request.stdin),
             environ=ENVIRON,
-            sees=sees,
+            sees=language.sees,
+            out_of_memory=language.out_of_memory,
             keep=request.keep,
             keep_bytes=request.output_bytes,
         )
-        stack.callback(box.discard_prepared)
+        stack.callback(bench.box.discard_prepared)
         try:
-            outcome = stack.enter_context(closing(box.run(command, cancelled)))
+            outcome = stack.enter_context(closing(bench.box.run(command, cancelled)))
             if outcome.is_doubtful and repeat.take():
-                outcome = stack.enter_context(closing(box.run(command, cancelled)))
+                outcome = stack.enter_context(closing(bench.box.run(command, cancelled)))
         except BadArtefact as error:
             return Run(str(Verdict.RUNTIME_ERROR), 0, "", str(error))
+        # A broken compiler or interpreter fails like a wrong program. A job tries each only once.
+        if outcome.is_doubtful and language.id in bench.toolchains.languages.keys() - bench.used:
+            bench.used.add(language.id)
+            bench.prove(language, cancelled)
         return _run_of(outcome)
 
 

@@ -19,6 +19,7 @@ from runners.agent.judging.language_table import find_language
 from runners.agent.machine.compilers import Compilers
 from runners.agent.machine.folders import fault_of_folders
 from runners.agent.machine.speed import Speed
+from runners.agent.problem_types import PROBLEM_TYPES
 from runners.agent.sandbox.limits import inherited
 from runners.agent.sandbox.reopening import ReopeningBox
 from runners.agent.worker.job import Claim
@@ -122,7 +123,8 @@ class Checkup:
         except (InfrastructureFailure, Interrupted, OSError) as error:
             log.warning("the compilers could not be tried: %s", error)
         broken = frozenset(self._compilers.broken).intersection(used)
-        own = find_language(claim.named_language)
+        # The server sends the job of an own type whatever its language, unless the problem lists that.
+        own = find_language(claim.named_language) if claim.problem_type in PROBLEM_TYPES else None
         if broken and (own is None or own.id not in broken):
             self._needs = self._needs | {claim.version_id: broken}
         return bool(broken)

@@ -56,7 +56,7 @@ def was_refused(command: Command, outcome: Outcome) -> bool:
         return False
     if outcome.status == 128 + signal.SIGSEGV:
         # Static arrays are requested while the program is loaded, where no filter sees that.
-        return any(_largest_segment(file) > largest for file in command.files.values())
+        return any(_largest_segment(file) > largest for file in (*command.files.values(), *command.copies.values()))
     return outcome.status == 128 + signal.SIGSYS
 
 

@@ -55,12 +55,13 @@ def install(offer: Mapping[str, Any], releases: Path, *, server: str, cancelled:
             raise ValueError("it is not newer")
         if refusal_of(releases / version).exists():
             raise ValueError(f"it did not start before: see {refusal_of(releases / version)}")
+        if (releases / version).exists():
+            raise ValueError("its trial start failed, and is repeated at the runner's next start")
         remove_tree(draft)
         draft.mkdir(parents=True)
         _download(offer, draft / "source.tar.gz", server, cancelled)
         _unpack(draft / "source.tar.gz", draft)
         _add_libraries(draft)
-        remove_tree(releases / version)
         draft.rename(releases / version)
     except (ValueError, OSError, EOFError, Unreachable, httpx.InvalidURL, tarfile.TarError, subprocess.TimeoutExpired) as error:
         log.warning("release %s is not installed, and %s goes on: %s", version, VERSION, error)

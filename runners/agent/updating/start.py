@@ -46,9 +46,13 @@ def start_newest(releases: Path) -> None:
         log.error("release %s does not start, so %s goes on: %s", release.name, VERSION, fault)
         # If this version fails too, the machine or an option is at fault, and not the release.
         if not _fault_of(_own_command(), VERSION):
-            with contextlib.suppress(OSError):
-                refusal_of(release).write_text(f"{fault}\n")
-                remove_tree(release)
+            give_up(release, fault)
+
+
+def give_up(release: Path, fault: str) -> None:
+    with contextlib.suppress(OSError):
+        refusal_of(release).write_text(f"{fault}\n")
+        remove_tree(release)
 
 
 def start_again() -> NoReturn:
@@ -67,6 +71,6 @@ def _fault_of(command: Sequence[str], version: str) -> str:
         return f"it was not ready within {TRIAL_S} s"
     if trial.returncode != 0:
         return trial.stderr.strip()[-1000:] or f"exit code {trial.returncode}"
-    if trial.stdout.strip() != version:
+    if version not in trial.stdout.splitlines():
         return f"it calls itself {trial.stdout.strip()[:64]!r}"
     return ""

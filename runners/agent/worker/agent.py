@@ -41,7 +41,7 @@ from runners.agent.problem_types import IMAGE_TYPE, PROBLEM_TYPES
 from runners.agent.sandbox import UNPRIVILEGED_UID, BoxSettings
 from runners.agent.sandbox.reopening import ReopeningBox
 from runners.agent.updating.install import install
-from runners.agent.updating.start import start_again, start_newest
+from runners.agent.updating.start import give_up, start_again, start_newest
 from runners.agent.worker.init import stopping_signals
 from runners.agent.worker.judge_job import Workshop
 from runners.agent.worker.log import Bars, leave_closed_terminal
@@ -126,8 +126,9 @@ class Agent:
             with contextlib.suppress(OSError):
                 store.open()
         workshop = Workshop(box, find_toolchains(languages()), cache, Places(settings.parallel_tests))
-        self._functions = Functions(settings.judges, box, cache, scratch=settings.box().scratch, seconds=settings.judge_s)
-        self._functions.check()
+        self._functions = Functions(settings.judges, workshop.bench, scratch=settings.box().scratch, seconds=settings.judge_s)
+        if settings.judges:
+            _load_at_start(self._functions, settings)
         folders = (spool.root, settings.box().scratch, Path(tempfile.gettempdir()))
         self._images = None
         if settings.images:
@@ -244,6 +245,10 @@ class Agent:
             self._code = EXIT_REFUSED
         except Exception:
             log.exception("a worker failed")
+            release = self._settings.releases / VERSION
+            if release.exists() and not worker.has_claimed:
+                # It would pass each trial start, and never hear the offer of a mended release.
+                give_up(release, "it crashed before its first claim")
             self._code = EXIT_FAILED
         if self._code != EXIT_FINE:
             self._stop.set()
@@ -334,6 +339,19 @@ def run(settings: Settings) -> int:
     if agent.starts_again:
         start_again()
     return code
+
+
+def _load_at_start(functions: Functions, settings: Settings) -> None:
+    """Raise Unavailable if new judges do not load. A later bad edit must not stop all other types."""
+    has_worked = settings.state / f"judges-{hashlib.sha256(repr(settings.judges).encode()).hexdigest()[:10]}"
+    try:
+        functions.check()
+    except Unavailable as error:
+        if settings.is_trial or not has_worked.exists():
+            raise
+        log.error("%s. Remedy: %s", error.reason, error.remedy)
+    with contextlib.suppress(OSError):
+        has_worked.touch()
 
 
 def _prove_at_start(images: Images, settings: Settings) -> bool:

@@ -93,6 +93,7 @@ class Worker:
         self._held: list[tuple[Claim, Keeper]] = []
         """The present job, after the one that gave way to it."""
 
+        self.has_claimed = False
         self.phase = Phase.CLAIMING
         self.worked_at = time.monotonic()
 
@@ -198,6 +199,7 @@ class Worker:
             log.error("claim refused: %s", error)
             self._drain.wait(self._backoff.delay_s())
             return None
+        self.has_claimed = True
         if claim is None:
             self._rest(time.monotonic() - began)
         return claim

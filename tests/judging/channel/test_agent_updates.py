@@ -7,6 +7,7 @@ import json
 import platform
 import shutil
 import subprocess
+import sys
 import tarfile
 from contextlib import closing
 from unittest.mock import Mock
@@ -21,7 +22,7 @@ from runners.agent.client.http import Http
 from runners.agent.client.responses import Answer
 from runners.agent.errors import Unavailable
 from runners.agent.updating import start
-from runners.agent.updating.install import install, require_safe_way
+from runners.agent.updating.install import MAIN, install, require_safe_way
 from runners.models import Runner
 from runners.source_package import source_archive
 from tests import factories
@@ -123,7 +124,9 @@ def test_a_crashing_release_is_given_up_only_if_the_present_one_starts(installs,
     start.start_newest(tmp_path)
 
     assert "ZeroDivisionError" in caplog.text
-    assert installs() == is_tried_again
+    assert (tmp_path / "9.0").exists() == is_tried_again
+    # Installing it again would restart the runner for ever.
+    assert not installs()
 
 
 @pytest.mark.box
@@ -161,3 +164,34 @@ def test_a_runner_judges_through_two_bad_offers_and_then_updates_itself(movable_
             assert "is installed" not in own.log
 
     assert sorted(path.name for path in (own.state / "releases").iterdir()) == [VERSION, "9.0.failed"]
+
+
+def start_with_worker(folder, work, *options):
+    """Run a runner whose worker only evaluates `work`, and so calls no server."""
+    code = f"from runners.agent.worker.loop import Worker\nWorker.work = lambda self, _: {work}\n{MAIN}"
+    command = [sys.executable, "-c", code, "run", "--unsafe", f"--server=http://127.0.0.1:{free_port()}", f"--state={folder}"]
+    return subprocess.run([*command, *options], cwd=PROJECT, capture_output=True, text=True, timeout=100, check=False)
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize(("has_claimed", "left"), [(False, f"{VERSION}.failed"), (True, VERSION)])
+def test_a_release_that_crashes_before_its_first_claim_is_given_up(tmp_path, has_claimed, left):
+    (tmp_path / "releases" / VERSION).mkdir(parents=True)
+
+    assert start_with_worker(tmp_path, f"setattr(self, 'has_claimed', {has_claimed}) or 1 / 0").returncode == 1
+    assert [path.name for path in (tmp_path / "releases").iterdir()] == [left]
+
+
+@pytest.mark.exhaustive
+def test_a_judge_that_has_loaded_before_does_not_keep_the_runner_down(tmp_path):
+    file = tmp_path / "version.py"
+    file.write_text(JUDGE)
+    option = f"--judge=version@1={file}:judge"
+    assert start_with_worker(tmp_path, "None", option).returncode == 0
+    file.write_text("def")
+
+    again = start_with_worker(tmp_path, "None", option)
+
+    assert (again.returncode, "SyntaxError" in again.stderr) == (0, True)
+    assert start_with_worker(tmp_path, "None", option, start.TRIAL_OPTION).returncode == 2
+    assert start_with_worker(tmp_path, "None", f"{option}_mistyped").returncode == 2

@@ -7,6 +7,7 @@ import sys
 import textwrap
 from contextlib import ExitStack, closing
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 
@@ -14,7 +15,12 @@ from config.launch import PROJECT
 from runners.agent import cli
 from runners.agent.errors import InfrastructureFailure, Interrupted, OutOfRoom, Unavailable
 from runners.agent.functions.judges import Functions
+from runners.agent.judging.checkers import Bench
+from runners.agent.judging.language_table import languages
+from runners.agent.judging.languages import find_toolchains
+from runners.agent.machine.checkup import Checkup
 from runners.agent.packages.cache import Cache
+from runners.agent.sandbox import refusals
 from runners.agent.sandbox.room import Room
 from runners.agent.sandbox.unsafe import UnsafeBox
 from runners.agent.worker.job import Claim
@@ -35,7 +41,8 @@ class Author:
         self.scratch.mkdir()
         self.fetched = []
         targets = {"riddle@1": target or f"{self.file}:judge"}
-        self.functions = Functions(targets, box, Cache(folder / "cache").open(), scratch=self.scratch, **more)
+        self.bench = Bench(box, find_toolchains(languages()), Cache(folder / "cache").open())
+        self.functions = Functions(targets, self.bench, scratch=self.scratch, **more)
 
     def write(self, body):
         self.file.write_text(f"{HEAD}def judge(job):\n{textwrap.indent(body, '    ')}\n")
@@ -48,6 +55,7 @@ class Author:
         files = [{"name": "source", "fileName": name, "fileId": "s", "sha256": "1" * 64}]
         usual = {"problemType": "riddle@1", "packageFileId": "p", "packageSha256": "2" * 64, "files": files}
         finished = self.functions.judge(Claim("job", "token", 60, usual | document, frame or {}), fetch, cancelled)
+        self.suspects = finished.suspects
         self.log = finished.attachments.get("log", b"").decode()
         assert list(self.scratch.iterdir()) == []
         return finished.report
@@ -74,7 +82,7 @@ def author(author_with):
 def test_the_manuals_judge_gives_both_verdicts_and_its_package_is_fetched_once(author):
     author.file.write_text(RIDDLE)
 
-    right, wrong = author.judge(), author.judge(b"\xff\0")
+    right, wrong = author.judge("piano forte".encode("utf-8-sig")), author.judge(b"\xff\0")
 
     assert (right["verdict"], right["score"], right["extra"]) == ("Accepted", 100, {"words": 2, "isolated": False})
     assert wrong["verdict"] == "Wrong answer"
@@ -110,7 +118,9 @@ def test_a_module_gets_the_jobs_documents_and_keeps_nothing_between_jobs(author_
         ("return Result(None)", "a verdict must be a text"),
         ("return Result('Accepted', score=float('nan'))", "raised ValueError"),
         ("return Result('Accepted', metrics={'rows': '3'})", "must be an int or a float"),
-        ("return Result('Accepted', metrics={'': 3})", "a metric's name"),
+        ("return Result('Accepted', extra={'tour': 'é' * 1024})", "at most 2048 bytes"),
+        ("job.run(['ls'], keep=['a'])", "one name"),
+        ("job.run(['ls'], files=[job.package])", "files by name"),
         ("job.run('ls -l')", "must be a list of strings"),
     ],
 )
@@ -148,10 +158,20 @@ def test_what_a_function_started_ends_with_its_result_or_with_a_cancel(author, t
     until(lambda: not is_running(mark.readlink()))
 
 
-def test_a_function_that_cannot_be_loaded_is_refused_at_the_start(author):
-    author.file.write_text("judge = 3")
+@pytest.mark.parametrize(
+    ("content", "cause"),
+    [
+        (b"judge = 3", "has no function judge"),
+        (b"", "has no function judge"),
+        (RIDDLE.encode("utf-16"), "riddle.py as UTF-8"),
+        ("name = 'Köln'".encode("cp1252"), "riddle.py as UTF-8"),
+    ],
+    ids=["number", "empty", "utf-16", "cp1252"],
+)
+def test_a_function_that_cannot_be_loaded_is_refused_at_the_start(author, content, cause):
+    author.file.write_bytes(content)
 
-    with pytest.raises(Unavailable, match="judge is not a function"):
+    with pytest.raises(Unavailable, match=cause):
         author.functions.check()
 
 
@@ -233,3 +253,40 @@ def test_a_mistyped_option_is_refused(options, reason, tmp_path, monkeypatch):
 
 def test_both_packages_offer_the_same_module():
     assert Path(PROJECT, "runners/judge.py").read_text() == Path(PROJECT, "runners/agent/judge.py").read_text()
+
+
+@pytest.mark.parametrize("name", ["RIDDLE.PY", "riddle.py.txt"])
+def test_a_judge_that_notepad_saved_is_loaded(author_with, tmp_path, name):
+    (tmp_path / name).write_text(RIDDLE, encoding="utf-8-sig", newline="\r\n")
+
+    assert author_with(target=f"{tmp_path / name}:judge").judge()["verdict"] == "Accepted"
+
+
+@pytest.mark.languages("c")
+def test_a_broken_compiler_is_not_the_teams_compilation_error(author_with, box):
+    author = author_with(box)
+    author.file.write_text(HEAD + COMPILING)
+    author.bench.toolchains.paths |= {"gcc": "/usr/bin/false"}
+
+    assert "this runner cannot compile" in author.judge(b"int")["failureReason"]
+    assert len(author.suspects) == 1
+
+
+@pytest.mark.languages("c")
+def test_a_crash_with_an_array_that_the_machine_refuses_gets_no_verdict(author_with, box, monkeypatch):
+    author = author_with(box)
+    author.file.write_text(HEAD + COMPILING.replace("stdin=", "memory_mib=1024, stdin="))
+    monkeypatch.setattr(refusals, "largest_request", lambda: 512 << 20)
+
+    with pytest.raises(OutOfRoom):
+        author.judge(b"char large[800 << 20]; int main() { return *(volatile int *)0; }")
+
+
+@pytest.mark.parametrize(("problem_type", "needs"), [("riddle@1", [{"c"}]), ("icpc@1", [])])
+def test_an_own_problem_waits_for_a_broken_language_also_if_the_team_named_it(problem_type, needs):
+    checkup = Mock(fault="", _needs={}, _compilers=Mock(broken={"c": "no cc1"}))
+    checkup._workshop.toolchains.languages = {}
+    claim = Claim("job", "token", 60, {"problemType": problem_type, "props": {"language": "c"}})
+
+    assert Checkup.is_to_blame(checkup, claim, {"c"})
+    assert list(checkup._needs.values()) == needs
