@@ -54,7 +54,7 @@ SELECT mine.pool, found.* FROM firsts mine, LATERAL (
     SELECT pace.runners, pace.took, pace.verdicts,
         (SELECT coalesce(sum(least(jobs, CASE WHEN is_burst THEN {MOST_OF_A_BURST} END)), 0)::int FROM teams) AS ahead,
         (SELECT count(*) FROM judging_job WHERE created_at > %(now)s - %(within)s AND attempt = 1
-            AND priority <= mine.priority AND lane_id IN (SELECT id FROM rivals)) AS arrivals,
+            AND priority <= mine.priority AND (lane_id IN (SELECT id FROM rivals)) IS TRUE) AS arrivals,
         (SELECT coalesce(extract(epoch FROM %(now)s - min(created_at)), 0)::float FROM heads WHERE attempt = 1) AS waited,
         ARRAY(SELECT DISTINCT lane_id FROM heads WHERE attempt = 1) AS lanes
     FROM pace) found

@@ -29,10 +29,12 @@ held AS (
 ), latest AS (
     SELECT d.claimed_at, d.ended_at FROM (
         SELECT j.id, j.fence FROM judging_job j
-        WHERE j.finished_at > (SELECT judge_now()) - interval '1 hour' AND j.state = 'completed' AND j.lane_id IN (SELECT id FROM rivals)
+        WHERE j.finished_at > (SELECT judge_now()) - interval '1 hour' AND j.state = 'completed'
+            -- IS TRUE makes the planner hash the lanes. It would otherwise read them again for each job.
+            AND (j.lane_id IN (SELECT id FROM rivals)) IS TRUE
             AND j.priority <> {Priority.JURY:d} AND j.lane_id NOT IN ({PRIVATE_LANES})
-        ORDER BY j.finished_at DESC LIMIT {LATEST_VERDICTS}) j
-    JOIN judging_delivery d ON d.job_id = j.id AND d.fence = j.fence
+        ORDER BY j.finished_at DESC LIMIT {LATEST_VERDICTS}) j,
+        LATERAL (SELECT claimed_at, ended_at FROM judging_delivery WHERE job_id = j.id AND fence = j.fence OFFSET 0) d
 ), lately AS (
     SELECT extract(epoch FROM sum(ended_at - greatest(claimed_at, since)))::float / {LATELY_SECONDS} AS runners
     FROM (SELECT judge_now() - interval '{LATELY_SECONDS} seconds' AS since OFFSET 0) s,
