@@ -5,6 +5,9 @@
 -- something in between: when one team sends two hundred at once, the others wait for one or two of them. Such numbers are
 -- not drawn from the sequence, because the others' numbers would grow with them.
 --
+-- No team passes a job twice. If the author's last submission went before older ones that still wait, this one goes behind the
+-- next round of those: the first `p_apart` numbers, in which each team has at most one job.
+--
 -- With p_apart 0 every job is served as it comes. `p_behind` is the highest number among the open jobs of the thread, whose
 -- jobs are always judged in the order in which they were opened.
 CREATE OR REPLACE FUNCTION judge_place(p_behind bigint, p_author uuid, p_apart integer) RETURNS bigint
@@ -12,6 +15,9 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     latest bigint;
     place bigint;
+    previous record;
+    round_from bigint;
+    round_end bigint;
 BEGIN
     IF p_apart > 0 THEN
         -- One submission of an author at a time, until it is committed: two at once would get the same number. The next
@@ -29,6 +35,23 @@ BEGIN
         SELECT greatest(latest + p_apart, q.last_value) INTO place FROM pg_sequences q
             WHERE q.schemaname = current_schema() AND q.sequencename = 'judging_place';
     END IF;
-    RETURN greatest(place, p_behind + 1);
+    IF p_apart > 0 THEN
+        SELECT s.number, j.priority, j.place, l.pools INTO previous
+            FROM (SELECT o.id, o.number FROM judging_submission o WHERE o.author = p_author OFFSET 0) s
+            JOIN judging_job j ON j.submission_id = s.id AND j.attempt = 1 JOIN judging_lane l ON l.id = j.lane_id
+            ORDER BY s.number DESC LIMIT 1;
+        round_from := greatest(previous.place, place - p_apart);
+        -- The limit bounds the cost behind many floods.
+        WITH passed AS (
+            SELECT t.head_place FROM (
+                SELECT o.head, o.head_place FROM judging_thread o
+                WHERE o.claimable AND o.head_priority = previous.priority AND o.head_place > round_from
+                    AND (SELECT l.pools FROM judging_lane l WHERE l.id = o.lane_id) && previous.pools
+                ORDER BY o.head_place LIMIT 200) t
+            WHERE (SELECT s.number FROM judging_job j JOIN judging_submission s ON s.id = j.submission_id
+                WHERE j.id = t.head) < previous.number)
+        SELECT max(head_place) INTO round_end FROM passed WHERE head_place < (SELECT min(head_place) FROM passed) + p_apart;
+    END IF;
+    RETURN greatest(place, round_end + 1, p_behind + 1);
 END
 $$;

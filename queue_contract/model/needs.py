@@ -86,7 +86,23 @@ class StoreWithNeeds(Store):
             place = max(max(earlier) + sent.rivals, self.last_place)
         else:
             place = self.last_place = self.last_place + 1
+        if job.attempt == 1 and sent.rivals and sent.author is not None:
+            place = self._behind_passed(job, place)
         return max([place, *(other.place + 1 for other in _other_open_jobs(job.thread, job))])
+
+    def _behind_passed(self, job: Entry, place: int) -> int:
+        """Move a place behind the next round of the older jobs that the author's last submission has passed."""
+        sent = self.submissions[job.submission]
+        firsts = [other for other in self.jobs.values() if other.attempt == 1 and other is not job]
+        own = [other for other in firsts if self.submissions[other.submission].author == sent.author]
+        if not own:
+            return place
+        last, order = own[-1], list(self.submissions)
+        older = order[: order.index(last.submission)]
+        heads = [self.head(thread) for thread in self.threads.values() if thread.lane.pools & last.thread.lane.pools]
+        places = [head.place for head in heads if head and head.priority == last.priority and head.submission in older]
+        passed = [other for other in places if other > max(last.place, place - sent.rivals)]
+        return max([place, *(other + 1 for other in passed if other < min(passed) + sent.rivals)])
 
     def _waits_first_of(self, job: Entry, author: Id | None) -> bool:
         """Return True if the job waits in the place that a submission of this author got when it was sent."""

@@ -70,3 +70,24 @@ def test_a_rejudge_goes_behind_what_waits_in_its_thread(hall, box_1):
 
     assert judged(box_1, 3) == [tries[1].job, tries[2].job, again]
     equal()
+
+
+@pytest.mark.parametrize("is_judged_first", [False, True])
+def test_a_team_that_sends_one_at_a_time_passes_each_waiting_job_once(hall, box_1, is_judged_first):
+    ada, bob = new_id(), new_id()
+    of_ada = [hall.submit(author=ada, rivals=12).job for _ in range(3)]
+    hall.submit(author=bob, rivals=12)
+
+    order = ""
+    for _ in range(6):
+        job = claimed(box_1)
+        order += "A" if job.row.id in of_ada else "B"
+        if is_judged_first:
+            report(job)
+        if order.endswith("B"):
+            hall.submit(author=bob, rivals=12)
+        if not is_judged_first:
+            report(job)
+
+    assert order == "ABABAB"
+    equal()
