@@ -41,13 +41,13 @@ class PriorityForm(ReasonForm):
     )
     field_order = ("priority", "reason")
 
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.initial["priority"] = int(getattr(self.obj, "priority", Priority.CONTEST))
+
 
 class PriorityOfManyForm(PriorityForm):
     """The same of many: `obj` is the jobs, or their ids."""
-
-    def __init__(self, *args: Any, **kwargs: Any) -> None:
-        super().__init__(*args, **kwargs)
-        self.initial["priority"] = int(Priority.CONTEST)
 
     def clean(self) -> dict[str, Any]:
         if not self.obj:

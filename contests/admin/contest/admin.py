@@ -36,15 +36,17 @@ from contests.models import Activity
 from contests.models.contest_api import postponed
 from contests.models.options import is_class
 from contests.pools import reservation, routing
+from contests.pools.priority import prioritise_contest
 from contests.schedule import prepare, store
 from contests.site.wording import worded
 from contests.standings.compute import MINUTE
 from contests.submissions.erase import reset_rehearsal
+from judging.admin.priorities import PriorityForm
 from judging.models import Lane
 from judging.text import many
 from runners.models import pools_of
 
-ADVANCED_ACTIONS = {"retag", "reserve", "give_back", "reset"}
+ADVANCED_ACTIONS = {"retag", "prioritise", "reserve", "give_back", "reset"}
 """The actions that a contest's own pages do not offer, so that its form under Advanced does."""
 
 
@@ -114,6 +116,7 @@ class ActivityAdmin(PoolFieldsMixin, BaseAdmin):
         "reveal",
         "make_public",
         "retag",
+        "prioritise",
         "reserve",
         "give_back",
         "reset",
@@ -176,6 +179,21 @@ class ActivityAdmin(PoolFieldsMixin, BaseAdmin):
     def retag(self, request: HttpRequest, contest: Activity, form: RetagContestForm) -> str:
         kept = routing.retag_activity(contest.id, pools=form.cleaned_data["tags"])
         return f"{contest.title} is judged in {', '.join(pools_of(kept))} now."
+
+    @dialog_action(
+        description="Change priority",
+        permissions=["contests.retag_activity"],
+        help_text="Runners take all waiting jobs of a higher priority first. The $contest's waiting jobs follow at once.",
+        form_submit_text="Change it",
+        form_class=PriorityForm,
+        site_wide=True,
+        is_available=lambda contest: not contest.original,
+        atomic=False,
+    )
+    def prioritise(self, request: HttpRequest, contest: Activity, form: PriorityForm) -> str:
+        priority = form.cleaned_data["priority"]
+        prioritise_contest(contest, priority, by=actor(request), reason=form.cleaned_data["reason"])
+        return f"{contest.title} has the priority {priority.name.lower()} now."
 
     @dialog_action(
         description="Reserve runners",

@@ -47,7 +47,7 @@ class ActivityForm(PlannedForm):
         help_texts = {
             "slug": "The word in the contest's addresses, and its name in the API.",
             "pools": "Runners of these pools judge it. Empty: those of the pool default.",
-            "priority": "What has a higher priority is judged first. It stays once the contest has problems.",
+            "priority": "What has a higher priority is judged first. Once the contest has problems, use Change priority.",
             "grain": "It stays once the contest has problems.",
         }
 

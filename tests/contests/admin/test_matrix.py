@@ -136,6 +136,7 @@ ACTS = {
         "publish": "AC",
         "retag": "AC",
         "reserve": "AC",
+        "prioritise": "AC",
         "give_back": "AC",
         "reset": "A",
         "remove": "AC",

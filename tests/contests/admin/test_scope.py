@@ -228,7 +228,7 @@ def test_what_is_made_belongs_to_us_and_uses_only_ours(houses):
     assert "theirs" not in words(foreign)
 
 
-@pytest.mark.parametrize("act", ["retag", "reserve", "give-back"])
+@pytest.mark.parametrize("act", ["retag", "prioritise", "reserve", "give-back"])
 def test_machines_are_not_for_an_operator_of_one_organization(houses, act):
     ours, _ = houses
     client = ours.account("contest operator")

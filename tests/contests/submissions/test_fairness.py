@@ -8,12 +8,14 @@ from django.contrib.auth.models import User
 from config.shared.database import database_now
 from contests.models import Activity, Grain, Participant
 from judging import queue
-from judging.models import StoredFile, Submission
+from judging.models import Job, StoredFile, Submission
 from judging.queue import ClaimedJob, Report
+from judging.rules.states import Priority
 from runners.models import Runner
 from tests import factories
 from tests.support.contests import Contest, at_once, participant, program, send
 from tests.support.ledger import equal
+from tests.support.open_forms import OpenForm
 
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
 
@@ -109,4 +111,18 @@ def test_teams_that_send_several_each_take_turns(contest, student, rival):
         send(client, contest)
 
     assert judged_order() == ["student", "rival"] * 3
+    equal()
+
+
+def test_an_operator_changes_a_contests_priority_while_its_jobs_wait(contest, student):
+    operator = factories.logged_in(factories.UserFactory(superuser=True))
+    send(student, contest)
+    other = factories.submission()
+    activity = Participant.objects.get(name="student").activity_id
+
+    assert OpenForm(operator, f"/admin/contests/activity/{activity}/prioritise/").send(priority="2")
+    send(student, contest)
+
+    assert factories.claimed(factories.box()).row.id == other.job
+    assert [job.priority for job in Job.objects.exclude(id=other.job)] == [Priority.PRACTICE] * 2
     equal()

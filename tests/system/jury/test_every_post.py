@@ -183,6 +183,7 @@ def _runners(jury: Operating) -> None:
     jury.send("runners_runner_resize_fleet", fleet, max_members="3")
     jury.send("contests_activity_reserve", jury.contest, runners=first.id, anyway="on")
     jury.send("contests_activity_give_back", jury.contest)
+    jury.send("contests_activity_prioritise", jury.contest, priority="0")
     jury.send("runners_pool_add", name="hall")
     pool = Pool.objects.get(name="hall")
     jury.send("runners_pool_change", pool, query="?edit")

@@ -1,0 +1,30 @@
+"""Give a contest another priority, with the jobs that it has open."""
+
+from contextlib import suppress
+
+from contests.models import Activity
+from judging import queue
+from judging.errors import JobStateWrong, MalformedRequest, NotFound
+from judging.models import Job, Lane
+from judging.rules.states import OPEN, Priority
+from judging.transactions import one_transaction
+
+
+def prioritise_contest(contest: Activity, priority: Priority, *, by: str, reason: str) -> None:
+    """Jobs with a priority of their own keep it. Raises MalformedRequest for a copy for practice."""
+    if contest.original:
+        raise MalformedRequest("A copy for practice keeps its priority.")
+    lanes = Lane.objects.filter(assignment__round__activity=contest)
+    jobs = Job.objects.filter(lane__in=lanes, state__in=OPEN, priority=contest.priority, urgent=False, submission__late=False)
+
+    def move_jobs() -> None:
+        for job in jobs.order_by("place").values_list("id", flat=True):
+            with suppress(JobStateWrong, NotFound):
+                queue.prioritise(job, priority, by=by, reason=reason)
+
+    # First, so that a repeat finishes what a crash has cut off. Then again, for the jobs that came meanwhile.
+    move_jobs()
+    with one_transaction():
+        Activity.objects.filter(id=contest.id).update(priority=priority)
+        lanes.update(priority=priority)
+    move_jobs()
