@@ -3,6 +3,7 @@
 from collections import defaultdict
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
+from typing import Any
 from uuid import UUID
 
 from django.db import connection
@@ -116,7 +117,8 @@ def backlogs(now: datetime) -> dict[str, Backlog]:
         cursor.execute(_WAITING)
         found.update({pool: Backlog(jobs, since) for pool, jobs, since in cursor.fetchall()})
         if found:
-            cursor.execute(_ESTIMATES, silence_limits() | {"now": now, "within": ARRIVALS_WITHIN})
+            times: dict[str, Any] = {"now": now, "within": ARRIVALS_WITHIN}
+            cursor.execute(_ESTIMATES, times | silence_limits())
             for pool, *numbers in cursor.fetchall():
                 estimate = Estimate(*numbers)
                 if not estimate.ahead or (estimate.runners and estimate.took):

@@ -122,7 +122,7 @@ def of_work(survey: Survey) -> list[Alert]:
     for gap in gaps:
         gaps_by_lane[gap.work.lane].append(gap)
 
-    behind = list(behind_alerts(survey))
+    behind = list(behind_alerts(survey)) if heaps else []
     lanes_behind = {lane for alert in behind for lane in alert.concerns}
     waiting: Counter[Gap] = Counter()
     others = []

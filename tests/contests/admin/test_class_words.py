@@ -87,10 +87,10 @@ def test_judging_is_folded_in_a_class_while_a_runner_can_judge_it(cup, client):
     assert texts(client.get("/admin/contest/cup/"), is_open) == []
 
 
-def test_a_contest_s_name_switches_once_there_is_a_class(cup, client):
+def test_a_contest_s_name_switches_and_classes_come_first(cup, client):
     club = ActivityFactory(slug="club")
     address = f"/admin/contest/{club.slug}/"
-    assert attributes(client.get(address), ".az-switch a", "href") == []
+    assert attributes(client.get(address), ".az-switch a", "href")[0] == address
 
     as_class(cup)
 

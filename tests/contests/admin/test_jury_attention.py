@@ -108,7 +108,7 @@ def test_what_a_machine_judges_for_others_is_not_told(cup, jury, clock):
     Runner.objects.filter(id=box.id).update(name="judge-04", last_seen_at=clock.now())
     factories.claimed(box)
 
-    assert "judge-04 judging" in words(jury.get(OVERVIEW))
+    assert "judge-04 busy" in words(jury.get(OVERVIEW))
 
 
 def test_a_rejudging_on_hold_waits_for_a_decision(cup, jury):

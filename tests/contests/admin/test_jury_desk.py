@@ -233,7 +233,7 @@ def test_a_machine_that_came_back_with_a_new_key_is_not_lost(cup, jury, clock):
 
     overview = words(jury.get("/admin/contest/cup/"))
     assert overview.count("judge-04") == 1
-    assert "silent" not in overview
+    assert "away" not in overview
 
     same_as_old = Runner.objects.values("name", "product", "registered_at", "last_seen_at").get(id=old.id)
     Runner.objects.filter(id=factories.box().id).update(**same_as_old)

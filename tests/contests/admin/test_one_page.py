@@ -99,9 +99,8 @@ def test_a_rejudging_of_two_contests_tells_one_organizer_nothing_of_the_other(ho
     assert page_of(theirs.submission) not in links(limited)
 
 
-@pytest.mark.parametrize("word", ["runner", "pool"])
-def test_machines_are_reserved_one_click_from_the_side_bar(client, word):
-    (address,) = links(client.get(CONTEST + "teams/"), f"{word.title()}s")
+def test_machines_are_reserved_one_click_from_the_side_bar(client):
+    (address,) = links(client.get(CONTEST + "teams/"), "Settings")
 
     assert links(client.get(address), "Reserve runners")
 

@@ -9,8 +9,10 @@ from django.urls import reverse
 from django.utils import timezone
 
 from judging import queue
+from judging.errors import Refusal
 from judging.models import Delivery, Job, LeaseToken, LedgerRecord
 from tests import factories
+from tests.support.queue import renew, report
 from tests.support.reading import elements, links, told, words
 
 pytestmark = [pytest.mark.django_db, pytest.mark.slow]
@@ -328,3 +330,19 @@ def test_the_pages_of_a_job_and_its_lease_explain_every_column(client):
     assert LeaseToken is Delivery
     for model, page in pages.items():
         assert [field.name for field in model._meta.concrete_fields if not field.help_text or field.help_text not in page] == []
+
+
+def test_renewals_are_one_line_and_a_lease_has_its_number(client, clock):
+    factories.submission()
+    job = factories.claimed(factories.box())
+    for _ in range(3):
+        clock.forward(seconds=200)
+        renew(job)
+    act(client, job.row.id, "give-back")
+    with pytest.raises(Refusal):
+        report(job)
+
+    page = page_of(client, job.row.id)
+
+    assert page.count("was renewed") == page.count("was renewed 3 times") == 1
+    assert "under lease 1:" in page

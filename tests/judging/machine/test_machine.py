@@ -9,6 +9,7 @@ from hypothesis.internal.conjecture.engine import ConjectureRunner
 from hypothesis.stateful import run_state_machine_as_test
 
 from tests.judging.machine.needs_rules import NeedsMachine
+from tests.judging.machine.progress import judge
 from tests.judging.machine.rules import QueueMachine
 from tests.judging.machine.twins import Twins
 
@@ -98,3 +99,17 @@ def test_both_cancel_a_run_past_its_limit_whoever_speaks_under_its_token(still_c
 
     twins.compare()
     assert twins.do("job", held.job).state == "cancelled"
+
+
+@pytest.mark.exhaustive
+def test_both_give_teams_the_same_turns(still_clock):
+    twins, chance = Twins(still_clock), random.Random(1)
+    lane, runner = twins.make("lane"), twins.make("runner")
+    teams = [twins.make("unknown") for _ in range(3)]
+    for _ in range(100):
+        if chance.random() < 0.55:
+            twins.do("submit", lane, author=chance.choices(teams, [4, 1, 1])[0], rivals=8)
+        elif delivery := twins.do("claim", runner):
+            judge(twins, delivery)
+
+    twins.compare()
