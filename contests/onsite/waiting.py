@@ -24,9 +24,10 @@ def matters(contest: Activity, now: datetime) -> Iterator[Matter]:
     if has_ended(contest, at=now):
         return
     address = reverse("jury_balloons", args=[contest.slug])
-    won = balloons.waiting(contest, now=now)
+    has_seats = Participant.objects.filter(activity=contest).exclude(seat="").exists()
+    won = balloons.waiting(contest, now=now) if has_seats else []
     waits = board_of(contest, EVERYTHING, now=now).played(now) - min(won) if won else timedelta()
-    if waits >= LONG and Participant.objects.filter(activity=contest).exclude(seat="").exists():
+    if waits >= LONG:
         bold, rest = _oldest(len(won), "balloon", waits)
         yield Matter("balloons", bold, rest, "Open balloons", address, red=False, icon="celebration")
     paper = printing.printouts_of(contest).filter(delivered_at=None)

@@ -2,6 +2,7 @@
 
 from collections import defaultdict
 from collections.abc import Iterable, Mapping
+from typing import TypeVar
 from uuid import UUID
 
 from django.db.models import Case, TextField, When
@@ -11,6 +12,8 @@ from contests.models import ContestSubmission, SubmissionKind
 from contests.models.submissions import ContestSubmissionQuerySet
 from contests.problems.earlier_limits import judged_with_other_limit
 from judging.models import Lane, ProblemVersion, present_versions
+
+Key = TypeVar("Key")
 
 JUDGING_KEY = Case(
     When(image=None, then=Coalesce("origin__judges_like", "package__sha256")),
@@ -51,7 +54,7 @@ def outdated_among(submissions: Iterable[ContestSubmission], present: Mapping[UU
     return with_other_tests(pairs) | judged_with_other_limit(judged, present)
 
 
-def with_other_tests(pairs: Mapping[UUID, tuple[UUID, UUID]]) -> set[UUID]:
+def with_other_tests(pairs: Mapping[Key, tuple[UUID, UUID]]) -> set[Key]:
     """Return the keys whose two versions do not judge alike."""
     differing = {version for then, now in pairs.values() if then != now for version in (then, now)}
     keys = dict(ProblemVersion.objects.filter(id__in=differing).values_list("id", JUDGING_KEY)) if differing else {}

@@ -6,12 +6,13 @@ from django.http import HttpRequest, HttpResponse
 
 from contests.access import EVERYTHING, Role, access_to
 from contests.admin.shared.page import contest_page, shown
-from contests.problems.same_judging import outdated_cells
+from contests.admin.shared.replaced import outdated_of
 from contests.scoreboard.board import Balloon, Board, board_of
 from contests.site.board_pages import group_of, page_of, query_for
 from contests.site.cells import jury_rows
 from contests.site.scoreboard import confirmed, is_provisional
 from contests.site.viewer import Viewer
+from judging.models import Lane, Submission, present_versions
 
 
 @contest_page("judging.view_submission")
@@ -33,10 +34,12 @@ def page(request: HttpRequest, viewer: Viewer) -> HttpResponse:
 def _outdated(viewer: Viewer, board: Board, positions: Iterable[int]) -> list[tuple[Balloon, list[str]]]:
     """Return the problems for which some of these rows have verdicts from replaced tests, each with the teams' names."""
     teams = [board.rows.unplaced(position).team for position in positions]
-    cells = outdated_cells(viewer.contest.submissions.filter(team__in=[team.id for team in teams]))  # type: ignore[misc]
+    present = present_versions(Lane.objects.filter(assignment__round__activity=viewer.contest))
+    of_teams = Submission.objects.filter(author__in=[team.id for team in teams])
+    cells = {(str(sent.team_id), str(sent.lane_id)) for sent in outdated_of(of_teams, present)}
     found = []
     for balloon in board.balloons:
-        names = [team.name for team in teams if balloon.id in cells.get(team.id, ())]
+        names = [team.name for team in teams if (team.id, balloon.id) in cells]
         if names:
             found.append((balloon, names))
     return found

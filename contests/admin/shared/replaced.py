@@ -1,40 +1,60 @@
-"""Count the outdated verdicts without an open job or a live rejudging, for a polled page."""
+"""Find the outdated verdicts for a polled page, which cannot afford to read all verdicts."""
 
 from collections import Counter
 from collections.abc import Mapping
 from uuid import UUID
 
-from django.db.models import Exists, OuterRef, Q, Subquery
+from django.db.models import Exists, Max, OuterRef, Q, QuerySet
 
 from contests.models import ContestSubmission
 from contests.problems.earlier_limits import CHANGES
-from contests.problems.same_judging import outdated_in
-from judging.models import ItemState, Job, ProblemVersion, RejudgingItem, Submission, facts_of
+from contests.problems.same_judging import outdated_in, with_other_tests
+from judging.models import ItemState, Job, ProblemVersion, RejudgingItem, Submission
 from judging.rejudging.start import LIVE
 from judging.rules.states import OPEN
 
+Present = Mapping[UUID, ProblemVersion]
+"""The version that judges each lane now."""
 
-def awaiting_rejudge(present: Mapping[UUID, ProblemVersion]) -> Counter[UUID]:
-    """Count them by lane, given each lane's version. One query if no problem has changed."""
-    if not present:
-        return Counter()
-    jobs = Job.objects.filter(submission=OuterRef("id"))
-    # Finding a verdict is costly, so only submissions that have seen a change are asked for it.
-    saw_change = Q(Exists(jobs.exclude(version=OuterRef("version"))))
-    for lane, version in present.items():
-        changes = CHANGES.filter(thread=lane)
-        facts = facts_of(version)
-        if not (facts and facts.limits.time_ms):
-            # Without a time limit, nothing was judged.
-            changes = changes.exclude(data__was=None)
-        configured_at = Subquery(changes.order_by("-n").values("at")[:1])
-        saw_change |= Q(lane=lane) & (~Q(version=version) | Q(created_at__lte=configured_at))
+
+def awaiting_rejudge(present: Present) -> Counter[UUID]:
+    """Count by lane those without an open job or a live rejudging."""
+    open_jobs = Job.objects.filter(submission=OuterRef("id"), state__in=OPEN)
     items = RejudgingItem.objects.filter(submission=OuterRef("id"), rejudging__state__in=LIVE)
     idle = Submission.objects.filter(
-        saw_change,
-        ~Exists(jobs.filter(state__in=OPEN)),
+        ~Exists(open_jobs),
         ~Exists(items.exclude(state=ItemState.SKIPPED)),
-        lane__in=list(present),
     )
-    outdated = outdated_in(ContestSubmission.objects.among(idle.values("id")), present)
-    return Counter(sent.lane_id for sent in outdated)
+    return Counter(sent.lane_id for sent in outdated_of(idle, present))
+
+
+def outdated_of(submissions: QuerySet[Submission], present: Present) -> list[ContestSubmission]:
+    """Return those whose verdict is outdated. Only those that saw a change are asked for it."""
+    saw_change = _saw_other_tests(present) | _saw_other_configuration(present)
+    if not saw_change:
+        return []
+    suspects = submissions.filter(saw_change).values("id")
+    return outdated_in(ContestSubmission.objects.among(suspects), present)
+
+
+def _saw_other_tests(present: Present) -> Q:
+    lanes = list(present)
+    of_jobs = Job.objects.filter(lane__in=lanes).order_by().values_list("lane", "version")
+    # An earlier release may have pruned a submission's job.
+    as_sent = Submission.objects.filter(lane__in=lanes).order_by().values_list("lane", "version")
+    used = of_jobs.distinct().union(as_sent.distinct())
+    pairs = {(lane, version): (version, present[lane].id) for lane, version in used}
+
+    found = Q()
+    for lane, version in with_other_tests(pairs):
+        judged = Job.objects.filter(lane=lane, version=version).values("submission")
+        found |= Q(lane=lane) & (Q(version=version) | Q(id__in=judged))
+    return found
+
+
+def _saw_other_configuration(present: Present) -> Q:
+    changes = CHANGES.filter(thread__in=list(present))
+    found = Q()
+    for lane, changed_at in changes.values_list("thread").annotate(Max("at")):
+        found |= Q(lane=lane, created_at__lte=changed_at)
+    return found
