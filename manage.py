@@ -40,13 +40,13 @@ def main() -> None:
 def selects_long_tests(argument: str) -> bool:
     """Return True if this argument replaces the choice of the quick tests. A named file runs whole."""
     is_file = argument.partition("::")[0].endswith(".py")
-    return is_file or argument.startswith(("--all", "-m", "--random-order"))
+    return is_file or argument.startswith(("--all", "--level", "-m", "--random-order"))
 
 
 def run_tests(arguments: list[str]) -> int:
     """Run pytest instead of Django's runner and return its exit code. Paths are relative to the project.
 
-    Without a path the whole suite runs, on all processors. `--all` adds the long tests.
+    Without a path the whole suite runs, on up to eight processors. `--all` adds the long tests.
     """
     import pytest
 
@@ -55,7 +55,9 @@ def run_tests(arguments: list[str]) -> int:
     os.environ.pop("PYTHONDONTWRITEBYTECODE", None)
     sys.dont_write_bytecode = False
     if not any(Path(argument.partition("::")[0]).exists() for argument in arguments):
-        arguments = ["-n", "logical", "--dist", "loadfile", "--no-loadscope-reorder", *arguments]
+        # Each process takes some 350 MB, and several connections to the database.
+        processes = ["-n", "logical", "--maxprocesses", "8"]
+        arguments = [*processes, "--dist", "loadfile", "--no-loadscope-reorder", *arguments]
     return int(pytest.main(arguments))
 
 

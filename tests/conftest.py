@@ -21,9 +21,8 @@ from config.shared.apps import load_pages_and_hooks
 from config.shared.registry import COMPANIONS
 from tests.support import needs, own_site
 from tests.support.emptying import empty_tables
-from tests.support.once import Once
+from tests.support.levels import is_quick_run
 from tests.support.progress import Progress
-from tests.support.selection import is_quick_run
 from tests.support.template_database import template
 
 pytest_plugins = ["tests.fixtures"]
@@ -81,17 +80,11 @@ def _wait_as_a_command(**_: object) -> None:
 request_finished.connect(_wait_as_a_command)
 
 
-def pytest_addoption(parser):
-    parser.addoption("--once", metavar="FILE", help=Once.__doc__)
-
-
 @pytest.hookimpl(trylast=True)  # the terminal must be there
 def pytest_configure(config: pytest.Config) -> None:
     """Show progress where pytest does not, and try fewer random values unless the long tests were asked for."""
     if config.getoption("numprocesses", None) and config.option.verbose <= 0:
         config.pluginmanager.register(Progress(config.pluginmanager.getplugin("terminalreporter")))
-    if path := config.getoption("once"):
-        config.pluginmanager.register(Once(path, writes=not hasattr(config, "workerinput")))
     # Nothing is said of speed: the machine may be busy.
     slow = [hypothesis.HealthCheck.too_slow]
     examples = 20 if is_quick_run(config) else 100

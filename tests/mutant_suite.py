@@ -25,7 +25,7 @@ SUITE = [
     "tests/system/kill",
 ]
 """The quick and telling ones first: most are noticed by the contract, and the kill tests take longest."""
-USUAL = "not (server or box or exhaustive)"
+USUAL = ["--level=quick", "--level=gate"]
 SECONDS = 1800
 """For one run of the suite, which takes several minutes on an idle machine."""
 LIBRARIES = [
@@ -77,10 +77,10 @@ class Suite:
 
     @cached_property
     def _slow(self) -> list[str]:
-        return self._collected(f"not ({USUAL})")
+        return self._collected(["--level=exhaustive"])
 
-    def _collected(self, marks: str) -> list[str]:
-        _, printed = self._pytest([*SUITE, "--collect-only", "-m", marks])
+    def _collected(self, levels: list[str]) -> list[str]:
+        _, printed = self._pytest([*SUITE, "--collect-only", *levels])
         return [line for line in printed.splitlines() if "::" in line]
 
     def likely(self, rule: str) -> list[str]:
@@ -107,8 +107,8 @@ class Suite:
         """
         within = planted.digest if planted is not None and planted.in_database else ""
         database = ["--reuse-db"] if self._database == within else ["--reuse-db", "--create-db"]
-        marks = USUAL if tests is SUITE else ""
-        code, printed = self._pytest([*tests, *database, "-m", marks])
+        levels = USUAL if tests is SUITE else ["--all"]
+        code, printed = self._pytest([*tests, *database, *levels])
         self._database = within if code in {0, 1, FEWER} else None
         return code, printed
 

@@ -1,4 +1,4 @@
-"""Read a contest's times, and save a change to them. No other code writes times: tests/contests/schedule/test_one_writer.py checks that."""
+"""Read a contest's times, and save a change to them. No other code writes times: tests/system/sources/test_one_writer.py checks that."""
 
 from collections.abc import Iterable
 from contextlib import suppress

@@ -18,7 +18,7 @@ from tests.benchmarks.size import SMALL
 PROJECT = Path(__file__).resolve().parents[2]
 DATABASES = "SELECT count(*) FROM pg_database WHERE datname = %s"
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.exhaustive
 
 
 def environment():
@@ -49,8 +49,6 @@ def databases_left(pid):
         return count
 
 
-@pytest.mark.exhaustive
-@pytest.mark.server
 @pytest.mark.timeout(600)
 def test_an_old_name_runs_its_successor_which_loses_no_work_and_leaves_no_database(tmp_path):
     done = bench("retag", "--small", "--json", str(tmp_path / "figures.json"))
@@ -67,8 +65,6 @@ def test_an_old_name_runs_its_successor_which_loses_no_work_and_leaves_no_databa
     assert databases_left(done.pid) == 0
 
 
-@pytest.mark.exhaustive
-@pytest.mark.server
 @pytest.mark.timeout(600)
 def test_in_the_last_hour_every_verdict_reaches_the_scoreboard(tmp_path):
     done = bench("last-hour", "--small", "--json", str(tmp_path / "figures.json"))
@@ -79,8 +75,6 @@ def test_in_the_last_hour_every_verdict_reaches_the_scoreboard(tmp_path):
     assert hour["wrong answers and lost streams"]["ratio"] == hour["verdicts that an open scoreboard lacks"]["ratio"] == 0
 
 
-@pytest.mark.exhaustive
-@pytest.mark.server
 @pytest.mark.timeout(600)
 def test_every_problem_of_the_measured_drops_is_imported(tmp_path):
     done = bench("imports", "--small", "--json", str(tmp_path / "figures.json"))
@@ -91,7 +85,6 @@ def test_every_problem_of_the_measured_drops_is_imported(tmp_path):
     assert [figure["most"] for figure in figures] == [2, 2, None, 12, 1.5]
 
 
-@pytest.mark.exhaustive
 def test_a_benchmark_that_fails_leaves_nothing_either():
     failing = (
         "import django; django.setup()\n"
@@ -106,7 +99,6 @@ def test_a_benchmark_that_fails_leaves_nothing_either():
     assert databases_left(done.pid) == 0
 
 
-@pytest.mark.exhaustive
 @pytest.mark.languages("python3")
 def test_judging_is_measured_against_bare_with_its_parts(monkeypatch):
     monkeypatch.setattr(verdicts, "WORKLOADS", [work for work in verdicts.WORKLOADS if work.language == "python3"])
@@ -118,8 +110,6 @@ def test_judging_is_measured_against_bare_with_its_parts(monkeypatch):
     assert all(part in figure.note for part in ("compiling", "runs", "the runner itself", "bare compiling"))
 
 
-@pytest.mark.exhaustive
-@pytest.mark.slow
 @pytest.mark.languages("python3")
 def test_the_mix_weighs_the_times_by_their_shares(monkeypatch):
     python = next(work for work in verdicts.WORKLOADS if work.language == "python3")
@@ -131,8 +121,6 @@ def test_the_mix_weighs_the_times_by_their_shares(monkeypatch):
     assert mix.ratio == pytest.approx((rare.ours.median + 3 * usual.ours.median) / (rare.floor.median + 3 * usual.floor.median))
 
 
-@pytest.mark.exhaustive
-@pytest.mark.server
 def test_a_role_that_may_not_create_a_database_is_told_so_in_a_line():
     with psycopg.connect(os.environ["DATABASE_URL"], autocommit=True) as server:
         server.execute("CREATE ROLE bench_guest LOGIN")
@@ -145,8 +133,6 @@ def test_a_role_that_may_not_create_a_database_is_told_so_in_a_line():
     assert done.stderr.strip() == "CommandError: claims could not be measured: permission denied to create database"
 
 
-@pytest.mark.exhaustive
-@pytest.mark.server
 def test_an_unknown_scenario_is_named_and_refused():
     done = bench("speed")
 

@@ -9,7 +9,7 @@ from judging.models import Maintenance
 from judging.notify import Everyone, Work, attach
 from tests.factories import submission, work
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.quick]
 
 
 @pytest.fixture

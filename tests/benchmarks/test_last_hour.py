@@ -3,11 +3,8 @@
 import asyncio
 import zlib
 
-import pytest
-
 from tests.benchmarks import last_hour
 
-pytestmark = pytest.mark.slow
 REFUSAL = b"HTTP/1.1 503 Service Unavailable\r\ncontent-length: 0\r\n\r\n"
 EVENT = zlib.compress(b'event: ping\ndata: {"spread": 1}\n\n', wbits=-zlib.MAX_WBITS)
 STREAM = b"HTTP/1.1 200 OK\r\n\r\n%x\r\n%b\r\n" % (len(EVENT), EVENT)

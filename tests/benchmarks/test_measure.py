@@ -4,6 +4,8 @@ import pytest
 
 from tests.benchmarks.measure import Figure, Spread, at_once, in_turn, percentile, ratio
 
+pytestmark = pytest.mark.quick
+
 
 def figure(ratio, **target):
     """A figure with this ratio."""

@@ -22,7 +22,7 @@ LARGE = ["judging_thread", "judging_job", "judging_submission", "judging_submiss
 # Plans are made for these calls of a connection, and kept from then on.
 PLANNED = 8
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
+pytestmark = pytest.mark.django_db(transaction=True)
 
 
 def run(statement, *values):

@@ -8,7 +8,7 @@ from judging import queue
 from judging.queue import Report
 from tests.factories import box, claimed, submission
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.quick]
 
 
 @pytest.fixture

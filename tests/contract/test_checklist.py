@@ -3,14 +3,11 @@
 import re
 from pathlib import Path
 
-import pytest
-
 PROJECT = Path(__file__).resolve().parents[2]
 ROWS = 13
 """As many as the contract's list has."""
 
 
-@pytest.mark.slow
 def test_every_race_has_its_tests():
     section = (PROJECT / "docs/develop/queue-contract.md").read_text().partition("## Races\n")[2].partition("\n## ")[0]
     rows = [line for line in section.splitlines() if line.startswith("| ")][1:]

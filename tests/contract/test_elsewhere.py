@@ -5,8 +5,6 @@ import subprocess
 import sys
 from pathlib import Path
 
-import pytest
-
 PROJECT = Path(__file__).resolve().parents[2]
 THEIRS = """
 import pytest
@@ -22,7 +20,6 @@ class TestTheirStore(QueueContract):
 """
 
 
-@pytest.mark.slow
 def test_another_project_runs_it_from_its_own_tests(tmp_path):
     folder = tmp_path / "tests"
     folder.mkdir()

@@ -15,8 +15,6 @@ from queue_contract.cases.returning import Returning
 from queue_contract.cases.submitting import Submitting
 from queue_contract.model import Model, ModelWithNeeds
 
-pytestmark = pytest.mark.slow
-
 
 class TestModel(QueueContract):
     """No database."""

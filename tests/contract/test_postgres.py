@@ -9,17 +9,25 @@ from tests.contract.postgres import PostgresStore
 from tests.contract.postgres_channel import PostgresChannelStore
 from tests.contract.postgres_needs import PostgresNeedsStore
 
+CLOSE_TO_A_DEADLINE = {
+    "test_a_runner_that_never_responds_keeps_its_job_until_the_deadline_it_was_told",
+    "test_a_renewed_lease_is_not_taken_at_its_first_deadline",
+}
+"""These act seconds before a lease ends. With a running clock, a slow machine comes too late."""
 
+
+@pytest.mark.quick
 class TestPostgres(QueueContract):
     """The verbs of judging.queue on the test database, its clock moved by the fixture."""
 
     @pytest.fixture
-    def store(self, clock):
+    def store(self, clock, request):
+        if request.function.__name__ in CLOSE_TO_A_DEADLINE:
+            request.getfixturevalue("still_clock")
         yield PostgresStore(clock)
         _is_explained()
 
 
-@pytest.mark.slow
 class TestPostgresOnTheChannel(ChannelContract):
     """The second part."""
 
@@ -29,7 +37,6 @@ class TestPostgresOnTheChannel(ChannelContract):
         _is_explained()
 
 
-@pytest.mark.slow
 class TestPostgresWithNeeds(NeedsContract):
     """The third part."""
 

@@ -3,7 +3,11 @@
 import time
 import uuid
 
+import pytest
+
 from runners import keys
+
+pytestmark = pytest.mark.quick
 
 
 def test_an_id_begins_with_its_time(monkeypatch):

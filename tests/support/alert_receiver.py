@@ -36,6 +36,10 @@ class Handler(BaseHTTPRequestHandler):
 
 @contextmanager
 def receiving():
+    import apprise
+
+    # Loading its plugins can take a slow machine longer than a message may.
+    apprise.Apprise.instantiate("json://localhost")
     receiver = AlertReceiver()
     threading.Thread(target=receiver.server.serve_forever, args=[0.02], daemon=True).start()
     try:

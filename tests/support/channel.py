@@ -25,7 +25,7 @@ from judging.models import Job, Thread
 from judging.rules.job import JobRow
 from tests import factories
 from tests.support.locks import until_waiting
-from tests.support.patience import until
+from tests.support.patience import ANSWER_SECONDS, until
 
 OPERATOR = "user:1"
 ACCEPTED = [{"exit_code": 0, "stdout": '{"verdict": "Accepted", "score": 100, "maxScore": 100}'}]
@@ -134,7 +134,14 @@ class Hall:
 
     def connect(self, runner: UUID, *, named=None, key=None) -> Wire:
         headers = {"Authorization": f"Bearer {key or self.keys[runner]}"}
-        line = connect(self.served.url(named or runner), additional_headers=headers, max_size=None, ping_interval=None, close_timeout=1)
+        line = connect(
+            self.served.url(named or runner),
+            additional_headers=headers,
+            max_size=None,
+            ping_interval=None,
+            open_timeout=ANSWER_SECONDS,
+            close_timeout=1,
+        )
         return Wire(self.lines.enter_context(line))
 
     def submit(self, **more) -> UUID:

@@ -2,7 +2,6 @@
 
 import io
 import json
-import re
 import zipfile
 
 from django.http import QueryDict
@@ -12,7 +11,7 @@ from contests.contest_api.queries import TYPES
 from contests.site.live.subscription import READER, PageKind, Subscription
 from contests.site.live.watch import ContestWatch
 from judging.api.base import PeopleViewSet
-from tests.support.routes import routes_below
+from tests.support.routes import filled, routes_below
 
 NAMES = {"slug": "cup", "letter": "A", "problem": "A", "number": 1, "comment": 1, "name": "a.png"}
 
@@ -45,8 +44,7 @@ def _is_of_contests(route) -> bool:
 
 
 def _filled(routes: list[str], sent, ids: dict) -> list[str]:
-    given = NAMES | ids
-    return [re.sub(r"<\w+:(\w+)>", lambda name: str(given.get(name[1], sent.id)), route) for route in routes]
+    return [filled(route, NAMES | ids, otherwise=sent.id) for route in routes]
 
 
 def unpacked(content: bytes) -> str:

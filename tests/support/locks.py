@@ -1,8 +1,8 @@
 """Find sessions that wait for a lock: then a test knows that another session has reached that point."""
 
-import time
-
 from django.db import connection
+
+from tests.support.patience import until
 
 PATIENCE_SECONDS = 60
 _WAITING = """
@@ -13,10 +13,7 @@ WHERE NOT l.granted AND a.datname = current_database()
 
 def until_waiting(sessions: int) -> None:
     """Until so many sessions of this database wait for a lock; other test runs may share the server."""
-    deadline = time.monotonic() + PATIENCE_SECONDS
-    while _waiting() < sessions:
-        assert time.monotonic() < deadline, f"fewer than {sessions} sessions wait for a lock"
-        time.sleep(0.005)
+    until(lambda: _waiting() >= sessions, PATIENCE_SECONDS, pause=0.005)
 
 
 def _waiting() -> int:

@@ -13,6 +13,7 @@ from runners.agent.errors import Unavailable
 from runners.agent.judging.language_table import find_language
 from runners.agent.judging.languages import tool_path
 from runners.agent.sandbox import BoxSettings, open_box
+from runners.agent.sandbox.limits import OPEN_FILES, inherited
 from runners.agent.sandbox.remedies import allow_namespaces
 
 PYTHON = tool_path("python3")
@@ -49,7 +50,14 @@ def namespaces():
         pytest.skip(f"needs user namespaces. Remedy: {allow_namespaces(shutil.which('unshare'))}")
 
 
+def open_files():
+    """A runner refuses to run programs under a lower limit."""
+    if inherited("RLIMIT_NOFILE") < OPEN_FILES:
+        pytest.skip(f"needs a hard limit of {OPEN_FILES} open files: start without “ulimit -n”")
+
+
 def sandbox():
+    open_files()
     if refusal := _sandbox_refusal():
         pytest.skip(f"needs the sandbox, but {refusal.reason}. Remedy: {refusal.remedy}")
     languages("python3")

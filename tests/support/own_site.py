@@ -47,6 +47,7 @@ FOR_TESTS = {
     "ASSIZE_PG_BIN",
 }
 """These stay. They say where a program is, or how to test."""
+OWN_HOSTS = ("localhost", "127.0.0.1", "::1", ".test", ".example", ".invalid")
 NO_ENV_FILE = {"ASSIZE_ENV_FILE": ""}
 """Keeps a program from reading the checkout's .env. Add it to each environment that a test makes anew."""
 
@@ -121,6 +122,9 @@ def _begin_run():
         if name.startswith(OF_A_SITE) and name not in FOR_TESTS:
             del os.environ[name]
     os.environ |= NO_ENV_FILE
+    _bypass_proxies()
+    # Root's tests become other users, who must read the files.
+    os.umask(0o022)
     _remove_ended_runs()
 
     lock = None
@@ -136,6 +140,14 @@ def _begin_run():
     (folder / "tmp").chmod(0o1777)
     os.environ["ASSIZE_TEST_RUN"] = str(folder)
     return Run(folder)
+
+
+def _bypass_proxies():
+    """Keep the user's proxy for downloads, but not for the servers and mocks of tests."""
+    given = os.environ.get("no_proxy") or os.environ.get("NO_PROXY")
+    if given != "*":
+        hosts = ",".join(filter(None, [given, *OWN_HOSTS]))
+        os.environ |= {"no_proxy": hosts, "NO_PROXY": hosts}
 
 
 def _end_run(lock):

@@ -3,6 +3,8 @@
 import time
 from collections.abc import Callable
 
+from tests.support.budget import METER
+
 SOON = 15.0
 """Even a busy machine answers within so many seconds. A request whose wake was lost looks again by itself after twenty."""
 ANSWER_SECONDS = 60.0
@@ -12,6 +14,8 @@ ANSWER_SECONDS = 60.0
 def until(condition: Callable[..., object], seconds: float = 60.0, *, pause: float = 0.01) -> None:
     """Wait for a condition, and fail when it does not come."""
     deadline = time.monotonic() + seconds
-    while not condition():
-        assert time.monotonic() < deadline, "waited in vain"
-        time.sleep(pause)
+    # How often it asks depends on the machine's speed.
+    with METER.paused():
+        while not condition():
+            assert time.monotonic() < deadline, "waited in vain"
+            time.sleep(pause)

@@ -20,11 +20,11 @@ FIFTH = "b79bd7fa"
 SIXTH = "ffbbcd21"
 SEVENTH = "a4013d84"
 RELEASES = [FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH, SEVENTH]
-THIRD_BACKUP = pytest.param(f"{THIRD}-backup", marks=pytest.mark.slow)
-FOURTH_BACKUP = pytest.param(f"{FOURTH}-backup", marks=pytest.mark.slow)
-FIFTH_BACKUP = pytest.param(f"{FIFTH}-backup", marks=pytest.mark.slow)
-SIXTH_BACKUP = pytest.param(f"{SIXTH}-backup", marks=pytest.mark.slow)
-SEVENTH_BACKUP = pytest.param(f"{SEVENTH}-backup", marks=pytest.mark.slow)
+THIRD_BACKUP = f"{THIRD}-backup"
+FOURTH_BACKUP = f"{FOURTH}-backup"
+FIFTH_BACKUP = f"{FIFTH}-backup"
+SIXTH_BACKUP = f"{SIXTH}-backup"
+SEVENTH_BACKUP = f"{SEVENTH}-backup"
 BACKUPS = [THIRD_BACKUP, FOURTH_BACKUP, FIFTH_BACKUP, SIXTH_BACKUP, SEVENTH_BACKUP]
 
 SCHEMA = """
@@ -44,6 +44,13 @@ UNION SELECT concat_ws(' ', 'migration', app, name) FROM django_migrations
 UNION SELECT concat_ws(' ', 'permission', p.codename, g.name)
 FROM auth_permission p LEFT JOIN auth_group_permissions x ON x.permission_id = p.id LEFT JOIN auth_group g ON g.id = x.group_id
 """
+
+
+def oldest_and_newest_in_gate(*releases):
+    """Run a test on these releases. Of those in between, the gate checks the schema and the audit."""
+    ends = (RELEASES[0], RELEASES[-1], BACKUPS[-1])
+    cases = [pytest.param(one, marks=() if one in ends else pytest.mark.exhaustive) for one in releases]
+    return pytest.mark.parametrize("release", cases, indirect=True)
 
 
 @contextmanager

@@ -15,7 +15,7 @@ from judging.models import Job
 from tests import factories
 from tests.support.reading import elements, words
 
-pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+pytestmark = pytest.mark.django_db
 
 WRITES = re.compile(r"^\s*(INSERT|UPDATE|DELETE|TRUNCATE|LOCK|SELECT .* FROM judge_write)", re.IGNORECASE)
 NOT_OURS = ("django_session",)
@@ -81,6 +81,7 @@ def addresses(scene):
     yield from (reverse("live"), reverse("live_tempo"), reverse("admin:app_list", args=["judging"]))
 
 
+@pytest.mark.exhaustive
 def test_no_address_changes_anything_or_fails_unless_it_is_posted_to(client, scene):
     changed, failed = {}, []
     for address in addresses(scene):
@@ -91,6 +92,7 @@ def test_no_address_changes_anything_or_fails_unless_it_is_posted_to(client, sce
     assert (changed, failed) == ({}, [])
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("method", ["head", "options", "put", "patch", "delete"])
 def test_no_act_is_done_by_another_method(client, scene, method):
     said = {"reason": "because", "mode": "ordinary", "compared": "on", "priority": "0"}

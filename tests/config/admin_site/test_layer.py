@@ -14,6 +14,8 @@ from runners.models import Runner
 from tests import factories
 from tests.support.reading import told
 
+pytestmark = pytest.mark.quick
+
 
 def test_each_model_has_one_class_on_one_of_two_bases():
     for model, model_admin in admin.site._registry.items():

@@ -10,8 +10,9 @@ from django_otp.plugins.otp_static.models import StaticToken
 from django_otp.plugins.otp_totp.models import TOTPDevice
 
 from tests.factories import UserFactory
+from tests.support.levels import first_in_gate
 
-pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+pytestmark = pytest.mark.django_db
 
 WHO = {"username": "root", "password": "secret"}
 with_2fa = override_settings(OPERATOR_2FA=True)
@@ -153,7 +154,7 @@ def test_the_session_lasts_a_shift(admin, settings):
     assert shift - 60 < client.session.get_expiry_age() <= shift
 
 
-@pytest.mark.parametrize("destination", ["https://evil.example/", "//evil.example", "javascript:alert(1)", ""])
+@first_in_gate("destination", ["https://evil.example/", "//evil.example", "javascript:alert(1)", ""])
 def test_a_login_that_should_lead_elsewhere_leads_to_the_site(admin, destination):
     answer = Client().post("/admin/login/", WHO | {"next": destination}, follow=True)
 

@@ -11,10 +11,11 @@ from django.test import Client
 from contests.models import Assignment, Participant
 from tests import factories
 from tests.support.dropping import archive, drop, drop_from_page, problem, under
+from tests.support.levels import first_in_gate
 from tests.support.reading import words
 from tests.support.tasks import run_tasks
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
+pytestmark = pytest.mark.django_db(transaction=True)
 BROWSER = {"Accept": "text/html,*/*"}
 
 
@@ -103,7 +104,7 @@ def test_an_act_on_ticked_rows_is_refused_only_if_none_was_done(client):
     assert [cancel(first).status_code, cancel(first).status_code, cancel(first, second).status_code] == [302, 422, 302]
 
 
-@pytest.mark.parametrize(
+@first_in_gate(
     ("address", "fields", "warning"),
     [
         ("/admin/judging/job/", {"action": "cancel_many", "index": "0"}, "Items must be selected"),

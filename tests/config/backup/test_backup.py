@@ -35,7 +35,7 @@ from tests.support.queue import report
 from tests.support.releases import new_database, rows, schema, using
 from tests.support.webhooks import some_message
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
+pytestmark = pytest.mark.django_db(transaction=True)
 
 
 @pytest.fixture
@@ -118,6 +118,7 @@ def test_files_that_come_and_go_during_a_backup_leave_it_consistent(file, elsewh
         assert not default_storage.exists(blob_name(unused.sha256))
 
 
+@pytest.mark.exhaustive
 def test_a_new_site_that_has_raised_an_alert_is_still_empty(file, elsewhere):
     run("backup", file)
     with elsewhere():
@@ -127,6 +128,7 @@ def test_a_new_site_that_has_raised_an_alert_is_still_empty(file, elsewhere):
         assert "Every file matches" in restored(file)
 
 
+@pytest.mark.exhaustive
 def test_data_is_replaced_only_when_asked_and_not_under_a_running_site(file, elsewhere, monkeypatch):
     run("backup", file)
     with elsewhere():

@@ -28,6 +28,8 @@ from tests import factories
 from tests.support.operating import run
 from tests.support.reading import words
 
+pytestmark = pytest.mark.quick
+
 PAGE = "/admin/backups/"
 PASSWORD = "chalk and blackboard"
 NAME = "assize-20200101T000000Z.zip"
@@ -137,7 +139,7 @@ def test_no_way_of_backing_up_begins_without_room(administrator, client, leave_r
     assert not LogEntry.objects.exists()
 
 
-@pytest.mark.slow
+@pytest.mark.gate
 def test_the_estimate_counts_each_stored_content_once(transactional_db, leave_room, tmp_path):
     for _ in range(2):
         factories.stored_file(bytes(4 * disk.MIB))

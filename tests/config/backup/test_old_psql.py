@@ -8,6 +8,8 @@ from django.core.management import CommandError
 from config.backup import postgres
 from runners import conda_forge
 
+pytestmark = pytest.mark.quick
+
 OLD_DUMP = [b"--\n", b"-- PostgreSQL database dump\n", b"--\n", b"\n", b"SELECT 1;\n" * 1000]
 NEW_DUMP = [*OLD_DUMP[:4], b"\\restrict abc\n", *OLD_DUMP[4:]]
 SERVER_15 = SimpleNamespace(info=SimpleNamespace(server_version=150018), execute=lambda _: [])

@@ -14,6 +14,8 @@ from tests import factories
 from tests.support.ledger import damage
 from tests.support.operating import run
 
+pytestmark = pytest.mark.quick
+
 
 @pytest.fixture(autouse=True)
 def ledger(transactional_db):
@@ -122,7 +124,7 @@ def test_a_divergence_exits_with_1_even_if_it_cannot_be_printed():
     assert audit(stdout=Full())[0] == 1
 
 
-@pytest.mark.slow
+@pytest.mark.gate
 def test_a_backup_follows_a_link_and_leaves_a_pipe_alone(tmp_path):
     (tmp_path / "link").symlink_to("kept.zip")
     os.mkfifo(tmp_path / "pipe")

@@ -24,7 +24,7 @@ from tests import factories
 from tests.support.operating import run
 from tests.support.reading import words
 
-pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
+pytestmark = pytest.mark.django_db(transaction=True)
 PAGE = "/admin/backups/"
 PASSWORD = "chalk and blackboard"
 

@@ -19,6 +19,8 @@ from config import bootstrap
 from config.dev_postgres.lifetime import PROJECT
 from config.dev_postgres.os_user import Account
 
+pytestmark = pytest.mark.quick
+
 UV = """#!/bin/sh
 echo "$UV_INDEX_URL $*" > asked-of-uv
 cd .venv/lib/python*/site-packages && echo 'VERSION = "from uv"' > tinything.py
@@ -110,8 +112,7 @@ def run(clone: Path, *words: str) -> str:
     return said
 
 
-@pytest.mark.server
-@pytest.mark.slow
+@pytest.mark.exhaustive
 # One test for four behaviours: an environment takes seconds to make.
 def test_the_first_start_installs_the_next_only_runs_changed_pins_are_added_and_only_tests_want_theirs(clone):
     first = run(clone, "a b", "-x")
@@ -134,8 +135,7 @@ def test_the_first_start_installs_the_next_only_runs_changed_pins_are_added_and_
     assert "No matching distribution found for not-there==1.0" in tests
 
 
-@pytest.mark.server
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_a_start_killed_halfway_is_made_good(clone):
     killed = begin(clone)
     assert killed.stdout is not None
@@ -149,8 +149,7 @@ def test_a_start_killed_halfway_is_made_good(clone):
     assert again.endswith("inside 1.0 []\n")
 
 
-@pytest.mark.server
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_an_environment_whose_interpreter_is_gone_is_made_anew(clone):
     (clone / ".venv" / "bin").mkdir(parents=True)
     (clone / ".venv" / "bin" / "python").symlink_to("/gone/python3")
@@ -158,8 +157,7 @@ def test_an_environment_whose_interpreter_is_gone_is_made_anew(clone):
     assert run(clone).endswith("inside 1.0 []\n")
 
 
-@pytest.mark.server
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_of_two_starts_at_once_one_installs_and_both_run(clone):
     both = [begin(clone), begin(clone)]
 
@@ -169,8 +167,7 @@ def test_of_two_starts_at_once_one_installs_and_both_run(clone):
     assert sum("Making" in text for text in said) == 1
 
 
-@pytest.mark.server
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_an_ordinary_user_can_start_it(clone, nobody, python):
     os.chown(clone, nobody.uid, nobody.gid)
 
@@ -179,8 +176,7 @@ def test_an_ordinary_user_can_start_it(clone, nobody, python):
     assert said.endswith("inside 1.0 []\n")
 
 
-@pytest.mark.server
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_what_one_user_installed_another_may_run_without_writing_anything(clone, nobody, python):
     begin(clone, python=python).communicate(timeout=90)
 
@@ -189,7 +185,6 @@ def test_what_one_user_installed_another_may_run_without_writing_anything(clone,
     assert said == "inside 1.0 []\n"
 
 
-@pytest.mark.server
 def test_a_folder_one_may_not_write_in_is_named(clone, nobody, python):
     said, _ = begin(clone, python=python, account=nobody).communicate(timeout=90)
 
@@ -197,8 +192,7 @@ def test_a_folder_one_may_not_write_in_is_named(clone, nobody, python):
     assert "Permission denied" in said
 
 
-@pytest.mark.server
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_pip_that_fails_is_quoted(clone):
     pin(clone, "tinything==9.9")
     process = begin(clone)
@@ -219,8 +213,7 @@ def own_index(clone: Path) -> str:
     return address
 
 
-@pytest.mark.slow
-@pytest.mark.server
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("command", ["migrate", "test"])
 def test_uv_installs_from_the_users_index_and_bytecode_is_kept(clone, own_index, command):
     offer_uv(clone, UV)
@@ -235,8 +228,7 @@ def test_uv_installs_from_the_users_index_and_bytecode_is_kept(clone, own_index,
     assert list(clone.glob(".venv/lib/*/site-packages/__pycache__/tinything.*"))
 
 
-@pytest.mark.slow
-@pytest.mark.server
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(("uv", "reason"), [("", "is not available"), ("#!/bin/sh\nexit 2", "could not install")])
 def test_pip_installs_where_uv_is_missing_or_fails(clone, own_index, uv, reason):
     if uv:

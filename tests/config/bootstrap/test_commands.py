@@ -9,6 +9,8 @@ import pytest
 
 from config.dev_postgres.lifetime import PROJECT
 
+pytestmark = pytest.mark.quick
+
 PROCESSORS = ["-n", "logical", "--dist", "loadfile", "--no-loadscope-reorder"]
 
 
@@ -41,7 +43,6 @@ def test_the_whole_suite_runs_on_all_processors_also_with_the_long_tests(monkeyp
     assert got == passed_on
 
 
-@pytest.mark.server
 def test_each_line_of_the_summary_says_what_became_of_its_test(tmp_path):
     (tmp_path / "conftest.py").write_text(
         "from tests.support.progress import Progress\n"

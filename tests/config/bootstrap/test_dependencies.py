@@ -15,6 +15,8 @@ from config import bootstrap
 from config.launch import PROJECT
 from config.pins import generated_files
 
+pytestmark = pytest.mark.quick
+
 ONLY_FOR_MYPY = ("_typeshed", "django_stubs_ext")
 SERVER = ("config", "contests", "judging", "runners")
 
@@ -75,7 +77,7 @@ def test_a_checkout_pins_all_that_the_manuals_generator_needs():
     assert set(with_needs(generator)) - set(pinned) == set()
 
 
-@pytest.mark.slow
+@pytest.mark.gate
 @pytest.mark.parametrize(("folder", "sources"), [(".", SERVER), ("runners/agent", ["runners/agent"])])
 def test_a_package_declares_what_it_imports(folder, sources):
     modules = {name for source in sources for path in (PROJECT / source).rglob("*.py") for name in imported(path)}
@@ -86,7 +88,7 @@ def test_a_package_declares_what_it_imports(folder, sources):
     assert modules - offered - sys.stdlib_module_names - {*SERVER, *ONLY_FOR_MYPY} == set()
 
 
-@pytest.mark.slow
+@pytest.mark.gate
 def test_every_pinned_package_installs_on_the_first_python_3_11():
     names = re.findall(r"^(\S+)==", (PROJECT / "requirements.txt").read_text(), re.MULTILINE)
 

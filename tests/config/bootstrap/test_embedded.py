@@ -31,7 +31,7 @@ sys.stdin.read()
 Start = Callable[[], "subprocess.Popen[str]"]
 
 # Each makes a database server of its own; that one comes up and serves, every run of the tests shows.
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.exhaustive
 
 
 @pytest.fixture
@@ -101,12 +101,10 @@ def _keepers(home: Path) -> list[str]:
     return found
 
 
-@pytest.mark.server
 def test_it_is_up_when_ensure_returns(home):
     assert str(ask(dev_postgres.ensure(home, durable=False), "SHOW server_version_num")) >= "150000"
 
 
-@pytest.mark.server
 def test_it_sorts_by_bytes_and_stores_unicode(home):
     url = dev_postgres.ensure(home, durable=False)
 
@@ -114,24 +112,20 @@ def test_it_sorts_by_bytes_and_stores_unicode(home):
     assert ask(url, "SHOW server_encoding") == "UTF8"
 
 
-@pytest.mark.server
 def test_it_opens_no_network_port(home):
     assert ask(dev_postgres.ensure(home, durable=False), "SHOW listen_addresses") == ""
 
 
-@pytest.mark.server
 def test_only_a_test_may_lose_what_it_wrote(home):
     assert ask(dev_postgres.ensure(home), "SHOW fsync") == "on"
 
 
-@pytest.mark.server
 def test_nobody_else_on_the_machine_gets_in(home):
     dev_postgres.ensure(home, durable=False)
 
     assert reach(home).folder.stat().st_mode & 0o077 == 0
 
 
-@pytest.mark.server
 def test_a_path_too_long_for_a_socket_is_fine(deep):
     home = deep / "postgres"
     try:
@@ -146,7 +140,6 @@ def test_a_path_too_long_for_a_socket_is_fine(deep):
     assert not socket_folder.exists()
 
 
-@pytest.mark.server
 def test_the_last_to_leave_stops_it_and_leaves_no_process(home):
     dev_postgres.ensure(home, durable=False)
     pid = postmaster(home)
@@ -157,14 +150,12 @@ def test_the_last_to_leave_stops_it_and_leaves_no_process(home):
     assert _keepers(home) == []
 
 
-@pytest.mark.server
 def test_two_that_start_at_once_share_one(home, start):
     first, second = start(), start()
 
     assert url_from(first) == url_from(second) == reach(home).url
 
 
-@pytest.mark.server
 def test_one_that_ends_does_not_cut_off_another(home, start):
     first, second = start(), start()
     url_from(first), url_from(second)
@@ -176,7 +167,6 @@ def test_one_that_ends_does_not_cut_off_another(home, start):
     assert postmaster(home) == pid
 
 
-@pytest.mark.server
 def test_the_last_user_ends_a_keeper_that_ignores_term(home, start):
     usual = signal.signal(signal.SIGTERM, signal.SIG_IGN)
     try:
@@ -190,7 +180,6 @@ def test_the_last_user_ends_a_keeper_that_ignores_term(home, start):
     assert _keepers(home) == []
 
 
-@pytest.mark.server
 def test_a_killed_holder_leaves_no_server(home, start):
     holder = start()
     url_from(holder)
@@ -200,7 +189,6 @@ def test_a_killed_holder_leaves_no_server(home, start):
     assert eventually(lambda: not dev_postgres.running(home) and not _keepers(home))
 
 
-@pytest.mark.server
 def test_a_killed_server_is_started_again_with_what_it_held(home, start):
     url = dev_postgres.ensure(home)
     ask(url, "CREATE TABLE kept AS SELECT 7 AS number")
@@ -211,7 +199,6 @@ def test_a_killed_server_is_started_again_with_what_it_held(home, start):
     assert ask(url, "SELECT number FROM kept") == 7
 
 
-@pytest.mark.server
 def test_revive_connects_to_no_living_server_and_starts_a_killed_one(home, monkeypatch):
     url = dev_postgres.ensure(home)
     with monkeypatch.context() as patch:
@@ -224,7 +211,6 @@ def test_revive_connects_to_no_living_server_and_starts_a_killed_one(home, monke
     assert ask(url, "SELECT 7") == 7
 
 
-@pytest.mark.server
 def test_a_pid_file_that_names_another_program_is_not_believed(home):
     dev_postgres.ensure(home, durable=False)
     cluster = next(reach(home).folder.glob("pg*"))
@@ -238,7 +224,6 @@ def test_a_pid_file_that_names_another_program_is_not_believed(home):
             other.kill()
 
 
-@pytest.mark.server
 def test_a_start_killed_while_making_its_files_is_made_good(home):
     dev_postgres.ensure(home, durable=False)
     dev_postgres.release(home)
@@ -249,7 +234,6 @@ def test_a_start_killed_while_making_its_files_is_made_good(home):
     assert ask(dev_postgres.ensure(home, durable=False), "SELECT 1") == 1
 
 
-@pytest.mark.server
 def test_a_database_in_use_is_not_deleted(home, start):
     url_from(start())
 
@@ -265,7 +249,6 @@ def linked(folder: Path) -> Path:
     return folder
 
 
-@pytest.mark.server
 @pytest.mark.parametrize("named", ["link/postgres", "real/../link/postgres", "real/../real/postgres"])
 def test_a_home_named_by_a_detour_is_the_same_home(linked, named):
     home = linked / "real" / "postgres"
@@ -288,7 +271,6 @@ def test_a_home_named_by_a_detour_is_the_same_home(linked, named):
     assert not home.exists()
 
 
-@pytest.mark.server
 def test_files_are_not_deleted_under_a_server_that_answers(home):
     url = dev_postgres.ensure(home, durable=False)
     file = next(reach(home).folder.glob("pg*/postmaster.pid"))
@@ -305,7 +287,6 @@ def test_files_are_not_deleted_under_a_server_that_answers(home):
         file.write_bytes(noted)
 
 
-@pytest.mark.server
 def test_a_demo_below_a_link_stops_its_database_at_ctrl_c_and_starts_again(linked):
     named = Path("..") / linked.name / "link"
     home = linked / "real" / "postgres"
@@ -325,7 +306,6 @@ def test_a_demo_below_a_link_stops_its_database_at_ctrl_c_and_starts_again(linke
         assert not dev_postgres.running(home)
 
 
-@pytest.mark.server
 def test_a_forked_child_does_not_let_go_for_its_parent(home):
     url = dev_postgres.ensure(home, durable=False)
     child = os.fork()
@@ -338,7 +318,6 @@ def test_a_forked_child_does_not_let_go_for_its_parent(home):
     assert ask(url, "SELECT 1") == 1
 
 
-@pytest.mark.server
 def test_root_finds_another_place_when_the_database_user_cannot_reach_this_one(folder, nobody):
     closed = folder / "closed"
     closed.mkdir(mode=0o700)
@@ -352,7 +331,6 @@ def test_root_finds_another_place_when_the_database_user_cannot_reach_this_one(f
     assert not elsewhere.exists()
 
 
-@pytest.mark.server
 def test_a_deleted_data_folder_starts_anew_even_where_root_put_it_elsewhere(folder, nobody):
     closed = folder / "closed"
     closed.mkdir(mode=0o700)
@@ -367,7 +345,6 @@ def test_a_deleted_data_folder_starts_anew_even_where_root_put_it_elsewhere(fold
         dev_postgres.destroy(home)
 
 
-@pytest.mark.server
 def test_a_machine_without_postgresql_downloads_one(folder, nobody, monkeypatch, capsys):
     monkeypatch.setattr(conda_forge, "folders", lambda: [folder])
     monkeypatch.setattr(binaries, "_installed", list)
@@ -388,6 +365,7 @@ def test_a_machine_without_postgresql_downloads_one(folder, nobody, monkeypatch,
     assert capsys.readouterr().err.count("Downloading") == 1
 
 
+@pytest.mark.gate
 def test_a_machine_without_postgresql_and_without_network_is_told_what_to_do(folder, monkeypatch):
     monkeypatch.setattr(conda_forge, "folders", lambda: [folder])
     monkeypatch.setattr(binaries, "_installed", list)
@@ -397,7 +375,6 @@ def test_a_machine_without_postgresql_and_without_network_is_told_what_to_do(fol
         binaries.find(account_for(folder))
 
 
-@pytest.mark.server
 def test_an_ordinary_user_gets_one_too(folder, nobody, python):
     os.chown(folder, nobody.uid, nobody.gid)
     program = binaries.find(nobody)
@@ -419,7 +396,6 @@ def test_an_ordinary_user_gets_one_too(folder, nobody, python):
     assert not dev_postgres.running(folder / "postgres")
 
 
-@pytest.mark.server
 def test_a_user_without_a_name_is_told_what_to_do(folder, nobody, python):
     folder.chmod(0o777)
     nameless = Account(54321, 54321, "nameless")
@@ -430,6 +406,7 @@ def test_a_user_without_a_name_is_told_what_to_do(folder, nobody, python):
     assert "DATABASE_URL" in refused.stdout
 
 
+@pytest.mark.gate
 def test_chosen_programs_that_are_none_are_refused(folder, monkeypatch):
     monkeypatch.setenv("ASSIZE_PG_BIN", str(folder))
 

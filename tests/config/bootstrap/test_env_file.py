@@ -8,6 +8,8 @@ from django.core.exceptions import ImproperlyConfigured
 
 from config import env_file, launch
 
+pytestmark = pytest.mark.quick
+
 URL = "postgresql://ada:p#ss=w0rd@localhost/assize"
 CLEAN = f"# Größe\nDATABASE_URL={URL}\nASSIZE_DEBUG=1\n"
 VARIABLES = {"DATABASE_URL": URL, "ASSIZE_DEBUG": "1"}

@@ -20,6 +20,8 @@ from tests.support.front import empty_database
 from tests.support.patience import until
 from tests.support.standalone import Standalone
 
+pytestmark = pytest.mark.exhaustive
+
 MANAGE = [sys.executable, "manage.py", "test"]
 PYTEST = [sys.executable, "-m", "pytest"]
 STORES_FILES = "tests/judging/api/test_files.py::test_an_upload_is_kept_and_described"
@@ -110,10 +112,12 @@ def contents(folder):
     return {path: (path.lstat().st_mtime_ns, path.is_file() and path.read_bytes()) for path in [folder, *folder.rglob("*")]}
 
 
+@pytest.mark.quick
 def test_this_run_stores_nothing_in_the_checkout():
     assert not settings.DATA_DIR.is_relative_to(PROJECT)
 
 
+@pytest.mark.quick
 def test_every_test_has_an_id_of_its_own(request):
     """Of the tests that share one, a parallel run takes only the first."""
     ids = Counter(test.nodeid for test in request.session.items)
@@ -121,8 +125,6 @@ def test_every_test_has_an_id_of_its_own(request):
     assert [name for name, count in ids.items() if count > 1] == []
 
 
-@pytest.mark.server
-@pytest.mark.slow
 def test_a_real_contest_in_the_checkout_is_the_same_after_the_tests(checkout, request):
     request.addfinalizer(lambda: shutil.rmtree(checkout / ".data"))
     site = Standalone(checkout.parent, project=checkout, data=checkout / ".data")
@@ -143,8 +145,6 @@ def test_a_real_contest_in_the_checkout_is_the_same_after_the_tests(checkout, re
     assert [path.name for path in checkout.glob(".data*")] == [".data"]
 
 
-@pytest.mark.server
-@pytest.mark.slow
 def test_the_variables_of_a_site_lead_no_test_to_it(checkout):
     data = checkout.parent / "site"
     with socket.create_server(("127.0.0.1", 0)) as services:
@@ -172,8 +172,6 @@ def test_the_variables_of_a_site_lead_no_test_to_it(checkout):
     assert list(checkout.glob(".data*")) == []
 
 
-@pytest.mark.server
-@pytest.mark.slow
 def test_a_run_removes_the_remains_of_a_killed_one_and_spares_a_living_one(checkout):
     living_report, killed_report = checkout.parent / "living", checkout.parent / "killed"
     with waiting_run(checkout, living_report, WITHOUT_TABLES) as living:
@@ -192,8 +190,6 @@ def test_a_run_removes_the_remains_of_a_killed_one_and_spares_a_living_one(check
     assert remains(living_report) == []
 
 
-@pytest.mark.server
-@pytest.mark.slow
 def test_a_server_of_ones_own_is_left_as_it_was(checkout):
     report = checkout.parent / "waiting"
     with empty_database() as address, psycopg.connect(address, autocommit=True) as named:

@@ -4,6 +4,8 @@ import pytest
 
 from config import pip_settings
 
+pytestmark = pytest.mark.quick
+
 
 def test_variables_override_the_section_of_install_and_that_the_global_one():
     listing = r"""

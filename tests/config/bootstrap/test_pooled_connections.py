@@ -11,7 +11,7 @@ from config.db_backend import base
 from config.db_backend.base import lives
 from tests.support.killing import terminate
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.quick]
 
 
 @pytest.fixture

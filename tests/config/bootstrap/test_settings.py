@@ -10,6 +10,7 @@ from django.conf import settings
 from django.test import Client
 
 from config import launch
+from tests.support.levels import first_in_gate
 from tests.support.own_site import NO_ENV_FILE
 
 PRODUCTION = {
@@ -32,26 +33,22 @@ def without(name: str) -> dict[str, str]:
     return {key: value for key, value in PRODUCTION.items() if key != name}
 
 
-@pytest.mark.slow
 def test_production_is_locked():
     locked = "s.PRODUCTION, s.DEBUG, s.SESSION_COOKIE_SECURE, s.CSRF_COOKIE_SECURE, s.SECURE_SSL_REDIRECT, s.OPERATOR_2FA"
 
     assert tell(locked, PRODUCTION) == "True False True True True True"
 
 
-@pytest.mark.slow
 @pytest.mark.each_user
 def test_the_demo_shows_the_sites_own_error_pages():
     assert tell("s.DEBUG, s.PRODUCTION", PRODUCTION | {"ASSIZE_DEMO": "1"}) == "False False"
 
 
-@pytest.mark.slow
 @pytest.mark.each_user
 def test_production_needs_a_secret():
     assert "ASSIZE_SECRET_KEY" in tell("s.SECRET_KEY", without("ASSIZE_SECRET_KEY"))
 
 
-@pytest.mark.slow
 @pytest.mark.each_user
 def test_the_secret_of_a_development_machine_is_kept_for_its_user_alone(tmp_path):
     environment = without("ASSIZE_SECRET_KEY") | {"ASSIZE_DEBUG": "1", "ASSIZE_DATA": str(tmp_path)}
@@ -64,7 +61,6 @@ def test_the_secret_of_a_development_machine_is_kept_for_its_user_alone(tmp_path
     assert (tmp_path / "secret").stat().st_mode & 0o777 == 0o600
 
 
-@pytest.mark.slow
 def test_the_pool_is_there_in_production_and_its_size_a_variable():
     pool = "s.DATABASES['default']['OPTIONS']['pool']"
 
@@ -73,8 +69,7 @@ def test_the_pool_is_there_in_production_and_its_size_a_variable():
     assert tell(f"{pool}['reconnect_timeout'] < {pool}['timeout']", PRODUCTION) == "True", "a request outlasts a pause of the pool"
 
 
-@pytest.mark.server
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("name", "typed", "refusal"),
     [
@@ -93,13 +88,11 @@ def test_a_mistyped_value_is_refused_in_a_sentence(name, typed, refusal):
     assert (asked.returncode, asked.stdout, asked.stderr) == (1, "", f"{name} {refusal}\n")
 
 
-@pytest.mark.slow
 @pytest.mark.each_user
 def test_a_secret_may_begin_with_a_dollar_sign():
     assert tell("s.SECRET_KEY", PRODUCTION | {"ASSIZE_SECRET_KEY": "$HOME" + "x" * 50}) == "$HOME" + "x" * 50
 
 
-@pytest.mark.slow
 @pytest.mark.each_user
 def test_names_may_have_blanks_between_them():
     named = tell("s.ALLOWED_HOSTS", PRODUCTION | {"ASSIZE_HOSTS": "judge.example, www.judge.example"})
@@ -107,7 +100,6 @@ def test_names_may_have_blanks_between_them():
     assert named == "['judge.example', 'www.judge.example']"
 
 
-@pytest.mark.slow
 @pytest.mark.each_user
 def test_members_of_the_database_url_that_django_does_not_know_reach_libpq():
     url = "postgresql://a:p%40ss@h1:6000/contest?sslmode=require"
@@ -117,6 +109,7 @@ def test_members_of_the_database_url_that_django_does_not_know_reach_libpq():
     assert tell("s.DATABASES['default']['OPTIONS']['sslmode']", PRODUCTION | {"DATABASE_URL": url}) == "require"
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize("path", ["/api/v1/health", "/api/v1/nowhere/", "/v0/runners/x/channel", "/v2/"])
 def test_programs_are_never_redirected(path, settings):
     settings.SECURE_SSL_REDIRECT = True
@@ -124,17 +117,20 @@ def test_programs_are_never_redirected(path, settings):
     assert Client().get(path).status_code not in range(300, 400)
 
 
+@pytest.mark.quick
 def test_people_are_sent_to_https(settings):
     settings.SECURE_SSL_REDIRECT = True
 
     assert Client().get("/admin/login/")["Location"] == "https://testserver/admin/login/"
 
 
+@pytest.mark.quick
 def test_a_missing_slash_redirects_nobody(client):
     assert not settings.APPEND_SLASH
     assert client.get("/api/v1/health/").status_code not in range(300, 400)
 
 
+@pytest.mark.quick
 def test_the_demo_announces_itself_and_its_data_folder(monkeypatch, tmp_path):
     monkeypatch.setattr(os, "environ", {"DATABASE_URL": "postgresql:///ours", "ASSIZE_EMBEDDED": "1"})
 
@@ -144,6 +140,7 @@ def test_the_demo_announces_itself_and_its_data_folder(monkeypatch, tmp_path):
     assert launch.data_folder() == tmp_path / "there"
 
 
+@pytest.mark.quick
 def test_the_demo_makes_no_accounts_in_a_database_that_others_may_use(monkeypatch, tmp_path):
     monkeypatch.setattr(os, "environ", {"DATABASE_URL": "postgresql:///somewhere", "ASSIZE_DATA": str(tmp_path)})
     (tmp_path / "files").mkdir()
@@ -155,25 +152,23 @@ def test_the_demo_makes_no_accounts_in_a_database_that_others_may_use(monkeypatc
     assert "ASSIZE_DEMO" not in os.environ
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize(("word", "locked"), [("on", "True"), ("TRUE", "True"), ("", "True"), ("0", "False"), ("off", "False")])
+@first_in_gate(("word", "locked"), [("on", "True"), ("TRUE", "True"), ("", "True"), ("0", "False"), ("off", "False")])
 def test_a_switch_takes_the_usual_words(word, locked):
     assert tell("s.OPERATOR_2FA", PRODUCTION | {"ASSIZE_OPERATOR_2FA": word}) == locked
 
 
-@pytest.mark.slow
 @pytest.mark.each_user
 def test_production_needs_the_names_it_is_reached_by():
     assert "ASSIZE_HOSTS" in tell("s.ALLOWED_HOSTS", without("ASSIZE_HOSTS"))
 
 
-@pytest.mark.slow
 @pytest.mark.each_user
-@pytest.mark.parametrize("url", ["rubbish", "mysql://x/y"])
+@first_in_gate("url", ["rubbish", "mysql://x/y"])
 def test_what_is_no_address_of_a_database_is_named(url):
     assert "DATABASE_URL is no address of a PostgreSQL database" in tell("s.DATABASES", PRODUCTION | {"DATABASE_URL": url})
 
 
+@pytest.mark.quick
 def test_a_reset_deletes_the_files_of_that_data_folder_alone(monkeypatch, tmp_path):
     monkeypatch.setattr(os, "environ", {"DATABASE_URL": "postgresql:///ours", "ASSIZE_EMBEDDED": "1"})
     kept, gone = tmp_path / "kept" / "files", tmp_path / "demo" / "files"
@@ -186,6 +181,7 @@ def test_a_reset_deletes_the_files_of_that_data_folder_alone(monkeypatch, tmp_pa
     assert not gone.exists()
 
 
+@pytest.mark.quick
 def test_help_starts_no_database(monkeypatch, tmp_path):
     monkeypatch.setattr(os, "environ", {"ASSIZE_DATA": str(tmp_path)})
 

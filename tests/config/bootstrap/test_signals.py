@@ -3,11 +3,7 @@
 import subprocess
 import sys
 
-import pytest
-
 from config.launch import PROJECT
-
-pytestmark = pytest.mark.slow
 
 SIGNAL_DURING_A_FORK = """
 import os, signal, subprocess, time

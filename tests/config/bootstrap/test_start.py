@@ -26,6 +26,8 @@ from runners.models import Runner, RunnerState
 from tests.factories import RunnerFactory, UserFactory
 from tests.support.patience import until
 
+pytestmark = pytest.mark.quick
+
 
 @pytest.fixture
 def link(db, settings, tmp_path):
@@ -156,8 +158,7 @@ def test_each_job_runs_when_it_is_due_and_a_failure_is_said(monkeypatch, tmp_pat
     assert (tmp_path / "audit-since-mark.log").exists()
 
 
-@pytest.mark.server
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 def test_without_a_sandbox_nothing_is_judged_and_the_remedy_is_said(db, monkeypatch, tmp_path):
     def offline(package):
@@ -177,7 +178,7 @@ def test_without_a_sandbox_nothing_is_judged_and_the_remedy_is_said(db, monkeypa
     assert "Remedy: " in said[1]
 
 
-@pytest.mark.slow
+@pytest.mark.gate
 @pytest.mark.parametrize(("fault", "told"), [("No sandbox.", ["THIS MACHINE DOES NOT JUDGE: No sandbox."]), ("", [])])
 def test_a_runner_that_starts_unwell_is_said_at_once_but_not_for_an_earlier_start(db, monkeypatch, tmp_path, fault, told):
     monkeypatch.setattr(local_runner, "bubblewrap", lambda _: {})
@@ -196,7 +197,7 @@ def test_a_runner_that_starts_unwell_is_said_at_once_but_not_for_an_earlier_star
     assert [words.splitlines()[0] for words in said] == told
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @pytest.mark.box
 def test_a_downloaded_bubblewrap_runs_programs_that_do_not_see_it(folder, tmp_path, monkeypatch):
     (folder / "bin").mkdir()

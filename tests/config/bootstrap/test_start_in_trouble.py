@@ -13,6 +13,8 @@ from config.standalone.processes import Died
 from config.standalone.supervisor import Supervisor
 from tests.support.patience import until
 
+pytestmark = pytest.mark.quick
+
 MIB = 1024**2
 
 
@@ -163,7 +165,7 @@ class Jobs:
         return began
 
 
-@pytest.mark.slow
+@pytest.mark.gate
 @pytest.mark.parametrize(("job", "code"), [("prune", 1), ("audit", 2), ("audit", 120)])
 def test_a_job_that_could_not_run_is_tried_again_after_some_minutes(tmp_path, monkeypatch, job, code):
     jobs = Jobs(job, tmp_path, monkeypatch)
@@ -176,14 +178,14 @@ def test_a_job_that_could_not_run_is_tried_again_after_some_minutes(tmp_path, mo
     assert jobs.said == [f"`{job}` ended with {code}.", f"`{job}` works again."]
 
 
-@pytest.mark.slow
+@pytest.mark.gate
 def test_a_failed_job_is_due_at_the_next_start(tmp_path, monkeypatch):
     Jobs("prune", tmp_path, monkeypatch).runs(after_minutes=0, ending=1)
 
     assert Jobs("prune", tmp_path, monkeypatch).runs(after_minutes=0, ending=0)
 
 
-@pytest.mark.slow
+@pytest.mark.gate
 def test_an_audit_that_diverged_has_run(tmp_path, monkeypatch):
     jobs = Jobs("audit", tmp_path, monkeypatch)
 

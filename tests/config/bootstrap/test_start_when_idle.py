@@ -18,6 +18,8 @@ from judging.models import Installation
 from judging.queue import sweep
 from tests.support.patience import until
 
+pytestmark = pytest.mark.quick
+
 
 @pytest.fixture
 def served(db):

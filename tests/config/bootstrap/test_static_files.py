@@ -4,7 +4,6 @@ import os
 import subprocess
 import sys
 
-import pytest
 from django.templatetags.static import static
 from django.test import Client
 
@@ -20,7 +19,6 @@ collect_if_changed()
 """
 
 
-@pytest.mark.slow
 def test_a_file_gets_a_new_name_when_it_changes_and_its_plain_name_still_answers(settings, tmp_path):
     source = tmp_path / "sources" / "site" / "hall.css"
     source.parent.mkdir(parents=True)
@@ -47,7 +45,6 @@ def test_a_file_gets_a_new_name_when_it_changes_and_its_plain_name_still_answers
     assert static("site/hall.css") != first
 
 
-@pytest.mark.slow
 def test_collecting_leaves_a_static_folder_of_the_user_alone(settings, tmp_path):
     logo = tmp_path / "static" / "logo.svg"
     logo.parent.mkdir()

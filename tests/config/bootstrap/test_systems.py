@@ -8,6 +8,8 @@ import pytest
 
 from config.launch import PROJECT
 
+pytestmark = pytest.mark.exhaustive
+
 MANAGE, AGENT = ("manage.py", "check"), ("-m", "runners.agent", "doctor", "--unsafe")
 AS_CONDA_FORGE_BUILDS_IT = """
 import fcntl, os, signal, socket
@@ -39,8 +41,6 @@ def run(tmp_path):
     return changed
 
 
-@pytest.mark.server
-@pytest.mark.slow
 @pytest.mark.each_user
 @pytest.mark.parametrize("command", [MANAGE, AGENT], ids=["server", "runner"])
 @pytest.mark.parametrize("system", ["win32", "darwin", "freebsd14"])
@@ -53,7 +53,7 @@ def test_another_system_gets_one_sentence(run, system, command):
     assert "WSL" in sentence
 
 
-@pytest.mark.server
+@pytest.mark.quick
 @pytest.mark.parametrize("command", [MANAGE, AGENT], ids=["server", "runner"])
 def test_an_old_python_gets_one_sentence(run, command):
     (sentence,) = run("import sys; sys.version_info = (3, 10, 0)", *command).stderr.splitlines()
@@ -61,8 +61,6 @@ def test_an_old_python_gets_one_sentence(run, command):
     assert "Python 3.11 or newer" in sentence
 
 
-@pytest.mark.server
-@pytest.mark.slow
 @pytest.mark.each_user
 @pytest.mark.parametrize("command", [MANAGE, ("config/gunicorn.py",)], ids=["check", "gunicorn"])
 def test_the_server_needs_no_name_that_a_build_of_python_may_lack(run, command):
@@ -71,7 +69,7 @@ def test_the_server_needs_no_name_that_a_build_of_python_may_lack(run, command):
     assert (done.returncode, done.stderr) == (0, "")
 
 
-@pytest.mark.slow
+@pytest.mark.gate
 @pytest.mark.each_user
 @pytest.mark.parametrize("mode", ["unsafe", pytest.param("isolated", marks=pytest.mark.box)])
 def test_the_runner_needs_no_name_that_a_build_of_python_may_lack(run, tmp_path, mode):
@@ -80,14 +78,13 @@ def test_the_runner_needs_no_name_that_a_build_of_python_may_lack(run, tmp_path,
     assert (done.stdout, done.stderr) == ("b'echo'\n", "")
 
 
+@pytest.mark.quick
 def test_time_zones_are_known_without_the_systems_files(run):
     done = run("import zoneinfo; zoneinfo.reset_tzpath([])", "-c", "import zoneinfo; print(zoneinfo.ZoneInfo('Europe/Madrid'))")
 
     assert done.stdout == "Europe/Madrid\n"
 
 
-@pytest.mark.server
-@pytest.mark.slow
 @pytest.mark.each_user
 def test_a_kernel_without_process_descriptors_gets_a_reason_and_a_remedy(run):
     done = run("from runners.agent.sandbox import start_boxes; start_boxes.SYS_PIDFD_OPEN = 9999", *AGENT)
@@ -97,7 +94,6 @@ def test_a_kernel_without_process_descriptors_gets_a_reason_and_a_remedy(run):
     assert "remedy: use Linux 5.8" in done.stdout
 
 
-@pytest.mark.slow
 @pytest.mark.each_user
 def test_a_script_closes_its_pool_of_connections_before_python_ends(run):
     script = """

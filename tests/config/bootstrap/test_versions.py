@@ -9,6 +9,8 @@ from config.dev_postgres import binaries, server
 from config.dev_postgres.paths import reach, settle, wipe
 from runners import conda_forge
 
+pytestmark = pytest.mark.quick
+
 
 def programs(folder, major):
     """Return a folder of programs that only tell their version."""
@@ -40,14 +42,12 @@ def home(folder, monkeypatch):
     return folder / "postgres"
 
 
-@pytest.mark.server
 def test_data_keeps_its_version_when_a_newer_one_is_installed(home):
     cluster(home, 15)
 
     assert server.programs_for(reach(home)).major == 15
 
 
-@pytest.mark.server
 def test_the_version_of_the_data_is_downloaded(home, folder, monkeypatch):
     cluster(home, 18)
     monkeypatch.setattr(conda_forge, "obtain", lambda package: programs(folder, package.version.split(".")[0]))
@@ -65,7 +65,6 @@ def test_without_a_network_the_download_of_an_earlier_release_serves(folder, mon
     assert binaries.obtain(major) == earlier / "bin"
 
 
-@pytest.mark.server
 @pytest.mark.parametrize("major", [16, 99])
 def test_a_version_that_cannot_be_had_is_named_and_nothing_is_made(home, major):
     cluster(home, major)
@@ -75,7 +74,6 @@ def test_a_version_that_cannot_be_had_is_named_and_nothing_is_made(home, major):
     assert [path.name for path in home.iterdir()] == [f"pg{major}"]
 
 
-@pytest.mark.server
 def test_chosen_programs_of_another_version_are_refused(home, folder, monkeypatch):
     cluster(home, 15)
     monkeypatch.setenv("ASSIZE_PG_BIN", str(folder / "bin17"))
@@ -84,7 +82,6 @@ def test_chosen_programs_of_another_version_are_refused(home, folder, monkeypatc
         dev_postgres.ensure(home)
 
 
-@pytest.mark.server
 def test_an_empty_cluster_beside_the_data_is_passed_over(home):
     cluster(home, 15)
     cluster(home, 17, tables=False)
@@ -92,7 +89,6 @@ def test_an_empty_cluster_beside_the_data_is_passed_over(home):
     assert server.programs_for(reach(home)).major == 15
 
 
-@pytest.mark.server
 def test_of_two_filled_clusters_the_operator_chooses(home, folder, monkeypatch):
     cluster(home, 15)
     cluster(home, 17)

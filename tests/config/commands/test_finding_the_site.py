@@ -14,7 +14,7 @@ from config import dev_postgres, launch
 from tests.support import needs
 from tests.support.standalone import standalone
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.exhaustive
 
 
 def assize(site, *arguments, feed="", before=(), **variables):
@@ -45,7 +45,6 @@ def made_beside(place):
     return list(place.data.parent.iterdir())
 
 
-@pytest.mark.server
 @pytest.mark.parametrize("line", ["reap", "shell", "createsuperuser", "serve", "migrate --plan", "migrate --check"])
 def test_a_mistyped_variable_makes_no_site(nowhere, line):
     done = nowhere.run(*line.split())
@@ -56,6 +55,7 @@ def test_a_mistyped_variable_makes_no_site(nowhere, line):
     assert made_beside(nowhere) == []
 
 
+@pytest.mark.gate
 def test_the_usual_folder_is_not_made_either(monkeypatch, tmp_path):
     monkeypatch.setattr(os, "environ", {})
     monkeypatch.setattr(launch, "PROJECT", tmp_path)
@@ -65,7 +65,6 @@ def test_the_usual_folder_is_not_made_either(monkeypatch, tmp_path):
     assert list(tmp_path.iterdir()) == []
 
 
-@pytest.mark.server
 def test_a_folder_named_postgres_is_not_a_site(nowhere):
     (nowhere.data / "postgres").mkdir(parents=True)
 
@@ -73,7 +72,6 @@ def test_a_folder_named_postgres_is_not_a_site(nowhere):
     assert list(nowhere.data.rglob("*")) == [nowhere.data / "postgres"]
 
 
-@pytest.mark.server
 @pytest.mark.parametrize(
     ("line", "code", "words"),
     [
@@ -104,7 +102,6 @@ def test_a_mistake_or_a_question_makes_no_folder(nowhere, line, code, words):
     assert made_beside(nowhere) == []
 
 
-@pytest.mark.server
 def test_a_mistyped_flag_does_not_reset_the_demo(nowhere):
     (nowhere.data / "files").mkdir(parents=True)
     (nowhere.data / "kind").write_text("demo\n")
@@ -113,6 +110,7 @@ def test_a_mistyped_flag_does_not_reset_the_demo(nowhere):
     assert (nowhere.data / "files").is_dir()
 
 
+@pytest.mark.gate
 def test_the_help_of_every_command_names_the_option():
     from config.command_line import CommandLine
 
@@ -120,7 +118,6 @@ def test_the_help_of_every_command_names_the_option():
         assert "--data DIR" in CommandLine(["assize"]).fetch_command(name).create_parser("assize", name).format_help(), name
 
 
-@pytest.mark.server
 def test_the_option_leads_our_commands_and_djangos_to_the_site(site):
     wrong = {"ASSIZE_DATA": str(site.data / "mistyped"), "DJANGO_SUPERUSER_PASSWORD": "chalk and blackboard"}
     count = "print(User.objects.filter(is_superuser=True).count())"
@@ -133,14 +130,12 @@ def test_the_option_leads_our_commands_and_djangos_to_the_site(site):
     assert not (site.data / "mistyped").exists()
 
 
-@pytest.mark.server
 def test_dbshell_needs_no_psql_on_the_path(site, tmp_path):
     done = assize(site, "dbshell", "--data", "data", "--", "-Atc", "SELECT count(*) FROM judging_job", PATH=str(tmp_path))
 
     assert done.stdout == "0\n", done.stderr
 
 
-@pytest.mark.server
 @pytest.mark.parametrize("command", ["reap", "rejudge"])
 def test_a_database_without_tables_gets_a_sentence_and_no_sql(nowhere, command):
     dev_postgres.ensure(nowhere.data / "postgres", durable=False)
@@ -150,7 +145,6 @@ def test_a_database_without_tables_gets_a_sentence_and_no_sql(nowhere, command):
     assert (done.returncode, done.stderr) == (1, f"CommandError: {launch.NO_TABLES}\n")
 
 
-@pytest.mark.server
 @pytest.mark.parametrize("variables", [{}, {"DATABASE_URL": "rubbish"}], ids=["no site", "wrong settings"])
 def test_an_audit_that_cannot_begin_exits_with_2(nowhere, variables):
     nowhere.env |= variables
@@ -161,7 +155,6 @@ def test_an_audit_that_cannot_begin_exits_with_2(nowhere, variables):
     assert (for_programs.returncode, json.loads(for_programs.stdout)["result"]) == (2, "could not run")
 
 
-@pytest.mark.server
 def test_an_audit_whose_database_cannot_start_exits_with_2(nowhere):
     (nowhere.data / "postgres" / "pg16").mkdir(parents=True)
     nowhere.env["ASSIZE_PG_BIN"] = str(nowhere.data)
@@ -171,7 +164,6 @@ def test_an_audit_whose_database_cannot_start_exits_with_2(nowhere):
     assert (done.returncode, "ASSIZE_PG_BIN" in done.stderr) == (2, True)
 
 
-@pytest.mark.server
 @pytest.mark.parametrize("unbuffered", ["", "1"])
 def test_a_check_whose_output_cannot_be_written_exits_with_2(site, tmp_path, unbuffered):
     assert site.run("audit", "--export", tmp_path / "ledger").returncode == 0
@@ -186,7 +178,6 @@ def test_a_check_whose_output_cannot_be_written_exits_with_2(site, tmp_path, unb
     assert codes == [2, 2]
 
 
-@pytest.mark.server
 def test_start_names_a_full_disk_and_no_other_database(nowhere):
     needs.programs("unshare", "mount", install="util-linux")
     nowhere.data.mkdir()
@@ -200,7 +191,6 @@ def test_start_names_a_full_disk_and_no_other_database(nowhere):
     assert (done.returncode, done.stderr) == (1, f"The disk of {nowhere.data} is full. Make room there.\n")
 
 
-@pytest.mark.server
 def test_start_never_suggests_another_database(nowhere):
     nowhere.env["ASSIZE_PG_BIN"] = str(nowhere.data)
 

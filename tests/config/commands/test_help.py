@@ -9,6 +9,8 @@ from config.command_line import CommandLine
 from config.command_list import GROUPS
 from config.launch import PROJECT
 
+pytestmark = pytest.mark.quick
+
 COMMANDS = "management/commands/[!_]*.py"
 LISTED = [name for commands in GROUPS.values() for name in commands]
 

@@ -14,7 +14,7 @@ from runners.agent.problem_types import PACKAGE_TYPES
 from tests.support.fleets import Fleet
 from tests.support.own_site import NO_ENV_FILE
 
-pytestmark = [pytest.mark.slow, pytest.mark.server]
+pytestmark = pytest.mark.exhaustive
 
 REAP = """
 import sys

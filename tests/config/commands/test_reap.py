@@ -14,8 +14,6 @@ from judging.models import AuditResult, Job, StoredFile
 from judging.queue.lock import lock_free_jobs
 from tests import factories
 
-pytestmark = pytest.mark.slow
-
 
 @pytest.fixture(autouse=True)
 def storage(settings, tmp_path):
@@ -103,6 +101,7 @@ def test_a_database_that_is_gone_fails_the_run(transactional_db, monkeypatch):
             call_command("reap", stdout=StringIO())
 
 
+@pytest.mark.exhaustive
 def test_many_at_once_handle_each_row_once(clock):
     box = factories.box()
     work = factories.work()

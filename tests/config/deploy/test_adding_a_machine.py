@@ -33,6 +33,7 @@ def test_the_page_shows_the_line_with_the_sites_address(transactional_db, settin
     assert note in texts(page, "#add-runner")[0]
 
 
+@pytest.mark.quick
 def test_a_machine_without_an_account_downloads_the_whole_runner(client, transactional_db):
     assert client.get("/runner/install.sh").content == (DEPLOY / "install-runner.sh").read_bytes()
     with tarfile.open(fileobj=io.BytesIO(client.get("/runner/source.tar.gz").content)) as archive:
@@ -43,8 +44,7 @@ def test_a_machine_without_an_account_downloads_the_whole_runner(client, transac
     assert packed == {str(file.relative_to(folder)): file.read_bytes() for file in sources}
 
 
-@pytest.mark.server
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_the_runner_trusts_the_systems_authorities_and_names_the_remedy_for_others(tmp_path, monkeypatch):
     monkeypatch.delenv("SSL_CERT_FILE", raising=False)
     monkeypatch.delenv("SSL_CERT_DIR", raising=False)

@@ -13,7 +13,7 @@ from runners.agent.cli import parser
 from tests.support.deployment import DEPLOY, certificate, free_ports, from_conda_forge, listening
 from tests.support.patience import until
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.exhaustive
 
 CHART = DEPLOY / "chart"
 REQUIRED = {"host": "judge.example.org", "images": {"server": "registry.example.org/server:1", "runner": "registry.example.org/runner:1"}}
@@ -92,7 +92,6 @@ def workloads(objects):
     return {name: pod_of(one) for name, one in objects.items() if one["kind"] in {"Deployment", "Job", "CronJob"}}
 
 
-@pytest.mark.exhaustive
 def test_an_api_server_accepts_the_chart_and_would_refuse_a_misspelt_field(render, kubectl):
     # Helm's own dry run lets unknown fields pass.
     dry_run = ("apply", "--dry-run=server", "--validate=strict", "--filename=-")
@@ -106,7 +105,6 @@ def test_an_api_server_accepts_the_chart_and_would_refuse_a_misspelt_field(rende
     assert "enableServiceLink" in kubectl(*dry_run, objects=[objects["Deployment/assize-site"]]).stderr
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("values", "named"),
     [
@@ -125,7 +123,6 @@ def test_a_wrong_value_is_refused_by_its_name(helm, values, named):
     assert named in done.stderr
 
 
-@pytest.mark.exhaustive
 def test_only_runners_are_privileged_and_each_pod_gets_only_its_own_secrets(render):
     pods = workloads(render({"fleets": FLEETS}))
     runners = {"Deployment/assize-fleet-fixed", "Deployment/assize-fleet-own"}
@@ -137,7 +134,6 @@ def test_only_runners_are_privileged_and_each_pod_gets_only_its_own_secrets(rend
     assert all(pod["containers"][0]["resources"]["limits"].keys() == {"cpu", "memory"} for pod in pods.values())
 
 
-@pytest.mark.exhaustive
 def test_runners_call_servers_of_their_own_and_may_reach_no_others(render):
     objects = render({"fleets": FLEETS, "settings": {"ASSIZE_HOSTS": "old.example.org"}})
     runner = objects["Deployment/assize-fleet-own"]["spec"]["template"]
@@ -159,7 +155,6 @@ def test_runners_call_servers_of_their_own_and_may_reach_no_others(render):
     }
 
 
-@pytest.mark.exhaustive
 def test_the_ingress_lets_uploads_and_waiting_runners_through_and_keeps_an_operators_annotations(render):
     ingress = render({"ingress": {"annotations": {"own": "kept"}}})["Ingress/assize"]
     annotations = {name.rpartition("/")[2]: value for name, value in ingress["metadata"]["annotations"].items()}
@@ -173,7 +168,6 @@ def test_the_ingress_lets_uploads_and_waiting_runners_through_and_keeps_an_opera
     }
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("replicas", [1, 0])
 def test_tasks_run_in_their_own_pod_or_else_in_the_sites(render, replicas):
     pods = workloads(render({"tasks": {"replicas": replicas}}))
@@ -184,7 +178,6 @@ def test_tasks_run_in_their_own_pod_or_else_in_the_sites(render, replicas):
     assert site["readinessProbe"]["httpGet"]["path"] == "/api/v1/health/ready?for=reading"
 
 
-@pytest.mark.exhaustive
 def test_a_fleet_has_time_to_drain_and_leaves_its_size_to_its_autoscaler(render):
     objects = render({"fleets": FLEETS})
     pod = pod_of(objects["Deployment/assize-fleet-own"])
@@ -197,7 +190,6 @@ def test_a_fleet_has_time_to_drain_and_leaves_its_size_to_its_autoscaler(render)
     assert objects["Deployment/assize-fleet-fixed"]["spec"]["replicas"] == 2
 
 
-@pytest.mark.exhaustive
 def test_keda_is_told_the_fleets_demand_and_the_token_for_it(render):
     objects = render(KEDA)
     scaler = objects["ScaledObject/assize-fleet-main"]["spec"]
@@ -210,7 +202,6 @@ def test_keda_is_told_the_fleets_demand_and_the_token_for_it(render):
     assert login["secretTargetRef"] == [{"parameter": "token", "name": "assize-site", "key": "ASSIZE_METRICS_TOKEN"}]
 
 
-@pytest.mark.exhaustive
 def test_the_chart_has_the_products_version_and_periodic_commands(render):
     chart = yaml.safe_load((CHART / "Chart.yaml").read_text())
     commands = [pod["containers"][0]["command"] for name, pod in workloads(render({})).items() if name.startswith("CronJob/")]

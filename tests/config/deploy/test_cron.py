@@ -12,7 +12,6 @@ import pytest
 from tests.support import needs
 from tests.support.deployment import DEPLOY
 
-pytestmark = pytest.mark.slow
 CRON = (DEPLOY / "assize.cron").read_text()
 LINES = re.findall(r"(?m)^(?:# )?(?:[\d*/]+ +){5}assize +(.+)", CRON)
 

@@ -15,7 +15,7 @@ from runners import conda_forge
 from tests.support.deployment import DEPLOY
 from tests.system.kill.standby import Server
 
-pytestmark = [pytest.mark.slow, pytest.mark.server, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.timeout(600), pytest.mark.exhaustive]
 
 
 @pytest.fixture

@@ -12,7 +12,7 @@ from contests.access import Role
 from tests.support.deployment import ProductionServer, nginx
 from tests.support.patience import until
 
-pytestmark = [pytest.mark.slow, pytest.mark.server]
+pytestmark = pytest.mark.exhaustive
 BOARD = "/contests/cup/scoreboard"
 
 

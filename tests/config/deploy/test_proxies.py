@@ -23,7 +23,7 @@ from tests.support.contests import PASSWORD, PYTHON, account, participant
 from tests.support.deployment import ProductionServer, caddy, nginx
 from tests.support.patience import ANSWER_SECONDS, until
 
-pytestmark = [pytest.mark.slow, pytest.mark.server]
+pytestmark = pytest.mark.exhaustive
 TEAMS, EACH = 6, 8
 
 

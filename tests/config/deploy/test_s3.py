@@ -20,6 +20,8 @@ from judging.files import uploads
 from judging.models import StoredFile
 from tests.support.own_site import NO_ENV_FILE
 
+pytestmark = pytest.mark.exhaustive
+
 MIB = 1 << 20
 
 
@@ -27,8 +29,6 @@ def keep(content):
     return files.store([content], name="package.zip", most_bytes=len(content))
 
 
-@pytest.mark.server
-@pytest.mark.slow
 def test_a_large_package_is_read_in_parts(s3, transactional_db):
     packed = io.BytesIO()
     with zipfile.ZipFile(packed, "w") as package:
@@ -48,8 +48,6 @@ def test_a_large_package_is_read_in_parts(s3, transactional_db):
         tracemalloc.stop()
 
 
-@pytest.mark.server
-@pytest.mark.slow
 def test_content_is_uploaded_once_and_outside_a_transaction(s3, transactional_db):
     in_transaction = []
     save = default_storage.save
@@ -62,8 +60,6 @@ def test_content_is_uploaded_once_and_outside_a_transaction(s3, transactional_db
     assert (s3.bucket / files.blob_name(row.sha256)).read_bytes() == b"abc"
 
 
-@pytest.mark.server
-@pytest.mark.slow
 def test_an_outage_is_not_taken_for_a_damaged_file_and_nothing_is_accepted(s3, transactional_db):
     with files.open_file(keep(b"abc" * 100)) as stream:
         s3.process.kill()
@@ -75,8 +71,6 @@ def test_an_outage_is_not_taken_for_a_damaged_file_and_nothing_is_accepted(s3, t
     assert StoredFile.objects.count() == 1
 
 
-@pytest.mark.server
-@pytest.mark.slow
 def test_health_notices_a_wrong_bucket_or_key(s3):
     assert files.storage_trouble(within=60) is None
     for mistake in ("bucket_name", "secret_key"):
@@ -84,6 +78,7 @@ def test_health_notices_a_wrong_bucket_or_key(s3):
         assert "check its address, bucket and keys" in files.storage_trouble(within=60)
 
 
+@pytest.mark.quick
 def test_a_slow_storage_is_called_slow(monkeypatch):
     answer = threading.Event()
     monkeypatch.setattr(uploads, "_try_storage", answer.wait)
@@ -93,6 +88,7 @@ def test_a_slow_storage_is_called_slow(monkeypatch):
         answer.set()
 
 
+@pytest.mark.quick
 def test_a_bucket_without_keys_is_refused_by_the_settings(tmp_path):
     variables = {"ASSIZE_DATA": str(tmp_path), "ASSIZE_S3_BUCKET": "files", **NO_ENV_FILE}
     command = [sys.executable, "-c", "import config.settings"]

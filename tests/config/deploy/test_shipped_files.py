@@ -14,6 +14,8 @@ from runners.agent.cli import parser
 from tests.support import needs
 from tests.support.deployment import DEPLOY, from_conda_forge
 
+pytestmark = pytest.mark.quick
+
 
 def test_compose_opens_only_the_proxy_and_keeps_the_owners_password_from_the_site(tmp_path):
     names = ("ASSIZE_HOST", "ASSIZE_SECRET_KEY", "ASSIZE_SITE_PASSWORD", "ASSIZE_OWNER_PASSWORD", "POSTGRES_PASSWORD")

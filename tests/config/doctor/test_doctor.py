@@ -25,7 +25,7 @@ from tests.support.queue import report
 from tests.support.releases import new_database, using
 from tests.support.sample_tasks import note_priority
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
+pytestmark = pytest.mark.django_db(transaction=True)
 
 
 def doctor():
@@ -35,6 +35,7 @@ def doctor():
     return " ".join(output.getvalue().split())
 
 
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 def test_following_the_remedies_ends_the_warnings(tmp_path):
     factories.submission()
@@ -193,7 +194,7 @@ def test_each_wrong_header_of_a_proxy_has_its_finding(fault, findings):
     assert [found.id for found in proxy.compare(httpx.URL("https://judge.example:8443"), replace(right, **fault))] == findings
 
 
-@pytest.mark.server
+@pytest.mark.exhaustive
 def test_a_site_that_trusts_a_missing_proxy_is_found_by_calling_it(settings):
     with serving(ASSIZE_PROXIES="1", ASSIZE_SECRET_KEY=settings.SECRET_KEY) as site:
         settings.PUBLIC_URL = f"http://127.0.0.1:{site.port}"

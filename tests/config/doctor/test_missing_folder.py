@@ -8,6 +8,8 @@ from judging.management.commands import serve
 from tests import factories
 from tests.support.operating import run, store_in
 
+pytestmark = pytest.mark.quick
+
 
 @pytest.fixture
 def missing(transactional_db, settings, tmp_path):

@@ -1,11 +1,8 @@
 """What the generator makes of a small manual."""
 
-import pytest
 from bs4 import BeautifulSoup
 
 from config.manual import render
-
-pytestmark = pytest.mark.slow
 
 PAGES = {
     "docs/README.md": "# Manual\n\n## Start\n\n[Guide](../GUIDE.md#look-its-here), [gone](gone.md), [lost](../GUIDE.md#lost)\n",

@@ -8,6 +8,8 @@ from config.manual import on_demand, render, sources
 from tests.support.patience import until
 from tests.support.reading import words
 
+pytestmark = pytest.mark.quick
+
 
 @pytest.fixture
 def shipped(tmp_path, monkeypatch):

@@ -4,29 +4,21 @@ from fnmatch import fnmatchcase
 from pathlib import PurePosixPath
 
 import pytest
-from django.urls import URLResolver, get_resolver
 
 from config.manual import sources, topics
 from tests.factories import UserFactory
 from tests.support.reading import attributes
+from tests.support.routes import all_routes
+
+pytestmark = pytest.mark.quick
 
 MANUAL_LINKS = 'a[href^="/manual/"]'
 ALERT_LINKS = f".az-alarms {MANUAL_LINKS}"
 
 
-def routes(patterns, prefix="", namespace=""):
-    """Yield the address and the name of each route that has a name."""
-    for one in patterns:
-        address = prefix + str(one.pattern).removeprefix("^")
-        if isinstance(one, URLResolver):
-            inner = f"{namespace}{one.namespace}:" if one.namespace else namespace
-            yield from routes(one.url_patterns, address, inner)
-        elif one.name:
-            yield address, namespace + one.name
-
-
 def operators_views():
-    return {name for address, name in routes(get_resolver().url_patterns) if address.startswith("admin/")}
+    routes = (route for route in all_routes() if route.pattern.startswith("admin/"))
+    return {route.namespace + route.entry.name for route in routes if route.entry.name}
 
 
 def test_every_view_of_the_operators_site_has_a_topic():
@@ -72,6 +64,7 @@ def test_the_longest_pattern_decides():
     assert topics.topic_of("admin:runners_runner_retag") == "operate/pools.html#retag-a-runner"
 
 
+@pytest.mark.gate
 @pytest.mark.parametrize(
     ("address", "topic"),
     [

@@ -15,6 +15,8 @@ from contests.site.live.watch import MOST_TEAMS_A_POLL
 from judging.errors import ServerBusy
 from tests.support.patience import SOON, until
 
+pytestmark = pytest.mark.quick
+
 POLL = (b"x-requested-with", b"poll")
 
 
@@ -165,7 +167,7 @@ def test_refused_pages_load_themselves_again_and_not_all_at_once():
     assert pauses <= set(range(10, 31))
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_while_pages_take_every_thread_submissions_and_claims_pass_and_polls_are_refused(site):
     def poll():
         return site.http.get(f"{site.url}/slow", headers={"X-Requested-With": "poll"})

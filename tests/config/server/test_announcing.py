@@ -11,7 +11,7 @@ from config.server.process import listen_parameters
 from judging.notify import Everyone, Judged, Work, announce, attach
 from judging.notify.events import events_in
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.quick]
 
 WORK = Work("standard-io@1", False, frozenset({"default", "finals"}))
 

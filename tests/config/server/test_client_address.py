@@ -2,7 +2,7 @@
 
 import pytest
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.exhaustive
 
 CLIENT, OUTER, FORGED = "203.0.113.9", "198.51.100.7", "192.0.2.66"
 HERE = "127.0.0.1"

@@ -13,6 +13,8 @@ from contests.serving import shared_pages
 from contests.serving.shared_pages import SharedPages
 from contests.site.live.rows import RowsState
 
+pytestmark = pytest.mark.quick
+
 
 def two_answers(policy, *, is_crowded, status="200 OK", cookie=b""):
     """Ask twice for a page that shows the number of its rendering."""

@@ -9,6 +9,8 @@ import pytest
 
 from judging.notify import Ended, Everyone, Fits, Hub, Judged, Waiter, Work, hub
 
+pytestmark = pytest.mark.quick
+
 A = Fits(frozenset({"a"}), external=False, pools=frozenset({"default"}))
 WORK = Work("a", False, frozenset({"default"}))
 FAR = 60.0

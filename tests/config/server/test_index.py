@@ -12,6 +12,8 @@ from hypothesis import strategies as st
 from judging.notify import Fits, Work
 from judging.notify.waiters import REMEMBERED, Index
 
+pytestmark = pytest.mark.quick
+
 
 def fits(*kinds, external=False, pools=("default",)):
     return Fits(frozenset(kinds), external, frozenset(pools))
@@ -210,7 +212,7 @@ class Hall:
                 (self.end if waiter.read else self.read)(waiter)
 
 
-@pytest.mark.slow
+@pytest.mark.gate
 @settings(max_examples=800)
 @given(st.randoms(use_true_random=True))
 def test_whatever_the_interleaving_no_waiter_stays_parked_beside_its_work(random):

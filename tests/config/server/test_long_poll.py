@@ -13,6 +13,8 @@ from config.server.long_poll import LONGEST_WAIT_SECONDS, LongPoll, shortened
 from judging.notify import Everyone, Fits, Hub, Poll, Work, soon
 from tests.support.patience import SOON
 
+pytestmark = pytest.mark.quick
+
 A = Fits(frozenset({"a"}), external=False, pools=frozenset({"default"}))
 WORK = Work("a", False, frozenset({"default"}))
 JOB, TOKEN = uuid4(), uuid4()
@@ -311,7 +313,7 @@ async def test_a_failing_look_does_not_throw_out_everybody_in_turn(hall):
     await asyncio.wait(tasks)
 
 
-@pytest.mark.slow
+@pytest.mark.gate
 @in_a_hall
 async def test_a_token_said_to_be_long_expired_does_not_make_a_storm_of_looks(hall):
     hall.app.until = -3600.0

@@ -27,8 +27,6 @@ from tests.support.live_server import Server
 from tests.support.patience import ANSWER_SECONDS, SOON, until
 from tests.support.streams import OpenStream, stream_address
 
-pytestmark = pytest.mark.slow
-
 
 @pytest.fixture
 def server(cup, tmp_path):
@@ -48,7 +46,7 @@ def follow(server, client, door, **how):
     return stream
 
 
-@pytest.mark.server
+@pytest.mark.exhaustive
 def test_streams_carry_changes_and_end_with_their_readers_right(cup, server):
     foxes = ParticipantFactory(activity=cup.activity, user__username="foxes", name="Foxes")
     visitor, ravens, otters, jury = cup.browser(Role.PUBLIC), cup.browser(Role.TEAM), logged_in(cup.otters.user), cup.browser(Role.JURY)
@@ -79,7 +77,7 @@ def test_streams_carry_changes_and_end_with_their_readers_right(cup, server):
         assert httpx.get(events, timeout=ANSWER_SECONDS).status_code == 204
 
 
-@pytest.mark.server
+@pytest.mark.exhaustive
 def test_in_a_crowd_verdicts_arrive_and_a_hidden_contest_disappears(cup, server):
     site = f"http://127.0.0.1:{server.port}"
     with ExitStack() as closing:
@@ -101,7 +99,7 @@ def test_in_a_crowd_verdicts_arrive_and_a_hidden_contest_disappears(cup, server)
         until(lambda: board.has_ended and httpx.get(f"{site}/contests/cup/scoreboard", timeout=ANSWER_SECONDS).status_code != 200, SOON)
 
 
-@pytest.mark.server
+@pytest.mark.exhaustive
 def test_a_teams_streams_are_limited_and_one_that_is_not_read_does_not_delay_the_end(cup, server):
     team = cup.browser(Role.TEAM)
     address = stream_address(team.get("/contests/cup/clarifications"))
@@ -166,7 +164,7 @@ def test_streams_end_when_polls_fail_even_if_the_task_wakes_between_them(monkeyp
     assert asyncio.run(is_ended())
 
 
-@pytest.mark.server
+@pytest.mark.exhaustive
 def test_a_brief_stream_ends_after_the_whole_page(cup, server):
     team = cup.browser(Role.TEAM)
     address = stream_address(team.get("/contests/cup/scoreboard"))

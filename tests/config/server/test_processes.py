@@ -19,7 +19,7 @@ from config.server.process import TURN_SECONDS, settle
 from tests.support.front import PROJECT, serving
 from tests.support.patience import SOON, until
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.exhaustive
 
 
 @pytest.fixture
@@ -105,8 +105,6 @@ def test_jobs_announced_as_one_reach_waiters_of_all_processes(pair, waiting_clai
     until(lambda: len(answered(lines)) == 8, SOON)
 
 
-@pytest.mark.server
-@pytest.mark.slow
 def test_at_its_end_a_process_answers_every_wait_and_uses_up_no_grace(let_wait, waiting_claims):
     with serving(graceful=40) as site:
         submission = uuid4()
@@ -122,8 +120,6 @@ def test_at_its_end_a_process_answers_every_wait_and_uses_up_no_grace(let_wait, 
         assert seconds < 20
 
 
-@pytest.mark.server
-@pytest.mark.slow
 def test_a_request_under_way_at_the_end_is_answered():
     with serving() as site:
         page = site.telling(site.get, "/slow", seconds=1)
@@ -134,7 +130,6 @@ def test_a_request_under_way_at_the_end_is_answered():
         assert page.status == 200
 
 
-@pytest.mark.server
 def test_one_command_serves_the_site(transactional_db):
     with socket.create_server(("127.0.0.1", 0)) as probe:
         port = probe.getsockname()[1]
@@ -159,7 +154,6 @@ def _status(port):
         return None
 
 
-@pytest.mark.server
 def test_a_server_without_a_database_says_so():
     environment = {name: value for name, value in os.environ.items() if name != "DATABASE_URL"}
     command = [sys.executable, "-m", "gunicorn", "-c", "config/gunicorn.py"]
@@ -170,7 +164,6 @@ def test_a_server_without_a_database_says_so():
     assert "DATABASE_URL" in done.stderr
 
 
-@pytest.mark.server
 def test_a_killed_master_leaves_no_worker_that_holds_its_port():
     with serving() as site:
         site.process.kill()
@@ -183,6 +176,7 @@ def test_a_server_process_shares_its_interpreter_in_short_turns(site):
     assert site.get("/turn").json()["seconds"] == pytest.approx(TURN_SECONDS)
 
 
+@pytest.mark.gate
 def test_what_lives_as_long_as_the_process_is_not_walked_by_the_collector():
     gc.unfreeze()  # the test run has frozen its own objects
     try:

@@ -9,7 +9,7 @@ import pytest
 
 from tests.support.patience import ANSWER_SECONDS, until
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.exhaustive
 PAGE = "/contests/cup/scoreboard"
 
 
@@ -98,7 +98,6 @@ def test_a_page_whose_readers_have_gone_is_not_rendered(site):
     assert site.count("pages") <= 4
 
 
-@pytest.mark.slow
 def test_pages_leave_the_processor_to_others(site):
     began = time.monotonic()
     while time.monotonic() < began + 1.5:
@@ -107,7 +106,6 @@ def test_pages_leave_the_processor_to_others(site):
     assert site.count("pages") <= 6  # each of them took 0.05 s, and rested for 0.3 s
 
 
-@pytest.mark.slow
 def test_a_stranger_who_asks_for_many_pages_holds_up_neither_teams_nor_other_readers(site):
     strangers = [site.telling(anonymous, site, f"{PAGE}?seconds=0.05&n={number}") for number in range(60)]
     until(lambda: site.count("pages") > 0)

@@ -20,7 +20,7 @@ from config.server.uvicorn_http import Connection
 from tests.support.front import MEGABYTE, PATIENCE, peak_memory, serving
 from tests.support.patience import ANSWER_SECONDS, until
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.exhaustive
 FILES = "/api/v1/runner/files"
 
 
@@ -54,7 +54,6 @@ def answer(line):
     return response.status, response.getheader("Content-Type"), json.loads(response.read())
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "sent",
     [
@@ -74,7 +73,6 @@ def test_a_request_that_does_not_arrive_is_given_up(site, sent):
         assert line.recv(1) == b""
 
 
-@pytest.mark.slow
 def test_a_head_that_comes_byte_by_byte_is_given_up_too(site):
     with lines(site, 1, b"GET /echo/x HTTP/1.1\r\nX: ") as (line,):
         for _ in range(int(4 * PATIENCE / 0.05)):
@@ -85,7 +83,6 @@ def test_a_head_that_comes_byte_by_byte_is_given_up_too(site):
         assert answer(line)[0] == 408
 
 
-@pytest.mark.slow
 def test_the_next_request_of_a_connection_is_given_up_too(site):
     with lines(site, 1, head("GET", "/echo/x")) as (line,):
         assert answer(line)[0] == 200
@@ -94,7 +91,6 @@ def test_the_next_request_of_a_connection_is_given_up_too(site):
         assert answer(line)[0] == 408
 
 
-@pytest.mark.slow
 def test_a_client_that_waits_to_be_asked_for_its_body_is_not_given_up(site):
     busy = [site.telling(site.get, "/slow", seconds=1.5 * PATIENCE) for _ in range(3)]
     until(lambda: site.count("slow") == 3)
@@ -103,6 +99,7 @@ def test_a_client_that_waits_to_be_asked_for_its_body_is_not_given_up(site):
     assert {page.status for page in busy} == {200}
 
 
+@pytest.mark.gate
 def test_a_connection_that_was_closed_is_not_kept_in_memory():
     made: list[Connection] = []
 
@@ -126,18 +123,15 @@ def test_a_connection_that_was_closed_is_not_kept_in_memory():
     assert not asyncio.run(is_kept())
 
 
-@pytest.mark.slow
 def test_a_connection_that_is_never_used_is_closed_without_a_word(site):
     with lines(site, 1, b"") as (line,):
         assert line.recv(100) == b""
 
 
-@pytest.mark.slow
 def test_a_client_is_not_blamed_for_the_time_the_server_takes(site):
     assert site.get("/slow", seconds=2 * PATIENCE).text == "done"
 
 
-@pytest.mark.slow
 def test_an_upload_that_goes_on_slowly_is_taken(site, patience):
     patience(4)
     pieces, piece = 8, 70_000
@@ -149,7 +143,6 @@ def test_an_upload_that_goes_on_slowly_is_taken(site, patience):
         assert answer(line)[::2] == (200, {"size": pieces * piece})
 
 
-@pytest.mark.slow
 def test_a_download_that_goes_on_slowly_is_sent_whole(site, patience):
     patience(4)
     with lines(site, 1, head("GET", f"{FILES}/zeros?size={MEGABYTE}"), taking=32_768) as (line,):
@@ -161,7 +154,6 @@ def test_a_download_that_goes_on_slowly_is_sent_whole(site, patience):
             received += len(piece)
 
 
-@pytest.mark.slow
 def test_stalled_downloads_hold_up_no_other(site, patience):
     patience(60)
     with lines(site, 12, head("GET", f"{FILES}/endless", Authorization="a"), taking=4096):
@@ -173,7 +165,6 @@ def test_stalled_downloads_hold_up_no_other(site, patience):
     until(lambda: site.count("ended") == 12)
 
 
-@pytest.mark.slow
 def test_stalled_downloads_end(site):
     with lines(site, 12, head("GET", f"{FILES}/endless", Authorization="a"), taking=4096):
         until(lambda: site.count("ended") == 12)
@@ -181,7 +172,6 @@ def test_stalled_downloads_end(site):
     assert site.count("blocks") * 2**16 < MEGABYTE
 
 
-@pytest.mark.slow
 def test_a_client_that_stalls_all_its_transfers_waits_for_itself_alone(site, patience):
     patience(60)
     stalled = head("POST", FILES, length=MEGABYTE, Authorization="a") + bytes(100_000)
@@ -238,7 +228,6 @@ def test_stalled_bodies_of_nobody_hold_little_memory(site, patience):
     assert peak_memory(site) - before < 64 * MEGABYTE
 
 
-@pytest.mark.slow
 def test_a_request_whose_caller_has_gone_is_not_begun(site):
     busy = [site.telling(site.get, "/slow", held=1) for _ in range(3)]
     until(lambda: site.count("slow") == 3)
@@ -256,8 +245,6 @@ def test_a_stream_may_ask_the_database_for_each_piece(site):
     assert site.get("/pieces", n=50).text == "".join(str(number) for number in range(50))
 
 
-@pytest.mark.server
-@pytest.mark.slow
 def test_requests_cut_off_at_the_end_are_told_so():
     upload = head("POST", FILES, length=MEGABYTE, Authorization="a") + bytes(1000)
     with serving(graceful=3) as site:

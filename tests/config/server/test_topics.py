@@ -3,11 +3,14 @@
 import json
 from uuid import uuid4
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
 from judging.notify import Concerns, Event, Everyone, Fits, Judged, Poll, Work
 from judging.notify.events import PAYLOAD_BYTES, TOPICS_A_WAITER, events_in, payloads, topics_of
+
+pytestmark = pytest.mark.quick
 
 TAGS = st.text(max_size=80)
 WORK = st.builds(Work, TAGS, st.booleans(), st.frozensets(TAGS, min_size=1, max_size=16))

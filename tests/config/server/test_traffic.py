@@ -13,7 +13,7 @@ from websockets.sync.client import connect
 from tests.support.front import MEGABYTE, peak_memory
 from tests.support.patience import until
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.exhaustive
 
 
 def threads(site):
@@ -30,7 +30,6 @@ def raw(site, request):
         return response.status, response.read()
 
 
-@pytest.mark.slow
 def test_an_upload_is_not_held_in_memory(site):
     before = peak_memory(site)
 
@@ -105,7 +104,6 @@ def test_a_stream_is_streamed_though_somebody_asks_it_to_wait(site):
     assert len(response.content) == MEGABYTE
 
 
-@pytest.mark.slow
 def test_slow_pages_do_not_hold_up_claims(site):
     pages = [site.telling(site.get, "/slow", held=1) for _ in range(6)]
     until(lambda: site.count("slow") == 3)  # as many as there are threads for pages

@@ -8,7 +8,7 @@ import pytest
 
 from tests.support.patience import SOON, until
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.exhaustive
 
 
 @pytest.fixture

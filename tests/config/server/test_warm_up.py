@@ -20,6 +20,8 @@ from config.shared.registry import WARM_UP
 from contests.scoreboard import warm_up
 from tests import factories
 
+pytestmark = pytest.mark.quick
+
 
 def start(monkeypatch, *work):
     """Return when a process with this work would serve readers."""
@@ -104,7 +106,7 @@ def test_the_largest_running_contests_are_read(db, monkeypatch):
     assert warm_up.read_running_contests in list(WARM_UP)
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(("for_runners", "companions"), [("0", "4"), ("1", "0")])
 def test_the_runners_server_starts_no_background_worker(for_runners, companions):
     code = "import config.wsgi as site; print(len(list(site.COMPANIONS)))"

@@ -11,7 +11,7 @@ from django_otp.plugins.otp_totp.models import TOTPDevice
 from config.shared.accounts import guessing, passwords
 from tests.support.contests import API, PASSWORD, account
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
+pytestmark = pytest.mark.django_db(transaction=True)
 
 HALL, HOME = "203.0.113.9", "198.51.100.7"
 
@@ -44,6 +44,7 @@ def guess(address=HALL, *, name="ada", begin=0):
     return [log_in(browser(address), f"guess {number}", name) for number in range(begin, begin + guessing.MOST_WRONG)]
 
 
+@pytest.mark.exhaustive
 def test_a_thousand_guesses_do_not_keep_the_owner_out():
     account("ada")
     known = browser()

@@ -25,7 +25,6 @@ from tests.support.reading import words
 pytestmark = pytest.mark.django_db
 
 
-@pytest.mark.slow
 def test_the_index_folds_as_the_rule_does():
     letters = [letter for letter in map(chr, range(sys.maxunicode + 1)) if letter.swapcase() != letter or letter.casefold() != letter]
     # Python and PostgreSQL may know different versions of Unicode. Both know the forms of this one.
@@ -39,6 +38,7 @@ def test_the_index_folds_as_the_rule_does():
         assert [text for text, key in cursor.fetchall() if key != logins.key_of(text)] == []
 
 
+@pytest.mark.quick
 def test_a_login_is_one_lookup_in_indexes():
     account = UserFactory(username="Ёжик")
     with CaptureQueriesContext(connection) as queries:
@@ -53,7 +53,6 @@ def test_a_login_is_one_lookup_in_indexes():
     assert "Seq Scan" not in plan
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("encoding", ["SQL_ASCII", "LATIN1"])
 def test_a_database_of_another_encoding_can_have_the_index(encoding):
     migration = importlib.import_module("contests.migrations.0013_login_key")
@@ -68,7 +67,6 @@ def test_a_database_of_another_encoding_can_have_the_index(encoding):
             server.execute(f'DROP DATABASE "{name}" WITH (FORCE)')
 
 
-@pytest.mark.slow
 @pytest.mark.django_db(transaction=True)
 def test_of_several_spellings_that_are_saved_at_once_one_gets_an_account():
     spellings = ["anna", "Anna", "ANNA", "aNNa"]
@@ -90,6 +88,7 @@ def test_of_several_spellings_that_are_saved_at_once_one_gets_an_account():
         assert sum(pool.map(register, spellings)) == User.objects.count() == 1
 
 
+@pytest.mark.quick
 def test_a_registration_is_refused_if_another_spelling_is_taken_after_the_form_was_checked(client, monkeypatch):
     registration.set_mode("open")
     monkeypatch.setattr(logins, "refuse_taken", lambda login: UserFactory(username="Anna"))
@@ -100,6 +99,7 @@ def test_a_registration_is_refused_if_another_spelling_is_taken_after_the_form_w
     assert User.objects.get().username == "Anna"
 
 
+@pytest.mark.quick
 def test_a_list_of_teams_is_refused_if_another_spelling_is_taken_while_its_passwords_are_hashed(monkeypatch):
     find = participant_import.accounts_of
 

@@ -19,7 +19,7 @@ from tests.factories import ActivityFactory, ParticipantFactory, UserFactory, lo
 from tests.support.contests import participant, send
 from tests.support.reading import attributes, texts, words
 
-pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+pytestmark = pytest.mark.django_db
 
 PASSWORD, CODE = "seven green herons", "ABCDE-23456"
 SPELLINGS = [

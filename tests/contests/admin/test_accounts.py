@@ -8,7 +8,7 @@ from django.contrib.auth.models import Group, User
 from tests.factories import StaffFactory
 from tests.support.reading import words
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.quick]
 PASSWORD = "a-long-password"
 
 

@@ -9,9 +9,9 @@ from contests.models import Activity
 from judging.queue import exclude
 from tests.factories import ActivityFactory
 from tests.support.dialogs import filled
+from tests.support.levels import first_in_gate
 from tests.support.reading import words
 
-pytestmark = pytest.mark.slow
 HOUR = timedelta(hours=1)
 
 
@@ -27,7 +27,7 @@ def times():
     return Activity.objects.values_list("opens_at", "closes_at", "freeze_at", "thaw_at").get()
 
 
-@pytest.mark.parametrize(("start", "end"), [("2027-10-30T23:00", "2027-10-31T02:00Z"), ("2027-03-27T23:00", "2027-03-28T03:00Z")])
+@first_in_gate(("start", "end"), [("2027-10-30T23:00", "2027-10-31T02:00Z"), ("2027-03-27T23:00", "2027-03-28T03:00Z")])
 def test_five_hours_are_five_hours_when_clocks_change(client, clock, start, end):
     clock.forward(days=(datetime(2027, 1, 1, tzinfo=UTC) - clock.now()).days)
     client.cookies["time_zone"], end = "Europe/Rome", datetime.fromisoformat(end)
@@ -59,6 +59,7 @@ def test_a_length_can_be_given_in_days(client, typed, hours, shown):
     assert (end - start, filled(client.get(address()))["length"]) == (hours * HOUR, shown)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("side", ["before the start", "after the end"])
 def test_the_dialog_says_how_many_submissions_stop_counting_and_then_each_says_why(cup, client, clock, side):
     cup.at("running")

@@ -16,6 +16,7 @@ from tests.support.reading import attributes, elements, texts, words
 SETTINGS = "/admin/contest/cup/settings/"
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize(
     ("text", "kind", "expected"),
     [
@@ -31,6 +32,7 @@ def test_a_text_in_the_words_of_a_kind(text, kind, expected):
     assert filled(text, WORDS[kind]) == expected
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize(("kind", "runs"), [("icpc", False), ("olympiad", True), ("class", True)])
 def test_a_new_contest_stores_its_kind(client, kind, runs):
     client.post("/admin/contests/activity/add/", {"title": "New", "kind": kind, "opens_at": "2027-03-15T10:00"})
@@ -41,7 +43,6 @@ def test_a_new_contest_stores_its_kind(client, kind, runs):
     assert len(options.languages) == (5 if kind == "class" else 0)
 
 
-@pytest.mark.slow
 def test_operators_read_a_classs_parts_as_weeks(cup):
     lesson = as_class(cup).activity
     other_meanings = "Who takes part, or took no part, writes a part of a program, partly in {part}."
@@ -61,7 +62,6 @@ def settings_of(page):
     return sent
 
 
-@pytest.mark.slow
 def test_the_kind_is_changed_in_the_settings_and_changes_nothing_else(cup, client):
     before = client.get(SETTINGS)
     assert "Teams can run programs" in words(before)
@@ -79,7 +79,6 @@ def test_the_kind_is_changed_in_the_settings_and_changes_nothing_else(cup, clien
     assert Activity.objects.get().title == "7b"
 
 
-@pytest.mark.slow
 def test_a_classs_settings_leave_out_what_does_not_apply_and_keep_its_values(cup, client):
     as_class(cup)
     Activity.objects.update(penalty_minutes=7, compile_errors_cost=True)
@@ -95,7 +94,6 @@ def test_a_classs_settings_leave_out_what_does_not_apply_and_keep_its_values(cup
     assert "Minutes added" in words(client.get(SETTINGS))
 
 
-@pytest.mark.slow
 def test_a_reason_is_optional_only_in_a_class(cup, client):
     address = f"/admin/contests/participant/{cup.otters.id}/disqualify/"
     assert "This field is required." in words(client.post(address))
@@ -107,7 +105,6 @@ def test_a_reason_is_optional_only_in_a_class(cup, client):
     assert Disqualification.objects.get().reason == NO_REASON
 
 
-@pytest.mark.slow
 def test_a_class_has_dates_and_no_balloons_and_leaves_names_alone(cup, client):
     as_class(cup).at("running")
     Participant.objects.filter(id=cup.otters.id).update(name="Team jury")
@@ -124,7 +121,6 @@ def test_a_class_has_dates_and_no_balloons_and_leaves_names_alone(cup, client):
     assert attributes(cup.browser(Role.TEAM).get("/contests/cup/clarifications"), "[name=about] option", "value") == [".general", "A"]
 
 
-@pytest.mark.slow
 def test_a_pupil_reads_of_the_teacher_and_has_no_empty_scoreboard_tab(cup):
     cup.at("running")
     pupil = cup.browser(Role.TEAM)
@@ -141,7 +137,6 @@ def test_a_pupil_reads_of_the_teacher_and_has_no_empty_scoreboard_tab(cup):
     assert "Scoreboard" in texts(pupil.get("/contests/cup"), "nav.tabs a")
 
 
-@pytest.mark.slow
 def test_a_contest_that_became_a_class_gives_no_medals(cup):
     ContestOptions.objects.create(activity=cup.activity, kind="class", medal_shares="1/12, 1/4, 1/2")
 

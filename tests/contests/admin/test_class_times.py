@@ -11,7 +11,6 @@ from tests.support.classes import as_class
 from tests.support.open_forms import OpenForm
 from tests.support.reading import words
 
-pytestmark = pytest.mark.slow
 DAY = timedelta(days=1)
 
 

@@ -15,7 +15,6 @@ from tests.factories import ActivityFactory
 from tests.support.classes import as_class
 from tests.support.reading import attributes, links, texts
 
-pytestmark = pytest.mark.slow
 WORD = re.compile(
     r".{0,40}\b(?:teams?|jury|contests?|clarifications?|affiliations?|seats?|disqualify"
     r"|(?<!take )(?<!takes )(?<!no )parts?(?! of))\b.{0,40}",
@@ -58,6 +57,7 @@ def wrong_words(browser, start: str) -> dict[str, list[str]]:
     return wrong
 
 
+@pytest.mark.exhaustive
 def test_a_class_never_says_team(cup, client):
     as_class(cup).at("running")
     cup.judged(cup.ravens, "Wrong answer")

@@ -19,7 +19,6 @@ from tests.factories import ParticipantFactory
 from tests.support.open_forms import OpenForm
 from tests.support.reading import words
 
-pytestmark = pytest.mark.slow
 OVERVIEW = "/admin/contest/cup/"
 RESULTS = "/contests/cup/results"
 
@@ -61,6 +60,7 @@ def test_existing_contests_and_numbers_set_by_a_program_stay(cup):
     assert medals() == Medals(2, 4, 4)
 
 
+@pytest.mark.exhaustive
 def test_from_a_rejudging_to_a_public_link_without_a_typed_reason(cup, jury, clock):
     cup.judged(cup.ravens, "Wrong answer")
     OpenForm(jury, f"{OVERVIEW}rejudge/?problem=A").save(reason="")

@@ -10,7 +10,7 @@ from tests import factories
 from tests.factories import ActivityFactory, ParticipantFactory, PoolFactory, RoundFactory
 from tests.support.reading import told, words
 
-pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+pytestmark = pytest.mark.django_db
 ACTIVITIES, ROUNDS, ASSIGNMENTS = "/admin/contests/activity/", "/admin/contests/round/", "/admin/contests/assignment/"
 
 

@@ -20,10 +20,11 @@ from judging.models import Problem, PromiseState, Submission, VerificationItem
 from tests import factories
 from tests.factories import ActivityFactory, ParticipantFactory, RoundFactory, StaffFactory, Work, logged_in
 from tests.support.ledger import damage
+from tests.support.levels import first_in_gate
 from tests.support.reading import OTHER_DAY, elements, links, words
 from tests.support.site import with_statements
 
-pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+pytestmark = pytest.mark.django_db
 DESK = "/admin/contest/finals/"
 NOON = datetime(2026, 11, 30, 12, tzinfo=UTC)
 
@@ -72,6 +73,7 @@ def test_dropped_packages_become_problems_with_letters_in_the_order_of_their_nam
     assert "1 s" in words(client.get(f"{DESK}problems/"))
 
 
+@pytest.mark.exhaustive
 def test_a_package_that_cannot_be_used_is_named_with_its_fault_until_it_is_dropped_again(client, contest):
     drop(client, zipped("ferry.zip", tests__9a_in="1"), SimpleUploadedFile("notes.zip", b"no zip"))
     before = words(client.get(DESK))
@@ -85,6 +87,7 @@ def test_a_package_that_cannot_be_used_is_named_with_its_fault_until_it_is_dropp
     assert letters() == [("A", "Ferry")]
 
 
+@pytest.mark.exhaustive
 def test_a_zip_that_is_dropped_again_replaces_its_problem_until_the_start(client, contest):
     drop(client, zipped("ferry.zip"))
     drop(client, zipped("ferry.zip", statement_fr_md="Un bac"))
@@ -97,6 +100,7 @@ def test_a_zip_that_is_dropped_again_replaces_its_problem_until_the_start(client
     assert Problem.objects.get().versions.count() == 2
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(("from_now", "said"), [((-1, 4), "The contest has started"), ((-6, -1), "The contest has ended")])
 def test_the_steps_stay_after_the_start_until_there_are_problems_and_teams(client, contest, from_now, said):
     now, hour = timezone.now(), timedelta(hours=1)
@@ -125,6 +129,7 @@ def test_another_contest_s_problem_of_the_same_name_is_left_alone(client, contes
     assert other.rounds.get().assignments.get().problem.slug == "ferry"
 
 
+@pytest.mark.exhaustive
 def test_problems_change_places_before_the_start_and_keep_their_letters_afterwards(client, contest):
     drop(client, zipped("a.zip"), zipped("b.zip", "B"), zipped("c.zip", "C"))
     ids = list(Assignment.objects.order_by("position").values_list("id", flat=True))
@@ -212,7 +217,7 @@ def test_an_operator_s_password_is_not_a_team_s(running):
     assert "an administrator can change its password" in words(answer)
 
 
-@pytest.mark.parametrize(
+@first_in_gate(
     ("public", "hidden", "who"),
     [(True, False, "Everybody sees"), (False, False, "Only teams and jury see"), (True, True, "Only the jury sees")],
 )
@@ -230,6 +235,7 @@ def test_the_jury_is_told_who_sees_the_revealed_scoreboard(client, running, publ
     assert f"{who} the final scoreboard" in words(client.get(DESK))
 
 
+@pytest.mark.exhaustive
 def test_the_closing_list_leads_from_the_end_to_the_final_results(client, running):
     contest, _, team = running
     now = timezone.now()
@@ -248,6 +254,7 @@ def test_the_closing_list_leads_from_the_end_to_the_final_results(client, runnin
     assert "Publish final results" not in onlooker
 
 
+@pytest.mark.exhaustive
 def test_the_list_before_the_start_names_problems_without_a_statement_and_with_other_verdicts(client, contest):
     drop(client, SimpleUploadedFile("a.zip", with_statements(package("lakes/A"), {})))
     drop(client, zipped("drift-ice.zip", "D", submissions__accepted__a_py="print()"))
@@ -376,7 +383,7 @@ def test_every_time_is_in_the_person_s_zone_which_is_named(client, judged):
     assert "13:00:00 CET" not in words(client.get("/admin/judging/submission/", inside | {"created_at_to_1": "12:59:59"}))
 
 
-@pytest.mark.parametrize("zone", ["", "../etc/passwd", "Mars/Olympus", "\x00"])
+@first_in_gate("zone", ["", "../etc/passwd", "Mars/Olympus", "\x00"])
 def test_a_zone_that_is_none_is_utc(client, contest, zone):
     cookies = "".join(f"{name}={cookie.value}; " for name, cookie in client.cookies.items())
 
@@ -438,7 +445,7 @@ def test_the_search_is_about_the_contest_of_the_page_on_which_it_is_open(client,
         assert "Problem, Warm-up" in found("warm-up")
 
 
-@pytest.mark.parametrize(
+@first_in_gate(
     ("said", "meant"),
     [
         ("Team 17", "#17 Blue • Team, Finals"),

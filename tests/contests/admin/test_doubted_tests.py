@@ -11,9 +11,9 @@ from contests.admin.overview.doubted_tests import MOST_TRIES, doubt_about
 from judging import queue
 from judging.models import Attachment
 from tests import factories
+from tests.support.levels import first_in_gate
 from tests.support.reading import texts, words
 
-pytestmark = pytest.mark.slow
 OVERVIEW = "/admin/contest/cup/"
 QUESTION = "Is the test right?"
 
@@ -39,6 +39,7 @@ def teams(cup):
     return [cup.otters, cup.ravens, *factories.ParticipantFactory.create_batch(4, activity=cup.activity)]
 
 
+@pytest.mark.exhaustive
 def test_five_teams_agree_although_a_sixth_is_accepted(cup, teams):
     jury = cup.browser(Role.JURY)
     prints(cup, teams[0], None)
@@ -55,6 +56,7 @@ def test_five_teams_agree_although_a_sixth_is_accepted(cup, teams):
     assert QUESTION not in words(jury.get(OVERVIEW))
 
 
+@pytest.mark.exhaustive
 def test_lists_and_progress_call_a_failed_test_as_its_author_does(cup, teams):
     prints(cup, cup.ravens, "7", test=2, name="sample/small")
     Attachment.objects.all().delete()  # as `prune` does
@@ -80,7 +82,7 @@ def test_lists_and_progress_call_a_failed_test_as_its_author_does(cup, teams):
     ]
 
 
-@pytest.mark.parametrize(
+@first_in_gate(
     ("outputs", "is_asked"),
     [
         (["7\n", "7", " 7 \n\n"], True),
@@ -105,6 +107,7 @@ def test_a_few_copies_of_one_program_are_not_enough(cup, teams):
     assert QUESTION not in words(cup.browser(Role.JURY).get(OVERVIEW))
 
 
+@pytest.mark.exhaustive
 def test_a_team_that_mends_the_same_mistake_ends_the_question(cup, teams):
     jury = cup.browser(Role.JURY)
     for team in teams:

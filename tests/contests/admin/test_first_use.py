@@ -25,6 +25,7 @@ def test_the_first_part_gets_its_name_when_a_second_is_added(cup, client, typed,
     assert not elements(client.get(address), "[name=first_title]")
 
 
+@pytest.mark.quick
 def test_the_first_teams_of_a_running_contest_need_no_reason(cup, client):
     cup.at("running")
     address = dialog(cup.activity, "take-in")
@@ -36,7 +37,6 @@ def test_the_first_teams_of_a_running_contest_need_no_reason(cup, client):
     assert [team.name for team in Participant.objects.all()] == ["Otters"]
 
 
-@pytest.mark.slow
 def test_the_jury_reads_the_teams_verdict_and_a_rejudging_names_submissions_by_number(cup, client):
     cup.at("running")
     sent = cup.judged(cup.ravens, "Compilation error")

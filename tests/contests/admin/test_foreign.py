@@ -1,15 +1,12 @@
 """Every page of the admin site with an id in it answers of another organization's as of what was made up."""
 
 import itertools
-import re
-from collections.abc import Iterator
 from typing import Any
 from uuid import UUID, uuid4
 
 import pytest
 from django.contrib import admin as django_admin
 from django.contrib.contenttypes.models import ContentType
-from django.urls import URLPattern, URLResolver
 from django_otp.plugins.otp_totp.models import TOTPDevice
 
 from judging.models import Installation
@@ -17,19 +14,13 @@ from tests import factories
 from tests.factories import OperatorFactory, PoolFactory
 from tests.support.doors import NAMES
 from tests.support.houses import OWNED, ROLES, said
-from tests.support.routes import bulk_action_names, jury_routes_of
+from tests.support.levels import first_in_gate
+from tests.support.routes import bulk_action_names, filled, jury_routes_of, parameters_of, routes_below
 from tests.support.webhooks import some_message
 
 pytestmark = pytest.mark.django_db
 BODY = {"reason": "because", "mode": "ordinary", "password": "secret", "priority": "0", "post": "yes", "repeats": "1"}
 """The form values of any act."""
-IDS = re.compile(r"<(?:\w+:)?(\w+)>")
-
-
-def pages(resolver: URLResolver | URLPattern, before: str = "") -> Iterator[str]:
-    for entry in getattr(resolver, "url_patterns", ()):
-        whole = before + str(entry.pattern)
-        yield from pages(entry, whole) if isinstance(entry, URLResolver) else [whole]
 
 
 def addresses() -> list[tuple[str, str]]:
@@ -74,31 +65,23 @@ def post(client: Any, place: str, body: dict[str, Any]) -> Any:
 
 
 def asked(client: Any, method: str, place: str, ids: dict[str, object]) -> Any:
-    address = IDS.sub(lambda named: str(ids[named[1]]), place)
+    address = filled(place, ids)
     answer = client.get(f"/admin/{address}") if method == "GET" else post(client, address, BODY)
     client.cookies.pop("messages", None)  # what the next page would say of this one
     return answer
 
 
+@pytest.mark.quick
 def test_there_are_addresses_and_each_is_of_the_site():
     listed = {place for _, place in addresses()}
 
     assert len(listed) > 80
-    known = {page for page in pages(URLResolver(_Nothing(), django_admin.site.get_urls())) if "<" in page and "(?P" not in page}  # type: ignore[arg-type]
+    with_ids = {page for page in routes_below("admin/") if "<" in page and "(?P" not in page}
+    known = {page for page in with_ids if not page.startswith("contest/")}
     assert known - listed == {"r/<path:content_type_id>/<path:object_id>/"}
 
 
-class _Nothing:
-    """The pattern of no address."""
-
-    converters: dict[str, object] = {}
-
-    def __str__(self) -> str:
-        return ""
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("role", ROLES)
+@first_in_gate("role", ROLES)
 def test_theirs_and_a_made_up_one_are_one_answer(world, role):
     ours, theirs = world
     client = ours.account(role)
@@ -108,7 +91,7 @@ def test_theirs_and_a_made_up_one_are_one_answer(world, role):
         if label not in OWNED and role != ROLES[0]:
             continue
         row = existing(label, theirs)
-        names = IDS.findall(place)
+        names = parameters_of(place)
         there = {name: file if name == "file" else row.pk for name in names}
         nothing = {name: uuid4() if name == "file" else made_up(row) for name in names}
         of_theirs, of_nothing = (asked(client, method, place, ids) for ids in (there, nothing))
@@ -117,7 +100,6 @@ def test_theirs_and_a_made_up_one_are_one_answer(world, role):
         assert of_theirs.status_code in {302, 403, 404, 405, 422}, (method, place)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("role", ROLES)
 def test_where_a_thing_is_shown_on_the_site_is_not_told(world, role):
     ours, theirs = world
@@ -131,7 +113,6 @@ def test_where_a_thing_is_shown_on_the_site_is_not_told(world, role):
         assert said(answers[0], row.pk) == said(answers[1], nothing)
 
 
-@pytest.mark.slow
 def test_writing_comments_and_reports_tell_nothing_of_their_contest_or_of_their_rows(world):
     ours, theirs = world
     client = ours.account("administrator")
@@ -142,7 +123,7 @@ def test_writing_comments_and_reports_tell_nothing_of_their_contest_or_of_their_
 
     for method, pattern in itertools.product(("GET", "POST"), routes):
         place = f"contest/{pattern}"
-        names = IDS.findall(place)
+        names = parameters_of(place)
         nothing = {name: NAMES.get(name, uuid4()) for name in names}
         their_rows = {name: rows[name] for name in names if name in rows}
         pairs = [({**their_rows, "slug": theirs.activity.slug}, {"slug": "none-cup"})]
@@ -165,7 +146,6 @@ FORMS = {
 }
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("place", FORMS)
 def test_a_form_takes_theirs_as_it_takes_what_is_made_up(world, place):
     ours, theirs = world
@@ -178,8 +158,7 @@ def test_a_form_takes_theirs_as_it_takes_what_is_made_up(world, place):
         assert said(answers[0], there) == said(answers[1], nothing), field
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("role", ["administrator", "contest operator"])
+@first_in_gate("role", ["administrator", "contest operator"])
 def test_acts_on_many_take_theirs_as_what_is_made_up(world, role):
     ours, theirs = world
     client = ours.account(role)

@@ -11,8 +11,6 @@ from contests.submissions import rulings
 from tests import factories
 from tests.support.reading import attributes, texts
 
-pytestmark = pytest.mark.slow
-
 DESK = "/admin/contest/cup/"
 YEAR_9 = "?group=Year+9+%26+%C3%A9"
 

@@ -6,20 +6,21 @@ from datetime import timedelta
 import pytest
 from django.contrib import admin
 from django.contrib.contenttypes.models import ContentType
-from django.urls import URLResolver, get_resolver
 from django.utils import timezone
 
 from contests.models import Activity, Clarification, Round
 from tests.factories import StaffFactory, logged_in
 from tests.support.houses import OWNED
+from tests.support.levels import first_in_gate
 from tests.support.reading import texts, told, words
+from tests.support.routes import filled, parameters_of, routes_below, walk
 
-pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+pytestmark = pytest.mark.django_db
 
 TITLE = "ours sum"
 
 
-@pytest.fixture(params=[Activity, Round])
+@pytest.fixture(params=[Activity, pytest.param(Round, marks=pytest.mark.exhaustive)])
 def ours(request, houses):
     """A contest that has not begun, or whose part has not."""
     request.param.objects.update(opens_at=timezone.now() + timedelta(hours=1))
@@ -46,22 +47,16 @@ def test_neither_the_message_nor_the_history_has_the_title(ours):
     assert history.count("The category is now A.") == 2
 
 
-def routes(resolver, before="/"):
-    for entry in resolver.url_patterns:
-        whole = before + str(entry.pattern)
-        yield from routes(entry, whole) if isinstance(entry, URLResolver) else [whole]
-
-
 def addresses(ours):
     """Yield every address of the site, filled in with this contest's rows."""
     known = {"slug": ours.activity.slug, "letter": "A", "problem": "A", "number": 1, "submission": ours.submission.id}
     known |= {"team": ours.participant.id, "batch": ours.rejudging.id}
-    rows = {f"/admin/{label.lower().replace('.', '/')}/": getattr(ours, name) for label, name in OWNED.items()}
-    for route in routes(get_resolver()):
-        row = rows.get("/".join(route.split("/")[:4]) + "/")
+    rows = {f"admin/{label.lower().replace('.', '/')}": getattr(ours, name) for label, name in OWNED.items()}
+    for route in routes_below(""):
+        row = rows.get("/".join(route.split("/")[:3]))
         ids = known | {"object_id": row.pk} if row else known
-        if not re.search(r"\^|schema|manual", route) and set(re.findall(r"(\w+)>", route)) <= set(ids):
-            yield re.sub(r"<\w*:?\b(\w+)>", r"{\1}", route).format(**ids)
+        if not re.search("schema|manual", route) and set(parameters_of(route)) <= set(ids):
+            yield f"/{filled(route, ids)}"
     for row in rows.values():
         yield f"/admin/r/{ContentType.objects.get_for_model(row).pk}/{row.pk}/"
     for model in admin.site._registry:
@@ -71,14 +66,14 @@ def addresses(ours):
     yield "/admin/search/?s=ours&extended=1"
 
 
-@pytest.mark.parametrize("role", ["clarifications", "balloons"])
+@first_in_gate("role", ["clarifications", "balloons"])
 def test_no_address_gives_a_helper_the_problem_or_a_program(ours, role):
     client = logged_in(StaffFactory(role=role))
-    answers = {address: client.get(address) for address in addresses(ours)}
-    bodies = {address: answer.getvalue().decode(errors="replace") for address, answer in answers.items()}
+    visits = list(walk(client, addresses(ours)))
+    secret = re.compile(b"ours[ -](sum|source|verdict|tests)")
 
-    assert sum(answer.status_code == 200 for answer in answers.values()) > 10
-    assert [address for address, body in bodies.items() if re.search("ours[ -](sum|source|verdict|tests)", body)] == []
+    assert sum(answer.status_code == 200 for _, answer, _ in visits) > 10
+    assert [address for address, _, body in visits if secret.search(body)] == []
 
 
 def test_a_helper_cannot_ask_a_list_how_a_title_begins(ours):

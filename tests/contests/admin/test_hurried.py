@@ -19,9 +19,10 @@ from judging.models import Job, Rejudging
 from judging.queue import Report
 from tests import factories
 from tests.factories import ActivityFactory
+from tests.support.levels import first_in_gate
 from tests.support.reading import links, told, words
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
+pytestmark = pytest.mark.django_db(transaction=True)
 JOBS = "/admin/judging/job/"
 LISTED = "/admin/judging/submission/rejudge-listed/"
 AGAIN = {"reason": "the tests were wrong", "mode": "ordinary", "repeats": "1"}
@@ -213,7 +214,7 @@ def test_an_open_quote_swallows_no_line_that_follows(client, activity):
     assert "1 of 3 lines cannot be taken in" in page
 
 
-@pytest.mark.parametrize(
+@first_in_gate(
     ("raw", "fault"),
     [
         (b"a\x00da,Ada", "a control character"),

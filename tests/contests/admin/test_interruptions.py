@@ -15,7 +15,7 @@ from tests import factories
 from tests.factories import ActivityFactory, RoundFactory
 from tests.support.reading import OTHER_DAY, links, told, words
 
-pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+pytestmark = pytest.mark.django_db
 HOUR, MINUTE = timedelta(hours=1), timedelta(minutes=1)
 
 

@@ -13,9 +13,9 @@ from judging.queue import Report
 from runners.models import Runner
 from tests import factories
 from tests.factories import ParticipantFactory
+from tests.support.levels import first_in_gate
 from tests.support.reading import elements, words
 
-pytestmark = pytest.mark.slow
 OVERVIEW = "/admin/contest/cup/"
 
 
@@ -64,6 +64,7 @@ def test_two_paused_machines_are_named_as_paused_though_a_third_does_not_answer(
     assert ("judge-04" in listed, "judge-05" in listed, "judge-06" in listed) == (True, True, False)
 
 
+@pytest.mark.exhaustive
 def test_a_judge_error_names_the_team_and_leads_to_its_submission(cup, jury):
     sent = cup.sent(cup.ravens)
     while Job.objects.get().state == "queued":
@@ -76,6 +77,7 @@ def test_a_judge_error_names_the_team_and_leads_to_its_submission(cup, jury):
     assert "Why is there no verdict yet?" in follow(jury, f"Open s{sent.number}")
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("test", "question", "button"),
     [
@@ -111,6 +113,7 @@ def test_what_a_machine_judges_for_others_is_not_told(cup, jury, clock):
     assert "judge-04 busy" in words(jury.get(OVERVIEW))
 
 
+@pytest.mark.exhaustive
 def test_a_rejudging_on_hold_waits_for_a_decision(cup, jury):
     cup.judged(cup.ravens, "Wrong answer")
     jury.post("/admin/contest/cup/rejudge/?problem=A", {"reason": "test 2 was wrong", "aside": "on"})
@@ -123,7 +126,7 @@ def test_a_rejudging_on_hold_waits_for_a_decision(cup, jury):
     assert "No team sees any of this until you apply it." in follow(jury, "Look at its effect")
 
 
-@pytest.mark.parametrize(("seat", "minutes"), [("B 12", 11), ("B 12", 8), ("", 11)])
+@first_in_gate(("seat", "minutes"), [("B 12", 11), ("B 12", 8), ("", 11)])
 def test_balloons_that_teams_wait_for_are_named_where_teams_have_seats(cup, jury, clock, seat, minutes):
     Participant.objects.update(seat=seat)
     cup.judged(cup.ravens, "Accepted")

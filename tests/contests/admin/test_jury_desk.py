@@ -20,10 +20,10 @@ from judging.models.counting import counting_attempt
 from runners.models import Runner
 from tests import factories
 from tests.factories import ActivityFactory, StaffFactory, logged_in
+from tests.support.levels import first_in_gate
 from tests.support.reading import attributes, elements, links, texts, words
 from tests.support.site import judged_with
 
-pytestmark = pytest.mark.slow
 LIST = "/admin/contest/cup/submissions/"
 
 
@@ -93,9 +93,7 @@ def test_the_team_never_reads_the_data_of_a_test(cup, jury):
     assert team.get(f"{page_of(sent)}tests/2/output").status_code == 302
 
 
-@pytest.mark.parametrize(
-    "said", [b"", b"nonsense", b"[]", b'{"tests": 3}', b'{"tests": [{}, 5, {"no": 2, "input": 7, "output": {"text": 1}}]}']
-)
+@first_in_gate("said", [b"", b"nonsense", b"[]", b'{"tests": 3}', b'{"tests": [{}, 5, {"no": 2, "input": 7, "output": {"text": 1}}]}'])
 def test_a_runner_that_sends_nothing_or_nonsense_costs_only_the_data(cup, jury, said):
     sent = judged_with(cup, {"jury": said} if said else {})
 
@@ -171,7 +169,7 @@ def test_two_submissions_are_compared_line_by_line(cup, jury):
 
     shown = [(line.get("class"), line.get("data-line"), line.text) for line in elements(page, ".az-program li")]
     assert shown == [(["az-gone"], None, "a = 1"), (["az-new"], "1", "a = 2"), (None, "2", "print(a)")]
-    assert "This contest has no other submission s999" in words(jury.get(f"{page_of(second)}?with=s999"))
+    assert "This contest has no other submission s99999999" in words(jury.get(f"{page_of(second)}?with=s99999999"))
 
 
 def test_each_judging_names_the_problem_version_that_judged_it(cup, jury):
@@ -187,6 +185,7 @@ def test_each_judging_names_the_problem_version_that_judged_it(cup, jury):
     assert "Problem version 2" in page
 
 
+@pytest.mark.exhaustive
 def test_a_silent_machine_is_named_with_what_happens_next(cup, jury, clock):
     sent = cup.sent(cup.ravens)
     box = factories.box()
@@ -219,7 +218,7 @@ def test_a_lost_machine_is_not_called_harmless_while_submissions_wait(cup, jury,
     assert "1 submission waits. judge-04 is not connected" in words(jury.get("/admin/contest/cup/"))
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_a_machine_that_came_back_with_a_new_key_is_not_lost(cup, jury, clock):
     old, new = factories.box(), factories.box()
     Runner.objects.update(name="judge-04", product="assize-agent", registered_at=clock.now() - timedelta(days=1))
@@ -256,6 +255,7 @@ def test_what_a_lost_machine_judged_is_told_after_its_lease_ran_out(cup, jury, c
     assert "Its reason" not in page
 
 
+@pytest.mark.exhaustive
 def test_the_overview_says_how_long_a_verdict_usually_takes(cup, jury, clock):
     overview = "/admin/contest/cup/"
     assert "Usual time to a verdict" not in words(jury.get(overview))
@@ -300,6 +300,7 @@ def test_a_submission_that_no_machine_can_judge_says_so(cup, jury):
     assert "Open runners" in page
 
 
+@pytest.mark.exhaustive
 def test_a_rejudging_is_on_hold_shows_its_effect_and_can_be_undone(cup, jury):
     sent = cup.judged(cup.ravens, "Wrong answer")
     cup.judged(cup.otters, "Accepted")
@@ -397,7 +398,7 @@ def test_a_contest_is_deleted_from_its_settings(cup, jury):
     assert answer.headers["HX-Redirect"] == "/admin/contests/activity/"
 
 
-@pytest.mark.parametrize("page", list(CONTEST_MENU), ids=lambda page: page.title)
+@first_in_gate("page", list(CONTEST_MENU), ids=lambda page: page.title)
 def test_whoever_may_open_a_page_gets_its_colours_too(cup, jury, page):
     looks = logged_in(StaffFactory(permissions=[page.permission]))
 

@@ -9,7 +9,6 @@ from judging.models import Delivery, RejudgingItem
 from tests import factories
 from tests.support.reading import links, texts, words
 
-pytestmark = pytest.mark.slow
 QUESTIONS, SUBMISSIONS = "/admin/contest/cup/clarifications/", "/admin/contest/cup/submissions/"
 
 
@@ -33,6 +32,7 @@ def test_questions_have_numbers_and_categories_that_the_jury_filters_and_changes
     assert (found(category=".operations"), found(category="A")) == (["Even?", "Lunch?"], [])
 
 
+@pytest.mark.exhaustive
 def test_all_filters_of_submissions_combine_and_choose_what_is_rejudged(cup):
     cup.at("running")
     Participant.objects.filter(id=cup.otters.id).update(number=71)

@@ -11,7 +11,6 @@ from judging.models import ProblemVersion
 from judging.queue.exclude import exclude
 from tests.support.reading import links, told, words
 
-pytestmark = pytest.mark.slow
 PAGE = "/admin/contest/cup/problems/A/"
 
 

@@ -11,8 +11,6 @@ from tests.support.dropping import archive
 from tests.support.ledger import damage
 from tests.support.reading import elements, links, words
 
-pytestmark = pytest.mark.slow
-
 
 @pytest.fixture
 def page_of(cup):

@@ -17,7 +17,7 @@ from tests.factories import LaneFactory
 from tests.support.open_forms import OpenForm
 from tests.support.reading import told, words
 
-pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+pytestmark = pytest.mark.django_db
 
 
 def zipped(**files):

@@ -23,7 +23,6 @@ def noted(team, address, *, days_ago=0.0):
     LoginAddress.objects.create(team=team, address=address, at=database_now() - timedelta(days=days_ago))
 
 
-@pytest.mark.slow
 def test_every_way_in_notes_the_address_and_a_wrong_password_does_not(cup):
     code = as_class(cup).activity.options.joining_code
     ParticipantFactory(activity=cup.activity, name="Voles", user=UserFactory(username="voles", password=PASSWORD))
@@ -49,7 +48,6 @@ def test_every_way_in_notes_the_address_and_a_wrong_password_does_not(cup):
     ]
 
 
-@pytest.mark.slow
 def test_the_page_hints_at_several_and_shared_addresses_within_a_period(cup, client):
     noted(cup.otters, "192.0.2.1", days_ago=3)
     noted(cup.otters, "192.0.2.2")
@@ -66,6 +64,7 @@ def test_the_page_hints_at_several_and_shared_addresses_within_a_period(cup, cli
     assert "Enter a valid date/time." in words(client.get(PAGE, {"since": "soon"}))
 
 
+@pytest.mark.quick
 def test_the_sweep_deletes_an_address_after_thirty_days_and_erasing_does_at_once(cup):
     noted(cup.otters, "192.0.2.1", days_ago=30.01)
     noted(cup.otters, "192.0.2.2", days_ago=29.99)
@@ -77,7 +76,6 @@ def test_the_sweep_deletes_an_address_after_thirty_days_and_erasing_does_at_once
     assert list(LoginAddress.objects.values_list("address", flat=True)) == ["192.0.2.2"]
 
 
-@pytest.mark.slow
 def test_only_those_who_manage_this_contests_teams_see_addresses(cup):
     foreign = OperatorFactory(user=StaffFactory(role="contest operator")).user
 

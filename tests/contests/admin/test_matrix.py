@@ -243,8 +243,8 @@ def scene(judged):
     return sent.submission, source.id
 
 
-# The least and the most that one may do; those between are for `manage.py test --all`.
-@pytest.fixture(params=["A", pytest.param("C", marks=pytest.mark.slow), pytest.param("J", marks=pytest.mark.slow), "O"])
+# The gate has the role to which most is refused.
+@pytest.fixture(params=["O", *(pytest.param(role, marks=pytest.mark.exhaustive) for role in "ACJ")])
 def role(request):
     """A letter of the table."""
     return request.param
@@ -283,6 +283,7 @@ def state_of_things():
     )
 
 
+@pytest.mark.quick
 def test_the_table_names_every_page_and_every_act():
     acts = {label: set(page._extract_action_names([*page.actions_list, *page.actions_detail])) for label, page in SITE.items()}
 
@@ -294,7 +295,6 @@ def test_the_table_names_every_page_and_every_act():
     assert {page.name for page in jury_routes_of("writing", "comments", "gradebook", "similarity").values()} <= set(OF_A_CLASS)
 
 
-@pytest.mark.slow
 def test_the_pages_for_classes_are_refused_to_those_who_are_not_in_the_table(scene, client, role):
     patterns = {page.name: page.pattern for page in jury_routes()}
     wrong = {}
@@ -307,7 +307,6 @@ def test_the_pages_for_classes_are_refused_to_those_who_are_not_in_the_table(sce
     assert wrong == {}
 
 
-@pytest.mark.slow
 def test_pages_open_to_those_who_are_in_the_table(scene, client, role):
     wrong = {}
     for label, (see, add, _) in PAGES.items():
@@ -322,7 +321,6 @@ def test_pages_open_to_those_who_are_in_the_table(scene, client, role):
     assert wrong == {}
 
 
-@pytest.mark.slow
 def test_nobody_else_writes_through_a_form(scene, client, role):
     wrong = {}
     for label, (_, add, edit) in PAGES.items():
@@ -336,7 +334,6 @@ def test_nobody_else_writes_through_a_form(scene, client, role):
     assert wrong == {}
 
 
-@pytest.mark.slow
 def test_acts_ask_those_who_are_in_the_table_and_do_nothing_without_a_reason(scene, client, role):
     before, wrong = state_of_things(), {}
     for label, acts in ACTS.items():
@@ -355,7 +352,6 @@ def test_acts_ask_those_who_are_in_the_table_and_do_nothing_without_a_reason(sce
     assert state_of_things() == before
 
 
-@pytest.mark.slow
 def test_acts_on_many_ask_those_who_are_in_the_table_and_do_nothing_without_a_reason(scene, client, role):
     before, wrong = state_of_things(), {}
     for label, acts in ON_MANY.items():
@@ -375,7 +371,6 @@ def test_acts_on_many_ask_those_who_are_in_the_table_and_do_nothing_without_a_re
     assert state_of_things() == before
 
 
-@pytest.mark.slow
 def test_acts_on_everything_listed_are_for_those_who_are_in_the_table(scene, client, role):
     found = {name: client.get(reverse(f"admin:{name}")).status_code for name in ON_ALL}
     posted = {name: client.post(reverse(f"admin:{name}"), {}).status_code for name in ON_ALL if name != "judging_submission_sources"}
@@ -400,7 +395,6 @@ def test_every_role_sees_the_dashboard(client):
     assert [client.get(address).status_code for address in ("/admin/health/", "/admin/live/", "/admin/live/tempo/")] == [200, 200, 200]
 
 
-@pytest.mark.slow
 def test_buttons_are_shown_to_those_alone_who_may_press_them(scene, client, role):
     wrong = {}
     for label, acts in ACTS.items():

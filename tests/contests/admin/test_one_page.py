@@ -9,7 +9,6 @@ from judging.models import Rejudging
 from tests import factories
 from tests.support.reading import elements, links, texts, words
 
-pytestmark = pytest.mark.slow
 CONTEST = "/admin/contest/cup/"
 BUTTONS = ".az-acts [role=button]"
 

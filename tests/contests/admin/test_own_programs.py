@@ -6,10 +6,10 @@ from contests.models import Assignment
 from judging import queue
 from tests import factories
 from tests.support.dropping import drop, problem
+from tests.support.levels import first_in_gate
 from tests.support.reading import attributes, texts, words
 from tests.support.statements import image
 
-pytestmark = pytest.mark.slow
 PAGE = "/admin/contest/cup/problems/"
 OAK = problem("Oak") | {"problem.pdf": image("PDF")}
 CHECKED = OAK | {"problem.yaml": "name: Oak\nvalidation: custom\n", ".timelimit": "2", "output_validators/v/v.cpp": "broken"}
@@ -44,7 +44,7 @@ def judge_next(verdict):
     queue.sweep()
 
 
-@pytest.mark.parametrize("name", PROGRAMS)
+@first_in_gate("name", PROGRAMS)
 def test_a_program_that_never_ran_is_not_ready(cup, client, name):
     page = drop(client, cup.activity, B=PROGRAMS[name])
 
@@ -53,6 +53,7 @@ def test_a_program_that_never_ran_is_not_ready(cup, client, name):
     assert "Try all" in words(page), "A checker is given the answers, the others an empty program."
 
 
+@pytest.mark.exhaustive
 def test_trying_all_from_the_list_makes_it_ready(cup, client):
     page = drop(client, cup.activity, B=CHECKED | {"submissions/accepted/sum.py": "print(3)"})
     assert "checker not tried" in last_row(client)
@@ -65,6 +66,7 @@ def test_trying_all_from_the_list_makes_it_ready(cup, client):
     assert "ready" in last_row(client)
 
 
+@pytest.mark.exhaustive
 def test_a_checker_that_accepts_by_its_exit_code_must_also_reject(cup, client):
     drop(client, cup.activity, B=STANDARD)
     task = Assignment.objects.get(slug="B")

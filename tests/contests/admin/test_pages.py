@@ -37,7 +37,7 @@ def queries_of(client, address):
     return [query["sql"] for query in asked.captured_queries]
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @lists()
 def test_an_empty_list_says_what_to_do_next(client, label):
     page, address = PAGES[label]
@@ -68,7 +68,7 @@ def look(page, request):
         list(page.get_changelist_instance(request).result_list)
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @lists()
 def test_no_filter_fails_on_garbage(label, rf, admin):
     page, address = PAGES[label]
@@ -87,6 +87,7 @@ def test_no_filter_fails_on_garbage(label, rf, admin):
                 pytest.fail(f"{name}={value!r}: {error!r}")
 
 
+@pytest.mark.quick
 def test_a_question_that_the_database_cannot_hold_is_asked_without_it(client):
     answer = client.get("/admin/judging/job/", {"state__exact": "queued\x00"})
 
@@ -106,7 +107,7 @@ def work_in_every_state(count):
         factories.pending_box(tags=("hall-a",))
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "label",
     ["judging.Job", "judging.Submission", "judging.Delivery", "judging.LedgerRecord", "judging.Lane", "runners.Runner"],
@@ -123,7 +124,6 @@ def test_a_list_asks_no_more_of_many_rows_than_of_few(client, label):
     assert len(many) <= 12
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("label", ["judging.Job", "judging.Submission", "judging.Delivery", "judging.LedgerRecord"])
 def test_a_list_of_a_large_table_is_never_counted(client, label):
     _, address = PAGES[label]
@@ -135,7 +135,7 @@ def test_a_list_of_a_large_table_is_never_counted(client, label):
     assert counted == []
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("address", ["/admin/health/", "/admin/live/", "/admin/live/tempo/"])
 def test_the_dashboard_asks_no_more_of_a_long_queue_than_of_a_short_one(client, address):
     work_in_every_state(1)
@@ -146,7 +146,6 @@ def test_the_dashboard_asks_no_more_of_a_long_queue_than_of_a_short_one(client, 
     assert few <= 50
 
 
-@pytest.mark.slow
 def test_a_job_s_page_asks_no_more_of_a_long_history_than_of_a_short_one(client):
     box = factories.box()
     receipt = factories.submission(factories.work(cap=20))
@@ -163,6 +162,7 @@ def test_a_job_s_page_asks_no_more_of_a_long_history_than_of_a_short_one(client)
     assert len(queries_of(client, address)) <= few
 
 
+@pytest.mark.quick
 def test_a_list_of_assignments_asks_for_the_fleet_once(client):
     address = PAGES["contests.Assignment"][1]
     round_ = RoundFactory()

@@ -35,7 +35,7 @@ def listed(client, address):
     return [query["sql"] for query in asked.captured_queries if table in query["sql"] and "LIMIT" in query["sql"]]
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_no_list_reads_a_large_table_whole(large):
     idle, job, submission = (model.objects.order_by("-id").values_list("id", flat=True)[0] for model in (Runner, Job, Submission))
     addresses = [
@@ -66,7 +66,7 @@ def test_no_list_reads_a_large_table_whole(large):
     assert all(pages for address, pages in read.items() if "?" not in address)
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_no_page_of_a_contest_finds_the_verdict_of_every_submission(large):
     """The contest has 1,200 submissions, and a verdict costs some fifteen pages."""
     desk = f"/admin/contest/{Activity.objects.earliest('slug').slug}/"

@@ -22,8 +22,6 @@ from tests.support.reading import attributes, texts, words
 PAGE = "/admin/contest/cup/progress/"
 CELLS = ".az-progress-cell a:not(.az-progress-empty)"
 
-pytestmark = pytest.mark.slow
-
 
 def cells_of(page):
     """What the cells show. For a screen reader, each begins with the name of its link."""
@@ -107,6 +105,7 @@ def test_practice_gives_no_points_and_a_waiting_program_is_not_stuck(course, cli
     assert texts(page, "#stuck p") == ["Nobody is stuck."]
 
 
+@pytest.mark.exhaustive
 def test_more_pupils_and_problems_cost_no_more_queries_and_a_part_narrows_the_table(course, client):
     def queries():
         client.get(PAGE)

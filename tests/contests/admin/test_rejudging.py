@@ -9,9 +9,10 @@ from judging import queue
 from judging.models import Job, Rejudging
 from judging.queue import Report
 from tests import factories
+from tests.support.levels import first_in_gate
 from tests.support.reading import attributes, texts, told, words
 
-pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+pytestmark = pytest.mark.django_db
 LISTED = "/admin/judging/submission/rejudge-listed/"
 SUBMISSIONS = "/admin/judging/submission/"
 SAID = {"reason": "the tests were wrong", "mode": "ordinary", "repeats": "1"}
@@ -120,9 +121,7 @@ def test_one_submission_is_rejudged_in_the_class_that_was_chosen(client, box):
     assert Job.objects.get(attempt=2).priority == 2
 
 
-@pytest.mark.parametrize(
-    "bad", [{"reason": ""}, {"repeats": "0"}, {"repeats": "1000"}, {"mode": "now"}, {"priority": "0"}, {"priority": "x"}]
-)
+@first_in_gate("bad", [{"reason": ""}, {"repeats": "0"}, {"repeats": "1000"}, {"mode": "now"}, {"priority": "0"}, {"priority": "x"}])
 def test_what_is_not_said_properly_is_asked_again(client, box, bad):
     judged(box, "Accepted")
 
@@ -209,6 +208,7 @@ def test_who_may_not_apply_applies_nothing(staff, client, box):
     assert judge_only.post(f"/admin/judging/rejudging/{Rejudging.objects.get().id}/apply/", {"reason": "x"}).status_code == 403
 
 
+@pytest.mark.exhaustive
 def test_a_rejudging_s_page_asks_no_more_of_many_than_of_few(client, box):
     judged(box, "Accepted")
     begin(client)

@@ -8,9 +8,10 @@ from django.urls import reverse
 
 from tests import factories
 from tests.factories import StaffFactory, logged_in
+from tests.support.levels import first_in_gate
 from tests.support.reading import words
 
-pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+pytestmark = pytest.mark.django_db
 
 SEEN_BY_ALL = ["judging_job", "judging_submission", "judging_lane", "judging_delivery", "judging_ledgerrecord", "runners_runner"]
 FOR_ADMINISTRATORS = ["auth_user", "auth_group", "otp_totp_totpdevice"]
@@ -24,7 +25,7 @@ def lists(names):
     return [reverse(f"admin:{name}_changelist") for name in names]
 
 
-@pytest.mark.parametrize("role", ["administrator", "contest operator", "judge", "observer"])
+@first_in_gate("role", ["administrator", "contest operator", "judge", "observer"])
 def test_every_role_sees_the_dashboard_and_judging(role):
     client = hired(role)
 

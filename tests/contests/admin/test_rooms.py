@@ -16,7 +16,7 @@ from tests import factories
 from tests.factories import ActivityFactory, PoolFactory, RoundFactory
 from tests.support.reading import told, words
 
-pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+pytestmark = pytest.mark.django_db
 
 
 @pytest.fixture
@@ -64,7 +64,6 @@ def test_a_room_is_reserved_in_one_dialog_and_given_back_as_it_was(client, final
     assert not Pool.objects.filter(name="room-1").exists()
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", ["room\t2", "room,2"])
 def test_a_group_whose_name_cannot_be_typed_as_a_tag_is_refused_at_every_door(client, finals, boxes, name):
     reason = {"reason": "a new room"}

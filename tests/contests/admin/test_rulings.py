@@ -16,7 +16,7 @@ from tests.support.contests import program
 from tests.support.ledger import equal
 from tests.support.reading import texts, words
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.exhaustive
 
 DESK = "/admin/contest/cup/"
 API = "/api/v1/activities/cup/"
@@ -106,6 +106,7 @@ def test_points_by_hand_combine_with_other_tries_only_by_subtask(cup, client, tm
         assert checked(document, tmp_path).endswith("equal: 2 teams, 2 submissions\n")
 
 
+@pytest.mark.gate
 def test_the_freeze_hides_a_verdict_by_hand_and_a_team_with_rulings_can_be_erased(cup, client):
     cup.at("frozen")
     sent, public = cup.judged(cup.ravens, "Wrong answer"), cup.browser(Role.PUBLIC)

@@ -16,9 +16,10 @@ from judging.models import Job, Problem, Rejudging
 from tests import factories
 from tests.factories import OperatorFactory, ParticipantFactory, StaffFactory, logged_in
 from tests.support.houses import OWNED, ROLES, route
+from tests.support.levels import first_in_gate
 from tests.support.reading import told, words
 
-pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+pytestmark = pytest.mark.django_db
 SHARED = ["runners.Runner", "runners.Pool", "judging.LedgerRecord", "judging.Installation", "auth.User", "auth.Group", "contests.Operator"]
 
 
@@ -27,7 +28,7 @@ def mark(row: Any) -> str:
     return reverse("jury_overview", args=[row.slug]) if isinstance(row, Activity) else str(row.pk)
 
 
-@pytest.mark.parametrize("role", ROLES)
+@first_in_gate("role", ROLES)
 def test_lists_and_pages_show_ours_and_nothing_of_theirs(houses, role):
     client = houses[0].account(role)
 
@@ -74,7 +75,7 @@ def test_every_page_of_the_site_is_either_owned_or_closed(houses):
     assert shown == set(OWNED)
 
 
-@pytest.mark.parametrize("role", ROLES)
+@first_in_gate("role", ROLES)
 def test_no_act_reaches_theirs(houses, role):
     ours, theirs = houses
     client = ours.account(role)

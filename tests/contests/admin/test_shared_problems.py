@@ -16,7 +16,7 @@ from tests import factories
 from tests.support.dropping import archive, drop, problem
 from tests.support.reading import words
 
-pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+pytestmark = [pytest.mark.django_db, pytest.mark.exhaustive]
 
 
 @pytest.fixture
@@ -87,6 +87,7 @@ def test_practice_does_not_take_over_a_problem_of_that_name(client, contests):
     assert (seen(made)[0], seen(new)) == ("Practice", before)
 
 
+@pytest.mark.gate
 def test_the_library_names_the_contests_that_a_change_reaches(client, contests):
     copy(client, *contests)
     address = f"/admin/judging/problem/{task_of(contests[0]).problem_id}/"

@@ -7,9 +7,10 @@ import pytest
 from config.shared.database import database_now
 from contests.schedule import practice
 from tests.factories import ActivityFactory, ParticipantFactory, RoundFactory
+from tests.support.levels import first_in_gate
 from tests.support.reading import words
 
-pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+pytestmark = pytest.mark.django_db
 HOUR, MINUTE = timedelta(hours=1), timedelta(minutes=1)
 
 
@@ -64,7 +65,7 @@ def test_a_contest_starts_now_and_keeps_its_length(client, contest):
     assert "The contest has started already." in words(act(client, contest, "start-now"))
 
 
-@pytest.mark.parametrize(("minutes_ago", "freeze", "thaw"), [(10, None, None), (270, "as it was", 1), (299, "as it was", 1)])
+@first_in_gate(("minutes_ago", "freeze", "thaw"), [(10, None, None), (270, "as it was", 1), (299, "as it was", 1)])
 def test_a_contest_ends_now_whatever_its_freeze(client, contest, minutes_ago, freeze, thaw):
     began(contest, minutes_ago * MINUTE)
     frozen = contest.freeze_at

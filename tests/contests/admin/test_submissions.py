@@ -17,7 +17,7 @@ from judging.models import Attachment, Job, StoredFile, Submission
 from tests import factories
 from tests.support.reading import texts, told, words
 
-pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+pytestmark = pytest.mark.django_db
 SUBMISSIONS = "/admin/judging/submission/"
 
 

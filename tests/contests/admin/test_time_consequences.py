@@ -18,9 +18,9 @@ from tests import factories
 from tests.factories import ActivityFactory, RoundFactory
 from tests.support.contest_api import Tool
 from tests.support.dialogs import filled
+from tests.support.levels import first_in_gate
 from tests.support.reading import attributes, links, texts, told, words
 
-pytestmark = pytest.mark.slow
 MINUTE, HOUR, WEEK = timedelta(minutes=1), timedelta(hours=1), timedelta(weeks=1)
 UNSAVED = "Nothing is saved yet."
 
@@ -85,6 +85,7 @@ def start(cup):
 TWO_DAYS = [(None, 5 * HOUR), (24 * HOUR, None)]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("way", ["dialog", "plain form", "Contest API"])
 def test_parts_move_with_a_postponed_contest(cup, start, client, way):
     later = start + WEEK
@@ -114,6 +115,7 @@ def test_parts_that_keep_their_dates_must_still_fit(start, client):
     assert places() == [(None, 4 * HOUR), (23 * HOUR, None)]
 
 
+@pytest.mark.exhaustive
 def test_a_start_in_the_past_opens_a_later_day_only_after_asking(cup, start, client):
     fields = {"title": "Cup", "opens_at": typed(start - 26 * HOUR), "length": "29:00"}
 
@@ -155,6 +157,7 @@ def test_a_dialog_that_stood_open_does_not_open_what_it_did_not_name(cup, start,
     assert readable(cup) == ""
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("way", ["end-now", "change-times"])
 def test_a_day_after_the_new_end_is_called_off_and_never_opens(cup, start, client, clock, way):
     clock.forward(hours=2)
@@ -173,6 +176,7 @@ def test_a_day_after_the_new_end_is_called_off_and_never_opens(cup, start, clien
     assert "outside the contest" not in words(client.get("/admin/contest/cup/"))
 
 
+@pytest.mark.exhaustive
 def test_parts_that_a_release_left_behind_are_named_and_cured(cup, start, client, clock):
     Activity.objects.update(opens_at=start + WEEK, closes_at=start + WEEK + 29 * HOUR)
     assert "Outside the contest's times: Day 1, Day 2" in words(client.get("/admin/contest/cup/"))
@@ -199,6 +203,7 @@ def test_a_problem_that_is_moved_into_an_open_part_is_named_first(cup, start, cl
     assert readable(cup) == "AB"
 
 
+@pytest.mark.exhaustive
 def test_copied_problems_that_open_now_are_named_first(cup, start, client, clock):
     clock.forward(hours=2)
     Assignment.objects.filter(slug="B").update(problem=factories.work().problem)
@@ -223,7 +228,7 @@ def test_end_now_keeps_the_board_frozen_when_the_reveal_was_set_to_the_end(cup, 
     assert is_frozen(Activity.objects.get(), at=database_now() + WEEK)
 
 
-@pytest.mark.parametrize("way", ["a shorter contest", "less extra time"])
+@first_in_gate("way", ["a shorter contest", "less extra time"])
 def test_a_page_asks_before_it_reveals_frozen_results_and_a_program_is_obeyed(cup, client, clock, way):
     cup.at("frozen")
     cup.judged(cup.otters, "Accepted")
@@ -259,7 +264,7 @@ def test_extra_time_after_the_end_warns_and_can_count_from_now(cup, client, cloc
     assert not cup.sent(cup.otters).late
 
 
-@pytest.mark.parametrize(
+@first_in_gate(
     ("fields", "minutes", "sentence"),
     [({"windows_too": "on"}, 15, "The time of Otters ends at"), ({}, 0, "The window of Otters does not change.")],
 )
@@ -305,6 +310,7 @@ def practised(cup, clock):
     exclude(copied.id, by="user:1", reason="It was copied")
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("way", ["deadline", "extra time"])
 def test_a_later_deadline_offers_to_count_what_came_before_it(cup, practised, client, way):
     address, fields = dialog("adjust", Round.objects.get()), {"closes_at": typed(database_now() + HOUR)}
@@ -322,6 +328,7 @@ def test_a_later_deadline_offers_to_count_what_came_before_it(cup, practised, cl
     assert not audit().diverged
 
 
+@pytest.mark.exhaustive
 def test_the_overview_offers_to_count_what_came_before_a_deadline_that_was_extended_earlier(cup, practised, client):
     assert "came too late" not in words(client.get("/admin/contest/cup/"))
     Round.objects.update(closes_at=None)
@@ -334,7 +341,7 @@ def test_the_overview_offers_to_count_what_came_before_a_deadline_that_was_exten
     assert "came too late" not in words(client.get("/admin/contest/cup/"))
 
 
-@pytest.mark.parametrize("last", ["window", "new part", "freeze"])
+@first_in_gate("last", ["window", "new part", "freeze"])
 def test_each_way_to_a_freeze_with_windows_says_that_it_is_not_on_the_teams_clocks(cup, client, last):
     cup.at("running")
     address, fields = dialog("adjust", Round.objects.get()), {"length": "0:50"}
@@ -374,6 +381,7 @@ def test_a_later_start_with_the_same_end_leaves_no_part_outside(start, client):
     assert places() == TWO_DAYS
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("fields", [{}, {"windows_too": "on"}])
 def test_end_now_ends_running_windows_after_added_minutes_or_names_their_extra_time(cup, client, clock, fields):
     cup.at("running")
@@ -393,6 +401,7 @@ def test_fewer_extra_minutes_than_a_team_has_are_confirmed(cup, client):
     assert "instead of" in confirmed(client, dialog("extra-time", cup.otters), minutes=10)
 
 
+@pytest.mark.exhaustive
 def test_a_team_can_start_again_in_a_postponed_contest(cup, client, clock):
     cup.at("running")
     cup.use_windows(60, started=(cup.otters,))
@@ -406,6 +415,7 @@ def test_a_team_can_start_again_in_a_postponed_contest(cup, client, clock):
     assert not audit().diverged
 
 
+@pytest.mark.exhaustive
 def test_what_end_now_takes_from_parts_is_named_and_a_longer_contest_opens_nothing(cup, start, client, clock):
     clock.forward(hours=2)
     warning = said(client.get(dialog("end-now")))

@@ -20,7 +20,7 @@ from tests import factories
 from tests.support.dropping import drop, problem
 from tests.support.reading import elements, links, words
 
-pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+pytestmark = [pytest.mark.django_db, pytest.mark.exhaustive]
 PAGE = "/admin/contest/cup/problems/"
 OTHER_TEST = {"data/secret/2.in": "2 2\n", "data/secret/2.ans": "4\n"}
 """Has another answer, because a problem with equal answers gets a warning."""
@@ -183,6 +183,7 @@ def test_accepted_solutions_count_if_none_is_marked_as_correct(client, judge):
     assert "0.9 s times 5, rounded up. No solution is marked as correct" in page
 
 
+@pytest.mark.gate
 def test_a_trial_that_was_cancelled_before_any_verdict_changes_nothing(client):
     contest = factories.ActivityFactory(slug="cup", opens_at=timezone.now() + timedelta(days=1))
     drop(client, contest, A=problem("Oak") | SOLUTIONS)
@@ -196,6 +197,7 @@ def test_a_trial_that_was_cancelled_before_any_verdict_changes_nothing(client):
     assert "look at the jury solutions" not in page
 
 
+@pytest.mark.gate
 def test_a_solution_that_cannot_be_judged_has_no_unexpected_verdict(client):
     contest = factories.ActivityFactory(slug="cup", opens_at=timezone.now() + timedelta(days=1))
     drop(client, contest, A=problem("Oak") | {"submissions/accepted/sum.cob": "DISPLAY 3."})
@@ -281,6 +283,7 @@ def test_lost_points_are_a_warning_only_if_no_solution_gets_all(client, other, w
     assert len(row.urgent_notes) == warnings
 
 
+@pytest.mark.gate
 def test_a_problem_without_solutions_is_proposed_a_usual_limit_and_waits_for_the_click(client):
     contest = factories.ActivityFactory(slug="cup", opens_at=timezone.now() + timedelta(days=1))
     page = drop(client, contest, A=problem("Oak", ""))

@@ -12,8 +12,8 @@ from runners.models import Runner
 from tests import factories
 from tests.support.dropping import drop, problem
 from tests.support.foreign_problems import dmoj
+from tests.support.levels import first_in_gate
 
-pytestmark = pytest.mark.slow
 OAK = problem("Oak") | {".timelimit": "2"}
 SOLUTION = "submissions/accepted/sum.py"
 PLAIN = {SOLUTION: "print(3)"}
@@ -37,7 +37,7 @@ def tried_in(cup, client):
     return language
 
 
-@pytest.mark.parametrize(
+@first_in_gate(
     ("files", "language"),
     [
         (PLAIN, "pypy3"),
@@ -67,7 +67,7 @@ def test_the_package_and_the_source_choose_the_interpreter(tried_in, files, lang
     assert tried_in(OAK | files) == language
 
 
-@pytest.mark.parametrize(
+@first_in_gate(
     "runner",
     [{"languages": ["python3"]}, {"languages": None}, {"last_seen_at": LONG_AGO}],
 )
@@ -75,8 +75,8 @@ def test_cpython_is_used_unless_a_runner_of_the_contest_has_pypy(tried_in, runne
     assert tried_in(OAK | PLAIN, **runner) == "python3"
 
 
-@pytest.mark.parametrize(("languages", "chosen"), [(BOTH, "pypy3"), (["python3"], "python3")])
-@pytest.mark.parametrize("elsewhere", [{"tags": ["other"]}, {"problem_types": ["other@1"]}])
+@first_in_gate(("languages", "chosen"), [(BOTH, "pypy3"), (["python3"], "python3")])
+@first_in_gate("elsewhere", [{"tags": ["other"]}, {"problem_types": ["other@1"]}])
 def test_the_choice_waits_for_the_first_runner_of_the_contest(tried_in, elsewhere, languages, chosen):
     tried_in(OAK | PLAIN, **elsewhere)
     assert VerificationItem.objects.get().state == "waiting"
@@ -98,7 +98,7 @@ def test_a_converted_problem_keeps_cpython(tried_in):
     assert tried_in(dmoj("time_limit: 2") | {"solution.py": "print(3)"}) == "python3"
 
 
-@pytest.mark.parametrize(("languages", "is_said"), [(["python3"], True), (BOTH, False)])
+@first_in_gate(("languages", "is_said"), [(["python3"], True), (BOTH, False)])
 def test_a_slow_solution_is_said_to_have_run_without_pypy(tried_in, languages, is_said):
     tried_in(OAK | PLAIN, languages)
     box = Runner.objects.get(problem_types=["icpc@1"])

@@ -12,7 +12,6 @@ from tests.support.dialogs import filled
 from tests.support.dropping import drop, problem
 from tests.support.reading import elements, texts, words
 
-pytestmark = pytest.mark.slow
 OVERVIEW = "/admin/contest/cup/"
 
 
@@ -21,6 +20,7 @@ def _running(cup):
     cup.at("running")
 
 
+@pytest.mark.exhaustive
 def test_a_replaced_package_needs_attention_until_it_is_rejudged(cup, client):
     cup.judged(cup.ravens, "Accepted")
     cup.new_version()
@@ -42,6 +42,7 @@ def test_a_replaced_package_needs_attention_until_it_is_rejudged(cup, client):
         assert "Still with an earlier verdict: 1 submission." in words(client.get(page))
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("verdict", ["Accepted", "Wrong answer"])
 def test_a_jury_solution_with_an_unexpected_verdict_needs_attention(cup, client, verdict):
     box = factories.box(problem_types=["icpc@1"])
@@ -72,6 +73,7 @@ def test_a_guest_is_among_those_who_solved_as_well_as_among_those_who_tried(cup,
     assert texts(client.get(OVERVIEW), ".az-solved") == ["A 2 of 2 teams"]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("scoring", [Scoring.ICPC, Scoring.BEST])
 def test_points_that_would_not_count_are_warned_of_or_not_asked_for(cup, client, scoring):
     cup.at("before")

@@ -19,12 +19,12 @@ from runners.agent.packages.icpc.generating_plan import GENERATING_TYPE
 from runners.models import Runner
 from tests import factories
 from tests.support.dropping import archive, drop, problem
+from tests.support.levels import first_in_gate
 from tests.support.queue import OPERATOR, report
 from tests.support.reading import elements, links, texts, words
 from tests.support.runs import ADD, connected
 from tests.support.standard_packages import full, standard
 
-pytestmark = pytest.mark.slow
 OVERVIEW, HEALTH, TEAM = "/admin/contest/school/", "/admin/health/", "/contests/school"
 NOT_READY = "Queued: the problem is not ready yet"
 
@@ -68,6 +68,7 @@ def no_language(lesson, teacher):
     return lesson.problem
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("prepare", "title", "waits_for", "cause", "metric"),
     [
@@ -95,6 +96,7 @@ def test_both_sides_read_why_nobody_takes_a_submission(lesson, teacher, *, prepa
     assert {sample.labels["cause"]: sample.value for sample in blocked.samples}[metric] == 1
 
 
+@pytest.mark.exhaustive
 def test_a_rejudging_that_waits_for_tests_that_failed_is_told(lesson, teacher):
     task = dropped(lesson, teacher, full())
     sent = send(lesson, task)
@@ -112,7 +114,7 @@ def test_a_rejudging_that_waits_for_tests_that_failed_is_told(lesson, teacher):
     assert "It waits. The problem's tests are not generated yet." in words(teacher.get(reverse("jury_rejudging", args=["school", batch])))
 
 
-@pytest.mark.parametrize("end", ["cancelled", "failed"])
+@first_in_gate("end", ["cancelled", "failed"])
 def test_runs_that_bring_no_result_are_counted_and_listed(lesson, teacher, clock, end):
     lesson.start()
     if end == "failed":
@@ -149,6 +151,7 @@ def test_a_running_contest_without_a_runner_says_so_before_anybody_submits(lesso
     assert "Approve judge-09" in texts(page, "a.az-button")
 
 
+@pytest.mark.exhaustive
 def test_a_runner_that_does_not_give_way_is_named(lesson, teacher, clock):
     jury = factories.work(problem_type="icpc@1")
     Lane.objects.filter(id=jury.lane.id).update(priority=Priority.JURY)

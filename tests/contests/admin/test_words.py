@@ -1,6 +1,5 @@
 """Operators read one name for one thing: runner, pool, job, lease; approve, revoke, retag. The older words must not return."""
 
-import ast
 import re
 from collections.abc import Iterator
 
@@ -10,7 +9,6 @@ from django.contrib import admin as django_admin
 from django.contrib.auth.models import Permission
 from django.urls import reverse
 
-from config.launch import PROJECT
 from contests.registry import CONTEST_MENU
 from tests.factories import PoolFactory
 from tests.support import scene as scenes
@@ -24,44 +22,6 @@ OLD_WORDS = re.compile(
     | ^allow$ | \ballow\ (this|these|the\ selected)\b | not\ yet\ allowed | \bremoved?\ (it\ )?for\ ever | lost\ submissions
     """
 )
-FOLDERS = (
-    *("contests/admin", "contests/models", "contests/pools", "contests/publishing", "config/doctor"),
-    *("judging/health", "judging/management", "judging/models", "judging/queue"),
-)
-FILES = ("judging/ledger/history.py", "runners/models.py")
-# Text that operators do not read, or that is about something else.
-EXCEPTIONS = {
-    " deliveries: ",  # finds the cause in a stored reason
-    "machine ",  # the search still understands it
-    "the run never finished: its time ran out, or its machine did not start",  # a client's virtual machine
-}
-
-
-def phrases_of(source: str) -> Iterator[str]:
-    """Yield the strings that people could read: not docstrings, SQL, or lower-case single words, unless `many` counts those."""
-    nodes = list(ast.walk(ast.parse(source)))
-    docstrings = {node.value for node in nodes if isinstance(node, ast.Expr)}
-    for node in nodes:
-        if isinstance(node, ast.Call) and getattr(node.func, "id", "") == "many":
-            yield f"2 {getattr(node.args[-1], 'value', '')}"
-        if not isinstance(node, ast.Constant) or not isinstance(node.value, str) or node in docstrings:
-            continue
-        is_phrase = " " in node.value or node.value.istitle()
-        if is_phrase and "SELECT" not in node.value:
-            yield node.value
-
-
-@pytest.mark.slow
-def test_no_message_or_template_has_an_old_word():
-    sources = [path for folder in FOLDERS for path in (PROJECT / folder).rglob("*.py")] + [PROJECT / name for name in FILES]
-    phrases = [(path, phrase) for path in sources for phrase in phrases_of(path.read_text())]
-    for path in (PROJECT / "templates" / "operators").rglob("*.html"):
-        text = re.sub(r"\{\{.*?\}\}|\{%.*?%\}|\{#.*?#\}|<[^>]*>", " ", path.read_text(), flags=re.DOTALL)
-        phrases.append((path, " ".join(text.split())))
-
-    found = [(path.name, old[0]) for path, phrase in phrases if phrase not in EXCEPTIONS for old in OLD_WORDS.finditer(phrase)]
-
-    assert found == []
 
 
 def pages_of(scene) -> Iterator[str]:
@@ -76,7 +36,7 @@ def pages_of(scene) -> Iterator[str]:
             yield reverse(f"{route}_change", args=[row.pk])
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @pytest.mark.django_db(transaction=True)
 def test_no_page_shows_an_old_word(client):
     """Django makes headings and labels of identifiers too, which keep the old words."""
@@ -94,6 +54,7 @@ def test_no_page_shows_an_old_word(client):
     assert not found, "\n".join(f"{address}: {text}" for address, text in found.items())
 
 
+@pytest.mark.quick
 @pytest.mark.django_db
 def test_stored_permissions_have_the_names_that_the_models_declare():
     """The first migration made them under the old names, as in every existing database."""

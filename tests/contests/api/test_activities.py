@@ -11,7 +11,7 @@ from contests.pools.routing import assign
 from tests.factories import ActivityFactory, RoundFactory, logged_in
 from tests.support.contests import API, account, at_once, operator_with
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
+pytestmark = pytest.mark.django_db(transaction=True)
 
 
 @pytest.fixture

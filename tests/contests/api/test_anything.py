@@ -18,7 +18,7 @@ BODIES = {
 TYPES = ["application/json; charset=utf-16", "multipart/form-data; boundary=\x7f", "x", ""]
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("name", BODIES)
 def test_no_body_is_an_error_of_ours(contest, admin, name):
     admin.raise_request_exception = False
@@ -50,6 +50,7 @@ def test_no_body_is_an_error_of_ours(contest, admin, name):
     assert {call: status for call, status in answers.items() if status >= 500} == {}
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize(
     "path", ["activities/\x00", "activities/%ff", "activities/" + "x" * 5000, "activities/SPRING/submissions/..", "identity/login/"]
 )

@@ -26,7 +26,7 @@ from tests.support.meeting import in_threads
 from tests.support.runs import ADD, SUM, Lesson, packed
 from tests.support.tokens import post, program_of, showing
 
-pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
+pytestmark = pytest.mark.django_db(transaction=True)
 AT_ONCE = 20
 SCHOOL = "/api/v1/activities/school"
 

@@ -19,7 +19,7 @@ from tests.support.conformance import ids_of_their_own
 from tests.support.contests import account, send
 
 pytest_plugins = ["schemathesis.pytest.plugin"]
-pytestmark = [pytest.mark.slow, ids_of_their_own]
+pytestmark = [ids_of_their_own, pytest.mark.exhaustive]
 OURS = re.compile(r"^/api/v1/(identity|activities|submissions|runners|fleets|pools|jobs|alerts|maintenance)")
 CHECKS = [not_a_server_error, response_schema_conformance]
 

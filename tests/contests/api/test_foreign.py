@@ -6,14 +6,12 @@ Every address with an id in it stands here, except for the admin site's, which a
 import hashlib
 import itertools
 import json
-from collections.abc import Iterator
 from uuid import uuid4
 
 import pytest
 from django.db import connection
 from django.test import Client
 from django.test.utils import CaptureQueriesContext
-from django.urls import URLResolver, get_resolver
 
 from contests.models import Drop
 from judging import queue, rejudging
@@ -24,9 +22,11 @@ from tests.factories import UserFactory, logged_in
 from tests.support import houses
 from tests.support.contests import program
 from tests.support.houses import ROLES, House
+from tests.support.levels import first_in_gate
+from tests.support.routes import routes_below
 from tests.support.webhooks import some_message
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
+pytestmark = pytest.mark.django_db(transaction=True)
 
 # Each address with what may be asked there. {ours:…} is known to the caller, the others are theirs or made up.
 DOORS = {
@@ -177,23 +177,14 @@ OF_MACHINES = {
     "v2/<str:problem>/blobs/uploads/<str:upload>",
 }
 BODY = {"reason": "because", "urgent": False, "tags": ["hall"]}
-CALLERS = ["nobody", "visitor", "pupil", *ROLES]
-
-
-def addresses(resolver: URLResolver, before: str = "") -> Iterator[str]:
-    for entry in resolver.url_patterns:
-        whole = before + str(entry.pattern)
-        if isinstance(entry, URLResolver):
-            yield from addresses(entry, whole)
-        else:
-            yield whole
+CALLERS = [*ROLES, "nobody", "visitor", "pupil"]
 
 
 def test_every_address_with_an_id_in_it_is_tested_here():
     # No session opens the Contest API: tests/contests/contest_api/test_reading.py asks it with the logins of another contest.
     # The links of a password's reset and of an invitation are themselves secrets. The manual belongs to no organization.
-    elsewhere = ("admin/", "api/ccs/", "api/^contests/", "account/reset/", "invitation/", "manual/")
-    with_id = {place for place in addresses(get_resolver()) if "<" in place and not place.startswith(elsewhere)}
+    elsewhere = ("admin/", "api/ccs/", "api/contests/", "account/reset/", "invitation/", "manual/")
+    with_id = {place for place in routes_below("") if "<" in place and not place.startswith(elsewhere)}
 
     assert with_id == DOORS.keys() | OF_MACHINES
 
@@ -227,8 +218,7 @@ def ask(client: Client, door: str, ids: dict[str, object]):
     return answer, len(asked)
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("kind", CALLERS)
+@first_in_gate("kind", CALLERS)
 def test_theirs_and_a_made_up_one_are_one_answer(both, kind):
     ours, theirs = both
     exists = {

@@ -5,6 +5,8 @@ import pytest
 from contests.api.multipart import Part, Unreadable, boundary_of, parts
 from tests.support.contests import multipart
 
+pytestmark = pytest.mark.quick
+
 
 def taken_apart(*fields):
     return parts(multipart(*fields)["data"], b"b0undary")

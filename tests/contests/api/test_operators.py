@@ -13,8 +13,9 @@ from runners.models import Runner
 from tests import factories
 from tests.factories import logged_in
 from tests.support.contests import API, account, operator_with, program, send
+from tests.support.levels import first_in_gate
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
+pytestmark = pytest.mark.django_db(transaction=True)
 
 
 def post(client, path, body=None):
@@ -43,8 +44,7 @@ def places(contest, student):
     return {permission: path.format(**ids) for permission, path in ACTS.items()}
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("permission", ACTS)
+@first_in_gate("permission", ACTS)
 def test_each_act_needs_its_own_permission_and_no_other(places, permission):
     steward = operator_with(permission)
 

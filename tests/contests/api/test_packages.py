@@ -13,6 +13,8 @@ from tests import factories
 from tests.factories import ProblemVersionFactory
 from tests.support.protocol import Api, refused
 
+pytestmark = pytest.mark.quick
+
 SOON, BEFORE = timedelta(minutes=5), -timedelta(minutes=5)
 
 
@@ -36,7 +38,7 @@ def test_the_packages_of_a_running_contest_are_listed_and_sent(api, contest):
     assert api.get(f"runner/packages/{file.id}").body == b"PK package"
 
 
-@pytest.mark.slow
+@pytest.mark.gate
 @pytest.mark.parametrize("of", ["activity", "round"])
 @pytest.mark.parametrize(
     ("times", "count"),

@@ -15,9 +15,8 @@ from runners.models import Pool, Runner, RunnerState
 from tests import factories
 from tests.factories import OperatorFactory, ParticipantFactory, RunnerFactory, StaffFactory, UserFactory
 from tests.support.contests import program, send
+from tests.support.levels import first_in_gate
 from tests.support.tokens import post, program_of
-
-pytestmark = pytest.mark.slow
 
 
 @pytest.fixture
@@ -123,7 +122,7 @@ def test_an_empty_or_mistyped_filter_does_not_list_everything(script, query, mem
     assert script.get("/api/v1/runners?ignored=1").status_code == 200, "As in the first release."
 
 
-@pytest.mark.parametrize(
+@first_in_gate(
     ("props", "unjudgeable", "is_teams_mistake"),
     [({}, True, True), ({}, False, False), ({"language": "python3"}, True, False)],
 )
@@ -173,6 +172,7 @@ def test_cursors_lead_through_every_job_once(script):
     assert seen == jobs[::-1]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("rows", [30, pytest.param(1000, marks=pytest.mark.exhaustive)])
 def test_lists_make_as_many_queries_for_many_rows_as_for_ten(script, contest, rows):
     work, box = factories.work(), factories.box()

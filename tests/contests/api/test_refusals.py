@@ -9,7 +9,6 @@ from django.test import Client
 from tests.factories import ActivityFactory, UserFactory
 from tests.support.tokens import post, program_of
 
-pytestmark = pytest.mark.slow
 TEAMS = "activities/cup/teams"
 
 

@@ -10,7 +10,7 @@ from contests.submissions.erase import erase_participant, reset_rehearsal
 from tests import factories
 from tests.support.tokens import program_of
 
-pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+pytestmark = pytest.mark.django_db
 BY = {"by": "system", "reason": "Asked"}
 TEAMS = "activities/school/teams", {"teams": [{"name": "Voles"}]}
 
@@ -45,6 +45,7 @@ def statuses(script, calls):
     return [send(script, *call).status_code for call in calls]
 
 
+@pytest.mark.exhaustive
 def test_erasing_blanks_only_the_answers_about_that_contest(script, calls, settings):
     settings.WEBHOOKS_ALLOW_PRIVATE = True
     hook = ("webhooks", {"url": "http://127.0.0.1/verdicts"})

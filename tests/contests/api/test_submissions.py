@@ -23,9 +23,10 @@ from runners.keys import new_id
 from tests import factories
 from tests.factories import ActivityFactory, ProblemVersionFactory, RoundFactory, UserFactory, logged_in
 from tests.support.contests import API, PYTHON, account, at_once, multipart, operator_with, participant, program, send
+from tests.support.levels import first_in_gate
 from tests.support.site import judged_with
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
+pytestmark = pytest.mark.django_db(transaction=True)
 
 
 def judged(box, verdict="Accepted", **more):
@@ -74,10 +75,8 @@ def test_a_runner_is_handed_what_was_sent(contest, student):
     assert (file["name"], file["fileName"], file["sha256"]) == ("source", "five.py", hashlib.sha256(b"print(5)\n").hexdigest())
 
 
-@pytest.mark.parametrize(
-    "source", [b"/* \xc4\xe3 */ int main(){}", b"int x;\x00", b"\r\n\r\n--\r\n", bytes(range(256)), "é\n".encode("utf-16")]
-)
-@pytest.mark.parametrize("field", ["file", "code"])
+@first_in_gate("source", [b"/* \xc4\xe3 */ int main(){}", b"int x;\x00", b"\r\n\r\n--\r\n", bytes(range(256)), "é\n".encode("utf-16")])
+@first_in_gate("field", ["file", "code"])
 def test_every_byte_of_a_source_is_kept(contest, student, source, field):
     fields = ((field, source, "a.c" if field == "file" else None), ("fileName", "a.c", None))
 
@@ -239,7 +238,7 @@ def test_an_assignment_that_lists_its_languages_refuses_others_at_the_door(conte
     assert not StoredFile.objects.filter(name="main.py").exists()
 
 
-@pytest.mark.parametrize(
+@first_in_gate(
     ("config", "language"),
     [
         ({"languages": ["cpp"]}, "cpp17"),
@@ -525,6 +524,7 @@ def test_a_page_before_nothing_is_none(contest, student, before, status):
     assert student.get(f"{contest.url}/submissions", {"before": before}).status_code == status
 
 
+@pytest.mark.exhaustive
 def test_a_list_costs_the_same_however_long(contest, student, admin, django_assert_max_num_queries):
     box = factories.box()
     for _ in range(6):

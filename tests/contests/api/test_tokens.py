@@ -39,6 +39,7 @@ def command(*words) -> list[str]:
     return printed.getvalue().splitlines()
 
 
+@pytest.mark.quick
 def test_the_page_shows_a_token_once_lists_its_use_and_revokes_it(ada):
     browser = logged_in(ada)
 
@@ -66,7 +67,6 @@ def test_the_page_shows_a_token_once_lists_its_use_and_revokes_it(ada):
     assert (ended.status_code, ended["WWW-Authenticate"]) == (401, "Bearer")
 
 
-@pytest.mark.slow
 def test_an_account_with_a_second_factor_must_show_it(ada, settings):
     device = TOTPDevice.objects.create(user=ada, name="app")
     browser = logged_in(ada)
@@ -82,7 +82,6 @@ def test_an_account_with_a_second_factor_must_show_it(ada, settings):
     assert browser.get(PAGE)["Location"].startswith("/admin/login/")
 
 
-@pytest.mark.slow
 def test_a_login_that_renews_an_old_hash_ends_no_token(ada):
     ada.password = PBKDF2PasswordHasher().encode(PASSWORD, "an-old-salt", iterations=1)
     ada.save()
@@ -132,6 +131,7 @@ def test_a_token_ends_with_what_it_was_made_with(ada, ending):
     assert script.get(ME).status_code == 401
 
 
+@pytest.mark.quick
 def test_a_token_has_the_rights_that_its_account_has_now(ada):
     script = program_of(ada)
     assert script.get("/api/v1/runners").status_code == 200
@@ -141,6 +141,7 @@ def test_a_token_has_the_rights_that_its_account_has_now(ada):
     assert script.get("/api/v1/runners").status_code == 403
 
 
+@pytest.mark.quick
 def test_a_token_opens_no_page_and_goes_before_a_cookie(ada):
     script = program_of(ada, is_read_only=True)
 
@@ -154,7 +155,6 @@ def test_a_token_opens_no_page_and_goes_before_a_cookie(ada):
     assert Client().get(ME)["WWW-Authenticate"] == "Bearer, Session"
 
 
-@pytest.mark.slow
 def test_a_token_for_one_contest_never_widens_its_accounts_limit(contest):
     operator = StaffFactory(role="administrator")
     OperatorFactory(user=operator)
@@ -169,7 +169,6 @@ def test_a_token_for_one_contest_never_widens_its_accounts_limit(contest):
     assert [one["slug"] for one in narrow.get("/api/v1/activities").json()["activities"]] == [own.slug]
 
 
-@pytest.mark.slow
 def test_the_ledger_names_a_teams_token_and_its_address_is_noted(contest):
     team = ParticipantFactory(activity=contest.activity, user=account("otters"))
     script = program_of(team.user, name="editor")
@@ -182,6 +181,7 @@ def test_the_ledger_names_a_teams_token_and_its_address_is_noted(contest):
     assert LoginAddress.objects.filter(team=team).count() == 1
 
 
+@pytest.mark.quick
 def test_the_command_prints_a_token_last_and_lists_and_revokes_it(ada):
     ActivityFactory(slug="cup")
 
@@ -196,7 +196,6 @@ def test_the_command_prints_a_token_last_and_lists_and_revokes_it(ada):
     assert showing(secret).get(ME).status_code == 401
 
 
-@pytest.mark.slow
 def test_tokens_and_their_calls_are_limited(ada, monkeypatch):
     scripts = [program_of(ada) for _ in range(MOST_VALID)]
     monkeypatch.setattr(TokenThrottle, "rate", "2/min")
@@ -206,7 +205,6 @@ def test_tokens_and_their_calls_are_limited(ada, monkeypatch):
     assert scripts[1].get(ME).status_code == 200
 
 
-@pytest.mark.slow
 def test_the_server_takes_a_long_body_only_from_a_token_that_may_write(ada):
     def sender(script, path="/api/v1/activities"):
         return client_of(RequestFactory(**script.defaults).post(path).environ)

@@ -24,12 +24,13 @@ from tests import factories
 from tests.factories import StaffFactory, UserFactory, logged_in
 from tests.support.contests import multipart
 from tests.support.dropping import archive, problem
+from tests.support.levels import first_in_gate
 from tests.support.meeting import in_threads
 from tests.support.reading import texts
 from tests.support.tasks import run_tasks
 from tests.support.tokens import post, program_of
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.exhaustive
 COURSE = "activities/course"
 ADDRESS = f"/api/v1/{COURSE}"
 
@@ -240,6 +241,7 @@ def test_a_problem_without_a_time_limit_is_named_and_gets_one(script):
     assert "fault" not in patch(script, "/problems/B", timeLimitSeconds=1).json()
 
 
+@pytest.mark.gate
 def test_warnings_are_checked_only_after_they_were_read(script):
     warnings = script.get(f"{ADDRESS}/problems/A").json()["warnings"]
 
@@ -269,6 +271,7 @@ def test_times_that_leave_a_submission_out_are_asked_about_in_plain_text(script)
     assert LedgerRecord.objects.filter(thread=Activity.objects.get().id).latest("n").actor == script.token.actor
 
 
+@pytest.mark.gate
 def test_wrong_times_name_their_member(script):
     wrong = {"closesAt": "2001-01-01T00:00:00Z", "freezeMinutes": 600, "opensAt": "tomorrow", "kind": "class"}
 
@@ -303,6 +306,7 @@ def test_a_contest_is_deleted_after_a_question(script):
     assert not Activity.objects.exists()
 
 
+@pytest.mark.gate
 def test_a_contest_with_submissions_stays(script):
     submit(script)
 
@@ -324,6 +328,7 @@ def test_an_operator_who_may_only_look_changes_nothing(script):
         assert {answer.status_code for answer in answers} == {403}
 
 
+@pytest.mark.gate
 def test_the_language_is_that_of_the_files_name_among_those_listed(script):
     ContestOptions.objects.update(languages=["python3"])
 
@@ -334,6 +339,7 @@ def test_the_language_is_that_of_the_files_name_among_those_listed(script):
     assert Submission.objects.get(author__isnull=False).props == '{"type":"icpc@1","language":"python3"}'
 
 
+@pytest.mark.gate
 def test_the_line_on_a_teams_page_submits(script):
     user = Participant.objects.get().user
     [curl, other] = texts(logged_in(user).get("/contests/course/languages"), "#terminal ~ ul pre")
@@ -346,7 +352,8 @@ def test_the_line_on_a_teams_page_submits(script):
     assert "python3" in Submission.objects.get(id=sent.json()["id"]).props
 
 
-@pytest.mark.parametrize(("level", "told"), [(Feedback.FIRST_FAILED, 3), (Feedback.VERDICT, None), (Feedback.EXAM, None)])
+@pytest.mark.gate
+@first_in_gate(("level", "told"), [(Feedback.FIRST_FAILED, 3), (Feedback.VERDICT, None), (Feedback.EXAM, None)])
 def test_a_team_learns_the_first_failed_test_where_its_page_names_it(script, level, told):
     ContestOptions.objects.update(feedback=level)
     address = submit(script)["Location"]
@@ -376,7 +383,8 @@ ERASINGS = {
 }
 
 
-@pytest.mark.parametrize("erasing", ERASINGS)
+@pytest.mark.gate
+@first_in_gate("erasing", ERASINGS)
 def test_erasing_blanks_the_kept_answers(script, erasing):
     Activity.objects.update(demo=True)
     operator = program_of(script.token.user)
@@ -394,6 +402,7 @@ def test_erasing_blanks_the_kept_answers(script, erasing):
     assert (repeat.status_code, repeat.json()["code"]) == (422, "key.erased")
 
 
+@pytest.mark.gate
 def test_an_empty_value_in_an_address_or_a_form_is_refused(script):
     form = {"package": SimpleUploadedFile("sum.zip", archive(corrected())), "replaces": ""}
 
@@ -412,6 +421,7 @@ def test_of_several_deletions_at_once_one_succeeds(script):
     assert sorted(answer.status_code for answer in answers) == [204, 404, 404, 404]
 
 
+@pytest.mark.gate
 def test_refused_teams_cost_no_hashing(script, monkeypatch):
     hashed = []
     monkeypatch.setattr(participant_import, "make_password", hashed.append)
@@ -424,6 +434,7 @@ def test_refused_teams_cost_no_hashing(script, monkeypatch):
     assert ([answer.status_code for answer in answers], hashed) == ([400, 409], [])
 
 
+@pytest.mark.gate
 def test_a_row_counts_its_solved_problems_where_points_decide_too(script):
     Activity.objects.update(scoring="best")
     submit(script)
@@ -435,6 +446,7 @@ def test_a_row_counts_its_solved_problems_where_points_decide_too(script):
     assert (row["solved"], row["problems"][0]["solved"]) == (1, True)
 
 
+@pytest.mark.gate
 def test_the_ranking_has_both_problems_of_one_letter(script):
     first = Assignment.objects.get()
     part = factories.RoundFactory(activity=first.round.activity, position=first.round.position + 1)

@@ -11,11 +11,12 @@ from judging import queue
 from judging.models import Job, Lane, Rejudging
 from tests import factories
 from tests.contests.changes.scene import HOUR, SETTINGS, dialog, judged, problem, week
+from tests.support.levels import first_in_gate
 from tests.support.open_forms import OpenForm
 from tests.support.reading import texts, words
 from tests.support.writing import Form
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
+pytestmark = pytest.mark.django_db(transaction=True)
 EDIT = "/admin/contest/cup/problems/A/edit"
 
 
@@ -70,6 +71,7 @@ def test_a_member_without_words_of_its_own_is_still_asked_about(lesson, teacher,
     assert effect.startswith("In problem A, “deadline” changes from ")
 
 
+@pytest.mark.exhaustive
 def test_more_points_for_the_tests_name_the_share_that_is_left(lesson, teacher):
     Form(teacher, EDIT).fill(points_rule="tests").row(2, points="5").row(3, points="5").save()
     lesson.sent(lesson.otters)
@@ -104,7 +106,7 @@ def test_a_problem_for_a_week_that_is_over_is_asked_about(lesson, teacher):
     assert effect.startswith("Week 1 is over, so nobody can get the points of problem B.")
 
 
-@pytest.mark.parametrize("opening", ["no limit of tries", "practice"])
+@first_in_gate("opening", ["no limit of tries", "practice"])
 def test_verdicts_of_practice_that_appear_are_named(lesson, teacher, opening):
     end_week()
     if opening == "practice":
@@ -120,6 +122,7 @@ def test_verdicts_of_practice_that_appear_are_named(lesson, teacher, opening):
     assert asked(teacher, address, **typed) == ["Pupils can then see the verdicts of what they sent to problem A after their end."]
 
 
+@pytest.mark.exhaustive
 def test_a_lost_language_is_asked_about_if_it_is_the_last_or_in_use(lesson, teacher):
     assert OpenForm(teacher, SETTINGS).send(languages=["c", "python3"])
     judged(lesson, lesson.otters)
@@ -132,6 +135,7 @@ def test_a_lost_language_is_asked_about_if_it_is_the_last_or_in_use(lesson, teac
     assert last == "No language is left for problem A, so pupils cannot submit."
 
 
+@pytest.mark.exhaustive
 def test_the_dialogs_say_who_has_no_try_left_and_that_a_try_stays_used(lesson, teacher):
     wrong = judged(lesson, lesson.otters, "Wrong answer")
     limiting = OpenForm(teacher, dialog(problem(), "adjust"))
@@ -162,6 +166,7 @@ def test_an_extension_stands_in_progress_and_in_the_export_until_it_ends(lesson,
     assert not any("until" in text for text in shown())
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("changed", ["tests", "time limit"])
 def test_a_rejudging_on_hold_says_that_it_is_out_of_date_and_begins_again(lesson, teacher, changed):
     judged(lesson, lesson.otters)

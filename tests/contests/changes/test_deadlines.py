@@ -7,11 +7,12 @@ from contests.access import Role
 from contests.models import Activity, ContestOptions, PersonalTime, Round
 from contests.submissions.submit import takes_submissions
 from tests.contests.changes.scene import HOUR, dialog, judged, problem, typed, week
+from tests.support.levels import first_in_gate
 from tests.support.open_forms import OpenForm
 from tests.support.reading import attributes, told, words
 from tests.support.writing import Form
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
+pytestmark = pytest.mark.django_db(transaction=True)
 
 
 @pytest.fixture
@@ -37,7 +38,7 @@ def add_part(teacher, title="Exam") -> OpenForm:
     return form
 
 
-@pytest.mark.parametrize("by_an_earlier_release", [False, True])
+@first_in_gate("by_an_earlier_release", [False, True])
 def test_minutes_that_were_given_while_there_was_one_part_stay_in_it(lesson, teacher, by_an_earlier_release):
     give(teacher, lesson.otters, 2880)
     if by_an_earlier_release:
@@ -49,6 +50,7 @@ def test_minutes_that_were_given_while_there_was_one_part_stay_in_it(lesson, tea
     assert extra_minutes(lesson.otters) == [2880, 0]
 
 
+@pytest.mark.exhaustive
 def test_whatever_adds_a_part_names_who_has_minutes_in_each(lesson, teacher):
     add_part(teacher, "Week 2").send()
     give(teacher, lesson.otters, 15, part="")
@@ -74,6 +76,7 @@ def test_a_problem_that_moves_to_a_pupils_extra_time_names_the_pupil(lesson, tea
     assert form.effects[1:] == [f"The time of Otters for problem A then ends at {new} instead of {old}."]
 
 
+@pytest.mark.exhaustive
 def test_new_minutes_take_the_place_of_all_that_they_cover(lesson, teacher):
     add_part(teacher, "Week 2").send()
     assert OpenForm(teacher, dialog(lesson.otters, "extra-time")).values["part"] == str(week(1).id)
@@ -85,6 +88,7 @@ def test_new_minutes_take_the_place_of_all_that_they_cover(lesson, teacher):
     assert extra_minutes(lesson.otters) == [0, 15]
 
 
+@pytest.mark.exhaustive
 def test_nothing_waits_for_a_disqualified_team_and_the_dialog_says_what_appears(lesson, teacher, clock):
     Activity.objects.update(closes_at=week().closes_at)
     ContestOptions.objects.update(feedback="exam")
@@ -117,6 +121,7 @@ def test_a_late_pupil_reads_when_the_next_deduction_begins(lesson, teacher, cloc
     assert "The next late day begins" not in words(pupil.get("/contests/cup"))
 
 
+@pytest.mark.exhaustive
 def test_the_overview_names_minutes_that_an_earlier_release_let_spread(lesson, teacher):
     PersonalTime.objects.create(activity=lesson.activity, team=lesson.otters, extra_minutes=2880)
     Round.objects.create(activity=lesson.activity, position=2, title="Exam", closes_at=database_now() + 2 * HOUR)

@@ -15,12 +15,13 @@ from judging.models import Job, LedgerRecord
 from tests.contests.changes.scene import HOUR, SETTINGS, dialog, echo_package, judged, points_of, problem, typed, week
 from tests.factories import RoundFactory
 from tests.support.contests import operator_with
+from tests.support.levels import first_in_gate
 from tests.support.open_forms import OpenForm
 from tests.support.reading import attributes, texts, told
 from tests.support.tasks import run_tasks
 from tests.support.writing import Form
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
+pytestmark = pytest.mark.django_db(transaction=True)
 
 
 def set_options(**values):
@@ -47,6 +48,7 @@ def test_new_points_are_named_first_and_the_question_leaves_no_trace(lesson, tea
     assert told(teacher) == ["Problem A was changed."]
 
 
+@pytest.mark.exhaustive
 def test_a_confirmation_holds_only_for_what_was_shown(lesson, teacher):
     judged(lesson, lesson.otters)
     form = OpenForm(teacher, dialog(problem(), "adjust"))
@@ -67,6 +69,7 @@ def test_a_program_without_the_token_is_not_asked(lesson, teacher):
     assert (answer.status_code, points_of(lesson.otters)) == (302, 40)
 
 
+@pytest.mark.exhaustive
 def test_a_harmless_change_gets_no_question_and_computes_no_ranking(lesson, teacher, monkeypatch):
     judged(lesson, lesson.otters)
     monkeypatch.setattr(points, "board_of", None)
@@ -78,6 +81,7 @@ def test_a_harmless_change_gets_no_question_and_computes_no_ranking(lesson, teac
     assert OpenForm(teacher, dialog(lesson.activity, "add-part")).send(title="Week 2")
 
 
+@pytest.mark.exhaustive
 def test_the_ranking_is_computed_after_the_rollback_without_any_lock(lesson, teacher, monkeypatch):
     sent = judged(lesson, lesson.otters)
     in_transaction, board_of = [], points.board_of
@@ -104,6 +108,7 @@ def test_a_dialog_without_fields_opens_with_its_effects_and_one_click_confirms_t
     assert points_of(lesson.otters) == 0
 
 
+@pytest.mark.exhaustive
 def test_late_work_that_lowers_a_grade_is_named_in_the_one_question(lesson, teacher, clock):
     Activity.objects.update(scoring="last")
     OpenForm(teacher, dialog(week(), "adjust")).save(closes_at=typed(database_now() + HOUR))
@@ -139,6 +144,7 @@ def test_an_operator_who_may_not_read_submissions_learns_no_result(lesson):
     assert form.effects == ["The possible points of problem A change from 100 to 40.", "1 pupil loses points."]
 
 
+@pytest.mark.exhaustive
 def test_djangos_own_forms_and_acts_on_jobs_take_the_same_path(lesson, teacher):
     judged(lesson, lesson.otters)
     voiding = OpenForm(teacher, dialog(Job.objects.get(), "void"))
@@ -159,7 +165,7 @@ def test_djangos_own_forms_and_acts_on_jobs_take_the_same_path(lesson, teacher):
     assert points_of(lesson.otters) == 100
 
 
-@pytest.mark.parametrize(
+@first_in_gate(
     ("options", "sent", "effects"),
     [
         (
@@ -201,6 +207,7 @@ def test_showing_output_is_named(lesson, teacher):
     assert hidden_output.is_marked(problem().id)
 
 
+@pytest.mark.exhaustive
 def test_an_edit_that_makes_a_secret_test_a_sample_asks(lesson, teacher):
     form = Form(teacher, "/admin/contest/cup/problems/A/edit").row(2, sample="on")
 
@@ -226,6 +233,7 @@ def confirm_zip(teacher, **more):
     run_tasks()
 
 
+@pytest.mark.exhaustive
 def test_a_zip_that_is_read_in_the_background_waits_with_its_question(lesson, teacher):
     judged(lesson, lesson.otters)
 
@@ -242,6 +250,7 @@ def test_a_zip_that_is_read_in_the_background_waits_with_its_question(lesson, te
     assert not DropCandidate.objects.exclude(effects=[]).exists()
 
 
+@pytest.mark.exhaustive
 def test_a_waiting_question_keeps_no_erased_name(lesson, teacher):
     judged(lesson, lesson.otters)
     judged(lesson, lesson.ravens)
@@ -272,6 +281,7 @@ def test_the_command_asks_nothing_and_prints_the_effects(lesson, tmp_path, capsy
     assert points_of(lesson.otters) == 60
 
 
+@pytest.mark.exhaustive
 def test_a_zip_has_one_question_for_typed_work_and_points(lesson, teacher):
     Form(teacher, "/admin/contest/cup/problems/A/edit").fill(text="Print it again.").save()
     judged(lesson, lesson.otters)
@@ -293,6 +303,7 @@ def test_hiding_a_problem_says_that_its_points_are_hidden_too(lesson, teacher):
     assert "The results of 1 submission are hidden too." in form.form.get_text()
 
 
+@pytest.mark.exhaustive
 def test_a_verdict_under_another_time_limit_is_marked_as_old(lesson, teacher):
     def marked():
         table = teacher.get("/admin/contest/cup/results.csv").content.decode().splitlines()

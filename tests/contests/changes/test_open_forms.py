@@ -9,7 +9,7 @@ from tests.contests.changes.scene import HOUR, SETTINGS, dialog, judged, problem
 from tests.factories import StaffFactory
 from tests.support.open_forms import OpenForm, posted
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
+pytestmark = pytest.mark.django_db(transaction=True)
 
 
 def test_an_old_tab_does_not_end_an_exam(lesson, teacher):
@@ -45,6 +45,7 @@ def test_the_same_change_twice_is_no_clash(lesson, teacher):
     assert not OpenForm(teacher, first.address).send(seconds="sNaN")
 
 
+@pytest.mark.exhaustive
 def test_dialogs_of_teams_problems_parts_and_times_keep_what_others_changed(lesson, teacher):
     soon = typed(database_now() + 5 * HOUR)
     changes = {
@@ -67,6 +68,7 @@ def test_dialogs_of_teams_problems_parts_and_times_keep_what_others_changed(less
     assert problem().color == ""
 
 
+@pytest.mark.exhaustive
 def test_an_old_list_of_parts_keeps_a_new_name(lesson, teacher):
     old = OpenForm(teacher, dialog(lesson.activity, "change"))
     OpenForm(teacher, dialog(week(), "adjust")).save(title="Week 1")
@@ -111,6 +113,7 @@ def test_a_token_that_cannot_be_read_saves_nothing(lesson, teacher):
     assert form.send()
 
 
+@pytest.mark.exhaustive
 def test_only_the_pages_script_gets_a_question_without_an_error_status(lesson, teacher):
     assert OpenForm(teacher, SETTINGS).send(feedback="exam")
     judged(lesson, lesson.otters)

@@ -12,10 +12,11 @@ from contests.problems import packages, sharing
 from judging.transactions import one_transaction
 from tests import factories
 from tests.contests.changes.scene import HOUR, SETTINGS, dialog, echo_package, judged, problem
+from tests.support.levels import first_in_gate
 from tests.support.open_forms import OpenForm
 from tests.support.reading import words
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
+pytestmark = pytest.mark.django_db(transaction=True)
 VERDICTS = "can get verdicts and each secret test's result for problem"
 
 
@@ -46,6 +47,7 @@ def exam(lesson):
     return lesson
 
 
+@pytest.mark.exhaustive
 def test_copying_a_problem_that_anybody_practises_into_an_exam_is_asked_and_needs_attention(exam, teacher):
     old = other_contest(exam, public=True, practice_for_all=True)
     packages.add(old, io.BytesIO(echo_package(secret=("8", "9"))), name="other.zip")
@@ -60,7 +62,7 @@ def test_copying_a_problem_that_anybody_practises_into_an_exam_is_asked_and_need
     assert "is not secret" not in words(teacher.get("/admin/contest/cup/"))
 
 
-@pytest.mark.parametrize("how", ["shared", "copied", "dropped again"])
+@first_in_gate("how", ["shared", "copied", "dropped again"])
 def test_opening_the_old_contest_names_the_exam(exam, teacher, how):
     old = other_contest(exam, public=True)
     if how == "dropped again":
@@ -78,6 +80,7 @@ def test_opening_the_old_contest_names_the_exam(exam, teacher, how):
     assert effect.startswith(f"Pupils of Spring cup {VERDICTS}")
 
 
+@pytest.mark.exhaustive
 def test_another_class_is_a_leak_only_with_a_pupil_of_both_and_a_colleague_reads_no_title(lesson, teacher):
     other = other_contest(lesson, hours=5)
     share(other)

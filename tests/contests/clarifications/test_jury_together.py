@@ -17,7 +17,6 @@ from tests.factories import ActivityFactory, StaffFactory, logged_in
 from tests.support.reading import attributes, links, texts, words
 from tests.support.site import HOUR
 
-pytestmark = pytest.mark.slow
 PAGE = "/admin/contest/cup/clarifications/"
 
 

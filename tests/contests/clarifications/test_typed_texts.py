@@ -1,8 +1,12 @@
 """Questions, answers and messages reach their readers as they were typed, or are refused."""
 
+import pytest
+
 from contests.access import Role
 from contests.models import Clarification
 from tests.support.reading import elements, words
+
+pytestmark = pytest.mark.quick
 
 ASK = "/contests/cup/clarifications"
 ANNOUNCE = "/admin/contests/clarification/announce/"

@@ -19,10 +19,8 @@ from tests.support.colleagues import accepting, invite
 from tests.support.doors import unpacked
 from tests.support.houses import OWNED
 from tests.support.reading import links
-from tests.support.routes import routes_below
+from tests.support.routes import filled, routes_below, walk
 
-pytestmark = pytest.mark.slow
-PARAMETER = re.compile(r"\(\?P<(\w+)>[^)]*\)|<(?:\w+:)?(\w+)>")
 OF_A_CLASS = {"activity", "round", "assignment", "participant", "clarification", "publication"}
 OF_A_CLASS |= {"submission", "rejudging", "problemversion", "verification"}
 """The models that have pages for her. Those of any other are closed."""
@@ -42,8 +40,7 @@ def addresses(house) -> dict[str, str]:
     for route in routes_below("admin/"):
         row = rows.get(".".join(route.split("/")[:2]), 1)
         given = named | {"object_id": row, "id": row, "file": house.source.id, "app_label": "runners", "comment": 1}
-        filled = PARAMETER.sub(lambda name, given=given: str(given.get(name[1] or name[2], house.submission.id)), route)
-        found[route] = f"/admin/{filled.strip('^$')}"
+        found[route] = filled(f"/admin/{route}", given, otherwise=house.submission.id)
     del found["logout/"]
     return found
 
@@ -66,10 +63,11 @@ def is_of_a_class(route: str) -> bool:
 
 def test_she_opens_all_of_her_class_and_nothing_of_the_site(scene, client):
     wrong, linked = {}, set()
-    for route, address in addresses(scene.ours).items():
-        answer = scene.colleague.get(address, {"s": "theirs"} if route == "search/" else {}, follow=True)
+    own = addresses(scene.ours) | {"search/": "/admin/search/?s=theirs"}
+    visits = walk(scene.colleague, own.values(), follow=True)
+    for route, (address, answer, body) in zip(own, visits, strict=True):
         is_at_home = answer.request["PATH_INFO"] == "/admin/contest/ours-cup/"
-        if secrets := re.findall(r"theirs[ -]\w+|secret-runner|\d runners?, \d connected", unpacked(answer.getvalue())):
+        if secrets := re.findall(r"theirs[ -]\w+|secret-runner|\d runners?, \d connected", unpacked(body)):
             wrong[address] = secrets
         if route.startswith("contest/") and answer["Content-Type"].startswith("text/html") and not answer.streaming:
             linked |= {link for link in links(answer) if link.startswith("/admin/")}

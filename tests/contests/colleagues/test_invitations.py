@@ -17,7 +17,6 @@ from tests.support.open_forms import OpenForm, form_with, values_in
 from tests.support.reading import attributes, links, texts, words
 from tests.support.writing import Form
 
-pytestmark = pytest.mark.slow
 SETTINGS = "/admin/contest/cup/settings/"
 
 
@@ -65,6 +64,7 @@ def test_a_link_that_was_withdrawn_or_has_expired_opens_nothing(lesson, client, 
     assert "Ask the teacher for a new one" in words(Client().get(old))
 
 
+@pytest.mark.exhaustive
 def test_one_account_teaches_two_classes_and_loses_each_with_her_links(lesson, client):
     colleague = accepting(invite(client, lesson))
     assert colleague.post(invite(client, other_class()))["Location"] == "/admin/contest/other/"
@@ -127,6 +127,7 @@ def test_she_adds_and_erases_her_own_pupils_but_adds_no_strangers_account(cup, l
     assert not User.objects.filter(username="herons").exists()
 
 
+@pytest.mark.exhaustive
 def test_she_writes_a_function_exercise_grades_it_and_exports_the_grade(cup, lesson, client):
     colleague = accepting(invite(client, lesson))
     form = Form(colleague, "/admin/contest/cup/problems/write").fill(title="Warmest day", text="Write `warmest`.", written="function")

@@ -12,6 +12,7 @@ from contests.submissions.erase import erase_participant, reset_rehearsal
 from judging import queue
 from judging.models import Submission
 from tests.factories import OrganizationFactory, StaffFactory, logged_in
+from tests.support.levels import first_in_gate
 from tests.support.reading import attributes, elements, links, texts, words
 from tests.support.site import files_apart
 
@@ -52,6 +53,7 @@ def seen_on(page):
     return attributes(page, "[name=seen]", "value")[0]
 
 
+@pytest.mark.exhaustive
 def test_a_comment_is_read_beside_its_line_and_answered(talk):
     link = attributes(talk.judge.get(talk.jury_page), "#L3 a", "href")[0]
     assert attributes(talk.judge.get(talk.jury_page + link), "#comment-1 [name=line]", "value") == ["3"]
@@ -79,7 +81,6 @@ def test_a_comment_is_read_beside_its_line_and_answered(talk):
     assert [unread.count for unread in unread_answers(talk.cup.activity)] == [1], "the judge has not seen the second answer"
 
 
-@pytest.mark.slow
 def test_a_comment_that_came_after_the_page_stays_unread(talk):
     talk.comment()
     page = talk.team.get(talk.page)
@@ -90,7 +91,7 @@ def test_a_comment_that_came_after_the_page_stays_unread(talk):
     assert links(talk.team.get("/contests/cup"), "Read the comment") == [f"{talk.page}#L1"]
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_only_the_team_and_its_jury_read_and_write(talk):
     talk.comment()
     foreign = StaffFactory(username="foreign", role="judge")
@@ -112,7 +113,7 @@ def test_only_the_team_and_its_jury_read_and_write(talk):
     assert list(LineComment.objects.values_list("text", "is_read")) == [("Use int.", False)]
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_what_is_refused_is_given_back_with_the_reason(talk, monkeypatch):
     talk.comment()
     for send in (talk.comment, talk.answer):
@@ -131,7 +132,7 @@ def test_what_is_refused_is_given_back_with_the_reason(talk, monkeypatch):
     assert talk.comment("The jury has its own share.").status_code == 302
 
 
-@pytest.mark.slow
+@pytest.mark.quick
 def test_each_file_has_its_own_lines(talk):
     files = [
         SimpleUploadedFile("main.py", b"import other\n"),
@@ -149,8 +150,7 @@ def test_each_file_has_its_own_lines(talk):
     assert texts(talk.judge.get(talk.jury_page), "#F2L2:has(+ .az-thread)") == ["b = 2"]
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("how", ["remove", "erase", "reset", "delete"])
+@first_in_gate("how", ["remove", "erase", "reset", "delete"])
 def test_comments_go_with_what_they_belong_to(talk, how):
     talk.comment()
     talk.answer()

@@ -9,7 +9,7 @@ from tests.support.browser import PHONE, contest
 
 __all__ = ["contest"]
 
-pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
 PROGRAM = b"s = 0\n\ns += input()  # " + b"a long line " * 20 + b"\nprint(s)\n"
 
 

@@ -9,7 +9,7 @@ from contests.submissions import rulings
 from tests import factories
 from tests.support.contest_api import Tool, changes
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.exhaustive
 
 
 @pytest.fixture
@@ -85,6 +85,7 @@ def test_a_correction_opens_the_feed_again_and_brings_what_was_kept_back(cup, re
         assert [bool(event["data"]["end_of_updates"]) for event in tool.follow()] == [True]
 
 
+@pytest.mark.gate
 def test_in_the_freeze_a_private_change_does_not_repeat_the_final_state(cup, readers):
     cup.sent(cup.ravens)
     clarifications.ask(cup.ravens, "Why?", about=None)
@@ -106,6 +107,7 @@ def test_a_hidden_scoreboard_keeps_the_feed_open_until_it_is_shown(cup, readers,
     assert len(public.known["judgements"]) == 1
 
 
+@pytest.mark.gate
 def test_a_hidden_scoreboard_tells_nothing_of_a_new_guest(cup):
     cup.activity.scoreboard_hidden = True
     cup.at("running")

@@ -25,8 +25,6 @@ from tests.support.contest_api import DETAILS, Tool, changes, refusal
 from tests.support.ledger import damage
 from tests.support.site import judged_with
 
-pytestmark = pytest.mark.slow
-
 WHY = {"by": "user:1", "reason": "The jury says so."}
 
 
@@ -70,6 +68,7 @@ def test_a_change_builds_only_its_own_submission_and_once_for_all_teams(cup, pub
     assert built == [new.id]
 
 
+@pytest.mark.exhaustive
 def test_rejudgings_and_rulings_change_the_current_judgement(cup, public):
     sent = judged_with(cup, DETAILS)
     held = rejudging.begin([sent.id], by="user:1", wanted=rejudging.Wanted(reason="New tests.", aside=True))
@@ -178,6 +177,7 @@ class Crowd:
         Participant.objects.filter(id=self.draw.choice(self.teams).id).update(name=f"Team of {len(self.sent)}")
 
 
+@pytest.mark.exhaustive
 def test_readers_that_reconnect_at_random_end_with_what_the_endpoints_say(cup, public, clock):
     draw, team = random.Random(29), Tool.of_team(cup.ravens)
     crowd, jury = Crowd(cup, draw), Tool.with_key(cup.activity)

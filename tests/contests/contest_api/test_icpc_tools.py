@@ -1,8 +1,12 @@
 """What the ICPC tools need to compute the same scoreboard."""
 
+import pytest
+
 from contests.contest_api.feed.open_feeds import KEEP_ALIVE_SECONDS, LONGEST_POLL_SECONDS
 from tests.factories import ParticipantFactory
 from tests.support.contest_api import Tool
+
+pytestmark = pytest.mark.quick
 
 
 def test_guests_are_hidden_and_tied_teams_are_in_alphabetical_order(cup):

@@ -10,7 +10,6 @@ from tests import factories
 from tests.support.contest_api import DETAILS, Tool, changes
 from tests.support.protocol import Api
 
-pytestmark = pytest.mark.slow
 PASSED = {"no": 1, "status": "Accepted", "timeMs": 57}
 
 

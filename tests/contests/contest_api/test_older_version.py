@@ -5,6 +5,8 @@ import pytest
 from contests.clarifications import questions as clarifications
 from tests.support.contest_api import Tool, changes, refusal
 
+pytestmark = pytest.mark.quick
+
 BASE = "/api/ccs/2023-06/"
 
 
@@ -28,7 +30,7 @@ def test_a_token_in_both_since_id_and_since_token_continues_the_feed(cup):
     assert refusal(tool.ask("event-feed", since_id=tool.token, since_token="")) == 400
 
 
-@pytest.mark.slow
+@pytest.mark.gate
 def test_times_are_minutes_and_a_private_message_names_its_team(cup, older):
     cup.judged(cup.otters, "Wrong answer")
     cup.judged(cup.otters, "Accepted")

@@ -10,8 +10,6 @@ from tests.support.contest_api import Tool
 from tests.support.dialogs import filled
 from tests.support.reading import elements, words
 
-pytestmark = pytest.mark.slow
-
 HOUR = timedelta(hours=1)
 
 

@@ -22,11 +22,11 @@ from tests.support.site import judged_with
 KEYS = "/admin/contest/cup/settings/api/"
 
 
+@pytest.mark.quick
 def test_a_length_is_never_rounded_up():
     assert [reltime(timedelta(seconds=length)) for length in (59.9999, -180, 90000)] == ["0:00:59.999", "-0:03:00.000", "25:00:00.000"]
 
 
-@pytest.mark.slow
 def test_a_key_from_the_page_opens_one_contest_until_it_is_revoked(cup):
     cup.activity.public = False
     cup.at("before")
@@ -45,7 +45,6 @@ def test_a_key_from_the_page_opens_one_contest_until_it_is_revoked(cup):
     assert tool.ask().json() == {"code": 401, "message": "This key is unknown or revoked."}
 
 
-@pytest.mark.slow
 def test_a_login_of_another_contest_learns_nothing_of_a_private_one(cup):
     cup.activity.public = False
     cup.at("running")
@@ -59,12 +58,12 @@ def test_a_login_of_another_contest_learns_nothing_of_a_private_one(cup):
         assert {one.content for one in (*answers, tool.patch(), tool.post("submissions"), tool.post("clarifications"))} == {unknown}
 
 
+@pytest.mark.quick
 def test_an_operator_cannot_make_a_key_that_reads_more_than_they_do(cup):
     for operator in (StaffFactory(role="judge"), StaffFactory(permissions=["contests.change_activity"])):
         assert logged_in(operator).post(KEYS, {"name": "mine", "role": "analyst"}).status_code == 403
 
 
-@pytest.mark.slow
 def test_wrong_logins_and_addresses_get_the_standards_error(cup):
     cup.at("running")
     UserFactory(username="chief", password="secret", superuser=True)
@@ -80,7 +79,7 @@ def test_wrong_logins_and_addresses_get_the_standards_error(cup):
     assert public.get("submissions", team_id="\0") == []
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_the_freeze_hides_results_by_when_they_were_submitted(cup, clock):
     cup.at("running")
     early = cup.sent(cup.otters)
@@ -100,7 +99,6 @@ def test_the_freeze_hides_results_by_when_they_were_submitted(cup, clock):
     assert [len(tool.get("awards/gold-medal")["team_ids"]) for tool in (public, jury)] == [1, 2]
 
 
-@pytest.mark.slow
 def test_feedback_and_a_hidden_scoreboard_limit_what_was_readable_before(cup):
     cup.at("running")
     judged_with(cup, DETAILS, props='{"timeMs":57}')
@@ -118,6 +116,7 @@ def test_feedback_and_a_hidden_scoreboard_limit_what_was_readable_before(cup):
     assert len(team.get("judgements")) == 1
 
 
+@pytest.mark.quick
 def test_only_a_team_that_started_its_window_reads_problems(cup):
     cup.at("running")
     part = cup.activity.rounds.get()
@@ -134,7 +133,6 @@ def test_only_a_team_that_started_its_window_reads_problems(cup):
         assert str(cup.ravens.id) not in tool.known["teams"]
 
 
-@pytest.mark.slow
 def test_a_late_submission_appears_just_before_the_end_once_it_counts(cup):
     cup.at("results shown")
     late, jury = cup.judged(cup.ravens, "Accepted"), Tool.with_key(cup.activity)
@@ -144,7 +142,7 @@ def test_a_late_submission_appears_just_before_the_end_once_it_counts(cup):
     assert jury.get("submissions")[0]["contest_time"] == "3:59:59.999"
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_only_readers_of_the_scoreboard_learn_who_takes_part(cup):
     cup.at("running")
     Participant.objects.update(affiliation="Hill School", groups=["Year 9"])
@@ -165,6 +163,7 @@ def test_only_readers_of_the_scoreboard_learn_who_takes_part(cup):
     assert list(map(known, tools)) == [everybody] * 3
 
 
+@pytest.mark.quick
 def test_languages_have_commands_and_problems_the_name_of_their_colour(cup):
     cup.at("running")
     Assignment.objects.update(color="#0000F0")
@@ -176,6 +175,7 @@ def test_languages_have_commands_and_problems_the_name_of_their_colour(cup):
     assert tool.get("problems/sum")["color"] == "blue"
 
 
+@pytest.mark.quick
 def test_attachments_are_served_from_the_start_even_if_the_storage_lost_them(cup):
     cup.at("before")
     cup.new_version({"attachments/tools/try it #1.py": b"print(2)"})
@@ -189,6 +189,7 @@ def test_attachments_are_served_from_the_start_even_if_the_storage_lost_them(cup
     assert public.client.get(f"/api/ccs/{file['href']}").getvalue() == b"print(2)"
 
 
+@pytest.mark.quick
 def test_the_final_state_stays_while_another_reader_compares_the_results(cup, monkeypatch):
     cup.at("results shown")
     cup.publish(winner="Otters")

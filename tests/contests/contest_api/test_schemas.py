@@ -19,7 +19,7 @@ from tests.support.site import judged_with, pdf
 
 SCHEMAS = Path(__file__).resolve().parents[4] / "shared/cases/contest-api-schemas"
 
-pytestmark = [pytest.mark.slow, pytest.mark.skipif(not SCHEMAS.is_dir(), reason=f"copy json-schema/ of icpc/ccs-specs to {SCHEMAS}")]
+pytestmark = pytest.mark.skipif(not SCHEMAS.is_dir(), reason=f"copy json-schema/ of icpc/ccs-specs to {SCHEMAS}")
 
 
 @pytest.fixture(scope="module")
@@ -65,6 +65,7 @@ def phases(cup, clock):
     yield "thawed"
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("scoring", ["icpc", "best"])
 def test_every_document_is_valid_for_every_reader_in_every_phase(cup, clock, validate, scoring):
     cup.activity.scoring = scoring

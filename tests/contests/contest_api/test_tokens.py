@@ -8,7 +8,6 @@ from judging.models.tokens import revoke_tokens
 from tests.factories import ActivityFactory, OperatorFactory, StaffFactory, UserFactory
 from tests.support.tokens import program_of
 
-pytestmark = pytest.mark.slow
 CUP = "/api/ccs/contests/cup"
 
 

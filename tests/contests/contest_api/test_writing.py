@@ -14,8 +14,6 @@ from tests.factories import ParticipantFactory, logged_in
 from tests.support.contest_api import Tool, refusal
 from tests.support.contests import multipart
 
-pytestmark = pytest.mark.slow
-
 
 def packed(files):
     content = io.BytesIO()

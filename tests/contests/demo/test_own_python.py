@@ -10,6 +10,8 @@ from config.standalone import own_python
 from runners.agent.judging.language_table import VARIABLE, languages
 from runners.agent.judging.languages import find_toolchains
 
+pytestmark = pytest.mark.quick
+
 
 @pytest.fixture(autouse=True)
 def no_system_python(monkeypatch):

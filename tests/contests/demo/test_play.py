@@ -14,6 +14,8 @@ from contests.demo.run import AS_EXPECTED, NOT_AS_EXPECTED, Demo
 from contests.demo.scenario import Entry, Recovery, watch
 from contests.demo.solutions import PATIENT, Solution
 
+pytestmark = pytest.mark.quick
+
 SUM = Solution("A", "sum.py", "python3", "Accepted")
 AT = "2026-11-30T08:00:00.000000Z"
 

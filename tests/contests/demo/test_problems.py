@@ -7,6 +7,8 @@ import pytest
 
 from contests.demo.packages import PROBLEMS
 
+pytestmark = pytest.mark.quick
+
 CHECKER = PROBLEMS / "B" / "checker" / "checker.py"
 INTERACTOR = PROBLEMS / "C" / "interactor" / "interactor.py"
 
@@ -19,7 +21,7 @@ def checked(tmp_path, output: str, *, answer: str = "2"):
     return subprocess.run(argv, capture_output=True, text=True, check=False)
 
 
-@pytest.mark.slow
+@pytest.mark.gate
 @pytest.mark.parametrize(
     ("output", "word", "percentage"),
     [

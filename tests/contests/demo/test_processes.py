@@ -17,6 +17,8 @@ from config.standalone.waiting import is_free
 from contests.demo.programs import NAMES, Programs, alone_in, free_port
 from runners.agent.client.identity import load_identity
 
+pytestmark = pytest.mark.quick
+
 SLEEP = "import time; print('ready', flush=True); time.sleep(60)"
 STUBBORN = "import signal, time; signal.signal(signal.SIGTERM, signal.SIG_IGN); print('ready', flush=True); time.sleep(60)"
 
@@ -72,7 +74,7 @@ def test_a_program_that_dies_is_told_with_its_last_words(tmp_path):
         dead.must_live()
 
 
-@pytest.mark.slow
+@pytest.mark.gate
 def test_a_refusal_is_told_whole_and_without_the_lines_of_earlier_starts(tmp_path):
     (tmp_path / "log").write_text("assize-agent: an earlier reason\n")
     refusal = "no box\nRemedy: paste these" + "\n  sudo command" * 2 * processes.TAIL_LINES
@@ -97,7 +99,7 @@ def test_ctrl_c_reaches_only_who_tells_the_others(tmp_path):
     own.kill()
 
 
-@pytest.mark.slow
+@pytest.mark.gate
 def test_a_demo_that_is_killed_takes_its_programs_along(tmp_path):
     code = f"""
 import os, pathlib, sys, time
@@ -152,7 +154,7 @@ class Operator:
         self.approved.append(runner)
 
 
-@pytest.mark.slow
+@pytest.mark.gate
 def test_runners_known_from_an_earlier_demo_that_refuse_the_machine_start_again_unprotected(tmp_path, monkeypatch):
     said = []
     programs = Programs(port=1, folder=tmp_path, say=said.append)

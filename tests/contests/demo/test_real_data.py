@@ -15,8 +15,6 @@ from contests.demo import lakes, seed
 from judging.models import StoredFile
 from tests.factories import ActivityFactory, UserFactory
 
-pytestmark = pytest.mark.slow
-
 ELSEWHERE = [
     {"REMOTE_ADDR": "192.0.2.7"},
     {"REMOTE_ADDR": ""},
@@ -86,6 +84,7 @@ def test_the_command_that_leaves_the_demos_folder_says_where_its_data_stays(usua
     assert capsys.readouterr().err.count(f"ASSIZE_DATA={demo}") == 1
 
 
+@pytest.mark.exhaustive
 def test_a_releases_demo_opens_where_it_is(seeded, released):
     lakes.seed()
 
@@ -159,6 +158,7 @@ def test_an_admin_with_another_password_works_from_anywhere(db, client):
     assert client.get("/api/v1/runners", **ELSEWHERE[0]).status_code == 200
 
 
+@pytest.mark.exhaustive
 def test_locking_ends_every_password_and_session_of_the_demo(seeded, client):
     lakes.seed()
     assert log_in(client, *seed.OPERATOR) == 200

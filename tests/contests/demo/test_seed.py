@@ -18,8 +18,6 @@ from runners.agent.packages.yaml_documents import parse_yaml
 from tests.factories import ActivityFactory, logged_in
 from tests.support.contests import account, program
 
-pytestmark = pytest.mark.slow
-
 API = "/api/v1"
 
 

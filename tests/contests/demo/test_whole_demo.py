@@ -11,7 +11,7 @@ from tests.support import needs
 from tests.support.patience import until
 from tests.system.tutorials.terminal import PATIENCE_SECONDS, new_terminal
 
-pytestmark = [pytest.mark.slow, pytest.mark.server, pytest.mark.timeout(3 * PATIENCE_SECONDS)]
+pytestmark = [pytest.mark.timeout(3 * PATIENCE_SECONDS), pytest.mark.exhaustive]
 FORBIDDEN_BUBBLEWRAP = """#!/bin/sh
 [ "$1" = --version ] && exec echo bubblewrap 0.8.0
 echo "bwrap: setting up uid map: Permission denied" >&2

@@ -47,7 +47,6 @@ from tests.support.operating import run, store_in
 from tests.support.reading import words
 from tests.support.runs import ADD, connected
 
-pytestmark = pytest.mark.slow
 BY = {"by": "user:1", "reason": "Asked for it."}
 SWORN = {"reason": "Asked for it.", "password": PASSWORD}
 
@@ -143,6 +142,7 @@ def plant(lesson, teacher):
     return pupil
 
 
+@pytest.mark.exhaustive
 def test_nothing_is_left_of_an_erased_pupil(lesson, teacher, data, tmp_path, capsys):
     as_olympiad(lesson)
     pupil = plant(lesson, teacher)
@@ -176,6 +176,7 @@ def test_nothing_is_left_of_an_erased_pupil(lesson, teacher, data, tmp_path, cap
     assert "Yes." in words(lesson.browser.get("/contests/school/clarifications"))
 
 
+@pytest.mark.exhaustive
 def test_earlier_results_are_still_proved_and_the_dialog_says_that_they_name_the_pupil(lesson, teacher, tmp_path, capsys):
     as_olympiad(lesson)
     submit(lesson.browser)
@@ -198,6 +199,7 @@ def test_earlier_results_are_still_proved_and_the_dialog_says_that_they_name_the
     equal()
 
 
+@pytest.mark.exhaustive
 def test_results_give_out_only_the_salts_of_what_they_show(lesson, tmp_path):
     as_olympiad(lesson)
     ada = Participant.objects.filter(id=lesson.ada.id)
@@ -246,7 +248,7 @@ def test_another_team_keeps_the_same_program(lesson):
     equal()
 
 
-@pytest.mark.quick
+@pytest.mark.exhaustive
 def test_the_account_goes_only_if_it_was_asked_for_and_nothing_else_needs_it(lesson, teacher):
     ParticipantFactory(user=lesson.bob.user)
     assert "Also delete the account ada" in words(teacher.get(dialog(lesson.ada)))
@@ -264,6 +266,7 @@ def test_the_account_goes_only_if_it_was_asked_for_and_nothing_else_needs_it(les
     assert User.objects.filter(username__in=["ada", "bob", "stranger"]).count() == 3
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("command", ["prune", "reap"])
 def test_an_expired_run_leaves_only_its_records(lesson, clock, data, command):
     prepare_statements()  # `reap` does that too, and it fills tables that no run is in.
@@ -309,6 +312,7 @@ def test_resetting_a_trial_run_erases_its_programs(lesson, data):
     equal()
 
 
+@pytest.mark.exhaustive
 def test_after_a_failure_of_the_storage_prune_finishes_the_erasing(lesson, teacher, data, clock, monkeypatch):
     submit(lesson.browser)
     submit(lesson.browser, RUN)
@@ -348,6 +352,7 @@ def test_an_audit_names_a_changed_salt(lesson):
     assert diverged().difference.column == "participant.name"
 
 
+@pytest.mark.exhaustive
 def test_a_report_without_a_salt_stays_only_where_published_results_need_it(lesson, teacher, tmp_path, monkeypatch):
     as_olympiad(lesson)
     monkeypatch.setattr(sys.modules["judging.queue.report"], "new_salt", str)

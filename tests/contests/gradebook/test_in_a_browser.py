@@ -11,7 +11,7 @@ from tests.factories import ParticipantFactory
 from tests.support import browser
 from tests.support.browser import PASSWORD, PHONE
 
-pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
 LAPTOP = {"width": 1366, "height": 768}
 
 

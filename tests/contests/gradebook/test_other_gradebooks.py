@@ -9,7 +9,6 @@ from contests.gradebook.admin import canvas
 from contests.models import Assignment, TeamProfile
 from tests.support.reading import links
 
-pytestmark = pytest.mark.slow
 JURY = "/admin/contest/cup"
 
 

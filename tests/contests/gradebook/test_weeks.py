@@ -10,9 +10,8 @@ from contests.schedule.prepare import ONLY_PART
 from tests.support.dialogs import filled
 from tests.support.reading import attributes, texts, words
 
-pytestmark = pytest.mark.slow
 
-
+@pytest.mark.exhaustive
 def test_each_week_comes_with_its_name_and_dates_and_is_a_heading_with_its_problems(course, teacher):
     Round.objects.update(title=ONLY_PART)
     address = f"/admin/contests/activity/{course.activity.id}/add-week/"

@@ -16,8 +16,6 @@ from tests.support.foreign_problems import ADD, PDF, cms, converted, dmoj_tests,
 from tests.support.other_systems import boca, fps, hydro, sinol, uoj
 from tests.support.recipes import CMS, RIME, TPS
 
-pytestmark = pytest.mark.slow
-
 THEMIS = '<ExamInformation Name="sum" UseStdIn="true" UseStdOut="true" TimeLimit="1" MemoryLimit="256"/>'
 ICPC = {"problem.yaml": "name: Sum\nlimits: {time_limit: 1}\n"} | pairs("data/secret/{}.in", "data/secret/{}.ans")
 OWN = {"config.yml": "limits: {timeMs: 1000, memoryBytes: 268435456}\ngroups: [{group: 1, points: 1}]\n"}
@@ -116,8 +114,9 @@ def test_the_property_is_tried_on_every_format(tmp_path):
     assert {format_of(write_files(tmp_path / str(at) / "sum", one[0])) for at, one in enumerate(PROBLEMS.values())} == set(Format)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("problem", [*PROBLEMS.values(), (OWN, "tests/1a.out", "config.yml", yaml_key)], ids=[*PROBLEMS, "own"])
-@pytest.mark.parametrize("seeds", [range(2), pytest.param(range(2, 20), marks=pytest.mark.slow)], ids=["few", "many"])
+@pytest.mark.parametrize("seeds", [range(2), pytest.param(range(2, 20), marks=pytest.mark.exhaustive)], ids=["few", "many"])
 def test_nothing_that_could_decide_a_verdict_is_passed_over_in_silence(tmp_path, problem, seeds):
     files = problem[0]
     contents, warnings = reading(tmp_path / "valid", files)
@@ -132,8 +131,9 @@ def test_nothing_that_could_decide_a_verdict_is_passed_over_in_silence(tmp_path,
     assert silent == []
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("files", [CMS, TPS, RIME], ids=["CMS", "TPS", "Rime"])
-@pytest.mark.parametrize("seeds", [range(2), pytest.param(range(2, 20), marks=pytest.mark.slow)], ids=["few", "many"])
+@pytest.mark.parametrize("seeds", [range(2), pytest.param(range(2, 20), marks=pytest.mark.exhaustive)], ids=["few", "many"])
 def test_a_program_is_not_passed_over_beside_a_recipe_either(tmp_path, files, seeds):
     before = reading(tmp_path / "valid", files)
     silent = []

@@ -18,7 +18,6 @@ from tests.support.tasks import run_tasks
 from tests.support.tokens import post, program_of
 
 __all__ = ["files_apart"]
-pytestmark = pytest.mark.slow
 COURSE = "activities/course"
 
 
@@ -99,6 +98,7 @@ def test_teams_are_added_all_or_none_and_a_known_account_is_asked_about(script):
     assert post(script, path, teams=[{"login": "Ravens"}]).json()["added"] == 0
 
 
+@pytest.mark.exhaustive
 def test_a_problem_that_gives_another_away_waits_for_its_confirmation(script):
     Activity.objects.update(opens_at="2999-01-01T00:00:00Z")
     upload(script, problem("Sum"))

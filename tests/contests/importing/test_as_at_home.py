@@ -17,6 +17,8 @@ from tests.support.converted_problems import generate, result
 from tests.support.foreign_problems import ADD, SMALL_ONLY, cms, converted, pairs, tps
 from tests.support.recipes import CMS, ECHO, RIME, TPS
 
+pytestmark = pytest.mark.quick
+
 FULL = "Accepted, 100 of 100"
 TASK_MAKER = CMS | {"task.yaml": None, "task.yaml.orig": "title: Sum\ntime_limit: 1\nmemory_limit: 256\n"}
 FIXED = {"PROBLEM": "", "tests/TESTSET": ""} | pairs("tests/{}.in", "tests/{}.diff")
@@ -56,7 +58,7 @@ def test_a_compiler_gets_only_the_flags_of_declared_features():
     assert flags_for({EVAL_MACRO, OWN_HEADERS}, "java") == flags_for(set(), "cpp") == ()
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @pytest.mark.box
 @pytest.mark.languages("c")
 def test_the_model_solution_and_submissions_are_compiled_with_eval_and_find_the_header(runner, tmp_path):
@@ -74,7 +76,7 @@ def test_the_model_solution_and_submissions_are_compiled_with_eval_and_find_the_
     assert result(runner.judge(read_package(root), solution, "a.c")) == FULL
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @pytest.mark.box
 @pytest.mark.languages("c")
 def test_only_the_output_file_counts_if_a_program_writes_it(runner, tmp_path):
@@ -139,7 +141,7 @@ def test_echo_needs_no_runner_for_the_inputs(tmp_path):
     assert texts(package.root, "data/**/*.in") == {"1 2\n", "20 30\n", "400 500\n"}
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @pytest.mark.box
 def test_a_generator_of_cms_starts_at_the_top_of_the_task(runner, tmp_path):
     generator = "import sys\nprint(open('gen/' + 'w.txt').read(), open(sys.argv[1]).read())"
@@ -149,7 +151,7 @@ def test_a_generator_of_cms_starts_at_the_top_of_the_task(runner, tmp_path):
     assert texts(root, "data/**/*.in") == {"5 6\n", "5 7\n"}
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @pytest.mark.box
 def test_generators_of_rime_share_their_folder(runner, tmp_path):
     second = {"tests/TESTSET": f"{RIME['tests/TESTSET']}script_generator(src='more.py3')"}
@@ -162,7 +164,7 @@ def test_generators_of_rime_share_their_folder(runner, tmp_path):
     assert not read_package(root).declared.features
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @pytest.mark.box
 def test_another_correct_solution_replaces_one_that_crashes(runner, tmp_path):
     root, notes = generate(runner, tmp_path, RIME | {"right/main.py": "raise SystemExit(139)", "a_partial/main.py": ADD})
@@ -171,7 +173,7 @@ def test_another_correct_solution_replaces_one_that_crashes(runner, tmp_path):
     assert texts(root, "data/**/*.ans") == {"3\n", "50\n", "900\n"}
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @pytest.mark.box
 def test_the_checker_of_tps_gets_its_arguments_as_the_tasks_script_gives_them(runner, tmp_path):
     script = '"${checker_file}" "${sol_stdout}" "${input}" "${judge_answer}"\ndiff "${judge_answer}" "${sol_stdout}"\n'

@@ -23,13 +23,14 @@ from judging.models import ProblemVersion, StoredFile
 from tests.factories import ActivityFactory, ParticipantFactory, StaffFactory, UserFactory, logged_in
 from tests.support.dropping import archive, confirm, drop, drop_from_page, problem, under
 from tests.support.foreign_problems import pairs, write_files
+from tests.support.levels import first_in_gate
 from tests.support.operators import client
 from tests.support.reading import attributes, elements, links, texts, words
 from tests.support.tasks import run_tasks, waiting_tasks
 
 __all__ = ["client"]
 
-pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+pytestmark = pytest.mark.django_db
 DESK = "/admin/contest/cup/"
 PAGE = f"{DESK}problems/"
 OAK, ELM, ASH = problem("Oak"), problem("Elm"), problem("Ash")
@@ -67,6 +68,7 @@ def raising(error):
     return action
 
 
+@pytest.mark.exhaustive
 def test_a_drop_is_answered_before_it_is_read_and_each_problem_appears_by_itself(client, contest, monkeypatch):
     colleague = logged_in(UserFactory(superuser=True))
     midway = []
@@ -86,6 +88,7 @@ def test_a_drop_is_answered_before_it_is_read_and_each_problem_appears_by_itself
     assert sorted(LogEntry.objects.values_list("change_message", flat=True))[0] == "Problem A from p1"
 
 
+@pytest.mark.exhaustive
 def test_drops_get_their_letters_in_order_also_if_a_program_waits_for_the_last(client, contest):
     drop_from_page(client, contest, {"oak.zip": archive(OAK)})
     drop_from_page(client, contest, {"elm.zip": archive(ELM)})
@@ -112,7 +115,7 @@ def test_cancelling_keeps_what_was_added_and_names_the_rest(client, contest, mon
     assert "cup.zip" not in words(client.post(attributes(page, "form[action$=hide]", "action")[0], follow=True))
 
 
-@pytest.mark.parametrize(
+@first_in_gate(
     ("error", "reason"),
     [(LimitExceeded("This needs more than 2048 MB of memory."), "This needs more than 2048 MB"), (KeyError("x"), "Its import failed.")],
 )
@@ -143,6 +146,7 @@ CHANGES = {
 }
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("reason", CHANGES)
 def test_what_the_request_checked_is_checked_again_when_a_problem_is_added(client, contest, monkeypatch, reason):
     drop(client, contest, oak=OAK)
@@ -157,6 +161,7 @@ def test_what_the_request_checked_is_checked_again_when_a_problem_is_added(clien
     assert reason in words(client.get(PAGE))
 
 
+@pytest.mark.exhaustive
 def test_a_later_problem_costs_no_more_queries_than_an_earlier_one(client, contest, monkeypatch):
     files = {}
     for number in range(6):
@@ -184,6 +189,7 @@ def test_an_upload_is_kept_while_it_is_needed_and_goes_with_its_contest(client, 
     assert collect_unattached() == 1
 
 
+@pytest.mark.exhaustive
 def test_a_guess_waits_for_one_click_and_a_recognised_package_does_not(client, contest):
     page = drop(client, contest, cup=TWO_READINGS | under("oak", OAK))
 
@@ -200,6 +206,7 @@ def test_a_guess_waits_for_one_click_and_a_recognised_package_does_not(client, c
     assert not StoredFile.objects.filter(name="cup.zip").exists()
 
 
+@pytest.mark.exhaustive
 def test_another_reading_can_be_chosen_once_but_never_both(client, contest):
     page = drop(client, contest, cup=under("gate/data", ALL_TESTS) | {"gate/gate_easy.zip": archive(OAK)})
     (address,) = attributes(page, "[data-guesses]", "action")
@@ -246,6 +253,7 @@ def test_the_command_prints_a_guess_and_imports_it_only_with_its_flag(contest, t
     assert letters() == ["A tree"]
 
 
+@pytest.mark.exhaustive
 def test_loose_files_become_one_problem_and_replace_only_a_namesake(client, contest):
     def drop_files(files):
         drop_from_page(client, contest, {name: text.encode() for name, text in files.items()})
@@ -272,6 +280,7 @@ def test_a_bare_fps_file_is_imported(client, contest):
     assert letters() == ["A Oak", "B Elm"]
 
 
+@pytest.mark.exhaustive
 def test_replace_zip_answers_at_once_and_shows_a_guess_on_the_problem_s_page(client, contest):
     drop(client, contest, oak=OAK)
 
@@ -382,6 +391,7 @@ def test_problems_can_be_copied_into_a_running_contest_of_one_part(client, conte
     assert links(page, "Download an example problem")
 
 
+@pytest.mark.exhaustive
 def test_the_overview_of_a_running_contest_names_a_drop_that_waits(client):
     contest = ActivityFactory(slug="cup", opens_at=timezone.now() - timedelta(hours=1))
     ParticipantFactory(activity=contest)

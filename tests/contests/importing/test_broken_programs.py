@@ -19,6 +19,8 @@ from tests.support.foreign_problems import cms, converted, tps
 from tests.support.reading import words
 from tests.support.written_problems import our_runner
 
+pytestmark = pytest.mark.quick
+
 LIST = "/admin/contest/cup/problems/"
 GRADER = "int total(int, int);\nint main() { return total(1, 2); }\n"
 
@@ -40,7 +42,7 @@ def judge_trial(client, report_for):
     return words(client.get(LIST))
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @pytest.mark.box
 @pytest.mark.languages("c", "cpp")
 def test_only_the_grader_that_does_not_compile_is_named(cup, client, runner, tmp_path):
@@ -83,7 +85,7 @@ def test_a_grader_in_python_is_parsed(tmp_path, line, is_warned):
     assert ("warning: The grader sol/grader.py does not compile" in notes) is is_warned
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @pytest.mark.box
 def test_a_checker_that_prints_no_share_is_named(cup, client, runner, tmp_path):
     files = tps() | {"checker/checker.py": "import sys\nprint('ok', file=sys.stderr)"}

@@ -54,6 +54,7 @@ NEW_OR_LEFT_BEHIND = {
 }
 
 
+@pytest.mark.quick
 def test_every_column_and_table_of_a_contest_is_copied_or_left_behind_on_purpose():
     undecided = []
     for model, copied in COPIED.items():
@@ -78,7 +79,6 @@ def copied(client, source, start):
     return Activity.objects.get(slug="next")
 
 
-@pytest.mark.slow
 def test_a_class_is_copied_with_its_deadlines_at_the_same_local_time(cup, client):
     source = as_class(cup).activity
     Activity.objects.update(time_zone="Europe/Berlin", opens_at=local("2026-09-07 08:13"), submissions_per_minute=3, pools=["school"])
@@ -108,6 +108,7 @@ def test_a_class_is_copied_with_its_deadlines_at_the_same_local_time(cup, client
     assert not copy.participants.exists()
 
 
+@pytest.mark.quick
 def test_a_sitting_keeps_its_length_and_freeze_but_not_the_reveal_that_the_jury_chose(cup, client):
     cup.at("results shown")
 
@@ -118,7 +119,6 @@ def test_a_sitting_keeps_its_length_and_freeze_but_not_the_reveal_that_the_jury_
     assert copy.thaw_at is None
 
 
-@pytest.mark.slow
 def test_the_dialog_warns_that_an_interruption_makes_the_copy_longer(cup, client):
     cup.at("running")
     dialog = f"/admin/contests/activity/{cup.activity.id}/copy-contest/"
@@ -131,6 +131,7 @@ def test_the_dialog_warns_that_an_interruption_makes_the_copy_longer(cup, client
     assert copy.closes_at - copy.opens_at == timedelta(hours=5, minutes=20)
 
 
+@pytest.mark.quick
 def test_the_days_of_an_olympiad_move_with_the_hour_of_its_start(cup, client):
     Activity.objects.update(time_zone="Europe/Berlin", opens_at=local("2026-05-02 09:00"), closes_at=local("2026-05-03 14:00"))
     RoundFactory(activity=cup.activity, position=2, opens_at=local("2026-05-03 09:00"))
@@ -141,6 +142,7 @@ def test_the_days_of_an_olympiad_move_with_the_hour_of_its_start(cup, client):
     assert copy.closes_at == local("2027-03-28 15:00")
 
 
+@pytest.mark.quick
 def test_reserved_runners_stay_with_the_original(cup, client):
     Activity.objects.update(pools=["hall"])
     Reservation.objects.create(activity=cup.activity, pool="hall", pools_before=["school"])
@@ -148,7 +150,6 @@ def test_reserved_runners_stay_with_the_original(cup, client):
     assert copied(client, cup.activity, "2027-03-27T10:00").pools == ["school"]
 
 
-@pytest.mark.slow
 def test_an_operator_of_one_organizer_copies_its_contests_without_their_pools(cup):
     Activity.objects.update(pools=["school"])
     own = OperatorFactory(user=StaffFactory(role="contest operator"), organization=cup.activity.organization).user
@@ -162,7 +163,7 @@ def test_an_operator_of_one_organizer_copies_its_contests_without_their_pools(cu
     assert (copy.pools, copy.organization) == ([], cup.activity.organization)
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_last_terms_problems_come_with_their_weeks(cup, client):
     now = database_now()
     Activity.objects.update(opens_at=now - 30 * WEEK)

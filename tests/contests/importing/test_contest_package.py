@@ -20,12 +20,13 @@ from contests.problems import packages as problem_packages
 from judging.models import Problem, StoredFile
 from tests import factories
 from tests.factories import ActivityFactory, UserFactory
+from tests.support.levels import first_in_gate
 from tests.support.operators import client
 from tests.support.reading import attributes, words
 
 __all__ = ["client"]
 
-pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+pytestmark = pytest.mark.django_db
 START = (timezone.now() + timedelta(days=3)).replace(microsecond=0)
 CONTEST = {
     "id": "nordic",
@@ -115,6 +116,7 @@ def test_the_page_opens_no_later_part_by_a_past_start_but_a_program_does(client,
     assert Activity.objects.get().opens_at < now
 
 
+@pytest.mark.exhaustive
 def test_the_preview_names_a_problem_that_was_edited_on_the_site(client, contest):
     client.post(address(contest), {"kept": choose(client, contest, zipped()).context["form"]["kept"].value()})
     assert "edited on this site" not in words(choose(client, contest, zipped()))
@@ -169,7 +171,7 @@ def test_a_problem_that_is_refused_at_the_end_leaves_the_contest_as_it_was(clien
     assert not Participant.objects.exists()
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_a_team_without_an_account_is_found_again_with_all_its_groups(client, contest):
     for _ in range(2):
         shown = choose(client, contest, zipped(accounts=None))
@@ -217,8 +219,7 @@ def test_a_start_that_is_over_leaves_the_contest_s_own(client, contest):
     assert (contest.opens_at, contest.closes_at) == (before, before + timedelta(hours=5))
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize(
+@first_in_gate(
     ("changed", "refusal"),
     [
         ({"contest": None}, "It has no contest.json or contest.yaml."),
@@ -248,8 +249,7 @@ def test_what_is_wrong_is_said_and_nothing_is_saved(client, contest, changed, re
     assert StoredFile.objects.exists() is (refusal == ""), "what is refused may hold passwords, and is not kept"
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize(
+@first_in_gate(
     "changed",
     [
         {"contest": CONTEST | {"name": "Final\x00 \ud800"}},
@@ -323,8 +323,7 @@ def imported(client, contest, files):
     return words(shown)
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize(
+@first_in_gate(
     "files",
     [SUM, SUM | {".timelimit": "1"}, {"package.zip": archive_of(SUM)}, SUM | {"attachments/a.zip": archive_of({"tool.py": "1"})}],
     ids=["no limit", "own limit", "zipped", "attachment"],
@@ -403,7 +402,6 @@ def test_a_folder_of_pc2_with_tsv_files_is_imported(client, contest):
     assert Assignment.objects.get().slug == "K"
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("has_times", [False, True])
 def test_a_contest_of_cms_is_imported(client, contest, has_times):
     end = START + timedelta(hours=2) if has_times else contest.closes_at

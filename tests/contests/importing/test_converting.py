@@ -24,6 +24,8 @@ from tests.support.foreign_problems import (
     write_files,
 )
 
+pytestmark = pytest.mark.quick
+
 PLAIN = pairs("{}.in", "{}.out")
 
 

@@ -18,10 +18,11 @@ from tests.factories import ActivityFactory, ParticipantFactory, StaffFactory, l
 from tests.support.contests import API, program
 from tests.support.dropping import archive, drop, problem
 from tests.support.foreign_problems import cms, dmoj, dmoj_tests
+from tests.support.levels import first_in_gate
 from tests.support.reading import attributes, words
 from tests.support.writing import Form
 
-pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+pytestmark = pytest.mark.django_db
 
 OVERVIEW = "/admin/contest/cup/"
 WRONG = "Problem A was converted wrongly."
@@ -53,6 +54,7 @@ def dialog_of(assignment):
     return reverse("admin:contests_assignment_convert_again", args=[assignment.id])
 
 
+@pytest.mark.exhaustive
 def test_the_original_becomes_a_new_version_and_the_rejudging_is_offered(contest, director):
     assignment = converted_by_a_release(contest, PRETEST)
     Problem.objects.update(title="Renamed")
@@ -130,7 +132,7 @@ def test_a_problem_that_is_converted_today_is_not_named(contest, director):
     assert VersionOrigin.objects.values_list("revision", "mistakes").get() == (2, None)
 
 
-@pytest.mark.parametrize(("scoring", "is_named"), [(Scoring.SUBTASKS, True), (Scoring.BEST, False)])
+@first_in_gate(("scoring", "is_named"), [(Scoring.SUBTASKS, True), (Scoring.BEST, False)])
 def test_split_subtasks_are_named_only_where_subtasks_combine(contest, director, scoring, is_named):
     converted_by_a_release(contest, dmoj_tests("test_cases: [{1, points: 50}, {2, points: 50}]"))
     Activity.objects.update(scoring=scoring)

@@ -11,7 +11,7 @@ from tests.support.reading import told
 
 __all__ = ["client"]
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.quick]
 
 
 @pytest.fixture

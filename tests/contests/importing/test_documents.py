@@ -7,6 +7,8 @@ from contests.problems.wrong_programs.answers import weaknesses_of_outputs
 from tests.support.dropping import under
 from tests.support.foreign_problems import converted, pairs, pdf_of_pages, pdf_saying
 
+pytestmark = pytest.mark.quick
+
 SUM = pairs("{}.in", "{}.out")
 STATEMENT = "Add.\n\n## Input\n\nTwo numbers.\n\n## Output\n\nTheir sum.\n"
 

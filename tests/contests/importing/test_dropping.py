@@ -17,13 +17,14 @@ from judging.models import ProblemVersion
 from tests.factories import ActivityFactory, StaffFactory, logged_in
 from tests.support.dropping import archive, drop, problem, under
 from tests.support.foreign_problems import cms, dmoj, pairs, polygon, tps, write_files
+from tests.support.levels import first_in_gate
 from tests.support.operators import client
 from tests.support.reading import attributes, elements, words
 from tests.support.statements import image
 
 __all__ = ["client"]
 
-pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+pytestmark = pytest.mark.django_db
 PAGE = "/admin/contest/cup/problems/"
 OAK, ELM = problem("Oak"), problem("Elm")
 
@@ -77,7 +78,7 @@ REFUSED = {
 }
 
 
-@pytest.mark.parametrize("kind", SHOWN)
+@first_in_gate("kind", SHOWN)
 def test_a_problem_is_taken_as_people_have_it(client, contest, kind):
     files, shown = SHOWN[kind]
 
@@ -85,7 +86,7 @@ def test_a_problem_is_taken_as_people_have_it(client, contest, kind):
     assert len(letters()) == 1
 
 
-@pytest.mark.parametrize("kind", REFUSED)
+@first_in_gate("kind", REFUSED)
 def test_a_refusal_names_its_cause(client, contest, kind):
     files, cause = REFUSED[kind]
 
@@ -95,6 +96,7 @@ def test_a_refusal_names_its_cause(client, contest, kind):
     assert letters() == []
 
 
+@pytest.mark.exhaustive
 def test_a_repository_gives_all_its_usable_problems(client, contest):
     files = under("task10", OAK) | {"task2.zip": archive(ELM), "task10.zip": archive(OAK), "slides/talk.tex": "x"}
 
@@ -106,7 +108,7 @@ def test_a_repository_gives_all_its_usable_problems(client, contest):
     assert "cannot be used" not in words(drop(client, contest, task3=OAK))
 
 
-@pytest.mark.parametrize(
+@first_in_gate(
     ("files", "warning"),
     [
         (OAK | {"data/secret/2.ans": "1", "data/secret/3.ans": "1"}, "no .in beside them: data/secret/2.ans, data/secret/3.ans"),
@@ -148,6 +150,7 @@ def test_beside_a_list_stray_examples_are_no_problem(client, contest):
     assert "input validator" not in words(client.get(f"{PAGE}A/preview/"))
 
 
+@pytest.mark.exhaustive
 def test_polygon_s_contest_gives_the_letters_and_a_new_revision_replaces(client, contest):
     listed = '<contest><problems><problem index="c" url="p/jury/sum"/></problems></contest>'
     drop(client, contest, cup=under("problems/sum", polygon()) | {"contest.xml": listed})
@@ -157,6 +160,7 @@ def test_polygon_s_contest_gives_the_letters_and_a_new_revision_replaces(client,
     assert "Replaced: C Sum." in words(page)
 
 
+@pytest.mark.exhaustive
 def test_files_named_by_letters_keep_them(client, contest):
     drop(client, contest, A={"x": "1"}, B=OAK, C=ELM)
     assert letters() == ["B Oak", "C Elm"]
@@ -164,6 +168,7 @@ def test_files_named_by_letters_keep_them(client, contest):
     assert letters() == ["A Ash", "B Oak", "C Elm"]
 
 
+@pytest.mark.exhaustive
 def test_the_same_files_make_no_new_version_however_they_are_zipped(client, contest):
     drop(client, contest, oak=OAK, sum=polygon())
     Activity.objects.update(opens_at=timezone.now())
@@ -184,6 +189,7 @@ def test_links_reach_the_repository_and_nothing_outside(client, contest, tmp_pat
     assert "elm cannot be used: data/secret/1.in is a link" in words(page)
 
 
+@pytest.mark.exhaustive
 def test_a_converted_package_keeps_its_original_and_lists_what_was_left_out(client, contest):
     drop(client, contest, sum=OAK)
     original = archive(polygon() | {"ideas.txt": "later"})
@@ -199,6 +205,7 @@ def test_a_converted_package_keeps_its_original_and_lists_what_was_left_out(clie
     assert logged_in(StaffFactory(role="judge")).get(f"{PAGE}A/versions/2/original").status_code == 403
 
 
+@pytest.mark.exhaustive
 def test_ready_needs_a_readable_statement_also_after_the_start(client, contest):
     Activity.objects.update(opens_at=timezone.now())
     pdf = "problem_statement/problem.en.pdf"
@@ -223,6 +230,7 @@ def test_sizes_are_bounded_by_the_limits_for_packages_in_megabytes(client, conte
         assert limit in page
 
 
+@pytest.mark.exhaustive
 def test_the_command_updates_a_contest_from_a_folder(contest, tmp_path):
     def run(*flags):
         call_command("import_problems", "cup", str(tmp_path / "jury"), *flags, stdout=(out := io.StringIO()))
@@ -248,6 +256,7 @@ def test_a_whole_contest_says_where_its_times_and_teams_go(client, contest, tmp_
     assert "choose Import contest package" in out.getvalue()
 
 
+@pytest.mark.exhaustive
 def test_a_dropped_contest_is_imported_without_a_second_upload(client, contest):
     lists = {"contest.yaml": "name: Forest Cup", "teams.json": '[{"id": "t1", "name": "Owls"}]', "problems.yaml": "- {id: oak, label: K}"}
     zips = {"problems/oak/package.zip": archive(OAK), "submissions/1/files.zip": archive({"a.py": "1"}), "submissions.json": "[]"}
@@ -267,6 +276,7 @@ def test_a_dropped_contest_is_imported_without_a_second_upload(client, contest):
     assert "Choose a ZIP file." in words(client.get(address))
 
 
+@pytest.mark.exhaustive
 def test_listed_limits_change_without_a_new_version_until_the_start(client, contest):
     def drop_with(seconds):
         listed = f"[{{id: oak, time_limit: {seconds}, memory_limit: 64}}]"

@@ -27,6 +27,7 @@ from tests import factories
 from tests.support import queue as verbs
 from tests.support.dropping import drop, problem, under
 from tests.support.foreign_problems import ADD, converted, pairs, tps
+from tests.support.levels import first_in_gate
 from tests.support.operators import client
 from tests.support.reading import elements, words
 from tests.support.writing import Form
@@ -34,7 +35,7 @@ from tests.support.written_problems import files
 
 __all__ = ["client"]
 
-pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+pytestmark = pytest.mark.django_db
 LIST = "/admin/contest/cup/problems/"
 EDIT = f"{LIST}A/edit?language=en"
 SUM = pairs("{}.in", "{}.out")
@@ -59,7 +60,7 @@ def inputs():
     return [name.removeprefix("data/") for name in sorted(files()) if name.endswith(".in")]
 
 
-@pytest.mark.parametrize("kind", ["", "class"])
+@first_in_gate("kind", ["", "class"])
 def test_a_limit_in_the_story_is_proposed_and_one_click_settles_it(client, contest, kind):
     if kind:
         KINDS[kind].create_options(contest)
@@ -73,6 +74,7 @@ def test_a_limit_in_the_story_is_proposed_and_one_click_settles_it(client, conte
     assert (row.limit, row.urgent_notes) == (30, [])
 
 
+@pytest.mark.exhaustive
 def test_a_story_proposes_no_limit_that_the_jurys_solutions_miss(client, contest):
     box = factories.box(problem_types=["icpc@1"])
     drop(client, contest, sum=SUM | {"statement.md": "Its time limit is 100 ms.", "sol.py": ADD})
@@ -90,6 +92,7 @@ def test_a_story_proposes_no_limit_that_the_jurys_solutions_miss(client, contest
     assert "Its time limit is 100 ms." in row.proposal.reason
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("kind", ["", "class"])
 def test_an_automatic_limit_gives_way_to_a_new_suggestion(client, contest, kind):
     box = factories.box(problem_types=["icpc@1"])
@@ -117,6 +120,7 @@ def test_an_automatic_limit_gives_way_to_a_new_suggestion(client, contest, kind)
     assert rows_of(contest)[0].limit == 2
 
 
+@pytest.mark.exhaustive
 def test_a_limit_that_is_typed_in_an_edit_settles_the_suggestion(client, contest):
     drop(client, contest, sum=SUM | {"statement.md": STORY})
 
@@ -136,6 +140,7 @@ def test_another_limit_in_the_contests_list_is_a_new_warning(tmp_path):
     assert not review.is_checked(second.finding, review._digests_of(first.finding))
 
 
+@pytest.mark.exhaustive
 def test_the_sentences_and_digests_of_an_earlier_release_still_work(client, contest):
     drop(client, contest, sum=SUM | LABELLED | {"2.out": "0.333333\n", "what.bin": "?"})
     before = rows_of(contest)[0].urgent_notes
@@ -161,7 +166,7 @@ def test_a_checked_warning_stays_checked_when_it_is_reworded(client, contest, mo
     assert row.urgent_notes == []
 
 
-@pytest.mark.parametrize(
+@first_in_gate(
     ("more", "warning"),
     [
         ({"data/secret/2.ans": "1234567890\n" * 10**6}, "output limit of 8 MB: secret/2."),
@@ -178,6 +183,7 @@ def test_a_problem_that_nobody_can_solve_is_not_ready(client, contest, more, war
     assert (row.warning == "1 warning") is bool(warning)
 
 
+@pytest.mark.exhaustive
 def test_a_problem_that_nobody_can_solve_is_named_until_it_is_mended(client, contest):
     named, start = "No program can pass these tests", reverse("admin:contests_activity_start_now", args=[contest.id])
     drop(client, contest, oak=OAK | {"data/secret/1.ans": "5\n"})
@@ -238,6 +244,7 @@ def test_names_that_are_empty_or_differ_only_in_case_get_their_positions(tmp_pat
     assert [case.input.stem for case in package.cases] == names
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("pattern", "first", "names"),
     [("00{}", 1, "002 003 004"), ("0{}", 1, "02 03 04"), ("{}", 7, "8 9 9_001")],
@@ -252,6 +259,7 @@ def test_removing_and_adding_rows_renames_no_test(client, contest, pattern, firs
     assert inputs() == [f"secret/{name}.in" for name in names.split()]
 
 
+@pytest.mark.exhaustive
 def test_an_edit_keeps_the_names_and_tries_the_solutions_again(client, contest):
     factories.box(problem_types=["icpc@1"])
     drop(client, contest, sum=NAMED | {"solution.py": ADD})

@@ -33,7 +33,7 @@ from tests.support.reading import elements, words
 from tests.support.standard_packages import GENERATED, full, standard
 from tests.support.tasks import run_tasks
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
 PAGE = "/admin/contest/cup/problems/"
 FAILURE = Report(infrastructure_failure=True, unjudgeable=True, failure_reason="gen.py does not compile.\n<b>line 1</b>")
 
@@ -205,6 +205,7 @@ def test_a_stale_or_repeated_report_makes_no_second_or_wrong_version(problem):
     assert (last_answer(problem), ProblemVersion.objects.count()) == ("900\n", 2)
 
 
+@pytest.mark.gate
 def test_a_result_with_other_files_is_a_failure(client, problem):
     finish(factories.claimed(capable()), GENERATED | {"output_validator/check.py": "exit(0)"})
     run_tasks()

@@ -20,6 +20,8 @@ from tests.support.dropping import archive
 from tests.support.foreign_problems import ADD, converted
 from tests.support.standard_packages import GENERATED, full, standard
 
+pytestmark = pytest.mark.quick
+
 VALIDATOR = '<validators><validator><source path="files/val.py"/></validator></validators>'
 FROM_FILES = '<test sample="true"/><test cmd="gen" from-file="2"/><test cmd="gen" from-file="3"/>'
 WRITES_FILES = 'open("2", "w").write("20 30\\n")\nopen("03", "w").write("400 500\\r\\n")\nprint("done")'
@@ -90,7 +92,7 @@ KINDS = {
 }
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @pytest.mark.box
 @pytest.mark.parametrize(("settings", "files"), KINDS.values(), ids=KINDS)
 def test_the_generated_package_equals_the_converted_full_one(runner, tmp_path, settings, files):
@@ -100,7 +102,7 @@ def test_the_generated_package_equals_the_converted_full_one(runner, tmp_path, s
     assert "warning" not in notes
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @pytest.mark.box
 @pytest.mark.languages("cpp")
 def test_cpp_gets_its_headers_and_means_what_it_meant_on_windows(runner, tmp_path):
@@ -117,7 +119,7 @@ def test_cpp_gets_its_headers_and_means_what_it_meant_on_windows(runner, tmp_pat
     assert "solutions/main.cpp has %I64d" in notes
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @pytest.mark.box
 @pytest.mark.languages("java")
 def test_a_generator_in_java_writes_files(runner, tmp_path):
@@ -132,7 +134,7 @@ def test_a_generator_in_java_writes_files(runner, tmp_path):
     assert made == contents(converted(tmp_path / "full", full())[0].root)
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @pytest.mark.box
 @pytest.mark.parametrize(
     ("files", "message"),
@@ -205,7 +207,7 @@ def test_an_answer_that_differs_from_the_statement_s_is_a_warning(tmp_path):
     assert "warning: The generated answer of test 1 differs" in notes[0]
 
 
-@pytest.mark.slow
+@pytest.mark.gate
 def test_programs_may_write_twice_the_largest_generated_answer(tmp_path):
     root, _ = filled(tmp_path, standard(), GENERATED | {"3.ans": "1" * (33 << 20)})
 

@@ -10,6 +10,8 @@ from django.test import Client
 
 from contests.visibility import organization_of
 
+pytestmark = pytest.mark.quick
+
 PASSWORD = "long and unusual 47"
 
 

@@ -12,7 +12,7 @@ from tests.support.browser import PHONE
 from tests.support.dropping import archive, finish_import, problem, under
 from tests.system.browser.asking import told
 
-pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
 TESTS = {f"{number}.{ending}": f"{number}{ending}\n" for number in (1, 2, 3) for ending in ("in", "out")}
 TWO_READINGS = under("jury/tree", TESTS) | under("public/tree", {"1.in": TESTS["1.in"], "1.out": TESTS["1.out"]})
 WORKING_FOLDER = under("gate/data", TESTS) | {"gate/gate_easy.zip": archive(problem("Gate") | {"data/secret/1.in": "2 1\n"})}

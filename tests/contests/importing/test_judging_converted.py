@@ -11,7 +11,7 @@ from runners.agent.packages.verify import verify
 from runners.agent.sandbox import BoxSettings
 from tests.support.foreign_problems import ADD, CMS_CHECKER, SMALL_ONLY, cms, converted, dmoj, domjudge, polygon, tps, write_files
 
-pytestmark = [pytest.mark.box, pytest.mark.slow]
+pytestmark = [pytest.mark.box, pytest.mark.exhaustive]
 
 OFF_BY_ONE = "print(sum(map(int, input().split())) + 1)"
 ACCEPTED, WRONG = "Accepted, 1 of 1", "Wrong answer, 0 of 1"

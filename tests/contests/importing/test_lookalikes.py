@@ -10,8 +10,6 @@ from tests.support.foreign_problems import PDF, converted, pairs, write_files
 from tests.support.other_systems import boca, hydro, hydro_subtasks, sinol, uoj
 from tests.support.repositories import numbered, rime, themis
 
-pytestmark = pytest.mark.slow
-
 PLAIN = pairs("{}.in", "{}.out")
 LIKE_SINOL = pairs("in/sum{}.in", "out/sum{}.out") | {"prog/sum.cpp": ""}
 CHECKER = {"checker.cpp": "registerTestlibCmd", "testlib.h": ""}

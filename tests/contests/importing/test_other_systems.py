@@ -12,8 +12,6 @@ from runners.agent.packages.features import LIMIT_FACTORS
 from tests.support.foreign_problems import ADD, PDF, TESTS, cms, converted, pairs, write_files
 from tests.support.other_systems import boca, boca_limits, fps, fps_file, fps_item, hydro, hydro_subtasks, sinol, uoj
 
-pytestmark = pytest.mark.slow
-
 PLAIN = pairs("{}.in", "{}.out")
 SYSTEMS = {Format.HYDRO: hydro(), Format.SINOL: sinol(), Format.BOCA: boca(), Format.UOJ: uoj(), Format.FPS: fps()}
 LOCAL = '#ifndef ONLINE_JUDGE\n#include "debug.h"\n#endif\nint main() {}'

@@ -25,8 +25,6 @@ from tests.support.foreign_problems import (
 )
 from tests.support.repositories import numbered, rime
 
-pytestmark = pytest.mark.slow
-
 SUM, MAX = numbered("sum"), numbered("max")
 STATEMENT = "Add.\n\n## Input\n\nTwo numbers.\n\n## Output\n\nTheir sum.\n"
 SOLUTION = "print(sum(map(int, input().split())))\n"

@@ -13,7 +13,7 @@ from runners.agent.packages.zip_reader import Archive
 from tests.support.dropping import archive, problem, under
 from tests.support.foreign_problems import pairs, pdf_saying
 
-pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+pytestmark = pytest.mark.django_db
 TEX = "problem_statement/problem.en.tex"
 OAK = problem("Oak")
 

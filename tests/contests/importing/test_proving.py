@@ -21,13 +21,14 @@ from runners.models import Runner
 from tests import factories
 from tests.support.dropping import archive, drop_from_page, problem, under
 from tests.support.foreign_problems import ADD, cms, pairs, polygon
+from tests.support.levels import first_in_gate
 from tests.support.other_systems import hydro, hydro_subtasks, sinol
 from tests.support.queue import report
 from tests.support.reading import attributes, texts, words
 from tests.support.tasks import run_tasks
 from tests.support.writing import fields_of
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
+pytestmark = pytest.mark.django_db(transaction=True)
 PAGE = "/admin/contest/cup/problems/"
 DRIVER = "import pupil"
 TASK = cms() | {"statement/statement.pdf": None, "statement/statement.md": "Add."}
@@ -71,6 +72,7 @@ def mark_as_checked(client, page, within=""):
     return client.post(f"{PAGE}checked", fields, follow=True)
 
 
+@pytest.mark.exhaustive
 def test_a_problem_is_ready_only_after_its_warnings_were_checked(client, contest):
     page = dropped(client, contest, TASK | {"lib/judge.py": ""})
     assert state(page) == "1 warning"
@@ -86,6 +88,7 @@ def test_a_problem_is_ready_only_after_its_warnings_were_checked(client, contest
     assert "have changed meanwhile" in words(stale)
 
 
+@pytest.mark.exhaustive
 def test_equal_warnings_stand_once_with_one_button(client, contest):
     helper = {"helper.py": DRIVER}
     files = under("a", problem("A") | helper) | under("b", problem("B") | helper)
@@ -98,6 +101,7 @@ def test_equal_warnings_stand_once_with_one_button(client, contest):
     assert not texts(mark_as_checked(client, page), ".az-warnings")
 
 
+@pytest.mark.exhaustive
 def test_a_button_closes_only_the_warnings_beside_it(client, contest):
     helped = problem("A") | {"helper.py": DRIVER}
     judging = helped | problem("B") | {"judge.py": ""}
@@ -111,6 +115,7 @@ def test_a_button_closes_only_the_warnings_beside_it(client, contest):
     assert not texts(mark_as_checked(client, page), ".az-warnings")
 
 
+@pytest.mark.exhaustive
 def test_the_warning_about_decimals_leads_to_the_allowed_error_which_ends_it(client, contest):
     thirds = {"2.out": "0.333333333\n", "statement.md": "Time limit: 1 s"}
     page = dropped(client, contest, pairs("{}.in", "{}.out") | thirds)
@@ -134,7 +139,7 @@ def test_programs_that_use_files_need_no_trial_of_a_grader(client, contest):
     assert state(dropped(client, contest, TASK | {"task.yaml": cms("")["task.yaml"]})) == "ready"
 
 
-@pytest.mark.parametrize(
+@first_in_gate(
     ("files", "warning"),
     [
         (hydro("time: 1\n"), "time limit of 1 ms"),
@@ -148,7 +153,7 @@ def test_limits_keys_and_files_of_any_format_get_their_warnings(client, contest,
     assert warning in warnings_on(dropped(client, contest, files))
 
 
-@pytest.mark.parametrize(("verdict", "after"), [("Accepted", "ready"), ("Wrong answer", "1 warning")])
+@first_in_gate(("verdict", "after"), [("Accepted", "ready"), ("Wrong answer", "1 warning")])
 def test_a_solution_without_a_promise_is_tried_and_one_must_be_accepted(client, contest, verdict, after):
     assert state(dropped(client, contest, TASK | {"total_sol.py": ADD})) == "being tried"
 
@@ -159,7 +164,7 @@ def test_a_solution_without_a_promise_is_tried_and_one_must_be_accepted(client, 
     assert ("None of its solutions was accepted" in words(page)) is (after != "ready")
 
 
-@pytest.mark.parametrize(
+@first_in_gate(
     ("verdict", "findings", "warning"),
     [
         ("Accepted", {"tests": 3, "rejects_garbled": True}, ""),
@@ -180,6 +185,7 @@ def test_a_checker_is_tried_also_without_solutions(client, contest, verdict, fin
     assert words(client.get(f"/admin/judging/verification/{Verification.objects.get().id}/change/")).count("the checker itself") == 1
 
 
+@pytest.mark.exhaustive
 def test_the_trial_of_a_replaced_version_ends(client, contest):
     dropped(client, contest, TASK | {"total_sol.py": ADD})
     dropped(client, contest, TASK | {"total_sol.py": f"{ADD}# better"})
@@ -201,6 +207,7 @@ def test_only_a_runner_that_knows_recipes_generates_by_one(client, contest):
     assert factories.claimed(box).row.id == Job.objects.get().id
 
 
+@pytest.mark.exhaustive
 def test_contests_take_turns_and_short_steps_go_first(client, contest, monkeypatch):
     monkeypatch.setattr(turns, "TURN_SECONDS", 0)
     other = factories.ActivityFactory(slug="other", opens_at=contest.opens_at)

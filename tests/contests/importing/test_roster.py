@@ -16,7 +16,7 @@ from tests.support.reading import told, words
 
 __all__ = ["client"]
 
-pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+pytestmark = pytest.mark.django_db
 
 
 @pytest.fixture

@@ -11,6 +11,8 @@ from runners.agent.packages.icpc.constants import fill_in
 from runners.agent.packages.icpc.package import read_package
 from tests.support.dropping import archive, problem
 
+pytestmark = pytest.mark.quick
+
 
 @pytest.mark.parametrize(
     ("settings", "megabytes", "needs_feature"),

@@ -8,6 +8,8 @@ from runners.agent.packages.findings import finding_of
 from runners.agent.packages.icpc.package import read_package
 from tests.support.foreign_problems import pairs, write_files
 
+pytestmark = pytest.mark.quick
+
 DEFAULT_MEGABYTES = 2048
 
 

@@ -8,6 +8,8 @@ from contests.importing.teams import columns, headings
 from contests.importing.teams.files import read_files
 from contests.importing.teams.table import parse
 
+pytestmark = pytest.mark.quick
+
 # ruff: noqa: RUF001
 TEAM_AND_SCHOOL = [
     "Squadra;Scuola",

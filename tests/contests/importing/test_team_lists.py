@@ -10,12 +10,13 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 
 from contests.models import Participant
 from tests.factories import ActivityFactory, ParticipantFactory
+from tests.support.levels import first_in_gate
 from tests.support.operators import client
 from tests.support.reading import elements, words
 
 __all__ = ["client"]
 
-pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+pytestmark = pytest.mark.django_db
 TEAMS_TSV = "File_Version\t2\n7\t550123\t31\tKäuze\tÉcole du Port\tEP\tFRA\n"
 ACCOUNTS_TSV = "accounts\t1\nteam\tKäuze\tteam-007\t tide  and-wind\njudge\tJury\tjury1\tanother-long-one\n"
 GROUPS_TSV = "groups\t1\n31\tCoast\n"
@@ -61,7 +62,7 @@ FORMS = {
 }
 
 
-@pytest.mark.parametrize("name", FORMS)
+@first_in_gate("name", FORMS)
 def test_every_form_gives_the_same_team(client, contest, name):
     confirm(client, choose(client, contest, {name: FORMS[name]}))
 
@@ -128,7 +129,7 @@ REFUSED = {
 }
 
 
-@pytest.mark.parametrize("name", REFUSED)
+@first_in_gate("name", REFUSED)
 def test_a_refusal_names_its_cause(client, contest, name):
     shown = choose(client, contest, {name: REFUSED[name][0]})
     confirm(client, shown)

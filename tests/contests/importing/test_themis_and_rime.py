@@ -15,6 +15,8 @@ from tests.support.dropping import archive, under
 from tests.support.foreign_problems import converted
 from tests.support.repositories import GENERATOR, numbered, rime, themis
 
+pytestmark = pytest.mark.quick
+
 FILES = 'InputFile="SUM.INP" OutputFile="SUM.OUT" UseStdIn="false" UseStdOut="false" Mark="2" TimeLimit="1.5" MemoryLimit="256"'
 BUILT = under("rime-out/tests", numbered("sum", given="{}.in", answer="{}.diff") | {"0_sample.in": "sum 0\n", "0_sample.diff": "0\n"})
 JUDGE = """
@@ -125,8 +127,8 @@ def test_old_tests_are_left_out_with_a_warning(tmp_path):
     assert "warning: The tests in io_old were left out" in str(notes)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
-@pytest.mark.slow
 def test_a_judge_of_rime_can_be_called_as_in_domjudge(tmp_path):
     testset = "script_judge(src='judge.py', variant=domjudge_judge_runner)"
     judge = under("tests", {"judge.py": "raise SystemExit(42 if input() == 'yes' else 43)"})
@@ -138,8 +140,8 @@ def test_a_judge_of_rime_can_be_called_as_in_domjudge(tmp_path):
     assert result(runner.judge(package, "print('no')")) == "Wrong answer, 0 of 1"
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
-@pytest.mark.slow
 @pytest.mark.languages("c")
 def test_programs_are_judged_as_at_home(tmp_path):
     runner = Runner(tmp_path, "themisrime")

@@ -20,8 +20,6 @@ from tests.support.foreign_problems import ADD, PDF, TESTS, cms, pairs, pdf_sayi
 from tests.support.other_systems import sinol
 from tests.support.recipes import CMS, RIME, TPS
 
-pytestmark = pytest.mark.slow
-
 SUM = pairs("{}.in", "{}.out")
 BARE_CMS = {name: text for name, text in CMS.items() if text and not name.endswith(".pdf")}
 BARE_TPS = {name: text for name, text in TPS.items() if text and not name.endswith(".pdf")}

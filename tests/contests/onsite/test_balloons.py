@@ -7,6 +7,8 @@ from contests.schedule import prepare
 from tests.factories import StaffFactory, logged_in
 from tests.support.reading import texts, words
 
+pytestmark = pytest.mark.quick
+
 PAGE = "/admin/contest/cup/balloons/"
 
 

@@ -12,6 +12,8 @@ from tests.factories import StaffFactory, logged_in
 from tests.support.reading import elements, words
 from tests.support.site import files_apart
 
+pytestmark = pytest.mark.quick
+
 __all__ = ["files_apart"]
 
 PAGE, LIST = "/contests/cup/printing", "/admin/contest/cup/balloons/"
@@ -51,7 +53,7 @@ def test_a_file_is_printed_and_brought_to_its_team_by_two_clicks(team, helper):
     assert "Print again" in words(helper.get(LIST))
 
 
-@pytest.mark.slow
+@pytest.mark.gate
 @pytest.mark.parametrize(
     ("given", "said"),
     [
@@ -84,7 +86,7 @@ def test_a_team_waits_for_its_paper_before_it_sends_more(team, helper):
     assert team.post(PAGE, {"text": "x"}).status_code == 302
 
 
-@pytest.mark.slow
+@pytest.mark.gate
 def test_a_contest_without_printing_has_no_such_page(cup, team, helper):
     team.post(PAGE, {"text": "x"})
     assert "Printing" in words(team.get("/contests/cup"))

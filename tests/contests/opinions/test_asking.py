@@ -15,11 +15,10 @@ from judging.ledger.audit import audit
 from judging.models import AuditResult, Job, LedgerRecord, Maintenance, Submission
 from tests import factories
 from tests.support.checker import checked, publish
+from tests.support.levels import first_in_gate
 from tests.support.protocol import refused
 from tests.support.reading import texts, words
 from tests.support.soundness import assert_sound
-
-pytestmark = pytest.mark.slow
 
 
 def publishing(jury, hall):
@@ -63,6 +62,7 @@ def test_an_opinion_that_was_changed_behind_the_ledger_is_found(hall):
     assert audit().result is AuditResult.DIVERGED
 
 
+@pytest.mark.exhaustive
 def test_teams_the_queue_and_published_results_know_nothing_of_opinions(hall, few_repeats, tmp_path):
     liar, sound = hall.runner("hall-1", lambda _: "Accepted"), hall.runner("hall-2")
     sent = [hall.judged(liar, source) for source in ("right", "wrong")]
@@ -147,7 +147,7 @@ CHANGES = {
 }
 
 
-@pytest.mark.parametrize("change", CHANGES)
+@first_in_gate("change", CHANGES)
 def test_no_opinion_is_wanted_or_taken_after(hall, change):
     first, second = hall.runner("hall-1"), hall.runner("hall-2")
     unchecked, sent = hall.judged(first), hall.judged(first)

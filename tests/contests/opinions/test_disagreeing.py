@@ -22,7 +22,7 @@ from tests.support.reading import attributes, texts, words
 from tests.support.runs import SUM
 from tests.support.soundness import assert_sound
 
-pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("few_repeats")]
+pytestmark = [pytest.mark.usefixtures("few_repeats"), pytest.mark.exhaustive]
 
 
 def accept_all(_source):
@@ -154,6 +154,7 @@ def test_the_alert_outlasts_a_repair_while_the_verdict_counts_and_erasing_while_
     assert alerts() == []
 
 
+@pytest.mark.gate
 def test_a_program_that_varies_is_unsteady_and_nobody_is_blamed(hall, jury):
     coin = cycle(["Accepted", "Wrong answer", "Wrong answer"])
     runners = [hall.runner(name, lambda _: next(coin)) for name in ("hall-1", "hall-2")]
@@ -165,6 +166,7 @@ def test_a_program_that_varies_is_unsteady_and_nobody_is_blamed(hall, jury):
     assert "unsteady" not in words(hall.lesson.browser.get(f"/contests/school/submissions/{sent.id}"))
 
 
+@pytest.mark.gate
 def test_a_first_run_near_the_limit_is_unsteady_although_its_runner_cannot_repeat_it(hall, jury):
     sent = hall.judged(hall.runner("other", product="other"), props={"timeMs": 950})
     hall.idle(hall.runner("hall-1", lambda _: "Time limit exceeded"))
@@ -199,7 +201,6 @@ def test_the_work_of_a_member_that_has_left_is_found_and_judged_again(hall, jury
     assert {item.submission for item in press_the_button(jury, sent[1]).items.all()} == set(sent)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("verdicts", [["Runtime error", "Accepted"], ["Time limit exceeded"]])
 def test_a_runner_that_stands_alone_on_three_programs_is_named(hall, jury, verdicts):
     odd, sound = hall.runner("odd"), hall.runner("hall-1")
@@ -217,7 +218,6 @@ def test_a_runner_that_stands_alone_on_three_programs_is_named(hall, jury, verdi
     assert odd.ask() is None
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("found_by", ["opinions", "the jury"])
 def test_a_runner_at_fault_confirms_nothing(hall, jury, clock, found_by):
     liar, first, second = hall.runner("liar", accept_all), hall.runner("hall-1"), hall.runner("hall-2")
@@ -239,7 +239,6 @@ def test_a_runner_at_fault_confirms_nothing(hall, jury, clock, found_by):
         assert texts(page_of(jury, sent), "#opinions") == ["This verdict was confirmed by hall-2."]
 
 
-@pytest.mark.exhaustive
 def test_an_old_tie_is_decided_a_colleague_is_told_and_not_counting_ends_the_alert(hall, jury, clock):
     liar = hall.runner("liar", accept_all)
     sent = hall.judged(liar, "wrong")

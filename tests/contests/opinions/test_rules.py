@@ -12,6 +12,8 @@ from contests.opinions.rules import STEADY, UNANSWERED, Evidence, agree
 from judging.rules.blame import is_at_fault
 from runners.agent.judging.near_limit import is_near_limit
 
+pytestmark = pytest.mark.quick
+
 A, B, C, SOLUTION = (UUID(int=number) for number in range(1, 5))
 RIGHT, WRONG, SLOW = "Accepted", "Wrong answer", "Time limit exceeded"
 

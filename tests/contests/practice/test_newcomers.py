@@ -20,8 +20,10 @@ from tests.factories import ProblemVersionFactory, UserFactory, logged_in
 from tests.support.checker import checked, publish
 from tests.support.doors import site_addresses
 from tests.support.ledger import equal
+from tests.support.levels import first_in_gate
 from tests.support.open_forms import OpenForm
 from tests.support.reading import texts, words
+from tests.support.routes import walk
 from tests.support.site import PHASES, files_apart
 
 __all__ = ["files_apart"]
@@ -58,6 +60,7 @@ def listed(client):
     return texts(client.get("/practice"), ".rows li")
 
 
+@pytest.mark.exhaustive
 def test_a_newcomer_gets_a_verdict_and_a_mark(finished, newcomer):
     assert "Problems for practice" in words(Client().get("/"))
     assert "Log in to practise" in words(Client().get("/contests/cup/problems/A"))
@@ -75,7 +78,7 @@ def test_a_newcomer_gets_a_verdict_and_a_mark(finished, newcomer):
     assert listed(logged_in(finished.ravens.user)) == listed(Client()) == ["A Zebra crossing"]
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_no_door_of_the_contest_and_no_record_of_it_knows_a_newcomer(finished, newcomer, tmp_path):
     document = publish(finished.activity)
     records = LedgerRecord.objects.filter(thread=finished.activity.id).count()
@@ -85,7 +88,7 @@ def test_no_door_of_the_contest_and_no_record_of_it_knows_a_newcomer(finished, n
     finished.judge("Accepted")
     follow_originals()
 
-    assert [door for door in site_addresses(finished.accepted) if b"newt" in jury.get(door).getvalue()] == []
+    assert [door for door, _, body in walk(jury, site_addresses(finished.accepted)) if b"newt" in body] == []
     assert LedgerRecord.objects.filter(thread=finished.activity.id).count() == records
     assert checked(document, tmp_path).startswith("equal")
     assert jury.get("/admin/").url == "/admin/contest/cup/"
@@ -93,8 +96,7 @@ def test_no_door_of_the_contest_and_no_record_of_it_knows_a_newcomer(finished, n
     equal()
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("phase", PHASES)
+@first_in_gate("phase", PHASES)
 def test_it_opens_only_when_it_is_allowed_public_and_over(finished, newcomer, phase):
     for is_allowed, is_public in ((False, True), (True, False), (True, True)):
         ContestOptions.objects.filter(activity=finished.activity).update(practice_for_all=is_allowed)
@@ -107,7 +109,6 @@ def test_it_opens_only_when_it_is_allowed_public_and_over(finished, newcomer, ph
             assert bool(listed(client)) is is_open
 
 
-@pytest.mark.slow
 def test_it_closes_while_a_team_has_extra_time(finished, newcomer):
     send(newcomer)
     extra = PersonalTime.objects.create(activity=finished.activity, team=finished.ravens, extra_minutes=60)
@@ -122,7 +123,7 @@ def test_it_closes_while_a_team_has_extra_time(finished, newcomer):
     assert "Wrong answer" in words(newcomer.get(f"{COPY}/problems/A"))
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_the_copy_follows_mended_tests_and_new_letters(finished, newcomer):
     send(newcomer)
     finished.judge("Accepted")
@@ -143,7 +144,6 @@ def test_the_copy_follows_mended_tests_and_new_letters(finished, newcomer):
     equal()
 
 
-@pytest.mark.slow
 def test_the_switch_is_refused_where_it_would_do_nothing(cup):
     cup.at("before")
     form = OpenForm(cup.browser(Role.JURY), "/admin/contest/cup/settings/")
@@ -152,7 +152,6 @@ def test_the_switch_is_refused_where_it_would_do_nothing(cup):
     assert "Only a contest that everybody sees" in form.errors
 
 
-@pytest.mark.slow
 def test_an_erased_team_leaves_the_copy_too(finished):
     send(logged_in(finished.ravens.user))
     finished.judge("Accepted")
@@ -162,7 +161,6 @@ def test_an_erased_team_leaves_the_copy_too(finished):
     assert not Participant.objects.filter(user=finished.ravens.user).exists()
 
 
-@pytest.mark.slow
 def test_the_copy_follows_new_points_and_a_corrected_pdf(finished, newcomer):
     original = Assignment.objects.get()
     original.statement_pdfs.create(language="en", file=factories.package(b"%PDF-1.4 wrong"))
@@ -183,7 +181,7 @@ def register(client):
     return client.post("/join", {"code": CODE, "name": "Heron", "username": "heron", "password1": password, "password2": password})
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_the_joining_code_gives_a_place_for_practice_and_none_in_the_contest(finished, newcomer, client):
     ContestOptions.objects.update(joining_code=CODE)
     assert "Join with a code" in words(client.get("/login"))
@@ -200,7 +198,6 @@ def test_the_joining_code_gives_a_place_for_practice_and_none_in_the_contest(fin
     equal()
 
 
-@pytest.mark.slow
 def test_a_code_that_no_longer_works_is_not_advertised(finished, client):
     ContestOptions.objects.update(joining_code=CODE, practice_for_all=False)
 
@@ -209,7 +206,6 @@ def test_a_code_that_no_longer_works_is_not_advertised(finished, client):
     assert CODE not in words(finished.browser(Role.JURY).get("/admin/contest/cup/teams/"))
 
 
-@pytest.mark.slow
 def test_the_list_leads_to_her_tries_and_the_front_page_has_no_second_contest(finished, newcomer):
     def link_for(client):
         return BeautifulSoup(client.get("/practice").content, "html.parser").select_one(".rows a")["href"]
@@ -221,7 +217,7 @@ def test_the_list_leads_to_her_tries_and_the_front_page_has_no_second_contest(fi
     assert "Practice: Spring" not in words(newcomer.get("/"))
 
 
-@pytest.mark.slow
+@pytest.mark.quick
 def test_her_home_marks_what_she_solved_and_has_no_end_or_ranking(finished, newcomer):
     send(newcomer)
     finished.judge("Accepted")
@@ -232,7 +228,6 @@ def test_her_home_marks_what_she_solved_and_has_no_end_or_ranking(finished, newc
     assert [text for text in ("0 solved", "Ended", "Scoreboard", "deadline") if text in home] == []
 
 
-@pytest.mark.slow
 def test_the_switch_lets_a_team_practise_with_its_usual_form(finished):
     ContestOptions.objects.update(practice_for_all=False)
     assert OpenForm(finished.browser(Role.JURY), "/admin/contest/cup/settings/").send(practice_for_all=True, reason="A club")
@@ -247,7 +242,6 @@ def test_the_switch_lets_a_team_practise_with_its_usual_form(finished):
     assert "Solved in practice" not in words(ravens.get("/contests/cup"))
 
 
-@pytest.mark.slow
 def test_the_settings_say_how_a_newcomer_gets_in(finished):
     jury, address = finished.browser(Role.JURY), "/admin/contest/cup/settings/"
     assert "The joining code is off" in words(jury.get(address))
@@ -257,7 +251,7 @@ def test_the_settings_say_how_a_newcomer_gets_in(finished):
     assert "with the joining code. Show the code" in words(jury.get(address))
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_the_director_reads_of_a_newcomer_and_her_question_in_the_original(finished, newcomer):
     jury = finished.browser(Role.JURY)
     assert texts(jury.get("/admin/contest/cup/"), "#newcomers") == []
@@ -271,7 +265,6 @@ def test_the_director_reads_of_a_newcomer_and_her_question_in_the_original(finis
         assert "1 question is open there. Open Practice: Spring" in note
 
 
-@pytest.mark.slow
 def test_the_copy_s_overview_has_her_work_and_nothing_of_a_ranking(finished, newcomer):
     send(newcomer)
     finished.judge("Accepted")
@@ -294,8 +287,7 @@ HIDING = {
 }
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("how", HIDING)
+@first_in_gate("how", HIDING)
 def test_the_copy_hides_at_once_what_its_original_hides(finished, newcomer, how):
     send(newcomer)
     finished.judge("Wrong answer")
@@ -309,7 +301,6 @@ def test_the_copy_hides_at_once_what_its_original_hides(finished, newcomer, how)
         assert [secret for secret in ("Zebra", "Wrong answer") if secret in told] == [], address
 
 
-@pytest.mark.slow
 def test_closed_practice_takes_no_program_and_its_api_tells_no_verdict(finished, newcomer):
     send(newcomer)
     finished.judge("Wrong answer")
@@ -322,7 +313,6 @@ def test_closed_practice_takes_no_program_and_its_api_tells_no_verdict(finished,
     assert "Practice is closed" in words(newcomer.get(f"{COPY}/problems/A"))
 
 
-@pytest.mark.slow
 def test_the_copy_s_own_switches_show_no_more_than_its_original_allows(finished, newcomer):
     send(newcomer)
     ContestOptions.objects.exclude(activity=finished.activity).update(model_solutions=True, feedback=Feedback.FAILED_TEST)
@@ -333,7 +323,6 @@ def test_the_copy_s_own_switches_show_no_more_than_its_original_allows(finished,
     assert (options_of(copy).model_solutions, options_of(copy).feedback, copy.feedback_level) == (False, "verdict", "verdict")
 
 
-@pytest.mark.slow
 def test_a_very_long_name_is_cut(finished):
     send(logged_in(UserFactory(username="long", first_name="a" * 150, last_name="b" * 150)))
 

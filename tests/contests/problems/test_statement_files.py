@@ -23,8 +23,6 @@ from tests.support.site import pdf
 from tests.support.statements import MD, PAGE, SVG, TEX, image, status
 from tests.support.tasks import run_tasks
 
-pytestmark = pytest.mark.slow
-
 FOR_VALIDATOR = {"output_validator/v.py": "exit(42)\n", "data/sample/1.in": "adaptive 412\n", "data/sample/1.ans": "adaptive\n"}
 ILLUSTRATED = {MD: "A map ![](map.png)", "statement/map.png": image()}
 
@@ -150,7 +148,6 @@ def test_a_stored_problem_is_converted_once_and_outlives_pruning(drop, settings,
     assert not default_storage.exists(left)
 
 
-@pytest.mark.slow
 def test_lost_files_are_made_again(drop):
     team = drop(ILLUSTRATED)
     team.get(PAGE)
@@ -160,7 +157,6 @@ def test_lost_files_are_made_again(drop):
     assert first_picture(team) == image()
 
 
-@pytest.mark.slow
 def test_the_storage_need_not_be_a_folder(drop, settings):
     settings.STORAGES = settings.STORAGES | {"default": {"BACKEND": "django.core.files.storage.InMemoryStorage"}}
 
@@ -198,7 +194,6 @@ def test_a_conversion_is_ended_at_its_time_limit(drop, monkeypatch):
     assert status() == ("incomplete", f"{MD}: Its conversion took more than 0 s.")
 
 
-@pytest.mark.slow
 def test_without_pandoc_the_director_is_told_and_it_is_tried_again(drop, pandoc, monkeypatch):
     def offline():
         raise Unavailable("No network.")

@@ -12,11 +12,10 @@ from pypdf.generic import RectangleObject
 
 from contests.errors import PackageRefused
 from judging.models import Problem
+from tests.support.levels import first_in_gate
 from tests.support.reading import attributes, elements, texts, words
 from tests.support.site import pdf
 from tests.support.statements import MD, PAGE, SVG, TEX, image, status
-
-pytestmark = pytest.mark.slow
 
 KATTIS = r"""\problemname{Ferry}
 % spoiler one
@@ -84,7 +83,6 @@ def test_what_latex_loses_is_named_and_no_secret_file_is_read(drop, pandoc, tmp_
     assert not elements(page, ".text img")
 
 
-@pytest.mark.slow
 def test_latex_keeps_what_pandoc_alone_drops_without_a_message(drop, pandoc):
     text = r"""\noindent{a}\quad b \vspace*{1cm}{c} \begin{itemize}\item[d] e\end{itemize} \begin{center}\caption{f}\end{center}
     \newif\ifjury \ifjury spoiler \else g \fi \ifdefined\answers spoiler \fi \if0 spoiler \fi {\color{red} h}"""
@@ -96,7 +94,6 @@ def test_latex_keeps_what_pandoc_alone_drops_without_a_message(drop, pandoc):
     assert status() == ("readable", "")
 
 
-@pytest.mark.slow
 def test_a_reference_to_another_problem_is_shown_by_its_name_and_noted(drop, pandoc):
     text = r"\section{Rules}\label{rules} See problem~\ref{problem:elm} and part \ref{rules}. "
     text += r"$(x+y)\operatorname{mod}N + 2\operatorname{div}^2 x$"
@@ -108,8 +105,7 @@ def test_a_reference_to_another_problem_is_shown_by_its_name_and_noted(drop, pan
     assert "It refers to problem:elm" in status()[1]
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize(
+@first_in_gate(
     ("text", "cause"),
     [("spoiler \\begin{itemize}", "cannot be read"), (r"\input{problem.en}", "levels deep"), ("% spoiler", "no text")],
 )
@@ -122,8 +118,7 @@ def test_latex_that_makes_no_page_is_never_shown_as_source(drop, pandoc, text, c
     assert b"spoiler" not in page.content
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize(("text", "shown"), [("Whole.", "div"), (r"Half \oddity{of it}.", "iframe")])
+@first_in_gate(("text", "shown"), [("Whole.", "div"), (r"Half \oddity{of it}.", "iframe")])
 def test_the_packages_pdf_stands_in_for_an_incomplete_page(drop, pandoc, text, shown):
     page = drop({TEX: text, "problem.pdf": pdf("B")}).get(PAGE)
 
@@ -172,8 +167,7 @@ def test_html_keeps_formulas_and_embedded_pictures_and_nothing_that_acts(drop):
     assert re.search("far.png is on another site.*torn.png cannot be read", status()[1])
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16", "cp1252"])
+@first_in_gate("encoding", ["utf-8-sig", "utf-16", "cp1252"])
 def test_a_statement_is_read_as_editors_save_it(drop, encoding):
     page = drop({MD: "# Größe\r\n\r\nText\r\n".encode(encoding)}).get(PAGE)
 
@@ -241,7 +235,7 @@ def test_latex_conditions_know_what_was_defined_in_any_file(drop, pandoc):
     assert b"spoiler" not in page.content
 
 
-@pytest.mark.parametrize(
+@first_in_gate(
     ("text", "cause"),
     [
         (r"Text. \begin{itemize} \item a }", r"expecting \end{itemize}"),
@@ -255,7 +249,7 @@ def test_a_latex_error_names_its_place_and_cause(drop, pandoc, text, cause):
     assert "WARNING" not in status()[1]
 
 
-@pytest.mark.parametrize(("heading", "headings"), [("salt & *pepper*", []), ("Salz und Pfeffer", ["Salz und Pfeffer"])])
+@first_in_gate(("heading", "headings"), [("salt & *pepper*", []), ("Salz und Pfeffer", ["Salz und Pfeffer"])])
 def test_a_first_heading_does_not_repeat_the_title(drop, heading, headings):
     team = drop({MD: f"# {heading}\n\nText."})
     Problem.objects.update(title="Salt & Pepper")
@@ -263,7 +257,7 @@ def test_a_first_heading_does_not_repeat_the_title(drop, heading, headings):
     assert texts(team.get(PAGE), ".text h1") == headings
 
 
-@pytest.mark.parametrize(
+@first_in_gate(
     ("text", "formulas"),
     [
         ("<script>MathJax.Hub.Config({tex2jax: {inlineMath: [['$','$']]}})</script><p>Read $N$, for $5 or $6.</p>", 1),
@@ -284,7 +278,7 @@ def test_the_directive_of_a_server_page_is_not_shown(drop):
     assert texts(page, ".text") == ["Add."]
 
 
-@pytest.mark.parametrize(
+@first_in_gate(
     ("line", "is_whole"),
     [(r"\clearpage", True), ("    \\subtasks", True), (r"\subtasks", False)],
 )

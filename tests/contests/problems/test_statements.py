@@ -30,6 +30,7 @@ def add(cup: Cup):
     return one_more
 
 
+@pytest.mark.quick
 def test_texts_come_on_one_page_with_limits_and_samples_and_a_pdf_as_a_link(cup, add):
     add({"statement.pdf": pdf("Harbour")}, title="Harbour <cranes>")
     add({}, title="On paper")
@@ -43,7 +44,6 @@ def test_texts_come_on_one_page_with_limits_and_samples_and_a_pdf_as_a_link(cup,
     assert "The jury hands this problem out on paper." in words(page)
 
 
-@pytest.mark.slow
 def test_pdfs_come_as_one_with_a_bookmark_for_each_problem(cup, add):
     cup.new_version({"statement.pdf": pdf("A")})
     add({"statement.pdf": pdf("B"), "statement.en.md": b"As text, too"}, title="Überfahrt (Ж) \\")
@@ -56,7 +56,6 @@ def test_pdfs_come_as_one_with_a_bookmark_for_each_problem(cup, add):
     assert len(whole.pages) == 2
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("content", [b"", b"%PDF-1.7 and nothing", pdf("locked", password="secret"), pdf("torn")[:-200]])
 def test_a_pdf_that_cannot_be_read_says_so_on_its_page_and_the_others_come(cup, add, content):
     cup.new_version({"statement.pdf": content})
@@ -68,7 +67,6 @@ def test_a_pdf_that_cannot_be_read_says_so_on_its_page_and_the_others_come(cup, 
     assert "The PDF of problem A cannot be joined" in whole.pages[0].extract_text()
 
 
-@pytest.mark.slow
 def test_a_pdf_that_needs_too_much_memory_is_left_out_of_the_joined_one(cup, add, forking, monkeypatch):
     costly = pdf("costly")
     cup.new_version({"statement.pdf": costly})
@@ -85,6 +83,7 @@ def test_a_pdf_that_needs_too_much_memory_is_left_out_of_the_joined_one(cup, add
     assert ["cannot be joined" in page.extract_text() for page in whole.pages] == [True, False]
 
 
+@pytest.mark.quick
 def test_problems_of_a_later_part_are_not_among_them(cup, add):
     add({}, title="Harbour", into=RoundFactory(activity=cup.activity, title="Second", position=2, opens_at=cup.activity.closes_at))
 

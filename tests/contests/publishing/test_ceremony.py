@@ -2,15 +2,11 @@
 
 import json
 
-import pytest
-
 from contests.access import Role
 from contests.models import Activity, Participant
 from contests.submissions.rulings import disqualify, set_verdict
 from tests.support.ceremony import CEREMONY
 from tests.support.reading import elements, links, texts
-
-pytestmark = pytest.mark.slow
 
 
 def script_in(page):

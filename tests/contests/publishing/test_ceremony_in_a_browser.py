@@ -5,7 +5,7 @@ import pytest
 from contests.access import Role
 from tests.support.reading import texts
 
-pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
 
 
 def press(page, *keys):

@@ -28,6 +28,7 @@ def medals():
     return publishing.medals_of(Activity.objects.get())
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize(
     ("shares", "teams", "numbers"),
     [
@@ -44,7 +45,6 @@ def test_each_share_includes_the_better_medals_and_is_rounded_up(shares, teams, 
     assert medals_by_shares(shares, teams) == Medals(*numbers)
 
 
-@pytest.mark.slow
 def test_what_is_not_three_rising_shares_is_refused(cup, client):
     refusals = {
         "1/12, 1/4": "Give three shares",
@@ -59,7 +59,6 @@ def test_what_is_not_three_rising_shares_is_refused(cup, client):
     assert medals() == Medals(4, 4, 4)
 
 
-@pytest.mark.slow
 def test_numbers_are_never_stored_without_effect(cup, client):
     client.post(SETTINGS, FORM | {"medal_shares": IOI})
     assert "Empty this field" in words(client.post(SETTINGS, FORM | {"medal_shares": IOI, "gold_medals": 2}))
@@ -88,7 +87,7 @@ def olympiad(cup, monkeypatch):
     return f"/admin/contests/activity/{cup.activity.id}/publish/"
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_shares_are_published_as_numbers_with_their_cut_offs_shown(cup, olympiad, client, tmp_path):
     assert texts(client.get(olympiad), ".az-effects li")[-3:] == [
         "Gold, places 1 to 2 of 13: 3 teams, down to 80 points.",
@@ -106,7 +105,7 @@ def test_shares_are_published_as_numbers_with_their_cut_offs_shown(cup, olympiad
     assert checked(document, tmp_path).startswith("equal")
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_published_numbers_stay_until_the_number_of_teams_changes(cup, olympiad, client):
     client.post(olympiad, {"reason": "Over.", "gold": 3, "extra_bronze": 1})
     assert medals() == Medals(3, 2, 3, extra_bronze=1)
@@ -117,7 +116,7 @@ def test_published_numbers_stay_until_the_number_of_teams_changes(cup, olympiad,
     assert attributes(client.get(olympiad), "input[type=number]", "value") == ["1", "2", "3", "1"]
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_the_settings_show_the_cut_offs_only_to_those_who_see_all_results(olympiad, client, staff):
     assert texts(client.get(SETTINGS), "#cut-offs li")[0] == "Gold, places 1 to 2 of 13: 3 teams, down to 80 points."
     assert attributes(client.get(SETTINGS), "[name=medal_shares]", "value") == [IOI]

@@ -12,6 +12,7 @@ from contests.models import Activity, ContestOptions, Round
 from contests.pools.routing import assign
 from contests.schedule.prepare import ONLY_PART
 from tests import factories
+from tests.support.levels import first_in_gate
 from tests.support.operators import client
 from tests.support.reading import attributes, elements, texts, words
 from tests.support.site import package
@@ -40,6 +41,7 @@ def olympiad(cup, monkeypatch):
     return cup
 
 
+@pytest.mark.quick
 def test_the_scoreboard_has_contestants_and_the_total_of_each_day(olympiad):
     page = olympiad.browser(Role.PUBLIC).get("/contests/cup/scoreboard")
 
@@ -50,7 +52,6 @@ def test_the_scoreboard_has_contestants_and_the_total_of_each_day(olympiad):
     assert not elements(olympiad.browser(Role.TEAM).get("/contests/cup/scoreboard"), ".day-total")
 
 
-@pytest.mark.slow
 def test_the_final_results_and_the_table_have_days_and_medals(olympiad, client):
     Activity.objects.update(closes_at=database_now(), freeze_at=None, thaw_at=None)
     client.post(f"/admin/contests/activity/{olympiad.activity.id}/publish/", {"reason": "Over."})
@@ -63,7 +64,6 @@ def test_the_final_results_and_the_table_have_days_and_medals(olympiad, client):
     assert [(row["team"], row["Day 1: total"], row["medal"]) for row in table] == [("Otters", "100", "gold"), ("Ravens", "40", "silver")]
 
 
-@pytest.mark.slow
 def test_balloons_come_only_when_asked_for(olympiad, client):
     assert "Balloons" not in words(client.get(OVERVIEW))
     assert not elements(client.get(f"{OVERVIEW}balloons/"), ".az-deliveries")
@@ -74,7 +74,6 @@ def test_balloons_come_only_when_asked_for(olympiad, client):
     assert texts(client.get(f"{OVERVIEW}balloons/"), ".az-deliveries bdi") == ["Otters"]
 
 
-@pytest.mark.slow
 def test_a_verdict_has_its_colour_and_a_question_can_name_its_submission(olympiad, client):
     contestant = olympiad.browser(Role.TEAM)
     sent = olympiad.activity.submissions.get(team=olympiad.ravens)
@@ -89,7 +88,6 @@ def test_a_verdict_has_its_colour_and_a_question_can_name_its_submission(olympia
     assert f"Open {sent}" in words(client.get(f"{OVERVIEW}clarifications/"))
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("answer", "is_hidden"), [({"scoreboard": "hidden"}, True), ({"scoreboard": "live"}, False), ({}, False)])
 def test_a_new_olympiad_is_asked_about_its_scoreboard(client, answer, is_hidden):
     client.post("/admin/contests/activity/add/", {"title": "New", "kind": "olympiad", "opens_at": "2099-03-15T10:00", **answer})
@@ -97,8 +95,7 @@ def test_a_new_olympiad_is_asked_about_its_scoreboard(client, answer, is_hidden)
     assert Activity.objects.get().scoreboard_hidden is is_hidden
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize(("deadline", "overlaps"), [("", True), ("2099-03-16T11:00", True), ("2099-03-15T15:00", False)])
+@first_in_gate(("deadline", "overlaps"), [("", True), ("2099-03-16T11:00", True), ("2099-03-15T15:00", False)])
 def test_the_first_day_gets_its_deadline_with_the_second_and_an_overlap_is_named(client, deadline, overlaps):
     client.post("/admin/contests/activity/add/", {"title": "Cup", "kind": "olympiad", "opens_at": "2099-03-15T10:00", "length": "2 days"})
     address = f"/admin/contests/activity/{Activity.objects.get().id}/add-part/"

@@ -10,7 +10,7 @@ from contests.models import Publication
 from tests.support.browser import PHONE
 from tests.support.checker import publish
 
-pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
 DESKTOP = {"width": 1366, "height": 768}
 
 

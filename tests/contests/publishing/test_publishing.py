@@ -26,13 +26,14 @@ from tests import factories
 from tests.factories import OperatorFactory, OrganizationFactory, UserFactory, logged_in
 from tests.support.contests import API, operator_with, send
 from tests.support.ledger import damage
+from tests.support.levels import first_in_gate
 from tests.support.people import admin
 from tests.support.reading import words
 from tests.support.site import files_apart
 
 __all__ = ["admin", "files_apart"]
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
+pytestmark = pytest.mark.django_db(transaction=True)
 LONG_AGO, HOUR = datetime(2026, 1, 1, tzinfo=UTC), timedelta(hours=1)
 RIGHT = Report(verdict="Accepted", score=1.0, max_score=1.0)
 
@@ -191,7 +192,7 @@ def test_an_exclusion_supersedes_it_until_it_counts_again(contest, judged):
     assert (excluded, publishing.superseded(made)) == ("superseded by changes since", "")
 
 
-@pytest.mark.parametrize(
+@first_in_gate(
     "change",
     [
         lambda contest: Activity.objects.update(penalty_minutes=5),
@@ -238,6 +239,7 @@ def test_participants_read_it_byte_for_byte_and_nobody_else_does(contest, studen
     assert student.get(f"{API}/activities/nothing/publications").status_code == 404
 
 
+@pytest.mark.exhaustive
 def test_an_operator_publishes_in_the_admin_and_downloads_it(contest, admin, judged):
     dialog = words(admin.get(f"/admin/contests/activity/{contest.activity.id}/publish/"))
     post(admin, contest)

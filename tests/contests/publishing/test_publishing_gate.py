@@ -19,6 +19,7 @@ from judging.queue.process_outcome import process
 from judging.rejudging import Wanted
 from tests import factories
 from tests.support.contests import send
+from tests.support.levels import first_in_gate
 from tests.support.meeting import in_threads
 from tests.support.queue import token_of
 from tests.support.site import files_apart
@@ -26,7 +27,7 @@ from tests.support.verb_scenes import OUTPUT
 
 __all__ = ["files_apart"]
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
+pytestmark = pytest.mark.django_db(transaction=True)
 RIGHT = Report(verdict="Accepted", score=1.0, max_score=1.0)
 WRONG = Report(verdict="Wrong answer", score=0.0, max_score=1.0)
 BROKEN = Report(infrastructure_failure=True, failure_reason="no disk")
@@ -65,7 +66,7 @@ def pruned(contest, clock):
     return queue.prune(before=clock.now(), lanes=[contest.assignment.lane_id])
 
 
-@pytest.mark.parametrize("aside", [False, True], ids=["counts as it comes", "kept aside"])
+@first_in_gate("aside", [False, True], ids=["counts as it comes", "kept aside"])
 def test_nothing_is_published_while_a_rejudging_is_half_opened_unless_it_is_kept_aside(contest, student, box, aside):
     sent = [UUID(send(student, contest)["id"]) for _ in range(2)]
     judge(box)
@@ -128,9 +129,7 @@ def test_an_attempt_cancelled_after_the_audit_uncovers_an_older_verdict_that_mus
     assert rows(publish(contest))[0]["verdict"] == "Accepted"
 
 
-@pytest.mark.parametrize(
-    "ended", ["accepted", "voided", "given up with a result", "given up without", "given up after a verdict", "cancelled"]
-)
+@first_in_gate("ended", ["accepted", "voided", "given up with a result", "given up without", "given up after a verdict", "cancelled"])
 def test_the_removal_of_old_jobs_alters_nothing_that_was_published(contest, student, box, clock, ended):
     Problem.objects.update(max_deliveries=1)
     sent = UUID(send(student, contest)["id"])

@@ -23,8 +23,6 @@ from tests.support.checker import checked, forged, publish
 from tests.support.operators import client
 from tests.support.reading import texts, words
 
-pytestmark = pytest.mark.slow
-
 __all__ = ["client"]
 
 DESK = "/admin/contest/cup/"
@@ -82,6 +80,7 @@ def test_the_list_of_submissions_says_what_does_not_count_and_why(cup, client):
     ]
 
 
+@pytest.mark.exhaustive
 def test_awards_are_published_and_results_are_final_once_nothing_is_open(cup, client, tmp_path, monkeypatch):
     monkeypatch.setattr("contests.submissions.submit.LONGEST_UPLOAD", timedelta())
     cup.at("running")
@@ -128,6 +127,7 @@ def test_the_settings_give_the_numbers_of_medals_before_anything_is_published(cu
     assert publishing.medals_of(Activity.objects.get()) == Medals(1, 0, 4)
 
 
+@pytest.mark.exhaustive
 def test_the_checker_accepts_only_the_judging_that_counted(cup, tmp_path):
     cup.at("running")
     sent = cup.judged(cup.ravens, "Accepted")

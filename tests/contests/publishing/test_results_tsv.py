@@ -2,12 +2,15 @@
 
 import json
 
+import pytest
+
 from config.shared.database import database_now
 from contests.models import Publication
 from contests.publishing.admin.exports import results_tsv
 from tests.factories import ActivityFactory
 
 
+@pytest.mark.quick
 def test_teams_that_share_a_rank_stand_in_alphabetical_order_and_guests_are_left_out(db):
     teams = [("Gulls", None, 3), ("Owls", 1, 2), ("Foxes", 2, 1), ("Écureuils", 3, 1), ("Terns", 4, 0), ("bats", 4, 0)]
     awards = [("gold-medal", "", ["Owls"]), ("highest-honors", "", ["Owls"]), ("honorable-mention", "", ["Terns", "bats"])]

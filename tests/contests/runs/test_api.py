@@ -12,7 +12,6 @@ from tests.factories import UserFactory
 from tests.support.runs import ADD
 from tests.support.tokens import post, program_of
 
-pytestmark = pytest.mark.slow
 RUNS = "activities/school/runs"
 
 

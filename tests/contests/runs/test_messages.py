@@ -6,6 +6,8 @@ import pytest
 
 from contests.runs.site.line_links import with_line_links
 
+pytestmark = pytest.mark.quick
+
 
 @pytest.mark.parametrize(
     ("name", "message", "lines"),

@@ -8,7 +8,7 @@ from runners.agent.running import judges
 from tests.support.reading import attributes, texts, words
 from tests.support.runs import ADD, SECRET, SUM
 
-pytestmark = [pytest.mark.slow, pytest.mark.box]
+pytestmark = [pytest.mark.box, pytest.mark.exhaustive]
 
 ECHO = "import sys\nsys.stdout.write(repr(sys.stdin.read()))\n"
 STANDARD = {

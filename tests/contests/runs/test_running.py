@@ -57,6 +57,7 @@ def has_no_job(runner):
     return runner.post("runner/jobs/claim", {}).status_code == 204
 
 
+@pytest.mark.quick
 def test_a_run_uses_no_try_and_waits_behind_every_submission(lesson):
     Activity.objects.update(submissions_per_minute=1)
     lesson.contest.rounds.get().assignments.update(submission_limit=1)
@@ -78,6 +79,7 @@ def test_a_run_uses_no_try_and_waits_behind_every_submission(lesson):
     assert_sound()
 
 
+@pytest.mark.quick
 def test_runs_wait_behind_the_submissions_of_a_contest_with_a_low_priority(lesson):
     Lane.objects.update(priority=Priority.PRACTICE)
     lesson.start()
@@ -86,7 +88,6 @@ def test_runs_wait_behind_the_submissions_of_a_contest_with_a_low_priority(lesso
     assert lesson.runner.claim()["problemType"] == icpc.TYPE
 
 
-@pytest.mark.slow
 def test_only_its_team_reads_a_run(lesson):
     address = lesson.start("print('my own idea')", own="my own input")
     job = lesson.finish("my own output")
@@ -112,7 +113,7 @@ def test_only_its_team_reads_a_run(lesson):
         queue.rejudge(run.id, by="user:1", reason="Once more.")
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_results_the_api_and_the_proof_know_no_run(lesson, tmp_path):
     submit(lesson.browser)
     lesson.runner.about(lesson.runner.claim(), "report", verdict="Accepted", score=1, maxScore=1)
@@ -131,6 +132,7 @@ def test_results_the_api_and_the_proof_know_no_run(lesson, tmp_path):
     assert len(Tool.with_key(lesson.contest).get("submissions")) == 1
 
 
+@pytest.mark.quick
 def test_the_buttons_need_a_connected_runner_that_can_run(lesson):
     older = connected(types=(icpc.TYPE,))
     assert buttons(lesson) == ["Run on the samples", "Run on your input"]
@@ -143,6 +145,7 @@ def test_the_buttons_need_a_connected_runner_that_can_run(lesson):
     assert_refused(lesson.post(by=logged_in(lesson.bob.user)), "cannot be run at the moment")
 
 
+@pytest.mark.quick
 def test_a_language_that_only_an_older_runner_has_is_refused_at_once(lesson):
     connected(types=(icpc.TYPE,))
     Runner.objects.filter(id=lesson.runner.box.id).update(languages=["c"], missing_languages=["python3"])
@@ -150,7 +153,6 @@ def test_a_language_that_only_an_older_runner_has_is_refused_at_once(lesson):
     assert_refused(lesson.post(), "cannot be run at the moment")
 
 
-@pytest.mark.slow
 def test_runs_follow_the_option_the_times_and_the_team(lesson):
     def assert_closed():
         assert buttons(lesson) == []
@@ -180,7 +182,6 @@ def test_runs_follow_the_option_the_times_and_the_team(lesson):
     assert not Run.objects.exists()
 
 
-@pytest.mark.slow
 def test_interactive_problems_have_no_runs_and_one_without_samples_takes_own_input(lesson):
     lesson.add(SUM | {"problem.yaml": SUM["problem.yaml"] + "type: interactive\n", "output_validator/talk.py": "exit(42)\n"}, "B")
     lesson.add({name: text for name, text in SUM.items() if "sample" not in name}, "C")
@@ -191,7 +192,6 @@ def test_interactive_problems_have_no_runs_and_one_without_samples_takes_own_inp
     assert_refused(lesson.post(problem="C"), "no sample")
 
 
-@pytest.mark.slow
 def test_limits_of_size_and_rate_are_named(lesson, monkeypatch):
     monkeypatch.setattr(LIMITS, "runs_per_minute", 2)
     monkeypatch.setattr(LIMITS, "runs_per_day", 3)
@@ -218,7 +218,6 @@ def test_limits_of_size_and_rate_are_named(lesson, monkeypatch):
     lesson.start(by=logged_in(lesson.bob.user))
 
 
-@pytest.mark.slow
 def test_without_scripts_the_page_waits_and_gives_back_what_was_typed(lesson):
     address = lesson.start("print('<b>')", own="\n5 6", headers={})
     assert address in lesson.browser.get(address)["Refresh"]
@@ -233,7 +232,6 @@ def test_without_scripts_the_page_waits_and_gives_back_what_was_typed(lesson):
     assert_refused(refused, "Choose the language.")
 
 
-@pytest.mark.slow
 def test_runs_follow_retags_versions_and_limits(lesson):
     first = lesson.problem.problem.versions.get()
     hall = connected(tags=("hall",))
@@ -257,7 +255,6 @@ def test_runs_follow_retags_versions_and_limits(lesson):
     assert_sound()
 
 
-@pytest.mark.slow
 def test_a_run_that_waits_too_long_or_in_a_paused_queue_is_cancelled(lesson, monkeypatch):
     address = lesson.start()
     queue.sweep()
@@ -278,7 +275,6 @@ def test_a_run_that_waits_too_long_or_in_a_paused_queue_is_cancelled(lesson, mon
     assert_sound()
 
 
-@pytest.mark.slow
 def test_whatever_a_runner_reports_the_page_shows_only_public_samples(lesson):
     odd_tests = [
         None,
@@ -296,7 +292,7 @@ def test_whatever_a_runner_reports_the_page_shows_only_public_samples(lesson):
     assert "not your program's fault" in words(lesson.read(address))
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_erasing_and_resetting_withdraw_runs_and_their_output(lesson):
     lesson.start()
     lesson.finish()
@@ -317,7 +313,7 @@ def test_erasing_and_resetting_withdraw_runs_and_their_output(lesson):
     assert_sound()
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_pruning_removes_old_output_and_runs_keep_no_problem_or_contest_alive(lesson, monkeypatch):
     address = lesson.start()
     lesson.finish()
@@ -341,6 +337,7 @@ def test_pruning_removes_old_output_and_runs_keep_no_problem_or_contest_alive(le
     assert_sound()
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize(("field", "limit"), [("input", "An input can have 64 kB."), ("code", "A program for a run can have 256 kB.")])
 def test_a_text_that_is_too_large_to_be_read_is_refused_with_its_limit(lesson, field, limit):
     texts = {"code": "print()", "input": "1"} | {field: "1" * 3_000_000}

@@ -16,6 +16,8 @@ from contests.schedule.plan import Consent, parts_outside, plan_change
 from contests.schedule.values import PartTimes, PlacedProblem, Schedule, SentSubmission
 from judging.errors import Refusal
 
+pytestmark = pytest.mark.quick
+
 MINUTE, HOUR = timedelta(minutes=1), timedelta(hours=1)
 START = datetime(2030, 3, 1, 9, tzinfo=UTC)
 TEAM = uuid4()

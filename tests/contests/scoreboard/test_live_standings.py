@@ -23,8 +23,6 @@ from tests.factories import ActivityFactory
 from tests.support.changing_contest import ChangingContest
 from tests.support.ledger import damage
 
-pytestmark = pytest.mark.slow
-
 
 def whole_contest(activity):
     """Return the arguments of the pure function, read without the scoreboard's own queries."""
@@ -78,7 +76,8 @@ def check(activity, whole, *, now, frozen, group):
     assert board.has_results == any(row.solved or row.score for row in rows)
 
 
-@pytest.mark.parametrize("seed", [0, *(pytest.param(seed, marks=pytest.mark.slow) for seed in range(1, 5))])
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("seed", [0, *(pytest.param(seed, marks=pytest.mark.exhaustive) for seed in range(1, 5))])
 def test_after_any_changes_every_process_has_the_ranking_of_the_pure_function(transactional_db, monkeypatch, seed):
     random = Random(seed)
     contest, memories = ChangingContest(random, list(Scoring)[seed % len(Scoring)]), [{}, {}]

@@ -15,9 +15,10 @@ from judging.queue import Report
 from tests import factories
 from tests.factories import ActivityFactory, ParticipantFactory, RoundFactory, UserFactory
 from tests.support.ledger import damage
+from tests.support.levels import first_in_gate
 from tests.support.reading import elements, links, texts, words
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
+pytestmark = pytest.mark.django_db(transaction=True)
 
 
 @pytest.fixture
@@ -75,7 +76,7 @@ def test_before_the_first_solve_there_are_teams_and_no_places(contest, problem, 
     assert texts(after, "td.rank") == ["1"]
 
 
-@pytest.mark.parametrize(("problems", "columns", "said"), [(11, 2, "1 to 60 of 61"), (12, 1, "1 to 30 of 61")])
+@first_in_gate(("problems", "columns", "said"), [(11, 2, "1 to 60 of 61"), (12, 1, "1 to 30 of 61")])
 def test_a_hall_shows_two_columns_of_thirty_teams_or_one_where_names_need_the_room(contest, problem, problems, columns, said):
     for letter in "BCDEFGHIJKL"[: problems - 1]:
         assign(problem.round, problem.problem, slug=letter)

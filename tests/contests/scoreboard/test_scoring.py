@@ -12,6 +12,7 @@ from contests.scoreboard.submissions import points_of
 from contests.standings.compute import Scoring
 from judging.queue import exclude
 from tests.support.ledger import damage
+from tests.support.levels import first_in_gate
 from tests.support.reading import elements, links, texts, words
 
 
@@ -29,6 +30,7 @@ def test_subtasks_count_with_their_best_result(cup, scoring, score):
     assert row.score == score
 
 
+@pytest.mark.quick
 def test_late_submissions_that_count_again_keep_their_order(cup):
     cup.at("running")
     cup.judged(cup.ravens, "Wrong answer")
@@ -41,6 +43,7 @@ def test_late_submissions_that_count_again_keep_their_order(cup):
     assert [cell.judged for cell in row.cells.values()] == [2]
 
 
+@pytest.mark.quick
 def test_where_points_decide_a_team_reads_its_points_and_a_full_solution_counts_as_solved(cup):
     cup.at("running")
     Activity.objects.update(scoring=Scoring.BEST)
@@ -77,8 +80,7 @@ def test_a_pass_fail_problem_is_worth_the_points_of_its_dialog(cup, scoring):
 ICPC_RULES = ["solved more problems", "then the earlier last solved problem"]
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize(
+@first_in_gate(
     ("chosen", "said", "not_said"),
     [
         ({}, [*ICPC_RULES, "Penalty: 20 minutes for each wrong try", "Compilation errors cost nothing"], ["points"]),
@@ -106,6 +108,7 @@ def test_the_scoreboard_tells_how_places_are_decided_and_the_teams_page_leads_th
     assert "/contests/cup/scoreboard#rules" in links(cup.browser(Role.TEAM).get("/contests/cup"))
 
 
+@pytest.mark.quick
 def test_in_the_freeze_a_team_reads_its_own_results_everywhere_and_what_the_others_see(cup):
     cup.at("frozen")
     cup.judged(cup.ravens, "Accepted")
@@ -122,6 +125,7 @@ def test_in_the_freeze_a_team_reads_its_own_results_everywhere_and_what_the_othe
     assert "The others" not in words(cup.browser(Role.PUBLIC).get("/contests/cup/scoreboard"))
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize("told", ["", "[]", "{}", '{"groupScores": "many"}', '{"groupScores": [1, true]}', '{"groupScores": [1e999]}'])
 def test_what_a_runner_tells_in_another_form_gives_no_subtasks(told):
     assert points_of(told) == ()
@@ -137,6 +141,7 @@ def test_the_jury_adds_minutes_only_where_time_decides(cup, scoring):
     assert bool(elements(page, "[name=penalty_minutes]")) == (scoring in {Scoring.ICPC, Scoring.POINTS_AND_TIME})
 
 
+@pytest.mark.quick
 def test_a_result_that_the_jury_excludes_leaves_the_board_at_once(cup):
     cup.at("running")
     sent = cup.judged(cup.otters, "Accepted")

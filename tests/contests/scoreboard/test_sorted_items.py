@@ -9,6 +9,7 @@ from contests.scoreboard import sorted_items
 from contests.scoreboard.sorted_items import SortedItems
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize("seed", range(5))
 def test_every_copy_equals_a_sorted_list(monkeypatch, seed):
     monkeypatch.setattr(sorted_items, "CHUNK", 2)

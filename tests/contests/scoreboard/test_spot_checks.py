@@ -18,8 +18,6 @@ from tests.factories import ParticipantFactory
 from tests.support.changing_contest import ChangingContest
 from tests.support.ledger import damage
 
-pytestmark = pytest.mark.slow
-
 
 class Timer:
     now = 0.0
@@ -141,6 +139,7 @@ def test_a_verdict_that_arrives_during_the_comparison_is_no_fault(watched, timer
     assert repairs(logged) == []
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("seed", range(4))
 def test_recorded_changes_never_need_a_repair(transactional_db, monkeypatch, logged, seed):
     seconds = count(step=spot_check.ROUND_SECONDS)

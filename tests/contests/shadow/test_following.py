@@ -23,6 +23,8 @@ from tests.support.live_server import PROJECT, Server
 from tests.support.patience import until
 from tests.support.reading import texts, words
 
+pytestmark = pytest.mark.quick
+
 
 @pytest.fixture
 def primary(cup, tmp_path):
@@ -45,8 +47,7 @@ def running(arguments, data):
             process.kill()
 
 
-@pytest.mark.server
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_one_assize_shadows_another_and_lists_only_the_planted_difference(primary, cup, second, jury, *, tmp_path, monkeypatch):
     monkeypatch.setenv("ASSIZE_PRIMARY_PASSWORD", key := create_key(cup.activity, name="shadow", role="analyst"))
     command = ["shadow", "second", f"http://127.0.0.1:{primary.port}/api/ccs/contests/cup", "--user", "shadow"]

@@ -14,8 +14,6 @@ from contests.shadow.live import LivePrimary
 from tests.support.caps import MB, capped
 from tests.support.zip_files import zeros, zip_file
 
-pytestmark = pytest.mark.slow
-
 ADDRESS = "http://primary.test/api/contests/final"
 OVER = json.dumps({"type": "state", "data": {"end_of_updates": "2020-03-01T16:00:00Z"}}).encode() + b"\n"
 

@@ -16,7 +16,7 @@ from tests.support.dropping import archive, under
 from tests.support.reading import attributes, texts, words
 from tests.support.site import Cup
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.exhaustive
 
 PAGE = "/admin/contest/second/shadow/"
 SETUP = [
@@ -113,6 +113,7 @@ def test_a_scoreboard_that_is_older_than_the_feed_is_no_difference(follow, cup, 
     assert texts(jury.get(PAGE), "#ranks td")[3::4] == ["scoring", "scoring"]
 
 
+@pytest.mark.gate
 def test_a_package_without_a_feed_can_have_yaml_and_odd_names(follow, second):
     contest = "id: final\nstart_time: 2020-03-01T10:00:00+01:00\nduration: 5:00:00\npenalty_time: 7\n"
     yaml = {"contest.yaml": contest, "problems.yaml": "- {id: zebra, label: A}"}
@@ -127,6 +128,7 @@ def test_a_package_without_a_feed_can_have_yaml_and_odd_names(follow, second):
     assert "1 of 2 submissions taken" in output
 
 
+@pytest.mark.gate
 def test_teams_that_domjudge_ranks_apart_are_guests(follow, second):
     orders = {"system": {"sortorder": 0, "hidden": True}, "students": {"sortorder": 1}, "firms": {"sortorder": 2}, "north": {}}
     groups = [("groups", {"id": key, "name": key, **more}) for key, more in orders.items()]
@@ -137,6 +139,7 @@ def test_teams_that_domjudge_ranks_apart_are_guests(follow, second):
     assert dict(second.participants.values_list("name", "ranked")) == {"system": False, "students": True, "firms": False, "north": True}
 
 
+@pytest.mark.gate
 def test_a_replaced_problem_that_stays_in_the_feed_does_not_take_the_letter(follow):
     output = follow(feed([*SETUP, ("problems", {"id": "old-zebra", "label": "A"}), sent("a")]))
 
@@ -214,6 +217,7 @@ def test_the_primary_does_not_bring_an_erased_team_back(follow, second, jury):
     assert "Owls" not in words(jury.get(PAGE)) + str(list(ShadowObject.objects.values()))
 
 
+@pytest.mark.gate
 def test_points_are_compared_as_they_count_and_written_in_full(follow, second, cup, jury):
     contest = ("contest", SETUP[0][1] | {"scoreboard_type": "score"})
     events = [contest, *SETUP[1:], sent("a"), judged("a", "AC", score=1234567), sent("b", "2"), judged("b", "WA", score=5)]

@@ -3,7 +3,6 @@
 import io
 import json
 
-import pytest
 from django.core.management import call_command
 
 from config.shared.limit import Limit
@@ -23,7 +22,6 @@ EVENTS = [
 ]
 
 
-@pytest.mark.slow
 def test_a_shadow_s_organizer_gets_the_new_accounts_and_no_hold_on_others(second, tmp_path):
     host, other = OrganizationFactory(), OrganizationFactory()
     Activity.objects.filter(id=second.id).update(organization=host)

@@ -20,8 +20,6 @@ from tests.factories import OperatorFactory, ParticipantFactory, StaffFactory, l
 from tests.support.reading import attributes, texts, words
 from tests.support.tasks import run_tasks
 
-pytestmark = pytest.mark.slow
-
 REPORT = "/admin/contest/cup/similar/"
 
 

@@ -19,6 +19,8 @@ from contests.similarity.tokens import tokens_of
 from tests.contests.similarity.programs import DISGUISED, HONEST, ORIGINAL, statements
 from tests.support.own_site import NO_ENV_FILE
 
+pytestmark = pytest.mark.quick
+
 
 def similar(folder, files, *arguments):
     for name, content in files.items():
@@ -125,8 +127,7 @@ def test_a_mistake_is_explained(tmp_path, arguments, message):
         similar(tmp_path, {}, *arguments)
 
 
-@pytest.mark.server
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_the_command_needs_no_site(tmp_path):
     similar(tmp_path / "programs", {"sum/a.py": ORIGINAL, "sum/b.py": ORIGINAL})
     command = [sys.executable, "-m", "config", "similar", tmp_path / "programs"]

@@ -22,12 +22,11 @@ from tests.support.checker import publish
 from tests.support.contest_api import Tool
 from tests.support.doors import first_events, jury_addresses, peoples_addresses, site_addresses
 from tests.support.ledger import damage
+from tests.support.levels import first_in_gate
 from tests.support.reading import texts, words
-from tests.support.routes import jury_routes
+from tests.support.routes import jury_routes, walk
 from tests.support.site import PHASES, judged_with
 from tests.support.tokens import program_of
-
-pytestmark = pytest.mark.slow
 
 PROBLEM_DOORS = [
     "",
@@ -42,7 +41,7 @@ PROBLEM_DOORS = [
     "/clarifications",
 ]
 RESULT_DOORS = ["/scoreboard", "/hall", "/problems", "/problems/A", "", "/submissions", "/statements", "/clarifications"]
-TEAM_FIRST = [role if role is Role.TEAM else pytest.param(role, marks=pytest.mark.slow) for role in (*Role, "balloons")]
+TEAM_FIRST = sorted(Role, key=lambda role: role is not Role.TEAM)
 OF_THE_MOMENT = re.compile(r'<form.*?</form>|<p class="clock".*?</p>|<rect class="played"[^>]*>', re.DOTALL)
 """Matches what differs when a page is read twice: tokens and the time."""
 
@@ -59,7 +58,7 @@ def fetched(client, doors) -> dict[str, tuple[int, str]]:
     return {door: (answer.status_code, answer.getvalue().decode(errors="replace")) for door, answer in answers.items()}
 
 
-@pytest.mark.parametrize("role", [*Role, "balloons"])
+@first_in_gate("role", [*TEAM_FIRST, "balloons"])
 def test_problems_are_shown_to_whom_and_when_the_rule_says(cup, role):
     client, role = browser_of(cup, role)
 
@@ -89,7 +88,7 @@ def assert_shown_as_allowed(cup, client, role):
     assert role is not Role.PUBLIC or not client.cookies, "a page that sets a cookie cannot be shared with other readers"
 
 
-@pytest.mark.parametrize("role", TEAM_FIRST)
+@first_in_gate("role", [*TEAM_FIRST, "balloons"])
 def test_a_personal_window_tells_nothing_to_those_who_have_not_started(cup, role):
     cup.at("running")
     cup.use_windows(60, started=(cup.otters,))
@@ -111,8 +110,8 @@ def test_a_personal_window_tells_nothing_to_those_who_have_not_started(cup, role
         assert client.get("/contests/cup/problems/A").status_code == (200 if reads else 404), phase
 
 
-@pytest.mark.parametrize("role", [Role.PUBLIC, Role.TEAM, "balloons"])
-@pytest.mark.parametrize("closed", ["contest", "part", "window"])
+@first_in_gate("role", [Role.PUBLIC, Role.TEAM, "balloons"])
+@first_in_gate("closed", ["contest", "part", "window"])
 def test_no_address_names_a_problem_that_has_not_opened(cup, role, closed):
     cup.at("running")
     if closed == "window":
@@ -128,7 +127,7 @@ def test_no_address_names_a_problem_that_has_not_opened(cup, role, closed):
     client, role = browser_of(cup, role)
 
     addresses = [*site_addresses(sent), *jury_addresses(sent)]
-    told = {address for address in addresses if b"Zebra" in client.get(address, headers=login).getvalue()}
+    told = {address for address, _, body in walk(client, addresses, headers=login) if b"Zebra" in body}
     told |= {stream for stream, text in first_events(client).items() if "Zebra" in text}
 
     assert bool(told) is (role is Role.HELPER and closed == "window"), told
@@ -140,7 +139,7 @@ def statuses_and_answers(client, addresses) -> dict[str, tuple[int, str]]:
     return {address: (answer.status_code, re.sub(r'"since":"[^"]*"', "", answer.text)) for address, answer in answers.items()}
 
 
-@pytest.mark.parametrize("role", [Role.TEAM, Role.JURY, Role.HELPER, "stranger"])
+@first_in_gate("role", [Role.TEAM, Role.JURY, Role.HELPER, "stranger"])
 def test_a_token_gets_from_every_address_at_most_what_its_account_gets(cup, role):
     cup.at("running")
     sent = cup.judged(cup.ravens, "Accepted")
@@ -184,7 +183,7 @@ def test_a_token_opens_no_page(cup):
     script = program_of(UserFactory(superuser=True))
     pages = [address for address in [*site_addresses(sent), *jury_addresses(sent)] if not address.startswith("/api/")]
 
-    opened = {page for page in pages if script.get(page).status_code == 200}
+    opened = {page for page, answer, _ in walk(script, pages) if answer.status_code == 200}
 
     assert opened == {page for page in opened if Client().get(page).status_code == 200}
 
@@ -200,9 +199,9 @@ def test_the_head_of_a_page_alone_tells_no_more_than_the_page(cup, phase):
         assert (head.status_code, head.content) == (page.status_code, b""), door
 
 
-@pytest.mark.parametrize("hidden", [False, True])
-@pytest.mark.parametrize("phase", ["frozen", "ended, still frozen", "results shown"])
-@pytest.mark.parametrize("role", [*Role, "balloons"])
+@first_in_gate("hidden", [False, True])
+@first_in_gate("phase", ["frozen", "ended, still frozen", "results shown"])
+@first_in_gate("role", [*TEAM_FIRST, "balloons"])
 def test_a_result_changes_no_page_of_who_may_not_know_it(cup, role, phase, hidden):
     cup.at("running")
     cup.judged(cup.ravens, "Accepted")
@@ -244,7 +243,7 @@ def test_an_operator_sees_the_scoreboard_that_the_public_sees(cup, phase, hidden
     assert shown == scoreboards(operator)
 
 
-@pytest.mark.parametrize("phase", PHASES)
+@first_in_gate("phase", sorted(PHASES, key=lambda phase: phase != "frozen"))
 def test_no_operators_page_tells_the_balloons_role_a_result_of_the_freeze(cup, phase):
     cup.at("running")
     cup.judged(cup.otters, "Accepted")
@@ -282,7 +281,7 @@ def data_of(no: int, given: str, output: str) -> dict:
     return {"no": no, "name": f"secret/{no}"} | {name: {"text": text, "size": len(text)} for name, text in texts.items()}
 
 
-@pytest.mark.parametrize("role", list(Role))
+@first_in_gate("role", TEAM_FIRST)
 def test_only_the_team_reads_on_the_site_what_its_program_wrote_and_only_for_samples(cup, role):
     cup.at("running")
     tests = [data_of(1, "3\n1 2 3\n", "seven"), data_of(2, "3\n1 2 4\n", "thirteen")]
@@ -305,7 +304,7 @@ def test_only_the_team_reads_on_the_site_what_its_program_wrote_and_only_for_sam
         assert not [text for text in ("thirteen", "exit code 2", "1 2 4", "the jury&#x27;s answer", "secret/") if text in page]
 
 
-@pytest.mark.parametrize("role", list(Role))
+@first_in_gate("role", TEAM_FIRST)
 def test_published_results_are_read_by_whom_and_when_the_rule_says(cup, role):
     client = cup.browser(role)
 
@@ -371,7 +370,7 @@ def learned(client, doors, sent) -> set[str]:
     return {fact for fact, text in FACTS.items() if text in pages} | ({"score"} if '"score":37.5' in documents else set())
 
 
-@pytest.mark.parametrize("role", TEAM_FIRST)
+@first_in_gate("role", [*TEAM_FIRST, "balloons"])
 def test_a_judgement_tells_as_much_as_the_level_of_feedback_allows(cup, role):
     sent, (client, role) = half_solved(cup), browser_of(cup, role)
 

@@ -30,12 +30,13 @@ from tests.support.colleagues import accepting, invite
 from tests.support.contest_api import Tool
 from tests.support.doors import first_events, jury_addresses, site_addresses, unpacked
 from tests.support.ledger import damage
+from tests.support.levels import first_in_gate
+from tests.support.routes import walk
 from tests.support.runs import connected
 from tests.support.site import Cup, judged_with
 from tests.support.tasks import run_tasks
 from tests.support.writing import Form
 
-pytestmark = pytest.mark.slow
 PROBLEMS = "/admin/contest/cup/problems"
 PLANTED = {
     "run's program": "aardvark",
@@ -90,10 +91,11 @@ def read(client: Client, addresses: list[str], login: dict | None = None) -> dic
     """Return the status and the text behind each address, and what the streams tell. `login` is for the Contest API."""
     live.forget()
     texts = first_events(client)
-    for address in addresses:
-        answer = client.get(address, headers=login if address.startswith("/api/ccs/") else None)
+    of_api = [address for address in addresses if address.startswith("/api/ccs/")]
+    pages = [address for address in addresses if address not in of_api]
+    for address, answer, body in (*walk(client, pages), *walk(client, of_api, headers=login)):
         assert answer.status_code < 500, address
-        texts[address] = f"{answer.status_code} {unpacked(answer.getvalue())}"
+        texts[address] = f"{answer.status_code} {unpacked(body)}"
     return texts
 
 
@@ -234,7 +236,7 @@ def set_result(verdict: str, score: float, props: dict) -> None:
     damage("UPDATE judging_result SET verdict = %s, score = %s, max_score = NULL, props = %s", verdict, score, json.dumps(props))
 
 
-@pytest.mark.parametrize(("scoring", "is_read"), [(Scoring.ICPC, True), (Scoring.BEST, False)])
+@first_in_gate(("scoring", "is_read"), [(Scoring.ICPC, True), (Scoring.BEST, False)])
 def test_an_exams_result_changes_no_door_until_the_end(cup, clock, scoring, is_read):
     """Where the server cannot read a package, only the runners' reports tell what its problem is worth."""
     now = database_now()

@@ -10,9 +10,9 @@ from contests.models import ContestSubmission
 from contests.problems import packages
 from judging.models import SubmissionFile
 from tests.support.dropping import archive, problem
+from tests.support.levels import first_in_gate
 from tests.support.reading import attributes, texts, words
 
-pytestmark = pytest.mark.slow
 OUTPUT_ONLY = {"config.yml": "type: output-only@1\ngroups: [{group: 1, points: 100}]", "tests/1a.in": "1", "tests/1a.out": "1"}
 SUBMIT_ANSWER = problem("Tiles") | {"problem.yaml": "problem_format_version: 2025-09\nname: Tiles\ntype: [pass-fail, submit-answer]"}
 ANSWERS = archive({"1a.out": "1"})
@@ -29,7 +29,7 @@ def send(team, name, content, **more):
     return team.post("/contests/cup/submit", {"key": name, "problem": "B", "file": SimpleUploadedFile(name, content), **more})
 
 
-@pytest.mark.parametrize("files", [OUTPUT_ONLY, SUBMIT_ANSWER], ids=["output-only", "submit-answer"])
+@first_in_gate("files", [OUTPUT_ONLY, SUBMIT_ANSWER], ids=["output-only", "submit-answer"])
 def test_the_form_offers_and_takes_a_zip_of_answers(cup, files):
     team = team_with(cup, files)
 

@@ -3,11 +3,12 @@
 import re
 import sys
 from pathlib import Path
+from urllib.parse import urlencode
 
 import pytest
-from django.urls import get_resolver
 
 from contests.access import Role
+from tests.support.routes import filled, routes_below, walk
 
 READS = re.compile(r"\b(GET|query_params)\b")
 METHODS = {"GET", "HEAD", "POST"}
@@ -17,41 +18,34 @@ ENOUGH = 100
 PAGES = ("contests/", "admin/contest/", "login", "api/v1/activities")
 
 
-def pages(resolver, before=""):
+def pages():
     """Yield the route of each page of a contest, with the words that stand where its module reads a query."""
-    for pattern in resolver.url_patterns:
-        route = before + str(pattern.pattern)
-        if hasattr(pattern, "url_patterns"):
-            yield from pages(pattern, route)
-        elif route.startswith(PAGES):
+    for route, pattern in routes_below("").items():
+        if route.startswith(PAGES):
             view = getattr(pattern.callback, "cls", None) or getattr(pattern.callback, "view_class", pattern.callback)
             source = Path(str(sys.modules[view.__module__].__file__)).read_text(encoding="utf-8")
             reading = [line for line in source.splitlines() if READS.search(line)]
             yield route, sorted(set(re.findall(r'"(\w+)"', "".join(reading))) - METHODS)
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_no_query_and_no_number_is_an_error_of_ours(cup):
     cup.at("running")
     sent = cup.judged(cup.ravens, "Accepted")
     known = {"slug": "cup", "letter": "A", "problem": "A", "part": "input", "team": cup.ravens.id}
     asked = []
-    for route, names in pages(get_resolver()):
+    for route, names in pages():
         for number in NUMBERS if "<int:number>" in route else NUMBERS[:1]:
-            address = re.sub(r"<\w+:(\w+)>", lambda found: str((known | {"number": number}).get(found[1], sent.id)), route)  # noqa: B023
-            asked += [(address, {}), *((address, {name: value}) for name in names for value in ODD)]
+            address = filled(f"/{route}", known | {"number": number}, otherwise=sent.id)
+            queries = [urlencode({name: value}) for name in names for value in ODD]
+            asked += [address, *(f"{address}?{query}" for query in queries)]
 
     errors = []
     # The operators' pages send a team to their login before they read anything.
-    of_teams = [call for call in asked if not call[0].startswith("admin/")]
-    for role, calls in ((Role.TEAM, of_teams), (Role.JURY, asked)):
-        client = cup.browser(role)
-        client.raise_request_exception = False
-        for address, query in calls:
-            answer = client.get(f"/{address}", query)
-            answer.getvalue()  # a streamed answer can fail late, and closes its file only when it is read
-            if answer.status_code >= 500:
-                errors.append((address, query))
+    of_teams = [address for address in asked if not address.startswith("/admin/")]
+    for role, addresses in ((Role.TEAM, of_teams), (Role.JURY, asked)):
+        visits = walk(cup.browser(role), addresses)
+        errors += [address for address, answer, _ in visits if answer.status_code >= 500]
 
     assert errors == []
     assert len(asked) > ENOUGH

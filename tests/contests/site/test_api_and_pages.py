@@ -13,8 +13,9 @@ from judging.queue.exclude import exclude
 from runners.models import Runner
 from tests.factories import UserFactory, logged_in
 from tests.support.doors import jury_addresses, site_addresses, unpacked
+from tests.support.routes import walk
 
-pytestmark = [pytest.mark.slow, pytest.mark.exhaustive]
+pytestmark = pytest.mark.exhaustive
 HOUR = timedelta(hours=1)
 SECRETS = re.compile(r"Zebra|Otters|secret-runner|Verdict of \w+")
 """The problem's title, another team, a runner, and a verdict that only one submission has."""
@@ -41,10 +42,11 @@ def only_in_api(browser, sent, *, is_operator=False) -> set[str]:
     if is_operator:
         of_pages |= {address for one in sent for address in jury_addresses(one) if "/submissions/" in address}
 
-    def told(address: str) -> set[str]:
-        return set(SECRETS.findall(unpacked(browser.get(address).getvalue())))
+    def told(*addresses: str) -> set[str]:
+        texts = [unpacked(body) for _, _, body in walk(browser, addresses)]
+        return {secret for text in texts for secret in SECRETS.findall(text)}
 
-    unmatched = set().union(*map(told, of_api))
+    unmatched = told(*of_api)
     # The main pages come first, and mostly tell all.
     for address in sorted(of_pages, key=len):
         if unmatched:

@@ -10,6 +10,8 @@ from judging.errors import StorageBusy, StorageUnavailable
 from tests.support.reading import texts, words
 from tests.support.runs import FETCH
 
+pytestmark = pytest.mark.quick
+
 BUSY = "The site is busy. Try again in a moment."
 PROGRAM = {"code": "print(17)", "problem": "A", "language": "python3", "key": "k"}
 
@@ -21,6 +23,7 @@ def raising(error):
     return fail
 
 
+@pytest.mark.gate
 @pytest.mark.parametrize("refusal", [StorageBusy, StorageUnavailable])
 def test_a_submission_is_refused_so_that_it_can_be_sent_again(cup, monkeypatch, refusal):
     cup.at("running")

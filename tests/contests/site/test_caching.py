@@ -14,6 +14,7 @@ def is_public(answer) -> bool:
     return "public" in answer.get("Cache-Control", "")
 
 
+@pytest.mark.quick
 def test_public_pages_set_no_cookie_and_name_what_they_depend_on(cup):
     cup.at("running")
 
@@ -24,7 +25,6 @@ def test_public_pages_set_no_cookie_and_name_what_they_depend_on(cup):
         assert {"Cookie", "Accept-Language"} <= set(answer["Vary"].split(", ")), path
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("role", [Role.TEAM, Role.JURY])
 def test_no_page_is_public_after_a_login(cup, role):
     cup.at("running")
@@ -37,7 +37,7 @@ def test_no_page_is_public_after_a_login(cup, role):
         assert answer["Cache-Control"].startswith(("private", "no-store")), path
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_a_browser_may_store_nothing_that_it_got_after_a_login_but_pictures_and_styles(cup):
     cup.at("running")
     sent = cup.sent(cup.ravens)
@@ -57,7 +57,6 @@ def test_a_browser_may_store_nothing_that_it_got_after_a_login_but_pictures_and_
     assert team.get("/contests/cup/colors.css")["Cache-Control"] == "private, max-age=60"
 
 
-@pytest.mark.slow
 def test_a_page_that_newcomers_share_is_not_stored_either(cup):
     cup.at("running")
 
@@ -67,7 +66,6 @@ def test_a_page_that_newcomers_share_is_not_stored_either(cup):
     assert b"judging/logout." in page.body
 
 
-@pytest.mark.slow
 def test_neither_a_refusal_nor_a_form_is_public(cup):
     cup.at("before")
     paths = ["/login", "/contests/cup/problems/A", "/contests/cup/colors.css", "/contests/unknown"]
@@ -79,7 +77,6 @@ def test_neither_a_refusal_nor_a_form_is_public(cup):
     assert [path for path in PAGES if is_public(Client().get(path))] == ["/"]
 
 
-@pytest.mark.slow
 def test_of_the_shared_pages_only_those_without_blanks_are_public(cup):
     cup.at("running")
 

@@ -1,10 +1,12 @@
 """The key of a team's drafts. tests/system/browser/test_editor.py has the drafts themselves."""
 
+import pytest
 from django.test import Client
 
 from tests.factories import StaffFactory, logged_in
 
 
+@pytest.mark.quick
 def test_only_the_team_gets_the_key_of_its_drafts(cup):
     cup.at("running")
     address = "/contests/cup/draft-key"

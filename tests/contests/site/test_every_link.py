@@ -40,7 +40,7 @@ def walk(client, start):
     return statuses
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_every_link_leads_to_a_page(cup):
     cup.at("running")
     sent = cup.judged(cup.ravens, "Wrong answer", props={"failedTest": 1})

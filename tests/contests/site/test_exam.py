@@ -24,7 +24,6 @@ from tests.support.checker import publish
 from tests.support.reading import texts, words
 from tests.support.site import judged_with
 
-pytestmark = pytest.mark.slow
 API = "/api/v1/activities/cup"
 CCS = "/api/ccs/contests/cup"
 HOUR = timedelta(hours=1)
@@ -45,6 +44,7 @@ def title_of(browser, sent):
     return texts(browser.get(f"/contests/cup/submissions/{sent.id}"), "h1")[0]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("scoring", [Scoring.ICPC, Scoring.BEST])
 def test_a_right_and_a_wrong_program_look_alike_until_the_end(cup, clock, scoring):
     cup.activity.scoring = scoring

@@ -8,6 +8,8 @@ from contests.site.differences import Excerpt, explain
 from tests.support.reading import texts, words
 from tests.support.real_judging import CRASH, SUM_OF_ABSOLUTES, SUM_OF_NUMBERS
 
+pytestmark = pytest.mark.quick
+
 VALIDATOR = "output_validator/check.py"
 CHECKER = """#!/usr/bin/env python3
 import sys
@@ -22,7 +24,7 @@ sys.exit(42 if input() == open(sys.argv[2]).read().strip() else 43)
 """
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @pytest.mark.box
 def test_only_this_level_shows_the_first_failed_test(cup, really_judged):
     address = really_judged(SUM_OF_ABSOLUTES, Feedback.FAILED_TEST)
@@ -44,7 +46,7 @@ def test_only_this_level_shows_the_first_failed_test(cup, really_judged):
     assert error.endswith("unsupported operand type(s) for +=: 'int' and 'str'")
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @pytest.mark.box
 @pytest.mark.parametrize(
     ("files", "yaml", "shown"),
@@ -95,7 +97,7 @@ def test_a_beginner_reads_that_a_prompt_is_output_too(expected, output, has_hint
     assert ("Print only the result" in sentence) is has_hint
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @pytest.mark.box
 def test_only_the_jury_reads_a_failed_dialogue(cup, really_judged):
     files = SUM_OF_NUMBERS | {VALIDATOR: INTERACTOR}

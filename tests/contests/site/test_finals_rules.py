@@ -3,16 +3,13 @@
 import json
 from datetime import timedelta
 
-import pytest
-
 from contests.access import Role
 from contests.clarifications import questions as clarifications
 from contests.models import Activity, ContestOptions
 from tests.support.contest_api import Tool
+from tests.support.levels import first_in_gate
 from tests.support.reading import texts, words
 from tests.support.site import judged_with
-
-pytestmark = pytest.mark.slow
 
 
 def test_lists_show_the_contest_minute_where_time_counts(cup):
@@ -27,7 +24,7 @@ def test_lists_show_the_contest_minute_where_time_counts(cup):
     assert texts(team.get("/contests/cup"), ".sent-at small") == []
 
 
-@pytest.mark.parametrize(
+@first_in_gate(
     ("exact", "simple", "codes"),
     [("Memory limit exceeded", "Runtime error", ("MLE", "RTE")), ("Output limit exceeded", "Wrong answer", ("OLE", "WA"))],
 )

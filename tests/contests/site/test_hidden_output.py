@@ -16,10 +16,10 @@ from contests.submissions.short_messages import shortened
 from judging.models import present_version
 from tests import factories
 from tests.support import dropping
+from tests.support.levels import first_in_gate
 from tests.support.reading import texts, words
 from tests.support.runs import ADD, SUM
 
-pytestmark = pytest.mark.slow
 SECRET = "the_graders_secret"
 WITH_GRADER = SUM | {"include/python3/grader.py": f"{SECRET} = 1\n", "include/c/grader.c": f"int {SECRET};\n"}
 HIDDEN = "This problem hides what your program prints."
@@ -58,6 +58,7 @@ def submitted(lesson, *, compilation):
     return f"/contests/school/submissions/{lesson.contest.submissions.order_by('number').last().id}"
 
 
+@pytest.mark.exhaustive
 def test_the_mark_hides_output_and_messages_of_earlier_submissions_at_every_level(lesson, graded, jury):
     failed, warned = (submitted(lesson, compilation=status) for status in ("failed", "ok"))
     assert words(lesson.browser.get(failed)).count(SECRET) == 5
@@ -75,8 +76,8 @@ def test_the_mark_hides_output_and_messages_of_earlier_submissions_at_every_leve
             assert SECRET not in answer.content.decode(), (level, address)
 
 
-@pytest.mark.parametrize("own", [None, "1 2\n"])
-@pytest.mark.parametrize("compilation", ["ok", "failed"])
+@first_in_gate("own", [None, "1 2\n"])
+@first_in_gate("compilation", ["ok", "failed"])
 def test_the_mark_hides_them_in_a_run(lesson, graded, own, compilation):
     address = lesson.start(own=own, problem="B", page="B")
     test = {"sample": None if own else 1, "status": "Runtime error", "reason": SECRET, "output": stream(SECRET), "error": stream(SECRET)}
@@ -118,6 +119,7 @@ def test_the_jurys_page_says_that_teams_can_read_included_files(lesson, graded, 
     assert said("B").startswith("Teams can read")
 
 
+@pytest.mark.exhaustive
 def test_the_mark_goes_along_with_the_problem(lesson, graded, jury):
     hidden_output.mark(graded)
     copy, from_library, dropped = (factories.RoundFactory() for _ in range(3))

@@ -15,7 +15,7 @@ from contests.models.logins import LoginAddress
 from tests.factories import ActivityFactory, ParticipantFactory, StaffFactory, UserFactory, logged_in
 from tests.support.reading import links, texts, words
 
-pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+pytestmark = pytest.mark.django_db
 PASSWORD, CODE = "seven green herons", "ABCDE-23456"
 PUPIL = {"name": "Heron", "username": "heron", "password1": PASSWORD, "password2": PASSWORD}
 

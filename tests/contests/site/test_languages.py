@@ -22,8 +22,6 @@ from runners.models import Runner
 from tests import factories
 from tests.support.reading import attributes, elements, texts, words
 
-pytestmark = pytest.mark.slow
-
 MARKED = re.compile(r"""\b(?:_|n?gettext(?:_lazy|_noop)?)\(\s*u?(?:"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)')""")
 OTHERS = [code for code, _ in settings.LANGUAGES if code != "en"]
 

@@ -11,7 +11,7 @@ from tests.support.dialogs import filled
 from tests.support.reading import attributes, elements, texts, words
 from tests.support.runs import ADD, SUM
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
+pytestmark = pytest.mark.django_db(transaction=True)
 SCHOOL = "/contests/school"
 GONE = "this problem is no longer there"
 

@@ -27,10 +27,10 @@ from judging.queue.tests_done import note_tests
 from tests import factories
 from tests.factories import ParticipantFactory, logged_in
 from tests.support.ledger import damage
+from tests.support.levels import first_in_gate
 from tests.support.reading import elements
 from tests.support.streams import Told, stream_address
 
-pytestmark = pytest.mark.slow
 BOARDS = ["/scoreboard", "/scoreboard?page=2", "/scoreboard?q=ott", "/scoreboard?group=north", "/hall"]
 OF_A_TEAM = ["", "/problems/A", "/clarifications", "/submissions"]
 
@@ -95,6 +95,7 @@ def pages(cup):
     return Pages(cup)
 
 
+@pytest.mark.exhaustive
 def test_open_pages_stay_equal_to_fresh_ones_through_a_contest(cup, pages, monkeypatch):
     monkeypatch.setattr(board_pages, "PAGE_SIZE", 2)
     foxes = ParticipantFactory(activity=cup.activity, user__username="foxes", name="Foxes <&>", groups=["north"])
@@ -162,6 +163,7 @@ def test_a_disqualified_team_reads_why_and_leaves_the_scoreboard(cup, pages):
     assert "Two computers" in own.text
 
 
+@pytest.mark.exhaustive
 def test_only_a_team_that_started_its_window_is_told_results_and_announcements(cup, pages):
     cup.use_windows(30, started=(cup.otters,))
     waiting = [pages.add("/scoreboard"), pages.add("/scoreboard", cup.ravens), pages.add("", cup.ravens)]
@@ -176,7 +178,7 @@ def test_only_a_team_that_started_its_window_is_told_results_and_announcements(c
     pages.assert_fresh()
 
 
-@pytest.mark.parametrize("verdict", ["Accepted", "Wrong answer"])
+@first_in_gate("verdict", ["Accepted", "Wrong answer"])
 def test_in_the_freeze_a_verdict_is_an_event_only_for_its_team(cup, pages, verdict):
     cup.at("frozen")
     for door in ("/scoreboard", "/hall"):
@@ -225,7 +227,7 @@ def test_progress_is_told_where_the_page_shows_it(cup, pages, level, is_told):
     assert bool(pages.poll()) is is_told
 
 
-@pytest.mark.parametrize(("others_extra_minutes", "is_told"), [(180, False), (30, True)])
+@first_in_gate(("others_extra_minutes", "is_told"), [(180, False), (30, True)])
 def test_judging_of_practice_is_told_only_when_no_other_team_has_time_left(cup, pages, others_extra_minutes, is_told):
     options = {"feedback": Feedback.FIRST_FAILED, "practice_after_end": True}
     ContestOptions.objects.update_or_create(activity=cup.activity, defaults=options)

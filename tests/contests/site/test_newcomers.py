@@ -14,10 +14,9 @@ from config.shared.pages.blanks import Blank
 from contests.access import Role
 from contests.clarifications import questions as clarifications
 from contests.models import Clarification, Disqualification, PersonalTime
+from tests.support.levels import first_in_gate
 from tests.support.shared_pages import shared, shared_page
 from tests.support.site import PHASES, pdf
-
-pytestmark = pytest.mark.slow
 
 DOORS = ["", "/problems", "/problems/A", "/problems/Z", "/statements", "/colors.css"]
 OF_THE_MOMENT = re.compile(r'(?<=name="csrfmiddlewaretoken" value=")\w+|(?<=name="key" value=")[\w-]+|data-left="[^>]+>[\d:]+|[\d.]+%')
@@ -35,8 +34,8 @@ def plain(page: bytes) -> str:
     return OF_THE_MOMENT.sub("", page.decode())
 
 
-@pytest.mark.parametrize("public", [True, False])
-@pytest.mark.parametrize("phase", PHASES)
+@first_in_gate("public", [True, False])
+@first_in_gate("phase", PHASES)
 def test_a_newcomer_gets_the_page_that_it_would_get_by_itself(cup, phase, public):
     cup.activity.public = public
     cup.at("running")
@@ -90,7 +89,7 @@ def test_a_shared_pdf_arrives_byte_by_byte(cup, role, door):
     assert shared_page(browser, "/problems/A/statement.pdf").body == statement
 
 
-@pytest.mark.parametrize("role", [Role.TEAM, Role.PUBLIC])
+@first_in_gate("role", [Role.TEAM, Role.PUBLIC])
 def test_a_shared_statement_keeps_text_that_looks_like_a_form(cup, role):
     cup.at("running")
     text = 'name="key" value="door" name="csrfmiddlewaretoken" value="gate" \ue000\ue001\ue002'
@@ -166,7 +165,7 @@ def becomes_an_operator(cup):
     User.objects.update(is_staff=True)
 
 
-@pytest.mark.parametrize(
+@first_in_gate(
     "event", [sends, asks, reads, is_disqualified, gets_extra_time, changes_its_password, is_locked, leaves, becomes_an_operator]
 )
 def test_from_then_on_the_application_answers_a_team_itself(cup, event):

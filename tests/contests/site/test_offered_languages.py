@@ -13,7 +13,6 @@ from judging.models import Submission
 from tests import factories
 from tests.support.reading import attributes, texts, words
 
-pytestmark = pytest.mark.slow
 SETTINGS = {"title": "Spring cup", "scoring": "icpc", "penalty_minutes": 20, "time_zone": "UTC", "reason": "The rules say so."}
 
 

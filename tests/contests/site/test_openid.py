@@ -12,7 +12,7 @@ from contests.accounts import registration
 from tests.factories import UserFactory
 from tests.support.reading import links, words
 
-pytestmark = [pytest.mark.slow, pytest.mark.django_db, pytest.mark.filterwarnings("ignore::DeprecationWarning"), pytest.mark.server]
+pytestmark = [pytest.mark.django_db, pytest.mark.filterwarnings("ignore::DeprecationWarning"), pytest.mark.exhaustive]
 
 
 @pytest.fixture(scope="module")

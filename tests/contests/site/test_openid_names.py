@@ -14,7 +14,7 @@ from contests.accounts import registration
 from contests.site.accounts import openid
 from tests.support.reading import words
 
-pytestmark = [pytest.mark.slow, pytest.mark.django_db, pytest.mark.filterwarnings("ignore::DeprecationWarning"), pytest.mark.server]
+pytestmark = [pytest.mark.django_db, pytest.mark.filterwarnings("ignore::DeprecationWarning"), pytest.mark.exhaustive]
 
 HERON = {"sub": "4711", "preferred_username": "heron", "name": "Grey Heron"}
 

@@ -19,8 +19,6 @@ from tests import factories
 from tests.support.reading import texts, words
 from tests.support.site import HOUR, pdf
 
-pytestmark = pytest.mark.slow
-
 QUERIES = {"": 18, "/problems/A": 17, "/scoreboard": 12}
 """Two of them find the session and its account."""
 
@@ -32,6 +30,7 @@ def queries_of(browser, door) -> list[str]:
     return [query["sql"] for query in made]
 
 
+@pytest.mark.exhaustive
 def test_a_teams_pages_make_few_queries_however_much_they_show(cup):
     cup.at("running")
     for _ in range(9):

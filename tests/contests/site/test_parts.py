@@ -13,8 +13,6 @@ from tests.factories import RoundFactory
 from tests.support.dropping import archive, drop, problem
 from tests.support.reading import attributes, texts, words
 
-pytestmark = pytest.mark.slow
-
 
 def in_hours(hours):
     return database_now() + timedelta(hours=hours)

@@ -23,7 +23,6 @@ from tests.factories import StaffFactory, UserFactory, logged_in
 from tests.support.reading import words
 from tests.support.tasks import run_tasks, waiting_tasks
 
-pytestmark = pytest.mark.slow
 OLD, NEW, ADDRESS = "seven green herons", "eight grey otters", "heron@school.test"
 TWICE = {"new_password1": NEW, "new_password2": NEW}
 

@@ -17,8 +17,6 @@ from judging.models import Submission
 from tests.support.reading import words
 from tests.support.site import key_in
 
-pytestmark = pytest.mark.slow
-
 TRY = "/contests/cup/practice"
 PROGRAM = "a, b = map(int, input().split())\nprint(a + b)\n"
 

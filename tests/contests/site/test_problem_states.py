@@ -8,8 +8,6 @@ from contests.access import Role
 from contests.problems.generating import Generating
 from tests.support.reading import attributes, elements
 
-pytestmark = pytest.mark.slow
-
 
 @pytest.mark.parametrize(("verdict", "marks"), [("Accepted", ["Solved"]), ("Wrong answer", [])])
 def test_the_tab_of_a_solved_problem_has_a_tick(cup, verdict, marks):

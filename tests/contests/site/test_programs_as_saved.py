@@ -6,9 +6,8 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from contests.access import Role
 from judging.files.source_text import legible
 from judging.models import Submission
+from tests.support.levels import first_in_gate
 from tests.support.reading import texts, words
-
-pytestmark = pytest.mark.slow
 
 
 @pytest.fixture
@@ -21,7 +20,7 @@ def send(team, files):
     return team.post("/contests/cup/submit", {"key": "one", "problem": "A", "file": [SimpleUploadedFile(*file) for file in files.items()]})
 
 
-@pytest.mark.parametrize("encoding", ["utf-8-sig", "cp1252", "utf-16", "utf-16-be", "utf-32"])
+@first_in_gate("encoding", ["utf-8-sig", "cp1252", "utf-16", "utf-16-be", "utf-32"])
 def test_the_bytes_stay_and_team_and_jury_read_the_text(team, admin_client, encoding):
     content = "print(3) # Größe €".encode(encoding)
     send(team, {"sum.py": content})

@@ -19,7 +19,6 @@ def pupil(cup):
     return cup.browser(Role.TEAM)
 
 
-@pytest.mark.slow
 def test_it_is_that_of_the_solution_and_then_that_of_the_last_try(cup, pupil):
     cup.new_version({"submissions/accepted/a.c": b"int main() {}"})
     assert proposed(pupil) == "c"
@@ -28,13 +27,13 @@ def test_it_is_that_of_the_solution_and_then_that_of_the_last_try(cup, pupil):
     assert proposed(pupil) == "python3"
 
 
+@pytest.mark.quick
 def test_a_contest_guesses_none(cup):
     cup.at("running")
 
     assert proposed(cup.browser(Role.TEAM)) == ""
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("proposal", "judged_as"), [("python3", "java"), ("", "python3")])
 def test_a_files_ending_beats_a_language_that_nobody_chose(pupil, proposal, judged_as):
     file = SimpleUploadedFile("Main.java", b"class Main {}")

@@ -25,11 +25,10 @@ from judging.queue import Report
 from runners.models import Runner
 from tests import factories
 from tests.factories import ProblemFactory, ProblemVersionFactory
+from tests.support.levels import first_in_gate
 from tests.support.reading import elements, links, texts, words
 from tests.support.runs import connected
 from tests.support.site import key_in
-
-pytestmark = pytest.mark.slow
 
 NOBODYS = "01234567-89ab-7def-8123-456789abcdef"
 PROGRAM = "print(sum(map(int, input().split())))\n"
@@ -69,7 +68,7 @@ def test_a_file_alone_is_enough_and_a_double_click_sends_once(team):
     assert "Queued" in words(answer)
 
 
-@pytest.mark.parametrize(
+@first_in_gate(
     ("others", "language", "shown"),
     [(0, "en", "Queued, next in line"), (1, "en", "Queued, 2nd in line"), (1, "de", "an 2. Stelle"), (1, "es", "2º en la fila")],
 )
@@ -82,7 +81,7 @@ def test_a_queued_submission_tells_its_place_in_line(cup, team, others, language
     assert shown in words(team.get("/contests/cup", headers={"Accept-Language": language}))
 
 
-@pytest.mark.parametrize("page", ["", "/submissions", "/problems/A"])
+@first_in_gate("page", ["", "/submissions", "/problems/A"])
 def test_many_submissions_that_wait_or_are_judged_cost_no_more_queries_than_one(cup, team, page):
     def queries():
         counts = []
@@ -163,7 +162,7 @@ def test_whoever_goes_back_and_sends_something_else_has_sent_two(team):
     assert Submission.objects.count() == 2
 
 
-@pytest.mark.parametrize(
+@first_in_gate(
     ("name", "letter"),
     [("B.py", "B"), ("b2.py", "B"), ("zebra_final.py", "A"), ("DRIFT-ICE.py", "B"), ("ice.py", ""), ("my_drift.py", ""), ("2.py", "")],
 )
@@ -202,7 +201,7 @@ def test_a_program_that_is_too_long_for_the_page_says_so_and_can_be_downloaded_w
     assert team.get(f"/contests/cup/submissions/{theirs.id}/source").status_code == 404
 
 
-@pytest.mark.parametrize(
+@first_in_gate(
     ("name", "content", "can_edit"),
     [
         ("sum.py", b"#" * 256 * 1024, True),
@@ -350,7 +349,7 @@ def test_a_file_named_for_another_problem_is_asked_about_and_its_text_is_kept(cu
     assert Submission.objects.get().files.get().file_name == "B2.py"
 
 
-@pytest.mark.parametrize(
+@first_in_gate(
     ("verdict", "props", "shown"),
     [
         ("Accepted", {}, "Accepted"),

@@ -1,11 +1,13 @@
 """A client that waits for a verdict is not answered without it."""
 
+import pytest
 from django.db.models import QuerySet
 
 from contests.access import Role
 from judging.notify import Poll
 
 
+@pytest.mark.quick
 def test_a_report_between_reading_the_submission_and_its_jobs_does_not_end_the_wait(cup, monkeypatch):
     cup.at("running")
     sent = cup.sent(cup.ravens)

@@ -16,7 +16,7 @@ from tests.support.reading import links, words
 from tests.support.tasks import run_tasks
 from tests.support.writing import Form
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
 PROBLEMS, SETTINGS = "/admin/contest/cup/problems/", "/admin/contest/cup/settings/"
 SOLUTION = "print(input())  # <b>gerbil</b>"
 HOUR = timedelta(hours=1)
@@ -51,7 +51,6 @@ def reads_solution(pupil) -> bool:
     return "<b>gerbil</b>" in words(answer)
 
 
-@pytest.mark.quick
 def test_the_switch_asks_first_and_then_shows_the_solution(teacher, pupil):
     form = OpenForm(teacher, SETTINGS)
 
@@ -61,6 +60,7 @@ def test_the_switch_asks_first_and_then_shows_the_solution(teacher, pupil):
     assert reads_solution(pupil)
 
 
+@pytest.mark.quick
 def test_it_waits_for_another_pupil_and_for_a_later_week_with_the_same_problem(contest, pupil):
     ContestOptions.objects.update(model_solutions=True)
     PersonalTime.objects.create(activity=contest, team=factories.ParticipantFactory(activity=contest), extra_minutes=70)

@@ -27,8 +27,8 @@ from judging.queue import NewSubmission, exclude
 from judging.text import instant
 from tests import factories
 from tests.support.checker import checked, publish, publish_altered
+from tests.support.levels import first_in_gate
 
-pytestmark = pytest.mark.slow
 BY = {"by": "user:1", "reason": "the jury's decision"}
 EQUAL = "equal: 2 teams, 2 submissions\n"
 
@@ -184,6 +184,7 @@ ALTERED = {
 }
 
 
+@pytest.mark.exhaustive
 def test_every_other_member_is_compared(olympiad, tmp_path, subtests):
     Participant.objects.filter(name="Otters").update(affiliation="River school")
     assert checked(publish(olympiad.activity), tmp_path) == EQUAL
@@ -210,6 +211,7 @@ def add_facts(version, *points):
     VersionFacts.objects.create(version=version, tests=len(points), max_score=sum(points), subtasks=subtasks)
 
 
+@pytest.mark.exhaustive
 def test_the_facts_of_versions_are_compared(olympiad, tmp_path, subtests):
     old = ProblemVersion.objects.get()
     olympiad.new_version()
@@ -278,7 +280,7 @@ IMPOSSIBLE = {
 }
 
 
-@pytest.mark.parametrize("words", IMPOSSIBLE)
+@first_in_gate("words", IMPOSSIBLE)
 def test_impossible_points_of_an_older_document_are_not_equal(cup, tmp_path, words):
     cup.activity.scoring = Scoring.SUBTASKS
     cup.at("running")
@@ -310,6 +312,7 @@ def test_subtasks_that_do_not_add_up_but_changed_no_cell_leave_an_older_document
     assert checked_as_of_release_3(cup, tmp_path).endswith(f"partly {EQUAL}")
 
 
+@pytest.mark.exhaustive
 def test_honest_results_still_check_after_everything_has_changed(olympiad, tmp_path, clock):
     unused = assign(olympiad.activity.rounds.get(), factories.ProblemFactory(), slug="B", config='{"limits":{"timeMs":5}}')
     lane = Assignment.objects.get(slug="A").lane_id

@@ -5,6 +5,8 @@ import pytest
 from contests.standings.awards import Medals, awards
 from contests.standings.compute import ACCEPTED, MINUTE, Problem, Rules, Scoring, Submission, Team, standings
 
+pytestmark = pytest.mark.quick
+
 
 def given(solved, medals, *, tied="", guests="", north="", scoring=Scoring.ICPC):
     """Teams a, b, c… solve so many problems, each a minute later than the one before. Return the teams of each award."""

@@ -8,6 +8,8 @@ import pytest
 
 from contests.standings import Problem, Rules, Scoring, Submission, Team, standings
 
+pytestmark = pytest.mark.quick
+
 CASES = [
     case
     for file in ("scoring.json", "standings-swerc-2022.json")

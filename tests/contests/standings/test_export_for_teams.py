@@ -2,7 +2,6 @@
 
 import re
 
-import pytest
 from django.conf import settings
 from django.core.management import call_command
 
@@ -15,7 +14,6 @@ from tests.support.contests import participant, program
 from tests.support.houses import House
 
 
-@pytest.mark.slow
 def test_the_manual_s_command_exports_one_contest_and_that_is_enough_to_check_it(contest, tmp_path, monkeypatch):
     House("theirs", factories.box())
     assert participant(contest, "otters").post(contest.sending, **program()).status_code == 201

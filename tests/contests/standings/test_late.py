@@ -8,6 +8,8 @@ import pytest
 from contests.standings.compute import LAST_MOMENT, NO_TIME, Problem, Rules, Scoring, Submission, Team, TeamClock, standings
 from contests.standings.late import DAY, LatePenalty, LateWork
 
+pytestmark = pytest.mark.quick
+
 HOUR = timedelta(hours=1)
 DEADLINE = 7 * DAY
 RULES = Rules(duration=DEADLINE, scoring=Scoring.BEST, late_work={"A": LateWork(DEADLINE, LatePenalty(percent_per_day=10, days=3))})

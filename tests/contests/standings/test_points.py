@@ -8,6 +8,8 @@ import pytest
 from contests.standings import Problem, Rules, Scoring, Submission, Team, standings
 from contests.standings.points import PASS_FAIL, ReportedScore, Subtask, VersionPoints, as_configured, format_points, identify_subtasks
 
+pytestmark = pytest.mark.quick
+
 
 def version(**points):
     return VersionPoints(sum(points.values()), tuple(Subtask(name, each) for name, each in points.items()))

@@ -22,6 +22,7 @@ from tests import factories
 from tests.factories import UserFactory
 from tests.support.contests import participant as client_of
 from tests.support.contests import program
+from tests.support.levels import first_in_gate
 from tests.support.reading import texts
 
 WITHOUT_DJANGO = "import runpy, sys; sys.modules['django'] = None; runpy.run_module('contests.standings', run_name='__main__')"
@@ -64,7 +65,6 @@ def changed(files, change) -> tuple[int, str]:
     return check(files)
 
 
-@pytest.mark.slow
 def test_a_published_ranking_follows_from_the_ledger(published):
     document = json.loads(published[0].read_text())
 
@@ -76,7 +76,7 @@ def teams_on_board(jury, contest):
     return texts(jury.get(f"/admin/contest/{contest.activity.slug}/scoreboard/"), 'tbody a[href*="/teams/"]')
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_minutes_that_the_jury_adds_count_where_points_and_time_decide(contest, published):
     Activity.objects.update(scoring=Scoring.POINTS_AND_TIME)
     jury = Client()
@@ -95,7 +95,6 @@ def test_minutes_that_the_jury_adds_count_where_points_and_time_decide(contest, 
     assert check(published) == (0, "equal: 2 teams, 3 submissions\n")
 
 
-@pytest.mark.slow
 def test_a_pass_fail_problem_is_published_with_its_points_and_cannot_pass_for_an_older_document(contest, published):
     Activity.objects.update(scoring=Scoring.BEST)
     write(contest, *published)
@@ -116,7 +115,6 @@ def test_a_pass_fail_problem_is_published_with_its_points_and_cannot_pass_for_an
     assert "the maximum score is published as 2.0" in changed(published, lambda document: document["results"][0].update(maxScore="2.0"))[1]
 
 
-@pytest.mark.slow
 def test_another_place_is_named(published):
     code, said = changed(published, lambda document: document["standings"].reverse())
 
@@ -124,6 +122,7 @@ def test_another_place_is_named(published):
     assert "different: place 2: published is otters with 1 solved" in said
 
 
+@pytest.mark.quick
 def test_a_verdict_that_the_ledger_does_not_have_is_named(published):
     code, said = changed(published, lambda document: document["results"][0].update(verdict="Accepted"))
 
@@ -131,7 +130,6 @@ def test_a_verdict_that_the_ledger_does_not_have_is_named(published):
     assert "the verdict is published as Accepted; the ledger has Wrong answer" in said
 
 
-@pytest.mark.slow
 def test_a_verdict_without_a_job_is_named(published):
     def forge(document):
         del document["results"][0]["job"]
@@ -143,7 +141,6 @@ def test_a_verdict_without_a_job_is_named(published):
     assert (code, "the verdict is published as Accepted" in said) == (1, True), said
 
 
-@pytest.mark.slow
 def test_results_cannot_pass_for_the_first_releases_to_be_checked_less(published):
     def forge(document):
         del document["rules"], document["standings"], document["results"][0]
@@ -153,7 +150,6 @@ def test_results_cannot_pass_for_the_first_releases_to_be_checked_less(published
     assert (code, "no rules and no ranking" in said) == (1, True), said
 
 
-@pytest.mark.slow
 def test_an_earlier_time_of_sending_is_named(published):
     code, said = changed(published, lambda document: document["results"][1].update(sentAt="2026-01-01T00:00:00.000000Z"))
 
@@ -161,7 +157,6 @@ def test_an_earlier_time_of_sending_is_named(published):
     assert "the time of sending is published as 2026-01-01" in said
 
 
-@pytest.mark.slow
 def test_a_submission_that_was_left_out_is_named(published):
     code, said = changed(published, lambda document: document["results"].pop(0))
 
@@ -169,8 +164,7 @@ def test_a_submission_that_was_left_out_is_named(published):
     assert "is missing from the results" in said
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize(
+@first_in_gate(
     ("change", "words"),
     [
         (lambda document: document["rules"].update(startsAt="2026-01-01T00:00:00.000000Z"), "the rule startsAt is published as 2026-01-01"),
@@ -189,7 +183,6 @@ def test_other_rules_teams_and_problems_than_the_ledgers_are_named(published, ch
     assert (code, words in said) == (1, True), said
 
 
-@pytest.mark.slow
 def test_a_file_of_another_kind_is_no_proof(published):
     results, ledger = published
 
@@ -200,6 +193,7 @@ def test_a_file_of_another_kind_is_no_proof(published):
     assert Participant.objects.count() == 2
 
 
+@pytest.mark.quick
 def test_extra_time_in_a_part_that_was_called_off_keeps_no_contest_open():
     end = "2030-01-01T12:00:00+00:00"
     rows = {

@@ -8,6 +8,8 @@ import pytest
 from contests.standings.compute import MINUTE, Problem, Rules, Scoring, Submission, Team, merit, standings
 from contests.standings.resolver import resolve
 
+pytestmark = pytest.mark.quick
+
 PROBLEMS = [Problem(letter, 100) for letter in "ABC"]
 FREEZE = 60 * MINUTE
 

@@ -19,6 +19,9 @@ from runners.agent.judging import sums
 from runners.agent.packages.icpc.grading import Grading
 from tests import factories
 from tests.support.checker import checked, publish
+from tests.support.levels import first_in_gate
+
+pytestmark = pytest.mark.quick
 
 SCORES = (65.625, 40.9, 70.7)
 """With `sum`, they give 177.23 on Python 3.11 and 177.22 on later ones."""
@@ -69,7 +72,8 @@ def scored(transactional_db):
     return activity
 
 
-@pytest.mark.parametrize(
+@pytest.mark.gate
+@first_in_gate(
     ("version", "add", "total", "answer"),
     [
         (7, points.add_in_order, "177.23", "equal"),
@@ -90,6 +94,7 @@ def test_only_older_results_may_have_either_sum(scored, tmp_path, *, version, ad
     assert checked(document, tmp_path).startswith(answer)
 
 
+@pytest.mark.gate
 @pytest.mark.parametrize(
     ("add", "state"),
     [(points.add_in_order, "superseded by changes since"), (points.add_points, "")],

@@ -35,7 +35,7 @@ from tests.support.contests import send
 from tests.support.ledger import altered, another, damage, diverged, equal
 from tests.support.queue import ACCEPTED
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
+pytestmark = pytest.mark.django_db(transaction=True)
 
 ALIASES = {
     "j": "judging_job",
@@ -105,6 +105,7 @@ def first_of(table: str) -> str:
     return f"ctid = (SELECT max(ctid) FROM {table})"
 
 
+@pytest.mark.exhaustive
 @pytest.mark.timeout(600)
 def test_an_audit_names_any_column_that_results_are_computed_from(finished, student, unconstrained, subtests):
     other = send(student, finished)["id"]

@@ -18,7 +18,7 @@ from tests import factories
 from tests.support.contests import send
 from tests.support.ledger import damage
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
+pytestmark = pytest.mark.django_db(transaction=True)
 BY = "user:1"
 
 

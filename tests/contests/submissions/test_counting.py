@@ -15,9 +15,10 @@ from judging.queue import Report
 from judging.rejudging import Wanted
 from tests import factories
 from tests.support.contests import send
+from tests.support.levels import first_in_gate
 from tests.support.reading import words
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
+pytestmark = pytest.mark.django_db(transaction=True)
 BY = "user:1"
 SUBMISSIONS = "/admin/judging/submission/"
 REJUDGE_LISTED = f"{SUBMISSIONS}rejudge-listed/"
@@ -125,7 +126,7 @@ HISTORIES = [
 ]
 
 
-@pytest.mark.parametrize(("history", "counts"), HISTORIES, ids=lambda each: "-".join(map(str, each)))
+@first_in_gate(("history", "counts"), HISTORIES, ids=lambda each: "-".join(map(str, each)))
 def test_every_page_and_document_agrees_on_what_counts(contest, student, admin, box, clock, history, counts):  # noqa: PLR0917
     sent = send(student, contest)["id"]
     for place, ended in enumerate(history):

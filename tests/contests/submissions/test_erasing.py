@@ -19,7 +19,7 @@ from tests import factories
 from tests.support.contests import program, send
 from tests.support.reading import told, words
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
+pytestmark = pytest.mark.django_db(transaction=True)
 BY = "user:1"
 
 
@@ -44,7 +44,7 @@ def send_again_and_again(contest, person, accepted, over):
         connections.close_all()
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_nothing_that_a_participant_sends_meanwhile_survives_the_erasure(contest, student):
     person, accepted, over = place_of(student, contest), [], threading.Event()
     senders = [threading.Thread(target=send_again_and_again, args=(contest, person, accepted, over)) for _ in range(3)]
@@ -63,6 +63,7 @@ def test_nothing_that_a_participant_sends_meanwhile_survives_the_erasure(contest
     assert audit().result == AuditResult.EQUAL
 
 
+@pytest.mark.exhaustive
 def test_what_arrives_while_a_rehearsal_is_reset_is_withdrawn_too(contest, student, monkeypatch):
     Activity.objects.update(demo=True)
     for _ in range(3):

@@ -17,7 +17,7 @@ from tests.support.contests import Contest, at_once, participant, program, send
 from tests.support.ledger import equal
 from tests.support.open_forms import OpenForm
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
+pytestmark = pytest.mark.django_db(transaction=True)
 
 
 def judged_order() -> list[str]:
@@ -37,7 +37,8 @@ def flood(contest: Contest, name: str, count: int, *, browsers: int = 4) -> None
     assert {answer.status_code for each in answers for answer in each} == {201}
 
 
-@pytest.mark.parametrize("grain", [Grain.SUBMISSION, pytest.param(Grain.CONTESTANT, marks=pytest.mark.slow)])
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("grain", [Grain.SUBMISSION, pytest.param(Grain.CONTESTANT, marks=pytest.mark.gate)])
 def test_nobody_waits_for_more_than_three_of_a_team_that_sends_200_at_once(contest, grain):
     Activity.objects.update(grain=grain)
     teams = {f"team {n}": participant(contest, f"team {n}") for n in range(20)}

@@ -21,10 +21,11 @@ from judging.rules.states import Priority
 from tests import factories
 from tests.factories import RoundFactory
 from tests.support.contests import PASSWORD, program, send
+from tests.support.levels import first_in_gate
 from tests.support.live_server import Server
 from tests.support.reading import told, words
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
+pytestmark = pytest.mark.django_db(transaction=True)
 SUBMISSIONS = "/admin/judging/submission/"
 
 
@@ -42,7 +43,7 @@ def judge(box, verdict="Accepted"):
     queue.report(row.id, Report(verdict=verdict, score=1.0), token=row.token, runner=box.id)
 
 
-@pytest.mark.server
+@pytest.mark.exhaustive
 def test_an_upload_that_began_before_the_end_is_in_time(contest, student, server, clock):
     server.http.post(f"{server.url}identity/login", json={"email": "student", "password": PASSWORD}).raise_for_status()
     cookies = "; ".join(f"{cookie.name}={cookie.value}" for cookie in server.http.cookies.jar)
@@ -85,7 +86,7 @@ def test_the_database_s_clock_says_when_it_was_sent(contest, student, clock):
     assert before <= datetime.fromisoformat(send(student, contest)["createdAt"]) <= clock.now()
 
 
-@pytest.mark.parametrize("model", [Activity, Round])
+@first_in_gate("model", [Activity, Round])
 def test_what_arrives_after_the_end_is_kept_and_judged_but_does_not_count(contest, student, admin, clock, model):
     model.objects.update(closes_at=clock.now())
     box = factories.box()

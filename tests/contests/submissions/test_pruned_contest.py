@@ -20,7 +20,6 @@ from tests.support.ledger import damage, diverged, equal, rewrite
 from tests.support.queue import ACCEPTED, BROKEN, report
 from tests.support.reading import words
 
-pytestmark = pytest.mark.slow
 OPERATOR = {"by": "user:1", "reason": "new tests"}
 DETAILS = json.dumps({"tests": [{"no": 1, "status": "OK", "timeMs": 417, "group": "sample"}]}).encode()
 
@@ -68,6 +67,7 @@ def prune_as_released(contest, clock):
     assert queue.prune(before=clock.now() + timedelta(seconds=1), lanes=[contest.assignment.lane_id]) == 4
 
 
+@pytest.mark.exhaustive
 def test_the_nightly_prune_changes_nothing_of_a_finished_contest(finished, student, admin, clock):
     clock.forward(days=31)
     before = everything(finished, student, admin), job_rows()
@@ -80,7 +80,7 @@ def test_the_nightly_prune_changes_nothing_of_a_finished_contest(finished, stude
     assert Attachment.objects.count() == 1
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_a_pruned_contest_reads_as_before_once_it_is_migrated(finished, student, admin, clock, monkeypatch):
     monkeypatch.setattr("judging.sql.install", lambda *_, **__: None)  # It would replace the movable clock.
     clock.forward(days=31)

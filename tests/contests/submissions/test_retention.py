@@ -22,6 +22,8 @@ from runners.models import Nonce
 from tests import factories
 from tests.factories import ActivityFactory, ProblemFactory, ProblemVersionFactory, RoundFactory, Work
 
+pytestmark = pytest.mark.quick
+
 
 @pytest.fixture
 def activity(transactional_db) -> Activity:

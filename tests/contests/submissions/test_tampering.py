@@ -181,7 +181,7 @@ def put_back():
             cursor.execute(";".join(f"DROP TABLE kept_{name}" for name in tables))
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @pytest.mark.timeout(600)
 def test_whatever_the_owner_of_the_database_changes_is_named(over, subtests):
     of_contest = Scope(AuditScope.LANES, lanes=tuple(audited_of(over.activity.id)))
@@ -195,7 +195,7 @@ def test_whatever_the_owner_of_the_database_changes_is_named(over, subtests):
     equal()
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @pytest.mark.timeout(600)
 def test_whatever_the_role_of_the_server_changes_is_refused_or_on_record(over, subtests):
     for what, (statement, _) in TAMPERING.items():
@@ -217,7 +217,7 @@ GUARDS = {
 }
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("statement", GUARDS)
 def test_an_audit_names_what_no_longer_guards_the_rows(over, statement):
     with connection.cursor() as cursor:

@@ -24,8 +24,6 @@ from tests import factories
 from tests.support.dropping import archive, problem
 from tests.support.reading import words
 
-pytestmark = pytest.mark.slow
-
 database = pytest.mark.django_db(transaction=True)
 
 

@@ -9,6 +9,8 @@ from contests.access import Phase, ended_now, has_ended, has_started, started_no
 from contests.models import Activity, Round
 from tests.factories import ActivityFactory
 
+pytestmark = pytest.mark.quick
+
 NOON = datetime(2030, 1, 1, 12, tzinfo=UTC)
 HOUR = timedelta(hours=1)
 TICK = timedelta(microseconds=1)

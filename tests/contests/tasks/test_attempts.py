@@ -13,7 +13,7 @@ from judging.models import Installation, Maintenance
 from tests.support.sample_tasks import fail, lines, note_priority
 from tests.support.tasks import run_tasks, waiting_tasks
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.quick]
 
 
 def reasons():

@@ -12,12 +12,12 @@ from contests.admin.results import everything
 from contests.admin.submissions import background_export
 from contests.submissions import export_files
 from tests.factories import StaffFactory
+from tests.support.levels import first_in_gate
 from tests.support.operating import run
 from tests.support.reading import words
 from tests.support.site import logged_in
 from tests.support.tasks import run_tasks, waiting_tasks
 
-pytestmark = pytest.mark.slow
 EVERYTHING = "/admin/contest/cup/everything.zip"
 
 
@@ -33,7 +33,7 @@ def files_of(response):
         return {name: archive.read(name) for name in archive.namelist()}
 
 
-@pytest.mark.parametrize("address", [EVERYTHING, "/admin/contest/cup/package.zip"])
+@first_in_gate("address", [EVERYTHING, "/admin/contest/cup/package.zip"])
 def test_a_large_export_has_the_same_files_as_the_direct_one(jury, address):
     direct = files_of(jury.get(address))
     assert waiting_tasks() == []

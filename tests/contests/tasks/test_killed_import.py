@@ -19,7 +19,7 @@ from tests.factories import ActivityFactory, UserFactory, logged_in
 from tests.support.dropping import archive, drop_from_page, problem, under
 from tests.support.live_server import PROJECT, Server
 
-pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True), pytest.mark.server]
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
 TITLES = ["Oak", "Elm", "Ash", "Fir"]
 GATE = """
 CREATE FUNCTION wait_at_gate() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN PERFORM pg_advisory_xact_lock(38); RETURN NEW; END $$;

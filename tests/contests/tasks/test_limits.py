@@ -14,7 +14,7 @@ from contests.tasks.limits import Limits, within
 from judging.errors import NotFound
 from judging.models import Installation
 
-pytestmark = [pytest.mark.usefixtures("forking"), pytest.mark.slow]
+pytestmark = pytest.mark.usefixtures("forking")
 
 
 def test_a_limited_function_has_its_own_process_and_connection(transactional_db):
@@ -57,7 +57,7 @@ def spin():
         (Limits(megabytes=50), lambda: bytearray(60 * limits.MEGABYTE), "needs more than 50 MB of memory"),
         (Limits(clock_seconds=0.05), lambda: time.sleep(60), "takes longer than 0.05 s"),
         (Limits(), lambda: os.kill(os.getpid(), signal.SIGKILL), "stopped this twice"),
-        pytest.param(Limits(processor_seconds=1), spin, "more than 1 s of processor time", marks=pytest.mark.slow),
+        pytest.param(Limits(processor_seconds=1), spin, "more than 1 s of processor time", marks=pytest.mark.gate),
     ],
 )
 def test_passing_a_limit_is_a_refusal_that_names_it(allowed, function, sentence):

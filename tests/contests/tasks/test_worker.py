@@ -16,7 +16,7 @@ from tests.support.live_server import PROJECT, Server
 from tests.support.patience import until
 from tests.support.sample_tasks import fail, lines, note_priority, wait_for_file
 
-pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True), pytest.mark.server]
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
 
 
 def is_gone(pid):

@@ -12,6 +12,8 @@ from contests.webhooks.posting import Outcome, post_all
 from runners.agent.client import tls
 from tests.support.webhooks import receiving
 
+pytestmark = pytest.mark.quick
+
 SECRET = "whsec_c2VjcmV0"
 PUBLIC = "93.184.216.34"
 PRIVATE_ONES = ["127.0.0.1", "10.1.2.3", "192.168.0.1", "100.64.0.1", "::1", "fd00::1", "fec0::1", "::ffff:10.0.0.1", "64:ff9b::a00:1"]

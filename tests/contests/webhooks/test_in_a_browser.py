@@ -9,7 +9,7 @@ from contests.models import Webhook, WebhookMessage
 from tests.support.browser import LAPTOP, PHONE
 from tests.support.webhooks import receiving
 
-pytestmark = pytest.mark.browser
+pytestmark = [pytest.mark.browser, pytest.mark.exhaustive]
 
 
 def press(page, label):

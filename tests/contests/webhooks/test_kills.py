@@ -25,7 +25,7 @@ from tests.support.patience import until
 from tests.support.queue import report
 from tests.support.webhooks import receiving
 
-pytestmark = [pytest.mark.slow, pytest.mark.server, pytest.mark.exhaustive]
+pytestmark = pytest.mark.exhaustive
 VERDICTS, KILLS = 1000, 6
 RECEIVER = """
 import sys, time

@@ -13,7 +13,7 @@ from contests.webhooks.signing import secret_of
 from tests.factories import ActivityFactory, OperatorFactory, StaffFactory, logged_in
 from tests.support.reading import words
 
-pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+pytestmark = pytest.mark.django_db
 API = "/api/v1/webhooks"
 URL = "https://course.invalid/verdicts"
 

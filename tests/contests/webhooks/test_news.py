@@ -13,9 +13,9 @@ from judging.models import Job, present_version
 from judging.queue import NewSubmission, Report
 from judging.queue.exclude import exclude, include
 from tests import factories
+from tests.support.levels import first_in_gate
 from tests.support.queue import report
 
-pytestmark = pytest.mark.slow
 JURY = {"by": "user:1", "reason": "An appeal"}
 SET, REMOVED, GIVEN_UP = "verdict.set", "verdict.removed", "submission.given_up"
 
@@ -86,7 +86,7 @@ def test_a_verdict_by_hand_is_told_and_hides_the_runners_until_it_is_taken_back(
     assert told(receiver) == [(SET, "Time limit exceeded")]
 
 
-@pytest.mark.parametrize("how", ["void", "exclude", "delete"])
+@first_in_gate("how", ["void", "exclude", "delete"])
 def test_a_removed_verdict_is_told(receiver, accepted, how):
     if how == "void":
         queue.void(Job.objects.get().id, **JURY)

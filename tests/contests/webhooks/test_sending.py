@@ -19,11 +19,10 @@ from judging.health.current_alerts import current_alerts
 from judging.health.incidents import news_for
 from judging.health.survey import Survey
 from tests.factories import StaffFactory, logged_in
+from tests.support.levels import first_in_gate
 from tests.support.patience import until
 from tests.support.reading import words
 from tests.support.webhooks import receiving
-
-pytestmark = pytest.mark.slow
 
 
 def let_pass(time):
@@ -43,6 +42,7 @@ def stored():
     return serializers.serialize("json", [*Webhook.objects.all(), *WebhookMessage.objects.all()])
 
 
+@pytest.mark.exhaustive
 def test_a_message_is_retried_for_a_day_with_one_id_and_can_be_sent_again(cup, receiver):
     receiver.status = 500
     cup.judged(cup.otters, "Accepted")
@@ -229,7 +229,7 @@ def test_one_message_that_keeps_failing_shows_until_it_is_given_up(cup, receiver
     assert "failingSince" not in listed(administrator)
 
 
-@pytest.mark.parametrize("changes", [1, 2])
+@first_in_gate("changes", [1, 2])
 def test_both_secrets_sign_for_a_day(cup, receiver, changes):
     old = receiver.secret
     for _ in range(changes):

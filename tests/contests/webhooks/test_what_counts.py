@@ -17,9 +17,9 @@ from contests.webhooks.scores import note_scores
 from judging import queue
 from judging.models import Job
 from tests.factories import StaffFactory, UserFactory, logged_in
+from tests.support.levels import first_in_gate
 from tests.support.site import Cup
 
-pytestmark = pytest.mark.slow
 JURY = {"by": "user:1", "reason": "An appeal"}
 API = "/api/v1/activities/cup"
 
@@ -64,7 +64,7 @@ def counted(jury, sent):
     return read["points"], read.get("overruledBy")
 
 
-@pytest.mark.parametrize("is_older", [False, True])
+@first_in_gate("is_older", [False, True])
 def test_a_change_of_times_removes_a_verdict_and_brings_it_back(cup, receiver, jury, accepted, is_older):
     receiver.news()
     if is_older:
@@ -133,6 +133,7 @@ def test_a_submission_without_a_grade_is_read_without_the_board(cup, jury, accep
     assert counted(jury, accepted) == (100, None)
 
 
+@pytest.mark.exhaustive
 def test_a_webhook_that_asks_gets_the_scores_so_far_and_each_change(cup, receiver, jury, accepted):
     anew(receiver, scores=True)
     [first] = receiver.news()

@@ -11,6 +11,8 @@ from contests.problems.functions.shipped.validator import is_right, value_of
 from contests.writing.functions.checks import call_fault
 from contests.writing.functions.package_files import SHIPPED
 
+pytestmark = pytest.mark.quick
+
 NUMBERS = ["0", "-3", "7", "10**30", "2**53 + 1", "0.1", "6.674e-11", "5e-324", "1.7e308", "-0.0", "1e22", "110000000000.00002", "2j"]
 STATE = """
 import dataclasses
@@ -76,7 +78,7 @@ def python(folder, *arguments, typed=""):
     return subprocess.run([sys.executable, "-S", *arguments], input=typed, cwd=folder, capture_output=True, text=True, check=False)
 
 
-@pytest.mark.parametrize("seed", [0, *(pytest.param(seed, marks=pytest.mark.slow) for seed in range(1, 8))])
+@pytest.mark.parametrize("seed", [0, *(pytest.param(seed, marks=pytest.mark.exhaustive) for seed in range(1, 8))])
 def test_the_driver_gives_the_value_of_plain_python(tmp_path, seed):
     (tmp_path / "plain").mkdir()
     for case in range(seed * 5, seed * 5 + 5):
@@ -98,7 +100,7 @@ def test_the_generated_calls_have_every_step():
     assert ast.parse(typed).body
 
 
-@pytest.mark.slow
+@pytest.mark.gate
 @pytest.mark.parametrize("line", ["input = sys.stdin.buffer.readline", "sys.stdin.reconfigure(encoding='utf-8')", "sys.stdin.fileno()"])
 def test_a_usual_first_line_about_input_does_no_harm_until_something_is_read(tmp_path, line):
     (tmp_path / "main.py").write_text(f"import sys\n{line}\ndef one(): return 1\ndef read(): return sys.stdin.buffer.read()")

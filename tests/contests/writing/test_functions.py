@@ -38,7 +38,6 @@ from tests.support.reading import attributes, texts, words
 from tests.support.writing import Form
 from tests.support.written_problems import compute, files, our_runner, package_in, version
 
-pytestmark = pytest.mark.slow
 LIST = "/admin/contest/cup/problems/"
 WRITE, EDIT = f"{LIST}write", f"{LIST}A/edit?language=en"
 DEF = "def warmest(days):\n    "
@@ -125,6 +124,7 @@ FUNCTIONS = {
 }
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
 @pytest.mark.parametrize("name", FUNCTIONS)
 def test_a_function_gets_its_verdict_and_a_beginners_message(sandbox, warmest, name):
@@ -141,6 +141,7 @@ def test_a_function_gets_its_verdict_and_a_beginners_message(sandbox, warmest, n
     assert "Error" not in call.printed.text
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
 def test_a_syntax_error_is_a_compilation_error_in_the_pupils_line(sandbox, warmest):
     judgement = sandbox.judge(warmest, f"{DEF}return max(days", "homework.py")
@@ -171,6 +172,7 @@ def exercise(folder, call, value):
     return package_of(folder, WrittenTests(rows, comparison=Comparison.NUMBERS, tolerance=1e-6, written=Written.FUNCTION))
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
 def test_a_pupil_cannot_replace_pythons_own_names_in_a_call(sandbox, tmp_path):
     package = exercise(tmp_path, "all(map(is_odd, [1, 3]))", "True")
@@ -234,6 +236,7 @@ def test_far_too_many_items_are_wrong_without_the_memory_to_parse_them():
         tracemalloc.stop()
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
 @pytest.mark.languages("java")
 def test_the_hidden_main_starts_although_the_pupil_has_one(sandbox, tmp_path):
@@ -246,6 +249,7 @@ def test_the_hidden_main_starts_although_the_pupil_has_one(sandbox, tmp_path):
     assert sandbox.judge(package, code % ("0", "8"), "Main.java").verdict == WRONG
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
 def test_a_line_that_hidden_code_must_print_stays_in_the_output(sandbox, tmp_path):
     hidden = HiddenCode("", 'print("""\nResult table\n""", twice(4))')
@@ -261,6 +265,7 @@ def part(name, code, verdict, message):
     return pytest.param(name, code, verdict, message, marks=pytest.mark.languages(name.partition(".")[2].replace("py", "python3")))
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
 @pytest.mark.parametrize(
     ("name", "code", "verdict", "message"),
@@ -335,6 +340,7 @@ def test_the_form_names_what_is_no_call_or_no_value(teacher):
     assert not Assignment.objects.exists()
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
 def test_a_function_exercise_is_computed_judged_shown_and_dropped_elsewhere(contest, teacher, sandbox, tmp_path):
     warmest_form(teacher).row(2, output="").fill(solution=f"{DEF}print(max(days))", solution_language="cpp").save()
@@ -406,6 +412,7 @@ def test_the_model_solution_takes_the_only_language_with_hidden_code(teacher):
     assert Form(teacher, EDIT).fields["solution_language"] == ["cpp"]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
 @pytest.mark.languages("java")
 def test_hidden_code_computes_with_the_model_solution_and_is_no_download(contest, teacher, sandbox, tmp_path):

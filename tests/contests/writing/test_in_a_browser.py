@@ -15,7 +15,7 @@ from tests.support.browser import PHONE
 from tests.support.writing import unzipped
 from tests.system.browser.asking import told
 
-pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
 LARGE = b"7 " * 5000 + b"\n"
 DROP = """editor => {
     const dataTransfer = new DataTransfer();

@@ -16,11 +16,12 @@ from judging.files import open_file
 from judging.models import present_version
 from tests import factories
 from tests.support.dropping import archive, drop_from_page, under
+from tests.support.levels import first_in_gate
 from tests.support.reading import attributes, elements, texts, words
 from tests.support.tasks import run_tasks
 from tests.support.writing import Form, unzipped
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
+pytestmark = pytest.mark.django_db(transaction=True)
 LIST = "/admin/contest/cup/problems/"
 WRITE, EDIT = f"{LIST}write", f"{LIST}A/edit?language=en"
 ECHO = {"statement.md": "Print it.", "samples/1.in": "1\n", "samples/1.out": "1\n", "1.in": "2\n", "1.out": "3\n"}
@@ -70,7 +71,7 @@ def test_an_empty_line_is_a_test_and_a_row_with_only_points_is_refused(client):
     assert answers() == [b"1\n", b"two\n", b"\n"]
 
 
-@pytest.mark.parametrize("second_begins_with_the_draft", [False, True])
+@first_in_gate("second_begins_with_the_draft", [False, True])
 def test_a_second_tab_takes_nothing_from_the_first(client, second_begins_with_the_draft):
     png = io.BytesIO()
     Image.new("RGB", (2, 2)).save(png, "PNG")
@@ -120,6 +121,7 @@ def test_texts_are_given_back_when_the_problem_or_the_login_is_gone(client):
     assert texts(comment, "pre") == ["Well done"]
 
 
+@pytest.mark.exhaustive
 def test_the_same_file_leaves_an_edit_and_another_one_asks(client, contest):
     dropped(client, contest, ECHO)
     Form(client, EDIT).row(2, output="2").save()
@@ -138,6 +140,7 @@ def test_the_same_file_leaves_an_edit_and_another_one_asks(client, contest):
     assert answers() == [b"1\n", b"4\n"]
 
 
+@pytest.mark.exhaustive
 def test_replace_zip_asks_before_it_replaces_a_written_problem(client):
     echo(client).save()
     package = SimpleUploadedFile("new.zip", archive(ECHO))
@@ -152,6 +155,7 @@ def test_replace_zip_asks_before_it_replaces_a_written_problem(client):
     assert answers() == [b"1\n", b"3\n"]
 
 
+@pytest.mark.exhaustive
 def test_a_list_of_problems_asks_before_it_replaces_a_time_limit(client, contest):
     folder = under("echo", ECHO) | {"problems.yaml": "- {id: echo, label: A, time_limit: 1}\n"}
     dropped(client, contest, folder, "week.zip")

@@ -13,6 +13,8 @@ from contests.writing import uploads
 from tests import factories
 from tests.support.reading import words
 
+pytestmark = pytest.mark.quick
+
 
 @pytest.mark.parametrize("line_end", [b"\r\n", b"\r", b"\r\r\n"])
 def test_other_line_ends_take_a_few_times_the_files_size(line_end):

@@ -13,7 +13,7 @@ from tests import factories
 from tests.support.reading import texts, words
 from tests.support.writing import Form
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
+pytestmark = pytest.mark.django_db(transaction=True)
 JURY = "/admin/contest/cup/"
 EDIT = f"{JURY}problems/A/edit?language=en"
 
@@ -47,6 +47,7 @@ class Course:
         return {*("replaced tests" in page for page in pages), "verdict from replaced tests: A" in table, "earlier tests" in own}
 
 
+@pytest.mark.exhaustive
 def test_a_verdict_from_replaced_tests_is_marked_until_a_rejudging_counts():
     course = Course()
     course.form.save()
@@ -70,6 +71,7 @@ def test_a_verdict_from_replaced_tests_is_marked_until_a_rejudging_counts():
     assert course.marked() == {False}
 
 
+@pytest.mark.exhaustive
 def test_stuck_pupils_are_grouped_by_the_test_itself():
     course = Course()
     course.form.save()
@@ -89,6 +91,7 @@ def test_stuck_pupils_are_grouped_by_the_test_itself():
     assert "A Wrong answer on test 3 of an earlier version: Otters" in texts(course.teacher.get(f"{JURY}progress/"), "#stuck p")
 
 
+@pytest.mark.exhaustive
 def test_subtasks_that_change_places_and_grow_do_not_count_twice():
     course = Course("subtasks")
     course.form.fill(points_rule="subtasks", subtask_points="50 50").row(2, subtask="1").row(3, subtask="2").save()

@@ -33,7 +33,7 @@ from tests.support.tasks import run_tasks
 from tests.support.writing import Form, fields_of, unzipped
 from tests.support.written_problems import compute, files, our_runner, package_in, version
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
+pytestmark = pytest.mark.django_db(transaction=True)
 LIST = "/admin/contest/cup/problems/"
 WRITE, EDIT = f"{LIST}write", f"{LIST}A/edit?language=en"
 SUM = "print(sum(map(int, input().split())))"
@@ -73,7 +73,7 @@ def send(contest):
     return factories.submission(factories.Work(task.problem, present_version(task), task.lane), author=team.id)
 
 
-@pytest.mark.quick
+@pytest.mark.exhaustive
 def test_a_written_problem_is_a_package_that_can_be_dropped_again(client, contest):
     form = the_sum(client).row(4, input="", output="").row(5, input="", output="a\n\n").fill(**{"starter-python": "a = 1\nb = 2"})
     form.save()
@@ -116,6 +116,7 @@ JUDGED = {
 }
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
 def test_the_runner_judges_as_the_form_says_and_an_edit_reads_the_same(client, sandbox, tmp_path):
     empty = Form(client, WRITE).fields
@@ -172,6 +173,7 @@ def test_only_those_who_may_add_or_replace_problems_reach_the_form(client, conte
     assert not links(reader.get(LIST), "Edit")
 
 
+@pytest.mark.quick
 def test_files_become_rows_as_if_they_were_typed_and_large_ones_survive_an_edit(client):
     large = "7 " * 50_000
     zipped = archive({"t/input10.txt": large, "t/output10.txt": "1\r\n", "t/notes.doc": "x", "__MACOSX/t/._input10.txt": "x"})
@@ -231,6 +233,7 @@ def test_the_preview_is_the_converter_s_page_with_the_draft_s_pictures(client):
     assert files()[f"statement/{name}"] == png.getvalue()
 
 
+@pytest.mark.exhaustive
 def test_a_changed_text_needs_no_rejudging_and_changed_tests_offer_one(client, contest):
     the_sum(client).fill(points_rule="subtasks", subtask_points="40 60").row(2, subtask="1").row(3, subtask="2").save()
     first = version()
@@ -251,6 +254,7 @@ def test_a_changed_text_needs_no_rejudging_and_changed_tests_offer_one(client, c
     equal()
 
 
+@pytest.mark.exhaustive
 def test_a_dropped_problem_s_text_is_corrected_and_every_other_file_stays(client, contest):
     dropped = problem("Old # the title", "limits: {time_limit: 02}\nvalidation: custom") | {
         "problem_statement/problem.de.tex": "Größe".encode("cp1252"),
@@ -275,6 +279,7 @@ def test_a_dropped_problem_s_text_is_corrected_and_every_other_file_stays(client
     assert files()["problem_statement/problem.de.tex"] == before["problem_statement/problem.de.tex"]
 
 
+@pytest.mark.exhaustive
 def test_an_edit_keeps_the_settings_that_the_form_does_not_show(client, contest):
     dropped = {
         "problem.yaml": "problem_format_version: 2025-09\nname: 007\nlimits: {output: 1}\n",
@@ -303,6 +308,7 @@ def test_an_edit_keeps_the_settings_that_the_form_does_not_show(client, contest)
     assert yaml.safe_load(files()["problem.yaml"])["limits"]["output"] == 64, "A program must be able to print the answer."
 
 
+@pytest.mark.exhaustive
 def test_two_editors_keep_each_other_s_changes_or_are_told(client):
     the_sum(client).save()
     mine, theirs, late = Form(client, EDIT), Form(teacher(), EDIT), Form(teacher(), EDIT)
@@ -319,6 +325,7 @@ def test_two_editors_keep_each_other_s_changes_or_are_told(client):
     assert (files()["statement/problem.en.md"], files()["data/secret/002.ans"]) == (b"Late.\n", b"5\n")
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("has_other_owner", [False, True], ids=["another contest", "another organizer"])
 def test_an_edit_leaves_what_others_have(client, contest, has_other_owner):
     the_sum(client).save()
@@ -341,6 +348,7 @@ def answers():
     return [text.decode() for name, text in files().items() if name.endswith(".ans")]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
 def test_a_model_solution_computes_the_empty_outputs_again_when_they_would_change(client, sandbox, tmp_path):
     the_sum(client).row(2, output="", sample="on").row(3, output="").fill(solution=f"{SUM}\nassert False, 'oops'").save()
@@ -386,6 +394,7 @@ def test_a_submission_waits_for_a_missing_limit_which_one_field_sets(client, con
     assert factories.claimed(runner).row.submission == sent.submission
 
 
+@pytest.mark.exhaustive
 def test_a_waiting_submission_moves_to_the_version_that_brings_a_limit(client, contest):
     drop(client, contest, sum=PLAIN)
     sent = send(contest)
@@ -399,6 +408,7 @@ def test_a_waiting_submission_moves_to_the_version_that_brings_a_limit(client, c
     equal()
 
 
+@pytest.mark.exhaustive
 def test_a_class_gives_a_plain_folder_a_limit_and_the_form_changes_it_with_the_tests(client, contest):
     KINDS["class"].create_options(contest)
     drop_from_page(client, contest, {"sum.zip": archive(PLAIN)})

@@ -30,6 +30,8 @@ from tests.support.reading import words
 from tests.support.writing import Form
 from tests.support.written_problems import compute, files, our_runner, package_in, released_driver, version
 
+pytestmark = pytest.mark.quick
+
 LIST = "/admin/contest/cup/problems/"
 WRITE, EDIT = f"{LIST}write", f"{LIST}A/edit?language=en"
 CALLS = {"written": Written.FUNCTION, "comparison": Comparison.NUMBERS, "tolerance": 1e-6}
@@ -121,7 +123,7 @@ def test_hidden_code_without_a_model_is_judged_by_its_answers(tmp_path, answers,
     assert any("always prints" in warning for warning in weaknesses(package).warnings) is warned
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @pytest.mark.box
 @pytest.mark.parametrize(
     ("pairs", "how", "passing"),
@@ -168,7 +170,7 @@ def part(name, code, verdict, message=""):
     return pytest.param(name, code, verdict, message, marks=pytest.mark.languages(name.partition(".")[2].replace("py", "python3")))
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @pytest.mark.box
 @pytest.mark.parametrize(
     ("name", "code", "verdict", "message"),
@@ -245,7 +247,7 @@ def judge_trial(sandbox, folder):
     queue.sweep()
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_the_list_warns_of_an_exercise_that_tests_nothing_and_of_one_without_a_language(teacher):
     exercise(teacher, ("sort_days([3, 1])", "None"), ("sort_days([5, 4])", "None"))
     assert "Full points go to a program in which sort_days does nothing." in state(teacher)
@@ -260,7 +262,7 @@ def test_the_list_warns_of_an_exercise_that_tests_nothing_and_of_one_without_a_l
     assert "No language is left for A." in words(teacher.get("/admin/contest/cup/"))
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @pytest.mark.box
 def test_the_trial_warns_of_calls_that_an_empty_function_passes(teacher, sandbox, tmp_path):
     exercise(teacher, ("days = [1, 3]\nsort_days(days)\ndays", "[1, 3]"), solution=SORTS.code)
@@ -272,7 +274,7 @@ def test_the_trial_warns_of_calls_that_an_empty_function_passes(teacher, sandbox
     assert "1 as expected" in state(teacher), "The wrong programs are no solutions."
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @pytest.mark.box
 def test_an_exercise_with_the_old_driver_is_marked_and_renewed_with_new_values(teacher, sandbox, tmp_path):
     with released_driver():

@@ -9,7 +9,7 @@ from judging.models import Audit, AuditResult, AuditScope, Lane, Result
 from tests import factories
 from tests.support.reading import attributes, links, words
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
+pytestmark = pytest.mark.django_db(transaction=True)
 LATE = "The audit log was not checked since the last verdicts."
 
 

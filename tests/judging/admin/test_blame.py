@@ -10,7 +10,7 @@ from judging.rules.blame import EndedLease
 from tests import factories
 from tests.support.reading import words
 
-pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+pytestmark = pytest.mark.django_db
 
 A, B, C, D = (UUID(int=n) for n in (1, 2, 3, 4))
 SUM, SORT = UUID(int=11), UUID(int=12)
@@ -67,6 +67,7 @@ def dusty(db):
     return dusty
 
 
+@pytest.mark.exhaustive
 def test_a_runner_that_fails_where_others_do_not_is_named_with_the_way_to_it(client, dusty):
     page = client.get("/admin/live/")
 
@@ -94,6 +95,7 @@ def test_one_bad_checker_blames_its_problem_and_no_runner(client, db):
     assert "others do better" not in words(page)
 
 
+@pytest.mark.exhaustive
 def test_a_paused_runner_is_named_with_its_reason_and_the_way_to_resume_it(client, dusty):
     client.post(f"/admin/runners/runner/{dusty.id}/pause/", {"reason": "It needs a new disk."})
 
@@ -106,12 +108,14 @@ def test_a_paused_runner_is_named_with_its_reason_and_the_way_to_resume_it(clien
     assert f"/admin/runners/runner/{dusty.id}/resume/" in own.content.decode()
 
 
+@pytest.mark.exhaustive
 def test_a_machine_that_is_out_of_the_fleet_is_named_no_more(client, dusty):
     queue.revoke(dusty.id, by="user:1", reason="dust")
 
     assert "dusty brought" not in words(client.get("/admin/live/"))
 
 
+@pytest.mark.exhaustive
 def test_what_was_long_ago_is_not_counted(client, dusty, clock):
     clock.forward(seconds=7200)
 

@@ -5,6 +5,8 @@ import pytest
 from judging.health.diagnosis import Failure, diagnose
 from judging.rules.failures import LEASE_RAN_OUT
 
+pytestmark = pytest.mark.quick
+
 A, B = ("1", "one"), ("2", "two")
 
 

@@ -15,7 +15,7 @@ from tests import factories
 from tests.support.queue import renew, report
 from tests.support.reading import elements, links, told, words
 
-pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+pytestmark = pytest.mark.django_db
 JOBS = "/admin/judging/job/"
 
 

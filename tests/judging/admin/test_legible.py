@@ -6,6 +6,8 @@ from hypothesis import strategies as st
 
 from judging.files.source_text import legible
 
+pytestmark = pytest.mark.quick
+
 
 def text_of(shown):
     return "\n".join("".join(piece.text for piece in line) for line in shown.lines)

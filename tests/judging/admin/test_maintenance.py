@@ -8,10 +8,11 @@ from judging import queue
 from judging.models import Installation, Job, Lane, Maintenance
 from runners.models import Runner
 from tests import factories
+from tests.support.levels import first_in_gate
 from tests.support.protocol import Api
 from tests.support.reading import links, told, words
 
-pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+pytestmark = pytest.mark.django_db
 PAGE = "/admin/judging/installation/"
 
 
@@ -47,7 +48,6 @@ def test_the_reason_is_shown_and_noted_with_who_gave_it(client, admin):
     assert "moving the rack" in LogEntry.objects.get(user=admin).change_message
 
 
-@pytest.mark.slow
 def test_only_switches_that_change_something_are_offered(client):
     page = links(client.get(PAGE))
 
@@ -91,7 +91,7 @@ def test_a_quiet_installation_needs_nobody(client, connected):
     assert "Judging is in order." in dashboard(client)
 
 
-@pytest.mark.parametrize(
+@first_in_gate(
     ("prepare", "words_", "mends"),
     [
         (lambda: factories.submission(factories.work(problem_type="quantum@9")), "No approved runner can judge quantum@9.", "runners"),

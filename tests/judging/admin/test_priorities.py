@@ -9,7 +9,7 @@ from judging.models import Job, LedgerRecord
 from tests import factories
 from tests.support.reading import told, words
 
-pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+pytestmark = pytest.mark.django_db
 LIST = "/admin/judging/job/"
 LISTED = "/admin/judging/job/prioritise-listed/"
 SAID = {"priority": "2", "reason": "practice can wait"}

@@ -9,6 +9,8 @@ import pytest
 from judging.ledger.history import Told, tell
 from judging.rules.states import RecordType
 
+pytestmark = pytest.mark.quick
+
 NOON = datetime(2026, 11, 30, 12, tzinfo=UTC)
 JOB, RUNNER, TOKEN = uuid4(), uuid4(), uuid4()
 OPENED: dict[str, Any] = {

@@ -23,9 +23,10 @@ from judging.rules.states import Priority
 from judging.verification import checker_trial, wrong_programs
 from tests import factories
 from tests.factories import OperatorFactory, OrganizationFactory, ProblemVersionFactory
+from tests.support.levels import first_in_gate
 from tests.support.reading import elements, words
 
-pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+pytestmark = pytest.mark.django_db
 CONFIG = "limits: {timeMs: 1000, memoryBytes: 67108864}\ngroups: [{group: 1, points: 1}]\n"
 STANDARD = {
     "config.yml": CONFIG,
@@ -147,7 +148,7 @@ def test_all_as_promised_is_said_so_on_the_version_s_page(client):
 CHECKS = (checker_trial.NAME, f"{wrong_programs.PREFIX}an empty program")
 
 
-@pytest.mark.parametrize(
+@first_in_gate(
     ("found", "summary"),
     [
         (("kept", "kept"), "All 3 as expected."),
@@ -331,8 +332,7 @@ def test_the_verdict_of_each_test_decides_where_the_promise_is_about_tests(clien
     assert states(batch) == {"accepted/many": "broken", "time_limit_exceeded/wrong_first.py": "kept"}
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("details", [b"", b"nonsense", b"[]", b'{"tests": 3}', b'{"tests": [{}]}', b"\xff" * 10])
+@first_in_gate("details", [b"", b"nonsense", b"[]", b'{"tests": 3}', b'{"tests": [{}]}', b"\xff" * 10])
 def test_details_that_are_nonsense_leave_the_verdict_alone_to_be_compared(client, details):
     batch = begun(client, version())
     box = factories.box()

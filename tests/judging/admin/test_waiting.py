@@ -2,7 +2,11 @@
 
 from uuid import uuid4
 
+import pytest
+
 from judging.health.why_waiting import Candidate, Need, Obstacle, Squad, Strength, Wait, sentence, strength
+
+pytestmark = pytest.mark.quick
 
 STANDARD = "standard-io@1"
 WORK = Need(STANDARD, external=False, pools=frozenset({"hall-a"}))

@@ -9,6 +9,8 @@ from judging.models import Job
 from tests import factories
 from tests.support.protocol import refused
 
+pytestmark = pytest.mark.quick
+
 LEASES, RELEASES = "runner/jobs/leases", "runner/jobs/releases"
 
 
@@ -45,6 +47,7 @@ def test_jobs_are_released_each(api, jobs):
     assert set(Job.objects.values_list("state", flat=True)) == {"queued"}
 
 
+@pytest.mark.gate
 @pytest.mark.parametrize("path", [LEASES, RELEASES])
 def test_a_bad_item_never_fails_the_rest(api, api_2, jobs, path):
     factories.submission()
@@ -94,6 +97,7 @@ def test_a_batch_has_at_most_512_items(api, path, count, status):
         refused(answer, 422, "runner.batch.size")
 
 
+@pytest.mark.gate
 @pytest.mark.parametrize("path", [LEASES, RELEASES])
 @pytest.mark.parametrize("document", [{}, {"jobs": None}, {"jobs": {}}, {"jobs": "x"}, {"jobs": 5}])
 def test_a_batch_needs_its_list(api, path, document):

@@ -11,6 +11,8 @@ from judging.notify import Poll
 from tests import factories
 from tests.support.protocol import refused
 
+pytestmark = pytest.mark.quick
+
 INSTANT = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{6}Z")
 
 
@@ -80,6 +82,7 @@ def test_an_instant_on_the_full_second_still_has_six_digits(api, monkeypatch):
     assert instant(datetime.fromisoformat("2026-11-30T08:15:30+00:00")) == "2026-11-30T08:15:30.000000Z"
 
 
+@pytest.mark.gate
 @pytest.mark.parametrize("content_type", ["", "application/json", "text/plain", "nonsense", "multipart/form-data"])
 def test_an_empty_claim_takes_a_job_whatever_its_content_type(api, content_type):
     for body in (b"", b"{}", b" { } ", b'{"leaseSeconds":null,"waitSeconds":null}', b'{"unknown":[1]}'):
@@ -88,6 +91,7 @@ def test_an_empty_claim_takes_a_job_whatever_its_content_type(api, content_type)
         assert api.send("POST", "runner/jobs/claim", body, content_type=content_type).status_code == 200
 
 
+@pytest.mark.gate
 @pytest.mark.parametrize(
     ("asked", "seconds"),
     [
@@ -116,6 +120,7 @@ def test_the_lease_is_clamped_never_refused(api, asked, seconds):
     assert granted(answer.json()) == seconds
 
 
+@pytest.mark.gate
 @pytest.mark.parametrize("member", ["leaseSeconds", "waitSeconds"])
 @pytest.mark.parametrize("value", ['"600"', "true", "[]", "{}"])
 def test_what_is_no_number_is_a_malformed_request(api, member, value):

@@ -1,6 +1,5 @@
 """The server answers schemathesis's requests as the OpenAPI description says."""
 
-import pytest
 import schemathesis
 from drf_spectacular.generators import SchemaGenerator
 from hypothesis import HealthCheck, Phase, settings
@@ -11,7 +10,7 @@ from config.wsgi import application
 from tests.support.conformance import ids_of_their_own
 
 pytest_plugins = ["schemathesis.pytest.plugin"]
-pytestmark = [pytest.mark.slow, ids_of_their_own]
+pytestmark = ids_of_their_own
 CHECKS = [not_a_server_error, response_schema_conformance, status_code_conformance]
 
 described = schemathesis.openapi.from_dict(SchemaGenerator().get_schema(request=None, public=True))

@@ -53,6 +53,7 @@ def test_at_the_deadline_it_loses_the_job_and_only_an_unheard_delivery_is_refund
     assert Job.objects.get().refunds == (1 if told is job else 0)
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize("batch", [False, True])
 def test_silence_on_the_channel_does_not_end_a_lease_before_the_deadline_of_its_renewal(api, box, clock, batch):
     factories.submission()

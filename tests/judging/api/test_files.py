@@ -14,8 +14,6 @@ from judging.models import Attachment, RunnerAttachment, StoredFile
 from tests import factories
 from tests.support.protocol import refused
 
-pytestmark = pytest.mark.slow
-
 UPLOADS = "runner/files"
 BOUNDARY = "multipart/form-data; boundary=x"
 BASE64 = 'name="file"; filename="a"\r\nContent-Transfer-Encoding: base64'

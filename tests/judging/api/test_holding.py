@@ -12,6 +12,8 @@ from tests import factories
 from tests.support.meeting import in_threads, thread_locked
 from tests.support.protocol import refused
 
+pytestmark = pytest.mark.quick
+
 VERBS = {"lease": 200, "progress": 204, "release": 204, "files": 204, "report": 200}
 
 UNKNOWN = "2e0f8666-940a-4b26-95ee-fc410bed248e"
@@ -40,11 +42,13 @@ def job(api) -> dict:
     return api.claim(leaseSeconds=60)
 
 
+@pytest.mark.gate
 @pytest.mark.parametrize(("verb", "status"), VERBS.items())
 def test_the_holder_may(api, job, verb, status):
     assert api.about(job, verb, **more(api, verb)).status_code == status
 
 
+@pytest.mark.gate
 @pytest.mark.parametrize("path_id", [UNKNOWN, "nonsense", "0", "%00", "%F0%9F%98%80", "{}", "a" * 3000, "0" * 32])
 def test_an_id_nobody_issued_is_not_found(api, path_id):
     for verb in VERBS:
@@ -53,6 +57,7 @@ def test_an_id_nobody_issued_is_not_found(api, path_id):
         refused(answer, 404, "not_found")
 
 
+@pytest.mark.gate
 @pytest.mark.parametrize("token", [UNKNOWN, "", "nonsense", "\x00", "\ud800", "9" * 5000])
 def test_another_token_is_stale_and_a_report_names_one_that_cannot_be_a_token(api, job, token):
     for verb in VERBS:
@@ -62,6 +67,7 @@ def test_another_token_is_stale_and_a_report_names_one_that_cannot_be_a_token(ap
         refused(answer, *((422, "runner.lease.malformed") if malformed else (403, "runner.lease.stale")))
 
 
+@pytest.mark.gate
 @pytest.mark.parametrize("token", [None, 5, True, [], {}, "absent"])
 def test_a_missing_or_ill_typed_token_is_a_malformed_request(api, job, token):
     for verb in VERBS:
@@ -77,6 +83,7 @@ def test_a_leaked_token_is_foreign(api_2, job):
         refused(api_2.about(job, verb, **more(api_2, verb)), 403, "runner.lease.foreign")
 
 
+@pytest.mark.gate
 @pytest.mark.parametrize("end", ["released", "cancelled", "lapsed", "given back"])
 def test_a_late_holder_is_stale_and_changes_nothing(api, job, clock, end):
     if end == "released":
@@ -96,6 +103,7 @@ def test_a_late_holder_is_stale_and_changes_nothing(api, job, clock, end):
     assert standing(job) == before
 
 
+@pytest.mark.gate
 @pytest.mark.parametrize("verb", ["lease", "progress", "files", "report"])
 def test_a_lapsed_lease_that_nobody_took_still_serves_its_holder(api, job, clock, verb):
     clock.forward(seconds=3000)
@@ -103,6 +111,7 @@ def test_a_lapsed_lease_that_nobody_took_still_serves_its_holder(api, job, clock
     assert api.about(job, verb, **more(api, verb)).status_code == VERBS[verb]
 
 
+@pytest.mark.gate
 @pytest.mark.parametrize(
     ("asked", "seconds"),
     [
@@ -172,6 +181,7 @@ def test_a_first_word_that_tells_of_tests_marks_the_job_as_heard(api, job):
     assert told(job) == (1, 3)
 
 
+@pytest.mark.gate
 @pytest.mark.parametrize(
     "said",
     [{"testsDone": 5}, {"tests": 5}, {"testsDone": 6, "tests": 5}, {"testsDone": -1, "tests": 5}, {"testsDone": 1, "tests": 1e9}],
@@ -234,6 +244,7 @@ def test_the_first_claims_that_get_no_response_are_free(api, clock, settings):
     assert stored(job).reason == f"Given up after {cap} deliveries: lease expired"
 
 
+@pytest.mark.gate
 @pytest.mark.parametrize("verb", ["lease", "progress", "files"])
 def test_a_claim_that_was_answered_once_counts(api, clock, verb):
     factories.submission()

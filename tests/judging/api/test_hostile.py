@@ -10,6 +10,7 @@ from hypothesis import strategies as st
 from config.wsgi import application as site
 from judging import json_documents
 from tests import factories
+from tests.support.levels import first_in_gate
 from tests.support.protocol import AN_ID, CALLS
 
 POSTS = [path for method, path in CALLS if method == "POST"]
@@ -102,8 +103,7 @@ def right(held: dict) -> dict:
     }
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("path", POSTS)
+@first_in_gate("path", POSTS)
 def test_no_body_is_a_server_error(api, held, path):
     path = path.format(id=held["jobId"])
 
@@ -115,8 +115,7 @@ def test_no_body_is_a_server_error(api, held, path):
             assert answer.json()["code"]
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("path", MEMBERS)
+@first_in_gate("path", MEMBERS)
 def test_no_member_is_a_server_error(api, path):
     work = factories.work()
     held = another(api, work)
@@ -146,8 +145,7 @@ def test_no_number_is_a_server_error(api, held, number):
         assert answer.status_code < 500, answer.content
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize(
+@first_in_gate(
     "content_type",
     [
         *(
@@ -178,8 +176,7 @@ def test_no_content_type_is_a_server_error(api, content_type):
         assert heard[0] < "500", path
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize(
+@first_in_gate(
     "headers",
     [
         {"Host": "a b\x00"},
@@ -207,9 +204,7 @@ def test_no_header_is_a_server_error(api, headers):
         assert answer.status_code < 500, (path, answer.content)
 
 
-@pytest.mark.parametrize(
-    "segment", ["%00", "%ff", "%", "%zz", "..", ".", "%2e%2e", "%2f", ";", "a b", "%0d%0aX: y", "\u202e", "x" * 20_000]
-)
+@first_in_gate("segment", ["%00", "%ff", "%", "%zz", "..", ".", "%2e%2e", "%2f", ";", "a b", "%0d%0aX: y", "\u202e", "x" * 20_000])
 def test_no_path_is_a_server_error(api, segment):
     for method, path in CALLS:
         assert api.send(method, path.format(id=segment), b"{}").status_code < 500
@@ -223,7 +218,7 @@ json_values = st.recursive(
 any_text = st.text(st.characters(exclude_categories=())) | st.sampled_from(TEXTS)
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @settings(max_examples=100, suppress_health_check=[HealthCheck.function_scoped_fixture, HealthCheck.too_slow], derandomize=True)
 @given(
     path=st.sampled_from(POSTS),
@@ -238,7 +233,6 @@ def test_no_document_at_all_is_a_server_error(api, path, members, mend):
     assert answer.status_code < 500, answer.content
 
 
-@pytest.mark.slow
 @settings(max_examples=120, derandomize=True)
 @given(st.dictionaries(any_text, json_values | any_text, max_size=5), st.sampled_from([None, 1, 7]))
 def test_both_ways_of_reading_a_body_agree(document, indent):
@@ -251,7 +245,6 @@ def test_both_ways_of_reading_a_body_agree(document, indent):
     assert {name: json.loads(written) for name, written in (walked or {}).items()} == document
 
 
-@pytest.mark.slow
 @settings(max_examples=120, derandomize=True)
 @given(st.dictionaries(any_text, json_values | any_text, max_size=5), st.sampled_from([None, 1, 7]), st.booleans())
 def test_a_squeezed_document_says_the_same_in_fewest_bytes(document, indent, ascii_only):
@@ -263,6 +256,7 @@ def test_a_squeezed_document_says_the_same_in_fewest_bytes(document, indent, asc
     assert "\x00" not in squeezed
 
 
+@pytest.mark.quick
 @settings(max_examples=120, derandomize=True)
 @given(st.binary(max_size=40) | st.text('{}[]",:\\u0d8e1-. tnfa', max_size=30).map(str.encode))
 def test_what_is_no_json_is_said_to_be_none(body):

@@ -15,6 +15,8 @@ from tests import factories
 from tests.support.protocol import Api, refused
 from tests.support.reading import texts, words
 
+pytestmark = pytest.mark.quick
+
 REGISTER = "runner/register"
 CHALLENGE = "runner/auth/challenge"
 TOKEN = "runner/auth/token"

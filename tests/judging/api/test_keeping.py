@@ -9,10 +9,13 @@ import pytest
 from django.core.files.storage import FileSystemStorage
 from django.db import connection
 
+from config.db_backend.call import unlimited
 from judging import files
 from judging.errors import ChecksumMismatch, FileRequired, PayloadTooLarge, StorageUnavailable
 from judging.models import StoredFile
 from tests import factories
+
+pytestmark = pytest.mark.quick
 
 DAY = 24 * 3600
 
@@ -32,7 +35,10 @@ def at_once(count: int, act) -> list[object]:
     def run():
         begun.wait()
         try:
-            results.append(act())
+            # On a slow machine, the last one waits longer for its turn than a request may.
+            with unlimited(), connection.cursor() as cursor:
+                cursor.execute("SET lock_timeout = 0; SET statement_timeout = 0")
+                results.append(act())
         except Exception as error:
             results.append(error)
         finally:
@@ -56,7 +62,7 @@ class TestKeeping:
         with files.open_file(rows[1]) as opened:
             assert opened.read() == b"abc"
 
-    @pytest.mark.slow
+    @pytest.mark.gate
     def test_fifty_equal_uploads_at_once_are_one_blob_and_fifty_references(self, storage):
         results = at_once(50, keep)
 
@@ -157,7 +163,7 @@ class TestCollecting:
 
         assert files.collect_unattached() == 1
 
-    @pytest.mark.slow
+    @pytest.mark.exhaustive
     def test_an_upload_while_its_equal_is_collected_keeps_its_content(self, storage, clock):
         for _ in range(10):
             keep()

@@ -20,7 +20,7 @@ from tests.factories import Box, UserFactory
 from tests.support.live_server import CountingServer, Waiting
 from tests.support.patience import SOON, until
 
-pytestmark = [pytest.mark.slow, pytest.mark.server]
+pytestmark = pytest.mark.exhaustive
 JSON = {"Content-Type": "application/json"}
 
 
@@ -40,7 +40,6 @@ def server(running, box):
     return running
 
 
-@pytest.mark.slow
 def test_an_empty_wait_ends_at_most_a_sixteenth_before_its_time(server, box):
     waiting = server.claiming(box, 2)
 
@@ -48,7 +47,6 @@ def test_an_empty_wait_ends_at_most_a_sixteenth_before_its_time(server, box):
     assert waiting.seconds >= 2 * 15 / 16
 
 
-@pytest.mark.slow
 def test_of_two_that_wait_exactly_one_gets_the_job_at_once(server, box, box_2):
     waits = [server.claiming(each) for each in (box, box_2)]
 
@@ -61,7 +59,6 @@ def test_of_two_that_wait_exactly_one_gets_the_job_at_once(server, box, box_2):
     assert [wait.answer().status_code for wait in waits] == [200, 200]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("change", "status"), [("drain", 204), ("revocation", 403), ("expiry", 401), ("retag", 200)])
 def test_a_change_while_a_runner_waits_is_obeyed_at_once(server, box, change, status):
     if change == "retag":
@@ -87,7 +84,6 @@ def _in_seconds(seconds: float):
         return cursor.fetchone()[0]
 
 
-@pytest.mark.slow
 def test_one_broken_runner_of_four_fails_nobodys_submission_and_is_paused(server, box):
     into, work_left = factories.work(), threading.Event()
     work_left.set()
@@ -116,7 +112,6 @@ def test_one_broken_runner_of_four_fails_nobodys_submission_and_is_paused(server
     assert "no disk" in Runner.objects.get(id=box.id).paused_reason
 
 
-@pytest.mark.slow
 def test_a_paused_runner_that_waits_is_given_work_as_soon_as_it_is_resumed(server, box, box_2):
     queue.pause_runner(box.id, reason="dust")
     paused = server.claiming(box)
@@ -131,7 +126,6 @@ def test_a_paused_runner_that_waits_is_given_work_as_soon_as_it_is_resumed(serve
     assert paused.answer().status_code == 200
 
 
-@pytest.mark.slow
 def test_tokens_and_held_jobs_survive_a_killed_server(server, box):
     factories.submission()
     job = server.post("runner/jobs/claim", box, {}).json()

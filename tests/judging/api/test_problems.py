@@ -10,9 +10,12 @@ from judging.models import Installation, Maintenance
 from tests import factories
 from tests.support.protocol import AN_ID, CALLS, Api, refused
 
+pytestmark = pytest.mark.quick
+
 WITHOUT_TOKEN = {"runner/register", "runner/auth/challenge", "runner/auth/token"}
 
 
+@pytest.mark.gate
 @pytest.mark.parametrize(
     "path",
     [
@@ -49,6 +52,7 @@ def test_the_prefix_itself_is_no_page(client):
         refused(client.post(path), 404, "not_found")
 
 
+@pytest.mark.gate
 @pytest.mark.parametrize(("right", "path"), [*CALLS, ("GET", "health")])
 def test_another_method_is_not_allowed(api, right, path):
     for method in {"GET", "POST", "PUT", "PATCH", "DELETE", "OPTIONS", "TRACE", "BREW"} - {right}:
@@ -58,6 +62,7 @@ def test_another_method_is_not_allowed(api, right, path):
         assert right in answer["Allow"]
 
 
+@pytest.mark.gate
 @pytest.mark.parametrize(("method", "path"), CALLS)
 def test_calls_need_a_token_but_for_the_ways_to_get_one(nobody, method, path):
     answer = nobody.send(method, path.format(id=AN_ID), b"{")
@@ -69,6 +74,7 @@ def test_calls_need_a_token_but_for_the_ways_to_get_one(nobody, method, path):
         assert answer["WWW-Authenticate"] == "Bearer"
 
 
+@pytest.mark.gate
 @pytest.mark.parametrize(("method", "path"), CALLS)
 def test_a_pending_runner_may_do_nothing(nobody, method, path):
     if path not in WITHOUT_TOKEN:

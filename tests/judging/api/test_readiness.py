@@ -4,7 +4,7 @@ import pytest
 
 from config.db_backend import availability
 
-pytestmark = [pytest.mark.slow, pytest.mark.django_db]
+pytestmark = pytest.mark.django_db
 
 
 @pytest.mark.parametrize(

@@ -10,7 +10,10 @@ from judging import queue
 from judging.models import Attachment, Delivery, Job, Result
 from runners.models import Runner
 from tests import factories
+from tests.support.levels import first_in_gate
 from tests.support.protocol import refused
+
+pytestmark = pytest.mark.quick
 
 TOO_LARGE = {"a": "x" * 262_144}
 
@@ -56,6 +59,7 @@ def test_the_same_report_twice_is_one_result(api, job):
     assert Result.objects.get().verdict == "Accepted"
 
 
+@pytest.mark.gate
 @pytest.mark.parametrize("again", [{}, {"props": TOO_LARGE}, {"extra": []}, {"verdict": "x" * 65}])
 def test_a_repeat_is_answered_whatever_it_says_now(api, job, again):
     first = api.about(job, "report", verdict="Accepted").json()
@@ -93,6 +97,7 @@ def test_a_late_report_changes_nothing(api, api_2, job, clock):
     assert Result.objects.get().verdict == "Wrong answer"
 
 
+@pytest.mark.gate
 @pytest.mark.parametrize("said", [{"props": TOO_LARGE}, {"extra": []}, {"verdict": " "}, {}])
 def test_the_lease_is_looked_at_before_the_documents(api, api_2, job, said):
     refused(api.about(job | {"jobId": str(uuid4())}, "report", **said), 404, "not_found")
@@ -101,7 +106,8 @@ def test_the_lease_is_looked_at_before_the_documents(api, api_2, job, said):
     refused(api_2.about(job, "report", **said), 403, "runner.lease.foreign")
 
 
-@pytest.mark.parametrize(
+@pytest.mark.gate
+@first_in_gate(
     ("said", "status", "code"),
     [
         ({}, 422, "result.verdict.missing"),

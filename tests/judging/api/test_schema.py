@@ -13,8 +13,6 @@ from judging.models import Maintenance
 from tests import factories
 from tests.support.protocol import CALLS
 
-pytestmark = pytest.mark.slow
-
 OPERATIONS = {
     "GET /api/v1/health": "readHealth",
     "GET /api/v1/health/ready": "readReadiness",

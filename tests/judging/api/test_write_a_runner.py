@@ -18,7 +18,7 @@ from runners.models import Runner
 from tests.support import needs
 from tests.support.live_server import Server
 
-pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True), pytest.mark.server]
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
 PAGE = PROJECT / "docs/tutorials/write-a-runner.md"
 
 

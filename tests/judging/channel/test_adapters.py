@@ -9,6 +9,8 @@ from judging.queue.verdicts import Unreadable, Verdict, verdict_of
 from judging.rules.limits import Limits
 from judging.rules.run_output import Iteration
 
+pytestmark = pytest.mark.quick
+
 
 def judged(*iterations, adapter="json"):
     return verdict_of(document(list(iterations)), adapter=adapter, limits=Limits())

@@ -14,7 +14,7 @@ from tests import factories
 from tests.support.channel import ACCEPTED, OPERATOR, stored
 from tests.support.patience import until
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.exhaustive
 
 
 def refusal(hall, runner, **how):

@@ -15,7 +15,7 @@ from tests import factories
 from tests.support.channel import ACCEPTED, stored
 from tests.support.patience import until
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.exhaustive
 
 NAMES = ["gpu_a100", "größe", "python 3.12", "GPU  (new)", "-x-", "...", "日本", "é" * 64, "a" * 63 + " b", "ﬁ" * 64]
 

@@ -9,7 +9,7 @@ from websockets.exceptions import InvalidStatus
 from tests import factories
 from tests.support.channel import ACCEPTED, claimed_by, stored
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
 DOCUMENTS: dict[str, dict[str, Any]] = {
     "completed": {"results": ACCEPTED},
     "failed": {"results": ACCEPTED, "error": "broken"},

@@ -20,7 +20,7 @@ from tests import factories
 from tests.support.channel import ACCEPTED, Hall, Wire, _target, frame, handshake, is_quiet, lines_at, memory, serving, stored, workers
 from tests.support.patience import until
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.exhaustive
 
 
 def raw(wire: Wire, data: bytes) -> None:
@@ -28,7 +28,6 @@ def raw(wire: Wire, data: bytes) -> None:
     wire.socket.socket.sendall(data)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("data", "code"),
     [
@@ -64,7 +63,6 @@ def test_fragments_may_together_be_no_longer_than_a_message(hall, wire):
     assert wire.closed()[0] == 1009
 
 
-@pytest.mark.slow
 def test_outputs_on_their_way_are_not_held_in_memory(hall, served):
     """Eight runs that print 25 MiB each, sent as one frame or in fragments, whose last bytes have not come yet."""
     lines = [hall.connect(hall.runner()) for _ in range(8)]
@@ -84,6 +82,7 @@ def held_files(worker: int) -> list[str]:
     return [str(link) for link in opened if link.stat().st_size > 24 * 2**20]
 
 
+@pytest.mark.gate
 def test_the_file_of_a_long_message_has_its_last_bytes():
     text = LongText()
     text.write(b'{"event": "heartbeat", "x": "')
@@ -92,6 +91,7 @@ def test_the_file_of_a_long_message_has_its_last_bytes():
     assert read_file(text.file) == Heartbeat()
 
 
+@pytest.mark.gate
 @pytest.mark.parametrize("seed", range(4))
 def test_cutting_long_frames_changes_no_message(seed):
     random_ = random.Random(seed)
@@ -185,7 +185,6 @@ def drained(wire):
         return heard
 
 
-@pytest.mark.slow
 def test_a_runner_that_reads_nothing_holds_up_nobody(hall, served):
     bystander = hall.connect(hall.runner())
     hall.running(bystander)
@@ -215,8 +214,6 @@ def test_lines_cut_in_the_middle_of_anything_leave_nothing_behind(hall, served):
     until(is_quiet)
 
 
-@pytest.mark.server
-@pytest.mark.slow
 def test_a_thousand_idle_channels_cost_little_and_hold_nothing(movable_clock, clock):
     """Memory each, no database connection, and a job reaches the right one of them, long before a poll looks by itself.
 

@@ -25,13 +25,12 @@ from tests.factories import ProblemFactory, UserFactory
 from tests.judging.channel.pushing import a_manifest, ask, json_of, push_blob, put
 from tests.support.patience import ANSWER_SECONDS
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.exhaustive
 DEEP = b'{"a":' * 100_000 + b"1" + b"}" * 100_000
 UNCLOSED = b"[]" * 200 + b'\\"' * 200_000
 UNKNOWN = "sha256:" + "0" * 64
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "credentials", ["Basic é", "Basic " + base64.b64encode(b"\xff\xfe").decode(), "Basic", "Basic !", "Bearer é.é.é"], ids=ascii
 )
@@ -87,7 +86,6 @@ def test_thousands_of_layers_and_an_index_are_refused_in_their_own_words(hall, k
     assert "index of several images" in several
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "config",
     [
@@ -116,7 +114,6 @@ def test_a_configuration_that_no_runner_can_read_is_refused(hall, key, problem, 
     assert not JudgeImage.objects.filter(problem=problem).exists()
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", ["%00", "sha256:%00", "%ff", "a" * 5000, UNKNOWN], ids=lambda name: name[:20])
 def test_an_address_with_any_name_in_it_is_only_unknown(hall, key, problem, name):
     for path in (f"manifests/{name}", f"blobs/{name}", f"blobs/uploads/{name}", f"tags/{name}"):
@@ -175,7 +172,6 @@ def test_the_same_image_pushed_many_times_at_once_is_one_version(hall, key, prob
     assert ProblemVersion.objects.filter(problem=problem).count() == 2
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("problem_type", [IMAGE_TYPE, factories.STANDARD_IO])
 def test_a_runner_reads_the_program_of_its_own_job_and_of_no_other(hall, key, problem, problem_type):
     """Both are of one problem, and both runners hold a job at the time."""
@@ -204,7 +200,6 @@ def _readable(hall, token, job) -> dict[str, bytes]:
     return {digest: answer.content for digest, answer in answers.items() if answer.is_success}
 
 
-@pytest.mark.slow
 def test_no_job_is_given_up_because_its_image_could_not_be_read_for_a_moment(hall, key, problem, clock):
     """All runners ask for the job while the storage is away, and each would use up one of its deliveries."""
     manifest = a_manifest(hall, key, problem, config={"author": "this test"})
@@ -247,7 +242,6 @@ def member(name: str, **about) -> tarfile.TarInfo:
     return made
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "content",
     [

@@ -12,6 +12,8 @@ from tests.support.channel import claimed_by, outcome_of, token_of
 from tests.support.reading import words
 from tests.support.tokens import program_of
 
+pytestmark = pytest.mark.quick
+
 OUTPUT = messages.document([Iteration(0, "hello", "", {"out.txt": "1"})])
 
 
@@ -63,6 +65,7 @@ def test_a_judged_job_is_processed_and_a_cancelled_one_is_canceled(operator, wor
     assert read(operator, work, other).json()["status"] == "canceled"
 
 
+@pytest.mark.gate
 def test_the_page_and_a_token_read_the_output_of_a_mistaken_image(work):
     job = factories.submission(work).job
     box = factories.box()

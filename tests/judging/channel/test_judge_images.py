@@ -27,7 +27,7 @@ from tests.support.channel import stored
 from tests.support.patience import ANSWER_SECONDS, until
 from tests.support.reading import words
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.exhaustive
 needs_root = pytest.mark.skipif(os.geteuid() != 0, reason="needs root: the example changes its user")
 SUM = "read a b\necho $((a + b))\n"
 PROGRAMS = [
@@ -97,7 +97,6 @@ def run(image: Path, root: Path, *, rights: tuple[str, ...] = RIGHTS) -> list[di
     return [{"exit_code": ended.returncode, "stdout": ended.stdout, "stderr": ended.stderr}]
 
 
-@pytest.mark.slow
 @pytest.mark.usefixtures("tools")
 @needs_root
 def test_the_example_judges_an_accepted_a_wrong_and_a_crashing_submission(hall, example, key, problem, tmp_path):
@@ -118,7 +117,6 @@ def test_the_example_judges_an_accepted_a_wrong_and_a_crashing_submission(hall, 
         assert stored(job).result.verdict == verdict
 
 
-@pytest.mark.slow
 @pytest.mark.usefixtures("tools")
 @needs_root
 def test_the_example_blames_no_program_for_a_box_in_which_it_cannot_judge(hall, example, key, problem, tmp_path):
@@ -297,6 +295,7 @@ def test_a_runner_that_knows_only_the_channel_gets_the_files_of_any_job_by_its_t
         assert answer.content == content
 
 
+@pytest.mark.gate
 def test_no_name_of_a_submitted_file_leads_out_of_its_folder():
     names = ["..", ".wh..wh..opq", "a/b", "main.py", "main.py"]
 

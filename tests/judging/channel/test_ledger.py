@@ -18,8 +18,6 @@ from runners import keys
 from tests import factories
 from tests.support.channel import claimed_by, outcome_of
 
-pytestmark = pytest.mark.slow
-
 ACCEPTED = messages.document([Iteration(0, '{"verdict": "Accepted", "score": 3, "maxScore": 4}')])
 NOTHING = messages.document([])
 
@@ -51,6 +49,7 @@ def finished(box, row, output=ACCEPTED):
     queue.process(outcome)
 
 
+@pytest.mark.exhaustive
 def test_the_audit_follows_every_way_a_run_can_go(box, clock, capsys):
     finished(box, claimed(box))
     finished(box, claimed(box), NOTHING)

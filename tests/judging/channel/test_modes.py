@@ -13,7 +13,7 @@ from tests import factories
 from tests.support.channel import ACCEPTED, OPERATOR, stored
 from tests.support.patience import until
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.exhaustive
 BAD = [
     "no json",
     "[]",
@@ -30,7 +30,6 @@ BAD = [
 ]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("frame", BAD)
 def test_idle_a_bad_message_closes(wire, frame):
     wire.send(frame)
@@ -38,7 +37,6 @@ def test_idle_a_bad_message_closes(wire, frame):
     assert wire.closed() == (1007, '"bad_message"')
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("frame", BAD[:4])
 def test_polling_a_bad_message_is_ignored(hall, wire, frame):
     wire.say("ready", poll_timeout=60)
@@ -50,7 +48,6 @@ def test_polling_a_bad_message_is_ignored(hall, wire, frame):
     assert wire.hear()["uuid"] == str(job)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("frame", BAD[:4])
 def test_executing_a_bad_message_is_ignored(hall, wire, frame):
     hall.running(wire)
@@ -61,7 +58,6 @@ def test_executing_a_bad_message_is_ignored(hall, wire, frame):
     assert wire.ask("heartbeat") == {"event": "ack"}
 
 
-@pytest.mark.slow
 def test_a_paused_runner_finishes_its_run_and_hears_of_no_other_until_it_is_resumed(hall, wire, runner):
     job = hall.running(wire)
     queue.pause_runner(runner, reason="dust")
@@ -78,7 +74,6 @@ def test_a_paused_runner_finishes_its_run_and_hears_of_no_other_until_it_is_resu
     assert wire.hear()["uuid"] == str(waiting)
 
 
-@pytest.mark.slow
 def test_binary_frames_are_ignored_in_every_mode(hall, wire):
     wire.send(b"idle")
     wire.say("ready", poll_timeout=60)
@@ -100,7 +95,6 @@ def test_null_for_an_optional_member_reads_as_absent_and_unknown_members_are_ign
     assert wire.hear()["uuid"] == str(job)
 
 
-@pytest.mark.slow
 def test_no_job_comes_when_the_poll_is_over_and_not_before(wire):
     began = time.monotonic()
 
@@ -110,7 +104,6 @@ def test_no_job_comes_when_the_poll_is_over_and_not_before(wire):
     assert wire.ask("ready", poll_timeout=1) == {"event": "no_job"}
 
 
-@pytest.mark.slow
 def test_polling_ready_running_and_heartbeat_are_ignored(hall, wire):
     wire.say("ready", poll_timeout=60)
     wire.say("ready", poll_timeout=1)
@@ -143,7 +136,6 @@ def test_executing_ready_is_acknowledged(hall, wire):
     assert wire.ask("heartbeat") == {"event": "ack"}
 
 
-@pytest.mark.slow
 def test_idle_signs_of_life_are_ignored_while_nothing_is_held(wire):
     wire.say("heartbeat")
     wire.say("running")
@@ -152,7 +144,6 @@ def test_idle_signs_of_life_are_ignored_while_nothing_is_held(wire):
     assert wire.ask("ready", poll_timeout=1) == {"event": "no_job"}
 
 
-@pytest.mark.slow
 def test_a_finished_run_leaves_the_connection_idle(hall, wire):
     first = hall.running(wire)
     wire.ask("completed", job=first, results=ACCEPTED)
@@ -174,7 +165,6 @@ def test_executing_a_terminal_message_about_another_job_leaves_the_run_going(hal
     assert wire.ask("heartbeat") == {"event": "ack"}
 
 
-@pytest.mark.slow
 def test_after_a_cancel_the_connection_is_idle_and_its_canceled_is_acknowledged(hall, wire):
     job = hall.running(wire)
     queue.cancel(job, by=OPERATOR, reason="a wrong problem")
@@ -186,7 +176,6 @@ def test_after_a_cancel_the_connection_is_idle_and_its_canceled_is_acknowledged(
     hall.running(wire)
 
 
-@pytest.mark.slow
 def test_work_reaches_a_poll_at_once(hall, wire):
     wire.say("ready", poll_timeout=60)
     assert wire.is_silent()
@@ -197,7 +186,6 @@ def test_work_reaches_a_poll_at_once(hall, wire):
     assert wire.hear(15)["uuid"] == str(job)
 
 
-@pytest.mark.slow
 def test_a_poll_gets_what_a_reopened_installation_hands_out(hall, wire):
     queue.switch_maintenance(Maintenance.CLOSED, reason="a new disk")
     job = hall.submit()
@@ -242,7 +230,6 @@ def test_a_job_frame_says_all_that_existing_clients_insist_on(hall, runner):
     assert told["oci_token"].count(".") == 2
 
 
-@pytest.mark.slow
 def test_what_a_machine_says_of_itself_is_kept(hall, runner, wire):
     machine = {"os": "linux", "arch": "x86_64", "version": "0.6.1", "channel": "canary", "checksum": "ab" * 32}
 

@@ -25,7 +25,7 @@ from tests.support.channel import Hall, is_quiet, stored
 from tests.support.judging import zipped
 from tests.support.patience import until
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.exhaustive
 STANDARD_IO = (factories.STANDARD_IO,)
 SUM = {
     factories.STANDARD_IO: b"import sys\nprint(sum(map(int, sys.stdin.read().split()[1:])))\n",
@@ -62,7 +62,6 @@ def workshop(tmp_path) -> Workshop:
     return Workshop(box, find_toolchains(languages()), Cache(tmp_path / "cache", CAPACITY).open())
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("problem_type", [factories.STANDARD_IO, "icpc@1"])
 def test_a_runner_that_knows_only_the_channel_judges_our_own_problem_types(hall, workshop, tmp_path, problem_type):
     """It fetches the package and the program with the token of the job, and prints the report."""

@@ -37,7 +37,7 @@ from tests.support.channel import (
 from tests.support.locks import until_waiting
 from tests.support.patience import until
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.exhaustive
 MEGABYTE = 2**20
 LONGEST = 4 * MEGABYTE
 UPGRADE = b"Host: x\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
@@ -84,7 +84,6 @@ HEADS = {
 }
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("sent", "status"), HEADS.values(), ids=HEADS)
 def test_an_odd_request_is_answered_and_the_line_is_closed(hall, besieged, sent, status):
     with socket.create_connection(("127.0.0.1", besieged.port), timeout=30) as line:
@@ -96,7 +95,6 @@ def test_an_odd_request_is_answered_and_the_line_is_closed(hall, besieged, sent,
     assert told.startswith(b"HTTP/1.1 %d " % status)
 
 
-@pytest.mark.slow
 def test_connections_and_their_ends_write_nothing_into_the_log(hall, besieged):
     """Or anybody could fill the disk, in words of his own."""
     runner = hall.runner()
@@ -113,7 +111,6 @@ def test_connections_and_their_ends_write_nothing_into_the_log(hall, besieged):
     assert besieged.logged == before
 
 
-@pytest.mark.slow
 def test_pongs_that_nobody_takes_do_not_pile_up(hall, besieged):
     (worker,) = workers(besieged)
     before = memory(worker)
@@ -129,7 +126,6 @@ def test_pongs_that_nobody_takes_do_not_pile_up(hall, besieged):
         assert memory(worker) - before < 24 * MEGABYTE
 
 
-@pytest.mark.slow
 def test_a_message_in_tiny_pieces_takes_no_more_than_its_length(hall, besieged):
     (worker,) = workers(besieged)
     runner = hall.runner()
@@ -146,6 +142,7 @@ def test_a_message_in_tiny_pieces_takes_no_more_than_its_length(hall, besieged):
         assert memory(worker) - before < 8 * MEGABYTE
 
 
+@pytest.mark.gate
 @pytest.mark.parametrize("bad", ['{"event":"heartbeat","x":[' + "{}," * (LONGEST // 4) + "?", "[" * LONGEST, "\\" * LONGEST, " " * LONGEST])
 def test_a_long_message_that_is_malformed_is_found_so_without_being_built(bad):
     tracemalloc.start()
@@ -158,6 +155,7 @@ def test_a_long_message_that_is_malformed_is_found_so_without_being_built(bad):
     assert peak < 3 * LONGEST
 
 
+@pytest.mark.gate
 def test_half_a_character_is_told_from_a_whole_one_and_from_a_backslash():
     said = {
         r"\ud83d\ude00": "\U0001f600",
@@ -175,7 +173,6 @@ def test_half_a_character_is_told_from_a_whole_one_and_from_a_backslash():
         assert read.error == meant, written
 
 
-@pytest.mark.slow
 def test_a_thousand_messages_at_once_are_answered_one_by_one_while_others_are_served(hall):
     bystander = hall.connect(hall.runner())
     hall.running(bystander)
@@ -190,8 +187,6 @@ def test_a_thousand_messages_at_once_are_answered_one_by_one_while_others_are_se
     assert hasty.is_silent(0.1)
 
 
-@pytest.mark.server
-@pytest.mark.slow
 def test_a_message_that_waits_when_the_server_is_stopped_is_kept_and_acknowledged(movable_clock, clock):
     with serving() as site, ExitStack() as lines:
         hall = Hall(site, factories.work(), lines)
@@ -216,8 +211,6 @@ def listens(site) -> bool:
         return probe.connect_ex(("127.0.0.1", site.port)) == 0
 
 
-@pytest.mark.server
-@pytest.mark.slow
 def test_who_connects_while_the_server_is_stopped_is_sent_away_and_not_told_of_an_error(movable_clock, clock):
     with serving() as site, ExitStack() as lines:
         hall = Hall(site, factories.work(), lines)
@@ -237,8 +230,6 @@ def test_who_connects_while_the_server_is_stopped_is_sent_away_and_not_told_of_a
     assert told.endswith(b"\x88\x02\x03\xe9")  # 1001
 
 
-@pytest.mark.server
-@pytest.mark.slow
 def test_a_client_that_takes_nothing_does_not_keep_a_stopping_server(movable_clock, clock, tmp_path):
     with serving(log=tmp_path / "log") as site, ExitStack() as lines:
         hall = Hall(site, factories.work(), lines)
@@ -307,7 +298,6 @@ def test_a_result_before_the_replacement_of_its_key_counts(hall):
     assert stored(job).fence == 1
 
 
-@pytest.mark.slow
 def test_of_two_connections_under_one_key_each_counts_as_one_and_one_job_is_handed_to_one(hall):
     runner = hall.runner()
     wires = [hall.connect(runner) for _ in range(2)]
@@ -373,7 +363,6 @@ FAREWELLS = {
 }
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("farewell", FAREWELLS.values(), ids=FAREWELLS)
 def test_a_farewell_of_any_kind_ends_a_poll_and_leaves_nothing(hall, besieged, farewell):
     before = besieged.logged

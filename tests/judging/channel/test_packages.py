@@ -14,7 +14,7 @@ from tests import factories
 from tests.support.channel import ACCEPTED, OPERATOR, stored
 from tests.support.patience import ANSWER_SECONDS, until
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.exhaustive
 PACKAGE = b"PK a package of some bytes" * 1000
 
 
@@ -62,7 +62,6 @@ def test_the_registry_says_that_it_is_one(hall, told):
     assert pull(hall, "/v2/", told["oci_token"]).headers["Docker-Distribution-Api-Version"] == "registry/2.0"
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("token", [None, "nonsense", "a.b.c", ""])
 def test_without_a_good_token_there_is_a_challenge(hall, told, token):
     answer = pull(hall, addresses(told), token)
@@ -95,7 +94,6 @@ def test_another_digest_is_unknown(hall, told):
     assert pull(hall, f"/v2/{project}/blobs/{unknown}", told["oci_token"]).json()["errors"][0]["code"] == "BLOB_UNKNOWN"
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("method", ["POST", "PUT", "PATCH", "DELETE"])
 def test_the_registry_is_only_read(hall, told, method):
     answer = pull(hall, addresses(told), told["oci_token"], method)
@@ -145,7 +143,6 @@ def skopeo(hall, told, target, token):
     return subprocess.run(command, capture_output=True, text=True, timeout=60, check=False)
 
 
-@pytest.mark.slow
 @pytest.mark.skipif(shutil.which("skopeo") is None, reason="needs skopeo: apt-get install skopeo")
 def test_skopeo_copies_a_package_and_only_with_the_jobs_token(hall, told, tmp_path, clock):
     copied = skopeo(hall, told, tmp_path / "image", told["oci_token"])

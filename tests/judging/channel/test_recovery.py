@@ -21,7 +21,7 @@ from tests.support.ledger import equal
 from tests.support.locks import until_waiting
 from tests.support.patience import until
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.exhaustive
 LAPSED = 101
 OVER_LIMIT = 3661
 EXCEEDED = ("cancelled", "the run exceeded its limit of 3660 seconds")
@@ -138,7 +138,6 @@ def test_a_result_whose_ack_was_lost_is_sent_again_before_the_next_job(hall, run
     hall.running(wire)
 
 
-@pytest.mark.slow
 def test_a_silent_runner_loses_its_job_and_its_connection(hasty):
     runner = hasty.runner()
     wire = hasty.connect(runner)
@@ -152,7 +151,6 @@ def test_a_silent_runner_loses_its_job_and_its_connection(hasty):
     assert (row.state, row.reason, row.deliveries) == ("queued", "contact with the runner was lost", 1)
 
 
-@pytest.mark.slow
 def test_a_silent_runner_of_a_job_at_its_cap_fails_it_and_may_still_deliver(hasty):
     hasty.work = factories.work(cap=1)
     runner = hasty.runner()
@@ -197,7 +195,6 @@ def test_a_result_counts_that_could_not_be_delivered_until_after_the_limit(hall,
     equal()
 
 
-@pytest.mark.slow
 def test_a_silent_runner_keeps_its_job_until_the_deadline_in_the_frame(hasty):
     wire = hasty.connect(hasty.runner())
     job = hasty.claimed(wire)
@@ -217,7 +214,6 @@ def test_the_deadline_in_the_frame_is_the_heartbeat_timeout_or_an_earlier_hard_l
     assert (told - stored(job).claimed_at).total_seconds() == seconds
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("pause", [0.2, 0.0])
 def test_what_is_no_valid_message_does_not_count_as_a_sign_of_life(hasty, pause):
     wire = hasty.connect(hasty.runner())
@@ -239,7 +235,6 @@ def test_what_is_no_valid_message_does_not_count_as_a_sign_of_life(hasty, pause)
         talking.join()
 
 
-@pytest.mark.slow
 def test_heartbeats_keep_a_run_for_as_long_as_they_come(hasty):
     wire = hasty.connect(hasty.runner())
     job = hasty.running(wire)
@@ -252,7 +247,6 @@ def test_heartbeats_keep_a_run_for_as_long_as_they_come(hasty):
     assert (stored(job).state, stored(job).fence) == ("running", 1)
 
 
-@pytest.mark.slow
 def test_the_silence_of_an_older_connection_means_nothing_while_a_newer_one_speaks(hasty):
     runner = hasty.runner()
     first, second = hasty.connect(runner), hasty.connect(runner)
@@ -278,8 +272,6 @@ def test_a_cut_run_that_nobody_takes_up_ends_with_its_lease(hall, runner, clock)
     assert (stored(job).state, stored(job).reason) == ("queued", "contact with the runner was lost")
 
 
-@pytest.mark.server
-@pytest.mark.slow
 def test_at_its_end_the_server_says_that_it_goes_and_held_jobs_keep_their_lease(movable_clock, clock):
     with serving() as site, ExitStack() as lines:
         hall = Hall(site, factories.work(), lines)
@@ -295,8 +287,6 @@ def test_at_its_end_the_server_says_that_it_goes_and_held_jobs_keep_their_lease(
         assert (stored(job).state, stored(job).fence) == ("running", 1)
 
 
-@pytest.mark.server
-@pytest.mark.slow
 def test_a_run_survives_the_death_of_its_server(movable_clock, clock):
     with serving() as site, ExitStack() as lines:
         hall = Hall(site, factories.work(), lines)
@@ -392,7 +382,6 @@ def test_completed_before_the_end_of_a_lease_is_kept(hall, wire, clock):
     assert stored(job).fence == 1
 
 
-@pytest.mark.slow
 def test_two_polls_and_one_job(hall):
     wires = [hall.connect(hall.runner()) for _ in range(2)]
     for wire in wires:
@@ -447,8 +436,6 @@ def test_a_problem_that_never_tries_again_fails_at_the_first_loss(hall, runner, 
     assert stored(job).state == "failed"
 
 
-@pytest.mark.server
-@pytest.mark.slow
 def test_another_release_is_offered_once_a_connection_and_ends_nothing(movable_clock, clock):
     release = {"version": "2.0.0", "url": "https://judge.example/runner", "checksum": "ab" * 32}
     old = {"os": "linux", "arch": "x86_64", "version": "1.0.0"}

@@ -12,7 +12,7 @@ from tests import factories
 from tests.support.channel import ACCEPTED, OPERATOR, Hall, is_quiet, lines_at, serving, sockets, stored, workers
 from tests.support.patience import until
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.exhaustive
 
 
 @pytest.fixture(scope="module")
@@ -31,7 +31,6 @@ def halls(served, elsewhere, clock):
     until(is_quiet)
 
 
-@pytest.mark.slow
 def test_a_cut_run_goes_on_through_another_process_and_its_result_is_kept_once(halls, clock):
     here, there = halls
     runner = here.runner()
@@ -59,7 +58,6 @@ def test_a_cut_run_goes_on_through_another_process_and_its_result_is_kept_once(h
     assert (Outcome.objects.filter(job=job).count(), stored(job).fence) == (1, 1)
 
 
-@pytest.mark.slow
 def test_an_operators_cancel_reaches_a_run_that_went_on_through_another_process(halls):
     here, there = halls
     runner = here.runner()
@@ -89,7 +87,6 @@ def test_the_older_connection_is_closed_by_a_process_that_only_hears_of_the_newe
     assert second.ask("heartbeat") == {"event": "ack"}
 
 
-@pytest.mark.slow
 def test_work_and_the_end_of_a_key_are_told_to_a_poll_in_whichever_process(halls):
     here, there = halls
     polls = {}
@@ -112,8 +109,6 @@ def holds(worker: int, inode: str) -> bool:
     return f"socket:[{inode}]" in sockets(worker)
 
 
-@pytest.mark.server
-@pytest.mark.slow
 def test_a_run_survives_the_death_of_its_worker_process(movable_clock, clock):
     with serving(workers=2) as site, ExitStack() as lines:
         until(lambda: len(workers(site)) == 2)

@@ -21,13 +21,13 @@ from judging.rules.states import Priority
 from runners.models import Runner
 from tests import factories
 from tests.support.fleets import Fleet, metric
+from tests.support.levels import first_in_gate
 from tests.support.machines import FULL, alerts, describe, fall_silent, reference_runner, send
 from tests.support.open_forms import OpenForm
 from tests.support.queue import report
 from tests.support.reading import links, texts, words
 from tests.support.runs import SUM
 
-pytestmark = pytest.mark.slow
 NOT_CONNECTED = "Programming 1 cannot be judged. hall-1 is not connected, and the pool default has no other runner for it."
 
 
@@ -42,7 +42,7 @@ def test_a_sound_site_has_no_alert(hall_1, operator):
     assert texts(operator.get("/admin/runners/pool/"), "#mark-health") == [""]
 
 
-@pytest.mark.quick
+@pytest.mark.exhaustive
 def test_every_reader_hears_of_a_dead_last_runner_although_no_job_waits(hall_1, operator):
     fall_silent(hall_1)
 
@@ -154,7 +154,7 @@ def test_nothing_follows_the_command_at_the_end_of_a_fault(hall_1):
     assert f"{alert.words}{alert.remedy}".endswith("install bubblewrap")
 
 
-@pytest.mark.quick
+@pytest.mark.exhaustive
 def test_an_unwell_runner_gets_no_job_until_it_is_well(lesson, hall_1, operator):
     describe(hall_1, fault=FULL)
     job = send(lesson.problem).job
@@ -237,7 +237,7 @@ def test_members_of_another_form_say_nothing_about_the_machine(hall_1, odd):
 MANY_LIBRARIES = ", ".join(f"library{number} 1.0" for number in range(30))
 
 
-@pytest.mark.parametrize(
+@first_in_gate(
     ("second", "difference"),
     [
         ({"versions": {"cpp": "g++ 12.2.0"}, "speedMs": 59}, ""),
@@ -319,6 +319,7 @@ def test_a_long_rejudging_is_no_alert_but_a_teams_long_wait_is(lesson, hall_1, c
     assert alerts() == ["Submissions to Programming 1 have been waiting for more than ten minutes."]
 
 
+@pytest.mark.exhaustive
 def test_one_button_judges_all_given_up_jobs_again_and_ends_their_alert(lesson, hall_1, operator):
     address = "/admin/judging/job/judge-given-up/"
     assert not links(operator.get("/admin/judging/job/"), "Judge given-up jobs again")
@@ -352,7 +353,7 @@ def test_the_backlog_is_charted_with_a_scale(lesson, hall_1, operator, clock):
     assert (backlog[0], backlog[-4], backlog[-1]) == (0, 3, 2)
 
 
-@pytest.mark.parametrize(
+@first_in_gate(
     ("language", "reason", "extra", "is_red"),
     [
         ("python3", "The checker's language is not supported.", "", True),

@@ -12,10 +12,10 @@ from runners.models import Pool, Runner
 from runners.registration import note_pools
 from tests import factories
 from tests.support.fleets import Fleet
+from tests.support.levels import first_in_gate
 from tests.support.machines import FULL, fall_silent, reference_runner, send
 from tests.support.open_forms import OpenForm
 
-pytestmark = pytest.mark.slow
 PASSWORD = "a long pass phrase"
 STRANDED = "No runner would be left to judge Programming 1."
 TYPED = {"pause": {}, "revoke": {"password": PASSWORD}, "retag": {"pools": ["hall"]}}
@@ -39,7 +39,7 @@ def decisions():
     return list(Runner.objects.order_by("name").values_list("state", "paused_at", "tags"))
 
 
-@pytest.mark.parametrize("act", TYPED)
+@first_in_gate("act", TYPED)
 def test_taking_the_last_runner_away_asks_although_no_job_waits(hall_1, operator, act):
     before = decisions()
     dialog = OpenForm(operator, address_of(hall_1, act))
@@ -100,7 +100,7 @@ def test_a_program_is_not_asked(hall_1, operator, act):
     assert decisions() != before
 
 
-@pytest.mark.parametrize("act", TYPED)
+@first_in_gate("act", TYPED)
 def test_nothing_is_asked_while_another_runner_works(hall_1, operator, act):
     reference_runner("hall-2")
 

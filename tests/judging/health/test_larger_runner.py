@@ -13,7 +13,6 @@ from tests.support.fleets import Fleet, demand
 from tests.support.machines import alerts, describe, fall_silent, reference_runner, send
 from tests.support.reading import words
 
-pytestmark = pytest.mark.slow
 MIB = 1 << 20
 REASON = "The runner is short of memory."
 

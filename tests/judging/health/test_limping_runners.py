@@ -8,10 +8,10 @@ from judging.queue import Nothing
 from runners.models import Runner
 from tests import factories
 from tests.support import ledger
+from tests.support.levels import first_in_gate
 from tests.support.machines import alerts, describe, reference_runner, send
 from tests.support.runs import SUM
 
-pytestmark = pytest.mark.slow
 SHORT = "It has 150 MB of memory. Give it 300 MB."
 
 
@@ -20,7 +20,7 @@ def beat(runner, name, *, uptime, process=None):
     assert runner.post("runner/heartbeat", body).status_code == 204
 
 
-@pytest.mark.parametrize("place", [0, 1])
+@first_in_gate("place", [0, 1])
 def test_a_shortage_is_red_while_no_other_runner_judges_the_problem(lesson, hall_1, place):
     problem = [lesson.problem, lesson.add(SUM)][place]
     describe(hall_1, shortages=[SHORT, 7], withheldVersions=[str(present_version(problem).id)])
@@ -35,6 +35,7 @@ def test_a_shortage_is_red_while_no_other_runner_judges_the_problem(lesson, hall
     assert (alerts(), alerts(red=False)) == ([], [short])
 
 
+@pytest.mark.exhaustive
 def test_a_lost_package_is_one_alert_and_costs_no_lease_however_many_runners_meet_it(lesson, hall_1):
     version = present_version(lesson.problem)
     assert [each["problemVersionId"] for each in hall_1.get("runner/packages").json()["packages"]] == [str(version.id)]
@@ -80,6 +81,7 @@ def test_a_heartbeat_may_have_any_body(hall_1, body):
     assert hall_1.post("runner/heartbeat", body).status_code == 204
 
 
+@pytest.mark.exhaustive
 def test_a_submission_that_takes_too_long_over_rest_names_its_runner(lesson, hall_1, clock):
     job = send(lesson.problem).job
     held = factories.claimed(hall_1.box).row
@@ -92,6 +94,7 @@ def test_a_submission_that_takes_too_long_over_rest_names_its_runner(lesson, hal
     assert alerts() == ["1 submission taking longer than the problem allows, on hall-1."]
 
 
+@pytest.mark.exhaustive
 def test_a_submission_that_the_clock_cancels_names_its_runner_until_it_is_rejudged(lesson, hall_1, clock):
     sent = send(lesson.problem)
     held = queue.claim_on_channel(hall_1.box.id).row

@@ -11,6 +11,8 @@ from judging.health.receivers import Address, Message, Reached
 from judging.models import Incident
 from tests.support.alert_receiver import receiving
 
+pytestmark = pytest.mark.quick
+
 CAUSE = "hall-1 is not connected, and the pool default has no other runner for it."
 
 
@@ -92,6 +94,7 @@ def test_one_dead_mailbox_is_told_from_a_dead_address(recipients, reached):
     assert len(server.mails) == recipients.count("me")
 
 
+@pytest.mark.gate
 @pytest.mark.parametrize("letter", ["a", "語"])
 def test_no_piece_has_over_4000_bytes(letter):
     with receiving() as receiver:

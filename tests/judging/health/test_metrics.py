@@ -21,7 +21,7 @@ from tests.support.releases import using
 from tests.support.sample_tasks import fail, note_priority
 from tests.support.tasks import run_tasks
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
+pytestmark = pytest.mark.django_db(transaction=True)
 RULES = PROJECT / "config/deploy/alerts.yml"
 
 
@@ -76,6 +76,7 @@ def test_the_queue_is_measured_by_pool(clock):
     assert found["runners idle"] == found["runners pending"] == 1
 
 
+@pytest.mark.exhaustive
 def test_a_job_is_followed_through_an_expired_lease_to_its_verdict(clock):
     factories.submission()
     job = factories.claimed(answering_runner())

@@ -19,10 +19,8 @@ from tests.support.open_forms import OpenForm
 from tests.support.patience import until
 from tests.support.reading import texts, words
 
-pytestmark = pytest.mark.slow
 
-
-@pytest.mark.quick
+@pytest.mark.exhaustive
 def test_cron_alone_tells_once_of_a_dead_runner_and_once_of_its_return(hall_1, receiver, minutes):
     minutes(2)
     [begun] = receiver.messages
@@ -34,6 +32,7 @@ def test_cron_alone_tells_once_of_a_dead_runner_and_once_of_its_return(hall_1, r
     assert [message.partition(".")[0] for message in receiver.messages[1:]] == ["Resolved: Programming 1 is judged again"]
 
 
+@pytest.mark.exhaustive
 def test_a_fault_that_is_seen_only_once_is_not_told(hall_1, receiver, minutes):
     minutes(1)
     minutes(3, hall_1)
@@ -51,6 +50,7 @@ def test_all_alerts_of_one_fault_come_in_one_message(hall_1, receiver, minutes):
     assert FULL in message
 
 
+@pytest.mark.exhaustive
 def test_a_fault_that_gets_worse_is_not_called_over_first(hall_1, receiver, minutes):
     describe(hall_1, brokenLanguages={"cpp": "gone"})
     minutes(2, hall_1)
@@ -61,6 +61,7 @@ def test_a_fault_that_gets_worse_is_not_called_over_first(hall_1, receiver, minu
     assert receiver.messages[1].startswith("Programming 1 cannot be judged. hall-1 is not connected")
 
 
+@pytest.mark.exhaustive
 def test_maintenance_calls_no_fault_over(hall_1, receiver, minutes):
     minutes(2)
     queue.switch_maintenance(Maintenance.CLOSED, reason="upgrade")
@@ -98,6 +99,7 @@ def test_of_two_servers_only_one_sends(hall_1, receiver, minutes, clock):
     assert len(receiver.messages) == 1
 
 
+@pytest.mark.exhaustive
 def test_a_dead_receiver_shows_on_health_delays_no_other_and_hears_later(hall_1, receiver, minutes, settings, operator):
     with receiving() as dead:
         dead.status = 500
@@ -190,6 +192,7 @@ def test_the_terminal_of_start_says_both(hall_1, minutes, monkeypatch):
     ]
 
 
+@pytest.mark.exhaustive
 def test_an_address_with_one_dead_recipient_shows_on_health_and_gets_no_repeats(hall_1, receiver, minutes, monkeypatch):
     send = Address.send
     monkeypatch.setattr(Address, "send", lambda *arguments: send(*arguments) and Reached.SOME)

@@ -25,7 +25,7 @@ from judging.health.watch import tell_receivers, watch
 from tests.support.machines import alerts, fall_silent
 from tests.support.operating import store_in
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.exhaustive
 UPTIME_CHECK = "/api/v1/health/judging"
 
 
@@ -90,6 +90,7 @@ def test_a_failed_and_an_overdue_backup_are_told(hall_1, receiver, minutes, cloc
     assert "There is no folder" in receiver.messages[0]
 
 
+@pytest.mark.gate
 def test_a_hanging_worker_is_told(hall_1, receiver, minutes):
     Worker().step()
     rows("UPDATE procrastinate_workers SET last_heartbeat = now() - interval '1 minute' RETURNING id")
@@ -112,6 +113,7 @@ def test_cron_says_that_no_server_answers_and_blames_no_runner(hall_1, receiver,
     assert [finding.id for finding in check_judging() if finding.is_serious()] == ["assize.server"]
 
 
+@pytest.mark.gate
 def test_a_lasting_loss_of_the_database_is_told_once_and_a_restart_is_not(hall_1, receiver, monkeypatch, settings):
     def away_for(seconds):
         with monkeypatch.context() as patch:
@@ -162,6 +164,7 @@ def test_the_site_pings_once_a_minute_while_it_can_judge(hall_1, pings, minutes)
     assert len(pings) == 3
 
 
+@pytest.mark.gate
 def test_uptime_checks_and_open_pages_share_a_recent_answer(hall_1, operator, monkeypatch, django_assert_num_queries):
     for name in ("SHORTEST_SECONDS", "LONGEST_SECONDS", "CHEAP_SECONDS"):
         monkeypatch.setattr(recent, name, timedelta(hours=1).total_seconds())
@@ -193,6 +196,7 @@ def test_a_storage_that_cannot_even_be_looked_at_is_an_alert_and_mends_no_backup
     assert [words.partition(" to the")[0] for words in beginnings(receiver)] == ["The last backup failed", "Teams cannot submit"]
 
 
+@pytest.mark.gate
 def test_a_task_that_was_given_up_is_a_note(db, monkeypatch):
     monkeypatch.setattr(status, "failures", lambda within: [status.Failure("mail", "451 Try again later")])
 

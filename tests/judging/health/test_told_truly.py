@@ -22,7 +22,6 @@ from tests.support.machines import FULL, describe, reference_runner, send
 from tests.support.queue import report
 from tests.support.reading import texts
 
-pytestmark = pytest.mark.slow
 FAULT = re.compile(r"lab-\d+ is unwell|given up|Judge error|cannot be judged|judged again")
 GIVEN_UP, STOPPED = "given up", "cannot be judged"
 
@@ -186,6 +185,7 @@ def test_each_receiver_ends_up_knowing_exactly_the_red_faults(lesson, clock, lis
         check_when_quiet(hall, listeners, operator)
 
 
+@pytest.mark.exhaustive
 def test_a_fault_that_comes_back_is_told_again(lesson, clock, listeners, operator):
     hall = Hall(lesson, clock, random.Random(1), 1)
 
@@ -198,6 +198,7 @@ def test_a_fault_that_comes_back_is_told_again(lesson, clock, listeners, operato
     assert Job.objects.filter(state="failed").count() == 2
 
 
+@pytest.mark.exhaustive
 def test_an_unwell_runner_that_dies_is_not_called_mended(lesson, clock, listeners):
     hall = Hall(lesson, clock, random.Random(1), 2)
     describe(hall.runners["lab-01"], fault=FULL)

@@ -1,10 +1,14 @@
 """Alerts link to the section of the manual that explains them."""
 
+import pytest
+
 from config.launch import PROJECT
 from judging.health.current_alerts import declared_kinds, kind_for
 from judging.health.incidents import News
 from judging.health.messages import message_of
 from judging.models import Incident
+
+pytestmark = pytest.mark.quick
 
 
 def test_every_section_that_alerts_name_is_in_the_manual():

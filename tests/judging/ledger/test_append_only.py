@@ -9,6 +9,9 @@ from django.db.models import F
 from judging.ledger.replay import Kind
 from judging.models import Job, LedgerRecord, Thread, ThreadSeal
 from tests.support.ledger import damage, diverged, equal, quoted_role, role_of_application
+from tests.support.levels import first_in_gate
+
+pytestmark = pytest.mark.quick
 
 APPEND_ONLY = "AZ002"
 NEEDS_RECORD = "AZ003"
@@ -35,7 +38,8 @@ def test_two_test_runs_at_once_have_a_role_each(past):
         assert connection.settings_dict["NAME"] in role
 
 
-@pytest.mark.parametrize(
+@pytest.mark.gate
+@first_in_gate(
     "statement",
     [
         "UPDATE judging_ledgerrecord SET actor = 'user:666'",
@@ -54,6 +58,7 @@ def test_the_role_of_the_application_cannot_change_the_ledger(application, state
         cursor.execute(statement)
 
 
+@pytest.mark.gate
 @pytest.mark.parametrize(
     "statement",
     [

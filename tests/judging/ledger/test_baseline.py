@@ -17,8 +17,6 @@ from judging.queue.lock import lock_job
 from tests.support.ledger import damage, diverged, equal, past_the_triggers
 from tests.support.queue import claimed, report
 
-pytestmark = pytest.mark.slow
-
 
 @pytest.fixture
 def imported(past):

@@ -19,8 +19,6 @@ from tests.factories import ActivityFactory, OrganizationFactory, RoundFactory
 from tests.support.ledger import altered, damage, equal, records, rewrite
 from tests.support.queue import OPERATOR, claimed, report
 
-pytestmark = pytest.mark.slow
-
 
 def run(*arguments: str) -> tuple[int, str]:
     """The command's exit code and what it wrote."""

@@ -12,8 +12,6 @@ from tests.factories import LaneFactory
 from tests.support.ledger import altered, damage, diverged, equal, past_the_triggers, records, rewrite
 from tests.support.queue import claimed, report
 
-pytestmark = pytest.mark.slow
-
 NOBODY = "'00000000-0000-0000-0000-000000000001'"
 LONG_AGO = "'2026-01-01T00:00:00+00:00'"
 NAMES = {"runner_id": "runner", "submission_id": "submission", "version_id": "version", "lane_id": "lane"}
@@ -59,6 +57,7 @@ def test_a_ledger_with_every_kind_of_history_is_equal(past):
     assert outcome.records == LedgerRecord.objects.count()
 
 
+@pytest.mark.exhaustive
 def test_a_changed_column_of_a_job_is_named_with_both_values(past, unconstrained, subtests):
     unconstrained("judging_job", "job_holds")
     for whose, column, value in JOB_COLUMNS:

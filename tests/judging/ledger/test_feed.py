@@ -1,7 +1,6 @@
 """The feed across threads loses nothing, in any order of commits."""
 
 import threading
-import time
 
 import pytest
 from django.db import connection, connections, transaction
@@ -11,7 +10,10 @@ from judging.ledger import feed
 from judging.ledger.feed import Cursor, CursorOutdated
 from judging.models import FeedEpoch, LedgerRecord
 from tests.support.ledger import damage, equal, past_the_triggers
+from tests.support.patience import until
 from tests.support.queue import claimed, report
+
+pytestmark = pytest.mark.quick
 
 
 def everything(after: Cursor | None = None, **options) -> tuple[list[tuple], Cursor]:
@@ -27,14 +29,14 @@ def everything(after: Cursor | None = None, **options) -> tuple[list[tuple], Cur
 
 def settle() -> None:
     """Wait until nothing older than what is stored runs on this server, where other databases' work counts too."""
-    until = time.monotonic() + 30
-    while time.monotonic() < until:
+
+    def is_settled():
         with connection.cursor() as cursor:
             cursor.execute("SELECT pg_snapshot_xmin(pg_current_snapshot()) > max(xid) FROM judging_ledgerrecord WHERE xid < '1000000000'")
-            if cursor.fetchone()[0]:
-                return
-        time.sleep(0.02)
-    raise AssertionError("something on this server runs for ever")
+            return cursor.fetchone()[0]
+
+    # Another process of the run can be in the middle of a migration.
+    until(is_settled, seconds=280, pause=0.02)
 
 
 def stored() -> set[tuple]:

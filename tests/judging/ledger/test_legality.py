@@ -18,6 +18,8 @@ from judging.rules.job import Illegal
 from judging.rules.states import MOVES, Cause, JobState, RecordType
 from tests.judging.ledger.logs import BOX, OTHER_BOX, OTHER_SUBMISSION, SUBMISSION, THREAD, Log, job, reported, sent, token
 
+pytestmark = pytest.mark.quick
+
 T = RecordType
 BY_BOX = {"actor": f"runner:{BOX}"}
 TOKEN = {"token": str(token(1))}

@@ -13,6 +13,8 @@ from judging.queue.refusals import MOST_PER_LEASE
 from tests.support.ledger import equal
 from tests.support.queue import ACCEPTED, BROKEN, WRONG, claimed, release, renew, report
 
+pytestmark = pytest.mark.quick
+
 
 def noted() -> list[tuple]:
     rows = LedgerRecord.objects.filter(type="refused").order_by("id")

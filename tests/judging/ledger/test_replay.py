@@ -25,6 +25,8 @@ from judging.rules.job import JobRow
 from judging.rules.states import JobState, RecordType
 from tests.judging.ledger.logs import BEGIN, BOX, OTHER_BOX, THREAD, Log, job, random_log
 
+pytestmark = pytest.mark.quick
+
 PROJECT = Path(__file__).resolve().parents[3]
 logs = st.builds(random_log, st.integers(0, 2**32), steps=st.integers(1, 25))
 few = settings(max_examples=60)

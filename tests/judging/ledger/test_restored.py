@@ -12,7 +12,7 @@ from judging.models import Audit, AuditScope, Submission
 from judging.queue.exclude import exclude
 from tests.support.ledger import damage
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.quick]
 
 
 def next_transaction():
@@ -31,6 +31,7 @@ def judge(hall, box):
     queue.report(row.id, queue.Report(verdict="Accepted"), token=row.token, runner=box)
 
 
+@pytest.mark.gate
 @pytest.mark.parametrize("lead", [10**9, 100, -100], ids=["new cluster behind", "new cluster overtakes", "new cluster ahead"])
 def test_an_audit_has_seen_the_restored_records_and_no_later_one(hall, box_1, lead):
     judge(hall, box_1)

@@ -16,6 +16,8 @@ from tests import factories
 from tests.support.ledger import equal, past_the_triggers
 from tests.support.queue import ACCEPTED, claimed
 
+pytestmark = pytest.mark.quick
+
 ROWS = Path(__file__).parent / "versions" / "short-deadline.rows.jsonl"
 
 
@@ -55,6 +57,7 @@ def test_a_job_held_during_the_upgrade_can_be_renewed(held, clock):
     equal()
 
 
+@pytest.mark.gate
 @pytest.mark.parametrize("finder", ["sweep", "claim"])
 def test_a_job_held_during_the_upgrade_is_refunded_at_the_deadline_that_was_told(held, clock, finder):
     clock.forward(seconds=10)

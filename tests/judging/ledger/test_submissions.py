@@ -15,6 +15,8 @@ from tests.factories import stored_file
 from tests.support.ledger import altered, another, columns_of, damage, diverged, equal
 from tests.support.queue import claimed
 
+pytestmark = pytest.mark.quick
+
 
 @pytest.fixture
 def sent(hall):
@@ -27,7 +29,7 @@ def sent(hall):
 NOT_COVERED = {"judging_ticket.id", "judging_submissionfile.id", "judging_submissionfile.position"}
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_every_column_of_what_was_sent_is_compared(sent, subtests):
     tables = ("judging_submission", "judging_ticket", "judging_submissionfile")
     columns = [(table, column) for table in tables for column in columns_of(table) if f"{table}.{column}" not in NOT_COVERED]

@@ -17,6 +17,8 @@ from tests.judging.ledger.logs import THREAD, Log, job
 from tests.support.ledger import diverged, rewrite
 from tests.support.queue import claimed
 
+pytestmark = pytest.mark.quick
+
 FROZEN = Path(__file__).parent / "versions"
 """A ledger of each earlier version, as a server of that time exported it. These files never change."""
 

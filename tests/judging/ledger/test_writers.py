@@ -138,12 +138,12 @@ def boxes(hall):
     return [hall.runner(f"box {number}") for number in range(6)]
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_audits_while_four_writers_do_four_hundred_things_are_all_equal(hall, boxes, clock):
     check(hall, boxes, clock, operations=400, writers=4)
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @pytest.mark.timeout(900)
 def test_audits_while_six_writers_do_two_thousand_things_are_all_equal(hall, boxes, clock):
     check(hall, boxes, clock, operations=2000, writers=6)

@@ -20,7 +20,7 @@ from judging.rules.transitions import apply
 from tests.support.ledger import equal, past_the_triggers
 from tests.support.queue import ACCEPTED, claimed, release, report, token_of
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
+pytestmark = pytest.mark.django_db(transaction=True)
 
 BEGIN, END = datetime.fromisoformat("1970-01-01"), datetime.fromisoformat("9999-12-31")
 MOMENTS = st.datetimes(BEGIN, END, timezones=st.just(UTC))
@@ -75,6 +75,7 @@ def row_of_job(job: UUID) -> JobRow:
     return JobRow(**values | {"state": JobState(found.state)})
 
 
+@pytest.mark.exhaustive
 @settings(max_examples=40, derandomize=True, suppress_health_check=[HealthCheck.function_scoped_fixture, HealthCheck.too_slow])
 @given(QUEUED, st.tuples(st.integers(0, 9), st.integers(1, 9), st.integers(0, 9)))
 def test_whatever_a_job_holds_its_lease_and_its_report_are_written_by_the_rules(hall, box_1, columns, counts):

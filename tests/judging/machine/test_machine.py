@@ -13,7 +13,6 @@ from tests.judging.machine.progress import judge
 from tests.judging.machine.rules import QueueMachine
 from tests.judging.machine.twins import Twins
 
-pytestmark = pytest.mark.slow
 STEPS = {QueueMachine: 80, NeedsMachine: 50}
 EXAMPLES = 200
 """For each of the two machines."""

@@ -21,7 +21,7 @@ from runners.agent.packages.generations import generation_needed
 from runners.models import Runner
 from tests import factories
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
+pytestmark = pytest.mark.django_db(transaction=True)
 CONFIG = "limits: {timeMs: 1000, memoryBytes: 268435456}\ngroups: [{group: 1, points: 100}]\n"
 PLAIN = {"config.yml": CONFIG, "tests/1a.in": "1\n", "tests/1a.out": "1\n"}
 ICPC = "icpc@1"

@@ -6,6 +6,8 @@ from judging import queue
 from judging.errors import JobAdmitted, LeaseStale, MalformedRequest
 from tests.support.queue import claimed, release, stored
 
+pytestmark = pytest.mark.quick
+
 
 def hand_over(job, outside):
     queue.progress(job.row.id, token=job.row.token, runner=job.row.runner, outside_id=outside)

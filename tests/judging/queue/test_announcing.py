@@ -10,6 +10,7 @@ from tests.support.queue import claimed, report
 module = importlib.import_module("judging.queue.report")  # the package says report() by this name
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize("behind", [True, False], ids=["something waits behind it", "nothing waits behind it"])
 def test_a_result_tells_who_waits_for_it_and_who_may_take_what_it_uncovers(hall, box_1, monkeypatch, behind):
     told = []

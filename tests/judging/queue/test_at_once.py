@@ -25,7 +25,7 @@ from tests.support.meeting import in_threads, one_after_the_other
 from tests.support.queue import OPERATOR, Hall, claimed, report, stored
 from tests.support.verb_scenes import stands
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.quick]
 reap = importlib.import_module("judging.queue.reap")
 MORE_THAN_ONE_CLAIM_LOOKS = 17
 
@@ -213,6 +213,7 @@ WHILE_A_CLAIM_WAITS = {
 """The claim's result: nothing, the number of its attempt, or a refusal."""
 
 
+@pytest.mark.gate
 @pytest.mark.parametrize("what", WHILE_A_CLAIM_WAITS)
 def test_a_claim_that_began_before_sees_everything_that_was_committed_before_it_chose(hall, what):
     """Its one statement began earlier than all of it; each statement within looks anew."""

@@ -17,6 +17,8 @@ from tests.support.locks import until_waiting
 from tests.support.meeting import in_threads
 from tests.support.queue import OPERATOR, claimed, release, report, stored
 
+pytestmark = pytest.mark.quick
+
 
 @pytest.mark.parametrize(
     "fields",
@@ -44,6 +46,7 @@ def test_external_work_goes_to_external_runners_alone_and_only_when_the_switch_i
     assert claimed(forwarder)
 
 
+@pytest.mark.gate
 @pytest.mark.parametrize(
     ("work", "tags", "fits"),
     [
@@ -136,6 +139,7 @@ def test_lanes_are_served_in_one_order_of_age(hall, box_1):
     assert [claimed(box_1).row.id for _ in range(4)] == [receipt.job for receipt in receipts]
 
 
+@pytest.mark.exhaustive
 def test_work_behind_a_long_foreign_head_is_found_in_its_own_order(hall, box_1):
     foreign = hall.other_lane(pools=["finals"])
     for _ in range(40):

@@ -6,11 +6,10 @@ from judging import queue, rejudging
 from judging.models import Job, RejudgingItem
 from judging.models.counting import counting_attempt
 from judging.queue import ClaimedJob
+from tests.support.levels import first_in_gate
 from tests.support.queue import OPERATOR, claimed, release, report, stored
 from tests.support.soundness import assert_sound
 from tests.support.versions import next_version, waiting_attempt
-
-pytestmark = pytest.mark.slow
 
 
 def hold(*receipts, **wanted):
@@ -43,7 +42,7 @@ def test_a_waiting_job_gets_the_corrected_tests_in_its_place_and_without_a_hold(
     assert judged_by(sent) == {version}
 
 
-@pytest.mark.parametrize("ending", ["apply", "correct again", "discard"])
+@first_in_gate("ending", ["apply", "correct again", "discard"])
 def test_jobs_in_every_state_get_a_verdict(hall, box_1, ending):
     receipts = [hall.submit() for _ in range(6)]
     judged, running, back_before, back_after, forwarded = (claimed(box_1) for _ in range(5))

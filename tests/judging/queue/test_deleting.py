@@ -9,6 +9,8 @@ from judging.queue import delete as delete_module
 from runners.keys import new_id
 from tests.support.queue import OPERATOR, claimed, renew, report, stored
 
+pytestmark = pytest.mark.quick
+
 
 def delete(submission, **fields):
     return queue.delete_submission(submission, by=OPERATOR, reason="withdrawn", **fields)

@@ -5,6 +5,8 @@ import pytest
 from config.settings import _limits
 from judging.models import Problem
 
+pytestmark = pytest.mark.quick
+
 
 def test_a_new_problem_follows_it_and_a_stored_one_does_not(db, settings, monkeypatch):
     Problem.objects.create(slug="old")

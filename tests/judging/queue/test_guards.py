@@ -17,6 +17,8 @@ from judging.rules.states import RecordType
 from tests.support.locks import until_waiting
 from tests.support.queue import OPERATOR, claimed, renew, report, stored
 
+pytestmark = pytest.mark.quick
+
 LEASE = "token = gen_random_uuid(), runner_id = gen_random_uuid(), claimed_at = now(), lease_until = now(), granted = 60"
 COUNTS = ("attempt", "cap", "priority", "releases", "refunds", "timeout", "deliveries")
 CLOCK = (sql.FOLDER / "now.sql").read_text()
@@ -36,6 +38,7 @@ def named(refused: BaseException) -> tuple[str | None, str | None]:
     return cause.diag.constraint_name, cause.diag.table_name
 
 
+@pytest.mark.gate
 @pytest.mark.parametrize(
     ("edit", "constraint"),
     [

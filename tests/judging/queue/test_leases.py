@@ -22,6 +22,8 @@ from runners.keys import new_id
 from runners.models import Runner
 from tests.support.queue import ACCEPTED, BROKEN, OPERATOR, WRONG, claimed, renew, report, stored, token_of
 
+pytestmark = pytest.mark.quick
+
 
 def test_a_runner_that_lost_its_lease_cannot_report(hall, box_1, box_2, clock):
     hall.submit()

@@ -17,6 +17,8 @@ from judging.queue import ClaimedJob
 from tests.support.queue import ACCEPTED, BROKEN, OPERATOR, Hall, claimed, release, report, stored
 from tests.support.soundness import assert_sound
 
+pytestmark = pytest.mark.quick
+
 CONTESTANTS, TRIES, RUNNERS, WITHDRAWN = 12, 5, 12, 5
 
 
@@ -116,7 +118,7 @@ def everything_gets_its_verdict(hall: Hall, seed: int) -> None:
     assert_sound()
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("seed", range(1, 7))
 def test_whatever_operators_do_everything_accepted_gets_a_verdict(hall, seed):
     everything_gets_its_verdict(hall, seed)

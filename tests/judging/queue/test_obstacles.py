@@ -16,8 +16,6 @@ from runners.models import Runner
 from tests.support.queue import OPERATOR, claimed, stored
 from tests.support.versions import next_version, other_problem, our_runner, written_in
 
-pytestmark = pytest.mark.slow
-
 LONG_AGO = {"last_seen_at": None}
 
 

@@ -12,6 +12,8 @@ from tests.support.ledger import equal
 from tests.support.meeting import in_threads
 from tests.support.queue import claimed, report
 
+pytestmark = pytest.mark.quick
+
 submit = importlib.import_module("judging.queue.submit")
 
 

@@ -21,8 +21,6 @@ from tests.support.channel import outcome_of
 from tests.support.dialogs import filled
 from tests.support.queue import BROKEN, claimed, release, report
 
-pytestmark = pytest.mark.slow
-
 
 @pytest.fixture
 def boxes(hall):
@@ -212,6 +210,7 @@ def test_a_resumed_runner_begins_anew(hall, boxes):
     assert queue.sweep().paused == 1
 
 
+@pytest.mark.exhaustive
 def test_one_broken_runner_of_four_fails_no_submission_and_is_paused(hall, boxes, clock):
     """The broken one is the fastest: it fails at once what takes the others a moment."""
     for _ in range(200):

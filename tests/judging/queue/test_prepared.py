@@ -12,7 +12,7 @@ from judging.errors import LeaseStale, StorageBusy
 from judging.queue import Report
 from tests.support.queue import claimed, report
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
+pytestmark = pytest.mark.django_db(transaction=True)
 
 
 @pytest.fixture

@@ -8,6 +8,7 @@ from judging.rules.states import Priority
 from tests.support.queue import OPERATOR, claimed, report
 
 
+@pytest.mark.quick
 def test_a_job_moved_to_another_class_goes_by_it_at_once(hall, box_1):
     first, second = hall.submit(), hall.submit()
     queue.prioritise(first.job, Priority.JURY, by=OPERATOR, reason="not now")
@@ -15,7 +16,6 @@ def test_a_job_moved_to_another_class_goes_by_it_at_once(hall, box_1):
     assert [claimed(box_1).row.id for _ in range(2)] == [second.job, first.job]
 
 
-@pytest.mark.slow
 def test_a_finished_job_has_no_class_to_change(hall, box_1):
     receipt = hall.submit()
     report(claimed(box_1))

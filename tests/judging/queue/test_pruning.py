@@ -2,9 +2,13 @@
 
 from datetime import timedelta
 
+import pytest
+
 from judging import queue
 from judging.models import Delivery, Job, LedgerRecord, Result, Submission, Ticket
 from tests.support.queue import claimed, release, report
+
+pytestmark = pytest.mark.quick
 
 
 def prune(hall, clock) -> int:

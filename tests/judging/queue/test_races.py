@@ -19,8 +19,6 @@ from tests.support.locks import until_waiting
 from tests.support.meeting import in_threads, one_after_the_other, thread_locked
 from tests.support.queue import ACCEPTED, OPERATOR, WRONG, claimed, release, renew, report, stored
 
-pytestmark = pytest.mark.slow
-
 claim_verb = importlib.import_module("judging.queue.claim")  # the package says claim() by this name
 
 

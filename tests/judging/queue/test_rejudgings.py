@@ -14,7 +14,7 @@ from judging.rejudging import Wanted
 from judging.rules.states import Priority
 from tests import factories
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
+pytestmark = pytest.mark.django_db(transaction=True)
 BY = "user:1"
 
 

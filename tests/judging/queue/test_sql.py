@@ -1,7 +1,6 @@
 """The SQL files are what is in force."""
 
 import re
-from pathlib import Path
 
 import pytest
 from django.core.management import call_command
@@ -13,7 +12,7 @@ from judging.ledger.restarts import server_run
 FILES = sorted([*sql.FOLDER.glob("*.sql"), *(sql.FOLDER.parent.parent / "contests" / "sql").glob("*.sql")])
 BODIES = "SELECT proname, prosrc FROM pg_proc WHERE pronamespace = current_schema()::regnamespace AND proname ~ '^(judge|contest)_'"
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.quick]
 
 
 def installed() -> dict[str, str]:
@@ -30,15 +29,6 @@ def test_a_migrated_database_has_the_functions_of_the_files_and_no_others():
 
     assert {re.sub("^(judge|contest)_", "", name) for name in found} == set(texts)
     assert [name for name, body in found.items() if body not in texts[re.sub("^(judge|contest)_", "", name)]] == []
-
-
-@pytest.mark.parametrize("file", FILES, ids=lambda file: file.stem)
-def test_each_file_is_one_function_under_a_comment(file: Path):
-    text = file.read_text()
-
-    assert text.startswith("-- ")
-    assert re.findall(r"FUNCTION (?:judge|contest)_(\w+)\(.*\n?.*(?:RETURNS|LANGUAGE)?", text)[0] == file.stem
-    assert text.count("CREATE OR REPLACE FUNCTION") == 1
 
 
 def test_the_next_migrate_installs_a_changed_function_even_with_other_columns_and_drops_old_ones(movable_clock):

@@ -10,6 +10,8 @@ from judging.queue import SourceFile
 from runners.keys import new_id
 from tests.support.queue import claimed, report
 
+pytestmark = pytest.mark.quick
+
 
 def test_a_retry_under_the_same_key_gets_the_first_receipt(hall):
     first = hall.submit(key="k", scope="participant:1")

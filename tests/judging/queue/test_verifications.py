@@ -19,7 +19,7 @@ from tests.support.meeting import in_threads
 from tests.support.queue import OPERATOR, claimed, report, token_of
 from tests.support.verb_scenes import OUTPUT
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
+pytestmark = pytest.mark.django_db(transaction=True)
 CONFIG = "limits: {timeMs: 1000, memoryBytes: 67108864}\ngroups: [{group: 1, points: 1}]\n"
 MANY = 6
 

@@ -14,8 +14,6 @@ from tests.support.ledger import equal
 from tests.support.queue import OPERATOR, WRONG, claimed, holder, report, stored
 from tests.support.versions import generating, next_version, other_problem, our_runner, waiting_attempt
 
-pytestmark = pytest.mark.slow
-
 
 @pytest.fixture
 def runner(hall):
@@ -249,6 +247,7 @@ def test_generating_never_runs_inside_another_long_job(hall, runner, paused):
     assert claimed(our_runner(hall)).row.priority == Priority.CONTEST
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("gives_way", [True, False])
 def test_on_the_channel_pauses_return_a_job_to_the_queue_and_do_not_cancel_it(hall, runner, clock, gives_way):
     def run_out(held):

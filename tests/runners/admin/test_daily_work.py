@@ -20,7 +20,7 @@ from tests import factories
 from tests.factories import ActivityFactory, OperatorFactory, RoundFactory, logged_in
 from tests.support.reading import attributes, elements, links, texts, told, words
 
-pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+pytestmark = pytest.mark.django_db
 RUNNERS = "/admin/runners/runner/"
 JOBS = "/admin/judging/job/"
 LEASES = "/admin/judging/delivery/"

@@ -16,7 +16,7 @@ from tests.factories import PoolFactory
 from tests.support.queue import report
 from tests.support.reading import texts, told, words
 
-pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+pytestmark = pytest.mark.django_db
 RUNNERS = "/admin/runners/runner/"
 
 

@@ -9,11 +9,12 @@ from django.db import connection, transaction
 from runners.models import Runner
 from runners.registration import note_pools
 from tests import factories
+from tests.support.levels import first_in_gate
 from tests.support.locks import until_waiting
 from tests.support.open_forms import OpenForm
 from tests.support.tokens import post, program_of
 
-pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
+pytestmark = pytest.mark.django_db(transaction=True)
 PASSWORD = "a long pass phrase"
 
 
@@ -36,8 +37,8 @@ def in_its_own_session(request):
         connection.close()
 
 
-@pytest.mark.parametrize("act", ["pause", "retag", "revoke"])
-@pytest.mark.parametrize("doors", [(through_the_api, through_the_api), (through_a_dialog, through_the_api)], ids=["api", "both"])
+@first_in_gate("act", ["pause", "retag", "revoke"])
+@first_in_gate("doors", [(through_the_api, through_the_api), (through_a_dialog, through_the_api)], ids=["api", "both"])
 def test_only_one_goes_through(doors, act):
     note_pools(["hall"])
     runners = [factories.box(), factories.box()]

@@ -77,5 +77,6 @@ def jobs(box, toolchains, tmp_path):
 @pytest.fixture
 def unsafe_jobs(toolchains, tmp_path):
     """Jobs for a workshop without a sandbox."""
+    needs.open_files()
     box = open_box(BoxSettings(tmp_path / "scratch", "unsafe", unsafe=True))
     return Jobs(Workshop(box, toolchains, Cache(tmp_path / "cache").open()))

@@ -26,7 +26,7 @@ CONFIG = "limits: {timeMs: 400, memoryBytes: 67108864, outputBytes: 1048576}\ngr
 TEST = {"1a": ("1 2\n", "3\n")}
 QUICK = replace(compilation.COMPILE, cpu_ms=5000, memory_bytes=256 << 20)
 IDLE = {"sleeper.py", "opener_of_a_fifo.py", "threads_in_turns.c"}
-pytestmark = pytest.mark.box
+pytestmark = [pytest.mark.box, pytest.mark.exhaustive]
 
 
 def wanted(path):
@@ -58,7 +58,6 @@ def outside():
     }
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("path", PROGRAMS, ids=lambda path: path.name)
 def test_an_adversary_gets_its_verdict_and_leaves_nothing(package, judge, monkeypatch, path):
     monkeypatch.setattr(compilation, "COMPILE", QUICK)
@@ -109,7 +108,6 @@ with tempfile.TemporaryDirectory() as folder:
 }
 
 
-@pytest.mark.slow
 @pytest.mark.each_user
 @pytest.mark.parametrize("name", HONEST)
 def test_an_honest_program_can_use_what_others_abuse(package, judge, name):
@@ -147,7 +145,6 @@ for path in sorted(Path("adversaries").iterdir()):
 """
 
 
-@pytest.mark.slow
 @needs_root
 def test_all_adversaries_get_their_verdicts_of_an_unprivileged_agent_too(package, anybody, readable):
     command, cgroup = anybody
@@ -175,7 +172,6 @@ def burners():
         burner.wait()
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("part", "verdict"), [(0.8, "Accepted"), (1.2, "Time limit exceeded"), (99, "Time limit exceeded")])
 def test_beside_busy_neighbours_a_program_near_its_limit_gets_its_verdict_all_the_same(package, judge, burners, part, verdict):
     source = f"import time\nwhile time.process_time() < .3 * {part}: pass\nprint(sum(map(int, input().split())))"

@@ -18,7 +18,7 @@ from tests.support.judging import never, ran
 from tests.support.other_user import needs_root
 from tests.support.patience import until
 
-pytestmark = pytest.mark.box
+pytestmark = [pytest.mark.box, pytest.mark.quick]
 ROOT = Path(__file__).resolve().parents[3]
 ECHO = ("/bin/cat",)
 
@@ -28,13 +28,13 @@ def waiting(box):
     return len(box.hierarchy.leftovers(f"{box.key}."))
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("name", leftovers.LEFTOVERS)
 def test_nothing_passes_from_one_test_to_the_next(box, name):
     assert leftovers.found(box, name) == []
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @needs_root
 def test_nothing_passes_from_one_test_to_the_next_with_an_unprivileged_agent(anybody, readable):
     command, cgroup = anybody

@@ -17,6 +17,9 @@ from runners.agent.packages import archive
 from runners.agent.packages.archive import unpack
 from runners.agent.packages.formats import look_over
 from runners.agent.packages.zip_reader import Archive
+from tests.support.levels import first_in_gate
+
+pytestmark = pytest.mark.quick
 
 
 def zip_of(entries):
@@ -179,9 +182,9 @@ def test_a_truncated_or_damaged_zip_is_refused(tmp_path):
         unpack(io.BytesIO(bytes(damaged)), tmp_path / "damaged")
 
 
-@pytest.mark.slow
+@pytest.mark.gate
 @pytest.mark.each_user
-@pytest.mark.parametrize("how", [zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED, zipfile.ZIP_BZIP2, zipfile.ZIP_LZMA])
+@first_in_gate("how", [zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED, zipfile.ZIP_BZIP2, zipfile.ZIP_LZMA])
 def test_no_damage_raises_anything_but_that_the_archive_is_invalid(tmp_path, how):
     chance, whole = random.Random(how), io.BytesIO()
     with zipfile.ZipFile(whole, "w", how) as made:

@@ -22,7 +22,7 @@ from tests.support import needs
 from tests.support.judging import Ran, never, ran
 from tests.support.patience import until
 
-pytestmark = [pytest.mark.box, pytest.mark.slow]
+pytestmark = [pytest.mark.box, pytest.mark.exhaustive]
 GCC = ("/usr/bin/gcc", "-O1", "-o", "main", "./main.c")
 LONG_MS = 60_000
 """The CPU limit of runs that must end early. One that is not ended sleeps until its wall limit, for three minutes."""
@@ -662,7 +662,6 @@ ASKS = "while True: print(1, flush=True); input()"
 WATCHDOG = "import threading; threading.Thread(target=time.sleep, args=[99]).start()"
 
 
-@pytest.mark.slow
 @pytest.mark.each_user
 @pytest.mark.parametrize(
     ("program", "interactor", "idle"),

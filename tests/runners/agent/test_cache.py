@@ -13,6 +13,8 @@ import pytest
 
 from runners.agent.packages.cache import Cache
 
+pytestmark = pytest.mark.quick
+
 
 def fill(size):
     return lambda folder: (folder / "file").write_bytes(b"x" * size) and None

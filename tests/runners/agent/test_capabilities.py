@@ -4,6 +4,8 @@ import pytest
 
 from runners.agent.sandbox.selftest import _wrongs
 
+pytestmark = pytest.mark.quick
+
 NEWER = "000001e000000000"
 HELD = ("CapEff", "CapPrm", "CapInh", "CapAmb")
 

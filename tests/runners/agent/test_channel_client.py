@@ -3,9 +3,12 @@
 import json
 from unittest.mock import Mock
 
+import pytest
+
 from runners.agent.client.websocket import ChannelApi
 
 
+@pytest.mark.quick
 def test_no_heartbeat_follows_the_report(monkeypatch, tmp_path):
     job = {"event": "job", "claim": {"jobId": "j", "leaseToken": "t"}}
     line = Mock(recv=Mock(side_effect=[json.dumps(job), *['{"event": "ack"}'] * 3]))

@@ -12,7 +12,7 @@ from tests.runners.agent.server import FakeServer
 from tests.support.judging import PLAIN, zipped
 from tests.support.other_user import ROOT
 
-pytestmark = [pytest.mark.slow, pytest.mark.server, pytest.mark.languages("python3")]
+pytestmark = [pytest.mark.languages("python3"), pytest.mark.exhaustive]
 
 
 @pytest.fixture

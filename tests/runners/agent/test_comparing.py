@@ -9,6 +9,8 @@ from hypothesis import strategies as st
 from runners.agent.judging.compare import canonical, compare_tokens, first_difference
 from runners.agent.sandbox.memfd import Blob
 
+pytestmark = pytest.mark.quick
+
 
 def compared(output, answer):
     one, other = Blob.of(output), Blob.of(answer)

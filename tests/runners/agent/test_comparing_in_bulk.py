@@ -10,6 +10,9 @@ from runners.agent.packages.icpc import compare, numbers
 from runners.agent.packages.icpc.flags import FLOAT, Flags
 from runners.agent.sandbox.memfd import Blob, holding
 from tests.runners.agent import reference_validator
+from tests.support.levels import first_in_gate
+
+pytestmark = pytest.mark.quick
 
 NUMBERS = (b"1 1.0 +1. 1e0 1.0000001", b"0 -0 .0 1e-400", b"1000000 1000000.5 1E6", b"-2.5 -25e-1", b"1e308 1.0e308")
 ODD = (b"yes YES", b"nan NaN 1", b"inf 1e400 1E400", b"10 1_0 0xa", b"1e 1E . - 1", b"1e308 -1e308 0", b"1 1.5 2", b"1 1\0 1\x1c 1\xa0")
@@ -31,8 +34,8 @@ def texts(dice, count, longest):
     return dice.sample(sides, 2)
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize(
+@pytest.mark.gate
+@first_in_gate(
     ("piece", "batch", "longest", "tokens", "cases"),
     [(1, 2, 12, 6, 600), (11, 4, 12, 12, 2000), (compare.PIECE, compare.BATCH, compare.NUMBER_BYTES, 1500, 60)],
 )

@@ -24,7 +24,7 @@ from runners.agent.worker.precompile import URGENT, Precompile
 from tests.support import needs
 from tests.support.judging import never
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.exhaustive
 
 HEADER = "#include <bits/stdc++.h>\n"
 (GO_CACHE,) = PRECOMPILERS["go"]
@@ -138,6 +138,7 @@ def test_damaged_files_only_cost_a_compilation(scripted):
     assert compiled(scripted) == (b"one\n", "careful\n", 1)
 
 
+@pytest.mark.gate
 def test_kept_programs_stay_within_their_capacity_and_the_least_used_go(tmp_path):
     programs, keys = ProgramCache(tmp_path, 25_000 * FOLDERS), [f"{FOLDERS * number:x}" for number in range(4)]
     for key, size in zip(keys, (10_000, 10_000, 10_000, 30_000), strict=True):
@@ -237,6 +238,7 @@ def test_a_file_that_cannot_be_made_is_tried_once(scripted, monkeypatch):
     assert len(scripted.box.commands) == 1
 
 
+@pytest.mark.gate
 def test_sealed_copies_stay_within_their_capacity_and_the_least_used_go(tmp_path):
     files = SealedFiles(capacity=10)
 
@@ -271,6 +273,7 @@ def best_sample(text, beside=None):
     return usable[0].sample if usable else ""
 
 
+@pytest.mark.gate
 @pytest.mark.parametrize(
     ("text", "precompiled"),
     [
@@ -302,6 +305,7 @@ def test_only_headers_that_a_source_begins_with_are_precompiled(text, precompile
     assert best_sample(text) == including(precompiled)
 
 
+@pytest.mark.gate
 def test_headers_must_suit_every_source_and_no_file_may_be_called_like_one():
     assert best_sample(including("iostream vector"), {"b.cpp": including("vector"), "b.h": ""}) == including("vector")
     assert best_sample('#include "bits/stdc++.h"\n', {"bits/stdc++.h": ""}) == ""
@@ -354,12 +358,14 @@ def test_javac_gives_the_same_program_with_its_archive(real):
     assert NAME in real.box.commands[0].data
 
 
+@pytest.mark.gate
 @pytest.mark.parametrize("asking", ['#if __has_include(".precompiled.gch")', "#if __has_\\\r\ninclude_next(<a>)", '#if __has_embed("a")'])
 def test_a_source_that_looks_for_files_is_compiled_without_a_precompiled_one(asking):
     assert usable_files(f"{HEADER}{asking}\n#endif\n") == []
     assert usable_files(HEADER, {"a.h": asking}) == []
 
 
+@pytest.mark.gate
 def test_a_source_that_could_hide_its_question_gets_a_file_whose_name_it_cannot_know():
     command = Command(argv=("g++",), limits=COMPILE)
 

@@ -8,6 +8,8 @@ from runners.agent.packages.standard_io.package import read_package
 from runners.agent.packages.validation import overlay
 from tests.support.judging import PLAIN, SUM
 
+pytestmark = pytest.mark.quick
+
 LANGUAGES = {language.id: language for language in languages()}
 
 GROUPS = "groups:\n- {group: 1, points: 40, examples: true}\n- {group: 2, points: 60, limits: {timeMs: 3000}}\n"
@@ -121,7 +123,7 @@ def test_what_the_job_says_is_obeyed(package):
     assert config.allowance.languages == ("java",)
 
 
-@pytest.mark.slow
+@pytest.mark.gate
 @pytest.mark.parametrize("text", ["a: [", "a: &x [1]\nb: *x", "limits: {timeMs: 1, timeMs: 2}", "\x00", "[" * 5000, "- 1", ""])
 def test_a_config_that_is_no_plain_yaml_object_is_refused_without_a_crash(package, text):
     assert faults(package(text, SUM))

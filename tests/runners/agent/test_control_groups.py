@@ -11,6 +11,8 @@ from runners.agent.sandbox import systemd
 from runners.agent.sandbox.cgroup import Group1, Group2, Hierarchy1, Hierarchy2, mounted, waited_ns
 from runners.agent.sandbox.hierarchy import find_hierarchy
 
+pytestmark = pytest.mark.quick
+
 V1 = """30 23 0:26 / {top} ro shared:9 - tmpfs tmpfs ro
 31 30 0:27 / {top}/cpu,cpuacct rw shared:10 - cgroup cgroup rw,cpu,cpuacct
 32 30 0:28 / {top}/memory rw shared:11 - cgroup cgroup rw,memory

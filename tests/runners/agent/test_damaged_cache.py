@@ -17,6 +17,8 @@ from tests.runners.agent.jobs import number_problem
 from tests.support import needs
 from tests.support.judging import never
 
+pytestmark = pytest.mark.quick
+
 RIGHT, WRONG = "print(input())", "print(1)"
 IN_CPP = "#include <iostream>\nint main() { int n; std::cin >> n; std::cout << %s << std::endl; }\n"
 CHECKER = """#include <stdio.h>
@@ -81,7 +83,7 @@ def sweep(jobs, package, verdicts, language):
     return {name.parts[0] for name in names}, len(names)
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("package", [number_problem(), CHECKED], ids=["compared", "checked"])
 def test_no_damage_to_any_file_changes_a_verdict(jobs, package):
     needs.languages("c")
@@ -199,7 +201,7 @@ def test_no_bit_of_a_kept_submission_gives_another_program(tmp_path, toolchains)
             built.program.close()
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("damage", [delete, empty, flip_a_bit])
 def test_a_damaged_precompiled_header_is_not_used_and_is_made_again(jobs, damage):
     needs.languages("cpp")

@@ -13,6 +13,9 @@ from runners.agent.judging.compare import compare_tokens
 from runners.agent.packages.icpc.compare import validate
 from runners.agent.packages.icpc.flags import BadFlags, Flags, read_flags
 from runners.agent.sandbox.memfd import Blob, holding
+from tests.support.levels import first_in_gate
+
+pytestmark = pytest.mark.quick
 
 TABLE = json.loads((Path(__file__).parent / "cases" / "output-comparison.json").read_text())["cases"]
 WAYS = [way for way in TABLE[0] if way not in {"name", "answer", "output"}]
@@ -173,8 +176,8 @@ def test_it_judges_near_misses_as_a_plain_reading_does(answer, flags, data):
     assert (validated(output.encode("latin-1"), answer.encode("latin-1"), flags) is None) == plainly(output, answer, flags)
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize(
+@pytest.mark.gate
+@first_in_gate(
     ("flags", "accepted"),
     [
         (Flags(), [True, False, True]),

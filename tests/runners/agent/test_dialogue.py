@@ -16,6 +16,8 @@ from tests.runners.agent.icpc import legacy, written
 from tests.support.judging import never
 from tests.support.patience import until
 
+pytestmark = pytest.mark.exhaustive
+
 DOUBLES = """import os, sys
 for number in range({rounds}):
     print(number, flush=True)
@@ -29,6 +31,7 @@ sys.exit(42)
 ANSWERS = "for _ in range({rounds}): print(2 * int(input()), flush=True)\n"
 
 
+@pytest.mark.quick
 def test_pieces_become_lines_in_their_order():
     recording = Recording()
     for mark, piece in [(FROM_INTERACTOR, b"1\n2"), (FROM_INTERACTOR, b"3\n"), (FROM_PROGRAM, b"? "), (FROM_INTERACTOR, b"\n")]:
@@ -56,7 +59,6 @@ def judge(box, toolchains, tmp_path):
     return judged
 
 
-@pytest.mark.slow
 @pytest.mark.box
 @pytest.mark.parametrize(
     ("source", "verdict", "lines"),
@@ -69,7 +71,6 @@ def test_a_short_dialogue_is_kept_whole(judge, source, verdict, lines):
     assert judge(3, source) == (verdict, {"beginning": lines, "end": "", "lines": lines.count("\n"), "faithful": True})
 
 
-@pytest.mark.slow
 @pytest.mark.box
 def test_the_dialogue_of_a_program_that_is_too_slow_is_kept(judge):
     verdict, dialogue = judge(3, ANSWERS.format(rounds=1) + "input()\nwhile True: pass")
@@ -81,7 +82,6 @@ def test_the_dialogue_of_a_program_that_is_too_slow_is_kept(judge):
     assert dialogue == {"beginning": lines, "end": "", "lines": lines.count("\n"), "faithful": True}
 
 
-@pytest.mark.slow
 @pytest.mark.box
 def test_of_a_long_dialogue_the_beginning_and_the_end_are_kept(judge):
     _, dialogue = judge(1001, ANSWERS.format(rounds=1000) + "print(input(), flush=True); input()")
@@ -91,7 +91,6 @@ def test_of_a_long_dialogue_the_beginning_and_the_end_are_kept(judge):
     assert len(beginning) == len(end) == KEPT_LINES
 
 
-@pytest.mark.slow
 @pytest.mark.box
 def test_a_second_run_that_ends_otherwise_says_so_and_leaves_no_descriptor(judge):
     source = "import os\ninput(); print(os.urandom(9).hex(), flush=True); input()"
@@ -104,7 +103,6 @@ def test_a_second_run_that_ends_otherwise_says_so_and_leaves_no_descriptor(judge
     until(lambda: len(list(Path("/proc/self/fd").iterdir())) <= before)
 
 
-@pytest.mark.slow
 @pytest.mark.box
 def test_a_test_that_passes_is_not_played_again(judge, monkeypatch):
     monkeypatch.setattr(base, "record", None)

@@ -11,6 +11,8 @@ import pytest
 
 from tests.support import needs
 
+pytestmark = pytest.mark.quick
+
 ROOT = Path(__file__).resolve().parents[3]
 START = ["unshare", "--map-root-user", "--user", "--pid", "--fork", "--mount-proc", "--kill-child", sys.executable, "-c"]
 HEAD = """

@@ -191,6 +191,7 @@ def test_a_mistaken_command_is_not_the_teams_runtime_error(author, call, cause):
         author.judge()
 
 
+@pytest.mark.exhaustive
 def test_the_sandbox_holds_a_teams_program_to_its_limits(author_with, box, monkeypatch):
     author = author_with(box)
     author.write(
@@ -213,6 +214,7 @@ def test_the_sandbox_holds_a_teams_program_to_its_limits(author_with, box, monke
         author.judge(b"b'x' * (50 << 20)")
 
 
+@pytest.mark.exhaustive
 @pytest.mark.languages("c")
 def test_the_manuals_second_judge_compiles_and_runs(author_with, box):
     author = author_with(box)
@@ -222,8 +224,8 @@ def test_the_manuals_second_judge_compiles_and_runs(author_with, box):
     assert [author.judge(source)["verdict"] for source in (right, b"int")] == ["Accepted", "Compilation error"]
 
 
-@pytest.mark.box
 @pytest.mark.exhaustive
+@pytest.mark.box
 def test_the_manuals_command_tries_a_judge(tmp_path):
     (tmp_path / "riddle.py").write_text(RIDDLE)
     [commands], [printed] = (re.findall(rf"(?s)```{kind}\n(.*?)```", PAGE) for kind in ("bash", "console"))

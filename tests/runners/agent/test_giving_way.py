@@ -14,6 +14,8 @@ from tests import factories
 from tests.support.judging import never
 from tests.support.runs import ADD
 
+pytestmark = pytest.mark.quick
+
 
 def test_it_asks_only_after_some_work_and_until_nothing_is_left(monkeypatch):
     waiting, judged = ["first", "second", None, "later"], []
@@ -42,7 +44,7 @@ def test_a_fault_of_the_other_job_only_ends_the_pause(monkeypatch, error):
     assert tried == ["urgent"]
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @pytest.mark.box
 @pytest.mark.parametrize("places", [1, 4])
 def test_a_jury_solution_and_the_submissions_in_its_pauses_get_their_own_verdicts(lesson, workshop, places):

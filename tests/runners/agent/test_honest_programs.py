@@ -1,4 +1,4 @@
-"""Programs as teams write them, which newer compilers tend to refuse. CONTRIBUTING.md says how to try other compilers."""
+"""Programs as teams write them, which newer compilers tend to refuse. docs/develop/testing.md says how to try others."""
 
 import os
 from dataclasses import replace
@@ -16,7 +16,7 @@ from runners.agent.packages.cache import Cache
 from runners.agent.sandbox.memfd import Blob, holding
 from tests.support.judging import never
 
-pytestmark = [pytest.mark.slow, pytest.mark.box]
+pytestmark = [pytest.mark.box, pytest.mark.exhaustive]
 
 LIMITS = RunLimits(20_000, 256 << 20)
 CACHED_RECURSION = """import sys, functools

@@ -19,7 +19,7 @@ from runners.agent.sandbox.memfd import Blob, holding
 from tests.runners.agent.icpc import ADD, NEW, legacy, new, scoring
 from tests.support.judging import never
 
-pytestmark = pytest.mark.box
+pytestmark = [pytest.mark.box, pytest.mark.exhaustive]
 SUBTRACT = "a, b = map(int, input().split())\nprint(b - a)\n"
 
 
@@ -57,7 +57,6 @@ def judge(box, toolchains, cache, tmp_path):
 DRAFT = NEW.replace("2025-09", "2023-07-draft")
 
 
-@pytest.mark.slow
 def test_a_package_of_2023_07_draft_is_judged(judge):
     source = "import sys\nprint(sum(map(int, input().split())) if sys.argv[1:] in ([], ['-n', '3']) else 0)\n"
     files = new(**{"data/secret/1.args": "-n 3\n", "data/sample/statement/9.in": "no test\n", "data/sample/statement/9.ans": "\n"})
@@ -70,14 +69,12 @@ def test_a_package_of_2023_07_draft_is_judged(judge):
     assert judge(files | {"data/secret/1.ans": "60\n"}, source).verdict == "Wrong answer"
 
 
-@pytest.mark.slow
 def test_a_package_with_samples_only_is_judged_by_them(judge):
     files = {name: text for name, text in legacy().items() if not name.startswith("data/secret")}
 
     assert [(one.verdict, one.score) for one in (judge(files, ADD), judge(files, "print(0)"))] == [("Accepted", 1), ("Wrong answer", 0)]
 
 
-@pytest.mark.slow
 def test_constants_stand_in_programs_and_settings_but_not_in_tests(judge):
     check = "import sys\nassert sys.argv[4:] == ['7']\nsys.exit(42 if int(sys.stdin.read()) <= {{most}} and '{{odd}}'[0] == '{' else 43)\n"
     files = new("constants: {most: 7}\n", **{"output_validator/v.py": check, "include/python3/limits.py": "MOST = {{most}}\n"})
@@ -101,7 +98,6 @@ OWN = {
 }
 
 
-@pytest.mark.slow
 def test_a_packages_own_grader_decides_of_its_folder(judge):
     one_wrong = "a, b = map(int, input().split())\nprint(0 if a == 5 else a + b)"
     points, plain = scoring(OWN), legacy() | OWN
@@ -112,7 +108,6 @@ def test_a_packages_own_grader_decides_of_its_folder(judge):
         judge(points, "print(0)")
 
 
-@pytest.mark.slow
 def test_flags_of_the_default_grader_count_in_pass_fail_problems_too(judge):
     files = legacy() | {"data/secret/testdata.yaml": "on_reject: continue\ngrader_flags: accept_if_any_accepted\n"}
     crashes_and_fails = "a, b = map(int, input().split())\nprint(a + b if a == 1 else 0)\nexit(a == 5)"
@@ -121,6 +116,7 @@ def test_flags_of_the_default_grader_count_in_pass_fail_problems_too(judge):
     assert judge(files, crashes_and_fails).verdict == "Runtime error", "the worst result of all, not the first"
 
 
+@pytest.mark.quick
 def test_a_scoring_problem_of_2025_09_is_judged_from_end_to_end(judge):
     check = "import sys\nif int(input()) > 5: open(sys.argv[3] + 'score_multiplier.txt', 'w').write('0.5')\nsys.exit(42)\n"
     files = new("type: scoring\n", **{"output_validator/v.py": check})
@@ -149,7 +145,6 @@ def test_answers_to_a_submit_answer_problem_are_compared(judge, name, files, ver
     assert judge(ANSWERS, packed(files).getvalue(), "zip", name).verdict == verdict
 
 
-@pytest.mark.slow
 def test_one_answer_needs_no_archive_and_a_validator_may_read_it(judge):
     check = "import sys\nsys.exit(42 if sys.stdin.read().strip() == open(sys.argv[2]).read().strip() else 43)\n"
     files = {name: text for name, text in ANSWERS.items() if not name.startswith("data/secret/2")} | {"output_validator/v.py": check}
@@ -167,7 +162,6 @@ sys.exit(42 if len(open(entry).read()) <= int(most[0]) else 43)
 """
 
 
-@pytest.mark.slow
 def test_a_static_validator_reads_the_sources(judge):
     files = new(
         **{
@@ -182,7 +176,6 @@ def test_a_static_validator_reads_the_sources(judge):
     assert (judgement.verdict, judgement.tests[1].reason) == ("Wrong answer", "refused by the static validator")
 
 
-@pytest.mark.slow
 def test_answers_that_a_package_brings_along_are_verified(tmp_path):
     folder = tmp_path / "package"
     files = {name: text for name, text in ANSWERS.items() if not name.startswith("submissions/")}

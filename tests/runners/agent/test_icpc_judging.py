@@ -17,7 +17,7 @@ from tests.runners.agent.icpc import ADD, legacy, new, written
 from tests.support.judging import never
 from tests.support.patience import until
 
-pytestmark = [pytest.mark.box, pytest.mark.slow]
+pytestmark = [pytest.mark.box, pytest.mark.exhaustive]
 
 
 @pytest.fixture(scope="module")

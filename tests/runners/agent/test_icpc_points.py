@@ -13,6 +13,8 @@ from runners.agent.packages.icpc.points import BadPoints, Tally
 from runners.agent.packages.icpc.scoring import Folder
 from tests.runners.agent.icpc import new, written
 
+pytestmark = pytest.mark.quick
+
 AC, WA = Verdict.ACCEPTED, Verdict.WRONG_ANSWER
 CHECK = "import sys\nsys.exit(42)\n"
 GONE = dict.fromkeys(("data/secret/1.in", "data/secret/1.ans", "data/secret/2.in", "data/secret/2.ans"))

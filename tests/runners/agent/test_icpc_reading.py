@@ -16,6 +16,8 @@ from runners.agent.packages.icpc.examples import examples
 from runners.agent.packages.icpc.package import read_package
 from tests.runners.agent.icpc import legacy, new, scoring, written
 
+pytestmark = pytest.mark.quick
+
 LANGUAGES = {language.id: language for language in languages()}
 
 CUSTOM = "name: Sum\nvalidation: custom\n"

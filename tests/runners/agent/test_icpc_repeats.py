@@ -13,6 +13,8 @@ from runners.agent.sandbox.memfd import Blob, holding
 from tests.runners.agent.icpc import ADD, written
 from tests.support.judging import never
 
+pytestmark = pytest.mark.exhaustive
+
 GROUP = "on_reject: break\ngrader_flags: min\naccept_score: {}\n"
 SHARED = {
     "problem.yaml": "name: Sum\ntype: scoring\n",
@@ -44,7 +46,6 @@ def judge(request, box, toolchains, tmp_path, monkeypatch):
     return judged
 
 
-@pytest.mark.slow
 def test_a_shared_test_runs_once(judge):
     assert judge(SHARED, ADD) == (100, {"g1/a", "g1/b", "g2/c"})
 
@@ -56,7 +57,6 @@ def test_a_shared_test_fails_all_its_subtasks(judge):
     assert "g2/b" not in ran
 
 
-@pytest.mark.slow
 def test_a_copy_runs_if_the_first_was_skipped(judge):
     points, ran = judge(SHARED, WRONG_FOR.format(1))
 
@@ -64,7 +64,6 @@ def test_a_copy_runs_if_the_first_was_skipped(judge):
     assert "g2/b" in ran
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("change", "points"),
     [
@@ -80,14 +79,12 @@ def test_a_test_that_differs_is_run(judge, change, points):
     assert "g2/b" in ran
 
 
-@pytest.mark.slow
 def test_a_test_that_one_subtask_has_twice_runs_twice(judge):
     twice = {"data/secret/g2/d.in": "2 1\n", "data/secret/g2/d.ans": "3\n"}
 
     assert judge(SHARED | twice, ADD) == (100, {"g1/a", "g1/b", "g2/c", "g2/d"})
 
 
-@pytest.mark.slow
 def test_every_dialogue_is_run(judge):
     files = {"problem.yaml": "type: scoring\nvalidation: custom interactive\n", "output_validators/v.py": "input()\nraise SystemExit(42)"}
 

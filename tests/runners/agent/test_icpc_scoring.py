@@ -19,8 +19,6 @@ from runners.agent.sandbox.memfd import Blob, holding
 from tests.runners.agent.icpc import scoring, written
 from tests.support.judging import never
 
-pytestmark = pytest.mark.slow
-
 AC, WA, TLE, RTE = Verdict.ACCEPTED, Verdict.WRONG_ANSWER, Verdict.TIME_LIMIT, Verdict.RUNTIME_ERROR
 SUBTASKS = {
     "data/testdata.yaml": "on_reject: continue\ngrader_flags: ignore_sample\nrange: 0 100\n",
@@ -193,6 +191,7 @@ def test_folders_keep_the_order_of_the_tests(tmp_path):
     assert [subtask.name for subtask in read.subtasks] == ["sample", "secret/g1", "secret/g2"]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("source", "verdict", "score", "statuses"),
     [
@@ -213,6 +212,7 @@ def test_a_submission_gets_the_points_of_the_groups_it_wins(judge, source, verdi
         assert {one["group"]: one["maxScore"] for one in details(judgement)["groups"]} == {"sample": 0, "secret/g1": 30, "secret/g2": 70}
 
 
+@pytest.mark.exhaustive
 def test_told_to_run_all_tests_the_points_are_the_same(judge):
     source = READ + "print(a + b if a not in (1, 200) else 0)"
     short, whole = (judge(package(SUBTASKS), source, config) for config in ({}, {"allTests": True}))
@@ -233,12 +233,14 @@ def by_validator(points, **files):
     return package(files, "type: scoring\nvalidation: custom score\n")
 
 
+@pytest.mark.exhaustive
 def test_a_validators_points_count_instead(judge):
     judgement = judge(by_validator("str(said / 2)"), "print(7)")
 
     assert (judgement.verdict, judgement.score, judgement.max_score) == ("Partial", 10.5, 100)
 
 
+@pytest.mark.exhaustive
 def test_without_a_score_from_the_validator_the_folders_counts(judge):
     files = by_validator("''")
     files["output_validators/v.py"] = "import sys\nsys.exit(42)\n"
@@ -246,6 +248,7 @@ def test_without_a_score_from_the_validator_the_folders_counts(judge):
     assert judge(files, "print(7)").score == 3
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("points", "said"),
     [("'much'", "no number"), ("'nan'", "no number"), ("'inf'", "no number"), ("''", "no number"), ("'101'", "outside of its range")],
@@ -255,6 +258,7 @@ def test_points_that_are_none_are_the_jurys_fault(judge, points, said):
         judge(by_validator(points), "print(7)")
 
 
+@pytest.mark.exhaustive
 def test_without_any_bound_there_is_no_most_to_report(judge):
     files = by_validator("'4'")
     del files["data/testdata.yaml"]

@@ -16,6 +16,8 @@ from runners.agent.packages.icpc.package import read_package
 from runners.agent.packages.icpc.results import with_results
 from tests.runners.agent.icpc import LEGACY, NEW, written
 
+pytestmark = pytest.mark.quick
+
 ROOT = "on_reject: continue\ngrader_flags: ignore_sample"
 ADDS = "on_reject: continue\ngrader_flags: always_accept"
 

@@ -18,6 +18,8 @@ from runners.agent.packages.verify import verify
 from runners.agent.sandbox import BoxSettings
 from tests.runners.agent.icpc import ADD, legacy, new, written
 
+pytestmark = pytest.mark.quick
+
 SHORT = {"AC": "Accepted", "WA": "Wrong answer", "TLE": "Time limit exceeded", "RTE": "Runtime error", "MLE": "Memory limit exceeded"}
 NAMES = ("sample/1", "secret/1", "secret/2")
 
@@ -239,7 +241,7 @@ def verified(tmp_path):
 SUBTRACT = "a, b = map(int, input().split())\nprint(b - a)\n"
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @pytest.mark.box
 def test_a_package_that_keeps_its_promises_is_verified_and_its_time_limit_found(verified):
     files = legacy(
@@ -257,7 +259,7 @@ def test_a_package_that_keeps_its_promises_is_verified_and_its_time_limit_found(
     assert "ms by the slowest accepted submission" in said
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @pytest.mark.box
 def test_every_promise_not_kept_is_named_and_every_bad_input(verified):
     files = new(**{"submissions/accepted/b.py": SUBTRACT, "submissions/wrong_answer/c.py": ADD, "data/secret/2.in": "5 5 5\n"})
@@ -272,7 +274,7 @@ def test_every_promise_not_kept_is_named_and_every_bad_input(verified):
 IDLE = "import time\ntime.sleep(60)\n"
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @pytest.mark.box
 def test_a_submission_is_stopped_at_the_test_that_decides_unless_its_promise_is_about_a_later_one(verified, monkeypatch):
     monkeypatch.setattr("runners.agent.sandbox.run.WALL_MS", 200)
@@ -293,7 +295,7 @@ NAIVE = "import sys\nsys.exit(42 if int(input()) == int(open(sys.argv[2]).read()
 DIVIDING = "import sys\nsys.exit(42 if int(input()) / int(open(sys.argv[2]).read()) == 1 else 43)\n"
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @pytest.mark.box
 @pytest.mark.parametrize(("validator", "count"), [(ROBUST, 0), (NAIVE, 2), (DIVIDING, 3)], ids=["robust", "naive", "dividing"])
 def test_a_validator_is_tried_with_what_a_cheat_would_write(verified, validator, count):
@@ -318,8 +320,8 @@ def report_on(files, tmp_path):
     return out.getvalue()
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
-@pytest.mark.slow
 def test_submissions_too_close_to_the_time_limit_are_reported(tmp_path):
     limits = "limits: {time_limit: 0.4, time_multipliers: {ac_to_time_limit: 1000, time_limit_to_tle: 10}}"
     slow = "import time\nn = sum(map(int, input().split()))\nwhile n == 3 and time.process_time() < 0.8: pass\nprint(n)"
@@ -331,7 +333,7 @@ def test_submissions_too_close_to_the_time_limit_are_reported(tmp_path):
     assert "time_limit_exceeded/b.py: ends within 4000 ms, which leaves no margin of 10 above" in report
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @pytest.mark.box
 def test_an_input_validator_sees_the_files_of_a_test(tmp_path):
     validator = "import os, sys\nsys.exit(42 if os.path.exists('d.txt') == (input() == '5 5') else 43)"

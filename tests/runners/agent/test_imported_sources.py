@@ -5,7 +5,7 @@ import pytest
 from runners.agent.judging.compilation import Source, build
 from runners.agent.sandbox.memfd import Blob, holding
 
-pytestmark = [pytest.mark.box, pytest.mark.slow]
+pytestmark = [pytest.mark.box, pytest.mark.exhaustive]
 NODE = pytest.mark.languages("javascript")
 
 

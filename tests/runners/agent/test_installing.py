@@ -12,6 +12,8 @@ import pytest
 
 from runners.agent.cli import parser
 
+pytestmark = pytest.mark.quick
+
 ROOT = Path(__file__).resolve().parents[3]
 UNIT = (ROOT / "runners" / "agent" / "assize-runner.service").read_text()
 PAGES = ("operate/runners.md", "operate/runner-machine.md", "contest/problems/testing.md")
@@ -43,7 +45,7 @@ def tops():
     )
 
 
-@pytest.mark.slow
+@pytest.mark.gate
 def test_the_agent_needs_no_package_but_those_of_its_own_list():
     done = subprocess.run([sys.executable, "-c", ALONE, json.dumps(tops())], cwd=ROOT, capture_output=True, text=True, check=False)
 
@@ -53,7 +55,7 @@ def test_the_agent_needs_no_package_but_those_of_its_own_list():
     )
 
 
-@pytest.mark.slow
+@pytest.mark.gate
 @pytest.mark.each_user
 def test_a_package_that_is_not_on_the_list_would_be_noticed():
     short = [top for top in tops() if top != "yaml"]
@@ -62,7 +64,6 @@ def test_a_package_that_is_not_on_the_list_would_be_noticed():
     assert "yaml is not on a judging machine" in done.stderr
 
 
-@pytest.mark.server
 def test_a_missing_library_is_named_with_a_remedy():
     line = [sys.executable, "-S", "-m", "runners.agent", "doctor"]
     done = subprocess.run(line, cwd=ROOT, capture_output=True, text=True, check=False)

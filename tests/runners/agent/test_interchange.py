@@ -11,6 +11,8 @@ from runners.agent.packages.verify import verify
 from runners.agent.sandbox import BoxSettings
 from tests.support.judging import PLAIN, SUM
 
+pytestmark = pytest.mark.exhaustive
+
 PUBLISHED = """format: standard-io
 version: 1
 limits: {timeMs: 1000, memoryBytes: 268435456}
@@ -56,13 +58,13 @@ def published(package):
     return package(PUBLISHED, TESTS, FILES)
 
 
+@pytest.mark.quick
 def test_every_key_of_the_published_format_is_known(published):
     (published / "statement.en.md").write_text("Add.")
 
     assert read_package(published).notes == ()
 
 
-@pytest.mark.slow
 @pytest.mark.box
 @pytest.mark.parametrize(
     ("said", "verdict", "score"),
@@ -74,7 +76,6 @@ def test_a_checker_says_its_judgement_in_words(published, judge, said, verdict, 
     assert (judgement.verdict, judgement.score) == (verdict, score)
 
 
-@pytest.mark.slow
 @pytest.mark.box
 @pytest.mark.parametrize(("said", "why"), [("fails", "ended with 3"), ("much", "'101' as a percentage")])
 def test_a_checker_that_fails_after_its_word_has_judged_nothing(published, judge, said, why):
@@ -82,13 +83,11 @@ def test_a_checker_that_fails_after_its_word_has_judged_nothing(published, judge
         judge(published, "python", "a.py", f"print('{said}')")
 
 
-@pytest.mark.slow
 @pytest.mark.box
 def test_a_submission_is_compiled_with_the_packages_files(published, judge):
     assert judge(published, "cpp", "a.cpp", FILES["solutions/model.cpp"]).verdict == "Accepted"
 
 
-@pytest.mark.slow
 @pytest.mark.box
 def test_a_participant_cannot_put_a_file_in_the_place_of_the_packages(package, judge):
     library = "int secret() { return 7; }\n"
@@ -100,7 +99,6 @@ def test_a_participant_cannot_put_a_file_in_the_place_of_the_packages(package, j
     assert judge(root, "cpp", "lib.cpp", main + "int secret() { return 8; }\n").verdict == "Compilation error"
 
 
-@pytest.mark.slow
 @pytest.mark.box
 @pytest.mark.languages("cpp")
 def test_the_model_solutions_are_verified(published, tmp_path):
@@ -119,7 +117,6 @@ open(word, 'w').write({'right': 'OK\\n', 'half': 'OK\\n\\n50\\n'}.get(said, 'WRO
 """
 
 
-@pytest.mark.slow
 @pytest.mark.box
 @pytest.mark.parametrize(("said", "verdict", "score"), [("right", "Accepted", 10), ("half", "Partial", 5), ("x", "Wrong answer", 0)])
 def test_an_interactor_writes_its_judgement_to_a_file_and_needs_no_tests_of_the_package(package, judge, said, verdict, score):
@@ -131,6 +128,7 @@ def test_an_interactor_writes_its_judgement_to_a_file_and_needs_no_tests_of_the_
     assert [one.test.name for one in judgement.tests] == ["1a", "1b"]
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize("source", ["../outside.py", "/etc/passwd", "checker/none.py", "checker", "x" * 290])
 def test_a_path_begins_at_the_packages_root_and_never_leads_out_of_it(package, source):
     config = PLAIN + f"checker: {{source: {source}, language: python}}\nextraCompilationFiles: [{source}]\n"
@@ -143,6 +141,7 @@ def test_a_path_begins_at_the_packages_root_and_never_leads_out_of_it(package, s
     assert len(caught.value.faults) == 2
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize("source", [".", "solutions/none.py"])
 def test_a_model_solution_that_is_missing_is_a_note(package, source):
     read = read_package(package(PLAIN + f"modelSolution: {{source: {source}, language: python}}\n"))
@@ -150,6 +149,7 @@ def test_a_model_solution_that_is_missing_is_a_note(package, source):
     assert read.notes == (f"config.modelSolutions: {source} is no file of the package",)
 
 
+@pytest.mark.quick
 def test_a_key_that_means_nothing_is_a_note_in_a_package_and_a_fault_in_a_jobs_configuration(package):
     read = read_package(package(PLAIN + "colour: red\n", SUM, {"tests/README": ""}))
 

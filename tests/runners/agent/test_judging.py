@@ -13,7 +13,7 @@ from runners.agent.judging.details import details, log
 from runners.agent.judging.verdicts import Verdict
 from tests.support.judging import PLAIN, SUM
 
-pytestmark = [pytest.mark.box, pytest.mark.slow]
+pytestmark = [pytest.mark.box, pytest.mark.exhaustive]
 LIMITS = "limits: {timeMs: 500, memoryBytes: 67108864, outputBytes: 1000000}\n"
 GROUPS = LIMITS + "groups:\n- {group: 1, points: 40, examples: true}\n- {group: 2, points: 60}\n"
 TWO = SUM | {"2a": ("5 5\n", "10\n")}

@@ -15,7 +15,7 @@ from runners.agent.packages.standard_io.package import read_package
 from runners.agent.sandbox.memfd import Blob, holding
 from tests.support.judging import PLAIN, SUM, never
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.exhaustive
 
 LONG = {"go", "kotlin", "typescript"}
 """Their compilers take seconds."""
@@ -31,7 +31,7 @@ def roomy(mebibytes):
 
 @pytest.mark.each_user
 @pytest.mark.box
-@pytest.mark.parametrize("name", [pytest.param(one.id, marks=[pytest.mark.slow] * (one.id in LONG)) for one in languages()])
+@pytest.mark.parametrize("name", [pytest.param(one.id, marks=[pytest.mark.exhaustive] * (one.id in LONG)) for one in languages()])
 def test_every_language_reads_and_prints_letters_beyond_ascii(package, judge, name):
     language = TABLE[name]
 
@@ -107,6 +107,7 @@ def test_a_runtime_has_the_same_sizes_on_every_machine(package, judge, name):
     assert judge(root, name, f"A{TABLE[name].extensions[0]}", program).verdict == "Accepted"
 
 
+@pytest.mark.gate
 @pytest.mark.parametrize(
     ("name", "language"),
     [("python", "python3"), ("Python3", "python3"), ("C++", "cpp"), ("c++17", "cpp17"), ("cpp17-gcc", "cpp17"), ("js", "javascript")],
@@ -134,6 +135,7 @@ def test_a_python_program_can_be_called_like_a_module_that_the_compiler_needs(pa
     assert judge(package(), language, f"{module}.py", "print(").verdict == "Compilation error"
 
 
+@pytest.mark.gate
 def test_a_file_without_a_language_is_taken_for_the_first_with_its_extension():
     assert [language_of(name) for name in ("a.cpp", "a.PY", "a.c")] == [TABLE["cpp"], TABLE["python3"], TABLE["c"]]
     assert language_of("a.txt") is None
@@ -158,6 +160,7 @@ def test_a_java_class_may_have_any_name_whatever_its_file_is_called(package, jud
     assert judge(package(roomy(128)), "java", name, source).verdict == "Accepted"
 
 
+@pytest.mark.gate
 @pytest.mark.parametrize(
     "source",
     [
@@ -216,6 +219,7 @@ def judged(own, box, package, tmp_path):
     return verdict
 
 
+@pytest.mark.gate
 def test_an_operators_file_adds_and_changes_languages(own):
     found = own(OWN)
 
@@ -239,6 +243,7 @@ def test_a_compiler_that_refuses_everything_is_the_machines_fault(judged):
         judged(OWN.replace("sh -n {source}", "sh -c 'exit 1' {source}"), "sh", "a.sh", "read a b; echo $((a + b))")
 
 
+@pytest.mark.gate
 @pytest.mark.parametrize(
     ("text", "said"),
     [
@@ -259,6 +264,7 @@ def test_a_wrong_file_is_refused_with_its_fault(own, text, said):
     assert "languages.yaml" in refused.value.remedy
 
 
+@pytest.mark.gate
 def test_an_operators_file_that_is_not_there_is_refused(monkeypatch):
     monkeypatch.setenv("ASSIZE_LANGUAGES", "/nowhere")
     language_table.languages.cache_clear()
@@ -278,6 +284,7 @@ def test_csharp_has_its_big_integers(judge, package):
     assert judge(package(), "csharp", "a.cs", source).verdict == "Accepted"
 
 
+@pytest.mark.gate
 def test_the_environment_of_a_language_adds_to_that_of_its_family(own):
     found = own("go: {languages: {go: {environ: {GOGC: '50', GOPROXY: direct}}}}")
 

@@ -18,7 +18,7 @@ from runners.agent.packages.cache import Cache
 from tests.support import needs
 from tests.support.judging import never
 
-pytestmark = [pytest.mark.slow, pytest.mark.box]
+pytestmark = [pytest.mark.box, pytest.mark.exhaustive]
 
 
 @pytest.fixture

@@ -32,8 +32,7 @@ from runners.agent.worker.send_report import Outbox
 from runners.agent.worker.spool import Finished, Spool
 from runners.agent.worker.troubles import HUNG
 from tests.runners.agent.server import ENDLESS_HEADS, FakeServer, Problem
-
-pytestmark = pytest.mark.slow
+from tests.support.levels import first_in_gate
 
 
 @pytest.fixture
@@ -651,6 +650,7 @@ def impatient(monkeypatch):
     monkeypatch.setattr(watchdog, "HUNG_TICKS", HUNG_TICKS)
 
 
+@pytest.mark.exhaustive
 def test_a_worker_that_hangs_gives_its_job_up_and_is_unwell_until_it_goes_on(server, start, impatient):
     disk = threading.Event()
     server.submit()
@@ -665,6 +665,7 @@ def test_a_worker_that_hangs_gives_its_job_up_and_is_unwell_until_it_goes_on(ser
     server.until(lambda: [result.get("verdict") for result in server.results.values()] == [None, "Accepted"])
 
 
+@pytest.mark.exhaustive
 def test_a_worker_that_computes_without_end_gives_its_job_up_at_last(server, start, impatient, monkeypatch):
     monkeypatch.setattr(watchdog, "EXCUSED_TICKS", 2 * HUNG_TICKS)
 
@@ -678,6 +679,7 @@ def test_a_worker_that_computes_without_end_gives_its_job_up_at_last(server, sta
     assert only_result(server)["infrastructureFailure"] is True
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("work", ["watches", "computes", "waits for the cache", "waits for the server"])
 def test_an_honest_long_job_is_not_taken_away(server, start, impatient, tmp_path, work):
     cache = Cache(tmp_path / "cache").open()
@@ -709,7 +711,7 @@ def test_an_honest_long_job_is_not_taken_away(server, start, impatient, tmp_path
     assert only_result(server)["verdict"] == "Accepted"
 
 
-@pytest.mark.parametrize("how", FOREIGN, ids=str)
+@first_in_gate("how", FOREIGN, ids=str)
 def test_a_proxy_that_answers_everything_for_a_while_costs_no_lease_and_no_file(server, start, often, how):
     def judge(_claim, _fetch, cancelled):
         server.misbehave(how, times=100_000)

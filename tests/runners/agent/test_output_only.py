@@ -18,6 +18,8 @@ from runners.agent.sandbox import BoxSettings
 from runners.agent.sandbox.memfd import Blob, holding
 from tests.support.judging import made_package, never
 
+pytestmark = pytest.mark.quick
+
 CONFIG = "type: output-only@1\ngroups:\n- {group: 1, points: 40}\n- {group: 2, points: 60}\n"
 TESTS = {"1a": ("1 2\n", "3\n"), "1b": ("20 22\n", "42\n"), "2a": ("5 5\n", "10\n")}
 
@@ -73,7 +75,7 @@ def test_an_answer_as_large_as_allowed_passes_and_one_byte_more_does_not(judge):
     assert judge(packed(RIGHT | {"1a.out": "3".ljust(11)}), over=over).verdict == "Output limit exceeded"
 
 
-@pytest.mark.slow
+@pytest.mark.gate
 def test_a_bomb_is_only_unpacked_as_far_as_the_limit(judge):
     assert judge(packed(RIGHT | {"1a.out": "0" * (80 << 20)})).verdict == "Output limit exceeded"
 

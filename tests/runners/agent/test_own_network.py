@@ -8,6 +8,8 @@ from runners.agent.errors import Unavailable
 from runners.agent.sandbox.selftest import LOOK_AT_NETWORK, _prove_network
 from tests.support import needs
 
+pytestmark = pytest.mark.quick
+
 NOWHERE = "0" * 32
 EMPTY = f"net:[1]\n{NOWHERE} 00 {NOWHERE} 00 {NOWHERE} ffffffff 00000001 00000000 00200200       lo\n"
 

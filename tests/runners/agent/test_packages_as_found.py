@@ -16,6 +16,8 @@ from runners.agent.packages.sizes import max_package_bytes, max_test_bytes
 from runners.agent.packages.yaml_documents import parse_yaml
 from tests.runners.agent.icpc import legacy, new
 
+pytestmark = pytest.mark.quick
+
 DATA = {"data/secret/1.in": "1 2\n", "data/secret/1.ans": "3\n"}
 INI = "domjudge-problem.ini"
 
@@ -182,7 +184,7 @@ def test_answers_in_subtasks_and_converted_checkers_need_a_new_runner():
     assert generation_needed(zip_of(new() | {"output_validator/assize.json": "{}"}), "icpc@1", {}) >= 3
 
 
-@pytest.mark.slow
+@pytest.mark.gate
 def test_deep_yaml_is_refused_by_both_readers():
     stream = zip_of(new("keywords: " + "[" * 20_000 + "]" * 20_000))
 
@@ -226,7 +228,7 @@ def test_one_variable_gives_the_sizes_of_the_finals(monkeypatch):
         max_test_bytes()
 
 
-@pytest.mark.slow
+@pytest.mark.gate
 def test_checking_a_package_holds_no_test_in_memory():
     stream = zip_of(new() | {"data/secret/1.in": bytes(32 << 20)})
     tracemalloc.start()

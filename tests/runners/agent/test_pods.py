@@ -16,10 +16,7 @@ from tests.support.other_user import ROOT
 from tests.support.patience import until
 
 ON_V2 = (cgroup.MOUNTS / "cgroup.controllers").exists()
-pytestmark = [
-    pytest.mark.slow,
-    pytest.mark.skipif(os.geteuid() != 0 or not ON_V2, reason="needs root and cgroup v2: run bash .ci/guest FOLDER two_pods"),
-]
+pytestmark = pytest.mark.skipif(os.geteuid() != 0 or not ON_V2, reason="needs root and cgroup v2: run bash .ci/guest FOLDER two_pods")
 
 NAMESPACES = ("unshare", "--mount", "--pid", "--ipc", "--uts", "--fork", "--kill-child", "--mount-proc")
 """Without --cgroup: a privileged pod sees the groups of its node."""

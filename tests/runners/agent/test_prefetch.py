@@ -21,6 +21,7 @@ from runners.agent.worker.judge_job import Workshop
 from runners.agent.worker.prefetch import Prefetch
 from runners.agent.worker.troubles import Troubles
 from tests.runners.agent.server import FakeServer, Problem
+from tests.support import needs
 from tests.support.judging import PLAIN, SUM, made_package, never, zipped
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -48,6 +49,7 @@ def listed(server, tmp_path):
 
 @pytest.fixture
 def workshop(tmp_path):
+    needs.open_files()
     box = open_box(BoxSettings(tmp_path / "scratch", "t", unsafe=True))
     return Workshop(box, find_toolchains(languages()), Cache(tmp_path / "cache").open())
 
@@ -69,7 +71,6 @@ def prefetch(server, workshop, troubles, tmp_path):
     http.close()
 
 
-@pytest.mark.slow
 @pytest.mark.languages("python3", "cpp")
 def test_the_first_submission_waits_for_no_package_and_no_checker(server, listed, prefetch, workshop):
     content = listed()
@@ -89,7 +90,6 @@ def test_the_first_submission_waits_for_no_package_and_no_checker(server, listed
     assert {path.name for path in (workshop.cache.root / "entries").glob("program-*")} == programs
 
 
-@pytest.mark.slow
 @pytest.mark.languages("python3", "cpp")
 def test_nothing_is_fetched_while_there_is_something_to_judge(server, listed, prefetch, workshop):
     listed()
@@ -101,7 +101,6 @@ def test_nothing_is_fetched_while_there_is_something_to_judge(server, listed, pr
     assert len(list((workshop.cache.root / "entries").iterdir())) == 2
 
 
-@pytest.mark.slow
 def test_a_package_that_cannot_be_judged_is_tried_once_and_the_others_come(server, listed, prefetch, workshop):
     listed("groups: 7\n")
     listed(PLAIN, ())
@@ -114,7 +113,6 @@ def test_a_package_that_cannot_be_judged_is_tried_once_and_the_others_come(serve
     assert len(list((workshop.cache.root / "entries").iterdir())) == 1
 
 
-@pytest.mark.slow
 def test_a_damaged_package_is_withheld_until_its_repair_and_the_later_ones_come(server, listed, prefetch, troubles, monkeypatch):
     monkeypatch.setattr(backoff, "SHORTEST_S", 0.01)
     content = listed(PLAIN, ())
@@ -134,7 +132,6 @@ def test_a_damaged_package_is_withheld_until_its_repair_and_the_later_ones_come(
     assert troubles.unfetched() == {}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("how", [Problem(404, "not_found"), 500, "garbage"])
 def test_a_server_that_tells_of_none_is_no_trouble(server, listed, prefetch, how):
     listed()
@@ -145,7 +142,6 @@ def test_a_server_that_tells_of_none_is_no_trouble(server, listed, prefetch, how
     assert server.called("runner/packages/") == []
 
 
-@pytest.mark.slow
 @pytest.mark.languages("cpp")
 def test_an_agent_with_nothing_to_do_looks_for_packages(server, listed, tmp_path):
     listed()

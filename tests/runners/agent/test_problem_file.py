@@ -7,6 +7,8 @@ from contests.importing.problems.listing import entries_in
 from runners.agent.errors import Invalid
 from runners.agent.packages.icpc.problem_file import read_problem_file
 
+pytestmark = pytest.mark.quick
+
 
 @pytest.fixture
 def read(tmp_path):

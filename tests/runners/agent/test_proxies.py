@@ -14,6 +14,8 @@ from runners.agent.client.responses import Unreachable
 from runners.agent.client.websocket import ChannelApi
 from runners.agent.errors import Unavailable
 
+pytestmark = pytest.mark.quick
+
 PROXY, SOCKS = "http://127.0.0.1:9", "socks5://127.0.0.1:9"
 JUDGE = "https://judge.example.org:8443"
 

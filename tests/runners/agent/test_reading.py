@@ -17,8 +17,6 @@ from runners.agent.text import first_line, printable
 from runners.agent.worker.job import Claim, granted_s
 from runners.agent.worker.judge_job import judged
 
-pytestmark = pytest.mark.slow
-
 JSON = st.none() | st.booleans() | st.integers() | st.text(max_size=5) | st.lists(st.none() | st.just({})) | st.just({"name": "source"})
 MEMBERS = ["jobId", "leaseToken", "files", "props", "config", "packageFileId", "packageSha256", "attempt"]
 

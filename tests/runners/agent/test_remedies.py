@@ -14,6 +14,8 @@ from runners.agent.sandbox.bwrap import BwrapBox
 from runners.agent.sandbox.cgroup import Hierarchy2
 from runners.condition import LONGEST_TEXT, condition
 
+pytestmark = pytest.mark.quick
+
 INSTALLER = Path(__file__).parents[3] / "config/deploy/install-runner.sh"
 DOWNLOADED = "/home/ada o'neill/.cache/assize-bubblewrap-0.11.1-1000/bin/bwrap"
 

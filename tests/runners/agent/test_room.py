@@ -15,6 +15,8 @@ from runners.agent.sandbox.room import SPARE_BYTES, Room
 from tests.support.judging import PLAIN, never
 from tests.support.runs import packed
 
+pytestmark = pytest.mark.quick
+
 MIB = 1 << 20
 
 
@@ -79,8 +81,8 @@ def test_a_cancelled_wait_to_be_alone_holds_nobody_up():
         pass
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
-@pytest.mark.slow
 def test_a_slow_run_has_its_verdict_unless_it_filled_a_smaller_room(run, monkeypatch):
     monkeypatch.setattr(Room, "free", lambda _: 100 * MIB)
     monkeypatch.setattr(Room, "is_crowded", lambda _: False)
@@ -93,8 +95,8 @@ def test_a_slow_run_has_its_verdict_unless_it_filled_a_smaller_room(run, monkeyp
         run("while True: pass", cpu_ms=200, memory=200 * MIB)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
-@pytest.mark.slow
 def test_a_run_that_is_alone_gets_most_of_the_spare(run, monkeypatch):
     monkeypatch.setattr(Room, "free", lambda _: 100 * MIB)
     monkeypatch.setattr(Room, "is_crowded", lambda _: False)
@@ -117,8 +119,8 @@ def beyond_the_machine(package):
     return package(PLAIN.replace("67108864", str(2 * refusals.largest_request())))
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
-@pytest.mark.slow
 @pytest.mark.parametrize("what", REFUSED)
 def test_a_request_that_only_this_machine_refuses_gives_no_verdict(judge, beyond_the_machine, what):
     language, source = REFUSED[what]
@@ -128,8 +130,8 @@ def test_a_request_that_only_this_machine_refuses_gives_no_verdict(judge, beyond
         judge(beyond_the_machine, language, "", source)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.box
-@pytest.mark.slow
 def test_another_crash_on_such_a_machine_has_its_verdict(judge, beyond_the_machine):
     source = "int main() { return *(volatile int *) 0; }"
 

@@ -13,6 +13,8 @@ from runners.agent.sandbox import watch
 from runners.agent.sandbox.running import VesselBox
 from tests.runners.agent.jobs import number_problem
 
+pytestmark = pytest.mark.exhaustive
+
 DIALOGUE = {
     "problem.yaml": "name: Echo\nvalidation: custom interactive\n",
     ".timelimit": "0.1\n",
@@ -64,7 +66,6 @@ def disturbing(box, command_line, number):
     assert sent
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("number", [signal.SIGKILL, signal.SIGTERM, signal.SIGSTOP])
 @pytest.mark.parametrize("package", [number_problem(time_s=0.3), DIALOGUE], ids=["plain", "dialogue"])
 def test_a_program_that_is_killed_or_stopped_from_outside_runs_again(jobs, box, package, number):
@@ -72,13 +73,13 @@ def test_a_program_that_is_killed_or_stopped_from_outside_runs_again(jobs, box, 
         assert jobs.verdict(package | {".timelimit": "0.3\n"}, SLOW_ECHO) == "Accepted"
 
 
-@pytest.mark.slow
 def test_a_compiler_that_is_killed_from_outside_runs_again(jobs, box):
     source = "#include <iostream>\nint main() { int n; std::cin >> n; std::cout << n; }"
     with disturbing(box, b"cc1plus", signal.SIGKILL):
         assert jobs.verdict(number_problem(), source, "cpp") == "Accepted"
 
 
+@pytest.mark.quick
 def test_a_program_that_fails_on_purpose_earns_one_repeat_in_all(unsafe_jobs, runs):
     groups = "".join(f"- {{group: {number}, points: 1}}\n" for number in (1, 2, 3))
     package = {"config.yml": f"limits: {{timeMs: 1000, memoryBytes: 67108864}}\ngroups:\n{groups}"}
@@ -88,6 +89,7 @@ def test_a_program_that_fails_on_purpose_earns_one_repeat_in_all(unsafe_jobs, ru
     assert submissions(runs) == 3 + 1
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize(
     ("source", "verdict"),
     [("print(2)", "Wrong answer"), ("while True: print(10**99)", "Output limit exceeded")],
@@ -97,6 +99,7 @@ def test_a_failure_that_the_program_has_earned_is_not_repeated(unsafe_jobs, runs
     assert submissions(runs) == 1
 
 
+@pytest.mark.quick
 def test_a_source_that_does_not_compile_is_tried_twice(unsafe_jobs, runs):
     assert unsafe_jobs.verdict(number_problem(), "def") == "Compilation error"
     assert sum(command.files.get("main.py") is runs[0].files["main.py"] for command in runs) == 2
@@ -148,26 +151,24 @@ def slow_reader(monkeypatch):
     monkeypatch.setattr(watch.Watched, "pump", slowly)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("language", LINES)
 def test_no_output_is_lost_however_slowly_the_runner_reads(jobs, slow_reader, language):
     package = number_problem(time_s=5, answer=f"{LINE}\n" * 1000)
     assert jobs.verdict(package, LINES[language], language) == "Accepted"
 
 
+@pytest.mark.quick
 def test_no_output_is_lost_without_the_sandbox_either(unsafe_jobs, slow_reader):
     package = number_problem(time_s=5, answer=f"{LINE}\n" * 1000)
     assert unsafe_jobs.verdict(package, LINES["python3"]) == "Accepted"
 
 
-@pytest.mark.slow
 def test_no_output_is_lost_to_an_interactor_that_reads_slowly(jobs):
     check = "import sys, time\ntime.sleep(1)\nexit(42 if len(sys.stdin.read()) == 6_001_000 else 43)\n"
     package = DIALOGUE | {"output_validators/check/check.py": check, ".timelimit": "5\n"}
     assert jobs.verdict(package, LINES["javascript"], "javascript") == "Accepted"
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("asked", ["-1, -1", "1 << 27, -1"])
 def test_a_program_can_ask_for_a_large_stack(jobs, asked):
     source = f"import resource\nresource.setrlimit(resource.RLIMIT_STACK, ({asked}))\nprint(input())"
@@ -196,7 +197,6 @@ LARGE_ARRAYS = "larger than the memory limit"
 FILLS = "for (auto &row : a) for (auto &cell : row) cell = 1;"
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("language", "source", "verdict", "reason"),
     [

@@ -9,6 +9,8 @@ from runners.agent.judging.judgement import Test as PackageTest
 from runners.agent.judging.scoring import overall, score_group
 from runners.agent.judging.verdicts import Verdict
 
+pytestmark = pytest.mark.quick
+
 
 def judged(number, group, verdict, share=1.0):
     return Judged(PackageTest(number, str(number), group, Path(), None), verdict, share if verdict in {"Accepted", "Partial"} else 0)

@@ -25,6 +25,8 @@ from tests.runners.agent.icpc import legacy, new, scoring, written
 from tests.support.judging import never
 from tests.support.patience import until
 
+pytestmark = pytest.mark.exhaustive
+
 GROUPS = "limits: {timeMs: 400, memoryBytes: 67108864}\ngroups:\n- {group: 1, points: 40}\n- {group: 2, points: 60}\n"
 TESTS = {f"{group}{letter}": (f"{number} 1\n", f"{number + 1}\n") for group in (1, 2) for number, letter in enumerate("abcde")}
 READ = "a, b = map(int, input().split())\n"
@@ -108,7 +110,6 @@ def icpc_tests():
     return {f"data/secret/{number}.{end}": text(number) for number in range(2, 8) for end, text in ends.items()}
 
 
-@pytest.mark.slow
 @pytest.mark.box
 @pytest.mark.parametrize("name", PROGRAMS)
 def test_the_report_is_the_one_of_tests_in_sequence(package, judged, name):
@@ -117,7 +118,6 @@ def test_the_report_is_the_one_of_tests_in_sequence(package, judged, name):
     assert told(*judged(root, PROGRAMS[name], 4)) == told(*judged(root, PROGRAMS[name], 1))
 
 
-@pytest.mark.slow
 @pytest.mark.box
 @pytest.mark.parametrize("source", ["print(a + b)", "print(0 if a == 4 else a + b)", "exit(1) if a == 5 else print(a + b)"])
 @pytest.mark.parametrize(
@@ -135,7 +135,6 @@ def test_so_it_is_in_every_kind_of_icpc_package(tmp_path, judged, files, source)
     assert told(*judged(root, source, 4)) == told(*judged(root, source, 1))
 
 
-@pytest.mark.slow
 @pytest.mark.each_user
 @pytest.mark.box
 def test_a_checker_s_word_on_an_early_test_is_kept(package, judged):
@@ -148,7 +147,6 @@ def test_a_checker_s_word_on_an_early_test_is_kept(package, judged):
     assert evidence == {}
 
 
-@pytest.mark.slow
 @pytest.mark.each_user
 @pytest.mark.box
 def test_programs_that_wait_are_over_sooner(package, judged, box):
@@ -161,7 +159,6 @@ def test_programs_that_wait_are_over_sooner(package, judged, box):
     assert together.most_at_once() == 4
 
 
-@pytest.mark.slow
 @pytest.mark.box
 @pytest.mark.parametrize("name", ["too slow in the middle", "wrong in the middle", "needs most of its time"])
 def test_whatever_decides_ran_alone_and_with_its_whole_time(package, judged, box, name):
@@ -211,6 +208,7 @@ class Endless:
         return accepted(mine, test)
 
 
+@pytest.mark.quick
 def test_other_jobs_take_their_part_of_the_places_and_what_they_stopped_is_judged_all_the_same():
     places, attempts = Places(4), Endless()
     with places.job(), SideBySide(trial(places), numbered(9), attempts) as turns:
@@ -226,6 +224,7 @@ def test_other_jobs_take_their_part_of_the_places_and_what_they_stopped_is_judge
         assert [turns.judged(test).test.number for test in numbered(9)] == list(range(1, 10))
 
 
+@pytest.mark.quick
 def test_the_results_come_in_the_order_in_which_they_are_asked_for():
     places = Places(4)
     with places.job(), SideBySide(trial(places), numbered(30), accepted) as turns:
@@ -236,6 +235,7 @@ def test_the_results_come_in_the_order_in_which_they_are_asked_for():
         assert [turns.judged(replace(test, group="other")).test for test in asked] == [replace(test, group="other") for test in asked]
 
 
+@pytest.mark.quick
 def test_without_the_setting_no_thread_is_started():
     places = Places()
     before = threading.active_count()
@@ -244,6 +244,7 @@ def test_without_the_setting_no_thread_is_started():
         assert turns.judged(numbered(1)[0]).verdict == "Accepted"
 
 
+@pytest.mark.quick
 def test_a_fault_of_the_runner_is_raised_where_the_test_is_asked_for():
     places = Places(3)
 

@@ -6,13 +6,11 @@ from runners.agent.judging.compilation import main_class
 from runners.agent.judging.language_table import language_of
 from runners.agent.judging.source_text import as_utf8
 
+pytestmark = pytest.mark.exhaustive
+
 CONFIG = "limits: {timeMs: 20000, memoryBytes: 268435456}\ngroups: [{group: 1, points: 1}]\n"
 JAVA = "public class A { %s public static void main(String[] a) { System.out.println(%s); } }"
 PRINTS = {"a.py": "print('Süd€')", "A.java": JAVA % ("", '"Süd€"'), "a.cpp": '#include <cstdio>\nint main() { puts("Süd€"); }'}
-
-
-def slow(*values):
-    return pytest.param(*values, marks=pytest.mark.slow)
 
 
 @pytest.fixture
@@ -26,6 +24,7 @@ def accepted(package, judge):
     return judged
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16", "utf-16-le", "utf-16-be", "utf-32", "cp1252"])
 def test_every_encoding_gives_the_same_text(encoding):
     text = "# coding: utf-8\r\nprint('Süd€')\r\n"
@@ -33,17 +32,15 @@ def test_every_encoding_gives_the_same_text(encoding):
     assert as_utf8(text.encode(encoding))[0] == text.encode()
 
 
+@pytest.mark.quick
 def test_a_declared_encoding_is_left_to_the_language():
     raw = "#!/usr/bin/python3\n# coding: cp1251\nprint('юг')".encode("cp1251")
 
     assert as_utf8(raw) == (raw, "")
 
 
-@pytest.mark.slow
 @pytest.mark.box
-@pytest.mark.parametrize(
-    ("name", "encoding"), [("a.py", "cp1252"), ("a.cpp", "utf-16"), slow("A.java", "utf-8-sig"), slow("A.java", "cp1252")]
-)
+@pytest.mark.parametrize(("name", "encoding"), [("a.py", "cp1252"), ("a.cpp", "utf-16"), ("A.java", "utf-8-sig"), ("A.java", "cp1252")])
 def test_the_encoding_does_not_change_the_verdict_and_a_guess_is_told(accepted, name, encoding):
     judgement = accepted(name, PRINTS[name].encode(encoding), "Süd€")
 
@@ -58,9 +55,8 @@ NAMED = {
 }
 
 
-@pytest.mark.slow
 @pytest.mark.box
-@pytest.mark.parametrize("name", ["queue.py", "big.C", slow("a_test.go"), slow("math.pas")])
+@pytest.mark.parametrize("name", ["queue.py", "big.C", "a_test.go", "math.pas"])
 def test_the_name_does_not_change_the_verdict(accepted, name):
     accepted(name, NAMED[name])
 
@@ -74,12 +70,12 @@ SEVERAL = {
 
 
 @pytest.mark.box
-@pytest.mark.slow
 @pytest.mark.parametrize("name", SEVERAL)
 def test_a_program_may_have_several_files(accepted, name):
     accepted(name, SEVERAL[name][0], others=SEVERAL[name][1])
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize(("version", "main"), [(61, None), (69, "A")])
 def test_a_main_without_arguments_is_started_from_java_25_on(version, main):
     assert main_class({"A.class": b"\xca\xfe\xba\xbe\0\0\0" + bytes([version]) + b"\0\4main\0\3()V"}, "A") == main
@@ -111,13 +107,11 @@ DEEP = {
 
 
 @pytest.mark.box
-@pytest.mark.slow
 @pytest.mark.parametrize("language", DEEP)
 def test_the_memory_can_be_used_as_stack(accepted, language):
     accepted(*DEEP[language], language=language)
 
 
 @pytest.mark.box
-@pytest.mark.slow
 def test_java_starts_with_its_whole_heap_and_one_array_can_take_most_of_it(accepted):
     accepted("A.java", JAVA % ("", "Runtime.getRuntime().totalMemory() > 240 << 20 ? (new byte[230 << 20])[0] + 7 : 0"))

@@ -14,7 +14,6 @@ from tests.support.judging import processes_named
 from tests.support.patience import until
 
 
-@pytest.mark.slow
 @pytest.mark.each_user
 def test_a_tree_of_1500_nested_folders_is_removed(tmp_path):
     here = Path.cwd()
@@ -33,6 +32,7 @@ def test_a_tree_of_1500_nested_folders_is_removed(tmp_path):
     assert not root.exists()
 
 
+@pytest.mark.quick
 def test_a_tree_without_any_permission_is_removed_and_links_are_not_followed(tmp_path):
     (tmp_path / "outside").write_text("mine")
     root = tmp_path / "tree"
@@ -49,6 +49,7 @@ def test_a_tree_without_any_permission_is_removed_and_links_are_not_followed(tmp
     assert (tmp_path / "outside").read_text() == "mine"
 
 
+@pytest.mark.quick
 def test_removing_what_is_not_there_is_no_error(tmp_path):
     remove_tree(tmp_path / "nothing")
 
@@ -63,7 +64,7 @@ box.run(Command(("/bin/sh", "-c", "setsid sleep 600 & sleep 600"), Limits(600_00
 """
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 @pytest.mark.box
 def test_a_killed_agent_leaves_no_process_and_its_next_start_sweeps_its_groups(tmp_path):

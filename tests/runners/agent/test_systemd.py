@@ -8,6 +8,8 @@ from runners.agent.errors import Unavailable
 from runners.agent.sandbox import cgroup
 from runners.agent.sandbox.hierarchy import find_hierarchy, open_hierarchy
 
+pytestmark = pytest.mark.quick
+
 APPS = "user.slice/user-1000.slice/user@1000.service/app.slice"
 TERMINAL = f"{APPS}/terminal.scope"
 

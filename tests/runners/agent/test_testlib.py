@@ -12,7 +12,7 @@ from runners.agent.packages.verify import verify
 from runners.agent.sandbox import BoxSettings
 from tests.support.foreign_problems import CMS_CHECKER
 
-pytestmark = [pytest.mark.box, pytest.mark.slow]
+pytestmark = [pytest.mark.box, pytest.mark.exhaustive]
 CONFIG = "limits: {timeMs: 2000, memoryBytes: 67108864}\ngroups: [{group: 1, points: 100}]\n"
 CHECKER = "checker: {source: c.py, language: python3}\n"
 INTERACTOR = "interactor: {source: i.py, language: python3}\n"

@@ -7,6 +7,8 @@ import pytest
 
 from runners.agent.client import tls
 
+pytestmark = pytest.mark.quick
+
 
 def shake_hands(certified, host):
     """Connect in memory, and return the client's end."""

@@ -7,12 +7,17 @@ import pytest
 
 from runners.agent.sandbox import BoxSettings, Ended, open_box
 from runners.agent.sandbox.sweep import session_pids
+from tests.support import needs
 from tests.support.judging import ran
+from tests.support.levels import first_in_gate
 from tests.support.patience import until
+
+pytestmark = pytest.mark.quick
 
 
 @pytest.fixture
 def unsafe(tmp_path):
+    needs.open_files()
     box = open_box(BoxSettings(tmp_path / "scratch", "u", unsafe=True))
     yield lambda code, **how: ran(box, (sys.executable, "-c", code), **how)
     assert list((tmp_path / "scratch").iterdir()) == []
@@ -31,9 +36,9 @@ def test_what_a_killed_agent_left_is_removed_at_the_next_start(tmp_path):
     assert list((tmp_path / "scratch").iterdir()) == []
 
 
-@pytest.mark.slow
+@pytest.mark.gate
 @pytest.mark.each_user
-@pytest.mark.parametrize(
+@first_in_gate(
     ("code", "ended"),
     [
         ("print(input())", Ended.EXITED),

@@ -23,7 +23,7 @@ from tests.support.judging import zipped
 from tests.support.patience import until
 from tests.support.reading import words
 
-pytestmark = pytest.mark.server
+pytestmark = pytest.mark.exhaustive
 
 WRONG_THEN_SLOW = "a, b = map(int, input().split())\nif a == 20: print(0)\nelse:\n    while a == 5: pass\n    print(a + b)\n"
 JURY = {
@@ -56,7 +56,6 @@ def agent(movable_clock, clock, tmp_path):
             sweep(find_hierarchy(), Settings(server="", state=state, name=name).box().key)
 
 
-@pytest.mark.slow
 @pytest.mark.languages("cpp")
 def test_an_agent_of_the_pool_judges_the_jurys_own_submissions_and_the_page_compares(agent, tmp_path):
     packed = zipped(written(tmp_path / "package", legacy(**JURY)), tmp_path / "package.zip")

@@ -13,6 +13,8 @@ from runners.agent.sandbox.run import Usage
 from runners.agent.sandbox.running import until_decided
 from runners.agent.sandbox.watch import Watched, exceeded, milliseconds_up, out_of_time
 
+pytestmark = pytest.mark.quick
+
 LIMITS = Limits(cpu_ms=100, memory_bytes=1, output_bytes=1000)
 
 
@@ -161,7 +163,7 @@ def test_a_slow_machine_is_told_that_it_is_slow(box, monkeypatch):
     assert "memory" not in refusal.value.remedy
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @pytest.mark.each_user
 @pytest.mark.box
 def test_a_memory_limit_that_does_not_hold_is_blamed_on_the_control_group(box, monkeypatch):

@@ -15,7 +15,7 @@ from tests.support.channel import stored
 from tests.support.fleets import submission
 from tests.support.patience import until
 
-pytestmark = [pytest.mark.slow, pytest.mark.languages("python3"), pytest.mark.server]
+pytestmark = [pytest.mark.languages("python3"), pytest.mark.exhaustive]
 
 
 @pytest.fixture

@@ -17,9 +17,10 @@ from runners.models import Runner
 from tests import factories
 from tests.factories import ActivityFactory, RoundFactory
 from tests.support.fleets import Fleet, demand, metric
+from tests.support.levels import first_in_gate
 from tests.support.runs import connected
 
-pytestmark = [pytest.mark.usefixtures("transactional_db"), pytest.mark.slow]
+pytestmark = pytest.mark.usefixtures("transactional_db")
 
 
 def why_it_waits() -> list[Obstacle]:
@@ -87,7 +88,7 @@ def test_a_fleet_that_gets_no_work_needs_members_only_for_what_it_holds(fleet, s
     assert member.post("runner/leave").status_code == 204
 
 
-@pytest.mark.parametrize(
+@first_in_gate(
     ("start", "end", "pools", "expected"),
     [
         (16, 300, [], 0),
@@ -170,7 +171,7 @@ ODD = [
 ]
 
 
-@pytest.mark.parametrize("odd", ODD)
+@first_in_gate("odd", ODD)
 def test_an_odd_member_hides_no_work_that_the_others_can_judge(fleet, odd):
     fleet.join()
     newcomer = fleet.join(**odd)
@@ -185,7 +186,7 @@ def test_an_odd_member_hides_no_work_that_the_others_can_judge(fleet, odd):
     assert demand() == 3
 
 
-@pytest.mark.parametrize("odd", ODD)
+@first_in_gate("odd", ODD)
 def test_work_that_nobody_can_judge_starts_one_member_when_the_fleets_memory_is_old(fleet, clock, odd):
     fleet.come_and_go(**odd)
     for _ in range(3):
@@ -234,6 +235,7 @@ def at_zero(lesson, fleet):
     return lesson
 
 
+@pytest.mark.exhaustive
 def test_at_zero_teams_keep_the_fleets_languages_and_a_run_wakes_it(at_zero, fleet, clock):
     clock.forward(seconds=3600)
     queue.sweep()

@@ -16,7 +16,7 @@ from tests.support.fleets import submission
 from tests.support.machines import alerts
 from tests.support.patience import until
 
-pytestmark = [pytest.mark.slow, pytest.mark.languages("python3"), pytest.mark.server]
+pytestmark = [pytest.mark.languages("python3"), pytest.mark.exhaustive]
 
 PROGRAM = """
 import os, sys, time

@@ -21,7 +21,7 @@ from tests.support.fleets import Fleet, register
 from tests.support.locks import until_waiting
 from tests.support.protocol import Api, refused
 
-pytestmark = [pytest.mark.usefixtures("transactional_db"), pytest.mark.slow]
+pytestmark = pytest.mark.usefixtures("transactional_db")
 
 
 def command(*words: str) -> str:

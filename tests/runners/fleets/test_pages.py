@@ -18,7 +18,7 @@ from tests.support.operators import client
 from tests.support.reading import words
 
 __all__ = ["client"]
-pytestmark = [pytest.mark.usefixtures("transactional_db"), pytest.mark.slow]
+pytestmark = pytest.mark.usefixtures("transactional_db")
 
 LIST = "admin:runners_runner_changelist"
 
@@ -83,6 +83,7 @@ def school(lesson, fleet):
     return lesson
 
 
+@pytest.mark.exhaustive
 def test_a_fleet_at_zero_raises_no_alarm_until_it_fails_to_start(client, school, fleet, clock):
     fleet.come_and_go()
     school.start()
@@ -132,6 +133,7 @@ def test_pages_still_open_and_name_the_member_after_it_was_forgotten(client, fle
     assert Job.objects.get().state == "completed"
 
 
+@pytest.mark.exhaustive
 def test_pages_open_while_the_report_of_a_member_that_has_left_is_unread(client, school, fleet):
     school.browser.post("/contests/school/submit", {"code": "print(1)", "problem": "A", "language": "python3", "key": "k"})
     job = Job.objects.get()

@@ -13,8 +13,6 @@ from tests.support import ledger
 from tests.support.fleets import demand, metric, register
 from tests.support.machines import FULL, describe
 
-pytestmark = pytest.mark.slow
-
 
 def submit(language="python3"):
     return factories.submission(props=f'{{"language":"{language}"}}')

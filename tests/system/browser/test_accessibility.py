@@ -11,7 +11,7 @@ from tests.support.browser import (
 )
 from tests.support.browser import log_in as log_in_team
 
-pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.timeout(600), pytest.mark.exhaustive]
 RULES = {
     "runOnly": ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "best-practice"],
     # A column of buttons needs no name.

@@ -9,7 +9,7 @@ from contests.pools.routing import assign
 from tests import factories
 from tests.support.browser import PHONE
 
-pytestmark = pytest.mark.browser
+pytestmark = [pytest.mark.browser, pytest.mark.exhaustive]
 
 
 def test_a_pupil_joins_a_new_class_and_is_offered_each_problem_s_languages(visit, log_in, shoot):

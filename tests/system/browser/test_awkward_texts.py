@@ -11,7 +11,7 @@ from tests.support.browser import PHONE, contest
 
 __all__ = ["contest"]
 
-pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
 SIZES = [{"width": 1280, "height": 800}, PHONE]
 SAMPLE, ARABIC = "The sample must be:\n3 2\n1  2\n2 3", "هل n أكبر من 5 في المسألة A؟"
 

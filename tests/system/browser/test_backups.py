@@ -6,7 +6,7 @@ from django.core.files.storage import default_storage
 from config.backup import history
 from tests.support.browser import PHONE
 
-pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
 
 
 def test_the_page_tells_of_a_download_without_a_reload(scene, visit, log_in, settings, tmp_path):

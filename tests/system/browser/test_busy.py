@@ -6,7 +6,7 @@ from playwright.sync_api import expect
 from tests.support.browser import PHONE, contest, log_in
 
 __all__ = ["contest"]
-pytestmark = pytest.mark.browser
+pytestmark = [pytest.mark.browser, pytest.mark.exhaustive]
 
 BUSY = {"status": 503, "headers": {"Retry-After": "5"}}
 PAUSES = """(random) => {

@@ -11,7 +11,7 @@ from tests.support.browser import PHONE
 from tests.support.classes import as_class
 from tests.system.browser.asking import answer, asked, told
 
-pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
 
 
 def test_a_dialog_and_a_page_ask_and_keep_what_was_typed_or_chosen(cup, visit, log_in, shoot):

@@ -12,7 +12,7 @@ from tests.support import browser
 from tests.support.browser import PHONE, contest
 from tests.system.browser.asking import told
 
-pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
 HOUR = timedelta(hours=1)
 __all__ = ["contest"]
 

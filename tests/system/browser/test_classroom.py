@@ -15,7 +15,7 @@ from tests.support.classroom import HOST
 from tests.support.patience import SOON, until
 from tests.support.runs import ADD
 
-pytestmark = pytest.mark.browser
+pytestmark = [pytest.mark.browser, pytest.mark.exhaustive]
 
 CONTEST = "/contests/school"
 PROBLEM = f"{CONTEST}/problems/A"

@@ -16,7 +16,7 @@ from tests.factories import ActivityFactory
 from tests.support.scene import WAITING_TYPE
 from tests.system.browser.asking import answer, asked, told
 
-pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
 FAULTY = "login,name,password\nada,Ada,analytical-engine\n,,nameless\noperator,Root\nbad name!,Bad\nshort,Short,123\ntwice,One\ntwice,Two\n"
 FAULTS = ("no name of a team", "an operator's account", "Enter a valid username", "too short", "more than once")
 TEAMS = "login,name,password\nteam-1,Blue Team,analytical-engine\nteam-2,Red Team,difference-engine\n"

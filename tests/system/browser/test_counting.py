@@ -5,7 +5,7 @@ import pytest
 from judging.models import Job, Submission
 from tests.system.browser.asking import answer, asked, told
 
-pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
 
 
 def test_a_result_is_voided_and_the_story_of_its_job_says_why(visit, log_in, shoot, scene):

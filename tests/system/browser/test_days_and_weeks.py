@@ -21,7 +21,7 @@ from tests.support.checker import checked
 from tests.support.dropping import archive, finish_import, problem
 from tests.system.browser.asking import answer, asked, told
 
-pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
 
 
 def in_hours(hours):

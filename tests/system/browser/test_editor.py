@@ -9,7 +9,7 @@ from tests.support.browser import PASSWORD, PHONE, come_back_to, contest, log_in
 
 __all__ = ["contest"]
 
-pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
 PROBLEM = "/contests/cup/problems/A"
 PROGRAM = "secret = 'žluť'\nprint(secret)"
 DROP = """editor => {

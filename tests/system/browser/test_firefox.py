@@ -7,7 +7,7 @@ from judging.models import Job, SubmissionFile
 from tests.support.browser import PASSWORD
 from tests.support.patience import until
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.exhaustive
 
 PROGRAM = "print(sum(map(int, input().split())))"
 TAB, ENTER = "\ue004", "\ue007"

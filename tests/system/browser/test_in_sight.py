@@ -7,7 +7,7 @@ from config.shared.database import database_now
 from judging.models import Incident
 from tests.support.browser import PHONE
 
-pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
 SMALL_LAPTOP = {"width": 1366, "height": 657}
 
 

@@ -13,7 +13,7 @@ from judging.models.counting import counting_attempt
 from tests.support import scene as scenes
 from tests.support.browser import LAPTOP, PHONE
 
-pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
 MINUTE = timedelta(minutes=1)
 TABLET = {"width": 768, "height": 1024}
 PLACES_OF_TEXT = """selector => [...document.querySelectorAll(selector)].map(found => {

@@ -14,7 +14,7 @@ from runners.models import Runner
 from tests import factories
 from tests.system.browser.asking import answer, asked, told
 
-pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
 BROKEN = {"config.yml": "a: 1\nb: [", "tests/limits.json": '{\n "a": 1,\n}'}
 WHOLE = {
     "config.yml": "limits: {timeMs: 1000, memoryBytes: 67108864}\ngroups: [{group: 1, points: 1}]\n",

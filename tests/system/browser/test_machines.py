@@ -11,7 +11,7 @@ from runners.models import Runner
 from tests.factories import PoolFactory
 from tests.system.browser.asking import answer, asked, told
 
-pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
 RUNNERS = "/admin/runners/runner/"
 MAINTENANCE = "/admin/judging/installation/"
 

@@ -8,7 +8,7 @@ from playwright.sync_api import expect
 from config.manual import on_demand, topics
 from tests.support.browser import PHONE
 
-pytestmark = pytest.mark.browser
+pytestmark = [pytest.mark.browser, pytest.mark.exhaustive]
 
 
 @pytest.fixture

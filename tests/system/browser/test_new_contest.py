@@ -11,7 +11,7 @@ from tests.support.browser import PHONE
 from tests.support.dropping import finish_import
 from tests.system.browser.asking import told
 
-pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
 TITLES = (
     *("Apple Queue", "Bridge Tolls", "Crane Puzzle", "Dry Docks", "Elk Crossing", "Ferry Tickets"),
     *("Glacier Paths", "Harbour Lights", "Ice Fishing", "Jetty Repair", "Kelp Farm", "Lighthouse"),

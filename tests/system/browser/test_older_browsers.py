@@ -8,7 +8,7 @@ from tests.support.browser import contest, log_in
 
 __all__ = ["contest"]
 
-pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
 PROGRAM = "print(sum(map(int, input().split())))"
 WITHOUT_NEWER_FUNCTIONS = """
 const newer = [

@@ -13,7 +13,7 @@ from runners.models import Runner, RunnerState
 from tests.support.browser import PHONE
 from tests.system.browser.asking import asked
 
-pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
 
 
 def confirm(page, button):
@@ -139,7 +139,6 @@ def test_a_dialog_that_is_shown_anew_does_not_take_the_focus_from_who_types_a_pa
     assert dialog.get_by_label("Your password").evaluate(SETTLED_WHILE_TYPING)
 
 
-@pytest.mark.slow
 def test_cancelling_a_job(visit, log_in, shoot, scene):
     page = visit()
     log_in(page)

@@ -8,7 +8,7 @@ from config.shared.database import database_now
 from contests.models import Activity, Participant
 from contests.standings import Scoring
 
-pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
 
 
 def confirm(page, button, done):

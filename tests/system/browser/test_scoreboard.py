@@ -8,7 +8,7 @@ from contests.models import Activity, Assignment, Participant
 from contests.site import board_pages
 from tests.factories import ParticipantFactory
 
-pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
 
 
 @pytest.fixture

@@ -6,7 +6,7 @@ from tests.support.site import pdf
 from tests.support.statements import MD, PAGE, SVG, image, status
 from tests.support.tasks import run_tasks
 
-pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
 
 
 @pytest.fixture(autouse=True)

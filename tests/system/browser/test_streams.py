@@ -17,7 +17,7 @@ from tests.support.browser import LAPTOP, PHONE
 from tests.support.live_server import Server
 from tests.support.patience import until
 
-pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
 
 # All that a reader sees of the live parts. The clock ticks, and a mark for a recent change fades.
 SHOWN = """[...document.querySelectorAll("#standings, #news, #sent, #problems, #place, #letters, #facts, #clarification-rows")]

@@ -20,7 +20,7 @@ from tests.support.browser import LAPTOP, PASSWORD, PHONE, come_back_to, contest
 
 __all__ = ["contest"]
 
-pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
 PROGRAM = "print(sum(map(int, input().split())))"
 DROP = """name => {
     const dataTransfer = new DataTransfer();
@@ -54,7 +54,7 @@ def test_the_times_of_the_freeze_and_the_end_stand_apart(visit, contest, size):
     assert freeze["x"] + freeze["width"] < end["x"]
 
 
-@pytest.mark.journey
+@pytest.mark.gate
 @pytest.mark.parametrize("size", [LAPTOP, PHONE], ids=["desktop", "phone"])
 def test_from_the_countdown_to_the_final_result(visit, shoot, contest, size):
     name = "phone" if size is PHONE else "desktop"
@@ -183,7 +183,6 @@ def test_a_whole_contest_by_keyboard_alone(visit, contest):
     page.get_by_text("Ended").wait_for()
 
 
-@pytest.mark.slow
 def test_a_file_says_its_problem_and_language_and_another_one_says_them_anew(visit, contest):
     contest.at("running")
     task = contest.activity.rounds.get().assignments.get()

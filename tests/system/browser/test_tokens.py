@@ -5,7 +5,7 @@ import pytest
 from tests.support.browser import LAPTOP, PHONE
 from tests.support.tokens import showing
 
-pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
 
 
 def test_an_operator_finds_the_page_makes_a_token_and_revokes_it(visit, shoot, log_in):

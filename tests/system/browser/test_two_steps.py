@@ -7,7 +7,7 @@ from django.core.management import call_command
 from django_otp.oath import TOTP
 from django_otp.plugins.otp_totp.models import TOTPDevice
 
-pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.exhaustive]
 
 
 @pytest.fixture
@@ -18,7 +18,6 @@ def device(operator, settings):
     return TOTPDevice.objects.get()
 
 
-@pytest.mark.slow
 def test_a_wrong_code_is_refused_and_the_app_s_code_lets_in(visit, shoot, device):
     page = visit()
     page.goto("/admin/login/?next=/admin/")

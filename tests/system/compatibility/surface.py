@@ -21,7 +21,6 @@ import django
 from django.conf import settings
 from django.core import management
 from django.test import Client
-from django.urls import get_resolver
 
 STORED = Path(__file__).with_name("released.txt")
 OURS = ("config", "contests", "judging", "queue_contract", "runners", "tests")
@@ -51,13 +50,13 @@ def module_of(path):
     return ".".join(path.with_suffix("").parts).removesuffix(".__init__")
 
 
-def routes(patterns=None, above=""):
-    for pattern in get_resolver().url_patterns if patterns is None else patterns:
-        path = above + re.sub(r"\(\?P<\w+>[^)]*\)|<[^>]+>", "*", str(pattern.pattern)).strip("^$")
-        if hasattr(pattern, "url_patterns"):
-            yield from routes(pattern.url_patterns, path)
-        else:
-            yield f"route /{path}", set(getattr(pattern.callback, "actions", ())) - {"head"}
+def routes():
+    # As a program, this file finds the project only after its start.
+    from tests.support.routes import all_routes, filled
+
+    for route in all_routes():
+        path = filled(route.pattern, {}, otherwise="*")
+        yield f"route /{path}", set(getattr(route.entry.callback, "actions", ())) - {"head"}
 
 
 def api_fields():

@@ -3,11 +3,7 @@
 from itertools import groupby
 from pathlib import Path
 
-import pytest
-
 from tests.system.compatibility import api_requests
-
-pytestmark = pytest.mark.slow
 
 RECORDED = Path(__file__).with_name("answers.txt")
 

@@ -47,7 +47,6 @@ class FirstContract(QueueContract):
         return FirstStore(urgent_ends_thread=True)
 
 
-@pytest.mark.slow
 def test_the_cases_pass_or_are_skipped():
     command = [sys.executable, "-m", "pytest", f"{__file__}::FirstContract", "-o", "python_classes=FirstContract", "--noconftest", "-q"]
     command += ["-k", "not wherever"]  # the slowest races, which use nothing optional

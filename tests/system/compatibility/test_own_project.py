@@ -5,12 +5,8 @@ import subprocess
 import sys
 from importlib import import_module
 
-import pytest
-
 from config.earlier_names import MOVED
 from config.launch import PROJECT
-
-pytestmark = pytest.mark.slow
 
 FILES = {
     "own_settings.py": """

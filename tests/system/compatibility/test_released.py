@@ -21,6 +21,8 @@ from tests import factories
 from tests.support.reading import words
 from tests.system.compatibility import surface
 
+pytestmark = pytest.mark.quick
+
 PROGRESS = "request POST /api/v1/runner/jobs/*/progress"
 WITHOUT_DJANGO = (
     *("contests.importing.formats", "contests.standings", "judging.ledger.replay", "judging.replay"),
@@ -61,7 +63,7 @@ def newly_required(today, released):
     return {member for member in today - released if member.endswith("!") and member.rpartition(".")[0] in known}
 
 
-@pytest.mark.slow
+@pytest.mark.gate
 def test_no_route_field_type_command_flag_variable_or_import_has_disappeared(monkeypatch):
     monkeypatch.chdir(PROJECT)
     released = surface.stored() | {"import judging.queue:never_there": set()}
@@ -76,7 +78,7 @@ def test_no_route_field_type_command_flag_variable_or_import_has_disappeared(mon
     }
 
 
-@pytest.mark.slow
+@pytest.mark.gate
 def test_the_imports_that_worked_without_setting_django_up_still_do():
     def released_in(modules):
         return [name for name in surface.stored_imports() if name.partition(":")[0].startswith(modules)]
@@ -121,7 +123,7 @@ print(LIMITS.tag_length, LIMITS.verdict_length, options["options"])"""
     assert {"lock_timeout=19000", "idle_in_transaction_session_timeout=7000"} <= set(told)
 
 
-@pytest.mark.slow
+@pytest.mark.gate
 @pytest.mark.django_db(transaction=True)
 def test_a_runner_registers_with_any_readable_tags_and_gets_their_work(client):
     tags = ["c++", "größe", "python 3.12", "room/2", "<b>"]

@@ -10,7 +10,7 @@ from config.features import FEATURES
 from config.launch import PROJECT
 from tests.system.features.copied import copied
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.exhaustive
 
 NAMES = [feature.removeprefix("contests.") for feature in FEATURES]
 MAIN_PAGES = {
@@ -25,7 +25,6 @@ def with_dependants(feature):
     return {feature}.union(*map(with_dependants, needing))
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("left_out", [*NAMES, "all"])
 def test_a_contest_runs_without(project, left_out):
     for feature in NAMES if left_out == "all" else with_dependants(left_out):
@@ -36,8 +35,6 @@ def test_a_contest_runs_without(project, left_out):
     assert set(opened) >= MAIN_PAGES
 
 
-@pytest.mark.exhaustive
-@pytest.mark.server
 def test_a_feature_whose_need_is_left_out_says_so(project):
     project.replace("config/features.py", '    "contests.importing",\n', "")
 
@@ -45,8 +42,6 @@ def test_a_feature_whose_need_is_left_out_says_so(project):
         project.run("config", "check")
 
 
-@pytest.mark.exhaustive
-@pytest.mark.server
 def test_the_owners_system_runs_without_contests(tmp_path, transactional_db):
     with copied(tmp_path, database_like="template0") as project:
         for feature in NAMES:
@@ -66,10 +61,8 @@ def test_the_owners_system_runs_without_contests(tmp_path, transactional_db):
     assert set(opened) >= {"health", "reaper", *(f"admin:{page}_{view}" for page in pages for view in ("changelist", "change"))}
 
 
-@pytest.mark.exhaustive
-@pytest.mark.server
 def test_the_guide_builds_a_feature_with_one_line_outside_its_folders(project):
-    guide = (PROJECT / "CONTRIBUTING.md").read_text()
+    guide = (PROJECT / "docs/develop/recipes.md").read_text()
     section = guide.partition("\n## Add a feature\n")[2].partition("\n## ")[0]
     files = re.findall(r"`((?:contests|templates)/notepad/[\w/.]+)`[^\n]*\n\n```\w+\n(.*?)```", section, re.DOTALL)
     for name, content in [("contests/notepad/__init__.py", ""), *files]:

@@ -26,9 +26,10 @@ from tests.support.judging import made_package, never
 from tests.support.patience import until
 from tests.support.zip_files import METHODS, Entry, entry, zeros, zip_file
 
+pytestmark = pytest.mark.quick
+
 CONFIG = "type: output-only@1\ngroups:\n- {group: 1, points: 100}\n"
 EMPTY = Entry()
-SLOW = pytest.mark.slow
 
 
 @pytest.fixture
@@ -49,8 +50,8 @@ def test_a_right_answer_is_accepted_in_every_method(judge, method):
     assert judge(zip_file({"1a.out": entry("3" + " " * MB, method)})).verdict == "Accepted"
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("method", ["bzip2", pytest.param("lzma", marks=SLOW), pytest.param("deflate", marks=SLOW)])
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("method", ["bzip2", "lzma", "deflate"])
 def test_zeros_cost_little_memory_whatever_size_they_state(judge, method):
     many = zeros(100, method)
 
@@ -88,7 +89,7 @@ def test_too_large_a_tree_is_refused_with_its_limit(judge, kind):
     assert cause in judgement.compiler_log
 
 
-@SLOW
+@pytest.mark.exhaustive
 def test_the_largest_tree_that_is_allowed_is_judged(judge):
     folder = "folder/" * 28
     files = {f"{folder}{number}": EMPTY for number in range(19_900)} | {"1a.out": "3"}
@@ -102,7 +103,7 @@ def test_entries_that_share_their_bytes_are_refused(judge):
     assert "entries overlap" in judge(zip_file(dict.fromkeys(("1a.out", "1b.out"), padding), shared=True)).compiler_log
 
 
-@pytest.mark.slow
+@pytest.mark.gate
 def test_the_contest_api_unpacks_sources_under_the_same_bounds():
     many, tree = zeros(100), zip_file({f"{number}/": EMPTY for number in range(95_000)})
 
@@ -116,8 +117,7 @@ def test_the_contest_api_unpacks_sources_under_the_same_bounds():
             unzipped(tree)
 
 
-@pytest.mark.server
-@SLOW
+@pytest.mark.exhaustive
 @pytest.mark.django_db(transaction=True)
 def test_a_running_runner_gives_a_gigabyte_of_zeros_a_verdict_and_hardly_grows(tmp_path):
     package = factories.package(zip_file({"config.yml": CONFIG, "tests/1a.in": "1 2\n", "tests/1a.out": "3\n"}))

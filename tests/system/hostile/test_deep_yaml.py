@@ -8,6 +8,8 @@ from runners.agent.errors import Invalid
 from runners.agent.packages import yaml_documents
 from runners.agent.packages.yaml_documents import MAX_DEPTH, TOO_DEEP, count_values, parse_document, parse_yaml
 
+pytestmark = pytest.mark.quick
+
 NESTINGS = {"list": "[", "map": "{a: ", "key": "{", "pair": "[a: ", "block list": "- ", "block key": "? ", "tag": "!!seq ["}
 
 

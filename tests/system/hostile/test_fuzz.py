@@ -31,11 +31,12 @@ from runners.agent.packages.output_only import answers
 from runners.agent.sandbox.memfd import Blob, holding
 from tests.factories import ActivityFactory
 from tests.support.caps import OutOfTime, capped
+from tests.support.levels import first_in_gate
 from tests.support.zip_files import zip_file
 from tests.system.hostile import samples
 from tests.system.hostile.mutations import changed_archive, changed_file
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
+pytestmark = pytest.mark.django_db(transaction=True)
 QUICK_INPUTS = 12
 LONG_INPUTS = int(os.environ.get("ASSIZE_FUZZ_INPUTS", "400"))
 REFUSALS = (Refusal, Invalid, CommandError)
@@ -155,7 +156,7 @@ def fuzz(reader, seeds, folder):
     assert not failures, "\n".join(f"{place}: {failure}" for place, failure in failures.items())
 
 
-@pytest.mark.parametrize("reader", READERS | SLOW_READERS)
+@first_in_gate("reader", READERS | SLOW_READERS)
 def test_the_samples_are_valid(reader, tmp_path):
     read, valid = (READERS | SLOW_READERS)[reader]
     for name, sample in valid.items():
@@ -164,7 +165,7 @@ def test_the_samples_are_valid(reader, tmp_path):
         assert outcome_of(read, name, content, tmp_path) == "", name
 
 
-@pytest.mark.parametrize("reader", READERS)
+@first_in_gate("reader", READERS)
 def test_a_few_changed_inputs_end_with_a_result_or_a_refusal(reader, tmp_path):
     fuzz(reader, range(QUICK_INPUTS), tmp_path)
 

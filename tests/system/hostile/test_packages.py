@@ -27,13 +27,13 @@ from tests.factories import ActivityFactory, ProblemFactory
 from tests.support.caps import MB, capped
 from tests.support.dropping import archive, problem, under
 from tests.support.foreign_problems import domjudge, polygon
+from tests.support.levels import first_in_gate
 from tests.support.reading import elements
 from tests.support.zip_files import entry, zeros, zip_file
 
-pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+pytestmark = pytest.mark.django_db
 OAK = problem("Oak")
 UNNAMED = OAK | {"problem.yaml": "limits: {time_limit: 2}\n"}
-SLOW = pytest.mark.slow
 
 
 @pytest.fixture
@@ -108,7 +108,7 @@ REFUSED = {
 }
 
 
-@pytest.mark.parametrize("kind", REFUSED)
+@first_in_gate("kind", REFUSED)
 def test_a_small_package_that_would_cost_much_is_refused_with_the_cause(contest, kind):
     files, cause = REFUSED[kind]
 
@@ -144,8 +144,7 @@ TITLED = {
 }
 
 
-@SLOW
-@pytest.mark.parametrize("kind", TITLED)
+@first_in_gate("kind", TITLED)
 def test_an_odd_package_is_added_quickly(contest, kind):
     files, title = TITLED[kind]
 
@@ -161,7 +160,6 @@ def test_the_runner_that_a_package_needs_is_found_quickly():
         assert generation_needed(io.BytesIO(zip_file(with_ini)), "icpc@1", {}) == 1
 
 
-@SLOW
 def test_a_long_chain_of_links_among_many_files_is_followed_quickly():
     files = {f"{'a/' * 30}{number}": "" for number in range(3000)} | {"0/x": ""}
     chain = {f"step{number}": Path(f"step{number + 1}") for number in range(39)} | {"step39": Path("0")}
@@ -205,7 +203,6 @@ def test_the_library_reads_a_false_size_in_little_memory():
     assert "holds more than the 4 bytes" in fault.words
 
 
-@SLOW
 def test_the_statements_of_a_package_share_one_budget_and_english_comes_first(contest, monkeypatch):
     monkeypatch.setattr(conversion, "PACKAGE_SECONDS", 0.001)
     texts = {f"statement/problem.{language}.md": f"Add, within a budget, in {language}." for language in ("de", "en", "fr")}
@@ -217,6 +214,7 @@ def test_the_statements_of_a_package_share_one_budget_and_english_comes_first(co
     assert "statements together need more than" in pages["statement/problem.de.md"].losses[0]
 
 
+@pytest.mark.exhaustive
 def test_each_dropped_problem_costs_the_same_number_of_queries():
     def queries(count):
         contest = ActivityFactory(opens_at=timezone.now() + timedelta(days=1))

@@ -15,6 +15,7 @@ BEFORE_THE_CLASS = {
 }
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize("kind", BEFORE_THE_CLASS)
 def test_the_public_class_of_a_java_program_is_found(kind):
     source = BEFORE_THE_CLASS[kind]() + b"\npublic final class Ferry {}"
@@ -23,7 +24,6 @@ def test_the_public_class_of_a_java_program_is_found(kind):
         assert demanded_name(source, find_language("java")) == "Ferry.java"
 
 
-@pytest.mark.slow
 def test_the_file_that_starts_a_program_is_found():
     sources = [Source("b.py", b"x = 1"), Source("a.py", b"import " + b"ab " * (SIZE // 3) + b"b")]
 

@@ -57,7 +57,7 @@ from tests.support.written_problems import released_driver
 from tests.system.jury.posts import SIMULATED, post_routes
 from tests.system.jury.session import PASSWORD
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
+pytestmark = pytest.mark.django_db(transaction=True)
 PRETEST = dmoj_tests("pretest_test_cases: [{1, points: 20}]\ntest_cases: [{points: 100, batched: [{2}, {3}]}]")
 
 
@@ -122,6 +122,7 @@ def exam(cup):
     return cup
 
 
+@pytest.mark.exhaustive
 def test_every_post_is_simulated_or_harmless(exam, rf):
     jury = Operating(exam)
     request = rf.get("/")

@@ -12,7 +12,7 @@ from tests.support.webhooks import receiving
 from tests.system.jury.session import Session
 from tests.system.jury.simulation import play, play_corrections
 
-pytestmark = pytest.mark.slow
+pytestmark = pytest.mark.exhaustive
 KINDS = ("icpc", "olympiad", "class")
 SHORT_RUN = [("icpc", 1), ("olympiad", 1), ("class", 1)]
 STEPS = int(os.environ.get("ASSIZE_JURY_STEPS", "30"))
@@ -32,7 +32,6 @@ def receiver(settings):
         yield receiver
 
 
-@pytest.mark.exhaustive
 @pytest.mark.timeout(20 * STEPS)
 @pytest.mark.parametrize(("kind", "seed"), contests())
 def test_every_invariant_holds_after_every_step(still_clock, tmp_path, receiver, kind, seed):
@@ -51,7 +50,6 @@ def test_every_invariant_holds_after_every_step(still_clock, tmp_path, receiver,
         assert session.tally["deductions"], "The short run must meet late work that loses points."
 
 
-@pytest.mark.exhaustive
 @pytest.mark.timeout(600)
 def test_a_correction_reaches_jobs_that_wait_run_and_lose_their_leases(still_clock, tmp_path, receiver):
     session = Session("corrections", still_clock, tmp_path, receiver)

@@ -26,6 +26,8 @@ from tests.support.patience import until
 from tests.support.queue import claimed
 from tests.support.verb_scenes import Scene, stands
 
+pytestmark = pytest.mark.quick
+
 FOR_A_THREAD = [
     "rejudge", "undo", "renew", "progress", "attach", "release", "report", "report_again", "cancel", "give_back",
     "prioritise", "void", "delete", "revoke", "start", "finish", "lose",
@@ -40,7 +42,7 @@ def threads_held() -> Iterator[None]:
         yield
 
 
-@pytest.mark.slow
+@pytest.mark.gate
 @pytest.mark.parametrize("verb", FOR_A_THREAD)
 def test_a_verb_that_waits_too_long_for_its_thread_says_busy_and_changes_nothing(clock, verb):
     call = getattr(Scene(clock), f"{verb}_call")()
@@ -56,8 +58,7 @@ def test_a_verb_that_waits_too_long_for_its_thread_says_busy_and_changes_nothing
     assert stands(connection) != before or verb == "report_again"
 
 
-@pytest.mark.server
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_a_call_that_meets_one_lock_after_the_other_is_answered_within_its_limit(movable_clock, transactional_db):
     """Each of two locks is held for two thirds of the limit. With a limit for each, the call would succeed."""
     two_thirds = 2

@@ -21,7 +21,7 @@ from tests.support.patience import until
 from tests.support.runs import ADD, SUM
 from tests.system.kill.machines import Machine, most_failures_of_a_job, verdicts
 
-pytestmark = [pytest.mark.slow, pytest.mark.server, pytest.mark.languages("python3", "c")]
+pytestmark = [pytest.mark.languages("python3", "c"), pytest.mark.exhaustive]
 ADD_IN_C = '#include <stdio.h>\nint main(void) { int a, b; scanf("%d %d", &a, &b); printf("%d\\n", a + b); }\n'
 VALIDATOR = "output_validator/check"
 BALLAST = {"attachments/large.txt": "A tiny package can fit on a full disk.\n" * 10_000}
@@ -185,7 +185,6 @@ def test_an_idle_member_ends_by_itself_but_not_during_a_job(lesson, machine):
     assert (Delivery.objects.count(), fleet.row.members.count()) == (1, 0)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.timeout(600)
 def test_two_servers_send_one_message_for_a_killed_runner_and_none_for_a_restart(lesson):
     Runner.objects.all().delete()

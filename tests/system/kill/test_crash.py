@@ -27,7 +27,7 @@ from tests.support.contest_api import Tool
 from tests.support.patience import until
 from tests.system.kill.standby import Server
 
-pytestmark = [pytest.mark.slow, pytest.mark.server]
+pytestmark = pytest.mark.exhaustive
 
 SITE_ROLE = """
 CREATE ROLE site LOGIN;

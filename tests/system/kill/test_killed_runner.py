@@ -27,8 +27,6 @@ from tests.support.soundness import assert_sound
 from tests.support.standard_packages import GENERATOR, standard
 from tests.support.tasks import run_tasks
 
-pytestmark = [pytest.mark.slow, pytest.mark.server]
-
 # It asks at every pause, so that the test need not wait for that.
 AGENT = """
 from runners.agent.worker import give_way
@@ -102,7 +100,6 @@ def verdicts(submission):
     return list(Result.objects.filter(submission=submission).values_list("verdict", flat=True))
 
 
-@pytest.mark.journey
 @pytest.mark.parametrize("transport", ["rest", "channel"])
 def test_nothing_is_lost_stuck_or_judged_twice(lesson, gates, start, clock, monkeypatch, *, transport):
     monkeypatch.setattr("contests.runs.limits.LIMITS.run_wait", timedelta(hours=1))
@@ -146,6 +143,7 @@ def test_nothing_is_lost_stuck_or_judged_twice(lesson, gates, start, clock, monk
     equal()
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("transport", ["rest", "channel"])
 def test_a_kept_result_of_a_job_that_was_given_way_to_counts_after_a_restart(lesson, start, tmp_path, transport):
     agent = start("first", transport)

@@ -73,8 +73,8 @@ def ask_for_nothing() -> None:
     queue.undo_delivery(new_id(), token=new_id())
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("scene", [pytest.param(one, marks=[pytest.mark.slow] * (one not in QUICK)) for one in SCENES])
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("scene", [pytest.param(one, marks=[pytest.mark.gate] * (one not in QUICK)) for one in SCENES])
 def test_a_killed_session_leaves_nothing_or_all_and_the_next_call_works(clock, other, scene):
     moments, seen, came_to = rehearse(clock, scene, other)
     assert len(moments) > 1

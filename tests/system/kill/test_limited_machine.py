@@ -13,7 +13,7 @@ from tests.support.patience import until
 from tests.support.runs import SUM
 from tests.system.kill.machines import most_failures_of_a_job, sandboxed, verdicts
 
-pytestmark = [pytest.mark.slow, pytest.mark.server, pytest.mark.languages("python3", "c")]
+pytestmark = [pytest.mark.languages("python3", "c"), pytest.mark.exhaustive]
 MIB = 1 << 20
 GREEDY = """
 #include <fcntl.h>

@@ -13,7 +13,7 @@ from config.db_backend import availability, call
 from config.db_backend.call import NotInTime, Unanswered
 from config.db_backend.connection import Connection
 
-pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+pytestmark = pytest.mark.django_db
 LARGE = "x" * 2_000_000
 
 

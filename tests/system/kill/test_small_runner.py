@@ -11,7 +11,7 @@ from tests.support.patience import until
 from tests.support.runs import ADD, SUM
 from tests.system.kill.machines import most_failures_of_a_job, sandboxed, verdicts
 
-pytestmark = [pytest.mark.slow, pytest.mark.server, pytest.mark.languages("python3", "c")]
+pytestmark = [pytest.mark.languages("python3", "c"), pytest.mark.exhaustive]
 MIB = 1 << 20
 NO_VERDICT = ""
 ENDLESS = "kept = []\nwhile True: kept.append(b'x' * 10**7 + bytes(len(kept)))"

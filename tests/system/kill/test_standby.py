@@ -28,7 +28,7 @@ from tests.support.patience import until
 from tests.support.streams import OpenStream, stream_address
 from tests.system.kill.standby import Filled, Server, filled, prepared
 
-pytestmark = [pytest.mark.slow, pytest.mark.server]
+pytestmark = pytest.mark.exhaustive
 
 DROPS_PACKETS = pytest.mark.skipif(os.geteuid() != 0 or shutil.which("iptables") is None, reason="only root can drop packets, by iptables")
 SUBMISSIONS = f"activities/{ACTIVITY}/submissions"

@@ -14,8 +14,6 @@ from django.apps import AppConfig
 from config.features import FEATURES
 from config.shared.registry import PANELS
 
-pytestmark = pytest.mark.slow
-
 PROJECT = Path(__file__).resolve().parents[3]
 LINTER = tomllib.loads((PROJECT / "pyproject.toml").read_text())["tool"]["importlinter"]
 OURS = LINTER["root_packages"]
@@ -154,3 +152,11 @@ def test_no_code_of_ours_uses_the_admins_earlier_names():
     earlier = re.compile(r"(from|import) config\.shared\.admin\.(actions|base|extending|earlier_names)\b")
 
     assert [path for path in SOURCES if earlier.search(path.read_text())] == []
+
+
+def test_every_feature_has_a_quick_test():
+    parts = {*FEATURES, "contests.erasing", "config.backup"}
+    tests = PROJECT / "tests"
+    quick = [file for file in tests.rglob("test_*.py") if re.search(r"mark\.quick", file.read_text())]
+
+    assert parts - {".".join(file.parent.relative_to(tests).parts) for file in quick} == set()

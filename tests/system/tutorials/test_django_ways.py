@@ -29,7 +29,7 @@ from tests.support.channel import free_port
 from tests.support.dropping import archive, problem
 from tests.support.patience import until
 
-pytestmark = [pytest.mark.slow, pytest.mark.server]
+pytestmark = pytest.mark.exhaustive
 PASSWORD = "chalk and blackboard"
 OF_THE_TESTS = re.compile("DATABASE_|DJANGO_|PYTEST_|ASSIZE_(?!CI_RUN|PG_BIN|BWRAP)")
 GUNICORN = ".venv/bin/python -m gunicorn --no-control-socket --bind 127.0.0.1:{port} config.wsgi"

@@ -16,7 +16,7 @@ from tests.support import needs
 from tests.support.dropping import archive, problem
 from tests.support.standalone import standalone
 
-pytestmark = [pytest.mark.slow, pytest.mark.server, pytest.mark.box]
+pytestmark = [pytest.mark.box, pytest.mark.exhaustive]
 PAGE = PROJECT / "docs/tutorials/use-the-api.md"
 BIN = Path(sys.executable).parent
 

@@ -12,7 +12,7 @@ from judging.models import ProblemVersion
 from tests.support.ledger import equal
 from tests.support.releases import FIRST, restored, rows, schema, using
 
-pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
+pytestmark = pytest.mark.django_db(transaction=True)
 
 HALFWAY = """
 ALTER TABLE contests_participant ADD COLUMN penalty_reason varchar(200) DEFAULT '' NOT NULL;

@@ -22,7 +22,6 @@ pytestmark = [
     pytest.mark.django_db(transaction=True),
     pytest.mark.usefixtures("upgraded_site"),
     pytest.mark.parametrize("release", [FOURTH], indirect=True),
-    pytest.mark.slow,
 ]
 LEDGER = "judging_ledgerrecord.data"
 

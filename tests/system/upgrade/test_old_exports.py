@@ -6,8 +6,6 @@ from contests.standings import __main__ as standings
 from judging.ledger.replay import Divergence, Kind, __main__, replay
 from judging.ledger.replay.export_file import LEDGER, read_record, read_sealed
 
-pytestmark = pytest.mark.slow
-
 
 @pytest.mark.quick
 def test_an_export_is_equal_to_its_anchor(release, capsys):

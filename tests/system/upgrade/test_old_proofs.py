@@ -14,7 +14,6 @@ from tests.support.checker import publish, seal_again
 from tests.support.contests import logged_in
 from tests.support.releases import FIRST, THIRD
 
-pytestmark = pytest.mark.slow
 PARTLY_EQUAL = 3
 
 

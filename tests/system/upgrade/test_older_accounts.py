@@ -16,7 +16,7 @@ from contests.models import AccountOwner, Participant, Registration
 from tests.factories import ActivityFactory, OrganizationFactory, ParticipantFactory, UserFactory
 from tests.support.releases import FIRST, SECOND, THIRD, restored, using
 
-pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
+pytestmark = pytest.mark.django_db(transaction=True)
 
 BEFORE_OWNERS = "0012_categories_and_verdicts"
 

@@ -6,7 +6,7 @@ from django.db.models import Q
 from contests.models import ContestSubmission, Participant, ReadResult
 from tests.support.releases import RELEASES, SEVENTH
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
+pytestmark = pytest.mark.django_db(transaction=True)
 
 
 def test_the_results_that_count_are_read(upgraded_site, release):

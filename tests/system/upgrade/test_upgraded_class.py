@@ -26,7 +26,6 @@ pytestmark = [
     pytest.mark.django_db(transaction=True),
     pytest.mark.usefixtures("upgraded_site"),
     pytest.mark.parametrize("release", [FOURTH, FOURTH_BACKUP], indirect=True),
-    pytest.mark.slow,
 ]
 
 

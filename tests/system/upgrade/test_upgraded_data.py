@@ -27,9 +27,9 @@ from runners.models import Pool
 from tests.support.contests import API, logged_in, program
 from tests.support.ledger import damage, diverged, records
 from tests.support.reading import words
-from tests.support.releases import FIFTH, FIRST, FOURTH, RELEASES, THIRD, THIRD_BACKUP, rows, schema
+from tests.support.releases import BACKUPS, FIFTH, FIRST, FOURTH, RELEASES, THIRD, THIRD_BACKUP, oldest_and_newest_in_gate, rows, schema
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.usefixtures("upgraded_site"), pytest.mark.slow]
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.usefixtures("upgraded_site")]
 
 
 def post(client, path, **document):
@@ -68,6 +68,7 @@ def test_the_audit_meets_the_old_anchors_and_still_sees_damage(release):
     assert diverged().difference.column == "submission.created_at"
 
 
+@oldest_and_newest_in_gate(*RELEASES, *BACKUPS)
 def test_old_passwords_and_keys_work(release, client):
     post(client, "identity/login", email="red", password=release.password)
     assert User.objects.get(username="red").password.startswith("argon2")
@@ -79,6 +80,7 @@ def test_old_passwords_and_keys_work(release, client):
     assert Pool.objects.get(name="large").memory_mib == 4096
 
 
+@oldest_and_newest_in_gate(*RELEASES, *BACKUPS)
 def test_the_running_contest_goes_on(release):
     runner, team = Client(headers={"Authorization": f"Bearer {release.bearer}"}), Client()
     if release.from_backup and release.name not in {THIRD, FOURTH, FIFTH}:
@@ -102,6 +104,7 @@ def test_the_running_contest_goes_on(release):
     assert_anchored((release.folder / "anchor.jsonl").read_text())
 
 
+@oldest_and_newest_in_gate(*RELEASES, *BACKUPS)
 def test_published_results_check_against_a_new_export_unless_one_is_left_out(release, tmp_path):
     honest, shorter = release.folder / "results.json", tmp_path / "results.json"
     document = json.loads(honest.read_bytes())
@@ -111,6 +114,7 @@ def test_published_results_check_against_a_new_export_unless_one_is_left_out(rel
     assert [standings.main([str(file), str(tmp_path / "ledger")]) for file in (honest, shorter)] == [0, 1]
 
 
+@oldest_and_newest_in_gate(*RELEASES, *BACKUPS)
 def test_published_results_count_until_they_change_and_can_be_published_again(release, tmp_path):
     old, team = final_results(), logged_in(User.objects.get(username="red"))
     assert team.get(f"{API}/activities/final/publications/1").content == (release.folder / "results.json").read_bytes()
@@ -128,7 +132,7 @@ def test_published_results_count_until_they_change_and_can_be_published_again(re
 
 
 # A backup has the rows of its release's database, and each job's page takes time.
-@pytest.mark.parametrize("release", [*RELEASES, THIRD_BACKUP], indirect=True)
+@oldest_and_newest_in_gate(*RELEASES, THIRD_BACKUP)
 def test_the_pages_show_old_data(release):
     director, team = (logged_in(User.objects.get(username=name)) for name in ("director", "red"))
     of_teams = ["/", "/contests/final", "/contests/final/scoreboard", f"/contests/final/submissions/{release.rejudged}"]
@@ -153,6 +157,7 @@ def test_a_second_upgrade_record_cannot_move_a_job(release):
         replay(again.thread, [*told, again._replace(hash=again.chained(told[-1].hash))])
 
 
+@oldest_and_newest_in_gate(*RELEASES, *BACKUPS)
 def test_a_job_that_the_release_pruned_can_be_restored():
     pruned = Submission.objects.exclude(lane__problem_type=RUN_TYPE).get(jobs=None)
 

@@ -24,7 +24,6 @@ pytestmark = [
     pytest.mark.django_db(transaction=True),
     pytest.mark.usefixtures("upgraded_site"),
     pytest.mark.parametrize("release", [THIRD, THIRD_BACKUP], indirect=True),
-    pytest.mark.slow,
 ]
 
 

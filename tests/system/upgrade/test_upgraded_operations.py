@@ -22,10 +22,7 @@ from tests.support.reading import words
 from tests.support.releases import SEVENTH, SEVENTH_BACKUP, SIXTH, SIXTH_BACKUP
 from tests.support.tokens import post, showing
 
-pytestmark = [
-    pytest.mark.django_db(transaction=True),
-    pytest.mark.slow,
-]
+pytestmark = pytest.mark.django_db(transaction=True)
 since_0_5 = pytest.mark.parametrize("release", [SIXTH, SIXTH_BACKUP, SEVENTH, SEVENTH_BACKUP], indirect=True)
 since_0_6 = pytest.mark.parametrize("release", [SEVENTH, SEVENTH_BACKUP], indirect=True)
 

@@ -28,7 +28,6 @@ from tests.support.writing import Form
 pytestmark = [
     pytest.mark.django_db(transaction=True),
     pytest.mark.usefixtures("upgraded_site"),
-    pytest.mark.slow,
 ]
 of_0_4 = pytest.mark.parametrize("release", [FIFTH, FIFTH_BACKUP], indirect=True)
 since_0_4 = pytest.mark.parametrize("release", [FIFTH, FIFTH_BACKUP, SIXTH, SIXTH_BACKUP, SEVENTH, SEVENTH_BACKUP], indirect=True)

@@ -15,7 +15,7 @@ from tests.system.jury.outside.steps import OF_THE_TEACHER, send_program
 from tests.system.jury.outside.unsaid import faults
 
 __all__ = ["files_apart"]
-pytestmark = [pytest.mark.slow, pytest.mark.exhaustive]
+pytestmark = pytest.mark.exhaustive
 SHORT_RUN = (67, 163)
 """Between them they move a problem out of an extension, lift a limit of tries, and copy the practised problem into the exam."""
 

@@ -58,7 +58,6 @@ def writes_in(source):
             yield f"{called}()"
 
 
-@pytest.mark.slow
 def test_no_other_code_writes_times():
     found = {}
     for package in ("contests", "config", "judging"):

@@ -1,0 +1,87 @@
+"""A test's level says where it runs, and the gate's tests have a budget."""
+
+import re
+import subprocess
+import sys
+
+import pytest
+from django.db import connection
+
+from config.launch import PROJECT
+from tests.support.budget import METER
+from tests.support.meeting import in_threads
+from tests.support.patience import until
+
+MIXED = """
+import pytest
+pytestmark = pytest.mark.quick
+def test_quick(): pass
+@pytest.mark.gate
+def test_gate(): pass
+@pytest.mark.gate
+@pytest.mark.parametrize("case", [pytest.param(1, marks=pytest.mark.exhaustive)])
+def test_long(case): pass
+"""
+COSTLY = """
+import pytest
+from tests.support.budget import METER, MOST_STATEMENTS
+@pytest.fixture(scope="module")
+def shared(): METER.statements += 1
+@pytest.fixture
+def own(): METER.statements += 1
+def test_within(shared): METER.statements += MOST_STATEMENTS
+def test_over(own): METER.statements += MOST_STATEMENTS
+@pytest.mark.exhaustive
+def test_long(own): METER.statements += MOST_STATEMENTS
+"""
+
+
+def run(folder, *arguments):
+    plugins = ["--disable-plugin-autoload", "-ptests.support.levels", "-ptests.support.budget"]
+    command = [sys.executable, "-m", "pytest", "-rA", "-o", f"pythonpath='{PROJECT}'", *plugins]
+    ended = subprocess.run([*command, *arguments], cwd=folder, capture_output=True, check=False)
+    return ended.stdout.decode()
+
+
+def passed(output):
+    return set(re.findall(r"PASSED \S+::test_(\w+)", output))
+
+
+@pytest.mark.parametrize(
+    ("arguments", "expected"),
+    [
+        ([], {"quick"}),
+        (["--level=gate"], {"gate", "unmarked"}),
+        (["--all"], {"quick", "gate", "unmarked", "long"}),
+        (["test_mixed.py"], {"quick", "gate", "long"}),
+        (["test_mixed.py", "--level=exhaustive"], {"long"}),
+    ],
+)
+def test_the_nearest_mark_decides_and_a_named_file_runs_whole(tmp_path, arguments, expected):
+    (tmp_path / "test_mixed.py").write_text(MIXED)
+    (tmp_path / "test_plain.py").write_text("def test_unmarked(): pass")
+
+    assert passed(run(tmp_path, *arguments)) == expected
+
+
+def test_a_test_over_the_budget_fails_unless_it_is_exhaustive(tmp_path):
+    (tmp_path / "test_costly.py").write_text(COSTLY)
+
+    output = run(tmp_path, "--all")
+
+    assert passed(output) == {"within", "long"}
+    assert "Make it cheaper, or mark it `exhaustive`." in output
+
+
+def test_statements_count_in_every_thread_but_not_while_a_test_waits(transactional_db):
+    def ask():
+        with connection.cursor() as cursor:
+            cursor.execute("SELECT 1")
+        return True
+
+    before = METER.statements
+    ask()
+    in_threads(ask)
+    until(ask)
+
+    assert METER.statements == before + 2

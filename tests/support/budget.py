@@ -1,0 +1,89 @@
+"""Keep the gate short: a test fails if it makes too many SQL statements.
+
+Unlike seconds, their number is the same on every machine. pytest loads this file as a plugin.
+"""
+
+from contextlib import contextmanager
+
+import pytest
+from django.db.backends.signals import connection_created
+
+from tests.support.levels import EXHAUSTIVE, level_of
+
+MOST_STATEMENTS = 400
+EXCEPTIONS = (
+    # The two promises, and the queue's contract.
+    "tests/system/compatibility/",
+    "tests/system/upgrade/",
+    "tests/contract/",
+    "tests/judging/queue/test_at_once.py",
+    "tests/judging/queue/test_races.py",
+    # The journeys.
+    "tests/judging/channel/test_agent.py",
+    "tests/system/browser/test_team.py",
+    "tests/system/kill/test_killed_runner.py",
+    # The sweeps for secrets. The gate has one role and phase of each.
+    "tests/contests/admin/test_foreign.py",
+    "tests/contests/admin/test_helper_roles.py",
+    "tests/contests/admin/test_matrix.py",
+    "tests/contests/admin/test_scope.py",
+    "tests/contests/api/test_foreign.py",
+    "tests/contests/colleagues/test_every_address.py",
+    "tests/contests/site/test_access.py",
+    "tests/contests/site/test_access_in_a_class.py",
+    "tests/contests/site/test_api_and_pages.py",
+)
+"""How the names of the tests begin that may cost more."""
+
+
+class Meter:
+    """Counts what all threads of this process send through Django."""
+
+    def __init__(self):
+        self.statements = 0
+
+    def __call__(self, execute, *arguments):
+        self.statements += 1
+        return execute(*arguments)
+
+    def attach(self, connection, **_):
+        if self not in connection.execute_wrappers:
+            # Django takes a test's own wrapper from the end of this list.
+            connection.execute_wrappers.insert(0, self)
+
+    @contextmanager
+    def paused(self):
+        before = self.statements
+        try:
+            yield
+        finally:
+            self.statements = before
+
+
+METER = Meter()
+connection_created.connect(METER.attach)
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_runtest_setup():
+    METER.statements = 0
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_fixture_setup(fixturedef):
+    if fixturedef.scope == "function":
+        return (yield)
+    # Which test is the first to need a shared fixture depends on the order.
+    with METER.paused():
+        return (yield)
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_call(item):
+    result = yield
+    has_budget = level_of(item) != EXHAUSTIVE and not item.nodeid.startswith(EXCEPTIONS)
+    if has_budget and METER.statements > MOST_STATEMENTS:
+        cost = f"{METER.statements} SQL statements, and the gate allows {MOST_STATEMENTS}"
+        remedy = "Make it cheaper, or mark it `exhaustive`."
+        pytest.fail(f"This test made {cost}. {remedy}", pytrace=False)
+    return result
