@@ -70,7 +70,7 @@ class JobRow(NamedTuple):
 ADDED: dict[int, tuple[str, ...]] = {2: ()}
 """The columns that came later, by the version of the ledger's records that covers them first. Records of version 1 cover all others.
 
-Version 2 adds none: it salts the digests of people's texts. CONTRIBUTING.md says how to add a column.
+Version 2 adds none: it salts the digests of people's texts. docs/develop/recipes.md says how to add a column.
 """
 
 _PLACES = {name: place for place, name in enumerate(JobRow._fields)}
