@@ -11,7 +11,7 @@ from config.dev_postgres.lifetime import PROJECT
 
 pytestmark = pytest.mark.quick
 
-PROCESSORS = ["-n", "logical", "--dist", "loadfile", "--no-loadscope-reorder"]
+PROCESSORS = ["-n", "logical", "--maxprocesses", "8", "--dist", "loadfile", "--no-loadscope-reorder"]
 
 
 @pytest.mark.parametrize(

@@ -13,6 +13,7 @@ from runners.agent.sandbox import cgroup, remedies, selftest, systemd
 from runners.agent.sandbox.bwrap import BwrapBox
 from runners.agent.sandbox.cgroup import Hierarchy2
 from runners.condition import LONGEST_TEXT, condition
+from tests.support import needs
 
 pytestmark = pytest.mark.quick
 
@@ -65,6 +66,7 @@ def test_the_installer_writes_the_profile_that_the_remedy_would(ubuntu):
 
 
 def test_the_self_test_names_the_bubblewrap_that_was_refused(ubuntu):
+    needs.open_files()
     bwrap = ubuntu / "bwrap"
     put_program(bwrap, "[ $1 = --version ] && echo 0.9.0 && exit; echo 'setting up uid map: Permission denied' >&2")
 

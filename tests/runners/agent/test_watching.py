@@ -12,6 +12,7 @@ from runners.agent.sandbox.memfd import Blob
 from runners.agent.sandbox.run import Usage
 from runners.agent.sandbox.running import until_decided
 from runners.agent.sandbox.watch import Watched, exceeded, milliseconds_up, out_of_time
+from tests.support import needs
 
 pytestmark = pytest.mark.quick
 
@@ -144,6 +145,7 @@ def test_the_self_test_sees_every_promise_that_is_not_kept(before, after):
 
 
 def test_a_machine_where_bubblewrap_does_nothing_is_refused(tmp_path):
+    needs.open_files()
     broken = tmp_path / "bwrap"
     broken.write_text(
         "#!/bin/sh\n[ \"$1\" = --version ] && echo bubblewrap 0.8.0 && exit 0\necho 'bwrap: no namespaces here' >&2; exit 1\n"
