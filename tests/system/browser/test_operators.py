@@ -199,7 +199,7 @@ def test_rejudging_a_submission(visit, log_in, shoot, scene):
 
     assert page.get_by_role("button", name="Rejudge").count() == 1
     page.goto(f"/admin/judging/job/{scene.judged.id}/change/")
-    page.get_by_role("button", name="Rejudge", exact=True).click()
+    page.locator("[hx-get$='/rejudge/']:visible").click()
     page.get_by_role("dialog").get_by_label(re.compile("Urgent")).check()
     confirm(page, "Rejudge")
 

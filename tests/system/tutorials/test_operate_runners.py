@@ -189,4 +189,5 @@ def test_a_new_operator_approves_retags_reaps_and_revokes(terminal, open_window,
     revoke_key(reader, page)
 
     assert runner.process.wait(120) == EXIT_REVOKED
-    assert reader.steps_left == []
+    # test_watch_a_hall.py takes this one.
+    assert reader.steps_left == [("picture", "hall")]
