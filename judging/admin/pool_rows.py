@@ -39,6 +39,8 @@ def pool_rows(survey: Survey, alerts: Sequence[Alert]) -> list[PoolRow]:
         for pool in work.pools:
             contests[pool].append(work.title)
     blocked = {pool: heap for heap in reversed(survey.heaps) if heap.wait.lasting for pool in heap.wait.need.pools}
+    alarming = {lane for alert in alerts if alert.red and alert.waiting for lane in alert.concerns}
+    stalled = {pool for heap in survey.heaps if heap.lane in alarming for pool in heap.wait.need.pools}
     pages = dict(Pool.objects.order_by(BY_NAME).values_list("name", "pk"))
 
     rows = []
@@ -46,7 +48,7 @@ def pool_rows(survey: Survey, alerts: Sequence[Alert]) -> list[PoolRow]:
         if name in states or name in contests:
             state = states[name]
             cause = blocked[name].wait.first.words if name in blocked else ""
-            tone = tone_of(name, state, alerts, is_needed=name in contests)
+            tone = "bad" if name in stalled else tone_of(name, state, alerts, is_needed=name in contests)
             if cause and tone != "bad":
                 tone = "warn"
             rows.append(PoolRow(name, pages.get(name), state, listed(contests[name], most=2), cause, tone, _tiles(state)))

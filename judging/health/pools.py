@@ -40,8 +40,8 @@ class PoolState:
         """Return the seconds that a new job would wait for a runner, or None if nothing tells."""
         if self.backlog.estimate:
             return round(self.backlog.estimate.wait)
-        has_room = self.counts["idle"] or (self.counts["busy"] and not self.backlog.jobs)
-        return 0 if has_room else None
+        is_served = self.counts["idle"] or self.counts["busy"]
+        return 0 if is_served and not self.backlog.jobs else None
 
     @property
     def trend(self) -> str:

@@ -148,6 +148,7 @@ def test_the_charts_take_a_pool_and_a_period(site, operator, monkeypatch):
     assert "From a sample: about 14 judged" in words(charts(hours=168))
 
 
+@pytest.mark.gate
 def test_a_large_pool_folds_into_counts_and_keeps_what_needs_a_person(site, operator):
     factories.RunnerFactory.create_batch(30, tags=["hall"], state="approved", last_seen_at=site.clock.now())
     factories.RunnerFactory(name="new", tags=["hall"])
@@ -156,6 +157,7 @@ def test_a_large_pool_folds_into_counts_and_keeps_what_needs_a_person(site, oper
     assert "Approve new hall-7 unwell 41 idle, 1 unwell" in words(operator.get("/admin/live/"))
 
 
+@pytest.mark.gate
 def test_the_alerts_show_when_the_pools_cannot_be_read(operator, monkeypatch):
     monkeypatch.setattr("judging.health.waits._HEAPS", "SELECT 1 / 0")
 
@@ -163,3 +165,12 @@ def test_the_alerts_show_when_the_pools_cannot_be_read(operator, monkeypatch):
 
     assert "Assize cannot check waiting work" in page
     assert "The pools cannot be read." in page
+
+
+@pytest.mark.gate
+def test_a_pool_whose_idle_runners_claim_nothing_does_not_look_well(site, operator):
+    site.send("lab")
+    site.clock.forward(minutes=11)
+    Runner.objects.update(last_seen_at=site.clock.now())
+
+    assert texts(operator.get("/admin/live/"), "tr.az-bad .az-wait small") == ["unknown"]
