@@ -9,7 +9,7 @@ from django.utils.safestring import SafeString
 
 from config.shared.hooks import StartupHook
 from contests.models import Activity, Assignment
-from judging.health.alerts import NO_PROOF, Alert, Kind, Mend, source
+from judging.health.alerts import NO_PROOF, Alert, Kind, Link, Mend, source
 from judging.health.survey import Survey
 from judging.models.present import lanes_without_tests
 from judging.text import identifier
@@ -72,7 +72,7 @@ class Trouble:
     matter: str
     bold: str
     rest: str
-    mend: Mend
+    mend: Link
     address: "StrOrPromise"
     where: Activity | None = None
     red: bool = False

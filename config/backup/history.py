@@ -12,7 +12,7 @@ from django.core.files.storage import default_storage
 from django.utils.timesince import timesince
 
 from judging.files.blobs import storage
-from judging.health.alerts import Alert, Kind, Mend, known_alerts, shortened, source
+from judging.health.alerts import Alert, Kind, Link, known_alerts, shortened, source
 from judging.health.survey import Survey
 
 LAST_BACKUP = "last-backup"
@@ -37,7 +37,7 @@ def _still_no_backup(_subject: str, _survey: Survey) -> str:
     return "" if last_backup_at() else "No backup has been made."
 
 
-BACKUP = Kind("backup", Mend.BACKUPS, "the-server-is-in-trouble", _still_no_backup, has_own_check=True)
+BACKUP = Kind("backup", Link("backups", route="backups"), "the-server-is-in-trouble", _still_no_backup, has_own_check=True)
 
 
 @source("backups", BACKUP)

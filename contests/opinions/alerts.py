@@ -11,8 +11,8 @@ from django.urls import reverse_lazy
 
 from contests.models import ContestSubmission, SubmissionKind
 from contests.models.opinions import Finding, VerdictCheck
-from contests.opinions.faults import accusations, often_stands_alone
-from judging.health.alerts import Alert, Kind, Mend, source
+from contests.opinions.faults import accusations, lone_results
+from judging.health.alerts import Alert, Kind, Link, Mend, source
 from judging.health.survey import Survey
 from judging.text import listed, many
 from runners.models import Runner, RunnerState
@@ -66,8 +66,8 @@ def alerts_of_opinions(survey: Survey) -> Iterator[Alert]:
 def _disputes(now: datetime) -> list[Dispute]:
     checks = list(accusations(now).select_related("result").defer("result__props").order_by("found_at"))
     loners = {check.suspects[0] for check in checks if check.finding == Finding.UNSTEADY}
-    at_fault = {runner for runner in loners if often_stands_alone(runner, now)}
-    checks = [check for check in checks if check.finding != Finding.UNSTEADY or check.suspects[0] in at_fault]
+    lone = {result for runner in loners for result in lone_results(runner, now)}
+    checks = [check for check in checks if check.finding != Finding.UNSTEADY or check.result_id in lone]
     if not checks:
         return []
     sent = ContestSubmission.objects.filter(id__in=[check.result.submission_id for check in checks])
@@ -133,7 +133,7 @@ def _alert(runner: UUID, headline: str, outlook: str, disputes: Sequence[Dispute
     if shown is None:
         return alert
     address = reverse_lazy("admin:judging_submission_change", args=[shown.check.result.submission_id])
-    return replace(alert, page=Mend.SUBMISSION, address=address)
+    return replace(alert, page=Link("the submission"), address=address)
 
 
 def names_of(runners: Iterable[UUID]) -> dict[UUID, str]:

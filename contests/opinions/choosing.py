@@ -7,6 +7,7 @@ from typing import Any, NamedTuple
 from uuid import UUID
 
 from django.conf import settings
+from django.core.cache import cache
 from django.db import connection
 from django.db.models import BooleanField, Exists, OuterRef, Q, QuerySet
 from django.db.models.expressions import RawSQL
@@ -31,6 +32,8 @@ MOST_CANDIDATES, FEW_CANDIDATES, FIRST_CANDIDATES = 1000, 100, 20
 MOST_DISAGREEMENTS = 5
 RESERVED = timedelta(minutes=2)
 """Then another runner may be asked. An opinion that is given twice does no harm."""
+LATE_COMMIT = timedelta(minutes=1)
+"""A verdict can become visible some time after its job's `finished_at`."""
 
 _FITS = """
 EXISTS (SELECT FROM judging_job j, judge_runners_for(j.lane_id, judge_needs(j.id)) u
@@ -62,12 +65,15 @@ def choose_for(runner: Runner) -> Request | None:
     if not _gives_opinions(runner):
         return None
     with one_read():
-        judgeable = _judgeable_by(runner)
+        only_own = is_distrusted(runner)
+        judgeable = _judgeable_by(runner, only_own=only_own)
         request = next(_repeats(runner, judgeable), None)
     if request:
         with one_transaction():
             VerdictCheck.objects.filter(result=request.result).update(asked_at=Clock())
         return request
+    if only_own:
+        return None
 
     # The check of a runner's abilities is costly, and one of the first usually passes it.
     for listed, tried in ((FEW_CANDIDATES, FIRST_CANDIDATES), (MOST_CANDIDATES, None)):
@@ -87,7 +93,8 @@ def asked_of(runner: Runner, result: UUID) -> Result | None:
     if not _gives_opinions(runner):
         return None
     with one_read():
-        return _judgeable_by(runner).filter(id=result, verdict_check__asked_at__gt=Clock() - RECENT).first()
+        judgeable = _judgeable_by(runner, only_own=is_distrusted(runner))
+        return judgeable.filter(id=result, verdict_check__asked_at__gt=Clock() - RECENT).first()
 
 
 def _gives_opinions(runner: Runner) -> bool:
@@ -99,7 +106,7 @@ def _types_of(runner: Runner) -> list[str]:
     return [name for name in runner.problem_types if name in PACKAGE_TYPES]
 
 
-def _judgeable_by(runner: Runner) -> QuerySet[Result]:
+def _judgeable_by(runner: Runner, *, only_own: bool) -> QuerySet[Result]:
     """Return the teams' verdicts that count, that a sound runner would give again, and that this one may check."""
     # After a new time limit, another verdict would be no disagreement.
     reconfigured = LedgerRecord.objects.filter(
@@ -123,7 +130,7 @@ def _judgeable_by(runner: Runner) -> QuerySet[Result]:
         job__lane__paused_at=None,
         job__lane__problem_type__in=_types_of(runner),
     )
-    if is_distrusted(runner):
+    if only_own:
         # Only its own repeats can show which of its other verdicts are wrong.
         results = results.filter(runner=runner.id)
     return results.select_related("job__lane", "job__version__package", "verdict_check")
@@ -131,7 +138,8 @@ def _judgeable_by(runner: Runner) -> QuerySet[Result]:
 
 def _repeats(runner: Runner, judgeable: QuerySet[Result]) -> Iterator[Request]:
     """Yield the work on disagreements, the oldest first: one that is settled says more than many that are open."""
-    is_open = Q(finding=Finding.DOUBTED) | Q(finding=Finding.UNSTEADY, is_open=True)
+    may_change = Q(is_open=True) | Q(suspects=[runner.id])
+    is_open = Q(finding=Finding.DOUBTED) | Q(may_change, finding=Finding.UNSTEADY)
     checks = VerdictCheck.objects.filter(Q(finding=Finding.TIED) | Q(is_open, found_at__gt=database_now() - RECENT))
     newest = checks.exclude(finished__contains=[runner.id]).order_by("-found_at")
     ids = list(newest.values_list("result", flat=True)[:MOST_CANDIDATES])
@@ -158,9 +166,16 @@ def _unchecked(runner: Runner, most: int) -> list[UUID]:
     asked = VerdictCheck.objects.filter(finding=Finding.ASKED, found_at__gt=now - RECENT, asked_at__lt=now - RESERVED)
     dropped = asked.exclude(finished__contains=[runner.id]).order_by("-found_at").values_list("result", flat=True)
     abilities: dict[str, Any] = {"runner": runner.id, "pools": list(runner.pools), "types": _types_of(runner)}
+    # Idle runners ask again and again, and need not walk the jobs among which they have found nothing.
+    key = f"opinions-walked-{hash(repr(abilities))}"
+    oldest = now - RECENT
+    since = max(cache.get(key, oldest), oldest)
     with connection.cursor() as cursor:
-        cursor.execute(_UNCHECKED, {"since": now - RECENT, "recent": MOST_RECENT, "most": most, **abilities})
-        return [*dropped[:most], *(result for (result,) in cursor.fetchall())]
+        cursor.execute(_UNCHECKED, {"since": since, "recent": MOST_RECENT, "most": most, **abilities})
+        unchecked = [result for (result,) in cursor.fetchall()]
+    if not unchecked:
+        cache.set(key, now - LATE_COMMIT)
+    return [*dropped[:most], *unchecked]
 
 
 def _by_urgency(results: Sequence[UUID]) -> list[UUID]:

@@ -151,6 +151,9 @@ class Evidence:
             if runner == self.loner.runner:
                 return self.loner.odd < STEADY
             return lacks_runs or self.loner.others < self.loner.others_needed
+        if finding is Finding.UNSTEADY and self.loner:
+            # It may only have been busy, and one repeat can clear it.
+            return runner == self.loner.runner and self.loner.runs == 1
         if finding is Finding.DOUBTED:
             return lacks_runs or runner in self.runs_against
         return lacks_runs and finding is Finding.TIED

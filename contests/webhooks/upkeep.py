@@ -10,7 +10,7 @@ from django.urls import reverse_lazy
 
 from config.shared.database import Clock
 from contests.models import MessageState, Participant, Webhook, WebhookMessage
-from judging.health.alerts import Alert, Kind, Mend, source
+from judging.health.alerts import Alert, Kind, Link, source
 from judging.health.survey import Survey
 from judging.models import Maintenance
 from judging.text import many
@@ -45,7 +45,7 @@ def _still_undelivered(webhook_id: str, survey: Survey) -> str:
     return "Some of its messages were given up." if is_given_up else ""
 
 
-PAUSED = Kind("webhook-paused", Mend.OWN_PAGE, "a-webhook-fails", _still_undelivered)
+PAUSED = Kind("webhook-paused", Link("its page"), "a-webhook-fails", _still_undelivered)
 UNSENT = replace(PAUSED, name="webhook-unsent", hidden_by_maintenance=True)
 MISSED = replace(PAUSED, name="webhook-missed")
 KEEPS_FAILING = replace(PAUSED, name="webhook-failing")

@@ -33,17 +33,6 @@ T = TypeVar("T")
 log = structlog.get_logger()
 SEE = "judging.view_job"
 MOST_OF_A_KIND = 10
-ROUTES = {
-    Mend.MAINTENANCE: "admin:judging_installation_changelist",
-    Mend.REAPER: "reaper",
-    Mend.BACKUPS: "backups",
-    Mend.RUNNERS: "admin:runners_runner_changelist",
-    Mend.POOLS: "admin:runners_pool_changelist",
-    Mend.PROBLEMS: "admin:judging_problem_changelist",
-    Mend.LANES: "admin:judging_lane_changelist",
-    Mend.JOBS: "admin:judging_job_changelist",
-    Mend.LEDGER: "admin:judging_ledgerrecord_changelist",
-}
 PERIODS = {"1": "Last hour", "6": "Last 6 hours", "24": "Last day", "168": "Last week"}
 """By their hours."""
 MOST_LINES = 4
@@ -132,13 +121,13 @@ def address_of(alert: Alert) -> str:
         return str(alert.address)
     if alert.mend is Mend.HEALTH:
         return reverse("health") + "#receivers"
-    if alert.mend not in ROUTES:
+    if not alert.mend.route:
         return reverse("manual") + alert.kind.manual_section
     if alert.mend is Mend.PROBLEMS and not admin.site.is_registered(Problem):
-        return reverse(ROUTES[Mend.JOBS])
+        return reverse(Mend.JOBS.route)
     if alert.row:
-        return reverse(ROUTES[alert.mend].replace("_changelist", "_change"), args=[alert.row])
-    return reverse(ROUTES[alert.mend]) + (f"?{alert.filter}" if alert.filter else "")
+        return reverse(alert.mend.route.replace("_changelist", "_change"), args=[alert.row])
+    return reverse(alert.mend.route) + (f"?{alert.filter}" if alert.filter else "")
 
 
 def _past(period: timedelta) -> dict[str, Any]:

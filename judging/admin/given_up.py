@@ -1,10 +1,12 @@
-"""The one button that judges all given-up jobs again."""
+"""The one button that judges given-up jobs again: all, or those of the runner that an alert names."""
 
 from collections.abc import Iterable
+from functools import cached_property
 from typing import Any
-from uuid import UUID
 
+from django.db.models import QuerySet
 from django.http import HttpRequest, HttpResponse
+from django.shortcuts import get_object_or_404
 
 from config.shared.admin.decorators import dialog_action
 from config.shared.admin.forms import NoteForm
@@ -12,25 +14,39 @@ from config.shared.admin.options import BaseAdmin
 from config.shared.signing import actor
 from judging import rejudging
 from judging.health import queries
+from judging.models import Job
 from judging.rules.states import Priority
-from judging.text import listed, many
+from judging.text import identifier, listed, many
+from runners.models import Runner
 
 REJUDGE = "judging.rejudge_submission"
-
-
-def _submissions() -> list[UUID]:
-    return list(queries.given_up().values_list("submission", flat=True)[: rejudging.MOST])
 
 
 class JudgeGivenUpForm(NoteForm):
     """Say how many they are, and at which problems."""
 
+    @cached_property
+    def runner(self) -> Runner | None:
+        if "runner" not in self.request.GET:
+            return None
+        return get_object_or_404(Runner, id=identifier(self.request.GET["runner"]))
+
+    @property
+    def jobs(self) -> QuerySet[Job]:
+        return queries.given_up(self.runner.id if self.runner else None)
+
+    @property
+    def scope(self) -> str:
+        return f" on {self.runner.name}" if self.runner else ""
+
     def get_refusal(self) -> str:
-        return "" if queries.given_up().exists() else "No job of the last 24 hours is still given up."
+        return "" if self.jobs.exists() else f"No job of the last 24 hours is still given up{self.scope}."
 
     def get_summary(self) -> Iterable[object]:
-        problems = list(queries.given_up().values_list("lane__problem__slug", flat=True))
+        problems = list(self.jobs.values_list("lane__problem__slug", flat=True))
         yield f"{many(len(problems), 'submission')}, at {listed(problems)}."
+        if self.runner:
+            yield f"These are only the ones that failed{self.scope}."
 
 
 class GivenUpActionMixin(BaseAdmin):
@@ -56,10 +72,10 @@ class GivenUpActionMixin(BaseAdmin):
         site_wide=True,
     )
     def judge_given_up(self, request: HttpRequest, obj: None, form: JudgeGivenUpForm) -> str:
-        submissions = _submissions()
+        submissions = list(form.jobs.values_list("submission", flat=True)[: rejudging.MOST])
         wanted = rejudging.Wanted(
             reason=form.cleaned_data["reason"] or "Its job was given up.",
-            chosen="all that were given up",
+            chosen=f"all that were given up{form.scope}",
             # Their teams have waited the longest.
             priority=Priority.CONTEST,
         )

@@ -39,7 +39,7 @@ class JobViewSet(ProtocolViewSet):
         answer = queue.claim(runner.id, lease_seconds=asked["lease_seconds"])
         if isinstance(answer, Nothing) and answer is not Nothing.SHUT:
             poll.fits = waits_for(runner, answer)
-            poll.passed_by = answer is Nothing.PASSED_BY
+            poll.passed_by = answer.ends_unannounced
         return _handed_out(answer, poll)
 
     @extend_schema(operation_id="giveWay", responses={200: serializers.ClaimedJobSerializer, 204: None})

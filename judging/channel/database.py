@@ -43,7 +43,7 @@ class Handed:
 
 @dataclass(frozen=True, slots=True)
 class Wanted:
-    """The events that a runner without a job waits for; `passed_by` is True when other transactions held the work."""
+    """The events that a runner without a job waits for; `passed_by` is True when work may become free without one."""
 
     fits: Fits
     passed_by: bool
@@ -107,7 +107,7 @@ class Database:
         if answer is Nothing.SHUT:
             return None
         if isinstance(answer, Nothing):
-            return Wanted(waits_for(Runner.objects.get(id=self.who.runner), answer), answer is Nothing.PASSED_BY)
+            return Wanted(waits_for(Runner.objects.get(id=self.who.runner), answer), answer.ends_unannounced)
         assert answer.row.token is not None
         run = Run(answer.row.id, answer.row.token)
         try:

@@ -4,8 +4,7 @@ from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
-from enum import StrEnum
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 from uuid import UUID
 
 from django.utils.text import Truncator
@@ -26,42 +25,28 @@ FRESH = timedelta(hours=1)
 NO_PROOF = "Nothing shows that it was mended."
 
 
-class Mend(StrEnum):
-    """The page that mends it."""
+class Link(NamedTuple):
+    """`page` completes "Open …". Without a `route`, an alert needs its own address, or leads to the manual."""
 
-    MAINTENANCE = "maintenance"
-    REAPER = "reaper"
-    RUNNERS = "runners"
-    POOLS = "pools"
-    PROBLEMS = "problems"
-    CONTEST = "contest"
-    LANES = "lanes"
-    JOBS = "jobs"
-    GIVEN_UP = "the rejudging of given-up jobs"
-    SUBMISSION = "submission"
-    LEDGER = "ledger"
-    HEALTH = "health"
-    OWN_PAGE = "its page"
-    BACKUPS = "backups"
-    SERVER = "server"
-    """No page mends it."""
-
-    @property
-    def page(self) -> str:
-        """Return what the menu calls it."""
-        return _PAGES.get(self, self.value)
+    page: str
+    route: str = ""
 
 
-_PAGES = {
-    Mend.REAPER: "the reaper",
-    Mend.PROBLEMS: "the problem library",
-    Mend.CONTEST: "problems",
-    Mend.LANES: "queues",
-    Mend.SUBMISSION: "the submission",
-    Mend.LEDGER: "the audit log",
-    Mend.HEALTH: "the addresses",
-    Mend.SERVER: "the manual",
-}
+class Mend:
+    """The pages that mend most faults. A feature declares a Link to its own."""
+
+    MAINTENANCE = Link("maintenance", "admin:judging_installation_changelist")
+    REAPER = Link("the reaper", "reaper")
+    RUNNERS = Link("runners", "admin:runners_runner_changelist")
+    POOLS = Link("pools", "admin:runners_pool_changelist")
+    PROBLEMS = Link("the problem library", "admin:judging_problem_changelist")
+    CONTEST = Link("problems")
+    LANES = Link("queues", "admin:judging_lane_changelist")
+    JOBS = Link("jobs", "admin:judging_job_changelist")
+    GIVEN_UP = Link("its given-up jobs", "admin:judging_job_judge_given_up")
+    LEDGER = Link("the audit log", "admin:judging_ledgerrecord_changelist")
+    HEALTH = Link("the addresses")
+    SERVER = Link("the manual")
 
 
 @dataclass(frozen=True, slots=True)
@@ -69,7 +54,7 @@ class Kind:
     """A kind of alert, with the page that mends it and its `section` of docs/operate/troubles.md. Its name is stored."""
 
     name: str
-    mend: Mend
+    mend: Link
     section: str
     why_not_mended: Callable[[str, Survey], str] = lambda *_: NO_PROOF
     """Gets the subject of an alert that has ended. Only an empty answer makes that "Resolved"."""
@@ -107,7 +92,7 @@ class Alert:
     headline: str
     remedy: str
     subject: UUID | str = ""
-    page: Mend | None = None
+    page: Link | None = None
     red: bool = True
     since: datetime | None = None
     stops_contest: bool = False
@@ -141,7 +126,7 @@ class Alert:
         return self.kind.key(self.subject)
 
     @property
-    def mend(self) -> Mend:
+    def mend(self) -> Link:
         return self.page or self.kind.mend
 
 
@@ -198,3 +183,9 @@ def first_of_each_kind(alerts: Sequence[Alert], most: int) -> list[tuple[Alert, 
 def shortened(reason: str) -> str:
     """Return a reason, which may be as long as a compiler's log, for one line."""
     return Truncator(reason).chars(LONGEST_REASON)
+
+
+def as_sentence(reason: str) -> str:
+    """A remedy follows, and a reason may have no full stop."""
+    line = shortened(reason)
+    return f"{line}." if line[-1:].isalnum() else line

@@ -43,6 +43,9 @@ def current_alerts(survey: Survey | None = None) -> list[Alert]:
     survey = survey or Survey()
     began = {key: incident.began_at for key, incident in survey.incidents.items()}
     found = {alert.key: alert for source in (*SOURCES, *ALERTS) for alert in _ask(source, survey)}
+    if UNCHECKED.key(work_alerts.of_work.name) in found:
+        # Nothing tells now whether others can do a dead runner's work.
+        found |= {key: replace(alert, red=True) for key, alert in found.items() if alert.kind is runner_alerts.SILENT}
     dated = [replace(alert, since=alert.since or began.get(key, survey.now)) for key, alert in found.items()]
     return sorted(dated, key=lambda alert: (not alert.red, not alert.stops_contest))
 

@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 from typing import Any
+from uuid import UUID
 
 from django.conf import settings
 from django.db import connection
@@ -146,9 +147,12 @@ def pending_runners() -> int:
     return Runner.objects.filter(state=RunnerState.PENDING).count()
 
 
-def given_up() -> QuerySet[Job]:
+def given_up(runner: UUID | None = None) -> QuerySet[Job]:
     """Return the jobs that failed lately, and whose submissions have had no attempt since."""
     failed = Job.objects.filter(state=JobState.FAILED, finished_at__gt=database_now() - GIVEN_UP_WITHIN)
+    if runner:
+        leases = Delivery.objects.filter(job=OuterRef("id"), runner=runner)
+        failed = failed.filter(Exists(leases.exclude(failure="")))
     last = failed.filter(attempt=F("submission__attempts"), submission__deleted_at=None)
     return last.exclude(lane__problem_type__in=[*PRIVATE_WORK, GENERATING_TYPE]).order_by("finished_at")
 

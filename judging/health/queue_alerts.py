@@ -8,12 +8,14 @@ from django.conf import settings
 from django.db.models import F, Min, Q
 
 from config.shared.registry import Every
-from judging.health.alerts import AUDIT_LATE, FRESH, SWEEP_LATE, Alert, Kind, Mend, measured_again, shortened, source
+from judging.health.alerts import AUDIT_LATE, FRESH, SWEEP_LATE, Alert, Kind, Mend, as_sentence, measured_again, shortened, source
 from judging.health.given_up import given_up, given_up_lately
+from judging.health.runner_alerts import with_given_up_jobs
 from judging.health.survey import Survey
 from judging.ledger.audit import shown
 from judging.models import Job, Problem, ReaperStep
 from judging.queue.blame import blamed_problems, blamed_runners, recent_leases
+from judging.queue.pause_failing import held_back_runners
 from judging.queue.periodic import steps_of
 from judging.queue.step_runs import failing_steps
 from judging.rules.failures import MORE_MEMORY
@@ -90,10 +92,15 @@ def of_failures(survey: Survey) -> Iterator[Alert]:
     leases = recent_leases()
     blamed = blamed_runners(leases) | blamed_problems(leases)
     for runner in Runner.objects.filter(id__in=blamed, state=RunnerState.APPROVED, paused_at=None):
-        jobs, reason, _ = blamed[runner.id]
-        headline = f"{runner.name} brought no verdict for {jobs} jobs, and others do better."
-        cause = f"The last reason it gave: {shortened(reason)}"
-        yield Alert(FAILING, headline, "Look at it, or pause it.", runner.id, red=False, row=str(runner.id), cause=cause)
+        blame = blamed[runner.id]
+        headline = f"{runner.name} brought no verdict for {blame.failed} jobs, {blame.comparison}."
+        cause = f"The last reason it gave: {as_sentence(blame.reason)}"
+        alert = Alert(FAILING, headline, "Look at it, or pause it.", runner.id, red=False, row=str(runner.id), cause=cause)
+        yield with_given_up_jobs(alert, runner.id) if blame.is_broken else alert
+    held_back = held_back_runners() if leases else {}
+    for held in sorted(held_back.keys() - blamed.keys()):
+        headline = f"{held_back[held]} failed for three teams in a row, and leaves those problems to others for five minutes."
+        yield Alert(FAILING, headline, "To end that now, pause and resume it.", held, red=False, row=str(held))
     for problem in Problem.objects.filter(id__in=blamed):
         yield Alert(
             PROBLEM,
@@ -101,7 +108,7 @@ def of_failures(survey: Survey) -> Iterator[Alert]:
             "Look at its package.",
             subject=problem.id,
             row=str(problem.id),
-            cause=f"The last reason: {shortened(blamed[problem.id].reason)}",
+            cause=f"The last reason: {as_sentence(blamed[problem.id].reason)}",
             concerns=frozenset([problem.id]),
         )
     for failed in given_up_lately((work.lane for work in survey.expected), survey.now):

@@ -14,11 +14,12 @@ from uuid import UUID
 from django.conf import settings
 from django.db.models import Q, QuerySet
 from django.urls import reverse_lazy
+from django.utils.text import format_lazy
 
 from judging.errors import StorageUnavailable
 from judging.files import blob_name, open_file
 from judging.health import queries
-from judging.health.alerts import Alert, Kind, Mend, shortened, source
+from judging.health.alerts import Alert, Kind, Mend, as_sentence, shortened, source
 from judging.health.coverage import Covers
 from judging.health.server_alerts import is_without_server
 from judging.health.survey import Survey
@@ -180,23 +181,26 @@ def _paused() -> Iterator[Alert]:
     """A paused fleet stands for its members."""
     paused = Runner.objects.filter(state=RunnerState.APPROVED, paused_at__isnull=False, fleet__paused_at=None)
     for runner in paused.order_by("-paused_at"):
-        reason = shortened(runner.paused_reason)
-        # The remedy follows, and an operator's note may have no full stop.
-        stop = "." if reason[-1:].isalnum() else ""
         alert = _about(
             runner,
             PAUSED,
             f"{runner.name} is paused.",
             "Resume it when the cause is mended.",
-            cause=f"{reason}{stop}",
+            cause=as_sentence(runner.paused_reason),
             # No person knows of a pause by the reaper yet.
             red=runner.paused_by == "system",
             since=runner.paused_at,
         )
-        if alert.red and queries.given_up().filter(delivery_set__runner=runner).exists():
-            remedy = f"Choose Judge given-up jobs again. {alert.remedy}"
-            alert = replace(alert, remedy=remedy, page=Mend.GIVEN_UP, address=reverse_lazy("admin:judging_job_judge_given_up"))
-        yield alert
+        yield with_given_up_jobs(alert, runner.id) if alert.red else alert
+
+
+def with_given_up_jobs(alert: Alert, runner: UUID) -> Alert:
+    """If this runner has cost submissions their verdicts, make the alert red and lead to their rejudging."""
+    if not queries.given_up(runner).exists():
+        return alert
+    address = format_lazy("{}?runner={}", reverse_lazy(Mend.GIVEN_UP.route), runner)
+    remedy = f"{alert.remedy} Have its given-up jobs judged again."
+    return replace(alert, red=True, remedy=remedy, page=Mend.GIVEN_UP, address=address)
 
 
 def unequal_pools(now: datetime) -> dict[str, Alert]:

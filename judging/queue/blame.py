@@ -29,11 +29,16 @@ JOIN judging_result r ON r.job_id = j.id JOIN judging_lane l ON l.id = j.lane_id
 
 
 class Blamed(NamedTuple):
-    """`is_broken`: a runner has stood alone for several teams since its last verdict."""
+    """`is_broken`: a runner has failed for several teams in a row."""
 
     failed: int
     reason: str
     is_broken: bool = False
+    others_do_better: bool = True
+
+    @property
+    def comparison(self) -> str:
+        return "and others do better" if self.others_do_better else "at several problems"
 
 
 def recent_leases() -> list[EndedLease]:
@@ -49,22 +54,43 @@ def recent_leases() -> list[EndedLease]:
 
 def blamed_runners(leases: Sequence[EndedLease]) -> dict[UUID, Blamed]:
     lone = {lease for alike in _by("version", leases).values() for lease in lone_failures(alike)}
+    failed = _by("problem", (lease for lease in leases if lease.failure))
+    unshared = {problem for problem, alike in failed.items() if len(_by("runner", alike)) == 1}
     blamed = {}
     for runner, own in _by("runner", leases).items():
-        alone = [lease for lease in own if lease in lone]
-        judged = [lease for lease in own if not lease.failure]
-        last_verdict = max((lease.ended_at for lease in judged), default=None)
-        teams = {lease.team for lease in alone if not last_verdict or lease.ended_at > last_verdict}
-        is_broken = len(teams) >= SEVERAL
-        # Earlier verdicts do not speak for a machine that has just broken.
-        if is_at_fault(alone=_programs(alone), of=_programs(alone if is_broken else alone + judged)):
-            blamed[runner] = Blamed(_programs(alone), alone[0].failure, is_broken)
+        # A machine can be broken for one problem only, as by a spoiled copy of its package.
+        scopes = [own, *_by("version", own).values()]
+        found = [blame for scope in scopes if (blame := _blame(scope, lone))]
+        row = [lease for lease in _since_last_verdict(own) if lease.problem in unshared]
+        if found:
+            blamed[runner] = max(found, key=lambda blame: blame.is_broken)
+        elif _programs(row) >= SEVERAL and len(_by("problem", row)) > 1:
+            # No other runner shows that these can be judged, but problems rarely break together.
+            is_broken = len(_by("team", row)) >= SEVERAL
+            blamed[runner] = Blamed(_programs(row), row[0].failure, is_broken, others_do_better=False)
     return blamed
+
+
+def _blame(own: Sequence[EndedLease], lone: set[EndedLease]) -> Blamed | None:
+    alone = [lease for lease in own if lease in lone]
+    judged = [lease for lease in own if not lease.failure]
+    teams = {lease.team for lease in _since_last_verdict(own) if lease in lone}
+    is_broken = len(teams) >= SEVERAL
+    # Earlier verdicts do not speak for a machine that has just broken.
+    compared = alone if is_broken else alone + judged
+    if is_at_fault(alone=_programs(alone), of=_programs(compared)):
+        return Blamed(_programs(alone), alone[0].failure, is_broken)
+    return None
+
+
+def _since_last_verdict(own: Sequence[EndedLease]) -> list[EndedLease]:
+    judged_at = max((lease.ended_at for lease in own if not lease.failure), default=None)
+    return [lease for lease in own if not judged_at or lease.ended_at > judged_at]
 
 
 def blamed_problems(leases: Sequence[EndedLease]) -> dict[UUID, Blamed]:
     """Return the problems that fail on several runners, or on the only one that tried, which judges others."""
-    at_fault = blamed_runners(leases)
+    at_fault = {runner for runner, blame in blamed_runners(leases).items() if blame.others_do_better}
     sound = [lease for lease in leases if lease.runner not in at_fault]
     blamed = {}
     for problem, own in _by("problem", sound).items():

@@ -43,6 +43,11 @@ class Nothing(Enum):
     SHUT = "maintenance, or external judging is off: final for this call"
     HELD_BACK = "the runner has failed several times in a row, and leaves some work to others"
 
+    @property
+    def ends_unannounced(self) -> bool:
+        """Return True if nothing will wake a waiting claim, so that it must look again by itself."""
+        return self in {Nothing.PASSED_BY, Nothing.HELD_BACK}
+
 
 _NOTHING = {
     "nothing": Nothing.WANT_OF_WORK,

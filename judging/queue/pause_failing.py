@@ -18,6 +18,11 @@ SELECT u.id, u.name FROM (SELECT id, name FROM runners_runner WHERE state = 'app
     SELECT runner_id FROM judging_delivery WHERE failure <> '' AND ended_at > (SELECT judge_now()) - interval '1 hour') OFFSET 0) u
 WHERE judge_held_back(u.id) <> '{}' ORDER BY u.id
 """
+_LEAVES_WORK = f"""
+SELECT id, name FROM ({_HELD_BACK}) u, judge_held_back(u.id) versions WHERE EXISTS (
+    SELECT FROM (SELECT DISTINCT lane_id, head_needs FROM judging_thread WHERE claimable OFFSET 0) work
+    WHERE split_part(head_needs, ' ', 1) = ANY (versions) AND judge_has_stand_in(u.id, lane_id, head_needs, %s::interval))
+"""
 # Half of the connected runners go on, because a fault that most show is not that of one machine.
 # Its work is every lane that it serves, what waits for it now, and what it has lately claimed.
 _CAN_BE_SPARED = """
@@ -41,12 +46,19 @@ def pause_failing() -> int:
     blamed = blamed_runners(recent_leases()) if names else {}
     paused = 0
     for runner, blame in blamed.items():
-        if runner in names and blame.is_broken and _can_be_spared(runner):
+        if runner in names and blame.is_broken and blame.others_do_better and _can_be_spared(runner):
             words = f"It brought no verdict for {blame.failed} jobs, and others do better. The last reason it gave: {blame.reason}"
             pause_runner(runner, reason=words)
             log.warning("runner_paused", runner=str(runner), name=names[runner], reason=words)
             paused += 1
     return paused
+
+
+def held_back_runners() -> dict[UUID, str]:
+    """Return the names of the runners that leave waiting jobs to others now."""
+    with connection.cursor() as cursor:
+        cursor.execute(_LEAVES_WORK, [str(settings.LIMITS.connected_within)])
+        return dict(cursor.fetchall())
 
 
 def _can_be_spared(runner: UUID) -> bool:

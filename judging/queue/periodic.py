@@ -19,11 +19,12 @@ from judging.models import Installation, ReaperStep
 from judging.queue.batches import FAILURES
 from judging.queue.reap import Swept
 from judging.queue.step_runs import StepRun, store_runs
+from judging.text import error_line
 from judging.transactions import let_go, one_read, require_database
 
 log = structlog.get_logger()
 PATIENCE_SECONDS = 30
-LAST_WAIT_SECONDS = 120
+LAST_WAITS = 4
 HANGS = f"It has not ended within {PATIENCE_SECONDS} seconds."
 _left_behind: dict[Periodic, threading.Thread] = {}
 
@@ -67,8 +68,8 @@ def _run(step: Periodic) -> StepRun:
         with one_read():
             result = step.work()
     except Exception as error:
-        is_outage = isinstance(error, StorageUnavailable)
-        log.error("item_failed", of="periodic work", item=str(step), error=str(error), exc_info=not is_outage)
+        is_outage = isinstance(error, StorageBusy | StorageUnavailable)
+        log.error("item_failed", of="periodic work", item=str(step), error=error_line(error), exc_info=not is_outage)
         errors.append(error)
     FAILURES.reset(token)
     return StepRun(step, result, errors[-1] if errors else None, timedelta(seconds=time.monotonic() - began))
@@ -108,9 +109,14 @@ def _run_aside(steps: Sequence[Periodic]) -> Iterator[StepRun]:
 
 def wait_for_slow_steps() -> None:
     """Let the steps that were left behind end, before the process does. They may only be slow."""
-    deadline = time.monotonic() + LAST_WAIT_SECONDS
-    for thread in list(_left_behind.values()):
-        thread.join(deadline - time.monotonic())
+    for _ in range(LAST_WAITS):
+        slow = [thread for thread in _left_behind.values() if thread.is_alive()]
+        if not slow:
+            return
+        slow[0].join(PATIENCE_SECONDS)
+        # `start` and Kubernetes begin no other `reap` meanwhile.
+        run_periodic(Every.SWEEP)
+        run_periodic(Every.WATCH)
 
 
 def take_turn(every: Every, period: timedelta) -> bool:

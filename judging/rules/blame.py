@@ -1,6 +1,6 @@
 """PURE: the one rule that says a machine is at fault, and the leases at which a runner stands alone."""
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence
 from datetime import datetime
 from typing import NamedTuple
@@ -19,6 +19,19 @@ def is_at_fault(*, alone: int, of: int) -> bool:
     Among thousands, a sound one does that by chance. So they must also be a fifth `of` those that were compared.
     """
     return alone >= SEVERAL and alone * ONE_IN >= of
+
+
+def was_ever_at_fault(teams: Sequence[UUID | None]) -> bool:
+    """Apply the rule to each short stretch of programs, so that a sound past hides no new fault.
+
+    `teams` has each program's team if the machine stood alone on it, and else None.
+    """
+    stretch = SEVERAL * ONE_IN
+    for start in range(len(teams)):
+        alone = set(teams[start : start + stretch]) - {None}
+        if is_at_fault(alone=len(alone), of=stretch):
+            return True
+    return False
 
 
 class EndedLease(NamedTuple):
@@ -43,7 +56,7 @@ def lone_failures(leases: Sequence[EndedLease]) -> Iterator[EndedLease]:
         failers[lease.team].add(lease.runner)
 
     # A team whose programs fail on several runners says nothing of a machine.
-    suspicious = [lease for lease in failed if len(failers[lease.team]) == 1]
+    suspicious = [lease for lease in _without_strays(leases) if len(failers[lease.team]) == 1]
     suspects = {lease.runner for lease in suspicious}
     # No other runner gets a job that failed on the channel, so other programs must do for a comparison.
     began_at = min((lease.ended_at for lease in suspicious), default=None)
@@ -52,3 +65,19 @@ def lone_failures(leases: Sequence[EndedLease]) -> Iterator[EndedLease]:
     for lease in suspicious:
         if is_problem_sound or judges.get(lease.program, lease.runner) not in suspects:
             yield lease
+
+
+def _without_strays(leases: Sequence[EndedLease]) -> list[EndedLease]:
+    """Return the failures, but not those for a team or two after which their runner judged soundly."""
+    failures: dict[UUID, list[EndedLease]] = defaultdict(list)
+    verdicts_since: Counter[UUID] = Counter()
+    for lease in sorted(leases, key=lambda lease: lease.ended_at):
+        own = failures[lease.runner]
+        if lease.failure:
+            own.append(lease)
+            verdicts_since[lease.runner] = 0
+            continue
+        verdicts_since[lease.runner] += 1
+        if verdicts_since[lease.runner] == WITNESSES and len({one.team for one in own}) < SEVERAL:
+            own.clear()
+    return [lease for own in failures.values() for lease in own]

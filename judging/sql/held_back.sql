@@ -1,19 +1,24 @@
 -- Return the versions of problems that this runner leaves to others for five minutes, after it failed for three teams in a row.
 --
--- Its next verdict on a version ends the row there. Leases that were all held at once, as during an outage, are no row.
+-- A row is counted among all its leases, and among those of each version. A verdict ends it.
+-- Leases that were all held at once, as during an outage, are no row.
 CREATE OR REPLACE FUNCTION judge_held_back(p_runner uuid) RETURNS text[] LANGUAGE plpgsql STABLE AS $$
 DECLARE
     moment timestamptz := judge_now();
     since timestamptz := (SELECT greatest(resumed_at, moment - interval '1 hour') FROM runners_runner WHERE id = p_runner);
 BEGIN
     RETURN coalesce((
-        SELECT array_agg(DISTINCT version_id::text)
-        FROM (SELECT d.claimed_at, d.ended_at, d.failure, j.version_id, coalesce(s.author::text, '') AS team,
-                max(d.ended_at) FILTER (WHERE j.state = 'completed' AND j.fence = d.fence) OVER (PARTITION BY j.version_id) AS judged_at
+        WITH leases AS (
+            SELECT d.claimed_at, d.ended_at, d.failure, j.version_id, scope, coalesce(s.author::text, '') AS team,
+                max(d.ended_at) FILTER (WHERE j.state = 'completed' AND j.fence = d.fence) OVER (PARTITION BY scope) AS judged_at
             FROM (SELECT * FROM judging_delivery WHERE runner_id = p_runner AND claimed_at > since ORDER BY claimed_at DESC LIMIT 50) d
-            JOIN judging_job j ON j.id = d.job_id JOIN judging_submission s ON s.id = j.submission_id) leases
-        WHERE failure <> '' AND (ended_at <= judged_at) IS NOT TRUE
-        HAVING count(DISTINCT team) >= 3 AND max(claimed_at) >= min(ended_at) AND max(ended_at) > moment - interval '5 minutes'), '{}');
+            JOIN judging_job j ON j.id = d.job_id JOIN judging_submission s ON s.id = j.submission_id,
+                unnest(ARRAY['all', j.version_id::text]) scope),
+        failing AS (
+            SELECT array_agg(version_id::text) AS versions FROM leases
+            WHERE failure <> '' AND (ended_at <= judged_at) IS NOT TRUE GROUP BY scope
+            HAVING count(DISTINCT team) >= 3 AND max(claimed_at) >= min(ended_at) AND max(ended_at) > moment - interval '5 minutes')
+        SELECT array_agg(DISTINCT version) FROM failing, unnest(versions) version), '{}');
 END
 $$;
 

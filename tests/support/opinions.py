@@ -70,12 +70,12 @@ class Hall:
         queue.approve(row.id)
         return Judge(Api(factories.Box(row, key, factories.new_token(factories.Box(row, key)))), verdict_for)
 
-    def judged(self, by, source="right", *, problem=None, **report):
-        """Return Ada's new submission, which this runner has judged."""
+    def judged(self, by, source="right", *, problem=None, team=None, **report):
+        """Return a new submission of Ada or that team, which this runner has judged."""
         problem = problem or self.lesson.problem
         work = factories.Work(problem.problem, problem.problem.versions.get(), problem.lane)
         source = factories.stored_file(source.encode())
-        receipt = factories.submission(work, source=source, author=self.lesson.ada.id, props='{"language":"python3"}')
+        receipt = factories.submission(work, source=source, author=(team or self.lesson.ada).id, props='{"language":"python3"}')
         by.judge(**report)
         return Submission.objects.get(id=receipt.submission)
 

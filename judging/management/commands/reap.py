@@ -36,11 +36,11 @@ class Command(BaseCommand):
                 ReaperStep.objects.exists()
             runs = [run for every in PACES for run in run_periodic(every)]
             Installation.objects.update(last_reap_command_at=Clock())
+            wait_for_slow_steps()
         except (Refusal, DatabaseError, InterfaceError) as error:
             lost_database.tell_if_lasting()
             raise CommandError(f"The reaper could not run: {error}") from error
 
-        wait_for_slow_steps()
         swept = swept_by(runs)
         done = [str(swept), *(run.work for run in runs if run.step.every is Every.REAP)]
         failed = [many(swept.bad, "row")] if swept.bad else []
@@ -53,7 +53,7 @@ class Command(BaseCommand):
             raise CommandError(f"The reaper failed at {', '.join(failed)}; the log says why.")
 
     def _list_steps(self) -> None:
-        for step in stored_steps(step for every in Every for step in steps_of(every)):
+        for step in stored_steps(step for every in (*PACES, Every.DAY) for step in steps_of(every)):
             self.stdout.write(f"{step}: last success {_when(step.succeeded_at)}")
             if step.work:
                 self.stdout.write(f"  last work {_when(step.worked_at)}: {step.work}")

@@ -35,10 +35,10 @@ def rows_read(plan):
     return own + sum(map(rows_read, plan.get("Plans", [])))
 
 
-def cost_of_an_ask(runner):
+def cost_of_an_ask(runner, *, finds_work=True):
     """Return the rows that pass through all steps of its queries."""
     with CaptureQueriesContext(connection) as queries:
-        assert runner.ask()
+        assert bool(runner.ask()) is finds_work
     rows = 0
     for statement in [query["sql"] for query in queries if query["sql"].lstrip().startswith("SELECT")]:
         with connection.cursor() as cursor:
@@ -58,3 +58,14 @@ def test_a_hundred_times_the_verdicts_cost_at_most_three_times_as_much(hall):
     add_verdicts(hall.lesson, busy, old=99_000, unchecked=19_800)
 
     assert cost_of_an_ask(idle) <= 3 * small
+
+
+@pytest.mark.exhaustive
+def test_a_runner_that_found_nothing_does_not_walk_those_jobs_again(hall):
+    busy = hall.runner("busy")
+    add_verdicts(hall.lesson, busy, old=1000, unchecked=200)
+    first = cost_of_an_ask(busy, finds_work=False)
+
+    assert cost_of_an_ask(busy, finds_work=False) < first / 10
+    hall.judged(hall.runner("other"))
+    assert busy.ask()

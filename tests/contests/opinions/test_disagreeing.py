@@ -5,8 +5,9 @@ from itertools import cycle
 import pytest
 from django.urls import reverse
 
-from contests.models import ContestSubmission, Opinion
+from contests.models import ContestSubmission, Opinion, VerdictCheck
 from contests.models.options import ContestKind, ContestOptions
+from contests.opinions.faults import take_back_opinions
 from contests.submissions.erase import erase_participant
 from judging import queue, rejudging, verification
 from judging.admin.dashboard import address_of
@@ -15,6 +16,7 @@ from judging.models import Job, Rejudging
 from judging.queue.exclude import exclude
 from judging.verification.start import Wanted
 from runners.models import Runner
+from tests import factories
 from tests.support.colleagues import accepting, invite
 from tests.support.dialogs import filled
 from tests.support.fleets import Fleet
@@ -202,20 +204,62 @@ def test_the_work_of_a_member_that_has_left_is_found_and_judged_again(hall, jury
 
 
 @pytest.mark.parametrize("verdicts", [["Runtime error", "Accepted"], ["Time limit exceeded"]])
-def test_a_runner_that_stands_alone_on_three_programs_is_named(hall, jury, verdicts):
+def test_a_runner_that_stands_alone_for_three_teams_is_named(hall, jury, verdicts):
     odd, sound = hall.runner("odd"), hall.runner("hall-1")
-    for _ in range(3):
-        assert alerts() == []
+
+    def stand_alone(team):
         turns = cycle(verdicts)
-        odd.verdict_for = lambda _, turns=turns: next(turns)
-        sent = hall.judged(odd)
+        odd.verdict_for = lambda _: next(turns)
+        sent = hall.judged(odd, team=team)
         assert sound.give_opinion(nearLimit=True)
         hall.idle(odd, sound)
+        return sent
+
+    teams = factories.ParticipantFactory.create_batch(3, activity=hall.lesson.contest)
+    for team in (teams[0], *teams):
+        assert alerts() == []
+        sent = stand_alone(team)
 
     assert [words.split(".")[0] for _, words in alerts()] == ["odd is wrong now and then, or slow"]
     assert "Only odd judges this program differently." in words(page_of(jury, sent))
     hall.judged(sound)
     assert odd.ask() is None
+
+    before = alerts()
+    queue.pause_runner(odd.id, reason="")
+    queue.resume_runner(odd.id)
+    assert odd.ask()
+    stand_alone(teams[0])
+    hall.judged(sound)
+    assert odd.ask()
+    assert alerts() == before
+
+
+@pytest.mark.exhaustive
+def test_a_busy_runner_that_stands_alone_on_one_run_clears_itself_later(hall, jury):
+    busy = hall.runner("busy", lambda _: "Time limit exceeded")
+    sound = [hall.runner("hall-1"), hall.runner("hall-2")]
+    sent = hall.judged(busy)
+    assert sound[0].give_opinion(nearLimit=True)
+    hall.idle(*sound)
+    assert "Only busy" in words(page_of(jury, sent))
+
+    busy.verdict_for = accept_all
+    hall.idle(busy)
+    assert "Only busy" not in words(page_of(jury, sent))
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize(("repeat", "finding"), [("Wrong answer", "asked"), ("Accepted", "unsteady")])
+def test_a_dispute_ends_with_the_opinions_of_its_only_dissenter(hall, repeat, finding):
+    liar, sound = hall.runner("liar", accept_all), hall.runner("hall-1")
+    hall.judged(sound, "wrong")
+    sound.verdict_for = lambda _: repeat
+    hall.idle(liar, sound)
+
+    take_back_opinions(liar.id)
+
+    assert VerdictCheck.objects.values_list("finding", "suspects").get() == (finding, [])
 
 
 @pytest.mark.parametrize("found_by", ["opinions", "the jury"])

@@ -1,15 +1,14 @@
 """What the opinions on one verdict show, and how rarely that blames a sound runner."""
 
 import random
-from collections import Counter
 from types import SimpleNamespace
-from uuid import UUID
+from uuid import UUID, uuid4
 
 import pytest
 
 from contests.models.opinions import Finding, Opinion
 from contests.opinions.rules import STEADY, UNANSWERED, Evidence, agree
-from judging.rules.blame import is_at_fault
+from judging.rules.blame import was_ever_at_fault
 from runners.agent.judging.near_limit import is_near_limit
 
 pytestmark = pytest.mark.quick
@@ -100,12 +99,20 @@ def test_only_a_test_that_kept_the_limits_can_be_near_one(test, is_near):
     assert is_near_limit([test], {"timeMs": 1000, "memoryBytes": 1000}) is is_near
 
 
+def test_only_three_teams_within_fifteen_programs_put_a_runner_at_fault():
+    assert was_ever_at_fault([A, B, *[None] * 12, C])
+    assert not was_ever_at_fault([A, B, *[None] * 13, C])
+    assert not was_ever_at_fault([A, B] * 10)
+
+
 class SimulatedClass:
     """Runners judge programs, and repeat them until none is asked again. `named` are those that an alert would name."""
 
     def __init__(self, dice, runners, *, first_repeats=True):
         self.dice, self.runners, self.first_repeats = dice, runners, first_repeats
-        self.alone, self.compared, self.named = Counter(), Counter(), set()
+        self.named = set()
+        # Each has a sound past, with many programs near a limit.
+        self.compared = {runner: [None] * 500 for runner in runners}
 
     def judge(self, verdict_on, *, is_near=False):
         """Return the first run."""
@@ -125,9 +132,9 @@ class SimulatedClass:
                 break
             opinions.append(run(self.dice.choice(wanted)))
         if is_near or finding is Finding.UNSTEADY:
-            self.alone.update(suspects)
-            self.compared.update({one.runner_id for one in evidence.runs})
-        self.named |= {runner for runner in suspects if is_at_fault(alone=self.alone[runner], of=self.compared[runner])}
+            for runner in {one.runner_id for one in evidence.runs}:
+                self.compared[runner].append(uuid4() if runner in suspects else None)
+        self.named |= {runner for runner in suspects if was_ever_at_fault(self.compared[runner])}
         return first
 
     def send_random_program(self):
@@ -164,6 +171,8 @@ def test_a_runner_that_crashes_three_runs_in_ten_is_named_within_twenty_wrong_ve
         simulated, wrong = SimulatedClass(dice, runners), 0
         while not simulated.named and wrong < 20:
             first = simulated.judge(lambda runner: "Runtime error" if runner == A and dice.random() < 0.3 else RIGHT)
+            if dice.random() < 0.2:
+                simulated.judge(lambda _: RIGHT, is_near=True)
             wrong += first.verdict != RIGHT
         assert simulated.named == {A}
         most = max(most, wrong)

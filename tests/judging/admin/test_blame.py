@@ -24,7 +24,10 @@ SUM, SORT = UUID(int=11), UUID(int=12)
         ([(A, SUM, 0, 10), (B, SUM, 0, 10)], [SUM]),
         ([(A, SUM, 5, 5), (B, SUM, 6, 5), (C, SUM, 4, 5)], [SUM]),
         ([(A, SUM, 0, 10), (A, SORT, 10, 0)], [SUM]),
-        ([(A, SUM, 0, 10), (A, SORT, 0, 10)], []),
+        ([(A, SUM, 0, 10), (A, SORT, 0, 10)], [A]),
+        ([(A, SUM, 0, 3), (B, SUM, 10, 1)], [A]),
+        ([(A, SUM, 0, 3), (B, SUM, 10, 3)], [SUM]),
+        ([(A, SUM, 0, 3), (A, SORT, 100, 0), (B, SUM, 5, 0)], [A]),
         ([(A, SUM, 0, 10)], []),
         ([(A, SUM, 0, 2), (B, SUM, 10, 0)], []),
         ([(A, SUM, 100, 3), (B, SUM, 100, 0)], []),
@@ -71,7 +74,7 @@ def dusty(db):
 def test_a_runner_that_fails_where_others_do_not_is_named_with_the_way_to_it(client, dusty):
     page = client.get("/admin/live/")
 
-    assert "dusty brought no verdict for 10 jobs, and others do better. The last reason it gave: no disk Look at it" in words(page)
+    assert "dusty brought no verdict for 10 jobs, and others do better. The last reason it gave: no disk. Look at it" in words(page)
     assert f"/admin/runners/runner/{dusty.id}/change/" in page.content.decode()
     assert "It brought no verdict for 10 jobs within an hour" in words(client.get(f"/admin/runners/runner/{dusty.id}/change/"))
 

@@ -83,7 +83,7 @@ def test_each_step_and_each_source_fails_in_turn(lesson, hall_1, receiver, opera
         assert "hall-1" in words(health), name
         assert "pupil's name" not in words(health), name
         if name not in {"finding alerts", "sending alerts"}:
-            assert ("cannot check waiting work" if name == of_work.name else STOPPED) in receiver.messages[0], name
+            assert ("hall-1 does not answer" if name == of_work.name else STOPPED) in receiver.messages[0], name
         queue.cancel(job, by="user:1", reason="done")
 
 
@@ -101,6 +101,7 @@ def test_a_locked_table_silences_no_alert(hall_1, receiver, minutes, clock, monk
 
     assert STOPPED in receiver.messages[0]
     assert "The reaper keeps failing at judging jury solutions." in receiver.messages[1]
+    assert "lock timeout" in receiver.messages[1]
     assert "Resolved: The reaper keeps failing at judging jury solutions." in receiver.messages[2]
 
 
@@ -114,6 +115,10 @@ def test_a_step_that_hangs_stops_no_other_and_is_not_begun_twice(transactional_d
         runs = periodic.run_periodic(Every.SWEEP)
         assert [run.step for run in runs] == periodic.steps_of(Every.SWEEP)
         assert [str(run.step) for run in runs if run.error] == [LEASES]
+    monkeypatch.setattr(periodic, "LAST_WAITS", 1)
+    ReaperStep.objects.all().delete()
+    periodic.wait_for_slow_steps()
+    assert {"marking idle queues", "sending alerts"} <= ReaperStep.objects.in_bulk().keys()
     assert begun == [1]
 
     released.set()

@@ -79,7 +79,10 @@ def send(hall, count, team=None):
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("output", [None, b'{"results":[]}'])
 def test_a_broken_channel_runner_fails_three_of_thirty_and_its_alert_rejudges_them(hall, boxes, clock, output):
-    send(hall, 30)
+    send(hall, 32)
+    # Stray failures of sound runners, which neither hide the broken one nor are rejudged with its jobs.
+    assert fail_on_channel(boxes[1])
+    assert fail_on_channel(boxes[2])
     while Job.objects.filter(state="queued").exists():
         held = [claimed(box) for box in boxes[1:]]
         while fail_on_channel(boxes[0], output=output):
@@ -89,12 +92,13 @@ def test_a_broken_channel_runner_fails_three_of_thirty_and_its_alert_rejudges_th
             report(job)
         queue.sweep()
 
-    assert Counter(Job.objects.values_list("state", flat=True)) == {"completed": 27, "failed": 3}
+    assert Counter(Job.objects.values_list("state", flat=True)) == {"completed": 27, "failed": 3 + 2}
     assert paused() == ["box 0"]
     red = {alert.kind.name: alert for alert in current_alerts() if alert.red}
     assert red.keys() == {"paused", "given-up"}
     operator = factories.logged_in(factories.UserFactory(is_staff=True, is_superuser=True))
     button = address_of(red["paused"])
+    assert operator.get(f"{button}x").status_code == 404
     operator.post(button, filled(operator.get(button)))
     queue.sweep()
     assert Job.objects.filter(state="queued").count() == 3
@@ -134,6 +138,49 @@ def test_a_runner_is_held_back_for_five_minutes_from_that_problem_only(hall, box
         greet(*boxes)
         assert fail_on_channel(boxes[0]) is gets_one
     assert queue.sweep().paused == 0
+
+
+def test_a_runner_that_is_held_back_is_named_and_its_waiting_claim_looks_again(hall, boxes):
+    send(hall, 4)
+    while fail_on_channel(boxes[0]):
+        pass
+
+    [note] = [alert for alert in current_alerts() if alert.kind.name == "failing"]
+    assert note.headline.startswith("box 0 failed for three teams in a row")
+    assert queue.claim(boxes[0]).ends_unannounced
+
+
+def test_a_runner_that_is_broken_for_one_problem_is_paused(hall, boxes):
+    send(hall, 8)
+    while fail_on_channel(boxes[0]):
+        pass
+    factories.submission()
+    report(claimed(boxes[0]))
+    for _ in range(5):
+        report(claimed(boxes[1]))
+
+    assert queue.sweep().paused == 1
+
+
+def test_failures_at_three_problems_with_verdicts_between_are_no_row(hall, boxes):
+    for _ in range(3):
+        hall.submit()
+        report(claimed(boxes[0]))
+        factories.submission(author=uuid4())
+        assert fail_on_channel(boxes[0])
+
+    assert queue.claim(boxes[0]) is Nothing.WANT_OF_WORK
+
+
+def test_a_runner_that_fails_everything_without_witnesses_is_red_and_not_paused(hall, boxes):
+    for _ in range(3):
+        factories.submission(author=uuid4())
+        assert fail_on_channel(boxes[0])
+
+    assert queue.sweep().paused == 0
+    [alert] = [alert for alert in current_alerts() if alert.kind.name == "failing"]
+    assert (alert.red, alert.headline) == (True, "box 0 brought no verdict for 3 jobs, at several problems.")
+    assert address_of(alert).endswith(f"/judge-given-up/?runner={boxes[0]}")
 
 
 def test_leases_that_expire_together_are_no_row(hall, boxes, clock):
