@@ -10,7 +10,7 @@ from judging.models import Installation, Lane, Maintenance
 from judging.notify import Everyone, announce
 from judging.queue.reroute import announce_work_of
 from judging.text import storable
-from judging.transactions import one_transaction
+from judging.transactions import one_read, one_transaction
 
 _DRAINED = """
 id = 1 AND level = 'draining'
@@ -55,11 +55,12 @@ def _announce(*, opened: bool, lanes: QuerySet[Lane]) -> None:
 
 def close_if_drained() -> bool:
     """Close a draining installation when nothing runs, or when the drain has lasted long enough."""
-    with one_transaction(), connection.cursor() as cursor:
-        longest = [str(settings.LIMITS.drain)]
+    longest = [str(settings.LIMITS.drain)]
+    with one_read(), connection.cursor() as cursor:
         cursor.execute(_IS_DRAINED, longest)
         if cursor.fetchone() is None:
             return False
+    with one_transaction(), connection.cursor() as cursor:
         cursor.execute(_WAIT_FOR_CLAIMS)
         cursor.execute(_CLOSE, longest)
         return bool(cursor.rowcount)

@@ -26,6 +26,14 @@ def publishing(jury, hall):
 
 
 @pytest.mark.quick
+def test_an_idle_runner_confirms_the_verdict_of_another(hall):
+    sent = hall.judged(hall.runner("hall-1"))
+
+    assert hall.runner("hall-2").give_opinion()
+    assert sent.jobs.get().result.verdict_check.finding == "confirmed"
+
+
+@pytest.mark.exhaustive
 def test_another_runner_confirms_a_verdict_once_and_the_ledger_has_it(hall, jury):
     first = hall.runner("hall-1")
     sent = hall.judged(first)

@@ -28,6 +28,7 @@ from judging.health.work_alerts import of_work
 from judging.models import Incident, Installation, Job, ReaperStep, Receiver
 from judging.queue import periodic
 from judging.queue.batches import each_safely
+from runners.models import Runner
 from tests import factories
 from tests.support.machines import send
 from tests.support.patience import until
@@ -66,6 +67,7 @@ def test_each_step_and_each_source_fails_in_turn(lesson, hall_1, receiver, opera
         receiver.messages.clear()
         job = send(lesson.problem).job
         queue.claim(hall_1.box.id, lease_seconds=60)
+        Runner.objects.filter(id=hall_1.box.id).update(last_seen_at=clock.now())
         clock.forward(minutes=2)
 
         with pytest.MonkeyPatch.context() as patch:
@@ -164,7 +166,10 @@ def test_the_alerts_of_a_failed_source_stand(hall_1, receiver, minutes, operator
     plant(monkeypatch, of_work.name)
     minutes(3)
 
-    assert [message.partition(" cannot")[0] for message in receiver.messages] == ["Programming 1", "Assize"]
+    stopped, unchecked = receiver.messages
+    assert STOPPED in stopped
+    assert "cannot check waiting work" in unchecked
+    assert "Programming 1" not in unchecked
     assert Client().get("/api/v1/health/judging").status_code == 503
     listed = operator.get("/api/v1/alerts").json()["alerts"]
     assert {alert["kind"] for alert in listed if alert["stopsContest"]} == {"contest", "unchecked"}
@@ -211,3 +216,13 @@ def test_the_overview_opens_while_a_features_troubles_cannot_be_read(hall_1, ope
 
     assert "cannot check the contests' problems" in words(operator.get("/admin/contest/school/"))
     assert "unchecked" in [alert["kind"] for alert in operator.get("/api/v1/alerts").json()["alerts"]]
+
+
+@pytest.mark.quick
+def test_a_red_alert_reaches_its_receiver_once_it_has_lasted(receiver, clock):
+    for messages in (0, 1, 1):
+        watch()
+        assert len(receiver.messages) == messages
+        clock.forward(minutes=1)
+
+    assert "The reaper has not run lately" in receiver.messages[0]
