@@ -43,7 +43,6 @@ class Mend:
     CONTEST = Link("problems")
     LANES = Link("queues", "admin:judging_lane_changelist")
     JOBS = Link("jobs", "admin:judging_job_changelist")
-    GIVEN_UP = Link("its given-up jobs", "admin:judging_job_judge_given_up")
     LEDGER = Link("the audit log", "admin:judging_ledgerrecord_changelist")
     HEALTH = Link("the addresses")
     SERVER = Link("the manual")
@@ -114,8 +113,9 @@ class Alert:
     """The server that found it, if others cannot."""
 
     button: str = ""
-    retag_dialog: "StrOrPromise" = ""
-    """The dialog in which the runners that would help are chosen already."""
+    dialog: "StrOrPromise" = ""
+    permission: str = ""
+    """The button opens this dialog, for those who have the permission."""
 
     @property
     def words(self) -> str:

@@ -98,7 +98,8 @@ def _with_remedy(alert: Alert, pool: str, estimate: Estimate, survey: Survey) ->
     return saying(
         f"With {many(len(workers), 'idle runner')} of {donor}, it would {outcome}.",
         button=f"Add {many(len(workers), 'runner')} to {pool}",
-        retag_dialog=reverse_lazy("admin:runners_pool_retag_runners", args=[row.pk], query=chosen),
+        permission="runners.retag_runner",
+        dialog=reverse_lazy("admin:runners_pool_retag_runners", args=[row.pk], query=chosen),
     )
 
 

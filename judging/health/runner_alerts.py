@@ -14,7 +14,6 @@ from uuid import UUID
 from django.conf import settings
 from django.db.models import Q, QuerySet
 from django.urls import reverse_lazy
-from django.utils.text import format_lazy
 
 from judging.errors import StorageUnavailable
 from judging.files import blob_name, open_file
@@ -195,12 +194,16 @@ def _paused() -> Iterator[Alert]:
 
 
 def with_given_up_jobs(alert: Alert, runner: UUID) -> Alert:
-    """If this runner has cost submissions their verdicts, make the alert red and lead to their rejudging."""
+    """If this runner has cost submissions their verdicts, make the alert red and offer their rejudging."""
     if not queries.given_up(runner).exists():
         return alert
-    address = format_lazy("{}?runner={}", reverse_lazy(Mend.GIVEN_UP.route), runner)
-    remedy = f"{alert.remedy} Have its given-up jobs judged again."
-    return replace(alert, red=True, remedy=remedy, page=Mend.GIVEN_UP, address=address)
+    return replace(
+        alert,
+        red=True,
+        button="Judge its jobs again",
+        dialog=reverse_lazy("admin:judging_job_judge_given_up", query={"runner": str(runner)}),
+        permission="judging.rejudge_submission",
+    )
 
 
 def unequal_pools(now: datetime) -> dict[str, Alert]:

@@ -72,8 +72,8 @@ def _matter(alert: Alert, contest: Activity, task: Assignment | None, now: datet
         # A colleague must not learn of pools, and the cause can name another organization's contest.
         detail = f"{alert.headline} {alert.remedy}"
         matter = replace(matter, bold="Submissions wait too long.", detail=detail, names_runners=False)
-    if alert.button:
-        return replace(matter, button=alert.button, address=str(alert.retag_dialog), permission=RETAG)
+    if alert.permission == RETAG:
+        return replace(matter, button=alert.button, address=str(alert.dialog), permission=RETAG)
     if alert.kind is SILENT:
         return _with_its_job(matter, contest, UUID(alert.row), now)
     return matter

@@ -9,7 +9,6 @@ import pytest
 from django.db import connections
 
 from judging import queue
-from judging.admin.dashboard import address_of
 from judging.health.current_alerts import current_alerts
 from judging.models import Job
 from judging.queue import ClaimedJob, Nothing, Report
@@ -20,6 +19,7 @@ from tests import factories
 from tests.support.channel import outcome_of
 from tests.support.dialogs import filled
 from tests.support.queue import BROKEN, claimed, release, report
+from tests.support.reading import attributes
 
 
 @pytest.fixture
@@ -97,7 +97,7 @@ def test_a_broken_channel_runner_fails_three_of_thirty_and_its_alert_rejudges_th
     red = {alert.kind.name: alert for alert in current_alerts() if alert.red}
     assert red.keys() == {"paused", "given-up"}
     operator = factories.logged_in(factories.UserFactory(is_staff=True, is_superuser=True))
-    button = address_of(red["paused"])
+    [button] = attributes(operator.get("/admin/live/"), ".az-alarm [hx-get]", "hx-get")
     assert operator.get(f"{button}x").status_code == 404
     operator.post(button, filled(operator.get(button)))
     queue.sweep()
@@ -180,7 +180,7 @@ def test_a_runner_that_fails_everything_without_witnesses_is_red_and_not_paused(
     assert queue.sweep().paused == 0
     [alert] = [alert for alert in current_alerts() if alert.kind.name == "failing"]
     assert (alert.red, alert.headline) == (True, "box 0 brought no verdict for 3 jobs, at several problems.")
-    assert address_of(alert).endswith(f"/judge-given-up/?runner={boxes[0]}")
+    assert str(alert.dialog).endswith(f"/judge-given-up/?runner={boxes[0]}")
 
 
 def test_leases_that_expire_together_are_no_row(hall, boxes, clock):
