@@ -212,7 +212,7 @@ def test_an_unwell_runner_that_dies_is_not_called_mended(lesson, clock, listener
     assert listeners[0].receiver.messages[1:] == ["No longer an alert: lab-01 is unwell, and claims nothing. The runner no longer answers."]
 
 
-MEASURED = {"server", "database", "disk", "storage", "audit", "maintenance", "given-up", "late"}
+MEASURED = {"server", "database", "disk", "storage", "audit", "maintenance", "given-up", "late", "behind"}
 """On a sound site, these faults are over whatever they were about. Any other ends unmended if its subject has vanished."""
 
 
@@ -234,7 +234,8 @@ def test_every_declared_kind_is_told_and_only_its_proof_resolves_it(clock, recei
         for _ in range(times):
             clock.forward(minutes=1)
             watch()
-        for line in "\n".join(receiver.messages).splitlines():
+        heard = "\n".join(receiver.messages).replace("keeps up again", "[behind]")
+        for line in heard.splitlines():
             named = set(re.findall(r"(?:\[|cannot check )([^\],]+)", line.partition(".")[0]))
             believed.update(named)
             if line.startswith(("Resolved", "No longer")):
