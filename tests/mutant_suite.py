@@ -25,6 +25,8 @@ SUITE = [
     "tests/system/kill",
 ]
 """The quick and telling ones first: most are noticed by the contract, and the kill tests take longest."""
+LONG = ["tests/judging/queue", "tests/judging/machine", "tests/system/kill/test_killed_sessions.py"]
+"""These run at all levels for a mutant that the gate does not notice."""
 USUAL = ["--level=quick", "--level=gate"]
 SECONDS = 1800
 """For one run of the suite, which takes several minutes on an idle machine."""

@@ -29,7 +29,7 @@ from pathlib import Path
 PROJECT = Path(__file__).resolve().parent.parent
 sys.path.insert(0, str(PROJECT))
 
-from tests.mutant_suite import FEWER, SECONDS, SUITE, Suite  # noqa: E402 - found by the line above
+from tests.mutant_suite import FEWER, LONG, SECONDS, SUITE, Suite  # noqa: E402 - found by the line above
 from tests.mutant_texts import KILLERS, Mutant, content_of, copied_tree, mutants  # noqa: E402
 from tests.support import own_site  # noqa: E402
 
@@ -133,16 +133,17 @@ def all_judged(planted: list[Mutant], memory: Memory) -> list[Verdict]:
         suite = Suite(tree)
         if not memory.is_sound(tree):
             require_passing(suite, SUITE)
+            require_passing(suite, LONG)
             require_passing(suite, suite.slow_among(memory.killers.values()))
             memory.keep_sound(tree)
         left = sorted(planted, key=lambda one: one.in_database)  # a database serves those that are not part of one
         quick = {mutant: suite.there(memory.killers.get(mutant.rule, "")) + suite.likely(mutant.rule) for mutant in left}
-        for tests_for in (quick, dict.fromkeys(left, SUITE)):
+        for tests_for in (quick, dict.fromkeys(left, SUITE), dict.fromkeys(left, LONG)):
             for mutant in left:
                 last = judged(mutant, tree, suite, tests_for[mutant])
                 verdicts[mutant] = last
                 memory.keep(last)
-                whole = tests_for[mutant] is SUITE
+                whole = tests_for[mutant] is LONG
                 said = last.killer or (last.fault.upper() if whole or last.fault != SURVIVES else "none of the likely ones; see below")
                 print(f"{last.seconds:5.0f} s  {mutant.rule}: {said}", flush=True)  # noqa: T201
             left = [mutant for mutant in left if verdicts[mutant].fault == SURVIVES]

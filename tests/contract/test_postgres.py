@@ -10,10 +10,12 @@ from tests.contract.postgres_channel import PostgresChannelStore
 from tests.contract.postgres_needs import PostgresNeedsStore
 
 CLOSE_TO_A_DEADLINE = {
+    "test_after_ten_minutes_it_waits_for_nobody",
+    "test_a_runner_that_answers_keeps_its_job_beyond_the_problems_time",
     "test_a_runner_that_never_responds_keeps_its_job_until_the_deadline_it_was_told",
     "test_a_renewed_lease_is_not_taken_at_its_first_deadline",
 }
-"""These act seconds before a lease ends. With a running clock, a slow machine comes too late."""
+"""These act seconds before a deadline. With a running clock, a slow machine comes too late."""
 
 
 @pytest.mark.quick

@@ -12,12 +12,14 @@ from tests.support.levels import EXHAUSTIVE, level_of
 
 MOST_STATEMENTS = 400
 EXCEPTIONS = (
-    # The two promises, and the queue's contract.
+    # The two promises, and the queue's contract with its races and kills.
     "tests/system/compatibility/",
     "tests/system/upgrade/",
     "tests/contract/",
     "tests/judging/queue/test_at_once.py",
     "tests/judging/queue/test_races.py",
+    "tests/judging/machine/test_crowd.py",
+    "tests/system/kill/test_killed_sessions.py",
     # The journeys.
     "tests/judging/channel/test_agent.py",
     "tests/system/browser/test_team.py",

@@ -9,7 +9,7 @@ from django.db.models import Exists, Max, OuterRef, Q, QuerySet
 from contests.models import ContestSubmission
 from contests.problems.earlier_limits import CHANGES
 from contests.problems.same_judging import outdated_in, with_other_tests
-from judging.models import ItemState, Job, ProblemVersion, RejudgingItem, Submission
+from judging.models import ItemState, Job, ProblemVersion, RejudgingItem, Submission, facts_of
 from judging.rejudging.start import LIVE
 from judging.rules.states import OPEN
 
@@ -54,7 +54,15 @@ def _saw_other_tests(present: Present) -> Q:
 
 def _saw_other_configuration(present: Present) -> Q:
     changes = CHANGES.filter(thread__in=list(present))
+    # Nothing was judged before the first time limit.
+    unlimited = [lane for lane, version in present.items() if not _has_time_limit(version)]
+    changes = changes.exclude(thread__in=unlimited, data__was=None)
     found = Q()
     for lane, changed_at in changes.values_list("thread").annotate(Max("at")):
         found |= Q(lane=lane, created_at__lte=changed_at)
     return found
+
+
+def _has_time_limit(version: ProblemVersion) -> bool:
+    facts = facts_of(version)
+    return bool(facts and facts.limits.time_ms)

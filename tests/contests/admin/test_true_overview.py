@@ -20,6 +20,15 @@ def _running(cup):
     cup.at("running")
 
 
+def test_overview_and_scoreboard_name_only_the_verdict_from_replaced_tests(cup, client):
+    cup.judged(cup.ravens, "Accepted")
+    cup.new_version()
+    cup.judged(cup.otters, "Accepted")
+
+    assert "Still with an earlier verdict: 1 submission." in words(client.get(OVERVIEW))
+    assert texts(client.get(f"{OVERVIEW}scoreboard/"), ".az-warn ~ bdi") == [cup.ravens.name]
+
+
 @pytest.mark.exhaustive
 def test_a_replaced_package_needs_attention_until_it_is_rejudged(cup, client):
     cup.judged(cup.ravens, "Accepted")

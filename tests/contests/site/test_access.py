@@ -110,7 +110,7 @@ def test_a_personal_window_tells_nothing_to_those_who_have_not_started(cup, role
         assert client.get("/contests/cup/problems/A").status_code == (200 if reads else 404), phase
 
 
-@first_in_gate("role", [Role.PUBLIC, Role.TEAM, "balloons"])
+@first_in_gate("role", [Role.TEAM, Role.PUBLIC, "balloons"])
 @first_in_gate("closed", ["contest", "part", "window"])
 def test_no_address_names_a_problem_that_has_not_opened(cup, role, closed):
     cup.at("running")

@@ -3,8 +3,6 @@
 import re
 from datetime import timedelta
 
-import pytest
-
 from config.shared.database import database_now
 from contests.access import Role
 from contests.models import Activity, Assignment, Colleague, ContestOptions, PersonalTime, Round, WindowLength
@@ -13,9 +11,9 @@ from judging.queue.exclude import exclude
 from runners.models import Runner
 from tests.factories import UserFactory, logged_in
 from tests.support.doors import jury_addresses, site_addresses, unpacked
+from tests.support.levels import first_in_gate
 from tests.support.routes import walk
 
-pytestmark = pytest.mark.exhaustive
 HOUR = timedelta(hours=1)
 SECRETS = re.compile(r"Zebra|Otters|secret-runner|Verdict of \w+")
 """The problem's title, another team, a runner, and a verdict that only one submission has."""
@@ -74,7 +72,7 @@ def put_into(cup, clock, phase: str) -> None:
         Activity.objects.update(scoreboard_hidden=True, public=False)
 
 
-@pytest.mark.parametrize("phase", [*HOURS_LATER, *CHANGED])
+@first_in_gate("phase", sorted([*HOURS_LATER, *CHANGED], key=lambda phase: phase != "exam"))
 def test_no_reader_learns_from_an_api_what_no_page_tells(cup, clock, phase):
     ContestOptions.objects.create(activity=cup.activity, feedback="verdict")
     sent = send_all_kinds(cup)

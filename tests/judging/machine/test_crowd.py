@@ -141,7 +141,6 @@ def crowd_leaves_it_sound(clock, seed: str, *, rounds: int, acts: int) -> Crowd:
     return crowd
 
 
-@pytest.mark.exhaustive
 @pytest.mark.timeout(600)
 def test_what_eight_clients_leave_behind_is_sound_and_explained(clock):
     crowd = crowd_leaves_it_sound(clock, os.environ.get("ASSIZE_CROWD_SEED", "assize"), rounds=4, acts=10)

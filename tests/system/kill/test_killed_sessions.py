@@ -18,7 +18,7 @@ from tests.support.killing import Session, watched
 from tests.support.soundness import assert_sound
 from tests.support.verb_scenes import SCENES, Scene, idle, stands
 
-QUICK = {"submit", "claim", "report"}
+IN_GATE = {"submit", "claim", "report"}
 """What a contest is made of. All the others are examined by `manage.py test --all`."""
 LATER = {"storage.unavailable", "storage.busy"}
 GOES_ON = {"sweep", "sweep_if_due"}
@@ -73,8 +73,7 @@ def ask_for_nothing() -> None:
     queue.undo_delivery(new_id(), token=new_id())
 
 
-@pytest.mark.exhaustive
-@pytest.mark.parametrize("scene", [pytest.param(one, marks=[pytest.mark.gate] * (one not in QUICK)) for one in SCENES])
+@pytest.mark.parametrize("scene", [pytest.param(one, marks=[pytest.mark.exhaustive] * (one not in IN_GATE)) for one in SCENES])
 def test_a_killed_session_leaves_nothing_or_all_and_the_next_call_works(clock, other, scene):
     moments, seen, came_to = rehearse(clock, scene, other)
     assert len(moments) > 1
