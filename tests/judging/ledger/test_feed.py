@@ -36,7 +36,7 @@ def settle() -> None:
             return cursor.fetchone()[0]
 
     # Another process of the run can be in the middle of a migration.
-    until(is_settled, seconds=280, pause=0.02)
+    until(is_settled, seconds=500, pause=0.02)
 
 
 def stored() -> set[tuple]:
