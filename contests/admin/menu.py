@@ -20,7 +20,8 @@ from contests.registry import CONTEST_MENU, ContestPage
 from contests.site.wording import worded
 from judging.health import queries
 from judging.health.why_waiting import strength
-from judging.models import Installation, Lane, Maintenance
+from judging.models import Installation, Job, Lane, Maintenance
+from judging.text import identifier
 
 SOON = timedelta(days=1)
 MOST_OTHERS = 4
@@ -129,7 +130,9 @@ def _contests(request: HttpRequest) -> tuple[Activity | None, list[Activity]]:
 
 
 def _named(match: ResolverMatch | None) -> str | None:
-    """Return the contest in the address of one of its pages."""
+    """Return the contest of one of its pages, or of a job's page."""
+    if match and match.url_name == "judging_job_change" and (job := identifier(match.kwargs["object_id"])):
+        return Job.objects.filter(id=job).values_list("lane__assignment__round__activity__slug", flat=True).first()
     return match.kwargs.get("slug") if match and str(match.url_name).startswith("jury_") else None
 
 

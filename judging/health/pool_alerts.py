@@ -15,6 +15,7 @@ from config.shared.hooks import StartupHook
 from judging.health.alerts import Alert, Kind, Mend
 from judging.health.backlogs import ARRIVALS_WITHIN, LONG_WAIT, TOO_LONG, Backlog, Estimate
 from judging.health.survey import Survey
+from judging.queue.pause_failing import held_back_runners
 from judging.text import listed, many, roughly
 from runners.models import Pool
 
@@ -82,10 +83,18 @@ def _with_remedy(alert: Alert, pool: str, estimate: Estimate, survey: Survey) ->
     if alone is not None and estimate.wait <= TOO_LONG:
         return saying(f"It catches up in about {roughly(alone)}.")
 
+    # Runners that were retagged a moment ago have claimed nothing yet, so the estimate lacks them.
+    idle = _able_idle_runners(estimate, survey)
+    own = [runner for runner in idle if pool in runner.pools]
+    busy = sum(runner.status == "busy" and pool in runner.pools for runner in survey.runners)
+    soon = replace(estimate, runners=busy + sum(runner.workers for runner in own))
+    if own and soon.catch_up() and soon.wait <= TOO_LONG:
+        return saying(f"With its {many(len(own), 'idle runner')} at work, it catches up in about {roughly(soon.catch_up())}.")
+
     # Enough for what arrives, and to work off the backlog in ten minutes.
     wanted = estimate.load + estimate.ahead * estimate.took / LONG_WAIT
     lacking = max(math.ceil(wanted - estimate.runners), 1)
-    donor, workers = _spare_runners(pool, estimate, lacking, survey)
+    donor, workers = _spare_runners(pool, idle, lacking, survey)
     row = Pool.objects.filter(name=pool).first()
     if not workers or row is None:
         return saying(f"No other runner is free for this work. It needs {many(lacking, 'more runner')}.")
@@ -116,22 +125,25 @@ def _growing_fleet(pool: str, estimate: Estimate, survey: Survey) -> str:
     return ""
 
 
-def _spare_runners(pool: str, estimate: Estimate, lacking: int, survey: Survey) -> tuple[str, Counter[UUID]]:
+def _able_idle_runners(estimate: Estimate, survey: Survey) -> list[Any]:
+    idle = [runner for runner in survey.runners if runner.status == "idle" and not runner.is_fleet]
+    with connection.cursor() as cursor:
+        cursor.execute(_ABLE, {"lanes": estimate.lanes, "idle": [runner.id for runner in idle]})
+        able = {runner for (runner,) in cursor.fetchall()} - held_back_runners().keys()
+    return [runner for runner in idle if runner.id in able]
+
+
+def _spare_runners(pool: str, idle: list[Any], lacking: int, survey: Survey) -> tuple[str, Counter[UUID]]:
     """Return the pool that can best spare runners, and their workers by the runner or fleet to retag."""
     barred = {pool}.union(*(find() for find in RESERVED_POOLS))
-    idle = [runner for runner in survey.runners if runner.status == "idle" and not runner.is_fleet]
     free = [runner for runner in idle if barred.isdisjoint(runner.pools)]
-    with connection.cursor() as cursor:
-        cursor.execute(_ABLE, {"lanes": estimate.lanes, "idle": [runner.id for runner in free]})
-        able = {runner for (runner,) in cursor.fetchall()}
-
     in_use = {name for work in survey.expected for name in work.pools}
     offers: dict[str, Counter[UUID]] = defaultdict(Counter)
     for runner in free:
         for donor in sorted(runner.pools):
             # A pool with a contest of its own gives no more than is lacking.
             is_enough = donor in in_use and offers[donor].total() >= lacking
-            if runner.id in able and not is_enough and len(offers[donor]) < MOST_PROPOSED:
+            if not is_enough and len(offers[donor]) < MOST_PROPOSED:
                 offers[donor][runner.fleet_id or runner.id] += runner.workers
 
     def merit(donor: str) -> tuple[bool, bool, int]:

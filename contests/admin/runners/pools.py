@@ -58,13 +58,18 @@ def reservation_notes(pool: str) -> list[str]:
     return notes
 
 
+def _users_of(pool: Any) -> str:
+    contests = many(pool.use.activities, "contest")
+    return f"{contests}, {many(pool.use.rounds, 'part')}" if pool.use.rounds else contests
+
+
 @register_extension(Pool)
 class ContestPoolExtension(AdminExtension):
     list_display = ["contests"]
     list_display_before = "description"
     actions_detail = ["rename"]
 
-    contests = column("Contests", lambda row: f"{many(row.use.activities, 'contest')}, {many(row.use.rounds, 'part')}")
+    contests = column("Contests", _users_of)
 
     def prepare_objects(self, request: HttpRequest, objects: list[Any]) -> None:
         used = usage.use()

@@ -84,6 +84,22 @@ def test_only_free_runners_that_could_claim_the_work_are_proposed(starved, opera
     assert {runner.name for runner in SPARES.filter(tags=["lab", "spare"])} == {"spare-5", "spare-6"}
 
 
+def test_right_after_a_retag_no_more_runners_are_asked_for(starved):
+    SPARES.update(tags=["lab", "spare"])
+    assert "With its 6 idle runners at work, it catches up in about" in told().remedy
+    assert not told().button
+
+    SPARES.update(problem_types=["other@1"])
+    assert told().button == "Add 5 runners to lab"
+
+
+@pytest.mark.gate
+def test_the_side_bar_of_a_job_shows_its_contest(site, operator):
+    for pool, contest in (("lab", "juniors"), ("hall", "seniors")):
+        page = operator.get(f"/admin/judging/job/{site.send(pool).job}/change/")
+        assert set(links(page, "Clarifications")) == {f"/admin/contest/{contest}/clarifications/"}
+
+
 def test_readers_see_only_what_their_role_allows(starved, operator):
     limited = factories.OperatorFactory(user__permissions=["judging.view_submission", "judging.view_job", "runners.retag_runner"])
     Activity.objects.filter(slug="juniors").update(organization=limited.organization)
