@@ -9,14 +9,14 @@ from contests import audited
 from contests.accounts.login_addresses import delete_old_logins
 from contests.matters import alerts_of_contests
 from contests.pools.awaited import awaited_pools
-from contests.pools.expected import expected_work, reserved_pools
+from contests.pools.expected import expected_work, patient_lanes, reserved_pools
 from contests.problems.measured_limits import set_measured_limits
 from contests.problems.statements.upkeep import prepare_statements, remove_unused_statements
 from contests.submissions import retention
 from contests.submissions.export_files import remove_old_exports
 from contests.tasks.alerts import alerts_of_tasks
 from judging.health.alerts import ALERTS
-from judging.health.coverage import EXPECTED_WORK
+from judging.health.coverage import EXPECTED_WORK, PATIENT_LANES
 from judging.health.fleets import AWAITED_POOLS
 from judging.health.given_up import SETTLED
 from judging.health.pool_alerts import RESERVED_POOLS
@@ -28,6 +28,7 @@ ALERTS.add(alerts_of_contests)
 ALERTS.add(alerts_of_tasks)
 SETTLED.add(Q(submission__manual_verdict__isnull=False))
 EXPECTED_WORK.add(expected_work)
+PATIENT_LANES.add(patient_lanes)
 RESERVED_POOLS.add(reserved_pools)
 AWAITED_POOLS.add(awaited_pools)
 

@@ -1,6 +1,7 @@
 """The problems of the contests that run or soon begin, which must have a runner before any job waits."""
 
 from datetime import timedelta
+from uuid import UUID
 
 from django.db.models import Q
 
@@ -26,8 +27,7 @@ def expected_work(within: timedelta) -> list[ExpectedWork]:
     is_near = _is_near(CONTEST, within) | takes_late_work
     is_near &= ~has_own_pools | _is_near(PART, within)
     is_running = started_now(CONTEST) & (~has_own_pools | started_now(PART))
-    can_wait = Q(round__activity__options__kind=ContestKind.CLASS) | Q(lane__priority__gt=Priority.CONTEST)
-    problems = Assignment.objects.filter(is_near).annotate(is_running=is_running, can_wait=can_wait)
+    problems = Assignment.objects.filter(is_near).annotate(is_running=is_running)
     rows = problems.order_by(f"{CONTEST}title", "slug").values_list(
         "round__activity",
         f"{CONTEST}title",
@@ -36,12 +36,16 @@ def expected_work(within: timedelta) -> list[ExpectedWork]:
         "lane",
         f"{CONTEST}options__languages",
         "lane__pools",
-        "can_wait",
     )
     return [
-        ExpectedWork(contest, title, running, letter, lane, tuple(languages or ()), tuple(pools), bool(is_patient))
-        for contest, title, running, letter, lane, languages, pools, is_patient in rows
+        ExpectedWork(contest, title, running, letter, lane, tuple(languages or ()), tuple(pools))
+        for contest, title, running, letter, lane, languages, pools in rows
     ]
+
+
+def patient_lanes(lanes: set[UUID]) -> list[UUID]:
+    can_wait = Q(round__activity__options__kind=ContestKind.CLASS) | Q(lane__priority__gt=Priority.CONTEST)
+    return list(Assignment.objects.filter(can_wait, lane__in=lanes).values_list("lane", flat=True))
 
 
 def reserved_pools() -> list[str]:

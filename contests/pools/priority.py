@@ -6,16 +6,17 @@ from contests.models import Activity
 from judging import queue
 from judging.errors import JobStateWrong, MalformedRequest, NotFound
 from judging.models import Job, Lane
-from judging.rules.states import OPEN, Priority
+from judging.rules.states import OPEN, JobState, Priority
 from judging.transactions import one_transaction
 
 
 def prioritise_contest(contest: Activity, priority: Priority, *, by: str, reason: str) -> None:
-    """Jobs with a priority of their own keep it. Raises MalformedRequest for a copy for practice."""
+    """Rejudges, and jobs with a priority of their own, keep it. Raises MalformedRequest for a copy for practice."""
     if contest.original:
         raise MalformedRequest("A copy for practice keeps its priority.")
     lanes = Lane.objects.filter(assignment__round__activity=contest)
     jobs = Job.objects.filter(lane__in=lanes, state__in=OPEN, priority=contest.priority, urgent=False, submission__late=False)
+    jobs = jobs.exclude(submission__jobs__state=JobState.COMPLETED)
 
     def move_jobs() -> None:
         for job in jobs.order_by("place").values_list("id", flat=True):

@@ -148,6 +148,7 @@ def _charts(pool: str, hours: str, *, is_polled: bool) -> dict[str, Any]:
         "pool": pool,
         "names": names,
         "total": found[pool],
+        "is_sampled": found[ALL_POOLS].is_sampled,
         "backlog": chart([found[name].backlog for name in names]),
         "judged": chart([found[name].verdicts for name in names]),
         "times": chart([found[name].times for name in names], steps=SECONDS),

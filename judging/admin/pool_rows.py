@@ -48,7 +48,9 @@ def pool_rows(survey: Survey, alerts: Sequence[Alert]) -> list[PoolRow]:
         if name in states or name in contests:
             state = states[name]
             cause = blocked[name].wait.first.words if name in blocked else ""
-            tone = "bad" if name in stalled else tone_of(name, state, alerts, is_needed=name in contests)
+            if not cause and state.is_crowded_out and state.backlog.jobs:
+                cause = "Its runners are busy with another pool."
+            tone = "bad" if name in stalled else _tone_of(name, state, alerts, is_needed=name in contests)
             if cause and tone != "bad":
                 tone = "warn"
             rows.append(PoolRow(name, pages.get(name), state, listed(contests[name], most=2), cause, tone, _tiles(state)))
@@ -58,7 +60,7 @@ def pool_rows(survey: Survey, alerts: Sequence[Alert]) -> list[PoolRow]:
     return rows
 
 
-def tone_of(pool: str, state: PoolState, alerts: Sequence[Alert], *, is_needed: bool) -> str:
+def _tone_of(pool: str, state: PoolState, alerts: Sequence[Alert], *, is_needed: bool) -> str:
     for alert in alerts:
         if alert.kind is BEHIND and alert.subject == pool:
             return "bad" if alert.red else "warn"

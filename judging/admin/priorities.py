@@ -46,6 +46,15 @@ class PriorityForm(ReasonForm):
         self.initial["priority"] = int(getattr(self.obj, "priority", Priority.CONTEST))
 
 
+class ContestPriorityForm(PriorityForm):
+    """Only the priorities of teams' work. Estimates and alerts overlook the lower ones."""
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        field: Any = self.fields["priority"]
+        field.choices = [(value, name) for value, name in PRIORITIES if value <= Priority.PRACTICE]
+
+
 class PriorityOfManyForm(PriorityForm):
     """The same of many: `obj` is the jobs, or their ids."""
 

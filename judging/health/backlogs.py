@@ -1,7 +1,7 @@
 """What waits in each pool, and how long a new job would wait there."""
 
 from collections import defaultdict
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import Any
 from uuid import UUID
@@ -19,7 +19,11 @@ SHORT_BURST = 40
 FEWEST_VERDICTS = 3
 ARRIVALS_WITHIN = timedelta(minutes=3)
 MOST_OF_A_BURST = 3
-"""Of the jobs that one team sent within a minute. Teams take turns, so the rest delay only that team."""
+"""Of the jobs that one team sent within a minute, and of the team with the most.
+
+Teams take turns, so the rest delay only that team.
+"""
+_OF_TEAMS = f"coalesce(sum(jobs) - greatest(max(jobs) - {MOST_OF_A_BURST}, 0), 0)::int"
 
 _WAITING = """
 SELECT p.pool, sum(w.jobs)::int, min(w.since)
@@ -28,6 +32,7 @@ FROM (SELECT lane_id, count(*) AS jobs, min(created_at) AS since FROM judging_jo
 GROUP BY p.pool
 """
 # The new job is one of the most urgent lane in which a runner can claim something.
+# `confined` gives a second estimate, as in `place_in_queue.waiting`.
 _ESTIMATES = f"""
 WITH served AS MATERIALIZED (
     SELECT l.id, l.pools, l.external, l.priority, w.needs, w.place
@@ -39,23 +44,30 @@ WITH served AS MATERIALIZED (
     FROM served, unnest(pools) pool ORDER BY pool, priority, place
 )
 SELECT mine.pool, found.* FROM firsts mine, LATERAL (
+    SELECT DISTINCT NOT pools <@ mine.pools AS confined FROM judging_lane WHERE pools && mine.pools) scope, LATERAL (
     WITH rivals AS MATERIALIZED (
         SELECT id FROM judging_lane WHERE external = mine.external AND pools && mine.pools AND paused_at IS NULL
+            AND (NOT confined OR pools <@ mine.pools)
     ), {PACE}, heads AS (
         SELECT j.lane_id, j.created_at, j.attempt, j.submission_id
         FROM served w JOIN judging_thread t ON t.lane_id = w.id AND t.head_needs = w.needs
             JOIN judging_job j ON j.id = t.head
         WHERE w.external = mine.external AND w.pools && mine.pools AND t.claimable AND t.head_priority <= mine.priority
+            AND (NOT confined OR w.pools <@ mine.pools)
         LIMIT {JUDGED_CAP}
     ), teams AS (
-        SELECT count(*) AS jobs, max(h.created_at) - min(h.created_at) < interval '1 minute' AS is_burst
+        SELECT least(count(*), CASE WHEN max(h.created_at) - min(h.created_at) < interval '1 minute' THEN {MOST_OF_A_BURST} END) AS jobs
         FROM heads h JOIN judging_submission s ON s.id = h.submission_id
         GROUP BY coalesce(CASE WHEN h.attempt = 1 THEN s.author END, s.id)
+    ), arrivals AS (
+        SELECT count(*) AS jobs FROM judging_job j
+        WHERE created_at > %(now)s - %(within)s AND attempt = 1
+            AND priority <= mine.priority AND (lane_id IN (SELECT id FROM rivals)) IS TRUE
+        GROUP BY (SELECT coalesce(s.author, s.id) FROM judging_submission s WHERE s.id = j.submission_id)
     )
     SELECT pace.runners, pace.took, pace.verdicts,
-        (SELECT coalesce(sum(least(jobs, CASE WHEN is_burst THEN {MOST_OF_A_BURST} END)), 0)::int FROM teams) AS ahead,
-        (SELECT count(*) FROM judging_job WHERE created_at > %(now)s - %(within)s AND attempt = 1
-            AND priority <= mine.priority AND (lane_id IN (SELECT id FROM rivals)) IS TRUE) AS arrivals,
+        (SELECT {_OF_TEAMS} FROM teams) AS ahead,
+        (SELECT {_OF_TEAMS} FROM arrivals) AS arrivals,
         (SELECT coalesce(extract(epoch FROM %(now)s - min(created_at)), 0)::float FROM heads WHERE attempt = 1) AS waited,
         ARRAY(SELECT DISTINCT lane_id FROM heads WHERE attempt = 1) AS lanes
     FROM pace) found
@@ -101,13 +113,14 @@ class Estimate:
         return self.wait > TOO_LONG and self.waited > patience
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(slots=True)
 class Backlog:
     """The jobs that wait in a pool: how many, and when the oldest was made. Only a queue that moves has an `estimate`."""
 
     jobs: int = 0
     since: datetime | None = None
     estimate: Estimate | None = None
+    has_claimable: bool = False
 
 
 def backlogs(now: datetime) -> dict[str, Backlog]:
@@ -121,6 +134,8 @@ def backlogs(now: datetime) -> dict[str, Backlog]:
             cursor.execute(_ESTIMATES, times | silence_limits())
             for pool, *numbers in cursor.fetchall():
                 estimate = Estimate(*numbers)
+                backlog = found[pool]
+                backlog.has_claimable = True
                 if not estimate.ahead or (estimate.runners and estimate.took):
-                    found[pool] = replace(found[pool], estimate=estimate)
+                    backlog.estimate = max(estimate, backlog.estimate or estimate, key=lambda each: each.wait)
     return found

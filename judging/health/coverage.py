@@ -42,12 +42,12 @@ class ExpectedWork:
     lane: UUID
     languages: tuple[str, ...] = ()
     pools: tuple[str, ...] = ()
-    can_wait: bool = False
-    """Homework and practice: a queue that is only slow wakes nobody."""
 
 
 EXPECTED_WORK = StartupHook[Callable[[timedelta], Iterable[ExpectedWork]]]()
 """Each returns the work of the contests that run, or begin within that time."""
+PATIENT_LANES = StartupHook[Callable[[set[UUID]], Iterable[UUID]]]()
+"""Each returns those of some lanes that have homework or practice. If they are only slow, that wakes nobody."""
 
 
 class Cover(NamedTuple):

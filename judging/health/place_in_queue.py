@@ -53,8 +53,9 @@ _PLACE = f"""
 WITH own AS MATERIALIZED (
     SELECT judge_obstacles_of(%(job)s, %(silent)s, %(connected)s) AS causes
 ), rivals AS MATERIALIZED (
-    SELECT o.id, o.active FROM judging_lane o, judging_lane mine
+    SELECT o.id, o.active, NOT o.pools <@ mine.pools AS has_other_pools FROM judging_lane o, judging_lane mine
     WHERE mine.id = %(lane)s AND o.external = mine.external AND o.pools && mine.pools AND (o.paused_at IS NULL OR o.id = mine.id)
+        AND (NOT %(confined)s OR o.pools <@ mine.pools)
 ), earlier AS MATERIALIZED (
     SELECT r.id AS lane, w.needs FROM rivals r, judge_waiting_needs(r.id) w
     WHERE r.active AND (w.priority, w.place) < (%(priority)s, %(place)s)
@@ -66,7 +67,7 @@ WITH own AS MATERIALIZED (
             AND t.lane_id IN (SELECT id FROM rivals) AND (t.lane_id, t.head_needs) NOT IN (SELECT lane, needs FROM blocked)
         LIMIT {MOST_AHEAD}) t
 ), {PACE}
-SELECT own.causes, ahead.jobs, pace.runners, pace.took FROM own, ahead, pace
+SELECT own.causes, ahead.jobs, pace.runners, pace.took, (SELECT bool_or(has_other_pools) FROM rivals) FROM own, ahead, pace
 """
 _OBSTACLES = "SELECT job, judge_obstacles_of(job, %(silent)s, %(connected)s) FROM unnest(%(jobs)s::uuid[]) job"
 
@@ -85,15 +86,24 @@ class Waiting:
 
 def waiting(job: Job) -> Waiting:
     """Return the place of a queued job as of now: urgent jobs can still overtake it, and others may be withdrawn."""
+    found, has_other_pools = _among_rivals(job, confined=False)
+    if found.seconds and has_other_pools:
+        # The runners of a rival's other pools do nothing for the work that is confined to this job's.
+        confined, _ = _among_rivals(job, confined=True)
+        return Waiting(found.place, max(found.seconds, confined.seconds or 0))
+    return found
+
+
+def _among_rivals(job: Job, *, confined: bool) -> tuple[Waiting, bool]:
     values: dict[str, Any] = {"job": job.id, "lane": job.lane_id, "priority": job.priority, "place": job.place}
     with connection.cursor() as cursor:
-        cursor.execute(_PLACE, {**values, **silence_limits()})
-        causes, ahead, runners, took = cursor.fetchone()
+        cursor.execute(_PLACE, {**values, **silence_limits(), "confined": confined})
+        causes, ahead, runners, took, has_other_pools = cursor.fetchone()
     if causes:
         place = ahead + 1 if STEPPED_OVER.isdisjoint(causes) else None
-        return Waiting(place, None, Obstacle(causes[0]))
+        return Waiting(place, None, Obstacle(causes[0])), has_other_pools
     rounds = 1 + ahead / runners if runners else 0
-    return Waiting(ahead + 1, math.ceil(rounds * took) if rounds and took else None)
+    return Waiting(ahead + 1, math.ceil(rounds * took) if rounds and took else None), has_other_pools
 
 
 def waiting_of(jobs: Iterable[Job]) -> dict[UUID, Waiting]:

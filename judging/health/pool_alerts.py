@@ -67,7 +67,7 @@ def behind_alerts(survey: Survey) -> Iterator[Alert]:
             f"It gets {gets:.1f} jobs a minute and finishes {finishes:.1f}.",
             subject=pool,
             cause=f"That delays {titles}." if titles else "",
-            red=sum(work.can_wait for work in waiting) < len(estimate.lanes),
+            red=not survey.patient_lanes.issuperset(estimate.lanes),
             concerns=frozenset(estimate.lanes),
         )
         yield _with_remedy(alert, pool, estimate, survey)
@@ -77,14 +77,16 @@ def _with_remedy(alert: Alert, pool: str, estimate: Estimate, survey: Survey) ->
     def saying(remedy: str, **changes: Any) -> Alert:
         return replace(alert, remedy=f"{alert.remedy} {remedy}", **changes)
 
-    if fleet := _growing_fleet(pool, estimate, survey):
+    able = _able_idle_runners(estimate, survey)
+    fleets = [runner for runner in able if runner.is_fleet and pool in runner.pools]
+    if fleet := _growing_fleet(fleets, estimate, survey):
         return saying(f"The fleet {fleet} is still growing.", red=False)
     alone = estimate.catch_up()
     if alone is not None and estimate.wait <= TOO_LONG:
         return saying(f"It catches up in about {roughly(alone)}.")
 
     # Runners that were retagged a moment ago have claimed nothing yet, so the estimate lacks them.
-    idle = _able_idle_runners(estimate, survey)
+    idle = [runner for runner in able if not runner.is_fleet]
     own = [runner for runner in idle if pool in runner.pools]
     busy = sum(runner.status == "busy" and pool in runner.pools for runner in survey.runners)
     soon = replace(estimate, runners=busy + sum(runner.workers for runner in own))
@@ -103,21 +105,25 @@ def _with_remedy(alert: Alert, pool: str, estimate: Estimate, survey: Survey) ->
     outcome = f"still need {lacking - workers.total()} more"
     if helped is not None:
         outcome = f"catch up in about {roughly(helped)}"
+    whole = [f"the fleet {runner.name}" for runner in survey.runners if runner.is_fleet and runner.id in workers]
+
+    def named(noun: str) -> str:
+        singles = len(workers) - len(whole)
+        return listed([many(singles, noun), *whole] if singles else whole)
+
     chosen = {"add": sorted(map(str, workers))}
     return saying(
-        f"With {many(len(workers), 'idle runner')} of {donor}, it would {outcome}.",
-        button=f"Add {many(len(workers), 'runner')} to {pool}",
+        f"With {named('idle runner')} of {donor}, it would {outcome}.",
+        button=f"Add {named('runner')} to {pool}",
         permission="runners.retag_runner",
         dialog=reverse_lazy("admin:runners_pool_retag_runners", args=[row.pk], query=chosen),
     )
 
 
-def _growing_fleet(pool: str, estimate: Estimate, survey: Survey) -> str:
+def _growing_fleet(fleets: list[Any], estimate: Estimate, survey: Survey) -> str:
     """Return a fleet with room that has just grown, or has had no time to."""
     patience = settings.LIMITS.fleet_start.total_seconds()
-    for fleet in survey.runners:
-        if not (fleet.is_fleet and fleet.status == "idle" and pool in fleet.pools):
-            continue
+    for fleet in fleets:
         unchanged_for = (survey.now - (fleet.joined_at or fleet.registered_at)).total_seconds()
         has_time = min(unchanged_for, estimate.waited) < patience and estimate.waited < LONG_WAIT
         if has_time and fleet.members_answering < fleet.max_members:
@@ -126,7 +132,7 @@ def _growing_fleet(pool: str, estimate: Estimate, survey: Survey) -> str:
 
 
 def _able_idle_runners(estimate: Estimate, survey: Survey) -> list[Any]:
-    idle = [runner for runner in survey.runners if runner.status == "idle" and not runner.is_fleet]
+    idle = [runner for runner in survey.runners if runner.status == "idle"]
     with connection.cursor() as cursor:
         cursor.execute(_ABLE, {"lanes": estimate.lanes, "idle": [runner.id for runner in idle]})
         able = {runner for (runner,) in cursor.fetchall()} - held_back_runners().keys()

@@ -8,6 +8,9 @@ from judging.health.backlogs import Backlog
 from judging.health.runner_states import STATUSES
 from judging.health.survey import Survey
 
+NOTICEABLE = 60
+"""Seconds of waiting."""
+
 
 @dataclass
 class PoolState:
@@ -15,6 +18,8 @@ class PoolState:
 
     runners: list[Any] = field(default_factory=list)
     backlog: Backlog = field(default_factory=Backlog)
+    is_crowded_out: bool = False
+    """All its working runners are busy, and serve another pool that has a long queue."""
 
     @property
     def counts(self) -> dict[str, int]:
@@ -40,13 +45,15 @@ class PoolState:
         """Return the seconds that a new job would wait for a runner, or None if nothing tells."""
         if self.backlog.estimate:
             return round(self.backlog.estimate.wait)
+        if self.backlog.has_claimable or self.is_crowded_out:
+            return None
         is_served = self.counts["idle"] or self.counts["busy"]
-        return 0 if is_served and not self.backlog.jobs else None
+        return 0 if is_served else None
 
     @property
     def trend(self) -> str:
         estimate = self.backlog.estimate
-        if estimate and estimate.wait >= 60:
+        if estimate and estimate.wait >= NOTICEABLE:
             return "rising" if estimate.catch_up() is None else "falling"
         return "unknown" if self.wait is None else "steady"
 
@@ -58,4 +65,8 @@ def pool_states(survey: Survey) -> dict[str, PoolState]:
             found[pool].runners.append(runner)
     for pool, backlog in survey.backlogs.items():
         found[pool].backlog = backlog
+    crowded = {pool for pool, state in found.items() if (state.wait or 0) >= NOTICEABLE}
+    for state in found.values():
+        if state.counts["busy"] and not state.counts["idle"] and not state.backlog.estimate:
+            state.is_crowded_out = all(runner.pools & crowded for runner in state.runners if runner.status == "busy")
     return found

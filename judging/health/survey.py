@@ -5,11 +5,12 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from functools import cached_property
 from typing import Any
+from uuid import UUID
 
 from config.shared.database import database_now
 from judging.health import queries, waits
 from judging.health.backlogs import Backlog, backlogs
-from judging.health.coverage import Covers, ExpectedWork, covers_of, expected_work
+from judging.health.coverage import PATIENT_LANES, Covers, ExpectedWork, covers_of, expected_work
 from judging.health.runner_states import present_runners
 from judging.models import Incident, Installation, Job
 
@@ -39,6 +40,12 @@ class Survey:
     @cached_property
     def heaps(self) -> Sequence[waits.Heap]:
         return waits.heaps()
+
+    @cached_property
+    def patient_lanes(self) -> set[UUID]:
+        waiting = {heap.lane for heap in self.heaps}
+        waiting.update(*(backlog.estimate.lanes for backlog in self.backlogs.values() if backlog.estimate))
+        return {lane for find in PATIENT_LANES for lane in find(waiting)}
 
     @cached_property
     def running(self) -> Sequence[Job]:

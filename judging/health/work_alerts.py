@@ -136,7 +136,7 @@ def of_work(survey: Survey) -> list[Alert]:
             others.append(heap)
 
     problems = Counter(work.contest for work in expected)
-    return [*_of_gaps(gaps, waiting, problems), *behind, *_of_heaps(others, expected, problems, now), *holding_alerts(heaps, now)]
+    return [*_of_gaps(gaps, waiting, problems), *behind, *_of_heaps(others, problems, survey), *holding_alerts(heaps, now)]
 
 
 def maintenance_alert(level: str, expected: Sequence[ExpectedWork]) -> Alert:
@@ -235,12 +235,12 @@ def _of_languages(alert: Alert, gaps: Sequence[Gap]) -> Alert:
     )
 
 
-def _of_heaps(heaps: Sequence[Heap], expected: Sequence[ExpectedWork], problems: Counter[UUID], now: datetime) -> Iterator[Alert]:
-    works = {work.lane: work for work in expected}
+def _of_heaps(heaps: Sequence[Heap], problems: Counter[UUID], survey: Survey) -> Iterator[Alert]:
+    works = {work.lane: work for work in survey.expected}
     grouped: dict[tuple[Kind, UUID | str], list[Heap]] = defaultdict(list)
     for heap in heaps:
         place = works[heap.lane].contest if heap.lane in works else _pools_of(heap)
-        if kind := _kind_of(heap, now):
+        if kind := _kind_of(heap, survey.now):
             grouped[kind, place].append(heap)
 
     # The longest wait is in front.
@@ -248,6 +248,8 @@ def _of_heaps(heaps: Sequence[Heap], expected: Sequence[ExpectedWork], problems:
         of_contest = [works[heap.lane] for heap in alike if heap.lane in works]
         subject = f"to {_named(of_contest, problems)}" if of_contest else f"in the pool {_pools_of(alike[0])}"
         alert = _of_heap(kind, f"Submissions {subject}", alike[0])
+        if kind is SLOW and all(_can_wait(heap, survey) for heap in alike):
+            alert = replace(alert, red=False)
         # One team's greedy program stops no contest.
         stops_all = kind is STUCK and not all(heap.wait.needs_room for heap in alike)
         yield replace(
@@ -257,6 +259,11 @@ def _of_heaps(heaps: Sequence[Heap], expected: Sequence[ExpectedWork], problems:
             concerns=frozenset(heap.lane for heap in alike),
             waiting=sum(heap.depth for heap in alike),
         )
+
+
+def _can_wait(heap: Heap, survey: Survey) -> bool:
+    is_moving = any(backlog.estimate for pool, backlog in survey.backlogs.items() if pool in heap.wait.need.pools)
+    return is_moving and heap.lane in survey.patient_lanes
 
 
 def _pools_of(heap: Heap) -> str:

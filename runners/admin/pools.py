@@ -11,13 +11,14 @@ from config.shared.admin.decorators import column, dialog_action
 from config.shared.admin.merging import MergingModelForm
 from config.shared.admin.options import BaseAdmin
 from judging import queue
-from judging.admin.pool_rows import tone_of
+from judging.admin.pool_rows import pool_rows
 from judging.health import queries, waits
-from judging.health.pool_alerts import behind_alerts
-from judging.health.pools import pool_states
+from judging.health.pool_alerts import BEHIND
+from judging.health.pools import PoolState
 from judging.health.runner_alerts import unequal_pools
 from judging.health.survey import Survey
 from judging.health.why_waiting import URGENT
+from judging.health.work_alerts import of_work
 from judging.models import Job
 from judging.rules.states import JobState
 from judging.text import many, roughly
@@ -60,15 +61,13 @@ class PoolAdmin(BaseAdmin):
 
     def prepare_objects(self, request: HttpRequest, objects: list[Any]) -> None:
         survey = Survey()
-        states = pool_states(survey)
-        alerts = list(behind_alerts(survey))
+        alerts = list(of_work.find(survey)) if survey.heaps else []
+        on_health = {row.name: (row.state, row.tone) for row in pool_rows(survey, alerts)}
         unequal = unequal_pools(survey.now)
-        needed = {pool for work in survey.expected for pool in work.pools}
         for row in objects:
-            row.state = states[row.name]
+            row.state, row.tone = on_health.get(row.name, (PoolState(), "off"))
             row.backlog = row.state.backlog
-            row.tone = tone_of(row.name, row.state, alerts, is_needed=row.name in needed)
-            row.is_behind = any(alert.subject == row.name for alert in alerts)
+            row.is_behind = any(alert.key == BEHIND.key(row.name) for alert in alerts)
             row.unequal = unequal.get(row.name)
             row.oldest_wait = html.span(row.backlog.since, survey.now)
         super().prepare_objects(request, objects)

@@ -41,7 +41,7 @@ from contests.schedule import prepare, store
 from contests.site.wording import worded
 from contests.standings.compute import MINUTE
 from contests.submissions.erase import reset_rehearsal
-from judging.admin.priorities import PriorityForm
+from judging.admin.priorities import ContestPriorityForm
 from judging.models import Lane
 from judging.text import many
 from runners.models import pools_of
@@ -185,12 +185,12 @@ class ActivityAdmin(PoolFieldsMixin, BaseAdmin):
         permissions=["contests.retag_activity"],
         help_text="Runners take all waiting jobs of a higher priority first. The $contest's waiting jobs follow at once.",
         form_submit_text="Change it",
-        form_class=PriorityForm,
+        form_class=ContestPriorityForm,
         site_wide=True,
         is_available=lambda contest: not contest.original,
         atomic=False,
     )
-    def prioritise(self, request: HttpRequest, contest: Activity, form: PriorityForm) -> str:
+    def prioritise(self, request: HttpRequest, contest: Activity, form: ContestPriorityForm) -> str:
         priority = form.cleaned_data["priority"]
         prioritise_contest(contest, priority, by=actor(request), reason=form.cleaned_data["reason"])
         return f"{contest.title} has the priority {priority.name.lower()} now."

@@ -34,6 +34,9 @@ def fault_matters(contest: Activity, tasks: Sequence[Assignment], now: datetime,
     # Troubles are worded for one contest below.
     alerts = [alert for alert in RECENT_ALERTS.get(is_polled=is_polled) if alert.kind is not TROUBLE]
     concerning = [alert for alert in alerts if alert.concerns & ours or (alert.red and not alert.concerns)]
+    # One line is enough for a contest that waits in several pools.
+    for repeated in [alert for alert in concerning if alert.kind is BEHIND][1:]:
+        concerning.remove(repeated)
     for alert, more in first_of_each_kind(concerning, MOST_OF_A_KIND):
         task = next((task for task in tasks if task.lane_id in alert.concerns), None)
         matter = _matter(alert, contest, task, now)
@@ -71,7 +74,7 @@ def _matter(alert: Alert, contest: Activity, task: Assignment | None, now: datet
     if alert.kind is BEHIND:
         # A colleague must not learn of pools, and the cause can name another organization's contest.
         detail = f"{alert.headline} {alert.remedy}"
-        matter = replace(matter, bold="Submissions wait too long.", detail=detail, names_runners=False)
+        matter = replace(matter, matter=BEHIND.key(contest.id), bold="Submissions wait too long.", detail=detail, names_runners=False)
     if alert.permission == RETAG:
         return replace(matter, button=alert.button, address=str(alert.dialog), permission=RETAG)
     if alert.kind is SILENT:

@@ -5,6 +5,8 @@ from datetime import timedelta
 import pytest
 
 from contests.models import Activity, ContestOptions, Reservation
+from contests.pools.priority import prioritise_contest
+from contests.pools.routing import retag_activity
 from judging import queue
 from judging.health import history
 from judging.health.backlogs import backlogs
@@ -12,14 +14,14 @@ from judging.health.current_alerts import current_alerts
 from judging.health.place_in_queue import waiting
 from judging.health.pool_alerts import BEHIND
 from judging.health.work_alerts import SLOW
-from judging.models import Job
+from judging.models import Job, Lane
 from judging.rules.states import Priority
 from runners.models import Runner
 from tests import factories
 from tests.support.colleagues import accepting, invite
 from tests.support.fleets import Fleet, metric
 from tests.support.open_forms import OpenForm
-from tests.support.reading import links, texts, words
+from tests.support.reading import attributes, links, texts, words
 from tests.support.three_pools import ThreePools
 
 pytestmark = pytest.mark.exhaustive
@@ -111,8 +113,11 @@ def test_readers_see_only_what_their_role_allows(starved, operator):
     assert "That delays" not in words(overview)
     assert not links(overview, "Add 6 runners")
     ContestOptions.objects.create(activity=starved.juniors, kind="class")
-    for_colleague = words(accepting(invite(operator, starved.juniors)).get("/admin/contest/juniors/"))
-    assert "Submissions wait too long. Tell the administrator." in for_colleague
+    retag_activity(starved.juniors.id, pools=["lab", "annex"])
+    page = accepting(invite(operator, starved.juniors)).get("/admin/contest/juniors/")
+    for_colleague = words(page)
+    assert for_colleague.count("Submissions wait too long. Tell the administrator.") == 1
+    assert BEHIND.key(starved.juniors.id) in attributes(page, "input[value]", "value")
     assert {"lab", "spare"}.isdisjoint(for_colleague.split())
     assert not texts(factories.logged_in(reader).get("/admin/live/"), "[role=button]")
 
@@ -124,6 +129,65 @@ def test_homework_is_a_note_however_long_it_waits(starved):
 
     assert backlogs(starved.clock.now())["lab"].estimate.waited > 600
     assert not told().red
+
+    Activity.objects.filter(slug="juniors").update(closes_at=starved.clock.now())
+    assert not told().red
+
+    prioritise_contest(starved.juniors, Priority.PRACTICE, by="user:1", reason="a contest")
+    retag_activity(starved.seniors.id, pools=["lab"])
+    starved.send("hall")
+    assert (told().kind, told().red) == (SLOW, False)
+
+    starved.clock.forward(hours=2)
+    Runner.objects.update(last_seen_at=starved.clock.now())
+    assert [alert.red for alert in current_alerts() if alert.kind is SLOW] == [True, True]
+
+
+def test_runners_of_a_rivals_other_pool_do_not_shorten_the_wait(starved):
+    retag_activity(starved.seniors.id, pools=["hall", "lab"])
+    for _ in range(12):
+        starved.send("hall")
+    starved.work()
+
+    assert told().button == "Add 6 runners to lab"
+    assert backlogs(starved.clock.now())["lab"].estimate.wait == pytest.approx(15 * 55 / 2, rel=0.1)
+    assert waiting(Job.objects.get(id=starved.send("lab").job)).seconds == pytest.approx(17 * 55 / 2, rel=0.1)
+
+
+def test_a_pool_whose_runners_work_off_anothers_queue_promises_nothing(starved, operator):
+    Runner.objects.filter(tags=["lab"]).update(tags=["annex", "lab"])
+    retag_activity(starved.seniors.id, pools=["annex"])
+    assert metric('assize_pool_expected_wait_seconds{pool="annex"}') is None
+
+    starved.send("hall")
+    assert "Its runners are busy with another pool." in texts(operator.get("/admin/live/"), "tr.az-warn")[0]
+
+
+@pytest.mark.gate
+def test_a_job_that_nobody_can_claim_leaves_the_wait_known(site):
+    site.send("lab")
+    Lane.objects.filter(pools=["lab"]).update(paused_at=site.clock.now())
+
+    assert metric('assize_pool_expected_wait_seconds{pool="lab"}') == 0
+
+
+def test_a_contest_gets_only_priorities_of_teams_and_its_rejudges_keep_theirs(site, operator):
+    judged = site.send("lab")
+    site.play(7, sending=[])
+    queue.rejudge(judged.submission, by="user:1", reason="new tests", priority=Priority.CONTEST)
+    address = f"/admin/contests/activity/{site.juniors.id}/prioritise/"
+
+    assert texts(operator.get(address), "[name=priority] option") == ["urgent", "contest", "practice"]
+    assert OpenForm(operator, address).send(priority="0")
+    assert Job.objects.get(attempt=2).priority == Priority.CONTEST
+
+
+def test_a_fleet_is_proposed_by_name_and_only_an_able_one_is_awaited(starved):
+    Fleet.add("other", tags=["lab"]).come_and_go(problemTypes=["other@1"])
+    Fleet.add(tags=["spare"]).join()
+
+    assert told().red
+    assert told().button == "Add 6 runners and the fleet cloud to lab"
 
 
 def test_a_fleet_gets_time_to_grow(starved):
@@ -139,7 +203,10 @@ def test_a_fleet_gets_time_to_grow(starved):
 def test_neither_one_teams_burst_nor_a_rejudging_is_an_alarm(site):
     team = next(site.teams["lab"])
     sent = [site.send("lab", team) for _ in range(30)]
-    site.play(20, sending=[])
+    site.play(10, sending=[])
+    sent.append(site.send("lab", team))
+    assert backlogs(site.clock.now())["lab"].estimate.arrivals == 3
+    site.play(10, sending=[])
     assert told() is None
 
     for receipt in sent:
@@ -162,6 +229,7 @@ def test_the_charts_take_a_pool_and_a_period(site, operator, monkeypatch):
     assert charts(hours=5).status_code == 400
     monkeypatch.setattr(history, "MOST_READ", 3)
     assert "From a sample: about 14 judged" in words(charts(hours=168))
+    assert "From a sample: about 0 judged" in words(charts(hours=168, pool="spare"))
 
 
 @pytest.mark.gate
@@ -190,3 +258,4 @@ def test_a_pool_whose_idle_runners_claim_nothing_does_not_look_well(site, operat
     Runner.objects.update(last_seen_at=site.clock.now())
 
     assert texts(operator.get("/admin/live/"), "tr.az-bad .az-wait small") == ["unknown"]
+    assert texts(operator.get("/admin/runners/pool/"), "#result_list .az-bad") == ["2 idle"]
