@@ -75,7 +75,7 @@ def test_a_divergence_is_red_and_leads_to_the_records_of_its_thread(client, judg
     (address,) = links(page, "The audit log diverges")
 
     assert "result.verdict: logged Accepted, found Wrong answer" in words(client.get("/admin/live/"))
-    assert address in attributes(page, "a.az-red", "href")
+    assert address in attributes(page, ".az-red a", "href")
     assert f"/admin/judging/ledgerrecord/?q={thread}" in address
 
 

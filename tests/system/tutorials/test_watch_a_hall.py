@@ -76,7 +76,10 @@ def test_a_list_stays_fresh_and_keeps_selection_focus_and_dialog(site, visit, lo
     expect(page.locator(".action-counter")).to_contain_text("1 of 21")
     expect(page.locator("#totals")).to_contain_text("1 unwell")
     # The bar of actions must not cover the last row for good.
-    page.get_by_role("row").last.get_by_role("checkbox").check()
+    last = page.locator("tr.data-row").last
+    last.evaluate("row => row.scrollIntoView()")
+    box = last.bounding_box()
+    assert box["y"] + box["height"] <= page.locator("#changelist-actions").bounding_box()["y"]
 
     approve.click()
     page.get_by_label("I have compared").check()
