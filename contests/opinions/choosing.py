@@ -38,7 +38,7 @@ LATE_COMMIT = timedelta(minutes=1)
 _FITS = """
 EXISTS (SELECT FROM judging_job j, judge_runners_for(j.lane_id, judge_needs(j.id)) u
     WHERE j.id = judging_result.job_id AND u.id = %s AND u.approved AND NOT u.paused AND u.fits = 'yes'
-        AND j.id = (SELECT job FROM judge_counting(j.submission_id)) OFFSET 0)
+        AND j.id = (SELECT job_id FROM contests_contestsubmission WHERE id = j.submission_id) OFFSET 0)
 """
 # Walks the newest jobs by their index, and stops when it has enough. OFFSET 0 keeps the planner from joining whole tables.
 _UNCHECKED = """

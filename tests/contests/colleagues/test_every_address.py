@@ -8,12 +8,13 @@ import pytest
 from django.contrib import admin
 from django.urls import resolve
 
-from contests.models import Activity, ContestOptions
+from contests.models import Activity, Colleague, ContestOptions
 from judging import queue, rejudging
 from judging.models import Job, ProblemVersion, Verification
 from judging.rejudging import Wanted
 from judging.rules.states import Priority
 from runners.models import Runner
+from tests import factories
 from tests.factories import UserFactory
 from tests.support.colleagues import accepting, invite
 from tests.support.doors import unpacked
@@ -135,3 +136,17 @@ def test_her_rejudging_never_goes_before_a_running_contest(scene):
 
     assert (refused.status_code, refused.json()["code"]) == (403, "forbidden")
     assert Job.objects.filter(submission=sent).latest("attempt").priority == Priority.REJUDGE
+
+
+def test_she_does_not_learn_which_runner_judges_now(cup, client):
+    cup.at("running")
+    page = f"/admin/contest/cup/submissions/{cup.sent(cup.ravens).id}/"
+    factories.claimed(factories.box())
+    Runner.objects.update(name="secret-runner")
+    colleague = UserFactory(is_staff=True)
+    Colleague.objects.create(activity=cup.activity, user=colleague, name="Colleague")
+
+    answer = factories.logged_in(colleague).get(page)
+
+    assert b"secret-runner" in client.get(page).content
+    assert (answer.status_code, b"secret-runner" in answer.content) == (200, False)

@@ -14,6 +14,7 @@ from contests.access import Feedback, Role, access_to, has_ended
 from contests.clarifications import questions as clarifications
 from contests.models import Activity, ContestOptions
 from contests.scoreboard import live
+from judging import queue, rejudging
 from judging.models.tokens import ApiToken, revoke_tokens
 from runners.models import Runner
 from tests import factories
@@ -413,3 +414,16 @@ def test_the_progress_of_judging_does_not_give_the_failed_test_away(cup):
         expected = "Judging, test 3 of 7" if "first failed" in to_learn(level, "running") else "Judging"
 
         assert texts(client.get("/contests/cup/submissions"), ".said b") == [expected]
+
+
+def test_a_team_gets_no_attempt_that_is_on_hold(cup):
+    cup.at("running")
+    sent = cup.judged(cup.ravens, "Accepted")
+    rejudging.begin([sent.id], by="user:1", wanted=rejudging.Wanted(reason="A trial", aside=True))
+    queue.sweep()
+    cup.judge("Wrong answer")
+
+    answer = cup.browser(Role.TEAM).get(f"/api/v1/activities/cup/submissions/{sent.id}")
+
+    assert len(answer.json()["attempts"]) == 1
+    assert b"Wrong answer" not in answer.content

@@ -18,7 +18,9 @@ from contests.schedule.parts import give_extra_time, save_part
 from contests.schedule.store import change_times, preview, require_no_overtime
 from contests.standings import Scoring
 from contests.standings.late import LatePenalty
+from judging import queue
 from judging.models import Problem
+from tests import factories
 from tests.factories import RoundFactory, logged_in
 from tests.support.checker import publish
 from tests.support.reading import texts, words
@@ -77,6 +79,16 @@ def test_a_right_and_a_wrong_program_look_alike_until_the_end(cup, clock, scorin
     assert pupil.get(f"{API}/submissions/{right.id}").json()["verdict"] == "Accepted"
     assert len(Client().get(f"{CCS}/judgements").json()) == 4
     assert len(balloons_of(cup.activity, now=database_now())) == 1
+
+
+def test_a_program_that_could_not_be_judged_looks_like_any_other(cup):
+    Problem.objects.update(max_deliveries=1)
+    sent, box = cup.sent(cup.ravens), factories.box()
+    job = factories.claimed(box).row
+    queue.report(job.id, queue.Report(infrastructure_failure=True), token=job.token, runner=box.id)
+
+    assert sent.jobs.get().state == "failed"
+    assert cup.browser(Role.TEAM).get(f"{API}/submissions/{sent.id}").json()["state"] == "completed"
 
 
 def test_a_pupil_reads_the_compiler_and_the_samples_that_come_first(cup):
