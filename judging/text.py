@@ -6,8 +6,6 @@ from collections.abc import Iterable
 from datetime import UTC, datetime
 from uuid import UUID
 
-from config.shared.errors import StorageBusy
-
 CUT = "… [cut]"
 FORMULA = re.compile(r"'*[-=+@\t\r]")
 """Exports put an apostrophe before such a cell, so that no spreadsheet runs it."""
@@ -48,15 +46,6 @@ def cut(text: str, most_bytes: int) -> str:
 def printable(text: str) -> str:
     """The text with everything that could move a terminal's cursor or hide from the eye written as its escape."""
     return "".join(letter if letter.isprintable() else ascii(letter)[1:-1] for letter in text)
-
-
-def error_line(error: BaseException) -> str:
-    """Return an error's class and first line. The database's further lines can quote a row."""
-    if isinstance(error, StorageBusy):
-        # Its own words are for a team. The database's say what it waited for.
-        error = error.__cause__ or error
-    first_line = str(error).partition("\n")[0]
-    return cut(storable(f"{type(error).__name__}: {first_line}"), 300)
 
 
 def many(number: int, word: str) -> str:

@@ -10,7 +10,7 @@ from judging.health import late_jobs, queue_alerts, runner_alerts, server_alerts
 from judging.health.alerts import ALERTS, Alert, Kind, Mend, Source, kind_of, known_alerts, measured_again
 from judging.health.recent import Recent
 from judging.health.survey import Survey
-from judging.text import error_line
+from judging.queue.step_runs import error_line
 from judging.transactions import one_read, require_database
 
 log = structlog.get_logger()

@@ -18,8 +18,7 @@ from judging.errors import StorageBusy, StorageUnavailable
 from judging.models import Installation, ReaperStep
 from judging.queue.batches import FAILURES
 from judging.queue.reap import Swept
-from judging.queue.step_runs import StepRun, store_runs
-from judging.text import error_line
+from judging.queue.step_runs import StepRun, error_line, store_runs
 from judging.transactions import let_go, one_read, require_database
 
 log = structlog.get_logger()

@@ -8,9 +8,10 @@ from django.db import connection
 from django.db.models import QuerySet
 
 from config.shared.registry import PERIODIC, JobsRemoved, Periodic
+from judging.errors import StorageBusy
 from judging.models import ReaperStep
 from judging.queue.reap import Swept
-from judging.text import error_line, many
+from judging.text import cut, many, storable
 
 # One statement for a whole sweep. A run without work or without an error keeps the last one.
 _STORE = """
@@ -62,3 +63,12 @@ def stored_steps(steps: Iterable[Periodic]) -> list[ReaperStep]:
 def failing_steps(steps: Iterable[Periodic] = PERIODIC) -> QuerySet[ReaperStep]:
     """The row of a feature that was removed stays, and must not count."""
     return ReaperStep.objects.filter(name__in=list(map(str, steps))).exclude(failing_since=None)
+
+
+def error_line(error: BaseException) -> str:
+    """Return an error's class and first line. The database's further lines can quote a row."""
+    if isinstance(error, StorageBusy):
+        # Its own words are for a team. The database's say what it waited for.
+        error = error.__cause__ or error
+    first_line = str(error).partition("\n")[0]
+    return cut(storable(f"{type(error).__name__}: {first_line}"), 300)
