@@ -11,7 +11,7 @@ from runners.errors import RunnerNotApproved
 from runners.models import Runner, RunnerState
 
 READ_REPORT = ("judging.view_attachment", "judging.view_submissionfile")
-"""What a judge printed can quote the team's program and secret tests."""
+"""A judge's output can quote the team's program and secret tests."""
 
 
 class IsApprovedRunner(BasePermission):

@@ -1,4 +1,4 @@
-"""What waits in each pool, and how long a new job would wait there."""
+"""Count each pool's waiting jobs, and estimate the wait of a new one."""
 
 from collections import defaultdict
 from dataclasses import dataclass

@@ -75,7 +75,7 @@ def pytest_runtest_setup():
 def pytest_fixture_setup(fixturedef):
     if fixturedef.scope == "function":
         return (yield)
-    # Which test is the first to need a shared fixture depends on the order.
+    # The order decides which test sets up a shared fixture.
     with METER.paused():
         return (yield)
 

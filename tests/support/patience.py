@@ -14,7 +14,7 @@ ANSWER_SECONDS = 60.0
 def until(condition: Callable[..., object], seconds: float = 60.0, *, pause: float = 0.01) -> None:
     """Wait for a condition, and fail when it does not come."""
     deadline = time.monotonic() + seconds
-    # How often it asks depends on the machine's speed.
+    # The number of tries depends on the machine's speed.
     with METER.paused():
         while not condition():
             assert time.monotonic() < deadline, "waited in vain"
