@@ -32,7 +32,7 @@ def main() -> None:
     # At its end Python searches all modules for garbage several times, which took a third of a short command's time.
     atexit.register(gc.freeze)
     argv = sys.argv[1:]
-    if argv[:1] == ["reap"]:
+    if argv[:1] in (["reap"], ["serve"], ["work"]):
         _import_structlog_alone()
     os.environ.setdefault("DJANGO_SETTINGS_MODULE", "config.settings")
     with _explained(argv):
@@ -41,7 +41,7 @@ def main() -> None:
 
 
 def _import_structlog_alone() -> None:
-    """Keep it from loading rich, which is slow. It wants that for tracebacks that our logs never use."""
+    """Keep it from loading rich, which is slow and large. It wants that for tracebacks that our logs never use."""
     if "rich" in sys.modules:
         return
     # Python's way to say that a module is not installed.

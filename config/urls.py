@@ -26,7 +26,7 @@ urlpatterns: list[URLPattern | URLResolver] = [
     path("api/v1/", include("runners.api.urls")),
     # Before the admin, which answers for every address below its own.
     *(path("", include(module)) for module in OF_APPS),
-    path("admin/setup/", first_administrator.create, name="first_administrator"),
+    path(first_administrator.ROUTE, first_administrator.create, name="first_administrator"),
     # The first release listed accounts that were locked out here.
     re_path(r"^admin/axes/", RedirectView.as_view(pattern_name="admin:auth_user_changelist")),
     path("admin/", admin.site.urls),

@@ -16,13 +16,15 @@ from django.db import transaction
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.template.response import TemplateResponse
-from django.urls import reverse
 from django.views.decorators.cache import never_cache
 from unfold.widgets import BASE_INPUT_CLASSES
 
 from config.shared.accounts import demo_passwords
 from config.shared.contests import contests
 from config.shared.pages.not_done import form_status
+
+ROUTE = "admin/setup/"
+"""`reverse` would load every page into the supervisor of `start`, which serves none."""
 
 
 class AdministratorForm(UserCreationForm):
@@ -53,7 +55,7 @@ def new_link() -> str | None:
         return None
     token = secrets.token_urlsafe(24)
     _hash_file().write_text(_hash(token))
-    return f"{reverse('first_administrator')}?token={token}"
+    return f"/{ROUTE}?token={token}"
 
 
 @never_cache

@@ -83,7 +83,9 @@ services:
       context: ../..
       dockerfile: config/deploy/Dockerfile
       target: runner
-    command: [run, --server, "http://server-for-runners:8000", --state, /state, --name, runner-1, --cgroup, /]
+    command: >-
+      run --server http://server-for-runners:8000 --state /state --name runner-1 --cgroup /
+      --workers ${ASSIZE_RUNNER_WORKERS:-1} --parallel-tests ${ASSIZE_PARALLEL_TESTS:-1}
     # The sandbox makes namespaces and control groups.
     privileged: true
     cgroup: private

@@ -28,7 +28,7 @@ install_program() {
 
 install_service() {
   id assize-runner >/dev/null 2>&1 || useradd --system --home-dir /nonexistent --shell /usr/sbin/nologin assize-runner
-  [ -e "$SETTINGS" ] || printf 'ASSIZE_SERVER=\nASSIZE_TAGS=default\nASSIZE_WORKERS=1\n' >"$SETTINGS"
+  [ -e "$SETTINGS" ] || printf 'ASSIZE_SERVER=\nASSIZE_TAGS=default\nASSIZE_WORKERS=1\nASSIZE_PARALLEL_TESTS=1\n' >"$SETTINGS"
   sed -i "s|^ASSIZE_SERVER=.*|ASSIZE_SERVER=$server|" "$SETTINGS"
   # /opt/assize may hold a runner that was copied there by hand, and Python would prefer that one.
   sed "s|/opt/assize|$PREFIX|" "$scratch/assize-runner/assize-runner.service" >/etc/systemd/system/assize-runner.service

@@ -3,6 +3,7 @@
 import os
 import shutil
 import sys
+from collections.abc import Sequence
 from pathlib import Path
 
 from config.shared.database import database_now
@@ -21,8 +22,8 @@ BUBBLEWRAP = conda_forge.Package("bubblewrap", "0.11.1")
 class LocalRunner(Part):
     """Approved by its key's file, so that no other machine can pose as it."""
 
-    def __init__(self, server: str, *, state: Path, log: Path, say: Say) -> None:
-        argv = [sys.executable, "-m", "runners.agent", "run", "--server", server, "--state", str(state)]
+    def __init__(self, server: str, *, state: Path, log: Path, say: Say, options: Sequence[str] = ()) -> None:
+        argv = [sys.executable, "-m", "runners.agent", "run", "--server", server, "--state", str(state), *options]
         super().__init__("The runner", argv, log=log, say=say)
         self.env = {"NO_PROXY": "*", "no_proxy": "*", **bubblewrap(say)}
         self._state = state

@@ -24,8 +24,12 @@ class Listener:
             return cls(LOOPBACK, probe.getsockname()[1])
 
     @property
+    def local_host(self) -> str:
+        return LOOPBACK if self.host == EVERYWHERE else self.host
+
+    @property
     def local_url(self) -> str:
-        return f"http://{LOOPBACK if self.host == EVERYWHERE else self.host}:{self.port}"
+        return f"http://{self.local_host}:{self.port}"
 
     def urls(self) -> list[str]:
         """Return the site's addresses for people, the likeliest first."""

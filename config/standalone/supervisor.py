@@ -28,6 +28,7 @@ from config.standalone.parts import ASSIZE, SIDE_BY_SIDE, Part, PeriodicJobs, Sa
 from config.standalone.processes import STOP_SECONDS, Child, Died
 from config.standalone.restoring import restore_handed_over
 from config.standalone.signals import ignore_signals, interrupt_at_signals
+from config.standalone.sizing import Sizing
 from config.standalone.static_files import collect_if_changed
 from config.standalone.waiting import POLL_SECONDS, answers, wait_until
 from contests.problems.statements.pandoc import find_pandoc
@@ -54,15 +55,18 @@ class Supervisor:
         self._parts: list[Part | PeriodicJobs] = []
         self._trouble: set[str] = set()
 
-    def run(self, *, with_runner: bool) -> None:
-        """Run until Ctrl-C or a TERM, and leave no process behind. Raises Died if the site does not come up."""
+    def run(self, sizing: Sizing | None) -> None:
+        """Run until Ctrl-C or a TERM, and leave no process behind. Raises Died if the site does not come up.
+
+        Without a sizing, no runner is started.
+        """
         interrupt_at_signals()
         try:
-            self._start(with_runner=with_runner)
+            self._start(sizing)
             while True:
                 self._check()
                 if handover.is_waiting():
-                    self._restore(with_runner=with_runner)
+                    self._restore(sizing)
                 time.sleep(1)
         except KeyboardInterrupt:
             self._say("Stopping.")
@@ -70,7 +74,7 @@ class Supervisor:
             ignore_signals()
             self._stop_parts()
 
-    def _start(self, *, with_runner: bool) -> None:
+    def _start(self, sizing: Sizing | None) -> None:
         self._disk.check()
         self._make_private_folders()
         self._wait_for_port()
@@ -79,17 +83,17 @@ class Supervisor:
         offer_own_python(self._data / "runner")
         handover.forget()
         setup = first_administrator.new_link()
-        self._start_parts(with_runner=with_runner)
+        self._start_parts(sizing)
         self._obtain_pandoc()
         self._announce(self._urls(), setup)
 
     def _urls(self) -> list[str]:
         return [settings.PUBLIC_URL] if settings.PUBLIC_URL else self._listener.urls()
 
-    def _start_parts(self, *, with_runner: bool) -> None:
-        self._serve(self._urls()[0])
-        if with_runner:
-            self._judge()
+    def _start_parts(self, sizing: Sizing | None) -> None:
+        self._serve(self._urls()[0], for_runner_too=bool(sizing and sizing.is_small))
+        if sizing:
+            self._judge(sizing)
         self._parts += [PeriodicJobs(self._logs, self._say, jobs, is_needless=is_needless) for jobs in SIDE_BY_SIDE]
 
     def _stop_parts(self) -> None:
@@ -97,12 +101,12 @@ class Supervisor:
             self._parts[-1].stop()
             self._parts.pop()
 
-    def _restore(self, *, with_runner: bool) -> None:
+    def _restore(self, sizing: Sizing | None) -> None:
         self._say("Restoring a backup. The site is stopped meanwhile.")
         self._stop_parts()
         restore_handed_over(self._logs / "restore.log", self._say)
         self._shut_out_demo()
-        self._start_parts(with_runner=with_runner)
+        self._start_parts(sizing)
 
     def _make_private_folders(self) -> None:
         """An earlier command, such as `restore` or `doctor`, may have made one that every user can enter."""
@@ -157,11 +161,13 @@ class Supervisor:
                 f"`{settings.COMMAND} changepassword NAME` sets one. Check that you know all other users and runners."
             )
 
-    def _serve(self, public_url: str) -> None:
+    def _serve(self, public_url: str, *, for_runner_too: bool = False) -> None:
         argv = [*ASSIZE, "serve", "--bind", f"{self._listener.host}:{self._listener.port}"]
         site = Part("The site", argv, log=self._logs / "site.log", say=self._say)
         if public_url != self._listener.local_url:
             site.env = {"ASSIZE_PUBLIC_URL": public_url}  # for the teams' sheets, which the jury prints on this machine
+        if for_runner_too:
+            site.env["ASSIZE_HOSTS"] = ",".join([*settings.ALLOWED_HOSTS, self._listener.local_host])
         self._parts.append(site)
         site.check()
         assert site.child is not None
@@ -172,15 +178,21 @@ class Supervisor:
             say=self._say,
         )
 
-    def _judge(self) -> None:
-        """The runner gets a server of its own, so that its calls share no interpreter with pages. It asks until that answers."""
+    def _judge(self, sizing: Sizing) -> None:
+        self._say(sizing.sentence())
+        server = self._listener.local_url if sizing.is_small else self._serve_runner()
+        state, log = self._data / "runner", self._logs / "runner.log"
+        self._parts.append(LocalRunner(server, state=state, log=log, say=self._say, options=sizing.runner_options()))
+
+    def _serve_runner(self) -> str:
+        """Return the address of a new server, so that the runner's calls share no interpreter with pages."""
         listener = Listener.on_free_port()
         argv = [*ASSIZE, "serve", "--port", str(listener.port), "--workers", "1"]
         server = Part("The runner's server", argv, log=self._logs / "runner-server.log", say=self._say)
         server.env = {"ASSIZE_FOR_RUNNERS": "1", "ASSIZE_HOSTS": LOOPBACK}
         self._parts.append(server)
         server.check()
-        self._parts.append(LocalRunner(listener.local_url, state=self._data / "runner", log=self._logs / "runner.log", say=self._say))
+        return listener.local_url
 
     def _obtain_pandoc(self) -> None:
         """Download it now: the hall may have no internet when a statement needs it."""

@@ -14,7 +14,6 @@ from django.views.decorators.http import require_safe
 
 from contests.models import Assignment
 from contests.models.letters import is_named
-from contests.problems.joined_pdf import joined
 from contests.problems.statements.background import convert_again
 from contests.problems.statements.cache import ROOT, Download
 from contests.problems.statements.contents import extract_again
@@ -91,6 +90,8 @@ def statements(request: HttpRequest, slug: str) -> HttpResponse:
     found = [(balloons[str(task.lane_id)], statement_view(request, viewer.problem_set, task)) for task in viewer.assignments]
     pdfs = [(balloon, view) for balloon, view in found if view.translation and view.translation.pdf]
     if found and len(pdfs) == len(found):
+        from contests.problems.joined_pdf import joined  # noqa: PLC0415 - pypdf is large, and seldom needed
+
         instead = _("The PDF of problem %(letter)s cannot be joined to the others. Open it on the page of the problem.")
         parts = [(f"{balloon.letter} {balloon.title}", _pdf_of(view), instead % {"letter": balloon.letter}) for balloon, view in pdfs]
         return _as_pdf(joined(tuple(parts)))

@@ -21,6 +21,7 @@ from runners.agent.client.identity import read_fleet_token
 from runners.agent.errors import EXIT_REFUSED, Interrupted, Unavailable
 from runners.agent.functions.judges import JUDGE_S
 from runners.agent.functions.local import try_function
+from runners.agent.machine.size import require_cores
 from runners.agent.packages import verify
 from runners.agent.packages.cache import CAPACITY
 from runners.agent.packages.sizes import max_package_bytes
@@ -114,11 +115,7 @@ def parser() -> argparse.ArgumentParser:
 
 def _run(asked: argparse.Namespace) -> int:
     max_package_bytes()  # A mistyped limit is refused now, not at the first job.
-    most = max((os.cpu_count() or 1) - 1, 1)
-    if not 1 <= asked.workers <= most:
-        raise Unavailable(f"--workers {asked.workers} on {os.cpu_count()} cores: runs would disturb each other's times", f"1 to {most}")
-    if not 1 <= asked.parallel_tests <= (os.cpu_count() or 1):
-        raise Unavailable(f"--parallel-tests {asked.parallel_tests} on {os.cpu_count()} cores", f"1 to {os.cpu_count()}")
+    require_cores(workers=asked.workers, parallel_tests=asked.parallel_tests)
     if not _is_url(asked.server):
         raise Unavailable(f"--server {asked.server!r} is no URL", "write it like https://judge.example.org")
     if asked.exit_when_idle is not None and asked.exit_when_idle < 1:

@@ -30,8 +30,8 @@ class Standalone:
         of_the_tests = re.compile("DATABASE_|DJANGO_|ASSIZE_(?!CI_RUN|ENV_FILE|PG_BIN)")
         self.env = {name: value for name, value in os.environ.items() if not of_the_tests.match(name)} | {"ASSIZE_DATA": str(self.data)}
 
-    def start(self, *options):
-        command = [sys.executable, self._manage, "start", "--lan", HOST, "--port", str(self.port), *options]
+    def start(self, *options, launcher=()):
+        command = [*launcher, sys.executable, self._manage, "start", "--lan", HOST, "--port", str(self.port), *options]
         with self._log.open("w") as output:
             self.process = subprocess.Popen(command, cwd=self._log.parent, env=self.env, stdout=output, stderr=output)
         self.wait_for("Running until")

@@ -91,6 +91,8 @@ fleetDefaults:
   drainSeconds: 600
   # Jobs at a time in one pod. Each needs a core, and up to 300 MiB more than your largest problem allows.
   workers: 1
+  # Tests of one submission at a time, while the other workers are idle. Each needs as much as a worker.
+  parallelTests: 1
   # Both the requests and the limits. With whole cores, and the kubelet's `cpuManagerPolicy: static`, no other pod shares them.
   resources: {cpu: 2, memory: 4Gi}
   # Further options of `assize-runner run`, and its variables.

@@ -11,8 +11,10 @@ from django.core.management.base import BaseCommand, CommandError
 
 from config.standalone.network import EVERYWHERE, LOOPBACK, Listener
 from config.standalone.processes import Died
+from config.standalone.sizing import Sizing
 from config.standalone.supervisor import Supervisor
 from runners.agent.errors import Unavailable
+from runners.agent.machine.size import require_cores, usable_cores, usable_memory
 
 
 class Command(BaseCommand):
@@ -34,8 +36,11 @@ class Command(BaseCommand):
         parser.add_argument("--port", type=int, default=8000, help="the site's port (8000)")
         parser.add_argument("--data", metavar="DIR", help="where everything is kept (ASSIZE_DATA); give other commands the same")
         parser.add_argument("--no-runner", action="store_true", help="leave the judging to other runners")
+        parser.add_argument("--workers", type=int, default=1, metavar="N", help="submissions that are judged at a time (1)")
+        parser.add_argument("--parallel-tests", type=int, metavar="N", help="tests that run at a time (by cores and memory)")
+        parser.add_argument("--cgroup", metavar="NAME", help="the control group below which programs run")
 
-    def check_arguments(self, *, port: int, no_runner: bool, **_: Any) -> None:
+    def check_arguments(self, *, port: int, no_runner: bool, workers: int, parallel_tests: int | None, **_: Any) -> None:
         """Raise CommandError. This also runs before the data folder is made."""
         if port not in range(1, 65536):
             raise CommandError(f"There is no port {port}: they are 1 to 65535.")
@@ -43,16 +48,21 @@ class Command(BaseCommand):
             raise CommandError(
                 f"Teams' programs can read /usr, and so the tests and keys in {settings.DATA_DIR}. Move it, and name it with --data DIR."
             )
+        try:
+            require_cores(workers=workers, parallel_tests=1 if parallel_tests is None else parallel_tests)
+        except Unavailable as error:
+            raise CommandError(f"{error.reason}. Choose {error.remedy}.") from error
 
-    def handle(self, *, lan: IPv4Address, port: int, no_runner: bool, **_: Any) -> None:
-        self.check_arguments(port=port, no_runner=no_runner)
+    def handle(self, *, lan: IPv4Address, port: int, no_runner: bool, **options: Any) -> None:
+        self.check_arguments(port=port, no_runner=no_runner, **options)
+        sizing = Sizing(usable_cores(), usable_memory(), options["workers"], options["parallel_tests"], options["cgroup"])
         with (settings.DATA_DIR / "start.lock").open("ab") as lock:
             try:
                 fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
             except BlockingIOError:
                 raise CommandError(f"Assize is already running in {settings.DATA_DIR}.") from None
             try:
-                Supervisor(settings.DATA_DIR, Listener(str(lan), port), self._say).run(with_runner=not no_runner)
+                Supervisor(settings.DATA_DIR, Listener(str(lan), port), self._say).run(None if no_runner else sizing)
             except Died as error:
                 raise CommandError(str(error)) from error
             except OSError as error:

@@ -1,5 +1,6 @@
 """`manage.py serve`: run the site."""
 
+import gc
 from argparse import ArgumentParser
 from contextlib import suppress
 from pathlib import Path
@@ -31,6 +32,8 @@ class Command(BaseCommand):
         """Become gunicorn's master process, which holds the embedded database for as long as it lives."""
         _require_site()
         given = {"bind": bind or (f"127.0.0.1:{port}" if port else None), "workers": workers}
+        # A worker's garbage collector would otherwise write to all inherited objects, and so copy them.
+        gc.freeze()
         Site({name: value for name, value in given.items() if value is not None}).run()
 
 

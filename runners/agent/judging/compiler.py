@@ -18,6 +18,7 @@ from runners.agent.judging.languages import Language, Toolchains
 from runners.agent.judging.precompiled import NAME, Precompiler, precompilers_for
 from runners.agent.judging.program_cache import ProgramCache
 from runners.agent.judging.sealed_files import SealedFiles
+from runners.agent.machine.size import usable_memory
 from runners.agent.packages.cache import Cache
 from runners.agent.packages.manifest import Damaged
 from runners.agent.sandbox import Box, Cancelled, room
@@ -42,8 +43,8 @@ EDITED_BY_HAND = ("/usr/local/include", "/usr/local/lib/*.a")
 
 CLOCK_MACROS = re.compile(rb"__(?:TIME|DATE|TIMESTAMP)__")
 
-IN_MEMORY = SealedFiles(capacity=384 << 20)
-"""Copying a precompiled header takes a fifth as long as compiling with it. All those of one C++ standard fit in here."""
+IN_MEMORY = SealedFiles(capacity=min(384 << 20, usable_memory() // 8))
+"""Copying a precompiled header takes a fifth as long as compiling with it. All those of one C++ standard fit in 384 MiB."""
 room.CACHES.append(IN_MEMORY.empty)
 
 Missed = Counter[tuple[str, Precompiler]]

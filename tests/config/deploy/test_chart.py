@@ -178,6 +178,13 @@ def test_tasks_run_in_their_own_pod_or_else_in_the_sites(render, replicas):
     assert site["readinessProbe"]["httpGet"]["path"] == "/api/v1/health/ready?for=reading"
 
 
+def test_a_fleet_can_run_tests_in_parallel(render):
+    objects = render({"fleets": {"own": FLEETS["own"] | {"parallelTests": 4}}})
+    [runner] = pod_of(objects["Deployment/assize-fleet-own"])["containers"]
+
+    assert parser().parse_args(runner["args"]).parallel_tests == 4
+
+
 def test_a_fleet_has_time_to_drain_and_leaves_its_size_to_its_autoscaler(render):
     objects = render({"fleets": FLEETS})
     pod = pod_of(objects["Deployment/assize-fleet-own"])

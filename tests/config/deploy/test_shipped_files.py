@@ -36,6 +36,7 @@ def test_compose_opens_only_the_proxy_and_keeps_the_owners_password_from_the_sit
 def test_compose_hands_further_settings_on_without_the_passwords_and_collects_static_files_once(tmp_path):
     shutil.copy(DEPLOY / "compose.yaml", tmp_path)
     usual = "ASSIZE_HOST=judge.example\nASSIZE_SECRET_KEY=key\nASSIZE_SITE_PASSWORD=site\n"
+    usual += "ASSIZE_WORKERS=5\nASSIZE_RUNNER_WORKERS=2\nASSIZE_PARALLEL_TESTS=3\n"
     (tmp_path / ".env").write_text(f"{usual}ASSIZE_OWNER_PASSWORD=hidden\nPOSTGRES_PASSWORD=hidden\nASSIZE_METRICS_TOKEN=token\n")
     command = [from_conda_forge("docker-compose"), "config", "--format", "json"]
     services = json.loads(subprocess.check_output(command, cwd=tmp_path, env={"HOME": str(tmp_path)}))["services"]
@@ -47,6 +48,8 @@ def test_compose_hands_further_settings_on_without_the_passwords_and_collects_st
     assert having("hidden") == {"database", "migrate"}
     assert having("collectstatic") == {"migrate"}
     assert services["server"]["command"] == services["server-for-runners"]["command"] == ["assize", "serve"]
+    runner = parser().parse_args(services["runner"]["command"])
+    assert (runner.workers, runner.parallel_tests) == (2, 3)
 
 
 UNITS = [DEPLOY / "assize.service", DEPLOY / "assize-for-runners.service", PROJECT / "runners/agent/assize-runner.service"]

@@ -80,6 +80,7 @@ def settings():
 
 
 ENVIRONMENT = {"${ASSIZE_SERVER}": "https://x", "${STATE_DIRECTORY}": "/s", "${ASSIZE_TAGS}": "a,b", "${ASSIZE_WORKERS}": "1", "%H": "host"}
+ENVIRONMENT["${ASSIZE_PARALLEL_TESTS}"] = "3"
 
 
 def asked(line):
@@ -91,6 +92,11 @@ def asked(line):
 
 def test_the_unit_starts_the_agent_with_options_it_has():
     assert asked(dict(settings())["ExecStart"]).tags == "a,b"
+
+
+def test_the_unit_takes_parallel_tests_and_has_a_default_for_older_settings():
+    assert asked(dict(settings())["ExecStart"]).parallel_tests == 3
+    assert ("Environment", "ASSIZE_PARALLEL_TESTS=1") in settings()
 
 
 @pytest.mark.parametrize(

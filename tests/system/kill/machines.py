@@ -94,11 +94,15 @@ class Group:
         unlimited = -1 if path.name.endswith("_bytes") else "max"
         path.write_text(str(most or unlimited))
 
-    def contain(self, machine, *options):
-        """Start the runner itself in the group, as a container does."""
+    def launcher(self):
+        """Return the words that start a command in the group."""
         entering = ""
         for folder in self.folders:
             (folder / "agent").mkdir(exist_ok=True)
             entering += f"echo $$ >{folder}/agent/cgroup.procs && "
-        machine.launcher = ["sh", "-c", f'{entering}exec "$@"', "sh"]
+        return ["sh", "-c", f'{entering}exec "$@"', "sh"]
+
+    def contain(self, machine, *options):
+        """Start the runner itself in the group, as a container does."""
+        machine.launcher = self.launcher()
         return machine.start("--cgroup", self.name, *options)

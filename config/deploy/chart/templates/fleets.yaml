@@ -43,6 +43,7 @@ spec:
             - --fleet-token=/fleet/token
             - --drain-seconds={{ $fleet.drainSeconds }}
             - --workers={{ $fleet.workers }}
+            - --parallel-tests={{ $fleet.parallelTests | default 1 }}
             {{- range $fleet.arguments }}
             - {{ . | quote }}
             {{- end }}
