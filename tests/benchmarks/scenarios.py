@@ -27,6 +27,7 @@ from tests.benchmarks.previews import large_previews, previews
 from tests.benchmarks.runs import runs
 from tests.benchmarks.scoreboard import scoreboard
 from tests.benchmarks.scratch import scratch_database
+from tests.benchmarks.short_tests import short_tests
 from tests.benchmarks.size import Size
 from tests.benchmarks.stalls import stalls
 from tests.benchmarks.submitting import submitting
@@ -48,6 +49,7 @@ class Scenario:
 SCENARIOS = {
     "judging": Scenario("usual submissions, against the same compiler and runs with no sandbox", judging, needs_database=False),
     "rarer-judging": Scenario("Java, a checker, a dialogue and a large input, against the same", rarer_judging, needs_database=False),
+    "short-tests": Scenario("the processor time of a short test, against a bare run", short_tests, needs_database=False),
     "compiling": Scenario("compilers with their precompiled files, against without", compiling, needs_database=False),
     "own-judges": Scenario("a function against a Python submission, and an image against bare Podman", own_judges),
     "runs": Scenario("from Run to the output, alone and for a whole class, against compiling and running bare", runs),

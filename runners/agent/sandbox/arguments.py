@@ -38,6 +38,11 @@ def system_view(sees: Sequence[str], bwrap: str) -> list[str]:
     for name in ("", "/dev", "/dev/shm", "/etc", "/proc", HOME):
         view += ["--dir", f"{SYSTEM}{name}"]
     view += _programs(SYSTEM)
+    for path in (Path("/etc", name) for name in FROM_ETC):
+        if path.exists():
+            view += ["--ro-bind", str(path), f"{SYSTEM}{path}"]
+    # A link and not mounts: every box copies all mounts, and reads their list several times.
+    view += ["--symlink", f"{SYSTEM}/etc", "/etc"]
     for path in (path for pattern in sees for path in sorted(Path("/").glob(pattern.lstrip("/")))):
         view += ["--ro-bind", str(path), f"{SYSTEM}{path}"]
     for name in DEVICES:
@@ -56,9 +61,6 @@ def _programs(top: str) -> list[str]:
             view += ["--symlink", str(path.readlink()), f"{top}/{name}"]
         elif path.is_dir():
             view += ["--ro-bind", f"/{name}", f"{top}/{name}"]
-    for path in (Path("/etc", name) for name in FROM_ETC):
-        if path.exists():
-            view += ["--ro-bind", str(path), f"{top}{path}"]
     return view
 
 

@@ -104,6 +104,7 @@ class BwrapVessel:
         self._is_confined = False
         self._said = b""
         self._over = False
+        self._is_killed = False
         self._settled = False
         self.stdout: int | None = None
         self.stderr = self.done = -1
@@ -140,8 +141,12 @@ class BwrapVessel:
 
     def _arguments(self, passed: Passed) -> list[str]:
         """bwrap's command line. `passed` collects the descriptors it names."""
-        self.done, status = self._ours.pipe(passed)
-        gate, self._gate = passed.pipe(Descriptors())
+        # These two pipes carry a few bytes, so they keep their usual size.
+        self.done, status = os.pipe()
+        self._ours.add(self.done)
+        status = passed.add(status)
+        gate, self._gate = os.pipe()
+        gate = passed.add(gate)
         inside = arguments(self._command, passed, host_name=self._name)
         program = (*BACK, *self._command.argv) if self._command.talks else self._command.argv
         return [self._box.bwrap, *inside, "--block-fd", str(gate), "--json-status-fd", str(status), "--", *program]
@@ -242,9 +247,10 @@ class BwrapVessel:
 
     def kill(self) -> None:
         """The first process of a process namespace takes all others with it, at once and wherever they hide."""
-        if self._init >= 0:
+        if self._init >= 0 and not self._is_killed:
             with contextlib.suppress(ProcessLookupError):
                 pidfd_kill(self._init)
+            self._is_killed = True
 
     def settle(self) -> int:
         if not self._settled:

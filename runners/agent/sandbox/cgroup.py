@@ -311,7 +311,7 @@ class Group1:
         remove_folders(self, self.folders.values())
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Hierarchy1:
     """The v1 mounts, and the name of the group below each in which ours are made."""
 
@@ -319,7 +319,7 @@ class Hierarchy1:
     parent: str = PARENT
     version: int = 1
 
-    @property
+    @functools.cached_property
     def folders(self) -> tuple[Path, ...]:
         return tuple(self.parents().values())
 

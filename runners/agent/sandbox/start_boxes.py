@@ -14,6 +14,7 @@ import array
 import contextlib
 import ctypes
 import errno
+import io
 import json
 import os
 import resource
@@ -21,7 +22,6 @@ import signal
 import socket
 import subprocess
 import sys
-from pathlib import Path
 from typing import Any
 
 MOST_DESCRIPTORS, MOST_BYTES = 250, 1 << 15
@@ -30,6 +30,9 @@ MOST_DESCRIPTORS, MOST_BYTES = 250, 1 << 15
 NEW_MOUNTS, NEW_USER, NEW_NETWORK = 0x20000, 0x10000000, 0x40000000
 SYS_PIDFD_SEND_SIGNAL, SYS_PIDFD_OPEN = 424, 434
 """Called by number, which is the same on x86 and Arm: conda-forge's Python and glibc before 2.36 have no functions for them."""
+
+SIGNALS = [int(number) for number in signal.valid_signals()]
+"""A box gets the default action of each. For any other, the C library would first ask the kernel."""
 
 LIBC = ctypes.CDLL(None, use_errno=True)
 
@@ -117,7 +120,8 @@ class Networks:
 
 def _is_empty() -> bool:
     """Return True if there is no socket in the network that this process is in: only the heading is listed."""
-    return len(Path("/proc/self/net/unix").read_bytes().splitlines()) == 1
+    with io.FileIO("/proc/self/net/unix") as sockets:
+        return len(sockets.read().splitlines()) == 1
 
 
 def _serve(agent: socket.socket) -> None:
@@ -185,7 +189,7 @@ def _start(order: dict[str, Any], passed: list[int], networks: Networks) -> int:
         # The kernel gave the lowest free numbers, in order, and 0 is taken: so none is overwritten before it was copied.
         copies = [(os.POSIX_SPAWN_DUP2, fd, number) for number, fd in enumerate(passed[: order["descriptors"]])]
         # A program in the box can read bwrap's own environment, at /proc/1/environ: it is empty.
-        return pidfd_open(os.posix_spawn(order["command"][0], order["command"], {}, file_actions=copies, setsigdef=[signal.SIGCHLD]))
+        return pidfd_open(os.posix_spawn(order["command"][0], order["command"], {}, file_actions=copies, setsigdef=SIGNALS))
     except OSError as error:
         for stderr in passed[2:3]:
             os.write(stderr, str(error).encode())

@@ -103,6 +103,7 @@ class DataReader:
         folders = {path.name: path for path in entries if path.is_dir() and not path.name.endswith(".files")}
         folders = {name: path for name, path in folders.items() if str(path.relative_to(self._data)) not in FOR_PEOPLE}
         tests = set(inputs)
+        beside = {path.name: path for path in entries}
         self._check(folder, tests, folders)
         for path in entries:
             self._check_beside(path, tests)
@@ -110,10 +111,10 @@ class DataReader:
             if name in folders:
                 yield from self._folder(folders[name], group, settings)
             if name in inputs:
-                yield self._case(inputs[name], group, settings)
+                yield self._case(inputs[name], beside, group, settings)
 
     def _entries(self, folder: Path) -> list[Path]:
-        entries = sorted(folder.iterdir()) if folder.is_dir() else []
+        entries = sorted(folder.iterdir(), key=str) if folder.is_dir() else []
         if self._version is not Version.NEW:
             return entries
         for path in entries:
@@ -124,26 +125,30 @@ class DataReader:
     def _name(self, path: Path) -> str:
         return f"data/{path.relative_to(self._data)}"
 
-    def _case(self, path: Path, group: str, settings: Settings) -> Case:
-        stem = path.with_suffix("")
-        answer = stem.with_name(f"{stem.name}.ans")
-        if self._needs_answers and not answer.is_file():
+    def _case(self, path: Path, beside: Mapping[str, Path], group: str, settings: Settings) -> Case:
+        """`beside` lists its folder. Every job reads all tests, and few have more than two files."""
+
+        def file(extension: str) -> Path | None:
+            found = beside.get(path.stem + extension)
+            return found if found and found.is_file() else None
+
+        answer, args = file(".ans"), file(".args")
+        if self._needs_answers and not answer:
             self._reading.fault(self._name(path), "has no .ans beside it")
-        own = stem.with_name(f"{stem.name}.yaml")
-        description = _description(stem.with_name(f"{stem.name}.desc"))
-        if self._version.is_new and own.is_file():
+        description = _description(file(".desc"))
+        if self._version.is_new and (own := file(".yaml")):
             settings = self._settings.of_file(own, settings)
             description = settings.description or description
-        files = stem.with_name(f"{stem.name}.files")
-        args = stem.with_name(f"{stem.name}.args")
-        inside = {str(item.relative_to(files)): item for item in sorted(files.rglob("*")) if item.is_file()}
+        inside = {}
+        if files := beside.get(f"{path.stem}.files"):
+            inside = {str(item.relative_to(files)): item for item in sorted(files.rglob("*")) if item.is_file()}
         return Case(
             number=0,
-            name=str(stem.relative_to(self._data)),
+            name=str(path.relative_to(self._data)).removesuffix(".in"),
             group=group,
             input=path,
-            answer=answer if answer.is_file() else None,
-            args=tuple(args.read_text(errors="replace").split()) if args.is_file() else settings.args,
+            answer=answer,
+            args=tuple(args.read_text(errors="replace").split()) if args else settings.args,
             flags=self._flags(path, settings),
             input_flags=settings.input_flags,
             files=inside,
@@ -186,8 +191,8 @@ class DataReader:
         self._reading.note(self._name(path), "not part of the format, ignored")
 
 
-def _description(path: Path) -> str:
-    if not path.is_file():
+def _description(path: Path | None) -> str:
+    if path is None:
         return ""
     with path.open(encoding="utf-8-sig", errors="replace") as file:
         return file.read(MAX_DESCRIPTION + 1).strip()
