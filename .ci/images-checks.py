@@ -22,10 +22,11 @@ SITE = "http://127.0.0.1:8000"
 PASSWORD = "only inside this container"
 WAIT_SECONDS = 180
 
-# Prints the right sum only if the runner's folder, which holds its key, cannot be seen.
+# Prints the right answer only if the runner's folder, which holds its key, cannot be seen.
 IN_SANDBOX = b"""
-import os, sys
-print("outside" if os.path.exists("/state") else sum(map(int, sys.stdin.read().split()[1:])))
+import os
+n, k = map(int, input().split())
+print("outside" if os.path.exists("/state") else (n + k - 1) // k)
 """
 
 
@@ -33,7 +34,7 @@ def make_contest() -> None:
     organization = Organization.objects.create(slug="images", name="Images")
     contest = Activity.objects.create(slug="images", title="Images", organization=organization)
     Round.objects.create(activity=contest, position=1, title="Contest")
-    call_command("import_problems", contest.slug, Path(contests.demo.__file__).parent / "problems" / "A")
+    call_command("import_problems", contest.slug, Path(contests.demo.__file__).parent / "problems" / "lakes" / "A")
     Participant.objects.create(activity=contest, user=User.objects.create_user("team", password=PASSWORD), name="Team")
 
 
@@ -69,7 +70,7 @@ def main() -> None:
     team = log_in()
     team.get(static("admin/css/base.css")).raise_for_status()
 
-    programs = [(one.file, one.language, one.source, one.verdict) for one in SOLUTIONS if one.problem == "A"]
+    programs = [(one.file, one.language, one.source, one.verdict) for one in SOLUTIONS]
     programs.append(("in_sandbox.py", "python3", IN_SANDBOX, "Accepted"))
     wrong = []
     for name, language, source, expected in programs:

@@ -71,9 +71,6 @@ class Caller(Session):
         super().__init__(base)
         self._ask("POST", "identity/login?useSessionCookies=true", json={"email": name, "password": password})
 
-    def enrol(self, activity: str) -> None:
-        self._ask("POST", f"activities/{activity}/enrolment")
-
     def send(self, activity: str, solution: Solution) -> dict[str, Any]:
         props = json.dumps({"type": "standard-io@1", "language": solution.language})
         letter = solution.problem.rpartition("/")[2]

@@ -16,11 +16,15 @@ from config.shared.database import database_now
 from contests.clarifications import questions as clarifications
 from contests.demo.api_client import Caller, Unexpected
 from contests.demo.seed import TEAM, Part, make_problem
-from contests.demo.solutions import Solution
+from contests.demo.solutions import SOLUTIONS, Solution
 from contests.models import Activity, Assignment, Organization, Participant, Round
 from contests.pools.routing import assign
 from contests.schedule.contest_changes import FollowTimes
 from contests.schedule.store import create_contest
+from judging import queue
+from judging.errors import JobStateWrong
+from judging.models import Job, Submission
+from judging.rules.states import OPEN
 
 TITLE = "Northern Lakes Collegiate"
 PASSWORD = demo_passwords.TEAM
@@ -63,6 +67,8 @@ TEAMS = (
     ("Saudade de Árvore", "Universidade de Porto Claro"),
     ("First Contest, Be Kind", "Stenbruk University College"),
 )
+STORY_TEAM = len(TEAMS)
+"""Sends the programs of the demo's story."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -80,10 +86,25 @@ def account_of(team: int) -> str:
 
 
 def seed() -> Activity:
-    """Return the contest that is running; begin a new one when the last is over."""
+    """Return the contest that is running; begin a new one when the last is over or interrupted."""
     now = database_now()
-    running = Activity.objects.filter(slug__startswith="lakes-", demo=True, public=True, closes_at__gt=now + DURATION / 2).first()
-    return running or _begun()
+    played = Activity.objects.filter(slug__startswith="lakes-", demo=True, public=True)
+    for contest in played.filter(opens_at__lte=now, closes_at__gt=now + DURATION / 2):
+        if not contest.interruption_at(now):
+            return contest
+    return _begun()
+
+
+def clear_left_over() -> int:
+    """Cancel the story's programs that an earlier demo left waiting, and return their number."""
+    team = Participant.objects.filter(user__username=account_of(STORY_TEAM))
+    names = {solution.file for solution in SOLUTIONS}
+    played = Submission.objects.filter(author__in=team.values("id"), files__file_name__in=names)
+    left = list(Job.objects.filter(submission__in=played, state__in=OPEN).values_list("id", flat=True))
+    for job in left:
+        with suppress(JobStateWrong):
+            queue.cancel(job, by="system", reason="left by an earlier demo")
+    return len(left)
 
 
 def _begun() -> Activity:

@@ -28,18 +28,15 @@ class LostLease:
         return (self.status, self.code) == (HTTPStatus.FORBIDDEN, LeaseStale.code)
 
     @property
-    def told(self) -> str:
+    def reaping(self) -> str:
         if self.by_reaper:
-            reaping = "The reaper found the expired lease, and returned the job to the queue."
-        else:
-            reaping = "An idle runner's claim found the expired lease before the reaper, and did its work."
+            return "The reaper found the expired lease, and returned the job to the queue."
+        return "An idle runner's claim found the expired lease before the reaper, and did its work."
+
+    @property
+    def late_report(self) -> str:
         outcome = "Refused" if self.is_refused else "NOT REFUSED AS STALE"
-        return (
-            f"Reaper: {reaping}\n"
-            f"Stale report: The demo sent '{LATE_VERDICT}' with {self.runner}'s key and that expired lease. "
-            f"{outcome}: {self.status} {self.code}\n"
-            f"The job, with the expiry and that report:  {self.job_page}"
-        )
+        return f"'{LATE_VERDICT}' arrives with {self.runner}'s expired lease. {outcome}: {self.status} {self.code}"
 
 
 def report_late(programs: Programs, *, runner: str, job: str) -> LostLease:

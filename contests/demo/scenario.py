@@ -3,11 +3,10 @@
 import time
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
-from datetime import datetime
 from typing import Any, Protocol
 
 from contests.demo.api_client import Caller, Unexpected
-from contests.demo.solutions import PATIENT, Solution
+from contests.demo.solutions import Solution
 
 POLL_SECONDS = 0.4
 SILENCE_SECONDS = 90.0
@@ -65,14 +64,6 @@ class Entry:
         """Return the runner that has it or had it last; empty before the first delivery."""
         return str(self.history[-1].get("runner", "")) if self.history else ""
 
-    @property
-    def seconds(self) -> float | None:
-        """From sending in to the end, by the server's clock; None before."""
-        if "finishedAt" not in self.attempt:
-            return None
-        begun, ended = (datetime.fromisoformat(moment) for moment in (self.document["createdAt"], self.attempt["finishedAt"]))
-        return (ended - begun).total_seconds()
-
 
 @dataclass(slots=True)
 class Recovery:
@@ -92,9 +83,13 @@ class Recovery:
         self._held_since = self._held_since or time.monotonic()
         if time.monotonic() - self._held_since >= INTO_IT_SECONDS:
             self.killed = self.entry.runner
-            self.say(f"Killing runner {self.killed} (SIGKILL) while it judges {name_of(self.entry.solution)}.")
             self.killer.kill_and_restart(self.killed)
-            self.say(f"Started {self.killed} afresh. The lease expires within 10 seconds, and the reaper returns the job.")
+            self.say(
+                f"1. Claim: {self.killed} takes {self.entry.solution.file} under a lease, "
+                "a deadline that it must renew.\n"
+                f"2. Crash: {self.killed} is killed while it judges, and started afresh. "
+                "Its lease ends within 10 seconds."
+            )
 
     @property
     def happened(self) -> bool:
@@ -116,29 +111,17 @@ class Recovery:
     @property
     def told(self) -> str:
         """Return what became of it, in a sentence."""
-        what = name_of(self.entry.solution)
+        what = self.entry.solution.file
         if self.missed:
             return f"Recovery was not shown this time: {what} was judged before its runner could be killed. Nothing is wrong."
         if not self.happened:
             ended = f"{self.entry.state} {self.entry.verdict}".strip()
             return f"Recovery FAILED: {self.killed} was killed over {what}, which ended as {ended}."
-        heir = self.entry.runner
-        who = f"{heir}, started afresh," if heir == self.killed else heir
-        return (
-            f"Recovery: {self.killed} was killed while it judged {what}. When the lease ran out the same job, "
-            f"attempt 1, went to {who} under lease {self.entry.attempt['deliveries']}; nobody had to do anything."
-        )
+        return f"   {self.entry.runner} claimed the same job under a new lease: {self.entry.verdict}."
 
 
-def name_of(solution: Solution) -> str:
-    """A program with its problem, such as A/sum.py."""
-    return f"{solution.problem}/{solution.file}"
-
-
-def send_all(student: Caller, activity: str, solutions: Iterable[Solution]) -> list[Entry]:
-    """Send every program in, the patient one first."""
-    ordered = sorted(solutions, key=lambda solution: solution is not PATIENT)
-    return [Entry(solution, student.send(activity, solution)) for solution in ordered]
+def send_all(team: Caller, activity: str, solutions: Iterable[Solution]) -> list[Entry]:
+    return [Entry(solution, team.send(activity, solution)) for solution in solutions]
 
 
 def watch(entries: list[Entry], *, look: Callable[[], dict[str, dict[str, Any]]], each: Callable[[], None]) -> None:
@@ -152,6 +135,6 @@ def watch(entries: list[Entry], *, look: Callable[[], dict[str, dict[str, Any]]]
                 changed_at = time.monotonic()
         each()
         if time.monotonic() - changed_at > SILENCE_SECONDS:
-            left = ", ".join(name_of(entry.solution) for entry in entries if not entry.settled)
+            left = ", ".join(entry.solution.file for entry in entries if not entry.settled)
             raise Unexpected(f"Nothing happened for {SILENCE_SECONDS:.0f} s; still waiting for {left}.")
         time.sleep(POLL_SECONDS)

@@ -1,7 +1,6 @@
 """The contest that existing clients of this protocol expect, with its published passwords. Never in production."""
 
 import hashlib
-from contextlib import suppress
 from dataclasses import dataclass
 
 from django.conf import settings
@@ -10,15 +9,11 @@ from django.db import transaction
 
 from config.shared.accounts import demo_passwords
 from contests.demo.packages import package
-from contests.demo.solutions import SOLUTIONS
 from contests.models import Activity, Assignment, Organization, Participant, Round
 from contests.pools.routing import assign
 from contests.problems.packages import is_judged_by, library_problem
-from judging import queue
-from judging.errors import JobStateWrong
 from judging.files import store
-from judging.models import Job, Lane, Problem, Submission
-from judging.rules.states import OPEN
+from judging.models import Lane, Problem
 
 ACTIVITY = "DEV-2026"
 OPERATOR = ("admin", demo_passwords.OPERATOR)
@@ -62,28 +57,11 @@ def seed() -> Activity:
         if not Assignment.objects.filter(round__activity=activity, slug=part.letter).exists():
             assign(rounds[part.round], problem, slug=part.letter)
     Lane.objects.filter(assignment__round__activity=activity, config=OUTDATED_CONFIG).update(config="")
-    _account(*OPERATOR, is_staff=True, is_superuser=True)
+    restore_account(*OPERATOR, is_staff=True, is_superuser=True)
     for name, password in STUDENTS:
-        student = _account(name, password)
+        student = restore_account(name, password)
         Participant.objects.get_or_create(activity=activity, user=student, defaults={"name": name})
     return activity
-
-
-def clear_left_over() -> int:
-    """Cancel what an earlier demo was stopped over, so that this one need not judge it first; how many.
-
-    Only the demo's own programs, sent by its student; submissions of other people stay.
-    """
-    names = {solution.file for solution in SOLUTIONS}
-    played = Submission.objects.filter(
-        author__in=Participant.objects.filter(activity__slug=ACTIVITY, user__username=STUDENTS[0][0]).values("id"),
-        files__file_name__in=names,
-    )
-    left = list(Job.objects.filter(submission__in=played, state__in=OPEN).values_list("id", flat=True))
-    for job in left:
-        with suppress(JobStateWrong):
-            queue.cancel(job, by="system", reason="left by an earlier demo")
-    return len(left)
 
 
 def refuse_real_installations() -> None:
@@ -129,7 +107,7 @@ def make_problem(organization: Organization | None, part: Part, *, folder: str =
         return library_problem(organization.id, kept, slug=part.slug, title=part.title)
 
 
-def _account(name: str, password: str, **rights: bool) -> User:
+def restore_account(name: str, password: str, **rights: bool) -> User:
     """Return the account, with its published password set again."""
     user, _ = User.objects.update_or_create(username=name, defaults={**rights, "is_active": True})
     if not user.check_password(password):

@@ -14,7 +14,7 @@ LANGUAGES = {"cpp17": "C++", "java": "Java", "python3": "Python"}
 
 @dataclass(frozen=True, slots=True)
 class Solution:
-    """One program: the problem's letter, its file, its language's id, and the verdict it deserves."""
+    """One program: its folder, which ends with the problem's letter, its file, its language's id, and the verdict it deserves."""
 
     problem: str
     file: str
@@ -25,35 +25,21 @@ class Solution:
     def source(self) -> bytes:
         return (FOLDER / self.problem / f"{self.file}.txt").read_bytes()
 
-    @property
-    def spoken_language(self) -> str:
-        return LANGUAGES[self.language]
 
-
-PATIENT = Solution("A", "patient.py", "python3", "Accepted")
+PATIENT = Solution("lakes/A", "patient.py", "python3", "Accepted")
 """Takes seconds: the runner that judges it is killed."""
 
 SOLUTIONS = (
     PATIENT,
-    Solution("A", "sum.py", "python3", "Accepted"),
-    Solution("A", "sum.cpp", "cpp17", "Accepted"),
-    Solution("A", "Sum.java", "java", "Accepted"),
-    Solution("A", "first_two.py", "python3", "Wrong answer"),
-    Solution("A", "overflow.cpp", "cpp17", "Wrong answer"),
-    Solution("A", "forever.py", "python3", "Time limit exceeded"),
-    Solution("A", "forever.cpp", "cpp17", "Time limit exceeded"),
+    Solution("lakes/A", "right.cpp", "cpp17", "Accepted"),
+    Solution("lakes/A", "Right.java", "java", "Accepted"),
+    Solution("lakes/A", "wrong.py", "python3", "Wrong answer"),
+    Solution("lakes/A", "forever.py", "python3", "Time limit exceeded"),
+    # These fail in any problem.
     Solution("A", "hoard.py", "python3", "Memory limit exceeded"),
     Solution("A", "flood.py", "python3", "Output limit exceeded"),
     Solution("A", "crash.py", "python3", "Runtime error"),
-    Solution("A", "crash.cpp", "cpp17", "Runtime error"),
     Solution("A", "typo.py", "python3", "Compilation error"),
-    Solution("A", "typo.cpp", "cpp17", "Compilation error"),
-    Solution("B", "change.py", "python3", "Accepted"),
-    Solution("B", "greedy.py", "python3", "Partial"),
-    Solution("B", "greedy.cpp", "cpp17", "Partial"),
-    Solution("C", "halve.py", "python3", "PolicyViolation"),
-    Solution("C", "halve.cpp", "cpp17", "Accepted"),
-    Solution("C", "one_by_one.cpp", "cpp17", "Wrong answer"),
 )
 
 

@@ -15,8 +15,7 @@ from config.standalone.own_python import offer_own_python
 from config.standalone.processes import Died
 from contests.demo.api_client import Unexpected
 from contests.demo.programs import Programs, alone_in, free_port
-from contests.demo.progress_table import Output
-from contests.demo.run import Demo
+from contests.demo.run import Demo, Output
 from contests.demo.seed import NotHere
 
 USUAL_PORT = 8000

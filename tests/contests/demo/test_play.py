@@ -1,6 +1,7 @@
-"""The demo's events and the lines that it prints: contests/demo/scenario.py and progress_table.py."""
+"""The demo's events and the lines that it prints: contests/demo/scenario.py and run.py."""
 
 import io
+import re
 from dataclasses import replace
 
 import pytest
@@ -9,10 +10,10 @@ from rich.console import Console
 from contests.demo import scenario
 from contests.demo.api_client import Unexpected
 from contests.demo.lost_lease import LostLease
-from contests.demo.progress_table import Output, cells
-from contests.demo.run import AS_EXPECTED, NOT_AS_EXPECTED, Demo
+from contests.demo.run import AS_EXPECTED, NOT_AS_EXPECTED, Demo, Output
 from contests.demo.scenario import Entry, Recovery, watch
 from contests.demo.solutions import PATIENT, Solution
+from contests.models import Activity
 
 pytestmark = pytest.mark.quick
 
@@ -22,8 +23,6 @@ AT = "2026-11-30T08:00:00.000000Z"
 
 def document(state="queued", verdict="", *, deliveries=0, history=(), attempts=1, **more):
     attempt = {"jobId": "j", "attempt": attempts, "state": state, "deliveries": deliveries, "history": list(history)}
-    if state == "completed":
-        attempt["finishedAt"] = "2026-11-30T08:00:02.500000Z"
     found = {"id": "1", "createdAt": AT, "state": state, "attempts": [attempt] * attempts, **more}
     return found | ({"verdict": verdict} if verdict else {})
 
@@ -85,7 +84,7 @@ def test_a_recovery_is_the_same_job_handed_out_again(clock):
     seen = killing([held, held, held, done], clock)
 
     assert seen.happened
-    assert "went to demo-2 under lease 2" in seen.told
+    assert "demo-2 claimed the same job under a new lease: Accepted" in seen.told
 
 
 @pytest.mark.parametrize(
@@ -131,9 +130,6 @@ class Site:
     def __exit__(self, *error):
         pass
 
-    def enrol(self, activity):
-        pass
-
     def send(self, activity, solution):
         number = str(len(self.sent) + 1)
         self.sent[number] = [found | {"id": number} for found in self.lives.pop(0)]
@@ -162,7 +158,10 @@ def perform(monkeypatch, site, plug, lost=REFUSED):
     monkeypatch.setattr(Demo, "_caller", lambda *_: site)
     monkeypatch.setattr(Demo, "_known_solutions", lambda _: [PATIENT])
     monkeypatch.setattr("contests.demo.run.report_late", lambda *_, **__: lost)
-    code = Demo(plug, Output(Console(file=out, width=200)))._perform(stay=False)
+    monkeypatch.setattr("contests.demo.seed.restore_account", lambda *_: None)
+    demo = Demo(plug, Output(Console(file=out, width=200)))
+    demo._contest = Activity(slug="lakes-1", title="Lakes")
+    code = demo._perform(stay=False)
     return code, out.getvalue()
 
 
@@ -185,7 +184,7 @@ def test_the_demo_tells_what_really_became_of_the_lost_lease(monkeypatch, lost, 
 
 @pytest.mark.parametrize(
     ("second", "killed", "said"),
-    [(HELD_THEN_DONE, ["demo-1"], "Recovery: demo-1 was killed"), (TOO_QUICK, [], "Recovery was not shown this time")],
+    [(HELD_THEN_DONE, ["demo-1"], "demo-1 is killed"), (TOO_QUICK, [], "Recovery was not shown this time")],
 )
 def test_the_demo_sends_the_program_again_when_it_was_judged_too_soon_to_kill_its_runner(monkeypatch, second, killed, said):
     site, plug = Site(TOO_QUICK, second), Plug()
@@ -206,62 +205,29 @@ def test_watching_ends_when_all_are_settled(monkeypatch):
     watch(entries, look=lambda: {"1": next(looks)}, each=lambda: calls.append(entries[0].state))
 
     assert calls == ["running", "completed"]
-    assert (entries[0].right, entries[0].seconds) == (True, 2.5)
+    assert entries[0].right
 
 
 def test_watching_gives_up_when_nothing_happens(monkeypatch):
     monkeypatch.setattr(scenario, "POLL_SECONDS", 0)
     monkeypatch.setattr(scenario, "SILENCE_SECONDS", 0.01)
 
-    with pytest.raises(Unexpected, match=r"A/sum\.py"):
+    with pytest.raises(Unexpected, match=r"sum\.py"):
         watch([Entry(SUM, document())], look=dict, each=lambda: None)
 
 
-# How it looks.
+def test_the_story_has_its_five_steps_in_order_and_one_line_for_the_verdicts(monkeypatch):
+    _, output = perform(monkeypatch, Site(HELD_THEN_DONE), Plug())
+
+    steps = re.findall(r"(?m)^\d\. ([\w ]+):", output)
+    assert steps == ["Claim", "Crash", "Reaper", "Stale report", "Approval"]
+    assert "Verdicts: 1 Accepted." in output
 
 
-def told(*documents, terminal=False):
-    out = io.StringIO()
-    output = Output(Console(file=out, force_terminal=terminal, width=120))
-    entry = Entry(SUM, document())
-    with output.watching():
-        for each in documents:
-            entry.document = each
-            output.show([entry])
-    output.verdicts([entry])
-    return out.getvalue()
+def test_a_verdict_that_was_not_expected_is_named_and_fails_the_demo(monkeypatch):
+    wrong = [document("completed", "Wrong answer", deliveries=1, history=[DONE])]
 
+    code, output = perform(monkeypatch, Site(wrong, HELD_THEN_DONE), Plug())
 
-def test_a_pipe_gets_a_plain_line_for_each_change():
-    running = document("running", deliveries=1, history=[HELD])
-    back = document("queued", deliveries=1, history=[LOST])
-    done = document("completed", "Accepted", deliveries=2, history=[LOST, DONE])
-
-    lines = told(document(), document(), running, running, back, done).splitlines()
-
-    assert [line.strip() for line in lines[:4]] == [
-        "A/sum.py: queued",
-        "A/sum.py: judged by demo-1",
-        "A/sum.py: back in the queue",
-        "A/sum.py: Accepted",
-    ]
-    assert lines[4].split() == ["Submission", "Language", "Expected", "Got", "Attempt", "Leases", "Time"]
-    assert lines[5].split() == ["A/sum.py", "Python", "Accepted", "Accepted", "1", "2", "2.5", "s"]
-
-
-def test_what_was_not_expected_stands_out_without_colours():
-    assert "Wrong answer (!)" in told(document("completed", "Wrong answer", deliveries=1, history=[DONE]))
-
-
-def test_verdicts_are_said_as_the_jury_reads_them():
-    halve = Solution("C", "halve.py", "python3", "PolicyViolation")
-    refused = Entry(halve, document("completed", "PolicyViolation", deliveries=1, history=[DONE]))
-
-    assert cells(refused)[2:4] == ("Language not allowed", "Language not allowed")
-
-
-def test_a_terminal_gets_a_table_that_lives():
-    shown = told(document(), document("completed", "Accepted"), terminal=True)
-
-    assert "\x1b[" in shown
-    assert "Submission" in shown
+    assert code == NOT_AS_EXPECTED
+    assert "patient.py must get Accepted, and got: Wrong answer" in output

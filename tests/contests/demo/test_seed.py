@@ -8,7 +8,7 @@ import pytest
 from django.contrib.auth.models import User
 from django.test import Client
 
-from contests.demo import packages, seed
+from contests.demo import lakes, packages, seed
 from contests.demo.packages import PROBLEMS
 from contests.demo.solutions import PATIENT, SOLUTIONS, in_languages
 from contests.models import Activity, Assignment, Participant, Round
@@ -112,14 +112,15 @@ def test_an_activity_of_that_name_that_is_no_demo_is_left_alone(transactional_db
         seed.seed()
 
 
+@pytest.mark.exhaustive
 def test_what_an_earlier_demo_left_waiting_is_cancelled_and_nothing_else(seeded):
-    student, other = (logged_in(User.objects.get(username=name)) for name in ("student", "student2"))
-    sending = f"{API}/activities/DEV-2026/problems/A/submissions"
+    sending = f"{API}/activities/{lakes.seed().slug}/problems/A/submissions"
+    student, other = (logged_in(User.objects.get(username=name)) for name in ("demo-team20", "demo-team2"))
     left = student.post(sending, **program(name=PATIENT.file)).json()
     student.post(sending, **program(name="mine.py"))
     other.post(sending, **program(name=PATIENT.file))
 
-    assert seed.clear_left_over() == 1
+    assert lakes.clear_left_over() == 1
     assert [str(job.submission_id) for job in Job.objects.filter(state="cancelled")] == [left["id"]]
 
 
@@ -173,14 +174,11 @@ VERDICTS = {
     "Output limit exceeded",
     "Runtime error",
     "Compilation error",
-    "Partial",
-    "PolicyViolation",
 }
 
 
 def test_every_verdict_is_earned_even_where_there_is_only_python():
     assert {solution.verdict for solution in in_languages(["python3"])} == VERDICTS
-    assert len(in_languages(["python3"])) >= 10
 
 
 def test_every_program_is_there_and_named_once():

@@ -62,6 +62,10 @@ def test_every_start_passes_and_says_whether_it_has_the_sandbox(terminal, closed
         assert ("WITHOUT ISOLATION" in demo.output) == (bubblewrap != "sound")
         assert ("\nRemedy: " in demo.output) == (bubblewrap != "sound")
         assert "Refused: 403 runner.lease.stale" in demo.output
+        lines = demo.output.splitlines()
+        first, last = (number for number, line in enumerate(lines) if seed.OPERATOR[1] in line)
+        # A fresh clone first prints up to five lines about what it installs.
+        assert first < 10 < last < len(lines) <= 45
         waiting_keys.add(fingerprint_in(demo.output))
 
     assert len(waiting_keys) == 1
@@ -73,7 +77,7 @@ def test_the_waiting_runner_judges_once_approved_and_revoked_ones_are_replaced(t
     fingerprint = fingerprint_in(demo.output)
 
     with Caller(terminal.url, name=seed.OPERATOR[0], password=seed.OPERATOR[1]) as operator:
-        history = operator._http.get(re.search(r"the expiry and that report: +(\S+)", demo.output)[1])
+        history = operator._http.get(re.search(r"The job's history: +(\S+)", demo.output)[1])
         assert "The lease expired" in history.text
         assert "Refused its report" in history.text
 
