@@ -47,7 +47,7 @@ class Webhook(models.Model):
     """Until then the previous secret signs too."""
     tells_scores = models.BooleanField(default=False, db_default=False)
     owes_scores = models.BooleanField(default=False, db_default=False)
-    """True until the scores from before it was added have their messages."""
+    """True until the scores and left-out verdicts from before it was added have their messages."""
     paused_because = models.CharField(max_length=16, choices=PauseCause, default="", db_default="")
     quiet_until = models.DateTimeField(null=True)
     """The receiver has asked for no request before then."""

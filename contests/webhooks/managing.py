@@ -45,7 +45,8 @@ def add_webhook(
         now = database_now()
         webhook = Webhook(url=url, activity=activity, position=list(current_position()))
         webhook.created_at = webhook.followed_at = webhook.held_until = now
-        webhook.tells_scores = webhook.owes_scores = scores
+        webhook.tells_scores = scores
+        webhook.owes_scores = True
         secret = give_new_secret(webhook)
         webhook.save()
     return webhook, secret

@@ -8,7 +8,7 @@ from enum import StrEnum
 from typing import Any, NamedTuple
 from uuid import UUID
 
-from django.db.models import Exists, OuterRef, Q
+from django.db.models import Exists, OuterRef, Q, QuerySet
 
 from config.shared.database import database_now
 from contests.models import (
@@ -56,7 +56,7 @@ class News(NamedTuple):
 def note_news(webhook: Webhook) -> None:
     """Turn the ledger's new records into messages. Raises StorageBusy, StorageUnavailable."""
     if webhook.owes_scores:
-        _note_all_scores(webhook)
+        _note_the_past(webhook)
     was = following.Position(*webhook.position)
     with one_read():
         now = following.position_after(was)
@@ -81,12 +81,19 @@ def note_news(webhook: Webhook) -> None:
         webhook.position = list(now)
 
 
-def _note_all_scores(webhook: Webhook) -> None:
-    """Tell a new webhook the scores so far. From then on, a score without a message is blank."""
+def _note_the_past(webhook: Webhook) -> None:
+    """Tell a new webhook the scores so far, and the verdicts that lie outside their times.
+
+    From then on, a score without a message is blank, and a verdict without one counts.
+    """
     with one_read():
         contests = list(following.contests_of(webhook))
     for contest in contests:
-        note_scores(webhook, contest, Changes(everything=True))
+        with one_read():
+            outside = _judged_outside(contest, ContestSubmission.objects.filter(contest=contest).counting())
+        _write_messages(webhook.id, {submission: {None} for submission in outside})
+        if webhook.tells_scores:
+            note_scores(webhook, contest, Changes(everything=True))
     with one_transaction():
         Webhook.objects.filter(id=webhook.id).update(owes_scores=False)
     webhook.owes_scores = False
@@ -100,13 +107,17 @@ def _moved_by_times(webhook: Webhook, contest: Activity, changes: Changes) -> se
             return set()
         teams = teams.filter(id__in=changes.clocks)
     counting = ContestSubmission.objects.filter(contest=contest, team__in=teams).counting()
-    judged = counting.exclude(verdict=None).values_list(*_TIME_COLUMNS, named=True)
     latest = webhook.messages.filter(is_latest=True, submission=OuterRef("id"))
     # A submission outside the times causes no message.
     is_new = Q(created_at__gte=webhook.created_at) | Q(result__created_at__gte=webhook.created_at)
     is_told = Exists(latest.filter(type=NewsType.VERDICT))
     untold = counting.filter(~is_told, is_new | Exists(latest)).values_list("id", flat=True)
-    return ids_outside_time(contest, list(judged)) | set(untold)
+    return _judged_outside(contest, counting) | set(untold)
+
+
+def _judged_outside(contest: Activity, counting: QuerySet[ContestSubmission]) -> set[UUID]:
+    judged = counting.exclude(verdict=None).values_list(*_TIME_COLUMNS, named=True)
+    return ids_outside_time(contest, list(judged))
 
 
 def _outside_time(submissions: list[Any]) -> set[UUID]:

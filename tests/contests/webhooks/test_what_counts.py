@@ -82,6 +82,15 @@ def test_a_change_of_times_removes_a_verdict_and_brings_it_back(cup, receiver, j
     assert counted(jury, accepted) == (100, None)
 
 
+def test_a_verdict_that_was_outside_before_the_webhook_is_told_when_it_returns(cup, receiver, accepted):
+    Activity.objects.update(closes_at=accepted.created_at, freeze_at=None, thaw_at=None)
+    anew(receiver)
+    assert types(receiver) == ["verdict.removed"]
+
+    cup.at("running")
+    assert types(receiver) == ["verdict.set"]
+
+
 @pytest.mark.parametrize("before", ["nothing", "the webhook is added", "it is given up"])
 def test_a_verdict_that_came_outside_the_times_is_told_when_it_counts(cup, receiver, jury, before):
     sent = cup.sent(cup.otters)
