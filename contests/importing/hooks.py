@@ -5,6 +5,7 @@ from collections.abc import Collection
 from config.shared.registry import PANELS, Panel
 from contests.importing.admin.conversions import conversion_matters
 from contests.importing.admin.drop_matters import drop_matters, incoming
+from contests.importing.admin.first_verdict import guide
 from contests.importing.generating.status import generating_of
 from contests.models import DropCandidate, Participant
 from contests.registry import (
@@ -23,6 +24,7 @@ def _forget_effects(teams: Collection[Participant]) -> None:
 
 
 PANELS.add(Panel("operators/head", "importing/assets.html"))
+PANELS.add(Panel("operators/above health", "importing/first_verdict.html", guide))
 PANELS.add(Panel("operators/setup buttons", "importing/package_button.html"))
 PANELS.add(Panel("operators/add problems", "importing/drop_zone.html"))
 PANELS.add(Panel("operators/add problems buttons", "importing/problem_buttons.html"))

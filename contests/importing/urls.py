@@ -2,7 +2,7 @@
 
 from django.urls import include, path
 
-from contests.importing.admin import dropping, example
+from contests.importing.admin import dropping, example, first_verdict
 from contests.importing.api.drops import DropViewSet
 from contests.importing.api.teams import TeamViewSet
 from judging.api.base import Router
@@ -22,6 +22,7 @@ OF_THE_JURY = [
 ]
 
 urlpatterns = [
+    path("admin/example/", first_verdict.judge_example, name="judge_example"),
     path("admin/contest/", include(OF_THE_JURY)),
     path("api/v1/", include(router.urls)),
 ]

@@ -8,7 +8,7 @@ from typing import Any, TypeVar
 from uuid import uuid4
 
 import structlog
-from django.contrib import admin
+from django.contrib import admin, messages
 from django.core.exceptions import BadRequest, PermissionDenied
 from django.http import HttpRequest, HttpResponse
 from django.template.response import TemplateResponse
@@ -28,6 +28,7 @@ from judging.health.survey import Survey
 from judging.models import Installation, Problem
 from judging.text import many
 from judging.transactions import one_read, require_database
+from runners.models import RunnerState
 
 T = TypeVar("T")
 log = structlog.get_logger()
@@ -42,6 +43,9 @@ def callback(request: HttpRequest, context: dict[str, Any]) -> dict[str, Any]:
     """Return the facts of the dashboard, for accounts that may see jobs."""
     if not _may_see(request):
         return context | {"dashboard": False}
+    # Whoever has just approved or retagged a runner must see the effect.
+    if messages.get_messages(request):
+        _LIVE.expire()
     page = {"dashboard": True, "receivers": _unless_failing(receivers.with_rows), "periods": PERIODS}
     charts = _unless_failing(partial(_charts, ALL_POOLS, "1", is_polled=False))
     return context | page | _LIVE.get(is_polled=False) | (charts or {})
@@ -105,12 +109,14 @@ def _live() -> dict[str, Any]:
     survey = Survey()
     alerts = current_alerts(survey)
     rows = _unless_failing(partial(pool_rows, survey, alerts))
+    runners = (runner for row in rows or () for runner in row.state.runners)
     return {
         # The pages that share this answer share its rendering too.
         "answer": uuid4(),
         "alerts": [(alert, address_of(alert), more) for alert, more in first_of_each_kind(alerts, MOST_OF_A_KIND)],
         "rows": rows and rows[:MOST_ROWS],
         "pool_names": [row.name for row in rows or ()],
+        "has_runners": any(runner.state == RunnerState.APPROVED for runner in runners),
         "now": survey.now,
     }
 

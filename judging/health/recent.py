@@ -23,6 +23,9 @@ class Recent(Generic[T]):
         self._answer: T | None = None
         self._at = self._took = 0.0
 
+    def expire(self) -> None:
+        self._at -= LONGEST_SECONDS
+
     def get(self, *, is_polled: bool) -> T:
         # While one request waits for a hanging storage, the others must not queue behind it.
         if is_polled and self._answer is not None and self._lock.locked():

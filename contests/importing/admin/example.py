@@ -16,6 +16,10 @@ FILE_NAME = "ferry.zip"
 @contest_page("contests.view_assignment")
 def download(request: HttpRequest, viewer: Viewer) -> FileResponse:
     """Send a small ICPC package, to drop as it is or to start a new problem from."""
+    return FileResponse(package(), as_attachment=True, filename=FILE_NAME)
+
+
+def package() -> io.BytesIO:
     content = io.BytesIO()
     with zipfile.ZipFile(content, "w") as archive:
         for path in sorted(FOLDER.rglob("*")):
@@ -24,4 +28,4 @@ def download(request: HttpRequest, viewer: Viewer) -> FileResponse:
                 name = path.relative_to(FOLDER).as_posix().removesuffix(".txt")
                 archive.writestr(name, path.read_bytes())
     content.seek(0)
-    return FileResponse(content, as_attachment=True, filename=FILE_NAME)
+    return content
