@@ -6,6 +6,7 @@ import re
 import subprocess
 import sys
 import time
+from concurrent.futures import ThreadPoolExecutor
 from urllib.parse import urljoin
 
 from playwright.sync_api import sync_playwright
@@ -23,7 +24,9 @@ DEMO_MINUTES = 12
 
 def picture_tutorials():
     """Run the tutorials' tests, which take their pictures on the way."""
-    command = [sys.executable, "manage.py", "test", "--all", "-n0", "tests/system/tutorials"]
+    tests = sorted(PROJECT.glob("tests/system/tutorials/test_*.py"))
+    with_pictures = [test for test in tests if "picture(" in test.read_text()]
+    command = [sys.executable, "manage.py", "test", "--all", "-n0", *with_pictures]
     subprocess.run(command, cwd=PROJECT, env=os.environ | {"ASSIZE_ARTEFACTS": str(PICTURES)}, check=True)
 
 
@@ -36,10 +39,10 @@ def picture_demo():
 
         with sync_playwright() as playwright:
             browser = playwright.chromium.launch(executable_path=needs.browser(), args=["--no-sandbox", "--no-proxy-server"])
-            for name, line in {"scoreboard": "Scoreboard", "team": "A team", "jury": "The jury"}.items():
+            for name, line in {"scoreboard": "Scoreboard", "team": "A team", "jury": "Admin"}.items():
                 page = browser.new_page(viewport=WINDOW, timezone_id="UTC")
                 open_as_printed(page, re.search(rf"(?m)^{line} +(http.*)$", demo.output)[1])
-                save_picture(PICTURES / f"{name}.png", page.locator("body"))
+                save_picture(PICTURES / f"{name}.png", page.locator("body"), is_whole=False)
 
 
 def open_as_printed(page, line):
@@ -61,9 +64,11 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("only", nargs="?", choices=sources, help="make only these pictures")
     only = parser.parse_args().only
-    for name, make in sources.items():
-        if only in {None, name}:
-            make()
+    # Side by side, because the demo mostly waits.
+    with ThreadPoolExecutor() as pool:
+        chosen = [pool.submit(make) for name, make in sources.items() if only in {None, name}]
+    for making in chosen:
+        making.result()
 
 
 if __name__ == "__main__":
