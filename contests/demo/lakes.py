@@ -86,13 +86,10 @@ def account_of(team: int) -> str:
 
 
 def seed() -> Activity:
-    """Return the contest that is running; begin a new one when the last is over or interrupted."""
+    """Return the contest that is running; begin a new one when the last is over."""
     now = database_now()
-    played = Activity.objects.filter(slug__startswith="lakes-", demo=True, public=True)
-    for contest in played.filter(opens_at__lte=now, closes_at__gt=now + DURATION / 2):
-        if not contest.interruption_at(now):
-            return contest
-    return _begun()
+    running = Activity.objects.filter(slug__startswith="lakes-", demo=True, public=True, closes_at__gt=now + DURATION / 2).first()
+    return running or begin()
 
 
 def clear_left_over() -> int:
@@ -107,7 +104,7 @@ def clear_left_over() -> int:
     return len(left)
 
 
-def _begun() -> Activity:
+def begin() -> Activity:
     now = database_now().replace(microsecond=0)
     number = Activity.objects.filter(slug__startswith="lakes-", demo=True).count() + 1
     contest = Activity(

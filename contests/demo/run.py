@@ -72,7 +72,8 @@ class Demo:
         with self._programs.compiling_server():
             call_command("migrate", verbosity=0, interactive=False)
         seed.seed()
-        self._contest = lakes.seed()
+        # The story needs a contest that nobody has retagged, paused or limited.
+        self._contest = lakes.begin() if with_runners else lakes.seed()
         left = lakes.clear_left_over() if with_runners else 0
         if left:
             self._output.say(f"Cancelled {left} programs that an earlier demo left waiting.")

@@ -1,7 +1,7 @@
 """The programs that the demo sends in, with the right verdict of each.
 
 The programs lie in `solutions/` with `.txt` behind their names, so that no tool takes one that is wrong on purpose for
-one of ours. Every verdict has a program in Python, which is here wherever this runs.
+one of ours. Each of their verdicts has a program in Python, which is here wherever this runs.
 """
 
 from collections.abc import Iterable

@@ -67,9 +67,7 @@ def note_news(webhook: Webhook) -> None:
         for contest, changes in changed.items():
             for submission in _moved_by_times(webhook, contest, changes):
                 touched.setdefault(submission, set()).add(None)
-    submissions = sorted(touched)
-    for first in range(0, len(submissions), AT_ONCE):
-        _write_messages(webhook.id, {id_: touched[id_] for id_ in submissions[first : first + AT_ONCE]})
+    _write_in_batches(webhook, touched)
     if webhook.tells_scores:
         for contest, changes in changed.items():
             note_scores(webhook, contest, changes)
@@ -91,7 +89,7 @@ def _note_the_past(webhook: Webhook) -> None:
     for contest in contests:
         with one_read():
             outside = _judged_outside(contest, ContestSubmission.objects.filter(contest=contest).counting())
-        _write_messages(webhook.id, {submission: {None} for submission in outside})
+        _write_in_batches(webhook, {submission: {None} for submission in outside})
         if webhook.tells_scores:
             note_scores(webhook, contest, Changes(everything=True))
     with one_transaction():
@@ -128,6 +126,12 @@ def _outside_time(submissions: list[Any]) -> set[UUID]:
         own = [sent for sent in counting if sent.contest_id == contest.id]
         outside |= ids_outside_time(contest, own)
     return outside
+
+
+def _write_in_batches(webhook: Webhook, touched: Mapping[UUID, set[UUID | None]]) -> None:
+    submissions = sorted(touched)
+    for first in range(0, len(submissions), AT_ONCE):
+        _write_messages(webhook.id, {id_: touched[id_] for id_ in submissions[first : first + AT_ONCE]})
 
 
 def _write_messages(webhook_id: UUID, touched: Mapping[UUID, set[UUID | None]]) -> None:

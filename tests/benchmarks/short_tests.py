@@ -18,7 +18,7 @@ from tests.benchmarks.workloads import Workload
 
 def short_tests(_address: str, size: Size) -> Iterator[Figure]:
     """Judge a compiled program again and again. Other work on the machine is counted too."""
-    count = 10 if size is SMALL else 100
+    count = 30 if size is SMALL else 100
     tests = [(f"{number} 1\n", f"{number + 1}\n") for number in range(count)]
     work = Workload("short tests", "c", bench.SOURCE.decode(), lambda _: tests)
     with verdicts._runner() as trial, tempfile.TemporaryDirectory() as folder:

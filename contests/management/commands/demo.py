@@ -24,7 +24,7 @@ USUAL_PORT = 8000
 class Command(BaseCommand):
     """Exit codes: 0 when everything came out as expected, 1 when it did not, 130 after Ctrl-C before the end."""
 
-    help = "Try Assize out: a small contest, a server, two runners, and programs that earn every verdict."
+    help = "Try Assize out: a small contest, a server, two runners, and programs that earn the usual verdicts."
     # Some checks ask the database, which is empty before this command migrates it.
     requires_system_checks: tuple[str, ...] = ()
 

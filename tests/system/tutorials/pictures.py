@@ -5,7 +5,7 @@ import os
 import re
 import subprocess
 import sys
-import time
+import threading
 from concurrent.futures import ThreadPoolExecutor
 from urllib.parse import urljoin
 
@@ -20,6 +20,7 @@ PICTURES = PROJECT / "docs/pictures"
 WINDOW = {"width": 1280, "height": 800}
 DEMO_MINUTES = 12
 """The demo's teams submit in real time. After so long, the scoreboard is worth a picture."""
+GIVEN_UP = threading.Event()
 
 
 def picture_tutorials():
@@ -35,7 +36,8 @@ def picture_demo():
         demo = terminal.serve("assize demo --data ~/demo")
         demo.wait_for("Serving until Ctrl-C")
         sys.stdout.write(f"The demo's teams now play for {DEMO_MINUTES} minutes.\n")
-        time.sleep(DEMO_MINUTES * 60)
+        if GIVEN_UP.wait(DEMO_MINUTES * 60):
+            return
 
         with sync_playwright() as playwright:
             browser = playwright.chromium.launch(executable_path=needs.browser(), args=["--no-sandbox", "--no-proxy-server"])
@@ -67,8 +69,11 @@ def main():
     # Side by side, because the demo mostly waits.
     with ThreadPoolExecutor() as pool:
         chosen = [pool.submit(make) for name, make in sources.items() if only in {None, name}]
-    for making in chosen:
-        making.result()
+        try:
+            for making in chosen:
+                making.result()
+        finally:
+            GIVEN_UP.set()
 
 
 if __name__ == "__main__":
