@@ -1,6 +1,7 @@
-"""Files: download while a held job needs them, upload, and attach to the runner itself."""
+"""Files: download while a held job needs them, upload, and attach."""
 
 from collections.abc import Iterator, Mapping
+from contextlib import ExitStack
 from http import HTTPStatus
 from typing import IO
 
@@ -17,10 +18,10 @@ from judging import files, queue
 from judging.api.base import ProtocolViewSet, path_id
 from judging.api.errors import problem
 from judging.api.ranges import Span, Unsatisfiable, names, span_of
-from judging.api.serializers import RunnerAttachmentSerializer, StoredFileSerializer, UploadSerializer
+from judging.api.serializers import FileBatchSerializer, RunnerAttachmentSerializer, StoredFileSerializer, UploadSerializer, reused
 from judging.errors import NotFound, Refusal
 from judging.files import clean_name
-from judging.files.uploads import BLOCK, OCTETS
+from judging.files.uploads import BLOCK, OCTETS, keep_all
 from judging.models import StoredFile
 from judging.transactions import let_go
 
@@ -66,6 +67,23 @@ class FileViewSet(ProtocolViewSet):
             )
         location = f"/api/v1/runner/files/{kept.id}"
         return Response(StoredFileSerializer(kept).data, status=HTTPStatus.CREATED, headers={"Location": location})
+
+    @extend_schema(operation_id="uploadFilesToJob", responses={204: None, 404: None, 409: None, 422: None})
+    @action(detail=False, methods=["post"], serializer_class=FileBatchSerializer)
+    def batch(self, request: Request) -> Response:
+        """Upload small files and attach them to a held job in one call. All are attached, or none."""
+        said = reused(FileBatchSerializer).run_validation(request.data)
+        job, runner = path_id(said["job"]), self.caller.runner.id
+        rows = {}
+        with ExitStack() as drafts:
+            for file in said["files"]:
+                draft = drafts.enter_context(files.Draft(most_bytes=settings.LIMITS.upload_bytes))
+                draft.write(file["content"])
+                rows[draft] = draft.new_row(name=file["name"], uploaded_by=runner, sha256=file["sha256"])
+            keep_all(rows)
+        uploads = [(file["name"], row) for file, row in zip(said["files"], rows.values(), strict=True)]
+        queue.attach_stored(job, uploads, token=said["token"], runner=runner)
+        return Response(status=HTTPStatus.NO_CONTENT)
 
     @extend_schema(operation_id="attachFileToRunner", responses={204: None, 422: None})
     @action(detail=False, methods=["post"], serializer_class=RunnerAttachmentSerializer)

@@ -61,7 +61,7 @@ class JobViewSet(ProtocolViewSet):
     def progress(self, request: Request, job: str) -> Response:
         """Say that the job is still being worked on, and under which outside id it was forwarded, if it was."""
         held = path_id(job)
-        said = self.validated(request.data)
+        said = reused(serializers.ProgressSerializer).run_validation(request.data)
         holder = {"token": said["token"], "runner": self.caller.runner.id}
         is_noted = False
         if said["has_count"]:

@@ -3,6 +3,7 @@
 Fields have the protocol's names. `source` gives the name that the queue has for one.
 """
 
+from base64 import b64decode
 from functools import cache
 from typing import Any
 
@@ -41,6 +42,7 @@ from runners.models import RunnerState
 MAX_TESTS, MAX_RUNS, MAX_STATUS_LENGTH, MAX_RUN_MS = 1_000_000, 2000, 64, 10**9
 MACHINE_BYTES = 16 * 1024
 SHA256_DIGITS = 64
+MAX_BATCH_FILES = 8
 
 
 class RequestSerializer(serializers.Serializer):
@@ -280,6 +282,27 @@ class RunnerAttachmentSerializer(RequestSerializer):
 
 class JobAttachmentSerializer(HeldLeaseSerializer, RunnerAttachmentSerializer):
     """An upload and the role it gets on the delivery."""
+
+
+class BatchFileSerializer(RequestSerializer):
+    """A small file and its role."""
+
+    name = Text(help_text="1 to 128 characters.")
+    sha256 = Text(help_text="64 hexadecimal digits.")
+    content = Text(help_text="Base64.")
+
+    def validate_content(self, text: str) -> bytes:
+        try:
+            return b64decode(text, validate=True)
+        except ValueError:
+            raise serializers.ValidationError("Must be Base64.") from None
+
+
+class FileBatchSerializer(HeldLeaseSerializer):
+    """Small files for the delivery of a job."""
+
+    jobId = Text(source="job")
+    files: serializers.ListSerializer = serializers.ListSerializer(child=BatchFileSerializer(), max_length=MAX_BATCH_FILES)
 
 
 class ReportSerializer(HeldLeaseSerializer):

@@ -4,7 +4,7 @@ import hashlib
 import os
 import re
 import tempfile
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from pathlib import Path
@@ -77,11 +77,17 @@ class Draft:
 
         Raises FileRequired when it is empty, ChecksumMismatch, StorageUnavailable, StorageBusy; none leaves a trace.
         """
+        row = self.new_row(name=name, mime_type=mime_type, uploaded_by=uploaded_by, sha256=sha256)
+        keep_all({self: row})
+        return row
+
+    def new_row(self, *, name: str, mime_type: str = OCTETS, uploaded_by: UUID | None, sha256: str | None) -> StoredFile:
+        """Return an unsaved row for `keep_all`. Raises FileRequired, ChecksumMismatch."""
         if self.size == 0:
             raise FileRequired
         if sha256 is not None and sha256.lower() != self.sha256:
             raise ChecksumMismatch
-        row = StoredFile(
+        return StoredFile(
             sha256=self.sha256,
             size_bytes=self.size,
             name=clean_name(name),
@@ -89,19 +95,6 @@ class Draft:
             uploaded_by=uploaded_by,
             created_at=Clock(),
         )
-        if local_path(FOLDER) is None:
-            # An upload can take longer than a transaction may be idle. Under the lock it is only checked.
-            self._move(row.sha256)
-        try:
-            with one_transaction():
-                lock(row.sha256)
-                self._move(row.sha256)
-                row.save(force_insert=True)
-        except Exception:
-            with suppress(Refusal):
-                remove_unless_referred_to(row.sha256)
-            raise
-        return StoredFile.objects.get(id=row.id)
 
     def _move(self, sha256: str) -> None:
         """Give the content its name. On a local disk by a rename: no reader ever sees a part of it."""
@@ -128,6 +121,27 @@ class Draft:
         with suppress(OSError):
             self._file.close()
         Path(self._file.name).unlink(missing_ok=True)
+
+
+def keep_all(rows: Mapping[Draft, StoredFile]) -> None:
+    """Store the drafts and their rows in one transaction. Raises StorageUnavailable, StorageBusy."""
+    # Every transaction locks in this order, so that two never wait for each other.
+    drafts = sorted(rows, key=lambda draft: draft.sha256)
+    if local_path(FOLDER) is None:
+        # An upload can take longer than a transaction may be idle. Under the lock it is only checked.
+        for draft in drafts:
+            draft._move(draft.sha256)
+    try:
+        with one_transaction():
+            for draft in drafts:
+                lock(draft.sha256)
+                draft._move(draft.sha256)
+            StoredFile.objects.bulk_create(rows.values())
+    except Exception:
+        with suppress(Refusal):
+            for draft in drafts:
+                remove_unless_referred_to(draft.sha256)
+        raise
 
 
 def store(

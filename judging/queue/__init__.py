@@ -9,7 +9,7 @@ Runners
   undo_delivery           take a job back whose claim was never answered
   renew, progress         extend the lease
   note_tests              say how many tests are done
-  attach                  keep a file with the delivery
+  attach, attach_stored   keep files with the delivery
   release                 give the job back, because the runner is stopping
   report                  end the job with a result, or send it back after an infrastructure failure
 Runners on the channel
@@ -49,7 +49,7 @@ The clock
   restore                 bring pruned jobs back from the ledger
 """
 
-from judging.queue.attach import attach, attach_to_runner
+from judging.queue.attach import attach, attach_stored, attach_to_runner
 from judging.queue.cancel import cancel
 from judging.queue.carry_over import carry_over
 from judging.queue.channel_key import add_channel_runner, renew_channel_key, replace_channel_key

@@ -1,6 +1,9 @@
 """attach: a runner leaves a file on its delivery, or on itself."""
 
+from collections.abc import Sequence
 from uuid import UUID
+
+from django.db import IntegrityError
 
 from judging.errors import AttemptFileDuplicate, FileMissing, MalformedRequest
 from judging.models import Attachment, RunnerAttachment, StoredFile
@@ -29,6 +32,22 @@ def attach(job: UUID, *, token: UUID | None, runner: UUID, file: UUID | None, na
         locked.write()
     if refusal is not None:
         raise refusal
+
+
+def attach_stored(job: UUID, uploads: Sequence[tuple[str, StoredFile]], *, token: UUID | None, runner: UUID) -> None:
+    """Attach all these (role, file) pairs, or none. Raises what the gate raises, then AttemptFileDuplicate.
+
+    This very request must have stored the files. No other knows their ids, so they need no lock.
+    """
+    with lock_by_lease(job, "attach", token=token, runner=runner) as locked:
+        row = hear(locked, locked.gate(job, token=token, runner=runner))
+        assert row.token is not None
+        new = [Attachment(delivery_id=row.token, name=_role(name), file=file, created_at=locked.at) for name, file in uploads]
+        try:
+            Attachment.objects.bulk_create(new)
+        except IntegrityError:
+            raise AttemptFileDuplicate from None
+        locked.write()
 
 
 def attach_held(locked: LockedThread, row: JobRow, *, file: UUID | None, name: str) -> None:

@@ -10,15 +10,25 @@ from typing import Any, NamedTuple
 from uuid import UUID
 
 from django.db import connection
-from django.db.models import Q
 
-from config.shared.database import database_now
-from judging.models import Delivery, Job
-from judging.rules.states import JobState
+from judging.models import Job
 from judging.transactions import one_read
 
+# One statement, because every busy runner calls this every two seconds.
 # The right side of || wins: a test that is told again keeps its first result and time.
-_ADD_RUNS = "UPDATE judging_delivery SET runs = %s::jsonb || coalesce(runs, '{}') WHERE token = %s AND ended_at IS NULL"
+# Without new runs the aggregate is NULL, so the column stays as it is.
+_NOTE = """
+UPDATE judging_delivery d SET
+    tests_done = greatest(d.tests_done, %(done)s),
+    tests = CASE WHEN d.tests_done >= %(done)s THEN d.tests ELSE %(tests)s END,
+    runs = coalesce(told.runs || coalesce(d.runs, '{}'), d.runs)
+FROM judging_job j, (
+    SELECT jsonb_object_agg(key, value || to_jsonb(moment)) AS runs FROM jsonb_each(%(runs)s::jsonb), judge_now() moment
+) told
+WHERE d.token = %(token)s AND d.ended_at IS NULL
+    AND j.id = %(job)s AND j.token = d.token AND j.runner_id = %(runner)s AND j.state = 'running' AND j.outcome IS NULL
+RETURNING j.heard
+"""
 
 
 class Run(NamedTuple):
@@ -34,23 +44,12 @@ def note_tests(job: UUID, *, token: UUID | None, runner: UUID, done: int, tests:
 
     No thread is locked, so no claim waits for this. Calls can overtake each other: the number only grows.
     """
-    if token is None:
-        return False
-    with one_read():
-        held = Job.objects.filter(id=job, token=token, runner=runner, state=JobState.RUNNING, outcome=None)
-        heard = held.values_list("heard", flat=True).first()
-        if heard is not None:
-            news = Delivery.objects.filter(Q(tests_done=None) | Q(tests_done__lt=done), token=token, ended_at=None)
-            news.update(tests_done=done, tests=tests)
-            if runs:
-                _add_runs(token, runs)
-    return bool(heard)
-
-
-def _add_runs(token: UUID, runs: Sequence[Run]) -> None:
-    now = database_now().isoformat()
-    with connection.cursor() as cursor:
-        cursor.execute(_ADD_RUNS, [json.dumps({run.no: [run.status, run.time_ms, now] for run in runs}), token])
+    told = json.dumps({run.no: [run.status, run.time_ms] for run in runs})
+    values: dict[str, Any] = {"job": job, "token": token, "runner": runner, "done": done, "tests": tests, "runs": told}
+    with one_read(), connection.cursor() as cursor:
+        cursor.execute(_NOTE, values)
+        held = cursor.fetchone()
+    return held is not None and held[0]
 
 
 def stored_runs(column: Mapping[str, Any] | None) -> Iterator[tuple[Run, datetime]]:

@@ -98,6 +98,7 @@ CALLS = [
     ("POST", "runner/jobs/{id}/files"),
     ("POST", "runner/files"),
     ("POST", "runner/files/attach"),
+    ("POST", "runner/files/batch"),
     ("GET", "runner/files/{id}"),
     ("GET", "runner/packages"),
     ("GET", "runner/packages/{id}"),

@@ -5,6 +5,7 @@ import math
 import secrets
 import threading
 import time
+from base64 import b64encode
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
@@ -21,6 +22,8 @@ from runners.agent.worker.job import Claim, File, granted_s
 CLAIM_MARGIN_S = 15
 SHORT_SILENCE_S = 5
 PACKAGES, OPINIONS = "runner/packages", "runner/opinions"
+BATCH_BYTES = 512 << 10
+"""In Base64, this stays below the megabyte that proxies usually allow."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,6 +57,7 @@ class Api:
         self._token: str | None = None
         self._shaking = threading.Lock()
         self._has_left = False
+        self._takes_batches = True
         self._process_id = secrets.token_hex(8)
         self._started_at = time.monotonic()
 
@@ -113,6 +117,7 @@ class Api:
         if not isinstance(token, str) or not token.isascii():
             raise Unreachable("a handshake without a token")
         self._token = token
+        self._takes_batches = True  # The server may have been upgraded.
 
     def _fresh_token(self, used: str | None) -> str:
         """A token other than the one that was not good. Threads that were refused together shake hands once."""
@@ -225,6 +230,21 @@ class Api:
         """Attach an upload of ours to a job under a role. Raises LeaseLost."""
         body = {"leaseToken": lease_token, "fileId": file_id, "name": name}
         read(self._post(f"runner/jobs/{job_id}/files", body), about_job=True)
+
+    def attach_batch(self, job_id: str, lease_token: str, attachments: Mapping[str, bytes]) -> bool:
+        """Upload and attach small files in one call. Return False if they must go one by one. Raises LeaseLost."""
+        if not self._takes_batches or sum(map(len, attachments.values())) > BATCH_BYTES:
+            return False
+        files = [
+            {"name": role, "sha256": hashlib.sha256(data).hexdigest(), "content": b64encode(data).decode()}
+            for role, data in attachments.items()
+        ]
+        answer = self._post("runner/files/batch", {"jobId": job_id, "leaseToken": lease_token, "files": files})
+        if answer.status in (404, 405):
+            self._takes_batches = False
+        else:
+            read(answer)
+        return answer.status == 204
 
     def packages(self) -> list[Any]:
         """Return the packages that this runner may fetch without a job, as the server describes them. Raises Refused, Unreachable."""

@@ -66,6 +66,13 @@ class Courier:
 
     def _attach_all(self, finished: Finished) -> None:
         """The report follows even if files are refused: the result matters more."""
+        try:
+            if not finished.attachments or self.api.attach_batch(finished.job_id, finished.lease_token, finished.attachments):
+                return
+        except LeaseLost:
+            return
+        except (Refused, Unreachable) as error:
+            log.info("job %s: its files go one by one: %s", finished.job_id, error)
         repeats = REPEATS
         for role, data in finished.attachments.items():
             try:

@@ -2,6 +2,7 @@
 
 import hashlib
 import resource
+from base64 import b64encode
 from contextlib import contextmanager
 from io import BytesIO
 from uuid import uuid4
@@ -10,7 +11,7 @@ import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 
 from judging import files, queue
-from judging.models import Attachment, RunnerAttachment, StoredFile
+from judging.models import Attachment, Job, RunnerAttachment, StoredFile
 from tests import factories
 from tests.support.protocol import refused
 
@@ -324,6 +325,55 @@ def test_an_attachment_names_a_file_and_a_role(api, job, missing):
     sent = {"fileId": str(uuid4()), "name": "log"} | {missing: None}
 
     assert refused(api.about(job, "files", **sent), 400, "malformed_request")["errors"].keys() == {missing}
+
+
+def small(role: str, data: bytes = b"a log") -> dict:
+    return {"name": role, "sha256": hashlib.sha256(data).hexdigest(), "content": b64encode(data).decode()}
+
+
+def batch(api, job: dict, *sent):
+    return api.post("runner/files/batch", {"jobId": job["jobId"], "leaseToken": job["leaseToken"], "files": sent})
+
+
+def test_a_batch_attaches_its_files_and_says_that_the_job_arrived(api, job):
+    sent = {"log": b"same", "details": b"same", "a/b": bytes(range(256))}
+
+    assert batch(api, job, *(small(role, data) for role, data in sent.items())).status_code == 204
+
+    assert {one.name: api.get(f"runner/files/{one.file_id}").body for one in Attachment.objects.all()} == sent
+    assert Job.objects.get().heard
+
+
+def test_a_batch_with_one_bad_file_keeps_nothing(api, job, storage):
+    before = kept(storage), StoredFile.objects.count()
+    good = small("log")
+
+    refused(batch(api, job, good, small("details") | {"sha256": "0" * 64}), 422, "checksum_mismatch")
+    refused(batch(api, job, good, small("details", b"")), 422, "file.required")
+    refused(batch(api, job, *(small(str(number)) for number in range(9))), 400, "malformed_request")
+    for bad in (None, 5, [], {}, *(good | {"content": text} for text in ("a", "!!!!", "\ud800", 5))):
+        refused(batch(api, job, good, bad), 400, "malformed_request")
+
+    assert (kept(storage), StoredFile.objects.count()) == before
+
+
+def test_a_batch_with_one_bad_role_attaches_nothing(api, job):
+    batch(api, job, small("log"))
+
+    refused(batch(api, job, small("details"), small("log")), 409, "attempt.file.duplicate")
+    refused(batch(api, job, small("details"), small("details")), 409, "attempt.file.duplicate")
+    refused(batch(api, job, small("details"), small("x" * 129)), 400, "malformed_request")
+
+    assert Attachment.objects.get().name == "log"
+
+
+def test_a_batch_needs_the_lease(api, api_2, job):
+    refused(batch(api_2, job, small("log")), 403, "runner.lease.foreign")
+    refused(batch(api, job | {"jobId": str(uuid4())}, small("log")), 404, "not_found")
+    api.about(job, "release")
+    refused(batch(api, job, small("log")), 403, "runner.lease.stale")
+
+    assert not Attachment.objects.exists()
 
 
 def test_a_file_about_the_runner_replaces_the_one_of_that_name(api):

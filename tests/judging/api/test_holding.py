@@ -7,7 +7,7 @@ import pytest
 
 from judging import queue
 from judging.models import Job, LedgerRecord
-from judging.queue.tests_done import at_test
+from judging.queue.tests_done import at_test, stored_runs
 from tests import factories
 from tests.support.meeting import in_threads, thread_locked
 from tests.support.protocol import refused
@@ -172,6 +172,22 @@ def test_the_holder_says_at_which_test_it_is_without_a_lock_or_a_record(api, job
 
     assert told(job) == (41, 41)
     assert LedgerRecord.objects.count() == records
+
+
+def test_a_late_or_repeated_note_changes_nothing_that_was_told(api, job):
+    def runs():
+        return dict(stored_runs(stored(job).delivery_set.get().runs))
+
+    first = {"no": 1, "status": "Accepted", "timeMs": 5}
+    api.about(job, "progress", testsDone=2, tests=9, runs=[first])
+    before = runs()
+
+    api.about(job, "progress", testsDone=1, tests=5, runs=[first | {"timeMs": 6}, first | {"no": 2}])
+    api.about(job, "progress", testsDone=2, tests=7)
+
+    assert told(job) == (3, 9)
+    assert list(runs()) == [(1, "Accepted", 5), (2, "Accepted", 5)]
+    assert before.items() < runs().items()
 
 
 def test_a_first_word_that_tells_of_tests_marks_the_job_as_heard(api, job):

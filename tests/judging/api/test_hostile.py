@@ -77,6 +77,7 @@ MEMBERS = {
     ),
     "runner/jobs/{id}/files": ("leaseToken", "fileId", "name"),
     "runner/files/attach": ("fileId", "name"),
+    "runner/files/batch": ("jobId", "leaseToken", "files"),
 }
 """The members that each call reads."""
 
@@ -92,6 +93,8 @@ def right(held: dict) -> dict:
     return {
         "leaseToken": held["leaseToken"],
         "jobs": [{"jobId": held["jobId"], "leaseToken": held["leaseToken"]}],
+        "jobId": held["jobId"],
+        "files": [],
         "fileId": AN_ID,
         "name": "box",
         "fingerprint": "0" * 64,

@@ -31,6 +31,7 @@ OPERATIONS = {
     "POST /api/v1/runner/jobs/{job}/report": "reportJob",
     "POST /api/v1/runner/jobs/{job}/files": "attachFileToJob",
     "POST /api/v1/runner/files": "uploadFile",
+    "POST /api/v1/runner/files/batch": "uploadFilesToJob",
     "POST /api/v1/runner/files/attach": "attachFileToRunner",
     "GET /api/v1/runner/files/{file}": "downloadFile",
     "GET /api/v1/runner/packages": "listPackages",

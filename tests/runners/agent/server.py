@@ -129,6 +129,7 @@ class FakeServer:
             r"runner/jobs/([^/]+)/report": self._report,
             r"runner/jobs/([^/]+)/files": self._attach,
             r"runner/files": self._upload,
+            r"runner/files/batch": self._attach_batch,
             r"runner/files/([^/]+)": self._download,
             r"runner/packages": lambda _: {"packages": self.packages},
             r"runner/packages/([^/]+)": self._download,
@@ -240,6 +241,10 @@ class FakeServer:
     def _attach(self, body, job_id):
         self._gate(job_id, body)
         self.attached.append((job_id, body["name"], self.files[body["fileId"]]))
+
+    def _attach_batch(self, body):
+        self._gate(body["jobId"], body)
+        self.attached += [(body["jobId"], file["name"], base64.b64decode(file["content"])) for file in body["files"]]
 
     def _download(self, _body, file_id):
         if file_id not in self.files:

@@ -513,7 +513,7 @@ def test_a_report_the_server_cannot_take_becomes_an_infrastructure_failure(serve
 
 def test_an_attachment_that_is_refused_costs_no_result(server, start):
     server.submit()
-    server.misbehave(Problem(422, "file.missing"), "/files", times=2)
+    server.misbehave(Problem(422, "file.missing"), "/files", times=3)
     start()
 
     assert only_result(server)["verdict"] == "Accepted"
@@ -751,6 +751,32 @@ def test_uploads_that_never_pass_hold_no_verdict_back_and_the_operator_reads_why
     assert only_result(server)["verdict"] == "Accepted"
     server.until(lambda: server.machines[-1]["shortages"])
     assert server.machines[-1]["shortages"][0].startswith(f"Job {job} was reported without its file details of 2 bytes: ")
+
+
+@pytest.mark.parametrize(
+    ("how", "batches"),
+    [(404, 1), (405, 1), (413, 2), ("drop", 2), ((200, b"{}"), 2), (Problem(422, "file.required"), 2)],
+    ids=str,
+)
+def test_files_go_one_by_one_when_their_batch_fails(server, start, how, batches):
+    server.misbehave(how, "files/batch", times=2)
+    server.submit()
+    server.submit()
+    start()
+
+    server.until(lambda: len(server.results) == 2)
+    assert [data for _, _, data in server.attached] == [b"the log", b"{}"] * 2
+    assert len(server.called("files/batch")) == batches
+
+
+def test_large_files_go_one_by_one(server, start, monkeypatch):
+    monkeypatch.setattr("runners.agent.client.api.BATCH_BYTES", len(b"the log"))
+    server.submit()
+    start()
+
+    only_result(server)
+    assert len(server.attached) == 2
+    assert not server.called("files/batch")
 
 
 def test_a_server_whose_404_is_bare_still_gets_a_registration_and_claims(server, start):
