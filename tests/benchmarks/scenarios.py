@@ -35,6 +35,7 @@ from tests.benchmarks.threads import past, threads
 from tests.benchmarks.verdicts import compiling, judging, rarer_judging
 from tests.benchmarks.waits import waits
 from tests.benchmarks.webhooks import webhooks
+from tests.benchmarks.whole_verdicts import whole_verdicts
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,6 +56,7 @@ SCENARIOS = {
     "runs": Scenario("from Run to the output, alone and for a whole class, against compiling and running bare", runs),
     "opinions": Scenario("a team's wait for its verdict, and claims with reports, with second opinions against without", opinions),
     "claims": Scenario("the claim as the queue grows, against a bare SKIP LOCKED claim", claims),
+    "verdicts": Scenario("all calls of our runner for a contest's submission, against those of older runners", whole_verdicts),
     "pairs": Scenario("claims and reports over HTTP, against half the rate of a view that only authenticates", pairs),
     "waits": Scenario("waiting claims and work that trickles in, against a raw ASGI handler waiting the same way", waits),
     "channels": Scenario("channels that poll, and work that fits one of them", channels),

@@ -29,10 +29,14 @@ class Wire(asyncio.Protocol):
         _, wire = await asyncio.get_running_loop().create_connection(lambda: cls(token), "127.0.0.1", port)
         return wire
 
-    async def post(self, path: str, body: bytes = b"{}") -> Answer:
+    async def post(self, path: str, body: bytes = b"{}", *, content_type: str = "application/json") -> Answer:
         """One call of a runner; as `send`."""
-        head = f"POST {path} HTTP/1.1\r\nHost: bench\r\nAuthorization: Bearer {self._token}\r\nContent-Type: application/json\r\n"
+        head = f"POST {path} HTTP/1.1\r\nHost: bench\r\nAuthorization: Bearer {self._token}\r\nContent-Type: {content_type}\r\n"
         return await self.send(f"{head}Content-Length: {len(body)}\r\n\r\n".encode() + body)
+
+    async def download(self, path: str) -> Answer:
+        """Fetch a file as a runner does; as `send`."""
+        return await self.get(path, Authorization=f"Bearer {self._token}")
 
     async def get(self, path: str, **headers: str) -> Answer:
         """Fetch a page as a browser does; as `send`."""

@@ -1,0 +1,191 @@
+"""Whole verdicts a second of one server process. test_whole_verdicts.py keeps the calls equal to our runner's."""
+
+import asyncio
+import hashlib
+import json
+import time
+from base64 import b64encode
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
+from dataclasses import dataclass
+from functools import cache, partial
+from itertools import cycle, islice
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from typing import Any
+
+from django.conf import settings
+
+from contests.models import Assignment, Participant
+from judging import files, queue
+from judging.ledger.audit import audit
+from judging.models import Attachment, Job
+from runners.agent.judging.judgement import Judged, Judgement, RunLimits, Test
+from runners.agent.judging.verdicts import Verdict
+from runners.agent.packages import icpc
+from runners.agent.worker.job import Claim
+from runners.agent.worker.judge_job import judged
+from runners.agent.worker.spool import Finished
+from runners.models import Runner
+from tests.benchmarks import load, runs
+from tests.benchmarks.measure import Figure, in_turn, ratio
+from tests.benchmarks.opening import stored_in, team_sessions
+from tests.benchmarks.pairs import Act
+from tests.benchmarks.scratch import direct
+from tests.benchmarks.server import Server, serving
+from tests.benchmarks.size import Size
+from tests.benchmarks.wire import Wire
+
+PREFIX = "/api/v1/runner/"
+TEAMS, TESTS = 200, 40
+JOBS_PER_RUNNER = 3
+"""In one round."""
+LONG_JOB_NOTES = 10
+"""The runner tells its progress every two seconds, so this job takes 20."""
+
+
+def whole_verdicts(address: str, size: Size) -> Iterator[Figure]:
+    """Measure a short job, the same with an older runner's calls, and a long job. Then audit it all."""
+    acts = (verdict, partial(verdict, one_by_one=True), partial(verdict, notes=LONG_JOB_NOTES))
+    with contest_at_work(address, runners=size.runners) as (server, crew):
+
+        def one_round(act: Act) -> float:
+            submit(JOBS_PER_RUNNER * len(crew))
+            return rate(server, crew, act)
+
+        # The server's threads load their code and connect.
+        one_round(verdict)
+        short, older, long = in_turn(*(partial(one_round, act) for act in acts), rounds=size.rounds)
+        proof = f"afterwards the audit says: {prove()}"
+    case = f"{size.runners} runners, against the calls of older ones"
+    yield Figure("verdicts", case, "verdicts/s", short, older, ratio(short, older))
+    case = "jobs of 20 seconds, against short ones"
+    yield Figure("verdicts", case, "verdicts/s", long, short, ratio(long, short), note=proof)
+
+
+@contextmanager
+def contest_at_work(address: str, *, runners: int) -> Iterator[tuple[Server, list[load.Machine]]]:
+    with TemporaryDirectory() as data, stored_in(Path(data)), direct(address) as straight:
+        team_sessions(runs._class_with_a_problem(), TEAMS)
+        crew = load.machines(runners)
+        Runner.objects.update(problem_types=[icpc.TYPE])
+        load.give_tokens(straight, crew)
+        with serving(address, ASSIZE_DATA=data, ASSIZE_SECRET_KEY=settings.SECRET_KEY) as server:
+            yield server, crew
+
+
+def submit(count: int) -> None:
+    """Let the teams take turns to send a right program."""
+    problem = Assignment.objects.get()
+    version = problem.problem.versions.get()
+    program = runs.fresh_program("python3").encode()
+    file = files.store([program], name="a.py", most_bytes=len(program))
+    for team in islice(cycle(Participant.objects.all()), count):
+        new = queue.NewSubmission(
+            lane=problem.lane_id,
+            version=version.id,
+            files=(queue.SourceFile("source", "a.py", file.id, file.sha256),),
+            author=team.id,
+            props='{"language":"python3"}',
+        )
+        queue.submit(new, actor="system")
+
+
+def rate(server: Server, crew: Sequence[load.Machine], act: Act) -> float:
+    """Return the verdicts a second of all runners together."""
+
+    async def work(machine: load.Machine) -> None:
+        wire = await Wire.open(server.port, machine.token)
+        for _ in range(JOBS_PER_RUNNER):
+            await act(wire)
+        wire.close()
+
+    async def together() -> float:
+        began = time.perf_counter()
+        await asyncio.gather(*map(work, crew))
+        return JOBS_PER_RUNNER * len(crew) / (time.perf_counter() - began)
+
+    return asyncio.run(together())
+
+
+def prove() -> str:
+    """Return the audit's words. Raises RuntimeError if a job lacks its result or a file."""
+    wanted = Job.objects.count() * len(_accepted().attachments)
+    if Job.objects.filter(result=None).exists() or Attachment.objects.count() != wanted:
+        raise RuntimeError("a job lacks its result or a file")
+    return audit().words
+
+
+async def verdict(wire: Wire, *, notes: int = 0, one_by_one: bool = False) -> None:
+    """Make the calls of a runner that has the package. Before 0.7.0 it sent its files `one_by_one`."""
+    claim = await _post(wire, "jobs/claim", leaseSeconds=60, waitSeconds=25)
+    job = HeldJob(wire, claim["jobId"], claim["leaseToken"])
+    await job.call("progress")
+    source = await wire.download(f"{PREFIX}files/{claim['files'][0]['fileId']}")
+    assert source.status == 200, source
+    for note in range(notes):
+        await job.tell_tests(first=note * TESTS // notes + 1, last=(note + 1) * TESTS // notes)
+    if notes >= LONG_JOB_NOTES:
+        await job.call("lease", leaseSeconds=90)
+    # The storage keeps equal content once, and real jobs' files differ.
+    attachments = {role: data.replace(b"JOB", job.id.encode()) for role, data in _accepted().attachments.items()}
+    if one_by_one:
+        for role, data in attachments.items():
+            await job.upload_and_attach(role, data)
+    else:
+        await job.attach_batch(attachments)
+    await job.call("report", **_accepted().report)
+
+
+@dataclass(frozen=True, slots=True)
+class HeldJob:
+    wire: Wire
+    id: str
+    token: str
+
+    async def call(self, verb: str, **members: Any) -> None:
+        await _post(self.wire, f"jobs/{self.id}/{verb}", leaseToken=self.token, **members)
+
+    async def tell_tests(self, *, first: int, last: int) -> None:
+        results = [{"no": number, "status": "Accepted", "timeMs": 12} for number in range(first, last + 1)]
+        await self.call("progress", testsDone=last, tests=TESTS, runs=results)
+
+    async def attach_batch(self, attachments: dict[str, bytes]) -> None:
+        batch = [
+            {"name": role, "sha256": hashlib.sha256(data).hexdigest(), "content": b64encode(data).decode()}
+            for role, data in attachments.items()
+        ]
+        await _post(self.wire, "files/batch", jobId=self.id, leaseToken=self.token, files=batch)
+
+    async def upload_and_attach(self, role: str, data: bytes) -> None:
+        part = "--edge\r\nContent-Disposition: form-data; name="
+        head = f'{part}"sha256"\r\n\r\n{hashlib.sha256(data).hexdigest()}\r\n'
+        head += f'{part}"file"; filename="{role}"\r\nContent-Type: application/octet-stream\r\n\r\n'
+        form = head.encode() + data + b"\r\n--edge--\r\n"
+        answer = await self.wire.post(f"{PREFIX}files", form, content_type="multipart/form-data; boundary=edge")
+        assert answer.status == 201, answer
+        await self.call("files", fileId=json.loads(answer.body)["id"], name=role)
+
+
+async def _post(wire: Wire, path: str, **members: Any) -> Any:
+    answer = await wire.post(PREFIX + path, json.dumps(members).encode())
+    assert answer.status in (200, 204), answer
+    return json.loads(answer.body or "null")
+
+
+@cache
+def _accepted() -> Finished:
+    """Return the report and the files that the runner itself writes for a right program."""
+    tests = [Test(number, f"secret/{number}", "secret", Path(), None) for number in range(1, TESTS + 1)]
+    judgement = Judgement(
+        icpc.TYPE,
+        Verdict.ACCEPTED,
+        1.0,
+        RunLimits(2000, 256 << 20),
+        compiler_log="JOB",
+        tests=tuple(Judged(test, Verdict.ACCEPTED, time_ms=12, memory_bytes=9 << 20) for test in tests),
+        total=1.0,
+        test_scores={test.number: (0.0, 0.0) for test in tests},
+    )
+    claim = Claim("", "", 0, {"props": {"language": "python3"}})
+    return judged(claim, judgement, (), isolated=True)
