@@ -9,7 +9,7 @@ from runners.agent import PRODUCT
 from runners.agent.errors import Unavailable
 from runners.agent.judging.language_table import languages
 from runners.agent.judging.languages import Language
-from runners.agent.packages.features import LANGUAGES_1, features_of_generation
+from runners.agent.packages.features import LANGUAGES_1, TIME_FACTORS, features_of_generation
 
 
 def abilities(product: str, version: str, machine: str) -> dict[str, Any]:
@@ -24,10 +24,10 @@ def abilities(product: str, version: str, machine: str) -> dict[str, Any]:
 
 
 def features(generation: int | None, machine: str) -> list[str] | None:
-    """Return the features that our runner declares, or else those of its generation. None for other makers' runners, which get any job."""
-    if generation is None:
-        return None
+    """Return the features that our runner declares, or else those of its generation. Other makers' runners need only one."""
     declared = machine_document(machine).get("features")
+    if generation is None:
+        return [TIME_FACTORS] if isinstance(declared, list) and TIME_FACTORS in declared else None
     if not isinstance(declared, list):
         return sorted(features_of_generation(generation))
     return sorted({word for word in declared if isinstance(word, str) and word.isprintable()})

@@ -108,7 +108,7 @@ class Runner(models.Model):
     against it again.
     `os`, `arch`, `release_channel` and `checksum` are what it says of itself there. `connected_since` is true only while
     it is seen: a server that was killed leaves it behind.
-    `generation` and `features` are None unless it is our own runner, and `languages` None unless it declared some: see `runners.abilities`.
+    `generation` is None unless it is our own runner. Others have `features` and `languages` only if declared: see `runners.abilities`.
 
     A row with `max_members` is a fleet. It has no usable key and is never seen. It carries the operators' decisions, which its
     members copy, and what its present or last members can judge. The newest joined at `joined_at`. While it has work and no

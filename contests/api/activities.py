@@ -83,12 +83,12 @@ class ActivityViewSet(ContestViewSet):
 
     @extend_schema(request=ActivityChangeSerializer, responses=ActivityWithRounds)
     def partial_update(self, request: Request, slug: str) -> Response:
-        """Give it another title or other times."""
+        """Give it another title, other times, or more time for slow languages."""
         self.require(CHANGE)
         contest = self.contest
         asked = self.validated(request.data, ActivityChangeSerializer)
         describe = partial(new_times, asked=asked)
-        change_times(request, contest, describe, confirm=asked.get("confirm", ""))
+        change_times(request, contest, describe, confirm=asked.get("confirm", ""), factors=asked.get("timeFactors"))
         self.note(contest, f"Title or times changed. {asked['reason']}")
         return self.retrieve(request, slug)
 

@@ -11,6 +11,8 @@ from contests.admin.shared.consequences import consequences_of, topics_of
 from contests.api.base import plain_text
 from contests.changes.path import current_attempt
 from contests.models import Activity
+from contests.pools.routing import set_time_factors
+from contests.problems.time_factors import read_factors
 from contests.schedule import store
 from contests.schedule.values import Change
 from judging.api.base import actor
@@ -51,6 +53,7 @@ def change_times(
     describe: Callable[[Activity], Change],
     *,
     confirm: str,
+    factors: str | None = None,
 ) -> None:
     """`describe` gets the contest as it is under the lock."""
 
@@ -59,6 +62,8 @@ def change_times(
         plan = store.preview(locked, describe(locked))
         sentences = [plain_text(one) for one in consequences_of(plan, contest=locked)]
         store.write_plan(locked, plan)
+        if factors is not None:
+            set_time_factors(contest.id, read_factors(factors))
         current_attempt().said |= topics_of(plan)
         return Unconfirmed(sentences, mark=plan.mark) if plan.warnings else None
 

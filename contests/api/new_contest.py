@@ -10,6 +10,7 @@ from config.shared.database import database_now
 from contests.access import clock_start, is_frozen
 from contests.models import Activity
 from contests.models.options import is_class
+from contests.problems.time_factors import read_factors
 from contests.schedule.contest_changes import KEEP, Keep, SetTimes
 from contests.schedule.kinds import KINDS
 from judging.api.strict import ActSerializer, StrictSerializer
@@ -85,6 +86,7 @@ class ActivityChangeSerializer(ActSerializer):
         max_value=MOST_MINUTES,
         help_text="With null, the scoreboard never freezes.",
     )
+    timeFactors = serializers.CharField(required=False, allow_blank=True, validators=[read_factors], help_text="Such as Python x 3.")  # type: ignore[list-item]
 
 
 def new_times(contest: Activity, asked: dict[str, Any]) -> SetTimes:

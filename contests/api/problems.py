@@ -77,7 +77,7 @@ class ProblemReview(Document):
     slug = serializers.CharField(source="task.slug", help_text="Its letter.")
     title = serializers.CharField(source="task.problem.title")
     problemType = serializers.CharField(source="task.problem.problem_type")
-    config = Opaque(source="task.lane.config")
+    config = Opaque(source="own_config")
     submissionLimit = serializers.IntegerField(source="task.submission_limit")
     timeLimitSeconds = serializers.SerializerMethodField()
     proposedSeconds = serializers.FloatField(

@@ -5,7 +5,8 @@ from typing import Any
 from drf_spectacular.utils import extend_schema_field, extend_schema_serializer
 from rest_framework import serializers
 
-from contests.models import Activity, Round
+from contests.models import Activity, Round, options_of
+from contests.problems.time_factors import written
 from contests.standings.compute import MINUTE
 from judging.api.documents import Document
 from judging.api.fields import Instant
@@ -103,6 +104,10 @@ class ActivityWithRounds(ActivityDocument):
     """An activity from inside."""
 
     rounds = RoundDocument(many=True)
+    timeFactors = serializers.SerializerMethodField()
+
+    def get_timeFactors(self, activity: Activity) -> str | None:
+        return written(options_of(activity).time_factors) or None
 
 
 @extend_schema_serializer(many=False)

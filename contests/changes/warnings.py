@@ -6,10 +6,19 @@ from itertools import product
 
 from contests.changes.effects import PROBLEMS, Effect
 from contests.changes.sentences import moment, names_of, teams_word
+from contests.models import options_of
+from contests.problems.offered import allowed
+from contests.problems.statements import Statement, statement_of
+from contests.problems.time_factors import other_limits
 from contests.situations.setup import Setup
 from contests.standings.compute import MINUTE, POINTS
 from contests.standings.timetable import Timetable
-from judging.text import many
+from judging.json_documents import read_object
+from judging.models import present_versions
+from judging.text import listed, many
+from runners.agent.judging.limits import FACTORS
+from runners.agent.packages.features import TIME_FACTORS
+from runners.models import Runner, RunnerState
 
 
 def warnings_of(before: Setup, after: Setup, *, now: datetime) -> Iterator[Effect]:
@@ -18,11 +27,32 @@ def warnings_of(before: Setup, after: Setup, *, now: datetime) -> Iterator[Effec
     yield from _reopenings(before, after, now)
     yield from _not_excused(before, after)
     yield from _added_too_late(before, after, now)
+    if options_of(before.contest).time_factors != options_of(after.contest).time_factors:
+        yield from _new_time_limits(after)
     known = [lane for lane in before.problems if before.may_have_shown_solution(lane, at=now)]
     for lane in known:
         if _gets_more_time(before, after, lane, now):
             text = f"{_may_have_read(after)} It is hidden until the new time is over for everybody."
             yield Effect(text, after.problems[lane].slug)
+
+
+def _new_time_limits(after: Setup) -> Iterator[Effect]:
+    versions = present_versions(list(after.problems.values()))
+    unable = Runner.objects.filter(state=RunnerState.APPROVED).exclude(features__contains=[TIME_FACTORS])
+    for problem in after.problems.values():
+        lane = problem.lane
+        statement = statement_of(versions[problem.id], lane.config) if problem.id in versions else Statement()
+        taken = [one for one in allowed(after.contest) if one.id in after.languages[str(lane.id)]]
+        limits = other_limits(statement, read_object(lane.config), taken)
+        for seconds, titles in limits.items():
+            yield Effect(f"The time limit of {PROBLEMS} is then {seconds} s in {listed(titles)}.", problem.slug)
+        if not limits and not statement.needs_limit:
+            yield Effect(f"No language then has more time in {PROBLEMS}.", problem.slug)
+        if FACTORS in lane.config and any(lane.problem_type in one.problem_types and one.pools & set(lane.pools) for one in unable):
+            text = f"Some runners cannot apply factors. Submissions to {PROBLEMS} then wait for one that can, in every language."
+            yield Effect(text, problem.slug)
+    if after.contest.submissions.exists():
+        yield Effect("Earlier verdicts stay until you rejudge them. The overview names those whose limit has changed.")
 
 
 def known_solutions(after: Setup, lanes: Collection[str]) -> Iterator[Effect]:

@@ -46,6 +46,8 @@ class ContestOptions(models.Model):
     """The results' page and the ceremony name honors. Files and APIs always have them."""
     medal_shares = models.CharField(max_length=60, blank=True, default="", db_default="")
     """The shares of the teams at which gold, silver and bronze end, such as "1/12, 1/4, 1/2". Empty: the numbers count."""
+    time_factors = models.JSONField(default=dict, db_default={}, blank=True)
+    """By language or family. Only `routing.set_time_factors` changes them, because the lanes have copies."""
 
     class Meta:
         default_permissions = ()
@@ -55,7 +57,7 @@ class ContestOptions(models.Model):
         return f"options of {self.activity}"
 
 
-FOLLOWED_OPTIONS = ("kind", "runs", "feedback", "languages", "simplified_verdicts")
+FOLLOWED_OPTIONS = ("kind", "runs", "feedback", "languages", "simplified_verdicts", "time_factors")
 """The practice before a contest's start has these as its contest does."""
 
 SWITCHED_ON = {ContestKind.OLYMPIAD: ("runs",), ContestKind.CLASS: ("runs", "practice_after_end")}
@@ -83,6 +85,7 @@ def options_for_newcomers(original: Activity) -> dict[str, object]:
     return {
         "runs": options.runs,
         "languages": options.languages,
+        "time_factors": options.time_factors,
         "simplified_verdicts": options.simplified_verdicts,
         "feedback": level_for_newcomers(options.feedback),
         "model_solutions": False,

@@ -3,6 +3,7 @@
 The effective pools live on the lanes, so that retagging is one UPDATE and a claim never joins contests.
 """
 
+import json
 from collections.abc import Iterable
 from uuid import UUID
 
@@ -10,12 +11,17 @@ from django.conf import settings
 from django.db import transaction
 from django.db.models import Q, QuerySet
 
-from contests.models import Activity, Assignment, Round
+from contests.models import Activity, Assignment, ContestOptions, Round, options_of
 from contests.models.problems import LANES_OF_A_PART, HiddenOutput
 from judging import queue
 from judging.errors import NotFound
+from judging.health.coverage import WITH_LANGUAGES
+from judging.json_documents import read_object
 from judging.models import Lane, Problem, ProblemVersion
+from judging.notify import announce
+from judging.notify.events import Everyone
 from judging.transactions import one_transaction
+from runners.agent.judging.limits import FACTORS
 from runners.models import pools_of
 from runners.registration import clean_tags, note_pools
 
@@ -39,7 +45,7 @@ def assign(
     with transaction.atomic():
         _lock(round_.activity_id)
         # Read under the lock: a retag that came first has changed what the caller read.
-        round_ = Round.objects.select_related("activity").get(id=round_.id)
+        round_ = Round.objects.select_related("activity__options").get(id=round_.id)
         lane = _lane(round_, problem, version=version, config=config)
         made = Assignment.objects.create(
             round=round_,
@@ -63,7 +69,7 @@ def _lane(round_: Round, problem: Problem, *, version: ProblemVersion | None, co
         problem_type=problem.problem_type,
         external=problem.external,
         pools=effective_pools(round_),
-        config=config,
+        config=_with_contests_factors(config, problem, round_.activity),
         version=version,
         priority=round_.activity.priority,
     )
@@ -78,7 +84,40 @@ def pin(assignment: UUID, version: ProblemVersion | None) -> None:
 
 def configure(assignment: Assignment, *, config: str) -> None:
     """Give an assignment other configuration, for what is handed out from now on. Compact JSON or empty, gated by the caller."""
-    Lane.objects.filter(id=assignment.lane_id).update(config=config)
+    with transaction.atomic():
+        # The factors are read under the lane's lock, which a change of them takes too.
+        for lane in Lane.objects.select_for_update(no_key=True).filter(id=assignment.lane_id):
+            contest = Activity.objects.select_related("options").get(rounds__assignments=assignment)
+            Lane.objects.filter(id=lane.id).update(config=_with_contests_factors(config, lane, contest))
+
+
+def set_time_factors(activity: UUID, factors: dict[str, float]) -> None:
+    """Give slow languages more time in a contest and its practice, for what is handed out from now on."""
+    with transaction.atomic():
+        _lock(activity)
+        for contest in Activity.objects.filter(Q(id=activity) | Q(practice_for=activity)):
+            ContestOptions.objects.update_or_create(activity=contest, defaults={"time_factors": factors})
+            lanes = Lane.objects.filter(assignment__round__activity=contest).order_by("id")
+            for lane in lanes.select_for_update(no_key=True, of=["self"]):
+                configure(lane.assignment, config=lane.config)
+        # Jobs may have waited for a runner that applies factors.
+        announce(Everyone())
+
+
+def _with_contests_factors(config: str, problem: Problem | Lane, contest: Activity) -> str:
+    """Other types and external judges keep their own time."""
+    applies = problem.problem_type in WITH_LANGUAGES and not problem.external
+    return with_factors(config, options_of(contest).time_factors if applies else {})
+
+
+def with_factors(config: str, factors: dict[str, float]) -> str:
+    """Return a configuration with these factors. Without any, that is the problem's own part of it."""
+    members = read_object(config)
+    if members.pop(FACTORS, {}) == factors:
+        return config
+    if factors:
+        members[FACTORS] = factors
+    return json.dumps(members, separators=(",", ":")) if members else ""
 
 
 def retag_activity(activity: UUID, *, pools: Iterable[str]) -> list[str]:

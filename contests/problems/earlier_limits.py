@@ -12,14 +12,17 @@ from django.db.models.functions import Coalesce, Lower
 from django.db.models.lookups import GreaterThanOrEqual, In, LessThan
 
 from contests.models import ContestSubmission
-from contests.problems.statements import statement_of
+from contests.problems.statements import Statement, statement_of
+from contests.problems.time_factors import factors_in_effect
 from judging.errors import StorageUnavailable
 from judging.json_documents import read_object
 from judging.models import Delivery, LedgerRecord, ProblemVersion, facts_of
 from judging.rules.states import RecordType
 from runners.agent.judging.language_table import languages
 from runners.agent.judging.languages import Language
+from runners.agent.judging.limits import FACTORS, read_allowance
 from runners.agent.packages.fact_records import Limits
+from runners.agent.packages.validation import Reading
 
 Change = tuple[datetime, Mapping[str, Any]]
 """When a contest's configuration of a problem changed, and the ledger's data of that."""
@@ -88,27 +91,25 @@ def _limits(row: Mapping[str, str] | None, version: ProblemVersion) -> dict[str,
     facts = facts_of(version)
     limits = (facts.limits if facts else Limits()).under(config)
     output = _members(config.get("limits")).get("outputBytes")
+    statement = Statement()
     # A package that cannot be opened now must not stop a page.
     with suppress(OSError, StorageUnavailable):
-        if output and output == statement_of(version).output_bytes:
-            output = None
+        if output or FACTORS in config:
+            statement = statement_of(version)
     return {
         "timeMs": limits.time_ms,
         "memoryBytes": limits.memory_bytes,
-        "outputBytes": output,
+        "outputBytes": None if output == statement.output_bytes else output,
         "overrideLimits": config.get("overrideLimits") or None,
+        FACTORS: factors_in_effect(statement, config),
     }
 
 
 def _limits_in(language: Language, limits: dict[str, object]) -> dict[str, object]:
-    """Return one language's limits, in the order of `Allowance.limits_of`."""
-    overrides = _members(limits["overrideLimits"])
-    own = _members(overrides.get(language.family))
-    for name, said in overrides.items():
-        if name != language.family and language.is_called(name):
-            own |= _members(said)
+    """Return one language's limits."""
+    own = read_allowance({"overrideLimits": limits["overrideLimits"]}, Reading()).own_limits(language)
     # They are kept apart too: unlike the general limits, they replace those of a group.
-    return limits | own | {"overrideLimits": own}
+    return limits | own | {"overrideLimits": own, FACTORS: _members(limits[FACTORS]).get(language.id)}
 
 
 def _members(value: object) -> dict[str, object]:

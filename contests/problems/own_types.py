@@ -5,6 +5,7 @@ import re
 from django.core.exceptions import ValidationError
 
 from contests.problems.metric_bounds import validate_bounds
+from contests.problems.time_factors import refuse_factors
 from judging.files.images import IMAGE_TYPE
 from judging.json_documents import read_object
 from runners.agent.packages.fact_records import Limits
@@ -33,6 +34,7 @@ def validate_new_type(problem_type: str) -> None:
 def validate_config(config: str) -> None:
     """Raise ValidationError if the contest cannot use one of the members that it reads."""
     validate_bounds(config)
+    refuse_factors(config)
     members = read_object(config)
     if not isinstance(members.get("languages", []), list):
         raise ValidationError('languages must be a list, such as ["sql"].')

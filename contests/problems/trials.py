@@ -19,6 +19,7 @@ from judging.models import ProblemVersion, PromiseState, Verification, Verificat
 from judging.models.facts import lacks_tests
 from judging.verification.expected import may_lose_points
 from judging.verification.progress import Row
+from runners.agent.judging.limits import FACTORS
 from runners.agent.judging.verdicts import Verdict
 from runners.agent.packages.expected import AC, TLE, Demand
 from runners.agent.packages.findings import Finding
@@ -132,11 +133,14 @@ def _wanted(task: Assignment, version: ProblemVersion, reason: str, config: str)
     )
 
 
+def _limits(config: str) -> list[object]:
+    return [read_object(config).get(name) for name in ("limits", FACTORS)]
+
+
 def latest(task: Assignment, batches: Iterable[Verification]) -> tuple[Verification | None, Verification | None]:
     """Return the newest trial with this contest's limits, and the newest measurement. Only this contest's pools count."""
     own = [batch for batch in batches if set(batch.lane.pools) == set(task.lane.pools)]
-    limits = read_object(task.lane.config).get("limits")
-    trial = next((batch for batch in own if read_object(batch.lane.config).get("limits") == limits), None)
+    trial = next((batch for batch in own if _limits(batch.lane.config) == _limits(task.lane.config)), None)
     return trial, next((batch for batch in own if batch.reason == MEASURING), None)
 
 

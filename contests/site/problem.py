@@ -62,6 +62,7 @@ def page(request: HttpRequest, slug: str, letter: str) -> HttpResponse:
         "solvers": board.solvers[str(task.lane_id)],
         "teams": board.teams,
         "statement": view.statement,
+        "other_limits": view.other_limits,
         "translations": view.translations,
         "translation": view.translation,
         "language_query": f"?language={view.translation.language}" if view.translation and len(view.translations) > 1 else "",
@@ -78,7 +79,7 @@ def _edition(task: Assignment, view: StatementView, text: str) -> str:
     """Return a digest of all that a team reads of a problem. An open page that finds another one says that the problem has changed."""
     files = [*view.statement.attachments, *(one.pdf for one in view.translations if one.pdf)]
     shown = task.slug, view.title, view.statement.seconds, view.statement.megabytes, text, [file.path for file in files]
-    return hashlib.sha256(repr(shown).encode()).hexdigest()[:16]
+    return hashlib.sha256(repr((shown, view.other_limits)).encode()).hexdigest()[:16]
 
 
 @require_safe
@@ -95,7 +96,7 @@ def statements(request: HttpRequest, slug: str) -> HttpResponse:
         instead = _("The PDF of problem %(letter)s cannot be joined to the others. Open it on the page of the problem.")
         parts = [(f"{balloon.letter} {balloon.title}", _pdf_of(view), instead % {"letter": balloon.letter}) for balloon, view in pdfs]
         return _as_pdf(joined(tuple(parts)))
-    shown = [(balloon, view.statement, view.translation, layout_of(view, slug, balloon.letter)) for balloon, view in found]
+    shown = [(balloon, one.statement, one.other_limits, one.translation, layout_of(one, slug, balloon.letter)) for balloon, one in found]
     context = {"shown": shown, "tab": "contest" if viewer.team else "problems"}
     return render(request, "site/statements.html", context | viewer.page_facts)
 

@@ -15,7 +15,10 @@ from contests.models import Assignment
 from contests.problems.statements import Sample, Statement, statement_of
 from contests.problems.statements.converter.source import NEXT_SAMPLE, REMAINING_SAMPLES
 from contests.problems.statements.translations import Translation, choose, translations_of
+from contests.problems.time_factors import other_limits
 from contests.site.problem_set import ProblemSet
+from judging.json_documents import read_object
+from runners.agent.judging.limits import FACTORS
 
 FIRST_HEADING = re.compile(r"\s*<h[12]\b[^>]*>(?P<text>.{1,1000}?)</h[12]>", re.DOTALL)
 Numbered = list[tuple[int, Sample]]
@@ -29,6 +32,7 @@ class StatementView:
     translations: list[Translation]
     translation: Translation | None
     title: str
+    other_limits: dict[str, list[str]]
 
 
 def statement_view(request: HttpRequest, problems: ProblemSet, task: Assignment) -> StatementView:
@@ -36,7 +40,9 @@ def statement_view(request: HttpRequest, problems: ProblemSet, task: Assignment)
     statement = statement_of(version, task.lane.config) if version else Statement()
     translations = translations_of(statement, task if getattr(task, "has_pdfs", True) else None)
     chosen = choose(translations, request.GET.get("language", ""), get_language() or "")
-    return StatementView(statement, translations, chosen, task.problem.title)
+    config = read_object(task.lane.config)
+    limits = other_limits(statement, config, problems.languages_by_letter[task.slug]) if FACTORS in config else {}
+    return StatementView(statement, translations, chosen, task.problem.title, limits)
 
 
 @dataclass(frozen=True, slots=True)

@@ -15,6 +15,7 @@ from judging.models import Lane, VersionFacts
 from judging.models.present import present_version_id
 from runners.agent.errors import Unavailable
 from runners.agent.judging.language_table import languages
+from runners.agent.judging.limits import FACTORS
 from runners.agent.packages import icpc, standard_io
 from runners.models import Runner, RunnerState
 
@@ -137,7 +138,7 @@ def _samples(lanes: Collection[UUID]) -> dict[UUID, _Sample]:
         lacks_limit = needs_limit and '"timeMs"' not in config
         # A version that a runner withholds stands only for itself.
         own = version if str(version) in withheld else None
-        kind = (problem_type, external, tuple(pools), paused_at is None, features, lacks_limit, own)
+        kind = (problem_type, external, tuple(pools), paused_at is None, features, lacks_limit, FACTORS in config, own)
         sample = _Sample(Work(lane, f"{version} "), problem_type in WITH_LANGUAGES, bool(lacks_limit))
         samples[lane] = alike.setdefault(kind, sample)
     return samples

@@ -23,7 +23,9 @@ MOST_HEAPS = 1000
 MOST_ASKED = 100
 
 _EXPLAIN = """
-SELECT w.lane, w.needs, l.problem_type, l.external, l.pools, f.features, judge_obstacles(w.lane, w.needs, %(silent)s, %(connected)s),
+SELECT w.lane, w.needs, l.problem_type, l.external, l.pools,
+    f.features::text[] || CASE WHEN strpos(l.config, '"contestTimeFactors"') > 0 THEN ARRAY['time-factors'] END,
+    judge_obstacles(w.lane, w.needs, %(silent)s, %(connected)s),
     (SELECT json_object_agg(u.id, u.fits) FROM judge_runners_for(w.lane, w.needs) u)
 FROM unnest(%(lanes)s::uuid[], %(needs)s::text[]) w (lane, needs) JOIN judging_lane l ON l.id = w.lane
 LEFT JOIN judging_versionfacts f ON f.version_id = nullif(left(w.needs, 36), '')::uuid

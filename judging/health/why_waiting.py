@@ -8,6 +8,7 @@ from uuid import UUID
 from judging.text import listed, many
 from runners.agent.errors import Unavailable
 from runners.agent.judging.language_table import find_language
+from runners.agent.packages.features import TIME_FACTORS
 
 MOST_NAMES = 5
 NO_TESTS_YET = "The problem's tests are not generated yet. The contest's list of problems says why."
@@ -264,7 +265,8 @@ def _of_unfit(obstacle: Obstacle, wait: Wait) -> str:
     old = [each for each in asking if each.fits == "old"]
     missing = sorted({feature for each in old for feature in each.missing_features})
     lacking = f" (missing: {', '.join(missing)})" if missing else ""
-    return f"The problem's package needs a newer runner{lacking}. Upgrade Assize on {_names(old)}.{other}"
+    what = "The contest's time for slow languages" if missing == [TIME_FACTORS] else "The problem's package"
+    return f"{what} needs a newer runner{lacking}. Upgrade Assize on {_names(old)}.{other}"
 
 
 def _names(candidates: Sequence[Candidate]) -> str:

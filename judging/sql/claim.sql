@@ -91,7 +91,7 @@ BEGIN
             RETURN;
         END IF;
         FOR candidate IN
-            SELECT l.id, h.head_needs FROM judging_lane l, LATERAL (
+            SELECT l.id, l.config, h.head_needs FROM judging_lane l, LATERAL (
                 WITH RECURSIVE firsts AS (
                     (SELECT o.head_needs, o.head_priority, o.head_place, o.head FROM judging_thread o
                         WHERE o.lane_id = l.id AND o.claimable AND o.head <> ALL (others_first)
@@ -115,6 +115,7 @@ BEGIN
                 FROM judging_thread t JOIN judging_lane l ON l.id = t.lane_id
                 WHERE t.lane_id = candidate.id AND t.claimable AND t.head <> ALL (others_first)
                     AND t.head_needs BETWEEN candidate.head_needs AND candidate.head_needs
+                    AND l.config = candidate.config -- the runner may not fit a newer one
                 ORDER BY t.head_needs, t.head_priority, t.head_place, t.head LIMIT 1 FOR NO KEY UPDATE OF t SKIP LOCKED;
             EXIT WHEN held.id IS NOT NULL;
             passed := true;

@@ -6,10 +6,10 @@
 --   no tests  the version's tests are still to be generated, so no runner of any maker can judge it
 --   no limit  it is our runner, which would refuse the job: neither the package nor the lane's configuration has a time limit
 --   old       it is our runner, and lacks a feature that the version's facts name, or is too old for the lane's configuration.
---             A job that generates by a recipe, or for a part of a program, is too new for runners of other makers too
+--             A job that generates by a recipe, or for a part of a program, or has time factors, is too new for runners of other makers too
 --   unread    it is of the generation 1 or 2, and the lane's configuration, or a package without facts, has to be read to know more
 --   yes       it can judge the job
--- Runners of other makers have NULL for generation and features.
+-- Runners of other makers have NULL for generation, and for features unless they apply time factors.
 CREATE OR REPLACE FUNCTION judge_fits(p_needs text, p_config text, p_generation smallint, p_features text[],
     p_languages text[], p_missing text[])
 RETURNS text LANGUAGE plpgsql STABLE AS $$
@@ -47,6 +47,9 @@ BEGIN
     SELECT f.features, f.needs_time_limit INTO wanted, lacks_limit FROM judging_versionfacts f WHERE f.version_id = left(p_needs, 36)::uuid;
     IF 'tests-to-generate' = ANY (wanted) THEN
         RETURN 'no tests';
+    END IF;
+    IF strpos(p_config, '"contestTimeFactors"') > 0 AND ('time-factors' = ANY (p_features)) IS NOT TRUE THEN
+        RETURN 'old';
     END IF;
     IF p_generation IS NULL THEN
         RETURN 'yes';

@@ -15,8 +15,8 @@ BEGIN
                 nullif(i.level::text, 'open'),
                 CASE WHEN l.paused_at IS NOT NULL THEN 'paused' END,
                 CASE WHEN l.external AND i.external_judging IS NOT TRUE THEN 'external off' END,
-                -- A runner that declares nothing but recipes fits every job that any runner can take.
-                nullif(judge_fits(p_needs, l.config, NULL, '{recipes}', NULL, NULL), 'yes')], NULL) AS causes,
+                -- A runner that declares only these fits every job that any runner can take.
+                nullif(judge_fits(p_needs, l.config, NULL, '{recipes,time-factors}', NULL, NULL), 'yes')], NULL) AS causes,
             EXISTS (SELECT 1 FROM judge_runners_for(p_lane, p_needs) u
                 WHERE u.approved AND NOT u.paused AND u.fits IN ('yes', 'unread')
                     -- A fleet at zero will start a member. One that has members is as good as they are.

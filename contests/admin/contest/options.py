@@ -6,12 +6,15 @@ from django import forms
 from unfold.widgets import (
     UnfoldAdminCheckboxSelectMultipleWidget,
     UnfoldAdminSelectWidget,
+    UnfoldAdminTextInputWidget,
     UnfoldBooleanSwitchWidget,
 )
 
 from contests.accounts.codes import new_code
 from contests.models import Activity, ContestOptions, Feedback
 from contests.models.options import FOLLOWED_OPTIONS, ContestKind
+from contests.pools.routing import set_time_factors
+from contests.problems.time_factors import read_factors, written
 from contests.registry import SettingsGroup
 from runners.agent.judging.language_table import languages
 
@@ -56,6 +59,13 @@ class OptionsForm(forms.Form):
         help_text="$Teams are offered those that the problem takes and a runner can judge.",
         error_messages={"required": "Tick at least one language."},
     )
+    time_factors = forms.CharField(
+        label="More time for slow languages",
+        required=False,
+        validators=[read_factors],  # type: ignore[list-item]
+        widget=UnfoldAdminTextInputWidget,
+        help_text="Such as Python x 3, Java x 1.5. A problem's own limit for a language stays.",
+    )
     practice_after_end = switch("$Teams can practise after the end", "Also after a $part's deadline. Their verdicts change no result.")
 
     @property
@@ -68,6 +78,7 @@ class OptionsForm(forms.Form):
         self.options = options
         self.initial.update({name: getattr(options, name) for name in self.option_names})
         self.initial.update(joining_code=bool(options.joining_code), languages=options.languages or [one.id for one in languages()])
+        self.initial.update(time_factors=written(options.time_factors))
         for name in self.not_applicable():
             self.fields[name].widget = forms.HiddenInput()
         if self.is_bound:
@@ -98,7 +109,7 @@ class OptionsForm(forms.Form):
         """Return the options that keep their values if the POST lacks them. A browser leaves out a switch that is off."""
         if "feedback" not in self.data:
             return self.option_names
-        return frozenset({"kind"})
+        return frozenset({"kind", "time_factors"})
 
     def changed_options(self) -> dict[str, Any]:
         """Return the values to store."""
@@ -112,6 +123,8 @@ class OptionsForm(forms.Form):
     def save_options(self) -> None:
         """Store the options that were changed. The practice before the start follows its contest."""
         changed = self.changed_options()
+        if "time_factors" in changed:
+            set_time_factors(self.options.activity_id, read_factors(changed.pop("time_factors")))
         if changed:
             ContestOptions.objects.update_or_create(activity_id=self.options.activity_id, defaults=changed)
         shared = {name: changed[name] for name in FOLLOWED_OPTIONS if name in changed}

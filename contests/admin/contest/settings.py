@@ -43,7 +43,7 @@ PLACES = (
 ABOVE_THE_GROUPS = ("title", "kind", "time_zone")
 GROUPS = {
     SettingsGroup.JOINING: ("joining_code", "enrolment_open", "public"),
-    SettingsGroup.SEEING: ("scoreboard_hidden", "feedback", "simplified_verdicts", "practice_after_end", "languages"),
+    SettingsGroup.SEEING: ("scoreboard_hidden", "feedback", "simplified_verdicts", "practice_after_end", "languages", "time_factors"),
     SettingsGroup.COUNTING: ("scoring", "penalty_minutes", "compile_errors_cost", "submissions_per_minute"),
 }
 

@@ -27,6 +27,7 @@ from contests.problems import hidden_output
 from contests.problems import packages as problem_packages
 from contests.problems.limits import limits_of
 from contests.problems.metric_bounds import validate_bounds
+from contests.problems.time_factors import refuse_factors
 from judging.health import queries
 from judging.markup.json_preview import JsonField
 from judging.models import ProblemVersion, present_version
@@ -42,13 +43,13 @@ class AssignmentForm(MergingModelForm):
         label="Configuration",
         help_text="A JSON object laid over the package's own configuration, or nothing.",
         rows=12,
-        validators=[validate_bounds],
+        validators=[validate_bounds, refuse_factors],
     )
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         if self.instance.lane_id:
-            self.initial["config"] = indented(self.instance.lane.config)
+            self.initial["config"] = indented(routing.with_factors(self.instance.lane.config, {}))
 
     def clean(self) -> dict[str, Any]:
         """A pinned version must be one of this problem, and the letter must be free in all parts of the contest."""

@@ -13,6 +13,7 @@ from django.http import HttpRequest
 
 from contests.models import Activity, Assignment
 from contests.models.problems import CheckedWarnings, GeneratorRun, GeneratorState
+from contests.pools.routing import with_factors
 from contests.problems import trials
 from contests.problems.generating import Generating
 from contests.problems.offered import leaves_no_language, offered
@@ -66,6 +67,10 @@ class Row:
 
     lacks_language: bool = False
     """True if it takes none of the languages that teams are offered."""
+
+    @property
+    def own_config(self) -> str:
+        return with_factors(self.task.lane.config, {})
 
     @property
     def needs_limit(self) -> bool:

@@ -20,6 +20,7 @@ from contests.contest_api.snapshot import snapshot_of
 from contests.contest_api.view import JURY, View, current_view
 from contests.importing.contest_rules import SCORING_KEY, SCORINGS
 from contests.importing.problems.listing import HIDES_OUTPUT_KEY
+from contests.models import options_of
 from contests.problems.hidden_output import is_marked
 from contests.site.viewer import Viewer
 from contests.visibility import submissions_in
@@ -98,9 +99,10 @@ def _configuration(view: View, documents: dict[str, Any], packages: Mapping[str,
         key: {"package": [{"href": f"problems/{key}/{key}.zip", "filename": f"{key}.zip", "mime": "application/zip"}]} for key in packages
     }
     marks = {problem.id: {HIDES_OUTPUT_KEY: True} for problem in view.setup.problems if is_marked(problem.task.id)}
+    factors = without_nulls(assize_time_factors=options_of(view.contest).time_factors or None)
     return {
         "api": API_INFORMATION,
-        "contest": documents["contest"] | ({} if scoring in SCORINGS.values() else {SCORING_KEY: scoring}),
+        "contest": documents["contest"] | factors | ({} if scoring in SCORINGS.values() else {SCORING_KEY: scoring}),
         "problems": [problem | files.get(problem["id"], {}) | marks.get(problem["id"], {}) for problem in documents["problems"]],
         "teams": [team | more.get(team["id"], {}) for team in documents["teams"]],
         "accounts": [{"id": key, "username": login, "type": "team", "team_id": key} for key, login in logins.items()],

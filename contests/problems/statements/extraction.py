@@ -105,6 +105,9 @@ def _limits(package: Any) -> Statement:
     statement = _with_programs(_with_scoring(statement, package), package)
     if isinstance(limits := getattr(package, "limits", None), PackageLimits):
         statement = replace(statement, time_factor=max(limits.multiplier, 1.0), time_step=max(limits.resolution_s, 0.001))
+        statement = replace(statement, own_factors=package.declared.limit_factors.own_times)
+    else:
+        statement = replace(statement, override_limits=package.config.allowance.override_limits)
     with suppress(Invalid):
         statement = replace(statement, solutions=len(promised_by(package)))
     own = limits or package.config.allowance.limits

@@ -88,6 +88,9 @@ class Statement:
 
     output_bytes: int | None = None
     """The package's own output limit. A configuration does not change this value."""
+    override_limits: dict[str, dict[str, int]] = field(default_factory=dict)
+    own_factors: dict[str, float] = field(default_factory=dict)
+    """The package's own limits by language, and its factors for time by family."""
 
     @property
     def limits(self) -> Limits:

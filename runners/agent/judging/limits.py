@@ -1,7 +1,7 @@
 """The limits and languages that an assignment allows. They are written alike in all configurations."""
 
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any
 
 from runners.agent.judging.judgement import RunLimits
@@ -12,7 +12,8 @@ MAX_TIME_MS = 600_000
 MIN_MEMORY, MAX_MEMORY = 1 << 20, 1 << 36
 MAX_OUTPUT = 1 << 28
 LIMITS = frozenset({"timeMs", "memoryBytes", "outputBytes"})
-MEMBERS = frozenset({"type", "limits", "overrideLimits", "languages"})
+FACTORS = "contestTimeFactors"
+MEMBERS = frozenset({"type", "limits", "overrideLimits", "languages", FACTORS})
 
 
 @dataclass(frozen=True, slots=True)
@@ -23,6 +24,7 @@ class Allowance:
     override_limits: Mapping[str, Mapping[str, int]]
     languages: tuple[str, ...]
     """Ids or families allowed; empty means any."""
+    factors: Mapping[str, float] = field(default_factory=dict)
 
     def limits_of(self, language: Language, over: Mapping[str, int] | None = None) -> RunLimits:
         """The general limits, `over` (a group's own) over them, then the language family's, then the language's own.
@@ -31,11 +33,20 @@ class Allowance:
         asks for more time than the others must not thereby give a slow language less.
         """
         limits = self.limits.overridden(over or {})
-        limits = limits.overridden(self.override_limits.get(language.family, {}))
+        time_ms = min(round(limits.time_ms * self.factor_of(language)), MAX_TIME_MS)
+        return limits.overridden({"timeMs": time_ms, **self.own_limits(language)})
+
+    def own_limits(self, language: Language) -> dict[str, int]:
+        limits = dict(self.override_limits.get(language.family, {}))
         for name, own in self.override_limits.items():
             if name != language.family and language.is_called(name):
-                limits = limits.overridden(own)
+                limits |= own
         return limits
+
+    def factor_of(self, language: Language) -> float:
+        """Return the contest's factor for its time. A time in `overrideLimits` is absolute."""
+        factor = self.factors.get(language.id, self.factors.get(language.family, 1))
+        return 1 if "timeMs" in self.own_limits(language) else max(factor, 1)
 
     def allows(self, language: Language) -> bool:
         """Return True if the language or its family is listed, or nothing is."""
@@ -45,10 +56,13 @@ class Allowance:
 def read_allowance(top: Mapping[str, Any], reading: Reading) -> Allowance:
     """Of a configuration's top-level members; faults are noted in `reading`."""
     listed = reading.items(top.get("languages", []), "config.languages")
+    limits = _general_limits(top.get("limits", {}), reading)
+    overrides = _object(top, "overrideLimits", reading)
     return Allowance(
-        limits=_general_limits(top.get("limits", {}), reading),
-        override_limits=_overrides(top.get("overrideLimits", {}), reading),
+        limits=limits,
+        override_limits={str(name): read_limits(item, f"config.overrideLimits.{name}", reading) for name, item in overrides.items()},
         languages=tuple(reading.text(item, f"config.languages[{at}]") for at, item in enumerate(listed)),
+        factors={name: reading.points(one, f"config.{FACTORS}") for name, one in _object(top, FACTORS, reading).items()},
     )
 
 
@@ -67,8 +81,8 @@ def _general_limits(value: Any, reading: Reading) -> RunLimits:
     return RunLimits(1, MIN_MEMORY).overridden(said)
 
 
-def _overrides(value: Any, reading: Reading) -> dict[str, dict[str, int]]:
-    if not isinstance(value, Mapping):
-        reading.fault("config.overrideLimits", "must be an object")
-        return {}
-    return {str(name): read_limits(item, f"config.overrideLimits.{name}", reading) for name, item in value.items()}
+def _object(top: Mapping[str, Any], name: str, reading: Reading) -> Mapping[str, Any]:
+    if isinstance(value := top.get(name, {}), Mapping):
+        return value
+    reading.fault(f"config.{name}", "must be an object")
+    return {}

@@ -44,9 +44,12 @@ OUTPUT_FILE = "output-file"
 SHARED_FOLDER = "shared-folder"
 """Generators that write tests find the handwritten ones, and the files of the generators before them."""
 
+TIME_FACTORS = "time-factors"
+"""A job's configuration can have `contestTimeFactors`. Runners of other makers can declare this one too."""
+
 FEATURES = frozenset(
     {*BY_GENERATION.values(), CMS_ANSWER_NAMES, FUNCTION_CALLS, HIDDEN_CODE, JAVA_STARTER, LIMIT_FACTORS, RECIPES, YAML_AS_WRITTEN}
-    | {EVAL_MACRO, OUTPUT_FILE, OWN_HEADERS, SHARED_FOLDER}
+    | {EVAL_MACRO, OUTPUT_FILE, OWN_HEADERS, SHARED_FOLDER, TIME_FACTORS}
 )
 """The features of this runner."""
 

@@ -8,7 +8,8 @@ As factors they follow the problem's limits when a director changes those.
 """
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
+from functools import cached_property
 from typing import Any
 
 from runners.agent.judging.judgement import RunLimits
@@ -28,7 +29,7 @@ class Factors:
     memory: float = 1
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class LimitFactors:
     """The factors by language family and test."""
 
@@ -38,8 +39,20 @@ class LimitFactors:
     def largest_time(self) -> float:
         return max([1, *(factors.time for factors in self.rules.values())])
 
+    @cached_property
+    def own_times(self) -> dict[str, float]:
+        """The general factor of each family with a rule for its time. Other rules change only its memory."""
+        found = {}
+        for (family, test), own in self.rules.items():
+            usual = self.rules.get((EVERY, test), Factors())
+            if family != EVERY and (own.time != usual.time or (test == EVERY and own == usual)):
+                found[family] = self.rules.get((family, EVERY), Factors()).time
+        return found
+
     def limits_of(self, allowance: Allowance, language: Language, test: str = EVERY) -> RunLimits:
         """Return the limits of a run. The most exact rule counts, and a configuration's limits for the language win over it."""
+        if language.family in self.own_times:
+            allowance = replace(allowance, factors={})
         keys = ((language.family, test), (language.family, EVERY), (EVERY, test))
         factors = next((self.rules[key] for key in keys if key in self.rules), None)
         if factors is None:

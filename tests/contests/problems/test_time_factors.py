@@ -1,0 +1,234 @@
+"""A contest gives slow languages more time. Runners, teams and the jury agree on each limit."""
+
+import json
+from datetime import timedelta
+
+import pytest
+from django.core.exceptions import ValidationError
+
+from config.shared.database import database_now
+from contests.admin.shared.replaced import awaiting_rejudge
+from contests.importing.contest_copy import copy_contest
+from contests.importing.copying import copy_problems
+from contests.models import Activity, Assignment
+from contests.pools.routing import assign, set_time_factors
+from contests.problems.packages import set_time_limit
+from contests.problems.statements import statement_of
+from contests.problems.time_factors import factors_in_effect, other_limits, read_factors, written
+from contests.schedule import practice
+from judging import queue
+from judging.files.facts import fill_missing_facts
+from judging.models import Job, Lane, present_version, present_versions
+from runners.abilities import features
+from runners.agent.judging.language_table import find_language, languages
+from runners.agent.judging.limits import FACTORS, read_allowance
+from runners.agent.packages.features import FEATURES, TIME_FACTORS
+from runners.agent.packages.icpc.limit_factors import read_limit_factors
+from runners.agent.packages.validation import Reading
+from runners.agent.worker.job import Claim
+from runners.models import Runner
+from tests import factories
+from tests.factories import ActivityFactory, ProblemFactory, UserFactory, logged_in
+from tests.support import ledger
+from tests.support.judging import never
+from tests.support.machines import send
+from tests.support.open_forms import OpenForm
+from tests.support.runs import ADD, SUM
+from tests.support.tokens import program_of
+
+SETTINGS = "/admin/contest/school/settings/"
+PYTHON = {"python": 3}
+LIMITS = {"limits": {"timeMs": 1000, "memoryBytes": 1 << 28}}
+OWN_FACTOR = SUM | {"assize.yaml": "features: [limit-factors]\nlimit_factors: [{language: python, time: 2}]"}
+OWN_LIMIT = {
+    "config.yml": json.dumps(LIMITS | {"overrideLimits": {"python": {"timeMs": 2000}}, "groups": [{"group": 1, "points": 1}]}),
+    "tests/1a.in": "1 2\n",
+    "tests/1a.out": "3\n",
+}
+
+
+def config_of(assignment) -> dict:
+    return json.loads(Lane.objects.get(id=assignment.lane_id).config or "{}")
+
+
+def declare(generation, names):
+    Runner.objects.update(generation=generation, features=features(generation, json.dumps({"features": list(names)})))
+
+
+@pytest.mark.quick
+def test_factors_are_read_by_any_name_and_written_back():
+    assert read_factors("Python x 3, pypy*1, C++ X 1.25,") == {"python": 3, "pypy3": 1, "cpp": 1.25}
+    assert read_factors(" ") == read_factors("Java x 1") == {}
+    every = {name: 2.5 for one in languages() for name in (one.id, one.family)}
+    assert read_factors(written(every)) == every
+
+
+@pytest.mark.quick
+@pytest.mark.parametrize(
+    "text", ["Python 3", "Pyton x 3", "Java x 1,5", "Java x 1 5", "Go x 0.5", "Go x 21", "Go x nan", "js x 2, node x 3"]
+)
+def test_nothing_is_guessed(text):
+    with pytest.raises(ValidationError):
+        read_factors(text)
+
+
+@pytest.mark.quick
+@pytest.mark.parametrize(
+    ("config", "rules", "time_ms"),
+    [
+        ({}, [], 3000),
+        ({FACTORS: {"java": 3}}, [], 1000),
+        ({FACTORS: {"python": 3, "python3": 1.5}}, [], 1500),
+        ({"overrideLimits": {"py": {"timeMs": 1200}}}, [], 1200),
+        ({"overrideLimits": {"python": {"memoryBytes": 1 << 30}}}, [], 3000),
+        ({}, [{"tests": ["a"], "time": 0.5}], 1500),
+        ({}, [{"tests": ["a"], "time": 500}], 600_000),
+        ({}, [{"language": "python", "time": 2}], 2000),
+        ({}, [{"language": "python", "time": 1}], 1000),
+        ({}, [{"language": "python", "tests": ["b"], "time": 2}], 1000),
+        ({}, [{"language": "python", "time": 1, "memory": 2}], 3000),
+        ({}, [{"tests": ["a"], "time": 0.5}, {"language": "python", "tests": ["a"], "time": 0.5, "memory": 2}], 1500),
+        ({}, [{"language": "java", "time": 2}], 3000),
+    ],
+)
+def test_a_tests_limit_is_multiplied_unless_the_problem_has_its_own(config, rules, time_ms):
+    allowance = read_allowance(LIMITS | {FACTORS: PYTHON} | config, Reading())
+
+    assert read_limit_factors(rules, "", Reading()).limits_of(allowance, find_language("python3"), "a").time_ms == time_ms
+
+
+def test_a_groups_limit_is_multiplied():
+    allowance = read_allowance(LIMITS | {FACTORS: PYTHON}, Reading())
+
+    assert allowance.limits_of(find_language("pypy3"), {"timeMs": 4000}).time_ms == 12_000
+
+
+@pytest.mark.parametrize("files", [OWN_FACTOR, OWN_LIMIT], ids=["factor", "limit"])
+def test_the_server_knows_a_packages_own_time(lesson, files):
+    statement = statement_of(present_version(lesson.add(files)))
+    config = {FACTORS: {"python": 3, "java": 4}}
+
+    assert other_limits(statement, config, languages()) == {"2": ["Python 3", "PyPy 3"], "4": ["Java"]}
+    assert factors_in_effect(statement, config) == {"java": 4}
+
+
+@pytest.mark.exhaustive
+def test_the_jury_confirms_the_limits_that_teams_then_read(lesson):
+    lesson.add(OWN_FACTOR)
+    assign(lesson.problem.round, ProblemFactory(problem_type="riddle@1"), slug="C")
+    send(lesson.problem)
+    jury = logged_in(UserFactory(superuser=True))
+    form = OpenForm(jury, SETTINGS)
+
+    assert not form.send(time_factors="python x3", reason="Too slow")
+    assert sorted(form.effects) == [
+        "Earlier verdicts stay until you rejudge them. The overview names those whose limit has changed.",
+        "No language then has more time in problem C.",
+        "Some runners cannot apply factors. Submissions to problems A, B then wait for one that can, in every language.",
+        "The time limit of problem A is then 3 s in Python 3 and PyPy 3.",
+        "The time limit of problem B is then 2 s in Python 3 and PyPy 3.",
+    ]
+    assert config_of(lesson.problem) == {}
+    assert form.send()
+    assert OpenForm(jury, SETTINGS).send(title="Other", reason="A typo")
+    for page in ("problems/A", "statements"):
+        assert "Python 3, PyPy 3 <b>3 s</b>" in lesson.browser.get(f"/contests/school/{page}", follow=True).text
+    waiting = jury.get(f"/admin/judging/job/{Job.objects.get().id}/change/").text
+    assert "time for slow languages needs a newer runner (missing: time-factors)" in waiting
+    ledger.equal()
+
+
+@pytest.mark.parametrize("claim", [queue.claim, queue.claim_on_channel])
+@pytest.mark.parametrize("generation", [None, 6])
+def test_a_waiting_job_goes_only_to_a_runner_that_applies_factors(lesson, claim, generation):
+    send(lesson.problem)
+    runner = Runner.objects.get().id
+    set_time_factors(lesson.contest.id, PYTHON)
+
+    declare(generation, FEATURES - {TIME_FACTORS})
+    assert not isinstance(claim(runner), queue.ClaimedJob)
+    declare(generation, FEATURES)
+    assert json.loads(claim(runner).config) == {FACTORS: PYTHON}
+
+
+def test_the_factors_outlast_other_changes_and_leave_no_trace(lesson):
+    set_time_factors(lesson.contest.id, PYTHON)
+    set_time_limit(lesson.problem, 2)
+
+    assert config_of(lesson.problem) == {"limits": {"timeMs": 2000}, FACTORS: PYTHON}
+    assert config_of(lesson.add(SUM)) == {FACTORS: PYTHON}
+    for letter, other in enumerate([{"problem_type": "image@1"}, {"problem_type": "output-only@1"}, {"external": True}]):
+        assert config_of(assign(lesson.problem.round, ProblemFactory(**other), slug=str(letter))) == {}
+    set_time_factors(lesson.contest.id, {})
+    assert set(Lane.objects.values_list("config", flat=True)) == {"", '{"limits":{"timeMs":2000}}'}
+
+
+def test_a_copied_contest_has_them_but_a_copied_problem_follows_its_new_contest(lesson):
+    set_time_factors(lesson.contest.id, PYTHON)
+    copy = copy_contest(lesson.contest, title="Again", start=database_now() + timedelta(days=1), with_pools=False)
+    other = ActivityFactory(organization=None)
+    copy_problems(other.id, source=lesson.contest)
+
+    assert config_of(Assignment.objects.get(round__activity=copy)) == {FACTORS: PYTHON}
+    assert config_of(Assignment.objects.get(round__activity=other)) == {}
+
+
+def test_the_practice_before_the_start_follows(lesson):
+    Activity.objects.update(opens_at=database_now() + timedelta(days=1))
+    set_time_factors(lesson.contest.id, PYTHON)
+    problem = Assignment.objects.get(round__activity=practice.enter(lesson.ada))
+
+    assert config_of(problem) == {FACTORS: PYTHON}
+    set_time_factors(lesson.contest.id, {})
+    assert config_of(problem) == {}
+
+
+def test_only_verdicts_with_another_limit_are_outdated(lesson):
+    for problem, language in ((lesson.problem, "python3"), (lesson.problem, "c"), (lesson.add(OWN_FACTOR), "python3")):
+        work = factories.Work(problem.problem, present_version(problem), problem.lane)
+        factories.submission(work, author=lesson.ada.id, props=json.dumps({"language": language}))
+        lesson.runner.about(lesson.runner.claim(), "report", verdict="Time limit exceeded")
+    fill_missing_facts()
+    present = present_versions(Lane.objects.all())
+
+    set_time_factors(lesson.contest.id, PYTHON)
+    assert awaiting_rejudge(present) == {lesson.problem.lane_id: 1}
+    set_time_factors(lesson.contest.id, {"java": 2})
+    assert awaiting_rejudge(present) == {}
+
+
+@pytest.mark.exhaustive
+def test_a_script_sets_them_for_the_contest_and_not_for_a_problem(lesson):
+    script = program_of(UserFactory(superuser=True))
+
+    def patch(path="", **members):
+        return script.patch(f"/api/v1/activities/school{path}", members, content_type="application/json").json()
+
+    assert list(patch(timeFactors="Pyton x 3")["errors"]) == ["timeFactors"]
+    question = patch(timeFactors="Python x 3")
+    assert patch(timeFactors="Python x 3", confirm=question["confirm"])["timeFactors"] == written(PYTHON)
+    assert list(patch("/problems/A", config={FACTORS: {"python": 9}})["errors"]) == ["config"]
+    assert patch("/problems/A", config={"allTests": True})["config"] == {"allTests": True}
+    assert config_of(lesson.problem) == {"allTests": True, FACTORS: PYTHON}
+
+
+@pytest.mark.exhaustive
+@pytest.mark.languages("python3")
+@pytest.mark.parametrize(("factors", "verdict"), [({"java": 9}, "Time limit exceeded"), ({"python": 9}, "Accepted")])
+def test_a_slow_program_passes_with_its_factor_also_in_a_run(lesson, workshop, factors, verdict):
+    slow = f"import time\nwhile time.process_time() < 0.4: pass\n{ADD}"
+    declare(None, FEATURES)
+    standard = lesson.add(OWN_LIMIT | {"config.yml": OWN_LIMIT["config.yml"].replace("python", "go")})
+    set_time_factors(lesson.contest.id, factors)
+
+    def fetch(file, target):
+        target.write_bytes(lesson.runner.get(f"runner/files/{file.file_id}").body)
+
+    for problem in (lesson.problem, standard):
+        set_time_limit(problem, 0.2)
+        send(problem, source=slow)
+        job = lesson.runner.claim()
+        assert workshop.work(Claim.read(job, granted_s=60), fetch, never, lambda *_: None).report["verdict"] == verdict
+        lesson.runner.about(job, "report", verdict=verdict)
+    lesson.start(slow)
+    assert lesson.work(workshop)["tests"][0]["status"] == verdict
