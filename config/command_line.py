@@ -1,7 +1,8 @@
 """Django's command line, with what all of Assize's commands share: `--data`, and a plain message for missing tables."""
 
 import gc
-from argparse import ArgumentParser
+from argparse import ArgumentError
+from contextlib import suppress
 from typing import Any
 
 import django
@@ -53,7 +54,7 @@ class CommandLine(ManagementUtility):
 class Shared(BaseCommand):
     def create_parser(self, prog_name: str, subcommand: str, **kwargs: Any) -> CommandParser:
         parser = super().create_parser(prog_name, subcommand, **kwargs)
-        if not _has_data_option(parser):
+        with suppress(ArgumentError):  # the command has that option already
             launch.add_data_option(parser)
         return parser
 
@@ -68,7 +69,3 @@ class Shared(BaseCommand):
             if error.__cause__ and launch.without_tables(error.__cause__):
                 raise CommandError(launch.NO_TABLES) from error
             raise
-
-
-def _has_data_option(parser: ArgumentParser) -> bool:
-    return "data" in {action.dest for action in parser._actions}

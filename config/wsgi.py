@@ -29,13 +29,13 @@ class Request(WSGIRequest):
     Django reads that header outside everything that could answer an error: an unknown charset would be a 500.
     """
 
-    def _set_content_type_params(self, meta: dict[str, Any]) -> None:
+    def __init__(self, environ: dict[str, Any]) -> None:
+        # Django decodes the path in place.
+        as_sent = environ.copy()
         try:
-            super()._set_content_type_params(meta)  # type: ignore[misc]
+            super().__init__(environ)
         except ValueError:
-            self.content_type, self.content_params = "", {}
-            # Django REST framework reads the header again.
-            meta["CONTENT_TYPE"] = ""
+            super().__init__(as_sent | {"CONTENT_TYPE": ""})
 
 
 class Site(TwoMiddlewareLists, WSGIHandler):

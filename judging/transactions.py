@@ -69,10 +69,10 @@ def one_statement() -> Iterator[None]:
 
     Raises StorageBusy, StorageUnavailable.
     """
-    # As Django's own `durable` has it: a test case's own transaction does not count.
-    blocks: list[Any] = connection.atomic_blocks
-    if blocks and not blocks[-1]._from_testcase:
-        raise RuntimeError("a statement that is to be durable cannot run inside a transaction")
+    if connection.in_atomic_block:
+        # Django raises RuntimeError here, unless the transaction is a test case's own.
+        with transaction.atomic(durable=True, savepoint=False):
+            pass
     with one_read():
         yield
 

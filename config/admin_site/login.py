@@ -5,6 +5,7 @@ from typing import Any
 from django import forms
 from django.conf import settings
 from django.contrib.auth import authenticate
+from django.db import transaction
 from django.http import HttpRequest
 from django_otp.forms import OTPAuthenticationFormMixin
 from unfold.forms import AuthenticationForm
@@ -51,9 +52,9 @@ class OperatorLogin(OTPAuthenticationFormMixin, AuthenticationForm):
         if self.user_cache is None:
             raise self.get_invalid_login_error()
         self.confirm_login_allowed(self.user_cache)
+        # django-otp asks only the device in this field, which the page does not show.
+        with transaction.atomic():
+            device = device_for(self.user_cache, self.cleaned_data["otp_token"])
+        self.cleaned_data["otp_device"] = device.persistent_id if device else ""
         self.clean_otp(self.user_cache)
         return self.cleaned_data
-
-    def _chosen_device(self, user: Any) -> Any:
-        """Return the device that django_otp must ask."""
-        return device_for(user, self.cleaned_data["otp_token"])

@@ -13,8 +13,8 @@ from urllib.parse import urlsplit
 from uuid import UUID
 
 from django.conf import settings
+from django.contrib import messages
 from django.contrib.admin import AdminSite
-from django.contrib.messages.storage.base import BaseStorage, Message
 from django.core.exceptions import BadRequest
 from django.core.paginator import Paginator
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
@@ -70,6 +70,11 @@ class OperatorsSite(UnfoldAdminSite):
             return guarded(request, *args, **kwargs)
 
         return keeping_texts
+
+    def each_context(self, request: HttpRequest) -> dict[str, Any]:
+        """Keep messages for the next page. A part is cut out of a whole page, so nobody would see them."""
+        context: dict[str, Any] = super().each_context(request)
+        return context | {"messages": ()} if _fetches_part(request) else context
 
     def login(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> HttpResponse:
         return with_form_status(request, super().login(request, extra_context))
@@ -147,26 +152,16 @@ class ContentSecurity:
 
 
 class MessagesForPages:
-    """Middleware: what an operator is told of an act waits for the next page, though a part of one is fetched before.
-
-    A part that keeps itself fresh is cut out of a whole page, which would have shown the message to nobody. It stands
-    after the middleware of the messages, whose storage it puts out of reach.
-    """
+    """Middleware: a part that keeps itself fresh adds no messages. They would pile up for the next page."""
 
     def __init__(self, get_response: Callable[[HttpRequest], HttpResponse]) -> None:
         self.get_response = get_response
 
     def __call__(self, request: HttpRequest) -> HttpResponse:
-        if request.method == "GET" and "HX-Request" in request.headers:
-            request._messages = Silence(request)  # type: ignore[attr-defined]
+        if _fetches_part(request):
+            messages.set_level(request, messages.ERROR + 1)
         return self.get_response(request)
 
 
-class Silence(BaseStorage):
-    """Messages that are neither read nor written."""
-
-    def _get(self, *_args: Any, **_options: Any) -> tuple[list[Message], bool]:
-        return [], True
-
-    def _store(self, messages: list[Message], *_args: Any, **_options: Any) -> list[Message]:
-        return []
+def _fetches_part(request: HttpRequest) -> bool:
+    return request.method == "GET" and "HX-Request" in request.headers

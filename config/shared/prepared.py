@@ -9,7 +9,6 @@ from typing import Any, Generic, TypeVar
 
 from django.db import DEFAULT_DB_ALIAS
 from django.db.models import Expression, Field, Lookup, Model, QuerySet
-from django.db.models.query import get_related_populators
 
 from config.shared.database import prepared_cursor
 
@@ -41,6 +40,30 @@ class InArray(Lookup):
         return f"{value} = ANY ({array})", (*value_params, *array_params)
 
 
+class _ModelReader:
+    """Makes a model of its columns in a row, together with those of `select_related`."""
+
+    def __init__(self, info: dict[str, Any], columns: list[Any]) -> None:
+        self._model = info["model"]
+        assert not self._model._meta.concrete_model._meta.parents, "a prepared query cannot read inherited tables"
+        self._own = slice(info["select_fields"][0], info["select_fields"][-1] + 1)
+        self._names = [column.target.attname for column in columns[self._own]]
+        self._key = self._own.start + self._names.index(self._model._meta.pk_fields[0].attname)
+        self._related = [(link, _ModelReader(link, columns)) for link in info.get("related_klass_infos", ())]
+
+    def read(self, row: Sequence[object]) -> Any:
+        """Return None where an outer join found no row."""
+        if row[self._key] is None:
+            return None
+        instance = self._model.from_db(DEFAULT_DB_ALIAS, self._names, row[self._own])
+        for link, reader in self._related:
+            related = reader.read(row)
+            link["local_setter"](instance, related)
+            if related is not None:
+                link["remote_setter"](related, instance)
+        return instance
+
+
 class _Statement:
     """A queryset's SQL, and what Django needs to make its models of the rows."""
 
@@ -50,13 +73,7 @@ class _Statement:
         self._sql, self._params = self._compiler.as_sql()
         columns = [column for column, _sql, _alias in self._compiler.select]
         self._converters = self._compiler.get_converters(columns)
-        self._model = None if queryset.query.has_select_fields else queryset.model
-        if self._model:
-            own = self._compiler.klass_info["select_fields"]
-            self._own = slice(own[0], own[-1] + 1)
-            self._names = [column.target.attname for column in columns[self._own]]
-            compiled = self._compiler.klass_info, self._compiler.select
-            self._related = get_related_populators(*compiled, DEFAULT_DB_ALIAS)  # type: ignore[call-arg] # the stubs are Django 6's
+        self._reader = None if queryset.query.has_select_fields else _ModelReader(self._compiler.klass_info, columns)
 
     def run(self, values: Sequence[object]) -> list[Any]:
         params: list[Any] = [values[one.position] if isinstance(one, Parameter) else one for one in self._params]
@@ -65,13 +82,11 @@ class _Statement:
             rows: Iterable[Any] = cursor.fetchall()
         if self._converters:
             rows = self._compiler.apply_converters(rows, self._converters)
-        return [self._instance(row) if self._model else tuple(row) for row in rows]
+        return [self._instance(row) if self._reader else tuple(row) for row in rows]
 
     def _instance(self, row: Sequence[object]) -> Model:
-        assert self._model is not None
-        instance: Model = self._model.from_db(DEFAULT_DB_ALIAS, self._names, row[self._own])
-        for related in self._related:
-            related.populate(row, instance)
+        assert self._reader is not None
+        instance: Model = self._reader.read(row)
         for name, position in self._compiler.annotation_col_map.items():
             setattr(instance, name, row[position])
         return instance

@@ -111,7 +111,7 @@ def read_changed_work(before: Setup, after: Setup, written: Changes) -> ChangedW
     if not written.everything:
         sent = sent.filter(author__in=written.teams)
         grades = grades.filter(team__in=[UUID(team) for team in written.teams])
-    with_work = sent.order_by().values_list("author", flat=True).union(grades.values_list("team", flat=True))
+    with_work = sent.order_by().values_list("author", flat=True).union(grades.values_list("team", flat=True)).order_by()
     # A team whose only grade was taken back has no row left in either table.
     teams = sorted({*map(str, with_work), *written.graded})
     found = read_teams(after.contest, teams, after.reading) if teams else {}

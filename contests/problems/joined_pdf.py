@@ -5,7 +5,7 @@ from contextlib import suppress
 from functools import lru_cache, partial
 
 from pypdf import PdfReader, PdfWriter
-from pypdf.generic import DecodedStreamObject, DictionaryObject, NameObject
+from pypdf.generic import ContentStream, DictionaryObject, NameObject
 
 from contests.tasks.limits import PDF_READING, LimitExceeded, within
 
@@ -62,9 +62,9 @@ def _page(sentence: str) -> bytes:
     font = DictionaryObject({NameObject(key): NameObject(value) for key, value in kind.items()})
     fonts = DictionaryObject({NameObject("/F"): font})
     page[NameObject("/Resources")] = DictionaryObject({NameObject("/Font"): fonts})
-    drawing = DecodedStreamObject()
+    drawing = ContentStream(None, one)
     drawing.set_data(f"BT /F 14 Tf 57 770 Td ({text}) Tj ET".encode("cp1252", errors="replace"))
-    page[NameObject("/Contents")] = one._add_object(drawing)
+    page.replace_contents(drawing)
     return _written(one)
 
 

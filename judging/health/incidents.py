@@ -138,4 +138,4 @@ def red_count() -> int:
     """
     red = Incident.objects.filter(red=True).order_by().values_list("key")
     stopped = Installation.objects.filter(last_watch_at__lt=Clock() - SWEEP_LATE).values_list("level")
-    return len(red.union(stopped, all=True))
+    return len(red.union(stopped, all=True).order_by())

@@ -5,7 +5,7 @@ from functools import partial
 from typing import Any
 from uuid import UUID
 
-from django.contrib import messages
+from django.contrib import admin, messages
 from django.contrib.admin import ShowFacets
 from django.contrib.admin.helpers import ACTION_CHECKBOX_NAME
 from django.contrib.admin.models import LogEntry
@@ -259,13 +259,14 @@ class BaseAdmin(ModelAdmin):
             dialog={"title": description},
         )
 
-    def get_action(self, action: Any) -> Any:
-        """Give a `@dialog_action` its view for a selection. Programs post it as NAME_many."""
+    def get_action(self, action: Any, *args: Any, **kwargs: Any) -> Any:
+        """Give Django a `@dialog_action` as an ordinary action. Programs post it as NAME_many."""
         method = getattr(self, str(action), None)
-        if not hasattr(method, "dialog_action"):
-            return super().get_action(action)
-        view = BulkActionView(self, method)
-        return view, f"{action.removesuffix('_selected')}_many", filled(view.texts.description)
+        if hasattr(method, "dialog_action"):
+            view: Any = BulkActionView(self, method)
+            view.__name__ = f"{action.removesuffix('_selected')}_many"
+            action = admin.action(view, description=filled(view.texts.description))
+        return super().get_action(action, *args, **kwargs)
 
     def get_actions(self, request: HttpRequest) -> dict[str, Any]:
         actions: dict[str, Any] = super().get_actions(request)

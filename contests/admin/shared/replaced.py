@@ -42,7 +42,7 @@ def _saw_other_tests(present: Present) -> Q:
     of_jobs = Job.objects.filter(lane__in=lanes).order_by().values_list("lane", "version")
     # An earlier release may have pruned a submission's job.
     as_sent = Submission.objects.filter(lane__in=lanes).order_by().values_list("lane", "version")
-    used = of_jobs.distinct().union(as_sent.distinct())
+    used = of_jobs.distinct().union(as_sent.distinct()).order_by()
     pairs = {(lane, version): (version, present[lane].id) for lane, version in used}
 
     found = Q()

@@ -69,7 +69,7 @@ class VerdictWord(DropdownFilter):
         if not word:
             return queryset
         reported, manual = (model.objects.filter(verdict=word).values_list("submission", flat=True) for model in (Result, ManualVerdict))
-        either = reported.order_by().union(manual, all=True)
+        either = reported.order_by().union(manual, all=True).order_by()
         first = list(either[: FEW + 1])
         return queryset.filter(Exact(in_contest("verdict"), word), id__in=first if len(first) <= FEW else either)
 
