@@ -17,7 +17,7 @@ if sys.platform != "linux":
 
 from django.core.exceptions import ImproperlyConfigured
 from django.core.management import CommandError
-from django.db import OperationalError, ProgrammingError
+from django.db import OperationalError
 
 from config import launch
 from config.command_line import CommandLine
@@ -77,17 +77,16 @@ def _explained(argv: list[str]) -> Iterator[None]:
             _fail(argv, end.code)
         raise
     except (ImproperlyConfigured, CommandError) as error:
-        if "--traceback" in argv:
-            _fail(argv, traceback.format_exc())
         _fail(argv, str(error))
     except OperationalError as error:
         _fail(argv, launch.unreachable(error))
-    except Exception as error:
-        is_unmigrated = isinstance(error, ProgrammingError) and launch.without_tables(error)
-        _fail(argv, launch.NO_TABLES if is_unmigrated else traceback.format_exc().rstrip())
+    except Exception:
+        _fail(argv, traceback.format_exc().rstrip())
 
 
 def _fail(argv: list[str], words: str) -> NoReturn:
+    if "--traceback" in argv:
+        words = traceback.format_exc().rstrip()
     if argv[:1] != ["audit"]:
         sys.exit(words)
     # The audit's exit code 1 means that the ledger diverges.

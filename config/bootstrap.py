@@ -1,7 +1,8 @@
 """Makes the environment this project runs in, with nothing but Python's standard library.
 
 `manage.py` calls `enter` before it imports anything else. An environment that has every pinned package is used as it
-is; otherwise `.venv` is made from `pyproject.toml`, once, and the program starts again inside it. The quick tests need
+is, and a virtual one can have newer versions.
+Otherwise `.venv` is made from `pyproject.toml`, once, and the program starts again inside it. The quick tests need
 more packages than the other commands, and the long tests still more. Each start installs only what it needs.
 
 uv installs them, because it is several times as fast. Wherever it fails, pip does the work.
@@ -28,6 +29,8 @@ MAKING = b"making"  # in the lock file while .venv is being made: found at a sta
 # The words that pip prints once for every pin; the wording after them differs between its versions.
 PACKAGE = re.compile(r"(?:(?:Collecting|Requirement already satisfied:) (?=\S+==)|Processing \S*/)(\S+)")
 AGAIN = "ASSIZE_STARTED_AGAIN"
+VERSION = re.compile(r"(\d+(?:\.\d+)*)\.?(dev|a|b|rc|post|)(\d*)")
+STAGES = ("dev", "a", "b", "rc", "", "post")
 TAIL_LINES = 15
 PIP_INSTALL = ("install", "--disable-pip-version-check", "--no-input", "--progress-bar=off")
 
@@ -87,7 +90,7 @@ def enter(project: Path, *, testing: bool, long_tests: bool = False, demo: bool 
         if shop.ready:
             _keep_bytecode()
             return
-    elif all(_installed(*pin.split("==")) for pin in shop.pins):
+    elif _can_stay(shop):
         return
     if started_again:
         sys.exit(f"{sys.executable} does not see the packages in {shop.venv}. Unset PYTHONHOME, or delete that folder.")
@@ -130,11 +133,35 @@ def _keep_bytecode() -> None:
     sys.dont_write_bytecode = False
 
 
-def _installed(name: str, version: str) -> bool:
-    try:
-        return metadata.version(name) == version
-    except metadata.PackageNotFoundError:
+def _can_stay(shop: Workshop) -> bool:
+    """Return True if the user's own environment has the packages. Say why a virtual one is left."""
+    is_virtual = sys.prefix != sys.base_prefix
+    for pin in shop.pins:
+        name, pinned = pin.split("==")
+        found = next((package.version for package in metadata.distributions(name=name)), "")
+        if found == pinned or (is_virtual and _can_replace(name, pinned, found)):
+            continue
+        if is_virtual:
+            has = f"{name} {found}" if found else f"no {name}"
+            print(f"Using {shop.venv}, because {sys.prefix} has {has}. Assize pins {pin}.", file=sys.stderr)
         return False
+    return True
+
+
+def _can_replace(name: str, pinned: str, found: str) -> bool:
+    # Each feature release of Django changes internals that we use.
+    if name == "Django" and found.split(".")[:2] != pinned.split(".")[:2]:
+        return False
+    return _version_key(found) >= _version_key(pinned)
+
+
+def _version_key(version: str) -> tuple[list[int], int, int]:
+    """Return what sorts 1.9 before 1.10rc1, and that before 1.10. A missing version comes first."""
+    parts = VERSION.match(version)
+    if parts is None:
+        return [], 0, 0
+    numbers = [int(number) for number in parts[1].split(".")]
+    return numbers, STAGES.index(parts[2]), int(parts[3] or 0)
 
 
 @contextmanager

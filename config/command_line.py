@@ -1,4 +1,4 @@
-"""Django's command line, with what all of Assize's commands share: `--data`, and a plain message for missing tables."""
+"""Django's command line, with what all of Assize's commands share: `--data`, and plain messages for what the database refuses."""
 
 import gc
 from argparse import ArgumentError
@@ -7,9 +7,16 @@ from typing import Any
 
 import django
 from django.core.management import BaseCommand, CommandError, CommandParser, ManagementUtility
+from django.db import DatabaseError
 
 from config import command_list, launch
+from config.db_backend.sqlstate import UNDEFINED, is_unreachable, sqlstate_of
 from config.shared.apps import only_a_command_runs
+
+LEDGER_GUARDS = (
+    "The ledger guards jobs and results, so `loaddata` cannot load them and `flush` cannot delete them. "
+    f"To copy a site, use `{launch.COMMAND} backup` and `restore`. To begin anew, use a new database."
+)
 
 
 class CommandLine(ManagementUtility):
@@ -33,7 +40,7 @@ class CommandLine(ManagementUtility):
 
     def fetch_command(self, subcommand: str) -> BaseCommand:
         own = type(super().fetch_command(subcommand))
-        command: BaseCommand = type(own.__name__, (Shared, own), {})()
+        command: BaseCommand = type(own.__name__, (Shared, own), {"called_as": subcommand})()
         return command
 
     def check_arguments(self) -> None:
@@ -52,9 +59,11 @@ class CommandLine(ManagementUtility):
 
 
 class Shared(BaseCommand):
+    called_as = ""
+
     def create_parser(self, prog_name: str, subcommand: str, **kwargs: Any) -> CommandParser:
         parser = super().create_parser(prog_name, subcommand, **kwargs)
-        with suppress(ArgumentError):  # the command has that option already
+        with suppress(ArgumentError):  # some commands add it themselves
             launch.add_data_option(parser)
         return parser
 
@@ -63,9 +72,19 @@ class Shared(BaseCommand):
             # Or the first collection would search all that was imported.
             gc.freeze()
             gc.enable()
+        if self.called_as == "dumpdata" and options["verbosity"]:
+            self.stderr.write(f"A dump is not a backup. {LEDGER_GUARDS}")
         try:
             return super().execute(*args, **options)
-        except CommandError as error:
-            if error.__cause__ and launch.without_tables(error.__cause__):
-                raise CommandError(launch.NO_TABLES) from error
+        except (CommandError, DatabaseError) as error:
+            cause = error.__cause__ if isinstance(error, CommandError) else error
+            if cause and (advice := self._advice_for(cause)):
+                raise CommandError(f"{str(cause).splitlines()[0]}\n{advice}") from error
             raise
+
+    def _advice_for(self, error: BaseException) -> str:
+        if sqlstate_of(error) in UNDEFINED and self.called_as != "migrate":
+            return launch.NO_TABLES
+        if self.called_as in {"loaddata", "flush"} and not is_unreachable(error):
+            return LEDGER_GUARDS
+        return ""

@@ -15,6 +15,7 @@ from itertools import takewhile
 from pathlib import Path
 
 from config import dev_postgres, disk, folders
+from config.db_backend.sqlstate import is_unreachable
 from config.dev_postgres import paths, server
 from config.folders import NotForThis
 
@@ -90,6 +91,7 @@ def prepare(argv: Sequence[str], *, check_arguments: Callable[[], None] = lambda
         if command in HELP or asked.help or not _needs_database(command):
             leave_folder_alone()
             return
+        _warn_of_path(command)
         _choose_folder(command, asked, check_arguments)
         start_database()
         if command == "dbshell":
@@ -134,6 +136,13 @@ def _name_site(site: str) -> None:
     demo = _beside_data_folder()
     if not os.environ.get("ASSIZE_DATA") and folders.has_site(demo):
         sys.stderr.write(f"Using {site}. For the demo's, add --data {demo}\n")
+
+
+def _warn_of_path(command: str) -> None:
+    """Only warn: the APIs work below a path, and a proxy can mend the pages."""
+    has_path = "/" in os.environ.get("ASSIZE_PUBLIC_URL", "").partition("://")[2].rstrip("/")
+    if has_path and command in {"start", "serve", "runserver", "doctor"}:
+        sys.stderr.write("ASSIZE_PUBLIC_URL has a path, below which pages lose styles and links. Give the site its own host name.\n")
 
 
 def _warn_of_two_databases() -> None:
@@ -186,12 +195,12 @@ NO_TABLES = (
     f"This database has no tables of Assize, or those of another version. Name the site's folder with --data DIR or ASSIZE_DATA,"
     f" or run `{COMMAND} migrate`."
 )
-_MISSING = {"42P01", "42703", "42883"}
-"""undefined_table, undefined_column, undefined_function."""
 
 
 def unreachable(error: Exception) -> str:
-    """Return what a command says when its database does not answer, or not in time."""
+    """Return what a command says when its database does not answer, or refuses."""
+    if not is_unreachable(error):
+        return f"The database reports an error: {str(error).strip()}"
     if os.environ.get("ASSIZE_EMBEDDED") == "1":
         return f"The embedded database could not be asked: {disk.why_full(data_folder()) or str(error).strip()}"
     return f"The database that {_database_variable()} names could not be asked: {str(error).strip()}"
@@ -199,11 +208,6 @@ def unreachable(error: Exception) -> str:
 
 def _database_variable() -> str:
     return "DATABASE_URL in .env" if "DATABASE_URL" in read_env_file() else "DATABASE_URL"
-
-
-def without_tables(error: BaseException) -> bool:
-    """Return True if an error means that the database was never migrated."""
-    return getattr(error.__cause__, "sqlstate", None) in _MISSING
 
 
 def _needs_database(command: str) -> bool:

@@ -1,7 +1,7 @@
 """Django's registration of the contests app."""
 
+from functools import partial
 from pathlib import Path
-from typing import Any
 
 from django.db.models.signals import post_migrate
 
@@ -22,10 +22,4 @@ class ContestsConfig(OurConfig):
         from judging import sql  # noqa: PLC0415 - Django's connections are not there while apps load
 
         sql.FOLDERS.append(SQL)
-        post_migrate.connect(_install_functions, sender=self)
-
-
-def _install_functions(*, using: str, **_: Any) -> None:
-    from judging import sql  # noqa: PLC0415 - Django's connections are not there while apps load
-
-    sql.install(SQL, using=using)
+        post_migrate.connect(partial(sql.follow_tables, SQL, table="contests_activity"), sender=self, weak=False)

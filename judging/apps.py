@@ -1,6 +1,6 @@
 """Django's registration of the judging app."""
 
-from typing import Any
+from functools import partial
 
 from django.db.models.signals import post_migrate
 
@@ -16,10 +16,8 @@ class JudgingConfig(OurConfig):
     def ready(self) -> None:
         """Ask to be told when migrations have run."""
         super().ready()
-        post_migrate.connect(_install_functions, sender=self)
+        from judging import sql  # noqa: PLC0415 - Django's connections are not there while apps load
 
-
-def _install_functions(*, using: str, **_: Any) -> None:
-    from judging import sql  # noqa: PLC0415 - Django's connections are not there while apps load
-
-    sql.install(using=using)
+        sequences = ("judging_place", "judging_submission_numbers")
+        follow = partial(sql.follow_tables, sql.FOLDER, table="judging_job", sequences=sequences)
+        post_migrate.connect(follow, sender=self, weak=False)

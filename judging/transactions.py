@@ -9,14 +9,10 @@ from django.conf import settings
 from django.db import InterfaceError, OperationalError, connection, transaction
 from django.db.models import Model, ProtectedError, QuerySet
 
-from config.db_backend.call import NotInTime, Unanswered, limited
-from config.shared.database import Forgotten
+from config.db_backend.call import Unanswered, limited
+from config.db_backend.sqlstate import BUSY, cause_of, sqlstate_of
 from config.shared.signing import sign, signer
 from judging.errors import StillUsed, StorageBusy, StorageUnavailable
-
-_BUSY = {"55P03", "57014", "40P01", "40001", Forgotten.sqlstate, NotInTime.sqlstate}
-"""lock_not_available, query_canceled (statement_timeout), deadlock_detected, serialization_failure, what was prepared is forgotten, or
-the call's time is used up: try again, nothing was changed."""
 
 UNANSWERED = (
     "The database did not answer in time, so it is not known whether this was done. Send it again with the same Idempotency-Key or"
@@ -130,9 +126,9 @@ def storage_refusal(error: Exception) -> StorageBusy | StorageUnavailable:
     """The refusal that says what a database error means to the caller."""
     if _is_unanswered(error):
         return StorageUnavailable(UNANSWERED)
-    if getattr(error.__cause__, "sqlstate", None) in _BUSY:
-        return StorageBusy()
-    return StorageUnavailable("The database does not answer; try again.")
+    if sqlstate_of(error) in BUSY:
+        return StorageBusy(f"{cause_of(error)}; nothing was changed, try again.")
+    return StorageUnavailable(f"{cause_of(error)}; try again.")
 
 
 def _is_unanswered(error: BaseException | None) -> bool:

@@ -95,6 +95,11 @@ class Pool(models.Model):
     def __str__(self) -> str:
         return self.name
 
+    @property
+    def runners(self) -> "models.QuerySet[Runner]":
+        """Return the runners and fleets whose tags put them here, in any state."""
+        return Runner.objects.filter(serves(self.name))
+
 
 IS_FLEET = Q(max_members__isnull=False)
 

@@ -20,7 +20,7 @@ def explained(what: str) -> Iterator[None]:
     except CommandError:
         raise
     except UndefinedTable as error:
-        raise CommandError(launch.NO_TABLES) from error
+        raise CommandError(f"{error.diag.message_primary}\n{launch.NO_TABLES}") from error
     except Exception as error:
         raise CommandError(f"{what}: {str(error).strip()}") from error
 

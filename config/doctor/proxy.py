@@ -85,10 +85,10 @@ def compare(url: httpx.URL, seen: SeenRequest) -> Iterator[checks.CheckMessage]:
         yield checks.Warning("The site's address is plain HTTP, but its logins need HTTPS.", remedy, id="assize.plain_http")
     if seen.scheme != url.scheme:
         remedy = "Let the proxy set X-Forwarded-Proto, and set ASSIZE_PROXIES to the number of proxies."
-        yield checks.Error(f"The site takes {url.scheme} for {seen.scheme}, so logins fail.", remedy, id="assize.scheme")
-    if seen.host != host and f"{url.scheme}://{host}" not in settings.CSRF_TRUSTED_ORIGINS:
+        yield checks.Error(f"The site takes {url.scheme} for {seen.scheme}, so it makes wrong redirects.", remedy, id="assize.scheme")
+    if seen.host != host:
         remedy = "Let the proxy pass the Host header on with its port (nginx: proxy_set_header Host $http_host)."
-        yield checks.Error(f"The site takes {host} for {seen.host}, so logins fail.", remedy, id="assize.host")
+        yield checks.Warning(f"The site takes {host} for {seen.host}, so it makes wrong links.", remedy, id="assize.host")
     hops = [hop for hop in seen.forwarded_for.split(",") if hop.strip() not in {CLAIMED_ADDRESS, ""}]
     remedy = "Let each proxy add to X-Forwarded-For, and set ASSIZE_PROXIES to their number."
     if seen.address == CLAIMED_ADDRESS:

@@ -143,7 +143,7 @@ class Transfers:
             await in_thread(self._disk, partial(body.write_to_disk, chunk))
         except OSError as error:
             logger.exception("the body of a request could not be written to the disk")
-            raise StorageUnavailable from error
+            raise StorageUnavailable(f"The server could not write the upload ({error.strerror}); try again.") from error
         self._held -= body.held
         body.held = 0
 

@@ -91,7 +91,7 @@ def _open(name: str, write: Callable[[IO[str]], object]) -> IO[bytes]:
             _write_whole(path, write)
         return path.open("rb")
     except OSError as error:
-        raise StorageUnavailable("The server could not write the file. Try again later.") from error
+        raise StorageUnavailable(f"The server could not write the file ({error.strerror}). Try again later.") from error
     finally:
         _writing.release()
 

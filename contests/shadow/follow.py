@@ -71,8 +71,8 @@ def _warning_of(apply: Callable[[ShadowObject], None], row: ShadowObject) -> str
         apply(row)
     except Refusal as refusal:
         return cut(storable(refusal.detail), 500)
-    except IntegrityError:
-        return "It conflicts with other data of this contest."
+    except IntegrityError as error:
+        return f"It conflicts with other data of this contest: {str(error).splitlines()[0]:.300}"
     return ""
 
 

@@ -14,6 +14,7 @@ import structlog
 from django.conf import settings
 from django.db import DatabaseError, connections
 
+from config.db_backend.sqlstate import cause_of
 from judging.channel.database import Database
 from judging.channel.session import Closing, Connection
 from judging.channel.socket import Gone, Message, Receive, Send
@@ -78,7 +79,7 @@ async def _in_thread(pool: Executor, act: Callable[[], T]) -> T:
         try:
             return act()
         except DatabaseError as error:
-            raise StorageUnavailable from error
+            raise StorageUnavailable(f"{cause_of(error)}; try again.") from error
         finally:
             connections.close_all()
 

@@ -60,7 +60,9 @@ def storage() -> Iterator[None]:
         raise
     except Exception as error:
         log.exception("storage_failed")
-        raise StorageUnavailable("The file storage does not answer; nothing was kept, try again.") from error
+        # The whole message can name a path or a bucket.
+        cause = getattr(error, "strerror", None) or type(error).__name__
+        raise StorageUnavailable(f"The file storage failed ({cause}); nothing was kept, try again.") from error
 
 
 def local_path(name: str) -> Path | None:

@@ -51,6 +51,19 @@ def install(folder: Path = FOLDER, *, using: str = "default") -> None:
         cursor.execute("SELECT set_config('search_path', %s, true)", [path])
 
 
+def follow_tables(folder: Path, *, table: str, using: str, sequences: tuple[str, ...] = (), **_: object) -> None:
+    """Install an app's functions after `migrate`. Without its first table, drop what its migrations leave behind."""
+    if table in connections[using].introspection.table_names():
+        install(folder, using=using)
+        return
+    with connections[using].cursor() as cursor:
+        for file in folder.glob("*.sql"):
+            for name in _NAME.findall(file.read_text()):
+                cursor.execute(f"DROP FUNCTION IF EXISTS {name} CASCADE")
+        for name in sequences:
+            cursor.execute(f"DROP SEQUENCE IF EXISTS {name}")
+
+
 def _create(cursor: CursorWrapper, text: str, *, using: str) -> None:
     """Run one file. A function whose answer got other columns is dropped first: PostgreSQL cannot replace it."""
     try:

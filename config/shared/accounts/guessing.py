@@ -102,4 +102,4 @@ def network_of(address: str) -> str:
 
 
 def _digest(*parts: str) -> str:
-    return salted_hmac(KNOWN_BROWSER, "\n".join(parts)).hexdigest()[:16]
+    return salted_hmac(KNOWN_BROWSER, "\n".join(parts), algorithm="sha1").hexdigest()[:16]

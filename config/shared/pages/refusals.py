@@ -5,6 +5,7 @@ from collections.abc import Callable
 from http import HTTPStatus
 
 import structlog
+from django.conf import settings
 from django.contrib.auth.views import redirect_to_login
 from django.db import InterfaceError, OperationalError
 from django.http import Http404, HttpRequest, HttpResponse
@@ -13,6 +14,7 @@ from django.template.loader import render_to_string
 from django.urls import reverse
 from django.utils.translation import gettext as _
 
+from config.db_backend.sqlstate import BUSY, cause_of, sqlstate_of
 from config.shared.errors import Refusal, ServerBusy, StorageBusy, StorageUnavailable
 
 log = structlog.get_logger(__name__)
@@ -27,8 +29,14 @@ def unsent(request: HttpRequest, text: str, *, back: str, login: str = "login") 
 
 
 def outdated(request: HttpRequest, reason: str = "") -> HttpResponse:
-    """Refuse a form whose token is not that of the last login, and give back what was typed: its page may have been open since before."""
-    return render(request, "403_csrf.html", {"text": typed_in(request)}, status=HTTPStatus.FORBIDDEN)
+    """Say why Django's check against forged forms refused this one, and give back what was typed."""
+    context = {
+        "text": typed_in(request),
+        # Django gives its reason only as a sentence.
+        "wrong_origin": reason if reason.startswith(("Origin", "Referer")) else "",
+        "has_cookie": settings.CSRF_COOKIE_NAME in request.COOKIES,
+    }
+    return render(request, "403_csrf.html", context, status=HTTPStatus.FORBIDDEN)
 
 
 def typed_in(request: HttpRequest) -> str:
@@ -47,12 +55,14 @@ def is_passing(refusal: Refusal) -> bool:
 
 def words_for_teams(refusal: Refusal) -> str:
     """Return why a form was refused. A team can do nothing about the database, and needs to know only that it can try again."""
+    if isinstance(refusal, StorageUnavailable):
+        return _("The site cannot use its storage. Try again in a moment.")
     return _("The site is busy. Try again in a moment.") if is_passing(refusal) else refusal.detail
 
 
-def _busy(request: HttpRequest) -> HttpResponse:
+def _try_again(request: HttpRequest, cause: str, *, has_failed: bool) -> HttpResponse:
     # Rendered without the request, whose user would need the database.
-    page = render_to_string("busy.html", {"text": typed_in(request)})
+    page = render_to_string("busy.html", {"text": typed_in(request), "cause": cause, "has_failed": has_failed})
     headers = {"Retry-After": str(ServerBusy.retry_after)}
     # The answer to a form must stay: it has what was typed.
     if request.method == "GET":
@@ -78,7 +88,7 @@ class RefusalPages:
         """Return the page for a refusal or for a database that did not answer, None for any other error."""
         if isinstance(exception, OperationalError | InterfaceError):
             log.warning("page_without_database", error=str(exception))
-            return _busy(request)
+            return _try_again(request, f"{cause_of(exception)}.", has_failed=sqlstate_of(exception) not in BUSY)
         if isinstance(exception, LoginNeeded) and request.method in {"GET", "HEAD"}:
             return redirect_to_login(request.get_full_path(), "login")
         if not isinstance(exception, Refusal):
@@ -86,5 +96,5 @@ class RefusalPages:
         # Operators must learn what has failed.
         if is_passing(exception) and not request.path.startswith("/admin/"):
             log.warning("page_without_storage", error=exception.detail)
-            return _busy(request)
+            return _try_again(request, exception.detail, has_failed=isinstance(exception, StorageUnavailable))
         return render(request, "refused.html", {"detail": exception.detail}, status=exception.status)

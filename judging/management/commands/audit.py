@@ -60,6 +60,8 @@ class Command(BaseCommand):
             super().execute(*args, **options)
         except Exception as error:
             with suppress(OSError):  # the output itself may be what failed
+                if options["traceback"]:
+                    traceback.print_exc()
                 self._tell_failure(error, as_json=options["json"])
             exit_with(FAILED)
 

@@ -9,7 +9,9 @@ from django.core.management.commands import migrate
 from django.db import connection, transaction
 
 from config.db_backend.call import unlimited
-from judging.models import StoredFile
+from judging.models import LedgerRecord, StoredFile
+
+FIRST_MIGRATIONS = {"judging.0001_initial", "contests.0001_initial"}
 
 
 class Command(migrate.Command):
@@ -52,11 +54,14 @@ class Command(migrate.Command):
         """Apply the migrations."""
         super().handle(**options)
 
-    def migration_progress_callback(self, action: str, *args: Any, **kwargs: Any) -> None:
+    def migration_progress_callback(self, action: str, migration: Any = None, fake: bool = False) -> None:  # noqa: FBT001, FBT002
         """Run deferred triggers after each migration, as its commit would: PostgreSQL alters no table while some are pending."""
         if action in {"apply_success", "unapply_success"}:
             connection.check_constraints()
-        super().migration_progress_callback(action, *args, **kwargs)
+        drops_evidence = action == "unapply_start" and not fake and str(migration) in FIRST_MIGRATIONS
+        if drops_evidence and LedgerRecord.objects.exists():
+            raise CommandError("The ledger has records, so these tables stay. To begin anew, use a new database.")
+        super().migration_progress_callback(action, migration, fake)
 
 
 def _has_files() -> bool:

@@ -22,5 +22,5 @@ class Command(BaseCommand):
             while done := queue.work_off():
                 total += done
         except (Refusal, DatabaseError, InterfaceError) as error:
-            raise CommandError(f"After {total} attempts the database could not be asked: {error}") from error
+            raise CommandError(f"After {total} attempts the rejudging stopped: {error}") from error
         self.stdout.write(f"{total} attempts of rejudgings opened or ended")

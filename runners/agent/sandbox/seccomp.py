@@ -102,7 +102,7 @@ def _library() -> ctypes.CDLL:
     try:
         library = ctypes.CDLL("libseccomp.so.2", use_errno=True)
     except OSError as error:
-        raise Unavailable("libseccomp is not installed", REMEDY) from error
+        raise Unavailable(f"libseccomp is not installed, or cannot be loaded ({error})", REMEDY) from error
     library.seccomp_init.restype = ctypes.c_void_p
     library.seccomp_init.argtypes = [ctypes.c_uint32]
     library.seccomp_release.argtypes = [ctypes.c_void_p]

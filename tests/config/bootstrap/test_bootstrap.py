@@ -287,9 +287,34 @@ def test_each_kind_of_start_asks_only_for_its_groups(tmp_path):
     assert bootstrap.Workshop(tmp_path, testing=True, long_tests=True).pins == ["a==1.0", "b==2.0", "c==3.0"]
 
 
-def test_another_version_is_not_good_enough():
-    assert bootstrap._installed("pytest", pytest.__version__)
-    assert not bootstrap._installed("pytest", "0.1")
+@pytest.mark.parametrize(
+    ("wanted", "found", "stays"),
+    [
+        ("Django==5.2.9", "5.2.10", True),
+        ("Django==5.2.9", "5.2.8", False),
+        ("Django==5.2.9", "6.1", False),
+        ("tiny==1.9", "2.0+local", True),
+        ("tiny==1.9", "1.9rc1", False),
+        ("tiny==1.9b2", "1.9", True),
+        ("tiny==1.9.post1", "1.9", False),
+    ],
+)
+def test_a_virtual_environment_is_used_if_it_has_at_least_the_pins(tmp_path, monkeypatch, capsys, *, wanted, found, stays):
+    name = wanted.partition("==")[0]
+    (tmp_path / f"{name}.dist-info").mkdir()
+    (tmp_path / f"{name}.dist-info" / "METADATA").write_text(f"Name: {name}\nVersion: {found}\n")
+    monkeypatch.syspath_prepend(tmp_path)
+    monkeypatch.setattr(sys, "prefix", "/mine")
+    pin(tmp_path, wanted)
+    shop = bootstrap.Workshop(tmp_path, testing=False)
+
+    assert bootstrap._can_stay(shop) == stays
+    line = f"Using {shop.venv}, because /mine has {name} {found}. Assize pins {wanted}.\n"
+    assert capsys.readouterr().err == ("" if stays else line)
+
+    monkeypatch.setattr(sys, "prefix", sys.base_prefix)
+    assert not bootstrap._can_stay(shop)
+    assert capsys.readouterr().err == ""
 
 
 def test_a_python_without_venv_is_told_what_to_install(tmp_path, monkeypatch):

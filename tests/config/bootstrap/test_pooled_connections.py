@@ -4,7 +4,7 @@ import os
 from collections.abc import Iterator
 
 import pytest
-from django.db import connection
+from django.db import connection, connections
 from django.db.backends.base.base import BaseDatabaseWrapper
 
 from config.db_backend import base
@@ -23,7 +23,9 @@ def pooled() -> Iterator[BaseDatabaseWrapper]:
         settings | {"OPTIONS": settings["OPTIONS"] | {"pool": {"min_size": 3, "max_size": 3, "timeout": 10}}}, alias
     )
     wrapper.pool.open(wait=True, timeout=10)
+    connections[alias] = wrapper
     yield wrapper
+    del connections[alias]
     wrapper.close()
     wrapper.close_pool()
 

@@ -189,3 +189,8 @@ def test_help_starts_no_database(monkeypatch, tmp_path):
         launch.prepare(argv)
 
     assert list(Path(tmp_path).iterdir()) == []
+
+
+@pytest.mark.parametrize(("address", "origins"), [("https://Judge.example:443/judge/", ["https://judge.example"]), ("judge.example", [])])
+def test_forms_may_come_from_the_public_address(address, origins):
+    assert tell("s.CSRF_TRUSTED_ORIGINS", PRODUCTION | {"ASSIZE_PUBLIC_URL": address}) == str(origins)

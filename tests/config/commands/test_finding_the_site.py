@@ -142,7 +142,8 @@ def test_a_database_without_tables_gets_a_sentence_and_no_sql(nowhere, command):
     done = nowhere.run(command)
     dev_postgres.release(nowhere.data / "postgres")
 
-    assert (done.returncode, done.stderr) == (1, f"CommandError: {launch.NO_TABLES}\n")
+    assert (done.returncode, done.stderr.splitlines()[1:]) == (1, [launch.NO_TABLES])
+    assert "does not exist" in done.stderr
 
 
 @pytest.mark.parametrize("variables", [{}, {"DATABASE_URL": "rubbish"}], ids=["no site", "wrong settings"])

@@ -13,6 +13,7 @@ from tests.support.runs import FETCH
 pytestmark = pytest.mark.quick
 
 BUSY = "The site is busy. Try again in a moment."
+FAILED = "The site cannot use its storage. Try again in a moment."
 PROGRAM = {"code": "print(17)", "problem": "A", "language": "python3", "key": "k"}
 
 
@@ -24,8 +25,8 @@ def raising(error):
 
 
 @pytest.mark.gate
-@pytest.mark.parametrize("refusal", [StorageBusy, StorageUnavailable])
-def test_a_submission_is_refused_so_that_it_can_be_sent_again(cup, monkeypatch, refusal):
+@pytest.mark.parametrize(("refusal", "sentence"), [(StorageBusy, BUSY), (StorageUnavailable, FAILED)])
+def test_a_submission_is_refused_so_that_it_can_be_sent_again(cup, monkeypatch, refusal, sentence):
     cup.at("running")
     team = cup.browser(Role.TEAM)
     monkeypatch.setattr(contest, "submit_form", raising(refusal))
@@ -33,7 +34,7 @@ def test_a_submission_is_refused_so_that_it_can_be_sent_again(cup, monkeypatch, 
     by_script, plain = (team.post("/contests/cup/submit", PROGRAM, headers=headers) for headers in (FETCH, {}))
 
     assert (by_script.status_code, by_script["Retry-After"]) == (503, "5")
-    assert BUSY in texts(plain, ".error")
+    assert sentence in texts(plain, ".error")
     assert texts(plain, "#id_code") == ["print(17)"]
 
 
@@ -46,12 +47,12 @@ def test_a_run_is_refused_in_the_same_words(lesson, monkeypatch):
 
 
 def test_a_page_without_the_database_gives_back_what_was_typed(cup, monkeypatch):
-    monkeypatch.setattr(clarifications, "viewer_of", raising(OperationalError("the database took too long")))
+    monkeypatch.setattr(clarifications, "viewer_of", raising(OperationalError("the server closed the connection")))
 
     answer = cup.browser(Role.TEAM).post("/contests/cup/clarifications", {"question": "Is <b> sorted?"})
 
     assert (answer.status_code, answer["Retry-After"]) == (503, "5")
-    assert "The site is busy." in words(answer)
+    assert "That did not work The database does not answer" in words(answer)
     assert texts(answer, "textarea") == ["Is <b> sorted?"]
     assert "Refresh" not in answer
 
