@@ -8,7 +8,7 @@ from typing import Any
 import django
 import structlog
 from django.conf import settings
-from django.core.exceptions import ImproperlyConfigured
+from django.core.exceptions import BadRequest, ImproperlyConfigured
 from django.core.handlers.wsgi import WSGIHandler, WSGIRequest
 
 from config import launch, production
@@ -34,7 +34,7 @@ class Request(WSGIRequest):
         as_sent = environ.copy()
         try:
             super().__init__(environ)
-        except ValueError:
+        except (ValueError, BadRequest):  # Django 6.1 raises the second
             super().__init__(as_sent | {"CONTENT_TYPE": ""})
 
 
