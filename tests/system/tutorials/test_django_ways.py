@@ -17,6 +17,7 @@ from pathlib import Path
 import httpx
 import psycopg
 import pytest
+from playwright.sync_api import expect
 from psycopg.conninfo import conninfo_to_dict
 from websockets.exceptions import ConnectionClosedOK
 from websockets.sync.client import connect
@@ -28,6 +29,7 @@ from tests.support import needs
 from tests.support.channel import free_port
 from tests.support.dropping import archive, problem
 from tests.support.patience import until
+from tests.system.tutorials.reader import PATIENCE_MS
 
 pytestmark = pytest.mark.exhaustive
 PASSWORD = "chalk and blackboard"
@@ -204,6 +206,31 @@ def test_the_readmes_lines_lead_from_ones_own_postgresql_to_a_verdict(checkout, 
     with psycopg.connect(own_postgresql, autocommit=True) as database:
         assert database.execute("SELECT state FROM judging_job").fetchall() == [("completed",)]
         until(lambda: database.execute("SELECT last_sweep_at FROM judging_installation").fetchone()[0])
+
+
+@pytest.mark.box
+@pytest.mark.browser
+def test_the_guide_leads_from_the_readmes_lines_to_a_verdict(checkout, open_window):
+    needs.languages("python3")
+    *_, migrate, create_superuser, runserver = readme_lines("createdb")
+    checkout.run(migrate)
+    make_administrator(checkout, create_superuser)
+    checkout.serve(f"{runserver} {checkout.port}")
+    page = open_window()
+    page.goto(f"http://127.0.0.1:{checkout.port}/admin/")
+    page.locator("#id_username").fill("ada")
+    page.locator("#id_password").fill(PASSWORD)
+    page.keyboard.press("Enter")
+    page.get_by_text("Nothing can be judged").wait_for()
+
+    checkout.start(*readme_lines(".venv/bin/python -m runners.agent"))
+    page.locator("#first-verdict").get_by_role("button", name="Approve").click()
+    page.get_by_label("I have compared the fingerprint").check()
+    page.get_by_role("button", name="Approve this runner").click()
+    page.get_by_role("button", name="Judge the example").click()
+
+    found = page.locator("#verification td strong")
+    expect(found).to_contain_text(["Accepted", "Wrong answer"], timeout=PATIENCE_MS)
 
 
 @pytest.mark.box
