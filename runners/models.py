@@ -234,7 +234,11 @@ class Runner(models.Model):
             ),
             models.UniqueConstraint(name="fleet_name_once", fields=["name"], condition=IS_FLEET),
         ]
-        indexes = [models.Index(name="runner_by_state", fields=["state", "last_seen_at"])]
+        indexes = [
+            models.Index(name="runner_by_state", fields=["state", "last_seen_at"]),
+            # Each silent runner is compared with the newer keys of its name.
+            models.Index(name="runner_by_name", fields=["name"]),
+        ]
 
     def __str__(self) -> str:
         return f"{self.name} ({self.fingerprint[:8]})"

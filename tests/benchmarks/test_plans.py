@@ -1,12 +1,15 @@
 """The pages that a claim reads, counted by the database itself, so that a busy machine does not matter."""
 
+import json
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from django.db import connection, transaction
 
 from judging import queue
+from judging.health.queries import with_contact
 from judging.queue.claim import CLAIM
+from runners.models import Runner
 from tests.benchmarks.filler import fill
 from tests.benchmarks.load import FOREIGN, library, machines
 from tests.support.plans import pages_read, truncate_tables
@@ -170,3 +173,14 @@ def test_a_claim_scans_no_large_table_and_what_it_reads_does_not_grow_with_the_q
 @pytest.mark.exhaustive
 def test_a_claim_steps_over_all_jobs_in_a_language_that_the_runner_lacks():
     assert buffers(queued(10_000, foreign=FOREIGN, lacking=True)) <= MOST_BUFFERS
+
+
+def test_a_hall_with_new_keys_is_not_searched_once_for_each_runner():
+    machines(500)
+    machines(500)
+    run("UPDATE runners_runner SET last_seen_at = registered_at; ANALYZE runners_runner")
+
+    plan = with_contact(Runner.objects.all()).explain(analyze=True, buffers=True, format="json")
+
+    pages_a_runner = json.loads(plan)[0]["Plan"]["Shared Hit Blocks"] / 1000
+    assert pages_a_runner < 15
