@@ -89,7 +89,7 @@ class ActivityViewSet(ContestViewSet):
         asked = self.validated(request.data, ActivityChangeSerializer)
         describe = partial(new_times, asked=asked)
         change_times(request, contest, describe, confirm=asked.get("confirm", ""), factors=asked.get("timeFactors"))
-        self.note(contest, f"Title or times changed. {asked['reason']}")
+        self.note(contest, f"Title, times or time factors changed. {asked['reason']}")
         return self.retrieve(request, slug)
 
     @extend_schema(request=ActSerializer, responses=ActivityWithRounds)

@@ -14,7 +14,7 @@ from contests.situations.setup import Setup
 from contests.standings.compute import MINUTE, POINTS
 from contests.standings.timetable import Timetable
 from judging.json_documents import read_object
-from judging.models import present_versions
+from judging.models import Verification, present_versions
 from judging.text import listed, many
 from runners.agent.judging.limits import FACTORS
 from runners.agent.packages.features import TIME_FACTORS
@@ -28,7 +28,7 @@ def warnings_of(before: Setup, after: Setup, *, now: datetime) -> Iterator[Effec
     yield from _not_excused(before, after)
     yield from _added_too_late(before, after, now)
     if options_of(before.contest).time_factors != options_of(after.contest).time_factors:
-        yield from _new_time_limits(after)
+        yield from _new_time_limits(before, after)
     known = [lane for lane in before.problems if before.may_have_shown_solution(lane, at=now)]
     for lane in known:
         if _gets_more_time(before, after, lane, now):
@@ -36,9 +36,11 @@ def warnings_of(before: Setup, after: Setup, *, now: datetime) -> Iterator[Effec
             yield Effect(text, after.problems[lane].slug)
 
 
-def _new_time_limits(after: Setup) -> Iterator[Effect]:
+def _new_time_limits(before: Setup, after: Setup) -> Iterator[Effect]:
     versions = present_versions(list(after.problems.values()))
-    unable = Runner.objects.filter(state=RunnerState.APPROVED).exclude(features__contains=[TIME_FACTORS])
+    runners = Runner.objects.filter(state=RunnerState.APPROVED, external=False)
+    unable = runners.exclude(features__contains=[TIME_FACTORS])
+    configs = {problem.id: problem.lane.config for problem in before.problems.values()}
     for problem in after.problems.values():
         lane = problem.lane
         statement = statement_of(versions[problem.id], lane.config) if problem.id in versions else Statement()
@@ -48,6 +50,10 @@ def _new_time_limits(after: Setup) -> Iterator[Effect]:
             yield Effect(f"The time limit of {PROBLEMS} is then {seconds} s in {listed(titles)}.", problem.slug)
         if not limits and not statement.needs_limit:
             yield Effect(f"No language then has more time in {PROBLEMS}.", problem.slug)
+        trials = Verification.objects.filter(version__problem=problem.problem_id)
+        if lane.config != configs.get(problem.id) and statement.time_ms and trials.exists():
+            text = f"Try the solutions of {PROBLEMS} again. Their results and warnings are no longer shown."
+            yield Effect(text, problem.slug)
         if FACTORS in lane.config and any(lane.problem_type in one.problem_types and one.pools & set(lane.pools) for one in unable):
             text = f"Some runners cannot apply factors. Submissions to {PROBLEMS} then wait for one that can, in every language."
             yield Effect(text, problem.slug)

@@ -10,6 +10,7 @@ from pathlib import PurePosixPath
 from django.db.models import QuerySet
 
 from contests.models import Assignment, options_of
+from contests.pools.routing import with_factors
 from contests.problems.packages import with_time_limit
 from contests.problems.statements import Statement, statement_of
 from judging import queue, verification
@@ -115,7 +116,9 @@ def measure(task: Assignment, version: ProblemVersion, *, by: str) -> None:
     """Have the solutions judged with a generous time limit. Raises as `verification.begin` does."""
     earlier = version.verifications.filter(reason=MEASURING)
     was_short = any(one.must_pass and one.timed_out for batch in earlier for one in timings(batch))
-    config = with_time_limit(task.lane.config, LONG_SECONDS if was_short else FIRST_SECONDS)
+    # Factors would only let slow solutions run longer, and shut older runners out.
+    own = with_factors(task.lane.config, {})
+    config = with_time_limit(own, LONG_SECONDS if was_short else FIRST_SECONDS)
     verification.begin(version.id, by=by, wanted=_wanted(task, version, MEASURING, config))
 
 

@@ -5,17 +5,21 @@ from datetime import timedelta
 
 import pytest
 from django.core.exceptions import ValidationError
+from django.db import connection, transaction
 
 from config.shared.database import database_now
 from contests.admin.shared.replaced import awaiting_rejudge
+from contests.changes.warnings import warnings_of
 from contests.importing.contest_copy import copy_contest
 from contests.importing.copying import copy_problems
 from contests.models import Activity, Assignment
 from contests.pools.routing import assign, set_time_factors
+from contests.problems import trials
 from contests.problems.packages import set_time_limit
 from contests.problems.statements import statement_of
 from contests.problems.time_factors import factors_in_effect, other_limits, read_factors, written
 from contests.schedule import practice
+from contests.situations.setup import read_setup
 from judging import queue
 from judging.files.facts import fill_missing_facts
 from judging.models import Job, Lane, present_version, present_versions
@@ -33,7 +37,7 @@ from tests.support import ledger
 from tests.support.judging import never
 from tests.support.machines import send
 from tests.support.open_forms import OpenForm
-from tests.support.runs import ADD, SUM
+from tests.support.runs import ADD, SUM, connected
 from tests.support.tokens import program_of
 
 SETTINGS = "/admin/contest/school/settings/"
@@ -232,3 +236,71 @@ def test_a_slow_program_passes_with_its_factor_also_in_a_run(lesson, workshop, f
         lesson.runner.about(job, "report", verdict=verdict)
     lesson.start(slow)
     assert lesson.work(workshop)["tests"][0]["status"] == verdict
+
+
+def warnings_about(lesson, factors):
+    before = read_setup(lesson.contest.id)
+    set_time_factors(lesson.contest.id, factors)
+    return list(warnings_of(before, read_setup(lesson.contest.id), now=database_now()))
+
+
+def test_the_preview_names_the_trials_that_no_longer_count(lesson):
+    problem = lesson.add(SUM | {"submissions/accepted/add.py": ADD})
+    version = present_version(problem)
+    trials.begin(problem, version, by="system")
+
+    warnings = warnings_about(lesson, PYTHON)
+
+    assert [one.letter for one in warnings if one.text.startswith("Try the solutions")] == ["B"]
+    problem.lane.refresh_from_db()
+    assert trials.latest(problem, version.verifications.all()) == (None, None)
+
+
+@pytest.mark.parametrize("external", [False, True])
+def test_the_preview_warns_only_of_runners_that_would_get_the_jobs(lesson, external):
+    declare(None, FEATURES)
+    connected(external=external)
+
+    assert any("cannot apply" in one.text for one in warnings_about(lesson, PYTHON)) != external
+
+
+def test_a_measurement_has_no_factors(lesson):
+    set_time_factors(lesson.contest.id, PYTHON)
+    problem = lesson.add(SUM | {"problem.yaml": "name: Sum", "submissions/accepted/add.py": ADD})
+
+    trials.prove(problem, by="system")
+
+    assert config_of(present_version(problem).verifications.get()) == {"limits": {"timeMs": 10_000}}
+
+
+def test_a_package_cannot_bring_factors_that_only_some_runners_would_apply(lesson):
+    config = json.loads(OWN_LIMIT["config.yml"]) | {FACTORS: {"java": 3}}
+    statement = statement_of(present_version(lesson.add(OWN_LIMIT | {"config.yml": json.dumps(config)})))
+
+    assert not statement.tests
+    assert "use overrideLimits" in statement.package_notes[0]
+
+
+# Its first call makes the claim's quick search miss. The second sets factors while the slow search chooses a lane.
+CHANGE_DURING_A_CLAIM = """
+CREATE TEMPORARY SEQUENCE calls;
+DROP FUNCTION judge_withdrawn;
+CREATE FUNCTION judge_withdrawn(text, text[]) RETURNS boolean LANGUAGE plpgsql AS $$
+BEGIN
+    IF nextval('calls') = 1 THEN
+        RETURN true;
+    END IF;
+    UPDATE judging_lane SET config = '{"contestTimeFactors":{"python":3}}';
+    RETURN false;
+END $$
+"""
+
+
+def test_factors_that_are_set_during_a_claim_do_not_reach_an_older_runner(lesson):
+    send(lesson.problem)
+
+    with transaction.atomic(), connection.cursor() as cursor:
+        cursor.execute(CHANGE_DURING_A_CLAIM)
+        cursor.execute("SELECT answer FROM judge_claim(%s, 60, false)", [Runner.objects.get().id])
+        assert cursor.fetchall() == [("passed",)]
+        transaction.set_rollback(True)

@@ -9,6 +9,7 @@ from typing import Any
 
 from runners.agent.errors import Invalid
 from runners.agent.judging.judgement import NO_FILE, Group, Subtask, Test
+from runners.agent.judging.limits import FACTORS
 from runners.agent.packages.standard_io.config import Config, file_of, read_config
 from runners.agent.packages.validation import PackageReading, Reading, overlay
 from runners.agent.packages.yaml_documents import parse_yaml
@@ -70,6 +71,8 @@ def read_package(root: Path, *, notes: tuple[str, ...] = (), read: ReadConfig = 
     document = parse_yaml((root / "config.yml").read_bytes(), "config.yml")
     reading = PackageReading()
     config = read(document, reading)
+    if config.allowance.factors:
+        reading.fault("config.yml", f"{FACTORS} is a setting of the contest: use overrideLimits")
     tests = read_tests(root / "tests", reading)
     if config.interactor:
         tests = _with_fileless(tests, config.groups)
