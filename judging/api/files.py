@@ -21,7 +21,8 @@ from judging.api.ranges import Span, Unsatisfiable, names, span_of
 from judging.api.serializers import FileBatchSerializer, RunnerAttachmentSerializer, StoredFileSerializer, UploadSerializer, reused
 from judging.errors import NotFound, Refusal
 from judging.files import clean_name
-from judging.files.uploads import BLOCK, OCTETS, keep_all
+from judging.files.blobs import local_path
+from judging.files.uploads import BLOCK, FOLDER, OCTETS, keep_all
 from judging.models import StoredFile
 from judging.transactions import let_go
 
@@ -74,6 +75,8 @@ class FileViewSet(ProtocolViewSet):
         """Upload small files and attach them to a held job in one call. All are attached, or none."""
         said = reused(FileBatchSerializer).run_validation(request.data)
         job, runner = path_id(said["job"]), self.caller.runner.id
+        if local_path(FOLDER) is None:
+            let_go()  # A slow bucket must not keep connections from claims and reports.
         rows = {}
         with ExitStack() as drafts:
             for file in said["files"]:

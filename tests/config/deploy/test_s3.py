@@ -8,6 +8,7 @@ import sys
 import threading
 import tracemalloc
 import zipfile
+from base64 import b64encode
 
 import pytest
 from django.core.files.storage import default_storage
@@ -17,8 +18,11 @@ from config.launch import PROJECT
 from judging import files
 from judging.errors import StorageUnavailable
 from judging.files import uploads
-from judging.models import StoredFile
+from judging.models import Attachment, StoredFile
+from runners.agent.client.api import BATCH_BYTES
+from tests import factories
 from tests.support.own_site import NO_ENV_FILE
+from tests.support.protocol import Api
 
 pytestmark = pytest.mark.exhaustive
 
@@ -58,6 +62,22 @@ def test_content_is_uploaded_once_and_outside_a_transaction(s3, transactional_db
 
     assert in_transaction == [False]
     assert (s3.bucket / files.blob_name(row.sha256)).read_bytes() == b"abc"
+
+
+def test_a_full_batch_is_uploaded_without_holding_a_connection(s3, transactional_db):
+    factories.submission()
+    api = Api(factories.box())
+    job = api.claim()
+    sent = {"log": bytes(BATCH_BYTES - 2), "details": b"{}"}
+    batch = [{"name": role, "sha256": hashlib.sha256(data).hexdigest(), "content": b64encode(data).decode()} for role, data in sent.items()]
+    held = []
+    save = default_storage.save
+    default_storage.save = lambda *given: (held.append(connection.connection), save(*given))
+
+    answer = api.post("runner/files/batch", {"jobId": job["jobId"], "leaseToken": job["leaseToken"], "files": batch})
+
+    assert (answer.status_code, held) == (204, [None, None])
+    assert {one.name: (s3.bucket / files.blob_name(one.file.sha256)).read_bytes() for one in Attachment.objects.all()} == sent
 
 
 def test_an_outage_is_not_taken_for_a_damaged_file_and_nothing_is_accepted(s3, transactional_db):
