@@ -138,7 +138,7 @@ def _can_stay(shop: Workshop) -> bool:
     is_virtual = sys.prefix != sys.base_prefix
     for pin in shop.pins:
         name, pinned = pin.split("==")
-        found = next((package.version for package in metadata.distributions(name=name)), "")
+        found = next((package.version or "" for package in metadata.distributions(name=name)), "")
         if found == pinned or (is_virtual and _can_replace(name, pinned, found)):
             continue
         if is_virtual:
@@ -279,7 +279,7 @@ def _attempt(shop: Workshop, command: list[str], env: dict[str, str], *, failure
 
 
 def _install_with_pip(shop: Workshop) -> None:
-    """Run pip, showing a line a package; what else it says is shown only when it fails."""
+    """Run pip, showing a line a package on a terminal; what else it says is shown only when it fails."""
     _ensure_pip(shop)
     process = subprocess.Popen(
         [*_pip(shop), *PIP_INSTALL, *shop.pins],
@@ -303,7 +303,7 @@ def _show(lines: IO[str], total: int) -> list[str]:
     for line in map(str.rstrip, lines):
         said.append(line)
         named = PACKAGE.match(line)
-        if named and named[1] not in met:
+        if named and named[1] not in met and sys.stdout.isatty():
             met.add(named[1])
             print(f"  [{len(met)}/{total}] {named[1]}", flush=True)
         elif line.startswith("Installing collected packages"):

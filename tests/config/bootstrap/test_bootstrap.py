@@ -127,7 +127,7 @@ def test_the_first_start_installs_the_next_only_runs_changed_pins_are_added_and_
 
     assert "Making" in first
     assert "uv would ignore pip's setting" in first
-    assert "[1/1] tinything" in first
+    assert "[1/1]" not in first
     assert first.endswith("inside 1.0 ['a b', '-x']\n")
     assert second == "inside 1.0 []\n"
     assert "Making" not in third
@@ -315,6 +315,26 @@ def test_a_virtual_environment_is_used_if_it_has_at_least_the_pins(tmp_path, mon
     monkeypatch.setattr(sys, "prefix", sys.base_prefix)
     assert not bootstrap._can_stay(shop)
     assert capsys.readouterr().err == ""
+
+
+@pytest.mark.filterwarnings("ignore:Implicit None")
+def test_a_half_removed_package_counts_as_missing(tmp_path, monkeypatch, capsys):
+    (tmp_path / "tiny.dist-info").mkdir()
+    (tmp_path / "tiny.dist-info" / "METADATA").write_text("Name: tiny\n")
+    monkeypatch.syspath_prepend(tmp_path)
+    monkeypatch.setattr(sys, "prefix", "/mine")
+    pin(tmp_path, "tiny==1.0")
+
+    assert not bootstrap._can_stay(bootstrap.Workshop(tmp_path, testing=False))
+    assert "has no tiny" in capsys.readouterr().err
+
+
+@pytest.mark.parametrize(("is_terminal", "shown"), [(True, "  [1/1] tiny==1.0\n"), (False, "")])
+def test_only_a_terminal_gets_a_line_for_each_package(monkeypatch, capsys, is_terminal, shown):
+    monkeypatch.setattr(sys.stdout, "isatty", lambda: is_terminal)
+
+    assert bootstrap._show(["Collecting tiny==1.0\n"], 1) == ["Collecting tiny==1.0"]
+    assert capsys.readouterr().out == shown
 
 
 def test_a_python_without_venv_is_told_what_to_install(tmp_path, monkeypatch):
