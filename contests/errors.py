@@ -39,6 +39,10 @@ class PackageRefused(Refusal, code="contest.package"):
     """This ZIP cannot be used as a problem."""
 
 
+class NoProblemFound(PackageRefused):
+    """No problem was found in it."""
+
+
 class DropDecided(Refusal, code="contest.dropDecided"):
     """This import has already been confirmed, cancelled or finished."""
 

@@ -91,7 +91,7 @@ def prepare_problems(root: Path, folder: Path, *, report: Callable[[int, int], N
 def _is_absent(found: Found) -> bool:
     """Return True if the search only reports that a package is missing. A contest may come without its problems."""
     if found.entry.file:
-        return found.fault.startswith(f"{found.entry.file} lists it")
+        return found.is_missing
     return found.fault == NOTHING
 
 

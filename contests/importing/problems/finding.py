@@ -19,7 +19,7 @@ from contextlib import ExitStack, contextmanager, nullcontext
 from dataclasses import dataclass, field
 from pathlib import Path, PurePosixPath
 
-from contests.errors import PackageRefused
+from contests.errors import NoProblemFound, PackageRefused
 from contests.importing.formats import Format
 from contests.importing.formats.fps_files import is_fps, split
 from contests.importing.problems.contest_pdfs import join_contest_pdfs
@@ -146,7 +146,7 @@ class Search:
         self._programs += walk.programs
         self._settings += walk.settings
         if not places:
-            raise PackageRefused(_why_nothing(walk))
+            raise NoProblemFound(_why_nothing(walk))
         if only_problem and places[0].path == path / only_problem.relative_to(root):
             _stand_for_zip(places[0], PurePosixPath(name).stem, path, archive if places[0].root == root else None)
         name_by_parents(places)
@@ -168,7 +168,7 @@ class Search:
             self._join_with_folder(place, inside, workspace)
             opened += inside
         # Beside problems, an archive without any holds something else, such as the solutions.
-        empty = [place for place in opened if place.fault.startswith(NO_PROBLEM) and not place.entry.file and not place.rival_of]
+        empty = [place for place in opened if place.is_empty and not place.entry.file and not place.rival_of]
         if len(empty) == len(opened):
             return opened
         self.skipped += [place.key for place in empty]
@@ -195,7 +195,8 @@ class Search:
         except PackageRefused as refusal:
             if refusal.detail == TOO_MANY:
                 raise
-            return [Place(file.folder.name if is_tar else name, file.path, fault=refusal.detail)]
+            is_empty = isinstance(refusal, NoProblemFound)
+            return [Place(file.folder.name if is_tar else name, file.path, fault=refusal.detail, is_empty=is_empty)]
 
     def _open_fps(self, source: Source, name: str, path: PurePosixPath, workspace: Workspace) -> list[Place]:
         scratch = workspace.new_folder()
@@ -286,6 +287,7 @@ def _candidates(places: list[Place], usage: Usage) -> list[Found]:
             beside=place.beside,
             home=place.home,
             notes=tuple(place.notes),
+            is_missing=place.is_missing,
         )
         for place in places
     ]

@@ -53,6 +53,9 @@ class Found:
     home: tuple[Path, Path] | None = None
     """Its folder and root in the drop, if `folder` was put together for it."""
 
+    is_missing: bool = False
+    """True if a list names it, but the drop lacks it."""
+
     @property
     def stops_a_program(self) -> bool:
         """Return True if even a program, which cannot be asked, must confirm it."""

@@ -60,6 +60,10 @@ class Place:
     home: tuple[Path, Path] | None = None
     """Its folder and root in the drop, if it is read from another folder."""
 
+    is_missing: bool = False
+    is_empty: bool = False
+    """True for an archive without any problem."""
+
     @property
     def key(self) -> str:
         return str(self.path)

@@ -356,7 +356,7 @@ class Walk:
             else:
                 name = entry.names[0][:200]
                 fault = f"{entry.file} lists it, but no folder or ZIP of this name has a problem."
-                place = Place(name, self._path(folder) / entry.file / name.strip("/"), fault=fault)
+                place = Place(name, self._path(folder) / entry.file / name.strip("/"), fault=fault, is_missing=True)
             place.entry = entry
             first.append(place)
         return first + [place for place in places if not place.entry.file]
