@@ -10,7 +10,7 @@ from config.server.admission import Rank
 from config.server.wsgi_request import Answer, Scope, headers_of
 from judging.errors import ServerBusy
 
-HEADERS = [(b"cache-control", b"no-store"), (b"retry-after", b"%d" % ServerBusy.retry_after)]
+HEADERS = [(b"cache-control", b"no-store"), (b"retry-after", b"%d" % ServerBusy.retry_after), (b"x-busy", b"1")]
 FOR_POLLS = Answer(ServerBusy.status, [*HEADERS, (b"content-length", b"0")], b"")
 """It keeps the connection, because a new one would cost more than the refusal."""
 

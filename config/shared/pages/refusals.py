@@ -64,6 +64,8 @@ def _try_again(request: HttpRequest, cause: str, *, has_failed: bool) -> HttpRes
     # Rendered without the request, whose user would need the database.
     page = render_to_string("busy.html", {"text": typed_in(request), "cause": cause, "has_failed": has_failed})
     headers = {"Retry-After": str(ServerBusy.retry_after)}
+    if not has_failed:
+        headers["X-Busy"] = "1"  # for polls.js
     # The answer to a form must stay: it has what was typed.
     if request.method == "GET":
         headers["Refresh"] = str(ServerBusy.seconds_until_reload())

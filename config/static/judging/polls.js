@@ -42,6 +42,9 @@ const polls = (() => {
     return fetch(address, how).catch(() => null);
   }
 
+  // A 503 alone can also mean a failed storage, or a proxy without a server.
+  const isBusy = (answer) => Boolean(answer?.headers.has("X-Busy"));
+
   // The parts that htmx fetches "every" few seconds.
   const ofParts = new BackOff();
   const isPoll = ({ elt }) => elt.getAttribute("hx-trigger")?.startsWith("every");
@@ -57,5 +60,5 @@ const polls = (() => {
     else ofParts.reset();
   });
 
-  return { BackOff, get, timeLimit };
+  return { BackOff, get, isBusy, timeLimit };
 })();

@@ -210,7 +210,7 @@
     const text = await answer?.text().catch(() => null);
     if (typeof text !== "string" || answer.status >= 500) {
       fetchBackOff.fail(pollPause(), answer?.headers.get("Retry-After"));
-      tell("disconnected", { heardAt, isBusy: answer?.status === 503 });
+      tell("disconnected", { heardAt, isBusy: polls.isBusy(answer) });
       return false;
     }
     fetchBackOff.reset();

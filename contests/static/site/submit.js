@@ -6,7 +6,7 @@ document.addEventListener("DOMContentLoaded", () => {
   const TALL_ROWS = 16;
   const SECOND_PRESS_MS = 1000;
   // From the server, or from a proxy that did not reach it in time.
-  const BUSY = [502, 503, 504];
+  const TRY_AGAIN = [502, 503, 504];
   const MOST_REPEATS = 3;
   const REPEAT_MS = 500;
   // Changes when somebody opens a form in any tab of this browser.
@@ -315,7 +315,7 @@ document.addEventListener("DOMContentLoaded", () => {
     if (typeof text !== "string") tell("connection");
     else if (answer.status === 201) showSent(JSON.parse(text), sent);
     else if (answer.status === 422) showRefusal(formIn(text));
-    else if (BUSY.includes(answer.status)) tell("time");
+    else if (TRY_AGAIN.includes(answer.status)) tell(polls.isBusy(answer) ? "time" : "answer");
     else if (answer.status !== 403) form.submit();
     else if (mayRenew && (await renewToken())) send({ mayRenew: false });
     else tell("login");
@@ -326,7 +326,7 @@ document.addEventListener("DOMContentLoaded", () => {
     const how = { method: "POST", body, headers: { "X-Requested-With": "fetch" }, redirect: "manual", priority: "high" };
     for (let repeats = 0; ; repeats += 1) {
       const answer = await fetch(form.action, { ...how, signal: polls.timeLimit(60000) }).catch(() => null);
-      if (!BUSY.includes(answer?.status) || repeats === MOST_REPEATS) return answer;
+      if (!TRY_AGAIN.includes(answer?.status) || repeats === MOST_REPEATS) return answer;
       // Sooner than Retry-After says: the contest may be about to end.
       await new Promise((resume) => setTimeout(resume, REPEAT_MS * 2 ** repeats * (1 + Math.random())));
     }

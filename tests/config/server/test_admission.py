@@ -154,6 +154,7 @@ def test_a_refusal_says_when_to_come_back_in_the_form_that_its_caller_reads():
     assert {(answer.status, dict(answer.headers)[b"retry-after"]) for answer in (poll, program, person)} == {(503, b"5")}
     assert poll.body == b""
     assert json.loads(program.body)["code"] == "server.busy"
+    assert (b"x-busy", b"1") in poll.headers
     assert b"The site is busy." in person.body
     assert b"Die Seite ist ausgelastet." in german.body
 

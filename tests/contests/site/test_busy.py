@@ -34,6 +34,7 @@ def test_a_submission_is_refused_so_that_it_can_be_sent_again(cup, monkeypatch, 
     by_script, plain = (team.post("/contests/cup/submit", PROGRAM, headers=headers) for headers in (FETCH, {}))
 
     assert (by_script.status_code, by_script["Retry-After"]) == (503, "5")
+    assert ("X-Busy" in by_script) == (refusal is StorageBusy)
     assert sentence in texts(plain, ".error")
     assert texts(plain, "#id_code") == ["print(17)"]
 

@@ -8,7 +8,7 @@ from tests.support.browser import PHONE, contest, log_in
 __all__ = ["contest"]
 pytestmark = [pytest.mark.browser, pytest.mark.exhaustive]
 
-BUSY = {"status": 503, "headers": {"Retry-After": "5"}}
+BUSY = {"status": 503, "headers": {"Retry-After": "5", "X-Busy": "1"}}
 PAUSES = """(random) => {
     const [usual, now, backOff] = [Math.random, Date.now, new polls.BackOff()];
     Math.random = () => random;
@@ -71,6 +71,20 @@ def test_a_refused_submission_is_sent_again_and_counts_once(page, contest):
 
     expect(page.locator("#spoken")).to_have_text("Received: A", timeout=60_000)
     assert contest.activity.submissions.count() == 1
+
+
+def test_a_server_that_fails_is_not_called_busy(page, shoot):
+    page.route("**/contests/cup", lambda route: route.fulfill(status=503))
+    page.route("**/submit", lambda route: route.fulfill(status=503))
+    page.locator("#id_file").set_input_files({"name": "A.py", "mimeType": "text/plain", "buffer": b"print(1)"})
+
+    page.get_by_role("button", name="Submit to A").click()
+
+    expect(page.get_by_text("The server could not answer. Try again")).to_be_visible(timeout=60_000)
+    page.evaluate("document.dispatchEvent(new Event('visibilitychange'))")
+    expect(page.locator("#offline")).to_be_visible(timeout=60_000)
+    expect(page.locator("#offline").get_by_text("The site is busy.")).to_be_hidden()
+    shoot(page, "failing-phone")
 
 
 def test_a_part_that_replaces_itself_forgets_its_failures_with_the_next_answer(page):

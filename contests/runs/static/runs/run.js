@@ -34,7 +34,7 @@
     // A page that came without an error is the login's.
     if (answer.ok || answer.status === 403) return panel.dataset.noLogin;
     if (answer.status === 400 || answer.status === 413) return panel.dataset.tooLarge;
-    return answer.status === 503 ? panel.dataset.busy : panel.dataset.failed;
+    return polls.isBusy(answer) ? panel.dataset.busy : panel.dataset.failed;
   }
 
   // Shows the server's answer. Returns the address to ask next, or nothing when the run is over.
