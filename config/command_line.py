@@ -10,13 +10,11 @@ from django.core.management import BaseCommand, CommandError, CommandParser, Man
 from django.db import DatabaseError
 
 from config import command_list, launch
-from config.db_backend.sqlstate import UNDEFINED, is_unreachable, sqlstate_of
+from config.db_backend.sqlstate import GUARDED, UNDEFINED, is_unreachable, sqlstate_of
 from config.shared.apps import only_a_command_runs
 
-LEDGER_GUARDS = (
-    "The ledger guards jobs and results, so `loaddata` cannot load them and `flush` cannot delete them. "
-    f"To copy a site, use `{launch.COMMAND} backup` and `restore`. To begin anew, use a new database."
-)
+USE_BACKUP = f"To copy a site, use `{launch.COMMAND} backup` and `restore`. To begin anew, use a new database."
+LEDGER_GUARDS = f"The ledger guards jobs and results, so `loaddata` cannot load them and `flush` cannot delete them. {USE_BACKUP}"
 
 
 class CommandLine(ManagementUtility):
@@ -86,5 +84,5 @@ class Shared(BaseCommand):
         if sqlstate_of(error) in UNDEFINED and self.called_as != "migrate":
             return launch.NO_TABLES
         if self.called_as in {"loaddata", "flush"} and not is_unreachable(error):
-            return LEDGER_GUARDS
+            return LEDGER_GUARDS if sqlstate_of(error) in GUARDED else USE_BACKUP
         return ""

@@ -5,14 +5,17 @@ from contextlib import contextmanager
 from contextvars import ContextVar
 from typing import Any
 
+import structlog
 from django.conf import settings
-from django.db import InterfaceError, OperationalError, connection, transaction
+from django.db import IntegrityError, InterfaceError, OperationalError, connection, transaction
 from django.db.models import Model, ProtectedError, QuerySet
 
 from config.db_backend.call import Unanswered, limited
-from config.db_backend.sqlstate import BUSY, cause_of, sqlstate_of
+from config.db_backend.sqlstate import BUSY, DUPLICATE, cause_of, sqlstate_of
 from config.shared.signing import sign, signer
 from judging.errors import StillUsed, StorageBusy, StorageUnavailable
+
+log = structlog.get_logger(__name__)
 
 UNANSWERED = (
     "The database did not answer in time, so it is not known whether this was done. Send it again with the same Idempotency-Key or"
@@ -129,6 +132,16 @@ def storage_refusal(error: Exception) -> StorageBusy | StorageUnavailable:
     if sqlstate_of(error) in BUSY:
         return StorageBusy(f"{cause_of(error)}; nothing was changed, try again.")
     return StorageUnavailable(f"{cause_of(error)}; try again.")
+
+
+def other_cause(error: IntegrityError) -> str:
+    """Return a sentence with the cause. It is empty for a duplicate, which the caller can name better."""
+    # Our own checks for duplicates raise this error without a code.
+    if sqlstate_of(error) in {DUPLICATE, ""}:
+        return ""
+    # Its other lines quote the row, which can hold a secret.
+    log.error("constraint_violated", error=str(error).splitlines()[0])
+    return f"{cause_of(error)}; nothing was changed."
 
 
 def _is_unanswered(error: BaseException | None) -> bool:

@@ -2,6 +2,10 @@
 
 UNDEFINED = {"42P01", "42703", "42883"}
 """A table, a column or a function is missing."""
+DUPLICATE = "23505"
+FOREIGN_KEY = "23503"
+GUARDED = {"AZ002", "AZ003", "55000"}
+"""One of the ledger's triggers refused a write, or the view of submissions did."""
 BUSY = {
     "55P03": "Another transaction held a lock in the database for too long",
     "57014": "A statement in the database took too long, or was cancelled",
@@ -28,4 +32,6 @@ def cause_of(error: Exception) -> str:
     """Return the cause without a full stop. Anybody may read it, so it quotes no data."""
     if is_unreachable(error):
         return "The database does not answer, or has no free connection"
+    if sqlstate_of(error) == FOREIGN_KEY:
+        return "Something that this refers to was deleted, or is still in use"
     return BUSY.get(sqlstate_of(error), f"The database reports the error {type(error.__cause__).__name__}")

@@ -14,7 +14,7 @@ from django.db import IntegrityError
 from contests.accounts import logins, registration
 from contests.models import RegistrationMode
 from judging.errors import StorageBusy
-from judging.transactions import one_transaction
+from judging.transactions import one_transaction, other_cause
 
 NAME_CLAIMS = ("name", "given_name", "family_name", "preferred_username")
 NAMELESS_LOGIN = re.compile(r"user(-[0-9a-f]{6})?")
@@ -32,7 +32,7 @@ def account_of(claims: Mapping[str, Any]) -> User:
                 _add_names(known, claims)
             return known
     except IntegrityError as error:
-        raise StorageBusy from error
+        raise StorageBusy(other_cause(error)) from error
 
 
 def lacks_name(claims: Mapping[str, Any]) -> bool:

@@ -15,7 +15,7 @@ from contests.accounts import logins
 from contests.colleagues import invitations
 from contests.site.accounts.forms import AccountPage, log_in, notice
 from contests.site.accounts.registration import RegistrationForm
-from judging.transactions import one_transaction
+from judging.transactions import one_transaction, other_cause
 
 
 class Accept(AccountPage):
@@ -48,8 +48,8 @@ class Accept(AccountPage):
     def form_valid(self, form: Any) -> HttpResponse:
         try:
             account = self._accept(form)
-        except IntegrityError:
-            form.add_error(None, User().unique_error_message(User, ["username"]))
+        except IntegrityError as error:
+            form.add_error(None, other_cause(error) or User().unique_error_message(User, ["username"]))
             return self.form_invalid(form)
         except Refusal as refusal:
             form.add_error(None, refusal.detail)

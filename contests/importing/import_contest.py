@@ -26,7 +26,7 @@ from contests.schedule.values import shifted
 from judging.files import store
 from judging.models import StoredFile
 from judging.text import many
-from judging.transactions import one_transaction
+from judging.transactions import one_transaction, other_cause
 
 MIN_PASSWORD_LENGTH = 8
 
@@ -135,7 +135,7 @@ def take_over(
             for place, logo in package.logos.items():
                 _set_logo(row, lines[place].login, logos[logo])
     except IntegrityError as error:
-        raise RosterMoved from error
+        raise RosterMoved(other_cause(error)) from error
     return accounts.generated
 
 

@@ -31,7 +31,7 @@ from contests.models import Activity, GroupProfile, Participant, Registration, T
 from contests.models.external_ids import VALID_ID
 from contests.models.teams import SCHOOL_FIELDS, profile_of
 from judging.errors import NotFound
-from judging.transactions import one_transaction
+from judging.transactions import one_transaction, other_cause
 
 MOST_PASSWORDS = 1000
 """In one table: hashing one takes 25 ms of a processor, while the operator waits for the page."""
@@ -204,7 +204,7 @@ def take_in(activity: UUID, lines: list[Line], *, only: Limit | None = None) -> 
         with one_transaction():
             return add_teams(activity, lines, accounts), accounts.generated
     except IntegrityError as error:
-        raise RosterMoved from error
+        raise RosterMoved(other_cause(error)) from error
 
 
 def hash_passwords(lines: list[Line]) -> None:

@@ -33,7 +33,7 @@ from judging.models import JudgeImage, Problem, ProblemVersion, StoredFile, Subm
 from judging.notify.announce import announce
 from judging.notify.events import Everyone
 from judging.text import cut, storable
-from judging.transactions import one_transaction
+from judging.transactions import one_transaction, other_cause
 from runners.agent.errors import Invalid
 from runners.agent.packages.fact_records import Limits, PackageFacts
 from runners.agent.packages.sizes import PACKAGE_VARIABLE, max_package_bytes, megabytes
@@ -83,7 +83,8 @@ def adding_transaction() -> Iterator[None]:
         with one_transaction():
             yield
     except IntegrityError as error:
-        raise PackageRefused("Somebody else added a file of this name at this moment. Drop it again.") from error
+        duplicate = "Somebody else added a file of this name at this moment. Drop it again."
+        raise PackageRefused(other_cause(error) or duplicate) from error
 
 
 def keep(content: IO[bytes], *, name: str) -> StoredFile:

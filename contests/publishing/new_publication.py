@@ -29,7 +29,7 @@ from judging.ledger.records import canonical
 from judging.models import Audit, AuditScope, ItemState, Job, RejudgingItem, RejudgingState
 from judging.rules.states import OPEN
 from judging.text import instant, many, storable
-from judging.transactions import one_transaction
+from judging.transactions import one_transaction, other_cause
 
 Basis = dict[str, Any]
 """The members of a document that its standings follow from."""
@@ -120,8 +120,8 @@ def publish(
             _require_equal(audited)
             basis |= {"medals": _numbers(medals or medals_of(found))}
             return _written(found, basis, ready, audited, {"at": at, "by": by, "reason": storable(reason)})
-    except IntegrityError as twice:
-        raise ResultsOpen("Somebody else published these results at this moment.") from twice
+    except IntegrityError as error:
+        raise ResultsOpen(other_cause(error) or "Somebody else published these results at this moment.") from error
 
 
 def _numbers(medals: Medals) -> dict[str, int]:

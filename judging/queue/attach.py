@@ -12,7 +12,7 @@ from judging.queue.refusals import lock_by_lease
 from judging.queue.renew import hear
 from judging.rules.job import JobRow
 from judging.text import storable
-from judging.transactions import one_transaction
+from judging.transactions import one_transaction, other_cause
 
 ROLE_LENGTH = 128
 
@@ -45,8 +45,8 @@ def attach_stored(job: UUID, uploads: Sequence[tuple[str, StoredFile]], *, token
         new = [Attachment(delivery_id=row.token, name=_role(name), file=file, created_at=locked.at) for name, file in uploads]
         try:
             Attachment.objects.bulk_create(new)
-        except IntegrityError:
-            raise AttemptFileDuplicate from None
+        except IntegrityError as error:
+            raise AttemptFileDuplicate(other_cause(error)) from error
         locked.write()
 
 

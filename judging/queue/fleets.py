@@ -14,7 +14,7 @@ from django.db import IntegrityError
 
 from config.shared.database import Clock
 from judging.errors import FleetNameUnusable, FleetRevoked, FleetSizeUnusable, NotFound
-from judging.transactions import one_transaction
+from judging.transactions import one_transaction, other_cause
 from runners import keys
 from runners.agent.packages.features import FEATURES
 from runners.agent.problem_types import PROBLEM_TYPES
@@ -55,7 +55,7 @@ def add_fleet(name: str, *, tags: Iterable[str] = (), max_members: int = USUAL_S
             )
             return fleet.id, _new_token(fleet)
     except IntegrityError as error:
-        raise FleetNameUnusable(f"There is a fleet called {name} already.") from error
+        raise FleetNameUnusable(other_cause(error) or f"There is a fleet called {name} already.") from error
 
 
 def replace_fleet_token(fleet: UUID, *, old_lasts: timedelta = OLD_TOKEN_LASTS) -> str:

@@ -31,7 +31,7 @@ from judging.queue.claim import undo_delivery
 from judging.queue.fleet_abilities import abilities_of_members
 from judging.queue.release import release
 from judging.rules.states import JobState
-from judging.transactions import one_read, one_transaction
+from judging.transactions import one_read, one_transaction, other_cause
 from runners import keys
 from runners.models import BearerToken, ChannelKey, Runner, RunnerState
 from runners.registration import Introduction, prove
@@ -121,7 +121,7 @@ def join(said: Introduction, *, token: str) -> Runner:
                 Runner.objects.filter(id=fleet.id).update(**abilities_of_members(fleet.id))
     except IntegrityError as error:
         # Another call has registered this key meanwhile. The next try must sign.
-        raise StorageBusy from error
+        raise StorageBusy(other_cause(error)) from error
     return member
 
 

@@ -19,7 +19,7 @@ from contests.accounts.codes import normalized
 from contests.errors import EnrolmentClosed
 from contests.models import Activity, RegistrationMode
 from contests.site.accounts.forms import PASSWORD_HELP, AccountPage, NameField, code_field, log_in, refuse_published, waiting_notice
-from judging.transactions import joint_transaction
+from judging.transactions import joint_transaction, other_cause
 
 WRONG_CODE = _("This code is wrong or no longer valid.")
 
@@ -92,8 +92,8 @@ class Register(RedirectURLMixin, AccountPage):
         rate_limits.NEW_ACCOUNTS.count(self.request)
         try:
             account = self._create(form)
-        except IntegrityError:
-            form.add_error("username", User().unique_error_message(User, ["username"]))
+        except IntegrityError as error:
+            form.add_error("username", other_cause(error) or User().unique_error_message(User, ["username"]))
             return self.form_invalid(form)
         except EnrolmentClosed as refusal:
             form.add_error("name", refusal.detail)

@@ -12,7 +12,7 @@ from judging.errors import ImageUnusable, PayloadTooLarge
 from judging.files.images.manifest import Manifest, digest_of, read_config, read_manifest
 from judging.files.uploads import BLOCK, Readable
 from judging.models import ImageBlob, JudgeImage, StoredFile
-from judging.transactions import one_transaction
+from judging.transactions import one_transaction, other_cause
 
 _NAME = "image blob"
 
@@ -32,8 +32,8 @@ def add_part(problem: UUID, upload: UUID, content: Readable, *, start: int) -> i
     part = _store(problem, _pieces(content))
     try:
         ImageBlob.objects.create(problem_id=problem, file=part, upload=upload, start=start)
-    except IntegrityError:
-        raise ImageUnusable("This part of the blob came twice at once.") from None
+    except IntegrityError as error:
+        raise ImageUnusable(other_cause(error) or "This part of the blob came twice at once.") from error
     return start + part.size_bytes
 
 

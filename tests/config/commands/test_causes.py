@@ -1,12 +1,18 @@
 """An error names its own cause."""
 
+import json
+from unittest.mock import Mock
+
 import pytest
-from django.db import DatabaseError, connection, transaction
+from django.core.management import CommandError, call_command
+from django.db import DatabaseError, IntegrityError, connection, transaction
 from django.test import Client
 
 from config import launch
-from judging.errors import StorageBusy, StorageUnavailable
-from judging.transactions import storage_refusal
+from config.command_line import CommandLine
+from judging import queue
+from judging.errors import Refusal, StorageBusy, StorageUnavailable
+from judging.transactions import other_cause, storage_refusal
 from tests.support.reading import words
 
 pytestmark = [pytest.mark.quick, pytest.mark.django_db]
@@ -53,3 +59,34 @@ def test_a_refused_form_is_told_why(headers, reason):
 
     assert answer.status_code == 403
     assert reason in words(answer)
+
+
+@pytest.mark.parametrize(
+    ("condition", "sentence"),
+    [
+        ("unique_violation", "There is a fleet called lab already."),
+        ("check_violation", "The database reports the error CheckViolation; nothing was changed."),
+    ],
+)
+def test_only_a_duplicate_is_called_one(monkeypatch, condition, sentence):
+    monkeypatch.setattr("judging.queue.fleets.note_pools", Mock(side_effect=error_of(condition)))
+
+    with pytest.raises(Refusal) as refused:
+        queue.add_fleet("lab")
+
+    assert refused.value.detail == sentence
+
+
+def test_a_duplicate_that_our_own_check_finds_has_no_other_cause():
+    assert other_cause(IntegrityError("another account has this login")) == ""
+
+
+def test_loaddata_does_not_blame_the_ledger_for_a_fixtures_own_fault(tmp_path):
+    twins = [{"model": "auth.group", "pk": key, "fields": {"name": "twin"}} for key in (9001, 9002)]
+    fixture = tmp_path / "twins.json"
+    fixture.write_text(json.dumps(twins))
+
+    with pytest.raises(CommandError, match="duplicate key") as refused:
+        call_command(CommandLine(["assize"]).fetch_command("loaddata"), fixture)
+
+    assert "The ledger" not in str(refused.value)

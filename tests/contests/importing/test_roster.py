@@ -119,7 +119,7 @@ def test_a_contest_that_somebody_deletes_at_this_moment_gets_no_teams(activity, 
 
     monkeypatch.setattr(participant_import, "accounts_of", deleted_meanwhile)
 
-    with pytest.raises(RosterMoved):
+    with pytest.raises(RosterMoved, match="was deleted"):
         participant_import.take_in(activity.id, lines)
 
 
