@@ -13,6 +13,7 @@ from config.command_line import CommandLine
 from judging import queue
 from judging.errors import Refusal, StorageBusy, StorageUnavailable
 from judging.transactions import other_cause, storage_refusal
+from tests import factories
 from tests.support.reading import words
 
 pytestmark = [pytest.mark.quick, pytest.mark.django_db]
@@ -90,3 +91,15 @@ def test_loaddata_does_not_blame_the_ledger_for_a_fixtures_own_fault(tmp_path):
         call_command(CommandLine(["assize"]).fetch_command("loaddata"), fixture)
 
     assert "The ledger" not in str(refused.value)
+
+
+@pytest.mark.exhaustive
+@pytest.mark.django_db(transaction=True)
+def test_loaddata_and_flush_name_the_ledger_when_it_refuses(tmp_path):
+    factories.submission()
+    dump = str(tmp_path / "all.json")
+    call_command("dumpdata", output=dump)
+
+    for name, argument in (("loaddata", dump), ("flush", "--no-input")):
+        with pytest.raises(CommandError, match="The ledger guards"):
+            call_command(CommandLine(["assize"]).fetch_command(name), argument)
