@@ -18,6 +18,7 @@ from runners.agent.packages.validation import Reading, overlay
 
 MAX_FACTOR = 20
 TIMES = "\N{MULTIPLICATION SIGN}"
+HOW = f"Write it like Python x 3, Java x 1.5, with factors from 1 to {MAX_FACTOR} and a comma between languages."
 RULE = re.compile(rf"(.{{1,50}})[{TIMES}x*] *([0-9]+(?:\.[0-9]{{1,3}})?)")
 
 
@@ -28,11 +29,12 @@ def read_factors(text: str) -> dict[str, float]:
     factors = {}
     for rule in filter(str.strip, text.lower().split(",")):
         found = RULE.fullmatch(rule.strip())
-        if not found or not 1 <= float(found[2]) <= MAX_FACTOR:
-            raise ValidationError(f"Write it like Python x 3, Java x 1.5, with factors from 1 to {MAX_FACTOR}.")
+        if not found or RULE.match(found[1]) or not 1 <= float(found[2]) <= MAX_FACTOR:
+            raise ValidationError(HOW)
         name = ids.get(found[1].strip())
         if name is None or name in factors:
-            raise ValidationError(f"{found[1].strip()!r} is {'named twice' if name else 'not a language of this site'}.")
+            fault = "named twice" if name else "not a language of this site"
+            raise ValidationError(f"{found[1].strip()!r} is {fault}.")
         factors[name] = float(found[2])
     # Factors that change nothing must not shut older runners out.
     return factors if set(factors.values()) != {1} else {}

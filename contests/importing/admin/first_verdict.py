@@ -3,7 +3,7 @@
 from datetime import timedelta
 from typing import Any
 
-from django.contrib import admin
+from django.contrib import admin, messages
 from django.contrib.auth.models import User
 from django.core.exceptions import PermissionDenied
 from django.http import HttpRequest, HttpResponse
@@ -27,6 +27,7 @@ from judging.transactions import joint_transaction
 from runners.models import Runner, RunnerState
 
 TITLE = "Example"
+NEXT_STEP = "The verdicts appear below in a moment. For a contest of your own, open All contests."
 LENGTH = timedelta(hours=1)
 """A contest without an end would raise an alert whenever no runner is there."""
 
@@ -60,6 +61,7 @@ def judge_example(request: HttpRequest) -> HttpResponse:
             trials.prove(problem, by=actor(request))
 
     if trial := Verification.objects.filter(version__problem__in=problems.values("problem")).first():
+        messages.success(request, NEXT_STEP)
         return redirect("admin:judging_verification_change", trial.id)
     # The list says why nothing was imported.
     return redirect("jury_problems", contest.slug)

@@ -101,6 +101,12 @@ def test_a_tests_limit_is_multiplied_unless_the_problem_has_its_own(config, rule
     assert read_limit_factors(rules, "", Reading()).limits_of(allowance, find_language("python3"), "a").time_ms == time_ms
 
 
+@pytest.mark.parametrize("text", ["python x3 java x2", "PYTHON*3; java x 2,"])
+def test_a_missing_comma_is_not_called_an_unknown_language(text):
+    with pytest.raises(ValidationError, match="a comma between"):
+        read_factors(text)
+
+
 def test_a_groups_limit_is_multiplied():
     allowance = read_allowance(LIMITS | {FACTORS: PYTHON}, Reading())
 
@@ -136,7 +142,7 @@ def test_the_jury_confirms_the_limits_that_teams_then_read(lesson):
     assert form.send()
     assert OpenForm(jury, SETTINGS).send(title="Other", reason="A typo")
     for page in ("problems/A", "statements"):
-        assert "Python 3, PyPy 3 <b>3 s</b>" in lesson.browser.get(f"/contests/school/{page}", follow=True).text
+        assert "<b>3 s</b> (Python 3, PyPy 3)" in lesson.browser.get(f"/contests/school/{page}", follow=True).text
     waiting = jury.get(f"/admin/judging/job/{Job.objects.get().id}/change/").text
     assert "time for slow languages needs a newer runner (missing: time-factors)" in waiting
     ledger.equal()
