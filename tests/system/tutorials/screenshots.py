@@ -9,16 +9,21 @@ MARGIN = 2
 COLOURS = 256
 
 
+def box_of(part):
+    """Return an element's rectangle. There is none at the moment when a live page replaces it."""
+    return part.bounding_box() or part.bounding_box()
+
+
 def save_picture(path, *parts, is_whole=True):
     """Save the smallest rectangle that holds these elements of one page, with a margin."""
     page = parts[0].page
     # Otherwise the button that was pressed last would look different from its neighbours.
     page.mouse.move(0, 0)
     window = page.viewport_size
-    needed = max(box["y"] + box["height"] for box in (part.bounding_box() for part in parts))
+    needed = max(box["y"] + box["height"] for box in map(box_of, parts))
     if is_whole and needed > window["height"]:
         page.set_viewport_size({**window, "height": math.ceil(needed) + MARGIN})
-    boxes = [part.bounding_box() for part in parts]
+    boxes = [box_of(part) for part in parts]
     left = max(min(box["x"] for box in boxes) - MARGIN, 0)
     top = max(min(box["y"] for box in boxes) - MARGIN, 0)
     right = max(box["x"] + box["width"] for box in boxes) + MARGIN

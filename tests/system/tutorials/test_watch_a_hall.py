@@ -10,7 +10,7 @@ from runners.models import Runner
 from tests import factories
 from tests.support.browser import PHONE
 from tests.support.three_pools import ThreePools
-from tests.system.tutorials.screenshots import save_picture
+from tests.system.tutorials.screenshots import box_of, save_picture
 
 pytestmark = [pytest.mark.browser, pytest.mark.exhaustive]
 SCREEN = {"width": 1366, "height": 768}
@@ -38,14 +38,14 @@ def test_two_clicks_mend_a_starved_pool(site, visit, log_in, pictures):
     page.goto("about:blank")
     play(site, 45)
     page.goto("/admin/health/")
-    charts = page.locator(".az-charts").bounding_box()
+    charts = box_of(page.locator(".az-charts"))
     assert charts["y"] + charts["height"] <= SCREEN["height"]
     save_picture(pictures / "hall.png", page.locator("#live"), page.locator(".az-charts"))
     page.get_by_label("Pool", exact=True).select_option("lab")
     page.locator(".az-curve-2").first.wait_for(state="detached")
 
     page.set_viewport_size(PHONE)
-    assert page.locator(".az-pools").bounding_box()["width"] <= PHONE["width"]
+    assert box_of(page.locator(".az-pools"))["width"] <= PHONE["width"]
     page.set_viewport_size(SCREEN)
 
     page.get_by_role("button", name="Add 6 runners to lab").click()
@@ -78,8 +78,8 @@ def test_a_list_stays_fresh_and_keeps_selection_focus_and_dialog(site, visit, lo
     # The bar of actions must not cover the last row for good.
     last = page.locator("tr.data-row").last
     last.evaluate("row => row.scrollIntoView()")
-    box = last.bounding_box()
-    assert box["y"] + box["height"] <= page.locator("#changelist-actions").bounding_box()["y"]
+    box = box_of(last)
+    assert box["y"] + box["height"] <= box_of(page.locator("#changelist-actions"))["y"]
 
     approve.click()
     page.get_by_label("I have compared").check()
