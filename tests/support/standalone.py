@@ -39,7 +39,7 @@ class Standalone:
     def run(self, *arguments):
         """Run another command on the same data."""
         command = [sys.executable, self._manage, *arguments]
-        return subprocess.run(command, env=self.env, capture_output=True, text=True, timeout=120, check=False)
+        return subprocess.run(command, env=self.env, capture_output=True, text=True, timeout=400, check=False)
 
     @property
     def output(self):

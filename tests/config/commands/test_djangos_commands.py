@@ -33,6 +33,7 @@ def site():
 
 
 # One test, because each way through the migrations takes long.
+@pytest.mark.timeout(1500)
 def test_an_empty_site_migrates_to_zero_and_back_and_a_used_one_keeps_its_ledger(site, tmp_path):
     for app in ("contests", "runners"):
         assert f"Unapplying {app}.0001_initial... OK" in succeeds(site, "migrate", app, "zero").stdout

@@ -44,7 +44,7 @@ def picture_demo():
             for name, line in {"scoreboard": "Scoreboard", "team": "A team", "jury": "Admin"}.items():
                 page = browser.new_page(viewport=WINDOW, timezone_id="UTC")
                 open_as_printed(page, re.search(rf"(?m)^{line} +(http.*)$", demo.output)[1])
-                save_picture(PICTURES / f"{name}.png", page.locator("body"), is_whole=False)
+                save_picture(PICTURES / f"{name}.png", page.locator("body"))
 
 
 def open_as_printed(page, line):

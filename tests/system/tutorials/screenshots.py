@@ -1,7 +1,6 @@
 """Save a part of a page as a small picture for the manual."""
 
 import io
-import math
 
 from PIL import Image
 
@@ -14,15 +13,11 @@ def box_of(part):
     return part.bounding_box() or part.bounding_box()
 
 
-def save_picture(path, *parts, is_whole=True):
+def save_picture(path, *parts):
     """Save the smallest rectangle that holds these elements of one page, with a margin."""
     page = parts[0].page
     # Otherwise the button that was pressed last would look different from its neighbours.
     page.mouse.move(0, 0)
-    window = page.viewport_size
-    needed = max(box["y"] + box["height"] for box in map(box_of, parts))
-    if is_whole and needed > window["height"]:
-        page.set_viewport_size({**window, "height": math.ceil(needed) + MARGIN})
     boxes = [box_of(part) for part in parts]
     left = max(min(box["x"] for box in boxes) - MARGIN, 0)
     top = max(min(box["y"] for box in boxes) - MARGIN, 0)
@@ -31,7 +26,6 @@ def save_picture(path, *parts, is_whole=True):
     area = {"x": left, "y": top, "width": right - left, "height": bottom - top}
 
     picture = Image.open(io.BytesIO(page.screenshot(clip=area, animations="disabled"))).convert("RGB")
-    page.set_viewport_size(window)
     # The default method spends the palette on the greys of the letters, and loses small coloured marks.
     small = picture.quantize(COLOURS, method=Image.Quantize.MAXCOVERAGE, kmeans=1, dither=Image.Dither.NONE)
     small.save(path, optimize=True)

@@ -91,7 +91,8 @@ def reap_job(reader, terminal, page):
     assert terminal.run(reader.code("sh")) == reader.code("console")
     open_page(reader, page, "Reaper")
     expect(row_of(page, "attempt 1")).to_contain_text("hall-1")
-    reader.picture("reaper", page.locator("#live"))
+    panels = page.locator("#live .az-panel")
+    reader.picture("reaper", panels.nth(0), panels.nth(1))
 
 
 def judge_again(reader, terminal, page):
