@@ -6,6 +6,7 @@ import signal
 import socket
 import threading
 import time
+from uuid import uuid4
 
 import httpx
 import pytest
@@ -101,12 +102,16 @@ def test_one_broken_runner_of_four_fails_nobodys_submission_and_is_paused(server
     healthy = [threading.Thread(target=judge, args=(factories.box(), 0.05), kwargs={"verdict": "Accepted"}) for _ in range(3)]
     for runner in (broken, *healthy):
         runner.start()
-    for _ in range(200):
-        factories.submission(into)
-    until(lambda: Runner.objects.get(id=box.id).paused_at and not Job.objects.exclude(state__in=["completed", "failed"]).exists(), 100)
-    work_left.clear()
-    for runner in (broken, *healthy):
-        runner.join()
+    try:
+        # One team alone must not be able to pause a runner.
+        for _ in range(200):
+            factories.submission(into, author=uuid4())
+        until(lambda: not Job.objects.exclude(state__in=["completed", "failed"]).exists(), 100)
+        until(lambda: Runner.objects.get(id=box.id).paused_at)
+    finally:
+        work_left.clear()
+        for runner in (broken, *healthy):
+            runner.join()
 
     assert Job.objects.filter(state="completed").count() == 200
     assert "no disk" in Runner.objects.get(id=box.id).paused_reason
