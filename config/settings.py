@@ -455,7 +455,8 @@ SECOND_OPINIONS = switch("ASSIZE_SECOND_OPINIONS", default=True)
 WEBHOOKS_ALLOW_PRIVATE = switch("ASSIZE_WEBHOOKS_ALLOW_PRIVATE")
 # ASSIZE_PUBLIC_URL: how runners and teams reach this server, such as https://judge.example; else what each request says.
 PUBLIC_URL = env.str("ASSIZE_PUBLIC_URL", "").rstrip("/")
-# Forms from that address are our own, whatever a proxy hides. A browser names it in lower case, and without the usual port.
+# Trust forms from that address, also behind a proxy.
+# A browser names it in lower case, and without the usual port.
 if _origin := re.match(r"(https?)://[^/?#]+", PUBLIC_URL.lower()):
     CSRF_TRUSTED_ORIGINS.append(_origin[0].removesuffix(":443" if _origin[1] == "https" else ":80"))
 

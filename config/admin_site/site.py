@@ -72,7 +72,7 @@ class OperatorsSite(UnfoldAdminSite):
         return keeping_texts
 
     def each_context(self, request: HttpRequest) -> dict[str, Any]:
-        """Keep messages for the next page. A part is cut out of a whole page, so nobody would see them."""
+        """Keep messages for the next page. HTMX cuts its part out, and would drop them."""
         context: dict[str, Any] = super().each_context(request)
         return context | {"messages": ()} if _fetches_part(request) else context
 

@@ -72,7 +72,7 @@ class Demo:
         with self._programs.compiling_server():
             call_command("migrate", verbosity=0, interactive=False)
         seed.seed()
-        # The story needs a contest that nobody has retagged, paused or limited.
+        # The story needs a new contest: the user may have retagged or paused the last one.
         self._contest = lakes.begin() if with_runners else lakes.seed()
         left = lakes.clear_left_over() if with_runners else 0
         if left:

@@ -1,4 +1,4 @@
-"""What one short test costs the whole machine: the runner, bubblewrap and the kernel's own threads."""
+"""Measure what one short test costs the whole machine, with bubblewrap and the kernel."""
 
 import os
 import tempfile
