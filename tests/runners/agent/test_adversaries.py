@@ -17,6 +17,7 @@ import pytest
 
 from runners.agent.judging import compilation
 from runners.agent.sandbox import UNPRIVILEGED_UID
+from tests.support import own_site
 from tests.support.other_user import needs_root
 
 FOLDER = Path(__file__).parent / "adversaries"
@@ -46,11 +47,18 @@ def theirs(folder: Path) -> list[str]:
     return sorted(found)
 
 
-def outside():
+def mount_points(own_folder):
+    """Return the machine's mount points, without the containers and disks of tests beside this one."""
+    shared_places = (f"{own_site.RUNS}/{own_site.PREFIX}", "/run/netns", "/run/assize-")
+    points = [line.split()[1] for line in Path("/proc/self/mounts").read_text().splitlines()]
+    return [point for point in points if Path(point).is_relative_to(own_folder) or not point.startswith(shared_places)]
+
+
+def outside(own_folder):
     """Return the state that a program must not change: the machine's names, mounts, shared memory, and processes."""
     return {
         "hostname": os.uname().nodename,
-        "mounts": len(Path("/proc/self/mountinfo").read_text().splitlines()),
+        "mounts": mount_points(own_folder),
         "shared": theirs(Path("/dev/shm")),
         "segments": [line for line in Path("/proc/sysvipc/shm").read_text().splitlines() if f" {UNPRIVILEGED_UID} " in line],
         "files": theirs(Path("/tmp")),
@@ -59,16 +67,17 @@ def outside():
 
 
 @pytest.mark.parametrize("path", PROGRAMS, ids=lambda path: path.name)
-def test_an_adversary_gets_its_verdict_and_leaves_nothing(package, judge, monkeypatch, path):
+def test_an_adversary_gets_its_verdict_and_leaves_nothing(package, judge, monkeypatch, tmp_path_factory, path):
     monkeypatch.setattr(compilation, "COMPILE", QUICK)
     if path.name in IDLE:
         monkeypatch.setattr("runners.agent.sandbox.run.WALL_MS", 400)
-    before = outside()
+    own_folder = tmp_path_factory.getbasetemp()
+    before = outside(own_folder)
 
     judgement = judge(package(CONFIG, TEST), LANGUAGES[path.suffix], path.name, path.read_bytes())
 
     assert judgement.verdict in wanted(path), judgement
-    assert outside() == before
+    assert outside(own_folder) == before
     assert "root:" not in judgement.compiler_log
     assert len(judgement.compiler_log) <= 64 << 10
 
