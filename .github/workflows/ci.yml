@@ -19,7 +19,8 @@ concurrency:
 jobs:
   checks:
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    # The whole run must also fit on a slow machine.
+    timeout-minutes: ${{ github.event_name == 'schedule' && 330 || 120 }}
     # The script installs Debian's packages. The sandbox needs namespaces and control groups, and tests leave orphans to an init.
     container:
       image: debian:12
