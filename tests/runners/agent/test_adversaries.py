@@ -27,6 +27,12 @@ CONFIG = "limits: {timeMs: 400, memoryBytes: 67108864, outputBytes: 1048576}\ngr
 TEST = {"1a": ("1 2\n", "3\n")}
 QUICK = replace(compilation.COMPILE, cpu_ms=5000, memory_bytes=256 << 20)
 IDLE = {"sleeper.py", "opener_of_a_fifo.py", "threads_in_turns.c"}
+WHERE_TESTS_MOUNT = (
+    f"{own_site.RUNS}/{own_site.PREFIX}",  # Podman's storage
+    "/run/assize-",  # Podman's running containers
+    "/run/netns",  # their networks
+    "/var/tmp/assize-machine-",  # a runner's small disk
+)
 pytestmark = [pytest.mark.box, pytest.mark.exhaustive]
 
 
@@ -49,9 +55,8 @@ def theirs(folder: Path) -> list[str]:
 
 def mount_points(own_folder):
     """Return the machine's mount points, without the containers and disks of tests beside this one."""
-    shared_places = (f"{own_site.RUNS}/{own_site.PREFIX}", "/run/netns", "/run/assize-")
     points = [line.split()[1] for line in Path("/proc/self/mounts").read_text().splitlines()]
-    return [point for point in points if Path(point).is_relative_to(own_folder) or not point.startswith(shared_places)]
+    return [point for point in points if Path(point).is_relative_to(own_folder) or not point.startswith(WHERE_TESTS_MOUNT)]
 
 
 def outside(own_folder):
