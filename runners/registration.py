@@ -155,6 +155,9 @@ def _enrol(said: Introduction, raw: bytes, identity: str) -> Runner | None:
             created = Runner.objects.create(fingerprint=identity, public_key=raw, tags=tags, **said.refreshed())
             note_pools(())
     except IntegrityError:
+        if not Runner.objects.filter(fingerprint=identity).exists():
+            # Nobody else enrolled it, so asking for a signature would hide the cause.
+            raise
         return None
     return Runner.objects.get(id=created.id)
 

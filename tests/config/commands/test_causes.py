@@ -1,6 +1,7 @@
 """An error names its own cause."""
 
 import json
+from base64 import b64encode
 from unittest.mock import Mock
 
 import pytest
@@ -13,6 +14,7 @@ from config.command_line import CommandLine
 from judging import queue
 from judging.errors import Refusal, StorageBusy, StorageUnavailable
 from judging.transactions import other_cause, storage_refusal
+from runners.registration import Introduction, register
 from tests import factories
 from tests.support.reading import words
 
@@ -76,6 +78,17 @@ def test_only_a_duplicate_is_called_one(monkeypatch, condition, sentence):
         queue.add_fleet("lab")
 
     assert refused.value.detail == sentence
+
+
+def test_a_new_key_that_cannot_be_stored_is_not_asked_to_sign(monkeypatch):
+    error = error_of("check_violation")
+    monkeypatch.setattr("runners.registration.note_pools", Mock(side_effect=error))
+    introduction = Introduction(public_key=b64encode(b"k" * 32).decode(), name="lab")
+
+    with pytest.raises(IntegrityError) as raised:
+        register(introduction)
+
+    assert raised.value is error
 
 
 def test_a_duplicate_that_our_own_check_finds_has_no_other_cause():
