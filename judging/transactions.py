@@ -17,9 +17,11 @@ from judging.errors import StillUsed, StorageBusy, StorageUnavailable
 
 log = structlog.get_logger(__name__)
 
+# Pages and commands show this too, so the first remedy is one for people.
 UNANSWERED = (
-    "The database did not answer in time, so it is not known whether this was done. Send it again with the same Idempotency-Key or"
-    " lease token: it is never done twice."
+    "The database did not answer in time, so it is not known whether this was done."
+    " Check that before you try again."
+    " An API call with the same Idempotency-Key or lease token is never done twice."
 )
 
 
