@@ -49,6 +49,10 @@ def require_cores(*, workers: int, parallel_tests: int) -> None:
     most = max(cores - 1, 1)
     if not 1 <= workers <= most:
         reason = f"--workers {workers} on {cores} cores: runs would disturb each other's times"
-        raise Unavailable(reason, f"1 to {most}")
+        raise Unavailable(reason, _up_to(most))
     if not 1 <= parallel_tests <= cores:
-        raise Unavailable(f"--parallel-tests {parallel_tests} on {cores} cores", f"1 to {cores}")
+        raise Unavailable(f"--parallel-tests {parallel_tests} on {cores} cores", _up_to(cores))
+
+
+def _up_to(most: int) -> str:
+    return "1" if most == 1 else f"1 to {most}"

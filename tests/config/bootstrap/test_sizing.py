@@ -56,6 +56,14 @@ def test_start_refuses_what_its_runner_would(option, monkeypatch):
         call_command("start", *option.split())
 
 
+@pytest.mark.parametrize(("cores", "option"), [(2, "--workers"), (1, "--parallel-tests")])
+def test_a_single_choice_is_not_called_a_range(cores, option, monkeypatch):
+    monkeypatch.setattr(os, "cpu_count", lambda: cores)
+
+    with pytest.raises(CommandError, match=r"Choose 1\.$"):
+        call_command("start", option, "2")
+
+
 V1 = "4:memory:/docker/a\n2:cpu,cpuacct:/docker/a\n0::/"
 QUOTA, PERIOD = "cpu,cpuacct/cpu.cfs_quota_us", "cpu,cpuacct/cpu.cfs_period_us"
 
