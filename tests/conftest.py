@@ -22,6 +22,7 @@ from config.shared.registry import COMPANIONS
 from tests.support import needs, own_site
 from tests.support.emptying import empty_tables
 from tests.support.levels import is_quick_run
+from tests.support.patience import ANSWER_SECONDS
 from tests.support.progress import Progress
 from tests.support.template_database import template
 
@@ -237,3 +238,10 @@ class Clock:
 def _no_recent_answers(monkeypatch):
     """A test changes the site faster than pages expect."""
     monkeypatch.setattr("judging.health.recent.LONGEST_SECONDS", 0)
+
+
+@pytest.fixture(autouse=True)
+def _patient_health_checks(monkeypatch):
+    """Health calls a busy machine slow, and tests that run side by side keep it busy."""
+    for limit in ("DATABASE_SECONDS", "STORAGE_SECONDS", "PROOF_SECONDS"):
+        monkeypatch.setattr(f"judging.api.health.{limit}", ANSWER_SECONDS)

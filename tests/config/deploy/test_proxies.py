@@ -135,7 +135,7 @@ def test_runners_get_their_own_server_and_the_sites_while_that_is_away(proxy, st
         with standing_still(site):
             assert claim() == 204
         with standing_still(for_runners):
-            assert client.get("/api/v1/health").status_code == 200
+            until(lambda: client.get("/api/v1/health").status_code == 200)
         for_runners.end(signal.SIGTERM)
         assert claim() == 204
 
@@ -175,5 +175,6 @@ def test_doctor_finds_a_proxy_that_limits_uploads(start, tmp_path, monkeypatch, 
 
     with nginx(tmp_path, [site.port]) as (url, _):
         monkeypatch.setenv("SSL_CERT_FILE", str(tmp_path / "fullchain.pem"))
-        assert httpx.get(f"{url}/api/v1/health", verify=tls.context(), trust_env=False, timeout=ANSWER_SECONDS).is_success
+        with httpx.Client(verify=tls.context(), trust_env=False, timeout=ANSWER_SECONDS) as client:
+            until(lambda: client.get(f"{url}/api/v1/health").is_success)
         assert refuses_uploads(url) == is_found

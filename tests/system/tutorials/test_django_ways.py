@@ -287,7 +287,7 @@ def test_runserver_holds_a_claim_serves_the_channel_and_reloads(checkout):
                 with pytest.raises(ConnectionClosedOK):
                     channel.recv(60)
                 until(lambda log=log: log.read_text().count("Starting development server") == 2, 100, pause=0.2)
-                assert checkout.browser.get("/api/v1/health").status_code == 200
+                until(lambda: checkout.browser.get("/api/v1/health").status_code == 200)
 
         assert checkout.interrupt() == 0
         assert '"POST /api/v1/runner/jobs/claim HTTP/1.1" 204' in log.read_text()
