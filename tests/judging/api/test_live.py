@@ -251,7 +251,7 @@ RAW = {
     "a path that is no text": b"GET /api/v1/runner/files/%%ff%%00\xff HTTP/1.1\r\n%s\r\n",
     "two tokens": b"POST /api/v1/runner/heartbeat HTTP/1.1\r\nAuthorization: Bearer x\r\nContent-Length: 0\r\n%s\r\n",
     "another host": b"GET /api/v1/schema/ HTTP/1.1\r\nHost: a_b:c\r\n%s\r\n",
-    "an absolute address": b"GET http://elsewhere/api/v1/health HTTP/1.1\r\n%s\r\n",
+    "an absolute address": b"GET http://elsewhere/api/v1/runner/heartbeat HTTP/1.1\r\n%s\r\n",
     "a method of its own": b"BREW /api/v1/health HTTP/1.1\r\n%s\r\n",
 }
 
