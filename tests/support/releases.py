@@ -19,13 +19,15 @@ FOURTH = "d5d9b8d5"
 FIFTH = "b79bd7fa"
 SIXTH = "ffbbcd21"
 SEVENTH = "a4013d84"
-RELEASES = [FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH, SEVENTH]
+EIGHTH = "f46a984a"
+RELEASES = [FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH, SEVENTH, EIGHTH]
 THIRD_BACKUP = f"{THIRD}-backup"
 FOURTH_BACKUP = f"{FOURTH}-backup"
 FIFTH_BACKUP = f"{FIFTH}-backup"
 SIXTH_BACKUP = f"{SIXTH}-backup"
 SEVENTH_BACKUP = f"{SEVENTH}-backup"
-BACKUPS = [THIRD_BACKUP, FOURTH_BACKUP, FIFTH_BACKUP, SIXTH_BACKUP, SEVENTH_BACKUP]
+EIGHTH_BACKUP = f"{EIGHTH}-backup"
+BACKUPS = [THIRD_BACKUP, FOURTH_BACKUP, FIFTH_BACKUP, SIXTH_BACKUP, SEVENTH_BACKUP, EIGHTH_BACKUP]
 
 SCHEMA = """
 SELECT concat_ws(' ', c.relname, a.attname, format_type(a.atttypid, a.atttypmod), pg_get_expr(d.adbin, d.adrelid), a.attnotnull,
@@ -51,6 +53,12 @@ def oldest_and_newest_in_gate(*releases):
     ends = (RELEASES[0], RELEASES[-1], BACKUPS[-1])
     cases = [pytest.param(one, marks=() if one in ends else pytest.mark.exhaustive) for one in releases]
     return pytest.mark.parametrize("release", cases, indirect=True)
+
+
+def since(first):
+    """Run a test on this release and all later ones, and on their backups."""
+    names = RELEASES[RELEASES.index(first) :]
+    return oldest_and_newest_in_gate(*names, *(f"{name}-backup" for name in names))
 
 
 @contextmanager

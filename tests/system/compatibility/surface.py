@@ -24,16 +24,7 @@ from django.test import Client
 
 STORED = Path(__file__).with_name("released.txt")
 OURS = ("config", "contests", "judging", "queue_contract", "runners", "tests")
-JOINING: list[str] = [
-    "runners.models:Pool",
-    "contests.submissions.sources:Source",
-    "contests.submissions.sources:store_sources",
-    "contests.submissions.submit:submit",
-    "runners.judge:Job",
-    "runners.judge:Result",
-    "runners.judge:Run",
-    "judging.errors:SubmissionBusy",
-]
+JOINING: list[str] = []
 """The imports that the next release makes public, as `module:name`. Name their modules in docs/reference/python.md.
 
 No other import joins by itself, and neither does a new argument or attribute of a released one.

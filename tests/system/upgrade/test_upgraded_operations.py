@@ -19,12 +19,12 @@ from tests.support import webhooks
 from tests.support.contests import logged_in
 from tests.support.machines import FULL
 from tests.support.reading import words
-from tests.support.releases import SEVENTH, SEVENTH_BACKUP, SIXTH, SIXTH_BACKUP
+from tests.support.releases import SEVENTH, SIXTH, since
 from tests.support.tokens import post, showing
 
 pytestmark = pytest.mark.django_db(transaction=True)
-since_0_5 = pytest.mark.parametrize("release", [SIXTH, SIXTH_BACKUP, SEVENTH, SEVENTH_BACKUP], indirect=True)
-since_0_6 = pytest.mark.parametrize("release", [SEVENTH, SEVENTH_BACKUP], indirect=True)
+since_0_5 = since(SIXTH)
+since_0_6 = since(SEVENTH)
 
 
 @pytest.fixture(autouse=True)

@@ -22,7 +22,7 @@ from judging.models import AuditResult, StoredFile
 from tests.factories import logged_in
 from tests.support.fleets import Fleet
 from tests.support.reading import texts, words
-from tests.support.releases import FIFTH, FIFTH_BACKUP, SEVENTH, SEVENTH_BACKUP, SIXTH, SIXTH_BACKUP, schema
+from tests.support.releases import FIFTH, FIFTH_BACKUP, schema, since
 from tests.support.writing import Form
 
 pytestmark = [
@@ -30,7 +30,7 @@ pytestmark = [
     pytest.mark.usefixtures("upgraded_site"),
 ]
 of_0_4 = pytest.mark.parametrize("release", [FIFTH, FIFTH_BACKUP], indirect=True)
-since_0_4 = pytest.mark.parametrize("release", [FIFTH, FIFTH_BACKUP, SIXTH, SIXTH_BACKUP, SEVENTH, SEVENTH_BACKUP], indirect=True)
+since_0_4 = since(FIFTH)
 
 
 def browser_of(login):
@@ -45,7 +45,8 @@ def test_the_schema_the_files_the_ledger_and_the_results_are_whole(release, fres
             assert hashlib.sha256(content.read()).hexdigest() == stored.sha256
     with (release.folder / "anchor.jsonl").open(encoding="utf-8") as anchor:
         assert audit(anchors=read_anchors(anchor)).result == AuditResult.EQUAL
-    assert [publishing.superseded(one) for one in Publication.objects.all()] == [""] * 4
+    published = Publication.objects.exclude(activity__slug="puzzles")
+    assert [publishing.superseded(one) for one in published] == [""] * 4
 
     call_command("audit", activity="term", export=tmp_path / "ledger")
 

@@ -19,8 +19,11 @@ django.setup()
 # ruff: noqa: E402 - the models need Django set up
 from django.conf import settings
 from django.contrib.auth.models import Group, User
+from django.core.files.uploadedfile import SimpleUploadedFile
 from django.core.management import call_command
 from django.db import connection
+from django.test import Client
+from django.urls import reverse
 
 from config.shared.database import database_now
 from config.shared.limit import Limit
@@ -36,10 +39,10 @@ from contests.gradebook.grades import give_grade
 from contests.importing import participant_import
 from contests.importing.problems import drop
 from contests.models import Activity, Assignment, ContestOptions, ContestSubmission, Feedback, Round
-from contests.pools.routing import assign
+from contests.pools.routing import assign, set_time_factors
 from contests.practice import copies
 from contests.runs.upkeep import prune_runs
-from contests.schedule import parts, prepare
+from contests.schedule import parts
 from contests.schedule.kinds import KINDS
 from contests.schedule.part_changes import SavePart
 from contests.schedule.store import change_times
@@ -68,7 +71,9 @@ from tests.support import queue as verbs
 from tests.support.contest_api import Tool
 from tests.support.fleets import Fleet
 from tests.support.opinions import Hall
-from tests.support.tokens import showing
+from tests.support.own_types import GOLF
+from tests.support.tasks import run_tasks
+from tests.support.tokens import post, showing
 from tests.support.writing import Form
 
 BY = {"by": "user:1", "reason": "the jury's decision"}
@@ -385,6 +390,40 @@ witnesses = [hall.runner(name, sound_verdict) for name in ("lab-1", "lab-2")]
 confirmed, disputed = hall.judged(lenient, "right"), hall.judged(lenient, "wrong")
 hall.idle(*witnesses, lenient)
 
+# A class gives Python more time. Its second problem has an own type, whose judge reports metrics.
+puzzles = new_class("puzzles", public=True, opens_at=march(18), closes_at=march(19) + timedelta(minutes=5))
+timed = dropped(Round.objects.create(activity=puzzles, title="Puzzles"), "timed.zip", runs.SUM)
+with one_transaction():
+    set_time_factors(puzzles.id, {"python": 3})
+own_type = {
+    "problem_type": GOLF,
+    "package": SimpleUploadedFile("golf.json", b'["aa"]'),
+    "config": json.dumps({"languages": ["regex"], "metricBounds": {"length": {"max": 80}}}),
+}
+factories.logged_in(teacher).post(reverse("admin:contests_activity_add_own_type", args=[puzzles.id]), own_type)
+run_tasks()
+ines = pupil(puzzles, "ines", "Ines")
+in_python = json.dumps({"type": "icpc@1", "language": "python3"})
+with_factor = people.send(factories.logged_in(ines.user), timed, props=in_python)["id"]
+finish(machines.reference_runner("hall-1"), {}, verdict="Accepted", score=100, maxScore=100)
+factories.logged_in(ines.user).post("/contests/puzzles/submit", {"key": "a", "problem": "B", "code": "a+"})
+golfer = factories.box(problem_types=[GOLF])
+measured = post(Client(headers=golfer.bearer), "runner/jobs/claim").json()
+reported = post(
+    Client(headers=golfer.bearer),
+    f"runner/jobs/{measured['jobId']}/report",
+    leaseToken=measured["leaseToken"],
+    verdict="Accepted",
+    score=7,
+    maxScore=10,
+    metrics={"length": 93, "seconds": 0.25},
+    extra={"matched": ["aa"]},
+)
+assert reported.status_code == 200, reported.content
+set_clock(19, minutes=6)
+call_command("audit")
+puzzles_results = publishing.publish(puzzles.id, **BY)
+
 # A drop that waits for the worker.
 spring = new_class("spring", opens_at=exam.closes_at, closes_at=None)
 dropping.drop_from_page(teachers_browser, spring, {"waiting.zip": dropping.archive(dropping.problem("Waiting"))})
@@ -423,9 +462,9 @@ terms = {"full": {}, "reading": {"is_read_only": True}, "of one contest": {"cont
 api_tokens = {name: add_token(director, name=name, **limits)[1] for name, limits in terms.items()}
 revoke_tokens(name="revoked")
 
-# Answers that are kept for a repeat. Deleting a contest blanks the first.
+# Answers that are kept for a repeat. Erasing its team blanks the first.
 blanked_call = called_with_key("/api/v1/activities/spring/teams", teams=[{"name": "Stoats"}])
-prepare.remove(new_class("unused").id)
+erase_participant(spring.participants.get().id, by="user:1", reason="asked for it")
 kept_calls = [
     called_with_key("/api/v1/activities", title="Scripted"),
     called_with_key("/api/v1/activities/scripted/teams", teams=[{"name": "Martens"}]),
@@ -454,6 +493,7 @@ dump = subprocess.check_output(["pg_dump", "--no-owner", "--rows-per-insert=1000
 (folder / "olympiad.json").write_text(awarded.document)
 (folder / "course.json").write_text(marked.document)
 (folder / "term.json").write_text(term_results.document)
+(folder / "puzzles.json").write_text(puzzles_results.document)
 call_command("backup", folder / "backup.zip")
 facts = {
     "password": people.PASSWORD,
@@ -493,6 +533,9 @@ facts = {
     "disputed": disputed.id,
     "blanked_call": blanked_call,
     "kept_calls": kept_calls,
+    "with_factor": with_factor,
+    "measured": measured["submissionId"],
+    "golfers_bearer": golfer.token,
 }
 (folder / "facts.json").write_text(json.dumps(facts, default=str, indent=2))
 shutil.make_archive(str(Path(__file__).with_name(sys.argv[1])), "zip", folder)
