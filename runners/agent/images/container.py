@@ -26,11 +26,14 @@ PODMAN_BYTES = 64 << 20
 """Podman's own processes take this much of the room."""
 CAPABILITIES = "CHOWN,DAC_OVERRIDE,FOWNER,KILL,SETGID,SETUID"
 """With these a judge can run the submission as another user, stop it, and read its files."""
-CANNOT_EXECUTE = ("process: exec:", "open executable", "executable file `")
-"""The words of runc and crun. Podman's exit code is the same for its own faults."""
+NO_NETWORK = "none"
 OTHERS_BYTES = 1 << 30
 """Other programs may write this much to the disk during a run."""
 TOO_MUCH_OUTPUT = f"The judge's container gave more than {OUTPUT_BYTES >> 20} MiB of output."
+
+
+class NotStarted(PodmanFailed):
+    """The container's command never ran. The image or the machine can be the cause."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -40,7 +43,8 @@ class Allowance:
     cpu: int
     memory: int
     disk: int
-    network: bool
+    network: str
+    """Podman's name of the mode."""
     seconds: int
 
 
@@ -84,14 +88,17 @@ class Container:
         options = self._options(allowed, memory)
         called = self._podman.call("run", *options, *arguments, watch=watch, seconds=allowed.seconds + PATIENCE_S)
         self._measured_at = 0.0
-        watch()
+        try:
+            watch()
+        except Unjudgeable as failure:
+            raise Unjudgeable(str(failure), called.log) from None
         # On cgroup v1 the container's count of kills ends with it. The machine's count includes its neighbours.
         is_doubtful = _machine_kills() > kills and not _was_full(group, memory)
         if is_doubtful and repeats and deadline - time.monotonic() > allowed.seconds / 2:
             self.remove()
             return self.run(arguments, allowed, cancelled, repeats=repeats - 1)
         if called.has_flooded:
-            raise Unjudgeable(TOO_MUCH_OUTPUT)
+            raise Unjudgeable(TOO_MUCH_OUTPUT, called.log)
         if called.code != 0:
             self._require_own_end(called)
         return called
@@ -107,11 +114,11 @@ class Container:
             f"--cpus={min(allowed.cpu, os.cpu_count() or 1)}",
             f"--memory={memory}",
             f"--memory-swap={memory}",
+            f"--shm-size={memory}",
             "--oom-score-adj=1000",
             f"--pids-limit={PROCESSES}",
             *(f"--ulimit={name}={min(most, inherited(f'RLIMIT_{name.upper()}'))}" for name, most in ulimits.items()),
-            # Unlike a bridge, slirp4netns changes nothing in the host's network.
-            f"--network={'slirp4netns' if allowed.network else 'none'}",
+            f"--network={allowed.network}",
             "--cap-drop=all",
             f"--cap-add={CAPABILITIES}",
             "--security-opt=no-new-privileges",
@@ -144,8 +151,8 @@ class Container:
         status, _, code = state.stdout.decode().strip().partition(" ")
         if status in {"exited", "stopped"} and code == str(called.code):
             return
-        if status == "created" and any(words in called.complaint for words in CANNOT_EXECUTE):
-            raise Unjudgeable("The command of the judge's image does not start.", called.complaint)
+        if status in {"", "created", "initialized"}:
+            raise NotStarted(f"podman run failed: {called.complaint}")
         raise PodmanFailed(f"podman run failed: {called.complaint}")
 
     def read(self, path: str) -> bytes | None:

@@ -17,8 +17,8 @@ import httpx
 from runners.agent.client.responses import Blocked
 from runners.agent.errors import InfrastructureFailure, Interrupted, Unavailable, Unjudgeable
 from runners.agent.images import selftest
-from runners.agent.images.container import TOO_MUCH_OUTPUT, Allowance, Container
-from runners.agent.images.podman import OUTPUT_BYTES, Podman, PodmanFailed
+from runners.agent.images.container import NO_NETWORK, TOO_MUCH_OUTPUT, Allowance, Container, NotStarted
+from runners.agent.images.podman import OUTPUT_BYTES, Called, Podman, PodmanFailed
 from runners.agent.machine.folders import ENOUGH_BYTES
 from runners.agent.sandbox import BoxSettings, Cancelled
 from runners.agent.sandbox.hierarchy import open_hierarchy
@@ -33,8 +33,8 @@ KEPT_IMAGES = 16
 SENDING_FACTOR = 18
 """Sending holds three copies of the output as JSON, in which a byte can take six."""
 ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64"}
-NO_ACCESS = ("Error: initializing source", "Error: Source image rejected")
-"""Podman did not get as far as a layer, so the submission cannot be the cause."""
+NETWORKS = ("slirp4netns", "pasta")
+"""Unlike a bridge, these change nothing in the host's network. Podman 6 has only the second."""
 REMEDY = "install podman, runc and slirp4netns, and start the runner as root"
 
 
@@ -47,7 +47,7 @@ class Images:
         self.podman = Podman(folder, settings.key)
         self._one = threading.Lock()
         self._is_tidy = False
-        self._needs_network = False
+        self._proven_network = ""
         self._kept: dict[str, str] = {}
         """The last image of each problem's version, the oldest first. Podman keeps no layer without an image."""
 
@@ -58,24 +58,24 @@ class Images:
     def prove(self) -> None:
         """Remove what a kill or a fault has left, and run the self-test. Raises Unavailable."""
         with self._one:
+            self._proven_network = ""
             try:
                 self._tidy()
-                selftest.prove(self.podman, self._container, with_network=self._needs_network)
+                selftest.prove(self.podman, self._container)
             except (InfrastructureFailure, OSError) as error:
                 self._is_tidy = False
-                details = error.details if isinstance(error, Unjudgeable) else ""
-                raise Unavailable(f"Podman cannot judge: {details or error}", REMEDY) from error
+                raise Unavailable(f"Podman cannot judge: {error}", REMEDY) from error
 
     def judge(self, claim: Claim, cancelled: Cancelled, *, on_pulled: Callable[[], None]) -> Finished:
         """Return the run's output, of which the server makes the verdict.
 
-        Raises InfrastructureFailure, Interrupted, and Blocked if Podman cannot use the registry.
+        Raises InfrastructureFailure, Interrupted, and Blocked if the problem's jobs must wait.
         """
         spec, config = claim.frame["spec"], claim.frame["config"]
-        allowed = Allowance(spec["cpu"], spec["memory"], spec["disk"], spec["network"], config["timeout"])
-        self._needs_network = allowed.network
         with self._one:
             self._tidy()
+            network = self._network() if spec["network"] else NO_NETWORK
+            allowed = Allowance(spec["cpu"], spec["memory"], spec["disk"], network, config["timeout"])
             try:
                 image = self._pull(claim.frame, cancelled)
                 if claim.version_id not in self._kept:
@@ -108,6 +108,19 @@ class Images:
         self._kept.clear()
         self._is_tidy = True
 
+    def _network(self) -> str:
+        """Return a mode that gives network access. Raises Blocked, since other jobs need none."""
+        if self._proven_network:
+            return self._proven_network
+        for network in NETWORKS:
+            with contextlib.suppress(PodmanFailed):
+                selftest.prove(self.podman, self._container, network=network)
+                self._proven_network = network
+                return network
+        # Podman may be broken altogether.
+        selftest.prove(self.podman, self._container)
+        raise Blocked("Podman gives no network access: it needs slirp4netns, or pasta without root")
+
     def _pull(self, frame: Mapping[str, Any], cancelled: Cancelled) -> str:
         """Return the image's id. It comes from our own server, whose public address we may not reach."""
 
@@ -126,13 +139,29 @@ class Images:
         with tempfile.NamedTemporaryFile("w", dir=self.podman.scratch) as file:
             json.dump({"auths": {host: {"auth": login}}}, file)
             file.flush()
-            options = ["--quiet", f"--authfile={file.name}", f"--tls-verify={is_https}"]
-            called = self.podman.call("pull", *options, name, watch=watch, seconds=PULL_S)
-        if called.code == 0:
-            return called.stdout.decode().strip()
-        if called.complaint.startswith(NO_ACCESS):
-            raise Blocked(called.complaint.replace(name, host))
-        raise PodmanFailed(f"podman pull failed: {called.complaint}")
+            options = [f"--authfile={file.name}", f"--tls-verify={is_https}"]
+            called = self.podman.call("pull", "--quiet", *options, name, watch=watch, seconds=PULL_S)
+            if called.code == 0:
+                return called.stdout.decode().strip()
+            if self._gets_manifest(name, options, watch) and self._trusts(host):
+                raise PodmanFailed(f"podman pull failed: {called.complaint}")
+        # Podman did not get as far as a layer, so the submission cannot be the cause.
+        raise Blocked(called.complaint.rpartition(f"{name}: ")[2])
+
+    def _gets_manifest(self, name: str, options: list[str], watch: Callable[[], None]) -> bool:
+        """Let Podman ask, because its certificates and proxies can differ from ours."""
+        listing = self.podman.ask("manifest", "create", "probe")
+        try:
+            return self.podman.call("manifest", "add", *options, listing, name, watch=watch).code == 0
+        except PodmanFailed:
+            return False  # The registry is silent.
+
+    def _trusts(self, host: str) -> bool:
+        """Return True if the machine's policy allows unsigned images from this registry."""
+        policy = json.loads(self.podman.ask("image", "trust", "show", "--raw"))
+        scopes = policy.get("transports", {}).get("docker", {})
+        rules = scopes.get(host) or scopes.get("") or policy["default"]
+        return all(rule["type"] == "insecureAcceptAnything" for rule in rules)
 
     def _check_architecture(self, image: str) -> None:
         """Such an image would only exit with 1, which can count as the team's runtime error."""
@@ -140,8 +169,19 @@ class Images:
         if built_for != ARCHITECTURES.get(platform.machine()):
             raise InfrastructureFailure(f"the image is for {built_for}, and this runner is {platform.machine()}")
 
+    def _start(self, image: str, allowed: Allowance, cancelled: Cancelled) -> Called:
+        """Run the image. It is to blame if it fails to start before and after a sound self-test."""
+        with contextlib.suppress(NotStarted):
+            return self._container.run([image], allowed, cancelled)
+        self._container.remove()
+        selftest.prove(self.podman, self._container, network=allowed.network)
+        try:
+            return self._container.run([image], allowed, cancelled)
+        except NotStarted as error:
+            raise Unjudgeable("The command of the judge's image does not start.", str(error)) from error
+
     def _run(self, image: str, allowed: Allowance, paths: list[str], cancelled: Cancelled) -> dict[str, Any]:
-        called = self._container.run([image], allowed, cancelled)
+        called = self._start(image, allowed, cancelled)
         size = len(called.stdout) + len(called.stderr)
         files = {}
         for path in paths:
@@ -149,7 +189,7 @@ class Images:
                 files[path] = content.decode(errors="replace")
                 size += len(content)
             if size > OUTPUT_BYTES:
-                raise Unjudgeable(TOO_MUCH_OUTPUT)
+                raise Unjudgeable(TOO_MUCH_OUTPUT, called.log)
         require_own(SENDING_FACTOR * size)
         return {
             "exit_code": called.code,

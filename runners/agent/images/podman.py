@@ -2,6 +2,7 @@
 
 import os
 import selectors
+import shutil
 import subprocess
 import tempfile
 import time
@@ -9,12 +10,13 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
 
-from runners.agent.errors import InfrastructureFailure, Unavailable
+from runners.agent.errors import InfrastructureFailure, Unavailable, Unjudgeable
 from runners.agent.text import printable
 from runners.agent.watchdog import resting
 
 OUTPUT_BYTES = 8 << 20
 """In JSON a byte can take six, and a message on the channel can usually have 64 MiB."""
+LOGGED_BYTES = 32 << 10
 PATIENCE_S, LOOK_EVERY_S = 60, 0.1
 CONFIGURATION = """
 [containers]
@@ -53,6 +55,12 @@ class Called:
         last_line = self.stderr.strip().rpartition(b"\n")[2]
         return printable(last_line, 1000) or f"exit code {self.code}"
 
+    @property
+    def log(self) -> str:
+        """Return the end of both streams."""
+        ends = [stream[-LOGGED_BYTES:] for stream in (self.stdout, self.stderr) if stream]
+        return b"\n".join(ends).decode(errors="replace")
+
 
 class Podman:
     def __init__(self, folder: Path, key: str) -> None:
@@ -67,7 +75,11 @@ class Podman:
             folder.mkdir(exist_ok=True, mode=0o700)
         if self.runtime.lstat().st_uid != os.geteuid():
             raise Unavailable(f"{self.runtime} belongs to another user", "remove it")
-        (self.folder / "containers.conf").write_text(CONFIGURATION)
+        configuration = CONFIGURATION
+        if shutil.which("runc") or shutil.which("/usr/sbin/runc"):
+            # Podman prefers crun, with which AppArmor can forbid a judge to stop a program.
+            configuration += 'runtime = "runc"\n'
+        (self.folder / "containers.conf").write_text(configuration)
 
     def ask(self, *arguments: str) -> str:
         """Return what a command prints. Raises PodmanFailed."""
@@ -94,6 +106,9 @@ class Podman:
                             ready.data.extend(piece)
                         else:
                             pipes.unregister(ready.fd)
+            except Unjudgeable as failure:
+                failure.details = Called(0, bytes(stdout), bytes(stderr)).log
+                raise
             finally:
                 if pipes.get_map():
                     process.kill()

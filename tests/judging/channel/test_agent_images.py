@@ -193,6 +193,54 @@ def test_a_job_waits_if_the_registry_refuses_podman(run):
         run("", oci_token="expired")
 
 
+def test_a_failed_pull_is_told_apart_without_podmans_words(run, tmp_path, monkeypatch):
+    policy = tmp_path / "policy.json"
+    script = f'[ "$4" = pull ] && echo "new words" >&2 && exit 125; [ "$5" = trust ] && cat {policy} && exit'
+    monkeypatch.setenv("PATH", wrapped_podman(tmp_path, script))
+
+    with pytest.raises(Blocked, match="new words"):
+        run("", oci_token="expired")
+    with pytest.raises(PodmanFailed, match="new words"):
+        run("")
+    policy.write_text('{"default": [{"type": "reject"}]}')
+    with pytest.raises(Blocked, match="new words"):
+        run("")
+
+
+def test_without_a_network_only_the_jobs_that_need_one_wait(own, careless, hall, author, tmp_path):
+    own.start("--images", PATH=wrapped_podman(tmp_path, '[[ "$*" =~ network=(slirp|pasta) ]] && exit 125'))
+    Pool.objects.update(network=True)
+    waiting = send(careless, ACCEPT)
+    own.wait_for(lambda: "no network access" in str(own.row.unfetched) and stored(waiting).state == "queued")
+
+    Pool.objects.update(network=False)
+
+    assert own.outcome(send(image_problem(hall.served.port, author), SUM)) == "Accepted"
+    assert (own.row.fault, stored(waiting).deliveries) == ("", 0)
+
+
+def test_a_container_that_runs_out_of_time_leaves_its_output(run, careless):
+    Problem.objects.filter(id=careless.problem.id).update(timeout_seconds=4)
+
+    with pytest.raises(Unjudgeable, match="did not end") as raised:
+        run("echo test 7; echo begins >&2; busybox sleep 30")
+
+    assert raised.value.details.split() == ["test", "7", "begins"]
+
+
+def test_shared_memory_has_no_limit_of_its_own(run):
+    Pool.objects.update(memory_mib=256, disk_mib=256)
+
+    assert run("busybox dd if=/dev/zero of=/dev/shm/a bs=1M count=100")["exit_code"] == 0
+
+
+def test_the_self_test_notices_a_judge_that_cannot_stop_a_program(images, monkeypatch):
+    monkeypatch.setattr(container, "CAPABILITIES", container.CAPABILITIES.replace("KILL,", ""))
+
+    with pytest.raises(Unavailable, match="a judge cannot stop a program"):
+        images.prove()
+
+
 def test_a_small_runner_judges_what_fits_and_gives_no_verdict_for_the_rest(run, monkeypatch):
     assert run(f"{GREEDY}; echo $?")["stdout"] == "137\n"
 
