@@ -81,6 +81,7 @@ def settings():
 
 ENVIRONMENT = {"${ASSIZE_SERVER}": "https://x", "${STATE_DIRECTORY}": "/s", "${ASSIZE_TAGS}": "a,b", "${ASSIZE_WORKERS}": "1", "%H": "host"}
 ENVIRONMENT["${ASSIZE_PARALLEL_TESTS}"] = "3"
+ENVIRONMENT["$ASSIZE_OPTIONS"] = "--transport channel --self-update"
 
 
 def asked(line):
@@ -92,6 +93,10 @@ def asked(line):
 
 def test_the_unit_starts_the_agent_with_options_it_has():
     assert asked(dict(settings())["ExecStart"]).tags == "a,b"
+
+
+def test_the_unit_takes_further_options():
+    assert asked(dict(settings())["ExecStart"]).self_update
 
 
 def test_the_unit_takes_parallel_tests_and_has_a_default_for_older_settings():
