@@ -10,7 +10,7 @@ from django.http import HttpRequest, HttpResponse
 from judging.channel.tokens import Push
 from judging.errors import ChecksumMismatch, ImageUnusable, PayloadTooLarge
 from judging.files.images import push
-from judging.files.images.manifest import OCI_MANIFEST, digest_of
+from judging.files.images.manifest import OCI_MANIFEST, digest_of, images_in_index, is_attestation
 from judging.files.images.push import blob_of
 from judging.files.problem_versions import publish_image
 from judging.models import JudgeImage
@@ -20,6 +20,7 @@ from runners.keys import new_id
 __all__ = ["blob_of", "manifests", "refused", "uploads"]
 
 MOST_MANIFEST_BYTES = 4 * 1024 * 1024
+SWITCH_TAGS = {"switch-to-amd64": "amd64", "switch-to-arm64": "arm64"}
 _RANGE = re.compile(r"(?:bytes )?(\d{1,18})-\d{1,18}")
 
 
@@ -32,7 +33,7 @@ def refused(status: HTTPStatus, code: str, words: str) -> HttpResponse:
 def manifests(request: HttpRequest, who: Push, reference: str) -> HttpResponse:
     """PUT under any tag opens the problem's next version on the image. Images are found by their digest alone.
 
-    PUT by the digest only keeps the image: so come the images of an index, before the index itself is refused.
+    PUT by the digest only keeps the image: so come the images of an index, before the index itself.
     """
     if request.method != "PUT":
         image = JudgeImage.objects.filter(problem=who.repository, digest=reference).first()
@@ -47,13 +48,40 @@ def manifests(request: HttpRequest, who: Push, reference: str) -> HttpResponse:
     if reference.startswith("sha256:") and reference != digest:
         return refused(HTTPStatus.BAD_REQUEST, "DIGEST_INVALID", f"The manifest has the digest {digest}.")
     try:
-        image = push.make_image(who.repository, document, by=who.account)
-        if reference != digest:
-            publish_image(image)
+        if not is_attestation(document):
+            images = _images_of(document, who)
+            if reference != digest:
+                publish_image(_choose(images, tag=reference))
     except (ImageUnusable, PayloadTooLarge) as refusal:
         return refused(HTTPStatus(refusal.status), "MANIFEST_INVALID", refusal.detail)
     headers = {"Location": f"/v2/{who.repository}/manifests/{digest}", "Docker-Content-Digest": digest}
     return HttpResponse(status=HTTPStatus.CREATED, headers=headers)
+
+
+def _images_of(document: bytes, who: Push) -> list[JudgeImage]:
+    """Keep a manifest's image, or find those of an index. Raises ImageUnusable, PayloadTooLarge."""
+    digests = images_in_index(document)
+    if digests is None:
+        return [push.make_image(who.repository, document, by=who.account)]
+    images = list(JudgeImage.objects.filter(problem=who.repository, digest__in=digests))
+    if not images:
+        raise ImageUnusable("The index names no image that was pushed.")
+    return images
+
+
+def _choose(images: list[JudgeImage], *, tag: str) -> JudgeImage:
+    """Return the image for the problem's architecture. With another, its runners would fail."""
+    wanted = SWITCH_TAGS.get(tag) or push.present_architecture(images[0].problem_id)
+    fitting = [image for image in images if wanted in (None, push.architecture_of(image))]
+    if not fitting:
+        other = push.architecture_of(images[0])
+        raise ImageUnusable(
+            f"The image is for {other}. Build it with --platform linux/{wanted}, "
+            f"or change the problem's architecture with the tag switch-to-{other}."
+        )
+    if len(fitting) > 1:
+        raise ImageUnusable("This is an index of several images. Push the image of one platform.")
+    return fitting[0]
 
 
 def uploads(request: HttpRequest, who: Push, upload: str) -> HttpResponse:

@@ -13,18 +13,13 @@ from django.conf import settings
 
 from judging.errors import ImageUnusable, PayloadTooLarge
 from judging.files.images import push
-from judging.files.images.manifest import OCI_CONFIG, OCI_LAYER, OCI_MANIFEST, Blob, Manifest, read_manifest
+from judging.files.images.manifest import OCI_CONFIG, OCI_LAYER, Blob, Manifest, images_in_index, read_manifest
 from judging.models import JudgeImage
 
 MOST_DOCUMENT_BYTES = 4 * 1024 * 1024
 MOST_FILES = 4096
+NESTED_INDEXES = 3
 _GZIP = b"\x1f\x8b"
-
-
-class _Index(msgspec.Struct, frozen=True):
-    """The index of an archive in the OCI's layout."""
-
-    manifests: list[Blob]
 
 
 class _Saved(msgspec.Struct, frozen=True, rename="pascal"):
@@ -74,10 +69,17 @@ def _names(archive: tarfile.TarFile) -> set[str]:
 
 
 def _of_oci(problem: UUID, archive: tarfile.TarFile) -> bytes:
-    described = msgspec.json.decode(_document(archive, "index.json"), type=_Index).manifests
-    if len(described) != 1 or described[0].media_type != OCI_MANIFEST:
-        raise ImageUnusable("The archive must hold one image, for one platform.")
-    document = _document(archive, _path_of(described[0].digest))
+    document = _document(archive, "index.json")
+    if images_in_index(document) is None:
+        raise ValueError("no index")
+    # With an attestation, the archive's index names another index.
+    for _ in range(NESTED_INDEXES):
+        digests = images_in_index(document)
+        if digests is None:
+            break
+        if len(digests) != 1:
+            raise ImageUnusable("The archive must hold one image, for one platform.")
+        document = _document(archive, _path_of(digests[0]))
     for digest in read_manifest(document).blobs:
         with _opened(archive, _path_of(digest)) as content:
             push.keep(problem, content, digest=digest)

@@ -26,6 +26,7 @@ ARCHITECTURES = frozenset({"amd64", "arm64"})
 MOST_LAYERS = 123
 """Docker runs images of at most 125 layers, and each job's image has two more than the problem's."""
 
+MOST_INDEXED = 64
 MOST_CONFIG_BYTES = 1024 * 1024
 
 _UNREADABLE = (msgspec.MsgspecError, ValueError, RecursionError)
@@ -54,6 +55,21 @@ class Manifest(Struct, frozen=True, rename="camel"):
     def blobs(self) -> dict[str, int]:
         """Return the size of each blob by its digest."""
         return {blob.digest: blob.size for blob in (self.config, *self.layers)}
+
+
+class _Part(Struct, frozen=True, rename="camel"):
+    """An entry of an index, or a layer."""
+
+    digest: Digest
+    media_type: str = ""
+    annotations: dict[str, str] | None = None
+
+
+class _Outline(Struct, frozen=True):
+    """Enough to tell an index and an attestation from an image's manifest."""
+
+    manifests: Annotated[list[_Part], Meta(max_length=MOST_INDEXED)] | None = None
+    layers: list[_Part] = []
 
 
 class _Run(Struct, frozen=True, rename="pascal"):
@@ -87,15 +103,35 @@ def digest_of(content: bytes) -> str:
     return f"sha256:{hashlib.sha256(content).hexdigest()}"
 
 
+def images_in_index(document: bytes) -> list[str] | None:
+    """Return the digests that an index names, without attestations; None for another document."""
+    parts = _outline(document).manifests
+    if parts is None:
+        return None
+    kinds = {part.digest: (part.annotations or {}).get("vnd.docker.reference.type") for part in parts}
+    return [digest for digest, kind in kinds.items() if kind != "attestation-manifest"]
+
+
+def is_attestation(document: bytes) -> bool:
+    """Return True for the manifest in which Docker says how an image was built."""
+    return {layer.media_type for layer in _outline(document).layers} == {"application/vnd.in-toto+json"}
+
+
+def _outline(document: bytes) -> _Outline:
+    try:
+        must_be_shallow(document.decode())
+        return msgspec.json.decode(document, type=_Outline)
+    except _UNREADABLE:
+        return _Outline()  # `read_manifest` names the fault.
+
+
 def read_manifest(document: bytes) -> Manifest:
-    """Return what a manifest says. Raises ImageUnusable, also for an index, which names the images of several platforms."""
+    """Return what a manifest says. Raises ImageUnusable."""
     try:
         must_be_shallow(document.decode())
         found = msgspec.json.decode(document.decode(), type=Manifest)
     except _UNREADABLE as error:
-        is_index = b'"manifests"' in document
-        words = "This is an index of several images. Push the image of one platform." if is_index else f"This is no manifest: {error}."
-        raise ImageUnusable(words) from error
+        raise ImageUnusable(f"This is no manifest: {error}.") from error
     if found.schema_version != 2 or found.media_type not in {OCI_MANIFEST, _DOCKER_MANIFEST}:
         raise ImageUnusable(f"Manifests of the type {found.media_type!r} are not taken.")
     for layer in found.layers:

@@ -11,7 +11,7 @@ from judging import files
 from judging.errors import ImageUnusable, PayloadTooLarge
 from judging.files.images.manifest import Manifest, digest_of, read_config, read_manifest
 from judging.files.uploads import BLOCK, Readable
-from judging.models import ImageBlob, JudgeImage, StoredFile
+from judging.models import ImageBlob, JudgeImage, ProblemVersion, StoredFile
 from judging.transactions import one_transaction, other_cause
 
 _NAME = "image blob"
@@ -89,6 +89,21 @@ def make_image(problem: UUID, document: bytes, *, by: str) -> JudgeImage:
             ImageBlob.objects.bulk_create(ImageBlob(problem_id=problem, image=image, file=file) for file in stored.values())
         ImageBlob.objects.filter(problem=problem, image=None, file__in=stored.values()).delete()
     return image
+
+
+def architecture_of(image: JudgeImage) -> str:
+    """Raises StorageUnavailable."""
+    manifest = read_manifest(image.manifest.encode())
+    stored = blob_of(image.problem_id, manifest.config.digest)
+    assert stored is not None
+    with files.open_file(stored) as config:
+        return str(read_config(config.read(), layers=len(manifest.layers))["architecture"])
+
+
+def present_architecture(problem: UUID) -> str | None:
+    """Return that of the problem's newest image, if it has one."""
+    newest = ProblemVersion.objects.filter(problem=problem).order_by("-number").first()
+    return architecture_of(newest.image) if newest and newest.image else None
 
 
 def _blobs(problem: UUID, manifest: Manifest) -> dict[str, StoredFile]:

@@ -62,7 +62,7 @@ def test_a_manifest_that_cannot_be_kept_is_refused(hall, key, problem, document)
         ({"size": -1}, "$.layers[0].size"),
         ({"digest": UNKNOWN}, "not pushed"),
         ({"digest": "sha512:" + "0" * 128}, "$.layers[0].digest"),
-        ({"mediaType": "application/vnd.in-toto+json"}, "in-toto"),
+        ({"mediaType": "application/spdx+json"}, "spdx"),
     ],
     ids=lambda value: str(value)[:30],
 )
@@ -83,7 +83,7 @@ def test_thousands_of_layers_and_an_index_are_refused_in_their_own_words(hall, k
     assert [answer.status_code for answer in answers] == [400, 400]
     many, several = (answer.json()["errors"][0]["message"] for answer in answers)
     assert "123" in many
-    assert "index of several images" in several
+    assert "no image that was pushed" in several
 
 
 @pytest.mark.parametrize(
@@ -134,7 +134,7 @@ def test_an_image_is_not_said_to_be_deleted(hall, key, problem):
 
 
 def test_what_belongs_to_an_index_opens_no_version(hall, key, problem):
-    """A tool that pushes the images of several platforms sends them by their digests first, and then the index that is refused."""
+    """A tool that pushes the images of several platforms sends them by their digests first, and then the index."""
     for architecture in ("amd64", "arm64"):
         manifest = a_manifest(hall, key, problem, config={"architecture": architecture})
         digest = put(hall, key, problem, manifest, reference=digest_of(json_of(manifest))).headers["Docker-Content-Digest"]
