@@ -27,6 +27,7 @@ _STRING_OR_BLANKS = re.compile(rf"{_STRING.pattern}|[ \t\n\r]+", re.DOTALL)
 _LONG_NUMBER = re.compile(rf"[0-9]{{{DIGITS + 1}}}")
 # The closing quote is optional: a string without an end would be searched again from every escaped quote in it.
 _STRING_OR_BRACKET = re.compile(rf"{_STRING.pattern}?|[\[\]{{}}]", re.DOTALL)
+_STRING_OR_CONSTANT = re.compile(rf"{_STRING.pattern}?|(NaN|-?Infinity)", re.DOTALL)
 _SURROGATE = re.compile(r"[\ud800-\udfff]")
 _RAW_MEMBERS = msgspec.json.Decoder(dict[str, msgspec.Raw])
 
@@ -67,6 +68,13 @@ def value(text: str) -> Any:
         return _DECODER.decode(text)
     except ValueError as error:
         raise NotJson(str(error)) from None
+
+
+def quote_constants(text: str) -> str:
+    """Turn NaN and Infinity into strings. Python writes them, although they are not JSON."""
+    if "NaN" not in text and "Infinity" not in text:
+        return text
+    return _STRING_OR_CONSTANT.sub(lambda found: f'"{found[1]}"' if found[1] else found[0], text)
 
 
 def read_object(text: str) -> dict[str, Any]:

@@ -2,6 +2,7 @@
 
 import math
 from collections.abc import Callable, Iterator
+from contextlib import suppress
 from dataclasses import dataclass
 
 import msgspec
@@ -11,9 +12,12 @@ from judging.errors import Refusal
 from judging.queue.metrics import reported_metrics
 from judging.rules.limits import Limits
 from judging.rules.run_output import Iteration, Output
+from runners.agent.judging.named_tests import with_named_tests
+from runners.agent.judging.verdicts import known_verdict
 
 ACCEPTED = "Accepted"
 RUNTIME_ERROR = "Runtime error"
+SIGNAL_CODES = range(128 + 1, 128 + 65)
 
 
 @dataclass(frozen=True, slots=True)
@@ -27,11 +31,11 @@ class Verdict:
     props: str = ""
     metrics: str = ""
     failure_reason: str = ""
-    """Why the metrics were not kept."""
+    """Which members were not kept, and why."""
 
 
 class Unreadable(ValueError):
-    """The output makes no result; the words say why."""
+    """The output makes no result; the words say why. They become public, so they never quote it."""
 
 
 def verdict_of(document: bytes, *, adapter: str, limits: Limits) -> Verdict:
@@ -47,12 +51,25 @@ def verdict_of(document: bytes, *, adapter: str, limits: Limits) -> Verdict:
 
 
 def by_json(results: list[Iteration], limits: Limits) -> Verdict:
-    """The first JSON object with a verdict: iteration by iteration in its files by path, its stdout, stdout's last line."""
-    for text in (text for iteration in results for text in _texts(iteration)):
-        found = _object_with_verdict(text)
-        if found is not None:
-            return _report(found, limits)
-    raise Unreadable("no JSON object with a verdict was found in the files or in stdout")
+    """The first JSON object with a verdict: iteration by iteration in its files by path, its stdout, stdout's end."""
+    fault = "no JSON object with a verdict was found in the files or in stdout"
+    for iteration in results:
+        for text in _texts(iteration):
+            try:
+                members = _object_with_verdict(text)
+            except json_documents.NotJson as error:
+                fault = f"the object with the verdict cannot be read: {error}"
+                continue
+            if members is not None:
+                return _unless_killed(_report(members, limits), iteration.exit_code)
+    raise Unreadable(fault)
+
+
+def _unless_killed(found: Verdict, exit_code: int) -> Verdict:
+    """A killed judge's last line can be about one test only."""
+    if found.verdict == ACCEPTED and (exit_code < 0 or exit_code in SIGNAL_CODES):
+        raise Unreadable(f"the container was killed by a signal (exit code {exit_code}), so it accepts nothing")
+    return found
 
 
 def by_exit_code(results: list[Iteration], limits: Limits) -> Verdict:
@@ -71,16 +88,18 @@ def _texts(iteration: Iteration) -> Iterator[str]:
     stdout = iteration.stdout or ""
     yield stdout
     yield from stdout.rstrip().splitlines()[-1:]
+    # An object on several lines, after a log.
+    _, brace, rest = stdout.rpartition("\n{")
+    if brace:
+        yield brace + rest
 
 
 def _object_with_verdict(text: str) -> dict[str, str] | None:
     """The members that are not null, as text, if one is a verdict. Megabytes that cannot name one are not parsed: it takes seconds."""
+    text = text.removeprefix("\ufeff")
     if text.lstrip()[:1] != "{" or ('"verdict"' not in text and "\\u" not in text):
         return None
-    try:
-        members = json_documents.members(text) or {}
-    except json_documents.NotJson:
-        return None
+    members = json_documents.members(json_documents.quote_constants(text)) or {}
     given = {name: written for name, written in members.items() if written != "null"}
     return given if "verdict" in given else None
 
@@ -96,8 +115,30 @@ def _report(members: dict[str, str], limits: Limits) -> Verdict:
         props = json_documents.compact(members.get("props"), most_bytes=limits.opaque_bytes)
     except Refusal as refused:
         raise Unreadable(refused.detail) from refused
+    if "tests" in members or "message" in members:
+        props = _with_named_tests(props, members, limits)
     metrics, fault = reported_metrics(members.get("metrics"))
-    return Verdict(verdict, score, most, extra=extra, props=props, metrics=metrics, failure_reason=fault)
+    if "max_score" in members and most is None:
+        fault = f"{fault} The member max_score was ignored: call it maxScore.".strip()
+    return Verdict(
+        known_verdict(verdict),
+        score,
+        most,
+        extra=extra,
+        props=props,
+        metrics=metrics,
+        failure_reason=fault,
+    )
+
+
+def _with_named_tests(props: str, members: dict[str, str], limits: Limits) -> str:
+    tests = json_documents.value(members.get("tests", "null"))
+    message = json_documents.value(members.get("message", "null"))
+    whole = with_named_tests(json_documents.read_object(props), tests, message)
+    # Tests must not cost the verdict, as with a number in `props` that no float holds.
+    with suppress(Refusal):
+        return json_documents.compact(whole, most_bytes=limits.opaque_bytes)
+    return props
 
 
 def _score(members: dict[str, str], name: str) -> float | None:

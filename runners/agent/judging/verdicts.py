@@ -36,3 +36,10 @@ class Verdict(StrEnum):
 
 SKIPPED = "Skipped"
 """Status of a test that was not run because an earlier one of its group had failed."""
+
+_KNOWN = {verdict.lower(): verdict.value for verdict in Verdict}
+
+
+def known_verdict(text: str) -> str:
+    """Return our spelling of a verdict that differs only in capitals or spaces, or else the text."""
+    return _KNOWN.get(" ".join(text.split()).lower(), text)

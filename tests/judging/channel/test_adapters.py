@@ -83,3 +83,51 @@ def test_a_run_without_results_never_finished(adapter):
 def test_a_document_that_is_none_is_said():
     with pytest.raises(Unreadable):
         verdict_of(b"{", adapter="json", limits=Limits())
+
+
+@pytest.mark.parametrize(
+    ("stdout", "verdict"),
+    [
+        (said("Accepted\n"), "Accepted"),
+        (said("Compilation  Error"), "Compilation error"),
+        (said("almost NaN "), "almost NaN "),
+        ("\ufeff" + said("Accepted"), "Accepted"),
+        (f"{said('Wrong answer')}\n{said('Accepted')}", "Accepted"),
+        ('Running\r\n{\r\n  "verdict": "Accepted"\r\n}\r\n', "Accepted"),
+        (said("Accepted", tests=5, message=[]), "Accepted"),
+        (said("Accepted", tests=[{"verdict": "Accepted", "score": float("nan")}]), "Accepted"),
+        ('{"verdict": "Accepted", "message": "well", "props": {"a": 1e999}}', "Accepted"),
+    ],
+)
+def test_ordinary_output_is_read(stdout, verdict):
+    assert judged(Iteration(1, stdout)).verdict == verdict
+
+
+def test_what_is_not_kept_is_named():
+    found = judged(Iteration(0, said("Accepted", metrics={"f1": float("nan")}, max_score=5)))
+
+    assert (found.verdict, found.metrics, found.max_score) == ("Accepted", "", None)
+    assert "f1 is not a finite number" in found.failure_reason
+    assert "call it maxScore" in found.failure_reason
+
+
+def test_a_fault_in_the_object_is_named_and_not_quoted():
+    with pytest.raises(Unreadable, match="trailing comma") as raised:
+        judged(Iteration(0, 'Running\n{"verdict": "secret",}'))
+
+    assert "secret" not in str(raised.value)
+
+
+@pytest.mark.parametrize("code", [137, 139, -9])
+def test_a_killed_container_accepts_nothing(code):
+    assert judged(Iteration(code, said("Wrong answer"))).verdict == "Wrong answer"
+    with pytest.raises(Unreadable, match="killed by a signal"):
+        judged(Iteration(code, said("accepted")))
+
+
+def test_named_tests_join_the_props():
+    tests = [{"name": "sums", "verdict": "Accepted"}]
+
+    props = json.loads(judged(Iteration(0, said("Accepted", tests=tests, props={"a": 1}))).props)
+
+    assert (props["a"], props["judgeDetails"]["tests"][0]["shownName"]) == (1, "sums")
