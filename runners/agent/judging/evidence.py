@@ -63,13 +63,11 @@ class Evidence:
     failed: int = 0
     samples: int = 0
     tests: list[Mapping[str, Any]] = field(default_factory=list)
-    keeps_failures: bool = True
-    """False for tests that run beside others. One that fails there is run again."""
 
     @property
     def wants_dialogue(self) -> bool:
         """Return True if the next failed test will be kept."""
-        return self.keeps_failures and self.failed < MOST_FAILED
+        return self.failed < MOST_FAILED
 
     def keep(self, judged: Judged, written: Written) -> Judged:
         """Note a test if it is one that the jury wants to see, and return it."""
@@ -88,12 +86,6 @@ class Evidence:
                 told["dialogue"] = written.dialogue.document()
             self.tests.append(told | {name: text.document() for name, text in texts.items()})
         return judged
-
-    def add(self, passed: Evidence) -> None:
-        """Keep what was noted of one test that passed, as `keep` would have."""
-        if passed.samples and self.samples < MOST_SAMPLES:
-            self.samples += 1
-            self.tests += passed.tests
 
     def forget(self) -> None:
         """Begin anew, for a submission that is judged again."""

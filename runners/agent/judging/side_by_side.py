@@ -1,74 +1,24 @@
 """Tests of one submission that run at the same time, on processors that no other job needs.
 
-A judge asks for the tests one after the other, as always. Meanwhile the next ones are run. What a test gets beside others counts only if
-the others cannot have caused it: it passed, within its limits and in half of its time. Every other test is run again with nothing of the
-submission beside it, and that result counts. So no submission fails because of what ran beside it.
+An engine asks for the tests in order, and meanwhile the next ones are run. A run that ends by
+itself counts, also if it fails. Once a run meets a limit, all unfinished tests run alone.
 """
 
 import contextlib
 import threading
-from collections.abc import Callable, Iterable, Iterator, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Callable, Iterable, Iterator
+from dataclasses import replace
 from typing import Generic, Self, TypeVar
 
-from runners.agent.errors import AgentError, Interrupted
+from runners.agent.errors import Interrupted
 from runners.agent.judging.base import Trial
-from runners.agent.judging.evidence import Evidence
+from runners.agent.judging.early_runs import Disturbed, EarlyRuns
+from runners.agent.judging.evidence import MOST_FAILED, Evidence
 from runners.agent.judging.judgement import Judged, Test
 from runners.agent.judging.repeat import Repeat
-from runners.agent.sandbox import Box, Cancelled, Command, Ended, Outcome
-
-MOST_SLOW = 3
-"""After so many tests that took more than half of their time, the others are run one after the other: most would be run twice."""
 
 TrialT = TypeVar("TrialT", bound=Trial)
 TestT = TypeVar("TestT", bound=Test)
-
-
-class Disturbed(AgentError):
-    """A run beside others did not end well and soon, which may be due to them."""
-
-
-@dataclass(frozen=True, slots=True)
-class SharedBox:
-    """A box for runs beside others. It gives each half of its time, and raises Disturbed for one that does not end by itself."""
-
-    box: Box
-
-    @property
-    def isolated(self) -> bool:
-        return self.box.isolated
-
-    def run(self, command: Command, cancelled: Cancelled) -> Outcome:
-        (outcome,) = self.run_once([command], cancelled)
-        return outcome
-
-    def converse(self, one: Command, other: Command, cancelled: Cancelled) -> tuple[Outcome, Outcome]:
-        first, second = self.run_once([one, other], cancelled)
-        return first, second
-
-    def run_once(self, commands: Sequence[Command], cancelled: Cancelled) -> tuple[Outcome, ...]:
-        outcomes = self.box.run_once([_hurried(command) for command in commands], cancelled)
-        if all(outcome.ended is Ended.EXITED for outcome in outcomes):
-            return outcomes
-        for outcome in outcomes:
-            outcome.close()
-        raise Disturbed(", ".join(outcome.ended for outcome in outcomes))
-
-    def discard_prepared(self) -> None:
-        self.box.discard_prepared()
-
-
-def _hurried(command: Command) -> Command:
-    return replace(command, limits=replace(command.limits, cpu_ms=max(command.limits.cpu_ms // 2, 1)))
-
-
-@dataclass(frozen=True, slots=True)
-class Passed:
-    """The result of a test that passed beside others, with what the jury may want to see of it."""
-
-    judged: Judged
-    evidence: Evidence
 
 
 class SideBySide(Generic[TrialT, TestT]):
@@ -85,10 +35,11 @@ class SideBySide(Generic[TrialT, TestT]):
         self._running: set[int] = set()
         """The tests that helpers run now."""
 
-        self._done: dict[int, Passed | None] = {}
-        """Those that were run early; None for one that must be run again."""
+        self._passed: dict[int, Judged] = {}
+        self._early: dict[int, EarlyRuns] = {}
+        """The runs of tests that need their turn: for the repeat, the evidence or a further run."""
 
-        self._slow = 0
+        self._skipped: set[int] = set()
         self._is_alone = self._is_over = False
         places = range(self._places.most) if self._places.most > 1 else ()
         self._helpers = [threading.Thread(target=self._help, args=[place], daemon=True) for place in places]
@@ -105,58 +56,55 @@ class SideBySide(Generic[TrialT, TestT]):
             self._changed.notify_all()
         for helper in self._helpers:
             helper.join()
+        for runs in self._early.values():
+            runs.close()
 
     def judged(self, test: TestT) -> Judged:
         """Return the result of a test. Raises what `attempt` raises."""
-        passed = self._passed(test)
-        if passed is None:
+        with self._changed:
+            self._changed.wait_for(lambda: not self._is_for_helpers(test.number))
+            self._left.pop(test.number, None)
+            passed = self._passed.pop(test.number, None)
+            runs = self._early.pop(test.number, None)
+            self._changed.notify_all()
+        if passed:
+            judged = replace(passed, test=test)
+        elif runs:
+            runs.has_turn = True
+            with contextlib.closing(runs):
+                judged = self._attempt(replace(self._trial, box=runs), test)
+        else:
             with self._alone():
                 judged = self._attempt(self._trial, test)
-        else:
-            self._trial.evidence.add(passed.evidence)
-            judged = replace(passed.judged, test=test)
         self._trial.on_test(judged)
         return judged
 
     def skip(self, test: TestT) -> None:
         """Note that nobody will ask for this test."""
         with self._changed:
+            self._skipped.add(test.number)
             self._left.pop(test.number, None)
+            if runs := self._early.pop(test.number, None):
+                runs.close()
+                self._changed.notify_all()
 
-    def _passed(self, test: TestT) -> Passed | None:
-        """Return what the test got beside others, or None if it has to be run alone."""
-        with self._changed:
-            self._changed.wait_for(lambda: test.number not in self._running and not (test.number in self._left and self._is_shared()))
-            self._left.pop(test.number, None)
-            return self._done.pop(test.number, None)
+    def _is_for_helpers(self, number: int) -> bool:
+        return number in self._running or (number in self._left and self._may_begin(0))
 
-    def _is_shared(self) -> bool:
-        """Return True if tests are run beside others now."""
-        several = bool(self._running) or len(self._left) > 1
-        return several and self._places.each() > 1 and self._slow < MOST_SLOW and not self._trial.cancelled()
+    def _has_place(self, place: int) -> bool:
+        if self._is_over or self._trial.cancelled():
+            return False
+        return self._places.each() > max(place, 1)
 
-    def _may_help(self, place: int) -> bool:
-        return place < self._places.each() and self._is_shared() and not self._is_alone and not self._is_over
-
-    def _run_beside(self, test: TestT, cancelled: Cancelled) -> Passed | None:
-        """Run a test while others run. Raises Interrupted."""
-        trial = replace(self._trial, box=SharedBox(self._trial.box), cancelled=cancelled, evidence=Evidence(keeps_failures=False))
-        trial = replace(trial, repeat=Repeat(most=0))
-        try:
-            judged = self._attempt(trial, test)
-        except Interrupted:
-            raise
-        except Disturbed:
-            self._slow += 1
-            return None
-        except Exception:
-            # If it was no accident it happens again when the test is run alone.
-            return None
-        return None if judged.failed else Passed(judged, trial.evidence)
+    def _may_begin(self, place: int) -> bool:
+        are_several = len(self._running) + len(self._left) > 1
+        # Kept runs hold their output in memory.
+        has_room = len(self._early) < self._places.most
+        return are_several and has_room and not self._is_alone and self._has_place(place)
 
     @contextlib.contextmanager
     def _alone(self) -> Iterator[None]:
-        """Run no other test of the submission while the block lasts. Those that run are stopped, and begun again later."""
+        """Begin no other test. Those that run can end, or they would get a second chance."""
         with self._changed:
             self._is_alone = True
             self._changed.wait_for(lambda: not self._running)
@@ -178,7 +126,7 @@ class SideBySide(Generic[TrialT, TestT]):
     def _next(self, place: int) -> TestT | None:
         """Wait for a test to run early. None at the end, and not before: a test that was stopped is begun again."""
         with self._changed:
-            self._changed.wait_for(lambda: self._is_over or (self._left and self._may_help(place)))
+            self._changed.wait_for(lambda: self._is_over or (self._left and self._may_begin(place)))
             if self._is_over:
                 return None
             test = self._left.pop(min(self._left))
@@ -186,17 +134,32 @@ class SideBySide(Generic[TrialT, TestT]):
             return test
 
     def _run_early(self, test: TestT, place: int) -> None:
-        passed: Passed | None = None
-        is_stopped = False
-        try:
-            passed = self._run_beside(test, lambda: not self._may_help(place) or self._trial.cancelled())
-        except Interrupted:
-            is_stopped = True
-        finally:
-            with self._changed:
-                self._running.discard(test.number)
-                if is_stopped:
-                    self._left[test.number] = test
-                else:
-                    self._done[test.number] = passed
-                self._changed.notify_all()
+        def must_stop() -> bool:
+            return test.number in self._skipped or not self._has_place(place)
+
+        runs = EarlyRuns(self._trial.box, self._alone)
+        # Only the tests' order decides which failure gets the repeat, and which the jury sees.
+        evidence = Evidence(failed=MOST_FAILED)
+        early = replace(self._trial, box=runs, cancelled=must_stop, evidence=evidence, repeat=Repeat(most=0))
+        judged, is_stopped = None, False
+        # Any other error comes again in the test's turn, unless it was an accident.
+        with contextlib.suppress(Exception):
+            try:
+                judged = self._attempt(early, test)
+            except Interrupted:
+                is_stopped = True
+            except Disturbed:
+                self._is_over = True
+
+        with self._changed:
+            self._running.discard(test.number)
+            self._changed.notify_all()
+            if test.number in self._skipped:
+                runs.close()
+            elif judged and not judged.failed and not evidence.tests:
+                self._passed[test.number] = judged
+                runs.close()
+            elif runs.kept:
+                self._early[test.number] = runs
+            elif is_stopped:
+                self._left[test.number] = test

@@ -160,8 +160,8 @@ def test_programs_that_wait_are_over_sooner(package, judged, box):
 
 
 @pytest.mark.box
-@pytest.mark.parametrize("name", ["too slow in the middle", "wrong in the middle", "needs most of its time"])
-def test_whatever_decides_ran_alone_and_with_its_whole_time(package, judged, box, name):
+@pytest.mark.parametrize("name", ["too slow in the middle", "needs most of its time"])
+def test_what_met_a_limit_ran_alone_and_with_its_whole_time(package, judged, box, name):
     noted = Noted(box)
     judgement, _ = judged(package(GROUPS, TESTS), PROGRAMS[name], 4, noted)
 
@@ -170,6 +170,54 @@ def test_whatever_decides_ran_alone_and_with_its_whole_time(package, judged, box
     assert len(whole) >= len(doubtful) > 0
     for run in whole:
         assert [other for other in noted.runs if other is not run and other[0] < run[1] and run[0] < other[1]] == []
+
+
+class FirstRunsDiffer(Noted):
+    """Each test's first run that is not stopped has the variable FIRST."""
+
+    def __init__(self, box):
+        super().__init__(box)
+        self.inputs = []
+
+    def run(self, command, cancelled):
+        return self.run_once([command], cancelled)[0]
+
+    def run_once(self, commands, cancelled):
+        (command,) = commands
+        if not command.limits.are_promised:
+            return self.box.run_once(commands, cancelled)
+        given = command.stdin.read()
+        first = "" if given in self.inputs else "1"
+        outcomes = super().run_once([replace(command, environ={"FIRST": first})], cancelled)
+        self.inputs.append(given)
+        return outcomes
+
+
+@pytest.mark.gate
+@pytest.mark.box
+@pytest.mark.parametrize(
+    ("mistake", "verdict", "fewest_passed", "most_passed"),
+    [
+        ("print(0)", "Wrong answer", 0, 0),
+        ("exit(1)", "Runtime error", 1, 1),
+        ("b'x' * (1 << 28)", "Memory limit exceeded", 1, 2),
+    ],
+)
+def test_a_program_that_fails_at_first_gets_no_second_chance_at_every_test(
+    package, judged, box, *, mistake, verdict, fewest_passed, most_passed
+):
+    groups = "".join(f"- {{group: {number}, points: 1}}\n" for number in range(1, 7))
+    config = f"limits: {{timeMs: 5000, memoryBytes: 67108864}}\ngroups:\n{groups}"
+    tests = {f"{number}a": (f"{number} 0\n", f"{number}\n") for number in range(1, 7)}
+    source = f"import os\nif os.environ['FIRST']: {mistake}\nprint(a + b)"
+
+    judgement, evidence = judged(package(config, tests), source, 2, FirstRunsDiffer(box))
+
+    assert judgement.verdict == verdict
+    assert fewest_passed <= judgement.score <= most_passed
+    failed = [one.test.number for one in judgement.tests if one.failed]
+    assert failed[-4:] == [3, 4, 5, 6]
+    assert [test["no"] for test in json.loads(evidence["jury"])["tests"]] == failed[:3]
 
 
 def numbered(count):
