@@ -16,7 +16,7 @@ from tests.support.other_user import anybody, readable
 from tests.support.people import rival, student
 from tests.support.queue import box_1, box_2, hall
 from tests.support.real_judging import really_judged
-from tests.support.runs import lesson, workshop
+from tests.support.runs import lesson, tools
 from tests.support.site import cup
 from tests.support.statements import drop, pandoc
 from tests.support.tasks import as_server, forking

@@ -4,17 +4,21 @@ import hashlib
 import shutil
 from pathlib import Path
 
+from runners.agent.jobs.kind import HeldJob
+from runners.agent.jobs.table import JobKinds
+from runners.agent.jobs.verdict import prepare
+from runners.agent.judging.executor import Executor
+from runners.agent.judging.tools import Tools
 from runners.agent.packages.icpc import TYPE
 from runners.agent.worker.job import Claim, File
-from runners.agent.worker.judge_job import Workshop
 from tests.benchmarks.workloads import Workload
 
 
 class Job:
     """The workload's right submission, and its package in a folder."""
 
-    def __init__(self, workshop: Workshop, work: Workload, package: Path, file_name: str) -> None:
-        self._workshop = workshop
+    def __init__(self, tools: Tools, work: Workload, package: Path, file_name: str) -> None:
+        self._tools = tools
         self._work = work
         self._package = package
         digest = hashlib.sha256(work.name.encode()).hexdigest()
@@ -29,11 +33,11 @@ class Job:
 
     def prepare(self) -> None:
         """Bring the package into the cache, and build its programs."""
-        self._workshop.prepare(TYPE, self._claim.package, self._fetch, bool)
+        prepare(TYPE, self._claim.package, self._fetch, Executor(self._tools, bool))
 
     def judge(self) -> None:
         """Raises RuntimeError unless the submission is accepted."""
-        report = self._workshop.work(self._claim, self._fetch, bool, lambda *_: None).report
+        report = JobKinds(self._tools).do(HeldJob(self._claim, self._fetch), bool).report
         if report.get("verdict") != "Accepted":
             raise RuntimeError(f"{self._work.name}: {report}")
 

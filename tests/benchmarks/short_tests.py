@@ -7,7 +7,6 @@ from functools import partial
 from pathlib import Path
 
 from runners.agent import bench
-from runners.agent.worker.judge_job import Workshop
 from tests.benchmarks import verdicts
 from tests.benchmarks.bare import Bare
 from tests.benchmarks.job import Job
@@ -21,15 +20,15 @@ def short_tests(_address: str, size: Size) -> Iterator[Figure]:
     count = 30 if size is SMALL else 100
     tests = [(f"{number} 1\n", f"{number + 1}\n") for number in range(count)]
     work = Workload("short tests", "c", bench.SOURCE.decode(), lambda _: tests)
-    with verdicts._runner() as trial, tempfile.TemporaryDirectory() as folder:
-        language = trial.toolchains.languages.get(work.language)
+    with verdicts._runner() as executor, tempfile.TemporaryDirectory() as folder:
+        language = executor.tools.toolchains.languages.get(work.language)
         if language is None:
             return
         package = verdicts._package(work, Path(folder, "package"), size)
-        bare = Bare(trial.toolchains, language, Path(folder))
+        bare = Bare(executor.tools.toolchains, language, Path(folder))
         bare.compile(work.source)
-        workshop = Workshop(trial.box, trial.toolchains, trial.bench.cache)
-        job = Job(workshop, work, package, bare.name)
+        tools = executor.tools
+        job = Job(tools, work, package, bare.name)
         job.judge()
 
         def run_bare() -> None:
@@ -39,7 +38,7 @@ def short_tests(_address: str, size: Size) -> Iterator[Figure]:
         sides = [partial(_milliseconds_each, side, count) for side in (job.judge, run_bare)]
         ours, floor = in_turn(*sides, rounds=size.rounds)
     case = "processor time of a test of 1 ms, against a bare run"
-    note = "" if trial.box.isolated else "no sandbox"
+    note = "" if executor.tools.sandbox.isolated else "no sandbox"
     yield Figure("short-tests", case, "ms", ours, floor, ratio(ours, floor), note=note)
 
 

@@ -15,14 +15,15 @@ from django.test.utils import CaptureQueriesContext
 from judging.models import Attachment, LedgerRecord, Result
 from runners.agent.client.api import Api
 from runners.agent.client.http import Http
+from runners.agent.jobs.table import JobKinds
 from runners.agent.judging.language_table import languages
 from runners.agent.judging.languages import find_toolchains
+from runners.agent.judging.tools import Tools
 from runners.agent.machine.declaration import Declaration
 from runners.agent.packages import icpc
 from runners.agent.packages.cache import Cache
 from runners.agent.sandbox import BoxSettings, open_box
 from runners.agent.worker import lease, tests_done
-from runners.agent.worker.judge_job import Workshop
 from runners.agent.worker.loop import FIRST_LEASE_S, Habits, Worker
 from runners.agent.worker.send_report import Outbox
 from runners.agent.worker.spool import Spool
@@ -109,7 +110,7 @@ def judge_one(api, tmp_path, monkeypatch):
     box = open_box(BoxSettings(tmp_path / "scratch", "verdicts", unsafe=True))
     worker = Worker(
         api=api,
-        workshop=Workshop(box, find_toolchains(languages()), Cache(tmp_path / "cache").open()),
+        kinds=JobKinds(Tools(box, find_toolchains(languages()), Cache(tmp_path / "cache").open())),
         outbox=Outbox(Spool(tmp_path / "spool").open(), api),
         enrolment=Mock(times=1),
         checkup=Mock(fault=""),

@@ -12,19 +12,18 @@ from dataclasses import astuple
 from pathlib import Path
 
 from runners.agent.errors import InfrastructureFailure, Unavailable
-from runners.agent.judging.base import Trial
-from runners.agent.judging.checkers import Bench
 from runners.agent.judging.compilation import Source
+from runners.agent.judging.executor import Executor
 from runners.agent.judging.judgement import Submission
 from runners.agent.judging.language_table import languages
 from runners.agent.judging.languages import Language, find_toolchains
 from runners.agent.judging.precompiled import precompilers_for
+from runners.agent.judging.tools import Tools
 from runners.agent.packages.cache import Cache
 from runners.agent.packages.formats import KINDS
 from runners.agent.packages.icpc import TYPE
 from runners.agent.sandbox import Box, BoxSettings, Cancelled, Command, Outcome, open_box
 from runners.agent.sandbox.memfd import Blob
-from runners.agent.worker.judge_job import Workshop
 from tests.benchmarks import dmoj
 from tests.benchmarks.bare import Bare
 from tests.benchmarks.job import Job
@@ -132,34 +131,34 @@ def _compared(case: str, ours: Spread, other: Spread, *, most: float | None) -> 
 
 def _measured(workloads: Sequence[Workload], size: Size) -> Iterator[tuple[Workload, Times]]:
     """Measure each workload whose language this machine has."""
-    with _runner() as trial:
+    with _runner() as executor:
         for work in workloads:
-            if work.language in trial.toolchains.languages:
+            if work.language in executor.tools.toolchains.languages:
                 with tempfile.TemporaryDirectory() as folder:
-                    yield work, judged(trial, work, Path(folder), size)
+                    yield work, judged(executor, work, Path(folder), size)
 
 
 def compiling(_address: str, _size: Size) -> Iterator[Figure]:
     """Compile once before the precompiled file is made, once after, and once more as a rejudge does."""
-    with _runner() as trial:
-        for language in filter(None, map(trial.toolchains.languages.get, ("cpp17", "cpp20", "java", "go"))):
-            times = Times(trial.box)
+    with _runner() as executor:
+        for language in filter(None, map(executor.tools.toolchains.languages.get, ("cpp17", "cpp20", "java", "go"))):
+            times = Times(executor.tools.sandbox)
             with times.of("without"):
-                _compile(trial, language, SORT[language.family] + "\n")
+                _compile(executor, language, SORT[language.family] + "\n")
             with times.of("precompiling"):
-                _precompile(trial, language, SORT[language.family])
+                _precompile(executor, language, SORT[language.family])
             for part in ("with", "rejudge"):
                 with times.of(part):
-                    _compile(trial, language, SORT[language.family])
+                    _compile(executor, language, SORT[language.family])
             yield times.figure("compiling", language.title, "with", "without")
 
 
-def judged(trial: Trial, work: Workload, folder: Path, size: Size) -> Times:
+def judged(executor: Executor, work: Workload, folder: Path, size: Size) -> Times:
     """Measure one workload in turn with bare, and with DMOJ's judge where that is installed."""
-    bare, times = Bare(trial.toolchains, trial.toolchains.languages[work.language], folder), Times(trial.box)
+    bare, times = Bare(executor.tools.toolchains, executor.tools.toolchains.languages[work.language], folder), Times(executor.tools.sandbox)
     package = KINDS[TYPE].read(_package(work, folder / "package", size), ())
-    _precompile(trial, bare.language, work.source)
-    job = Job(Workshop(trial.box, trial.toolchains, trial.bench.cache), work, package.root, bare.name)
+    _precompile(executor, bare.language, work.source)
+    job = Job(executor.tools, work, package.root, bare.name)
     job.prepare()
     interactor = None
     if package.metadata.interactive:
@@ -167,10 +166,10 @@ def judged(trial: Trial, work: Workload, folder: Path, size: Size) -> Times:
         interactor = (folder / "main").rename(folder / "interactor")
     starting_peer = contextlib.nullcontext()
     if work.dmoj_checker and (program := dmoj.find_dmoj()):
-        starting_peer = dmoj.started(program, trial.toolchains, work, package.cases, folder / "dmoj")
+        starting_peer = dmoj.started(program, executor.tools.toolchains, work, package.cases, folder / "dmoj")
     with starting_peer as peer:
         for _ in range({SMALL: 1, FULL: 5}.get(size, 3)):
-            shutil.rmtree(trial.bench.cache.root / "submissions", ignore_errors=True)
+            shutil.rmtree(executor.tools.cache.root / "submissions", ignore_errors=True)
             with times.of("ours"):
                 job.judge()
             times.split("ours")
@@ -185,18 +184,18 @@ def judged(trial: Trial, work: Workload, folder: Path, size: Size) -> Times:
     return times
 
 
-def _precompile(trial: Trial, language: Language, text: str) -> None:
+def _precompile(executor: Executor, language: Language, text: str) -> None:
     """Make the file that a runner makes after it has judged such a source, if there is one."""
     with contextlib.closing(Blob.of(text.encode())) as source:
         precompilers = precompilers_for(language, Source("main", {"main": source}))
     if precompilers:
         with contextlib.suppress(InfrastructureFailure):
-            trial.bench.compiler.precompile(language, precompilers[0], bool)
+            executor.tools.compiler.precompile(language, precompilers[0], bool)
 
 
-def _compile(trial: Trial, language: Language, text: str) -> None:
+def _compile(executor: Executor, language: Language, text: str) -> None:
     with contextlib.closing(Blob.of(text.encode())) as source:
-        built = trial.compile(language, Submission(source, f"Main{language.extensions[0]}", language.id))
+        built = executor.compile(language, Submission(source, f"Main{language.extensions[0]}", language.id))
     if built.program is None:
         raise RuntimeError(built.log)
     built.program.close()
@@ -215,7 +214,7 @@ def _package(work: Workload, root: Path, size: Size) -> Path:
 
 
 @contextlib.contextmanager
-def _runner() -> Iterator[Trial]:
+def _runner() -> Iterator[Executor]:
     """The programs are our own, so a machine without a sandbox is measured too. Its figures say so."""
     with tempfile.TemporaryDirectory() as folder:
         try:
@@ -223,4 +222,4 @@ def _runner() -> Iterator[Trial]:
         except Unavailable:
             box = TimedBox(open_box(BoxSettings(Path(folder, "scratch"), "b", unsafe=True)))
         toolchains = find_toolchains(languages())
-        yield Trial(box, toolchains, Bench(box, toolchains, Cache(Path(folder, "cache")).open()), bool)
+        yield Executor(Tools(box, toolchains, Cache(Path(folder, "cache")).open()), bool)

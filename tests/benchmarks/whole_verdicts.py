@@ -20,12 +20,13 @@ from contests.models import Assignment, Participant
 from judging import files, queue
 from judging.ledger.audit import audit
 from judging.models import Attachment, Job
+from runners.agent import VERSION
+from runners.agent.client.finished import Finished
+from runners.agent.jobs.verdict import attachments_of, report_of
 from runners.agent.judging.judgement import Judged, Judgement, RunLimits, Test
 from runners.agent.judging.verdicts import Verdict
 from runners.agent.packages import icpc
 from runners.agent.worker.job import Claim
-from runners.agent.worker.judge_job import judged
-from runners.agent.worker.spool import Finished
 from runners.models import Runner
 from tests.benchmarks import load, runs
 from tests.benchmarks.measure import Figure, in_turn, ratio
@@ -188,4 +189,5 @@ def _accepted() -> Finished:
         test_scores={test.number: (0.0, 0.0) for test in tests},
     )
     claim = Claim("", "", 0, {"props": {"language": "python3"}})
-    return judged(claim, judgement, (), isolated=True)
+    report = {**report_of(claim, judgement, isolated=True), "runnerVersion": VERSION}
+    return Finished("", "", report, attachments_of(judgement, ()))

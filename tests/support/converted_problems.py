@@ -9,14 +9,14 @@ from contests.standings import compute
 from contests.standings.points import Subtask, VersionPoints, identify_subtasks
 from runners.agent.generating.result import zipped_in_parts
 from runners.agent.generating.tests import generate_tests
-from runners.agent.judging.base import Trial
-from runners.agent.judging.checkers import Bench
+from runners.agent.judging.executor import Executor
 from runners.agent.judging.judgement import Submission
 from runners.agent.judging.language_table import language_of, languages
 from runners.agent.judging.languages import find_toolchains
+from runners.agent.judging.tools import Tools
 from runners.agent.packages import icpc, output_only
 from runners.agent.packages.cache import Cache
-from runners.agent.packages.judges import judge_for
+from runners.agent.packages.judges import ENGINES
 from runners.agent.sandbox import BoxSettings, open_box
 from runners.agent.sandbox.memfd import Blob
 from tests.support.foreign_problems import converted
@@ -28,7 +28,11 @@ class Runner:
 
     def __init__(self, folder, key):
         self.box, toolchains = open_box(BoxSettings(folder / "scratch", key)), find_toolchains(languages())
-        self.trial = Trial(self.box, toolchains, Bench(self.box, toolchains, Cache(folder / "cache").open()), never)
+        self.tools = Tools(self.box, toolchains, Cache(folder / "cache").open())
+
+    @property
+    def executor(self):
+        return Executor(self.tools, never)
 
     def judge(self, package, source, name="a.py"):
         """Judge a program's text, or answers by their file names."""
@@ -40,7 +44,7 @@ class Runner:
             stack.callback(self.box.discard_prepared)
             blobs = {name: stack.enter_context(contextlib.closing(Blob.of(text.encode()))) for name, text in files.items()}
             first = next(iter(blobs))
-            return judge_for(icpc.TYPE, self.trial).judge(package, config, Submission(blobs.pop(first), first, language, blobs))
+            return ENGINES[icpc.TYPE](self.executor).judge(package, config, Submission(blobs.pop(first), first, language, blobs))
 
 
 def generate(runner, folder, files):
@@ -49,7 +53,7 @@ def generate(runner, folder, files):
     parts = []
     try:
         with zipped_in_parts(lambda _role, part: parts.append(part)) as store:
-            generate_tests(package.root, runner.trial, store)
+            generate_tests(package.root, runner.executor, store)
     finally:
         runner.box.discard_prepared()
     (folder / "tests.zip").write_bytes(b"".join(parts))

@@ -11,13 +11,13 @@ from contests.models import ContestOptions
 from contests.problems import packages
 from judging import queue
 from judging.queue import Report
-from runners.agent.judging.base import Trial
-from runners.agent.judging.checkers import Bench
 from runners.agent.judging.details import details
+from runners.agent.judging.executor import Executor
 from runners.agent.judging.judgement import Submission
+from runners.agent.judging.tools import Tools
 from runners.agent.packages.cache import Cache
 from runners.agent.packages.formats import KINDS, unpacked
-from runners.agent.packages.judges import judge_for
+from runners.agent.packages.judges import ENGINES
 from runners.agent.sandbox.memfd import Blob
 from tests import factories
 from tests.support.judging import never
@@ -41,7 +41,7 @@ CRASH = "input()\ns = 0\ns += input()\n"
 @pytest.fixture
 def really_judged(cup, isolated_box, toolchains, tmp_path):
     """`really_judged(source, level)` returns the address of the submission's page. The first call adds the problem B."""
-    bench = Bench(isolated_box, toolchains, Cache(tmp_path / "cache").open())
+    tools = Tools(isolated_box, toolchains, Cache(tmp_path / "cache").open())
     root = tmp_path / "package"
     cup.at("running")
 
@@ -51,16 +51,16 @@ def really_judged(cup, isolated_box, toolchains, tmp_path):
             root.mkdir()
             unpacked(zipped(files, yaml), root)
             packages.add(cup.activity, zipped(files, yaml), name="b.zip")
-        trial = Trial(isolated_box, toolchains, bench, never)
+        engine = ENGINES[TYPE](Executor(tools, never))
         with contextlib.closing(Blob.of(source.encode())) as blob:
-            judgement = judge_for(TYPE, trial).judge(KINDS[TYPE].read(root, ()), {}, Submission(blob, "main.py", "python3"))
+            judgement = engine.judge(KINDS[TYPE].read(root, ()), {}, Submission(blob, "main.py", "python3"))
         isolated_box.discard_prepared()
 
         form = {"problem": "B", "language": "python3", "code": source, "key": uuid4().hex}
         assert cup.browser(Role.TEAM).post("/contests/cup/submit", form).status_code == 302
         runner = factories.box(problem_types=(TYPE,))
         job = factories.claimed(runner).row
-        attached = {"details": json.dumps(details(judgement)).encode(), **trial.evidence.attachments()}
+        attached = {"details": json.dumps(details(judgement)).encode(), **engine.evidence.attachments()}
         stored = tuple((role, factories.stored_file(data, name=role, uploaded_by=runner.id).id) for role, data in attached.items())
         queue.report(job.id, Report(verdict=str(judgement.verdict), files=stored), token=job.token, runner=runner.id)
         return f"/contests/cup/submissions/{job.submission}"

@@ -13,14 +13,16 @@ from django.test import Client
 from config.shared.database import database_now
 from contests.models import Activity, Assignment, ContestOptions, Participant
 from contests.pools.routing import assign
+from runners.agent.jobs.kind import HeldJob
+from runners.agent.jobs.table import JobKinds
 from runners.agent.judging.language_table import languages
 from runners.agent.judging.languages import find_toolchains
+from runners.agent.judging.tools import Tools
 from runners.agent.packages import icpc, standard_io
 from runners.agent.packages.cache import Cache
 from runners.agent.running import OUTPUT_ROLE, RAN, RUN_TYPE
 from runners.agent.sandbox import BoxSettings, open_box
 from runners.agent.worker.job import Claim
-from runners.agent.worker.judge_job import Workshop
 from runners.models import Runner
 from tests import factories
 from tests.factories import ActivityFactory, ParticipantFactory, ProblemFactory, ProblemVersionFactory, RoundFactory, logged_in
@@ -101,14 +103,14 @@ class Lesson:
         self.report(job, {"compilation": {"status": "ok"}, "tests": [test]})
         return job
 
-    def work(self, workshop: Workshop) -> dict:
+    def work(self, tools: Tools) -> dict:
         """Have the reference runner do the next run. Return its transcript."""
 
         def fetch(file, target: Path) -> None:
             target.write_bytes(self.runner.get(f"runner/files/{file.file_id}").body)
 
         job = self.runner.claim()
-        finished = workshop.run(Claim.read(job, granted_s=60), fetch, never)
+        finished = JobKinds(tools).do(HeldJob(Claim.read(job, granted_s=60), fetch), never)
         assert finished.report.get("verdict") == RAN, finished
         self.report(job, finished.attachments[OUTPUT_ROLE])
         return json.loads(finished.attachments[OUTPUT_ROLE])
@@ -130,8 +132,8 @@ def lesson(transactional_db) -> Lesson:
 
 
 @pytest.fixture(scope="session")
-def workshop(tmp_path_factory) -> Workshop:
+def tools(tmp_path_factory) -> Tools:
     needs.sandbox()
     folder = tmp_path_factory.mktemp("runs")
     box = open_box(BoxSettings(folder / "scratch", f"r{os.getpid()}"))
-    return Workshop(box, find_toolchains(languages()), Cache(folder / "cache").open())
+    return Tools(box, find_toolchains(languages()), Cache(folder / "cache").open())

@@ -52,7 +52,7 @@ def compute(sandbox, folder):
     job, parts = factories.claimed(our_runner(GENERATING_TYPE)), []
     try:
         with zipped_in_parts(lambda _role, part: parts.append(part)) as store:
-            generate_tests(package_in(folder).root, sandbox.trial, store)
+            generate_tests(package_in(folder).root, sandbox.executor, store)
     except Unjudgeable as failure:
         report(job, Report(infrastructure_failure=True, unjudgeable=True, failure_reason=str(failure)))
     else:

@@ -1,6 +1,6 @@
 """The process that calls judge functions. It forks for each call, which spares Python's start.
 
-The runner sends a `Call`. The fork sends any number of `RunRequest`, each answered by a `Run`,
+The runner sends a `Call`. The fork sends any number of requests to compile or run,
 and then a report, or a sentence that says why it has none. The host sends None when the fork is gone.
 """
 
@@ -13,13 +13,13 @@ import sys
 import threading
 import traceback
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from multiprocessing.connection import Connection
 from pathlib import Path
 from types import ModuleType
 from typing import Any
 
-from runners.agent.functions.interface import Job, Result, Run, RunRequest, report_of
+from runners.agent.functions.interface import CompileRequest, Job, Result, RunRequest, report_of
 from runners.agent.sandbox.bwrap import FIRST_TO_BE_KILLED
 from runners.agent.sandbox.start_boxes import pidfd_open
 
@@ -30,7 +30,7 @@ class Call:
 
     target: str
     folder: Path = Path()
-    job: Mapping[str, Any] | None = None
+    job: Mapping[str, Any] = field(default_factory=dict)
 
 
 def serve(fd: int) -> None:
@@ -70,7 +70,7 @@ def _wait_for(child: int, runner: Connection) -> int:
 def _answer(call: Call, runner: Connection) -> dict[str, Any] | str:
     one_thread = threading.Lock()
 
-    def sandbox(request: RunRequest) -> Run:
+    def sandbox(request: RunRequest | CompileRequest) -> Any:
         with one_thread:
             runner.send(request)
             return runner.recv()
@@ -80,7 +80,7 @@ def _answer(call: Call, runner: Connection) -> dict[str, Any] | str:
         Path("/proc/self/oom_score_adj").write_text(str(FIRST_TO_BE_KILLED))
     try:
         function = _load(call.target)
-        if call.job is None:
+        if not call.job:
             return {}
         os.chdir(call.folder)
         result = function(Job(**call.job, _sandbox=sandbox))

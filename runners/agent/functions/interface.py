@@ -3,7 +3,7 @@
 import json
 import math
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import KW_ONLY, dataclass, field
+from dataclasses import KW_ONLY, dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
@@ -26,6 +26,8 @@ class Run:
     seconds: float = 0
     memory_bytes: int | None = None
     kept: Mapping[str, bytes] = field(default_factory=dict)
+    dead_thread: str | None = None
+    """The verdict for a wrong output, if a thread died of an exception."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -39,6 +41,34 @@ class RunRequest:
     memory_bytes: int
     output_bytes: int
     keep: str | None
+    program: int | None = None
+    """The number of a compiled program, which replaces the command's first word."""
+
+
+@dataclass(frozen=True, slots=True)
+class CompileRequest:
+    """The arguments of `Job.compile`. The answer is a program's number or None, and the log."""
+
+    language: str | None
+    files: Mapping[str, Path | bytes]
+
+
+Sandbox = Callable[[RunRequest | CompileRequest], Any]
+
+
+@dataclass(frozen=True, slots=True)
+class Program:
+    """The end of a compilation. `failure` is None or "Compilation error"."""
+
+    failure: str | None
+    log: str
+    _job: "Job" = field(repr=False)
+
+    def run(self, *arguments: str, **options: Any) -> Run:
+        """Run it as the built-in types do. The options are those of `Job.run`."""
+        if self.failure:
+            return Run(self.failure, exit_code=1, stdout="", stderr=self.log)
+        return self._job.run(["program", *arguments], **options)
 
 
 @dataclass(frozen=True, slots=True)
@@ -51,7 +81,17 @@ class Job:
 
     props: Mapping[str, Any]
     config: Mapping[str, Any]
-    _sandbox: Callable[[RunRequest], Run] = field(repr=False)
+    _sandbox: Sandbox = field(repr=False)
+    _program: int | None = field(default=None, repr=False)
+
+    def compile(self, language: str | None = None, *, files: Mapping[str, Content] | None = None) -> Program:
+        """Compile the submission as the built-in types do, or else `files`, the main one first."""
+        if not all(isinstance(name, str) for name in files or ()):
+            raise TypeError('give files by name, as in {"main.c": path}')
+        sources = {name: _sendable(content) for name, content in (files or {}).items()}
+        number, log = self._sandbox(CompileRequest(language, sources))
+        failure = "Compilation error" if number is None else None
+        return Program(failure, log, replace(self, _program=number))
 
     def run(
         self,
@@ -79,6 +119,7 @@ class Job:
             memory_bytes=int(memory_mib * 2**20),
             output_bytes=int(output_mib * 2**20),
             keep=keep,
+            program=self._program,
         )
         return self._sandbox(request)
 

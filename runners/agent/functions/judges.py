@@ -1,68 +1,76 @@
 """Give a claimed job to the function of its type."""
 
 import contextlib
+import hashlib
 import queue
 import tempfile
+import time
 from collections.abc import Iterator, Mapping
-from dataclasses import replace
-from functools import partial
 from pathlib import Path
+from typing import Any
 
-from runners.agent import VERSION
-from runners.agent.errors import LanguageBroken, Unavailable
+from runners.agent.errors import Interrupted, Unavailable
 from runners.agent.functions.host import Call
 from runners.agent.functions.process import FunctionFailed, Host
-from runners.agent.functions.sandboxed import run_sandboxed
-from runners.agent.judging.checkers import Bench
-from runners.agent.judging.repeat import Repeat
+from runners.agent.functions.sandboxed import Requests
+from runners.agent.jobs.kind import Fetch, HeldJob, JobKind
+from runners.agent.judging.executor import Executor
 from runners.agent.packages.archive import name_fault
-from runners.agent.sandbox import Cancelled
+from runners.agent.packages.cache import Cache
 from runners.agent.text import printable
 from runners.agent.worker.job import Claim
-from runners.agent.worker.judge_job import Fetch, failed
-from runners.agent.worker.spool import Finished
 
 JUDGE_S = 120
 
 
-class Functions:
-    """`targets` names the function of each problem type. Safe for several threads."""
+class Functions(JobKind):
+    """`targets` names the function of each problem type."""
 
-    def __init__(self, targets: Mapping[str, str], bench: Bench, *, scratch: Path, seconds: int = JUDGE_S) -> None:
+    def __init__(self, targets: Mapping[str, str], *, scratch: Path, seconds: int = JUDGE_S) -> None:
         self.targets = targets
-        self._bench = bench
+        self.proven_file = f"judges-{hashlib.sha256(repr(targets).encode()).hexdigest()[:10]}"
         self._scratch = scratch
         self._seconds = seconds
         self._idle: queue.SimpleQueue[Host] = queue.SimpleQueue()
 
-    def check(self) -> None:
-        """Load each function, so that a mistake shows before any job. Raises Unavailable."""
-        sandbox = partial(run_sandboxed, self._bench, Repeat())
+    def prove(self) -> None:
+        """Load each function, so that a mistake shows before any job."""
         for target in self.targets.values():
             try:
-                with self._host() as host:
-                    host.call(Call(target), sandbox, lambda: False, seconds=JUDGE_S)
+                self._load(target)
             except FunctionFailed as failure:
                 raise Unavailable(str(failure), "correct it. “assize-runner try” shows the traceback") from failure
 
-    def judge(self, claim: Claim, fetch: Fetch, cancelled: Cancelled) -> Finished:
-        """Return the function's result or its failure, with what it printed as the log."""
+    def _load(self, target: str) -> None:
+        deadline = time.monotonic() + JUDGE_S
+        try:
+            with self._host() as host:
+                host.call(Call(target), lambda _: None, lambda: time.monotonic() > deadline)
+        except Interrupted:
+            raise FunctionFailed(f"the judge {target} did not load within {JUDGE_S} s") from None
+
+    def do(self, job: HeldJob, executor: Executor) -> dict[str, Any]:
+        """Return the function's result. What it printed is the log."""
+        claim = job.claim
         # The channel would cancel a longer job for good, and not say why.
         seconds = min(self._seconds, claim.frame.get("timeout", self._seconds))
-        bench = replace(self._bench, used=set())
-        sandbox = partial(run_sandboxed, bench, Repeat())
-        try:
-            with self._call(claim, fetch) as call, self._host() as host:
-                try:
-                    report = host.call(call, sandbox, cancelled, seconds=seconds)
-                finally:
-                    log = printable(host.printed, 1 << 20).encode()
-                    attachments = {"log": log} if log else {}
-        except (FunctionFailed, LanguageBroken) as failure:
-            return replace(failed(claim, str(failure)), attachments=attachments, suspects=frozenset(bench.used))
-        if not bench.box.isolated:
+        with contextlib.ExitStack() as stack:
+            call = stack.enter_context(self._call(claim, job.fetch, executor.tools.cache))
+            host = stack.enter_context(self._host())
+            requests = Requests(executor, claim, call.job["files"], stack)
+            executor.allow(seconds)
+            try:
+                report = host.call(call, requests, executor.must_stop)
+            except Interrupted:
+                if executor.cancelled():
+                    raise
+                raise FunctionFailed(f"the judge {call.target} did not end within {seconds} s") from None
+            finally:
+                if host.printed:
+                    job.attachments["log"] = printable(host.printed, 1 << 20).encode()
+        if not executor.tools.sandbox.isolated:
             report["extra"] = {**report.get("extra", {}), "isolated": False}
-        return Finished(claim.job_id, claim.lease_token, {**report, "runnerVersion": VERSION}, attachments)
+        return report
 
     def close(self) -> None:
         while not self._idle.empty():
@@ -85,9 +93,9 @@ class Functions:
         self._idle.put(host)
 
     @contextlib.contextmanager
-    def _call(self, claim: Claim, fetch: Fetch) -> Iterator[Call]:
+    def _call(self, claim: Claim, fetch: Fetch, cache: Cache) -> Iterator[Call]:
         """Hold the job's files. After a kill, the next start empties the scratch folder."""
-        with tempfile.TemporaryDirectory(dir=self._scratch) as name, self._package(claim, fetch) as package:
+        with tempfile.TemporaryDirectory(dir=self._scratch) as name, self._package(claim, fetch, cache) as package:
             folder = Path(name).absolute()
             files = {}
             for number, file in enumerate(claim.files):
@@ -101,7 +109,7 @@ class Functions:
             yield Call(self.targets[claim.problem_type], folder / "work", job)
 
     @contextlib.contextmanager
-    def _package(self, claim: Claim, fetch: Fetch) -> Iterator[Path]:
+    def _package(self, claim: Claim, fetch: Fetch, cache: Cache) -> Iterator[Path]:
         file = claim.package if claim.document.get("packageFileId") else None
 
         def make(folder: Path) -> None:
@@ -109,5 +117,5 @@ class Functions:
             if file:
                 fetch(file, folder / "package")
 
-        with self._bench.cache.entry(f"file-{file.sha256.lower() if file else 'none'}", make) as folder:
+        with cache.entry(f"file-{file.sha256.lower() if file else 'none'}", make) as folder:
             yield folder.absolute() / "package"

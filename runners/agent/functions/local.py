@@ -7,15 +7,16 @@ from contextlib import closing
 from pathlib import Path
 from typing import Any
 
-from runners.agent.errors import EXIT_FAILED, EXIT_FINE, InfrastructureFailure, Unavailable
+from runners.agent.errors import EXIT_FAILED, EXIT_FINE, Unavailable
 from runners.agent.functions.judges import Functions
-from runners.agent.judging.checkers import Bench
+from runners.agent.jobs.kind import HeldJob
+from runners.agent.jobs.table import JobKinds
 from runners.agent.judging.language_table import languages
 from runners.agent.judging.languages import find_toolchains
+from runners.agent.judging.tools import Tools
 from runners.agent.packages.cache import Cache
 from runners.agent.sandbox import BoxSettings, Cancelled, open_box
 from runners.agent.worker.job import Claim, File
-from runners.agent.worker.judge_job import failed
 
 NO_DIGEST = "0" * 64
 """The cache is new, and nothing is downloaded."""
@@ -48,12 +49,9 @@ def try_function(
         except OSError as error:
             raise Unavailable(f"{path} cannot be read: {error.strerror}", "name one file") from error
 
-    bench = Bench(open_box(settings), find_toolchains(languages()), Cache(settings.scratch / "cache").open())
-    with closing(Functions({"local": target}, bench, scratch=settings.scratch, seconds=seconds)) as functions:
-        try:
-            finished = functions.judge(claim, fetch, cancelled)
-        except InfrastructureFailure as failure:
-            finished = failed(claim, str(failure))
+    tools = Tools(open_box(settings), find_toolchains(languages()), Cache(settings.scratch / "cache").open())
+    with closing(Functions({"local": target}, scratch=settings.scratch, seconds=seconds)) as functions:
+        finished = JobKinds(tools, {"local": functions}).do(HeldJob(claim, fetch), cancelled)
 
     sys.stderr.write(finished.attachments.get("log", b"").decode())
     if reason := finished.report.get("failureReason"):

@@ -3,14 +3,12 @@
 import os
 import subprocess
 import sys
-import time
-from collections.abc import Callable
 from multiprocessing.connection import Pipe, wait
 from typing import Any
 
 from runners.agent.errors import InfrastructureFailure, Interrupted
 from runners.agent.functions.host import Call
-from runners.agent.functions.interface import Run, RunRequest
+from runners.agent.functions.interface import CompileRequest, RunRequest, Sandbox
 from runners.agent.judging.blame import exit_reason
 from runners.agent.sandbox import Cancelled
 from runners.agent.sandbox.cgroup import signal_all
@@ -24,7 +22,6 @@ sys.path[:] = sys.argv[2:]
 from runners.agent.functions.host import serve
 serve(int(sys.argv[1]))
 """
-Sandbox = Callable[[RunRequest, Cancelled], Run]
 
 
 class FunctionFailed(InfrastructureFailure):
@@ -57,28 +54,19 @@ class Host:
     def is_alive(self) -> bool:
         return self._process.poll() is None
 
-    def call(self, call: Call, sandbox: Sandbox, cancelled: Cancelled, *, seconds: int) -> dict[str, Any]:
+    def call(self, call: Call, sandbox: Sandbox, must_stop: Cancelled) -> dict[str, Any]:
         """Return the function's report. After any exception, the host must be closed."""
         self.printed = b""
-        deadline = time.monotonic() + seconds
-
-        def must_stop() -> bool:
-            return cancelled() or time.monotonic() > deadline
-
         answer: dict[str, Any] | str = "exited without a result"
         try:
             self._line.send(call)
             while (message := self._receive(must_stop)) is not None:
-                if isinstance(message, RunRequest):
-                    self._line.send(sandbox(message, must_stop))
+                if isinstance(message, RunRequest | CompileRequest):
+                    self._line.send(sandbox(message))
                 else:
                     answer = message
         except (EOFError, ConnectionError):
             answer = f"crashed: {exit_reason(self._process.wait())}"
-        except Interrupted:
-            if cancelled():
-                raise
-            answer = f"did not end within {seconds} s"
         if isinstance(answer, str):
             raise FunctionFailed(f"the judge {call.target} {answer}")
         return answer

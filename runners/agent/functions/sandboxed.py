@@ -1,86 +1,136 @@
-"""Run a judge function's command in the runner's sandbox."""
+"""Answer a judge function's requests with the job's executor."""
 
-from contextlib import ExitStack, closing
+import zlib
+from collections.abc import Mapping
+from contextlib import ExitStack, closing, suppress
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 
-from runners.agent.errors import InfrastructureFailure
-from runners.agent.functions.interface import Run, RunRequest
-from runners.agent.judging.checkers import Bench
-from runners.agent.judging.compilation import ENVIRON
-from runners.agent.judging.language_table import languages
-from runners.agent.judging.languages import SCRIPT, tool_path
-from runners.agent.judging.repeat import Repeat
+from runners.agent.errors import InfrastructureFailure, WrongLanguage
+from runners.agent.functions.interface import CompileRequest, Run, RunRequest
+from runners.agent.judging.blame import Ran
+from runners.agent.judging.compilation import Program, ProgramCommand
+from runners.agent.judging.executor import Executor
+from runners.agent.judging.file_names import pasted_name
+from runners.agent.judging.judgement import RunLimits, Submission
+from runners.agent.judging.language_table import known_language, language_of
 from runners.agent.judging.verdicts import Verdict
 from runners.agent.packages.archive import name_fault
-from runners.agent.sandbox import Cancelled, Command, Ended, Limits, Outcome
+from runners.agent.packages.zip_reader import BadArchive, open_archive
 from runners.agent.sandbox.artefacts import BadArtefact
 from runners.agent.sandbox.memfd import Blob
-
-FAILURES = {
-    Ended.CPU: Verdict.TIME_LIMIT,
-    Ended.IDLE: Verdict.TIME_LIMIT,
-    Ended.MEMORY: Verdict.MEMORY_LIMIT,
-    Ended.OUTPUT: Verdict.OUTPUT_LIMIT,
-}
+from runners.agent.worker.job import Claim
 
 
-def run_sandboxed(bench: Bench, repeat: Repeat, request: RunRequest, cancelled: Cancelled) -> Run:
-    """Raises InfrastructureFailure and Interrupted, which the function cannot catch."""
-    _check_names(request)
-    program, *arguments = request.command
-    language = next((known for known in languages() if program in known.tools), SCRIPT)
-    is_given = program.startswith("./") and program[2:] in request.files
-    path = program if is_given else tool_path(program, sees=language.sees)
-    if path is None:
-        # Otherwise every team would get a runtime error.
-        raise InfrastructureFailure(f"the judge runs {program}, which is neither below /usr nor among its files")
+@dataclass(slots=True)
+class Requests:
+    """Of one job. `submitted` is by role, and `stack` closes the compiled programs."""
 
-    with ExitStack() as stack:
+    executor: Executor
+    claim: Claim
+    submitted: Mapping[str, Path]
+    stack: ExitStack
+    _programs: list[Program] = field(default_factory=list)
+    _proven: set[str] = field(default_factory=set)
+    _kept_checksums: set[int] = field(default_factory=set)
 
-        def blob(content: Path | bytes) -> Blob:
-            made = Blob.of_file(content) if isinstance(content, Path) else Blob.of(content)
-            return stack.enter_context(closing(made))
+    def __call__(self, request: RunRequest | CompileRequest) -> object:
+        """Raises InfrastructureFailure and Interrupted, which the function cannot catch."""
+        for name in request.files:
+            if fault := name_fault(name):
+                raise InfrastructureFailure(f"the name of a file that the judge gives has {fault}")
+        with ExitStack() as stack:
+            files = {name: _blob(content, stack) for name, content in request.files.items()}
+            if isinstance(request, RunRequest):
+                return self._run(request, files, stack)
+            if not files:
+                for file in (self.claim.source, *self.claim.beside):
+                    files.setdefault(file.file_name, _blob(self.submitted[file.role], stack))
+            return self._compile(request, files)
 
-        command = Command(
-            (path, *arguments),
-            Limits(request.cpu_ms, request.memory_bytes, request.output_bytes, are_promised=True),
-            copies={name: blob(content) for name, content in request.files.items()},
-            stdin=blob(request.stdin),
-            environ=ENVIRON,
-            sees=language.sees,
-            out_of_memory=language.out_of_memory,
+    def _compile(self, request: CompileRequest, files: dict[str, Blob]) -> tuple[int | None, str]:
+        name = next(iter(files))
+        source = files.pop(name)
+        chosen = request.language or ("" if request.files else self.claim.named_language)
+        language = known_language(str(chosen)) if chosen else language_of(name)
+        if language is None:
+            raise WrongLanguage("The submission names no language, and its file's name tells none.")
+        if not Path(name).suffix:
+            name = pasted_name(source.read(), language)
+        built = self.executor.compile(language, Submission(source, name, language.id, files))
+        if built.program is None:
+            return None, built.log
+        self._programs.append(self.stack.enter_context(closing(built.program)))
+        return len(self._programs) - 1, built.log
+
+    def _run(self, request: RunRequest, files: dict[str, Blob], stack: ExitStack) -> Run:
+        command = self._command(request)
+        command = replace(
+            command,
+            # The judge's files win over a team's of the same name.
+            files={name: blob for name, blob in command.files.items() if name not in files},
+            copies=files,
+            stdin=_blob(request.stdin, stack),
             keep=request.keep,
             keep_bytes=request.output_bytes,
         )
-        stack.callback(bench.box.discard_prepared)
         try:
-            outcome = stack.enter_context(closing(bench.box.run(command, cancelled)))
-            if outcome.is_doubtful and repeat.take():
-                outcome = stack.enter_context(closing(bench.box.run(command, cancelled)))
+            ran = stack.enter_context(closing(self.executor.run(command)))
         except BadArtefact as error:
             return Run(str(Verdict.RUNTIME_ERROR), 0, "", str(error))
-        # A broken compiler or interpreter fails like a wrong program. A job tries each only once.
-        if outcome.is_doubtful and language.id in bench.toolchains.languages.keys() - bench.used:
-            bench.used.add(language.id)
-            bench.prove(language, cancelled)
-        return _run_of(outcome)
+        if request.program is None and ran.outcome.is_doubtful:
+            self._rule_out_the_judge(ran)
+        run = _run_of(ran)
+        self._kept_checksums.update(map(zlib.crc32, run.kept.values()))
+        return run
+
+    def _command(self, request: RunRequest) -> ProgramCommand:
+        # The program could make a folder on the way a link to the runner's own files.
+        if request.keep is not None and ("/" in request.keep or name_fault(request.keep)):
+            raise InfrastructureFailure("the judge can keep only a name in the working folder")
+        limits = RunLimits(request.cpu_ms, request.memory_bytes, request.output_bytes)
+        program, *arguments = request.command
+        if request.program is not None:
+            return self.executor.command(self._programs[request.program], limits, *arguments)
+        if program.startswith("./") and program[2:] not in request.files:
+            raise InfrastructureFailure(f"the judge runs {program}, which is not among its files")
+        return self.executor.plain_command(request.command, limits)
+
+    def _rule_out_the_judge(self, ran: Ran) -> None:
+        """Raise InfrastructureFailure if this plain command would fail for every team."""
+        file = ran.command.copies.get(ran.command.argv[0].removeprefix("./"))
+        if not ran.outcome.has_started and not (file and self._is_teams(file.read())):
+            advice = "check the line with #! and its line end"
+            raise InfrastructureFailure(f"the judge's {ran.command.argv[0]} cannot start: {advice}")
+        # The command may have been a compiler's.
+        language = self.executor.tools.toolchains.languages.get(ran.command.language.id)
+        if language and language.id not in self._proven:
+            self._proven.add(language.id)
+            self.executor.prove(language)
+
+    def _is_teams(self, content: bytes) -> bool:
+        """Return True if a program was submitted, also in a ZIP, or was made by a run."""
+        checksums = set(self._kept_checksums)
+        # This line decides whether a script starts, whatever the judge has added.
+        first_line = content.partition(b"\n")[0]
+        for path in self.submitted.values():
+            if first_line in path.read_bytes():
+                return True
+            with suppress(BadArchive), open_archive(path) as archive:
+                checksums.update(entry.CRC for entry in archive.entries)
+        return zlib.crc32(content) in checksums
 
 
-def _check_names(request: RunRequest) -> None:
-    for name in request.files:
-        if fault := name_fault(name):
-            raise InfrastructureFailure(f"the judge's file {name!r} has {fault}")
-    # The program could make a folder on the way a link to the runner's own files.
-    if request.keep is not None and ("/" in request.keep or name_fault(request.keep)):
-        raise InfrastructureFailure(f"the judge can keep only a name in the working folder, not {request.keep!r}")
+def _blob(content: Path | bytes, stack: ExitStack) -> Blob:
+    blob = Blob.of_file(content) if isinstance(content, Path) else Blob.of(content)
+    return stack.enter_context(closing(blob))
 
 
-def _run_of(outcome: Outcome) -> Run:
-    failure = FAILURES.get(outcome.ended)
-    if failure is None and outcome.status != 0:
-        failure = Verdict.RUNTIME_ERROR
+def _run_of(ran: Ran) -> Run:
+    outcome = ran.outcome
     return Run(
-        failure=str(failure) if failure else None,
+        failure=str(ran.failure[0]) if ran.failure else None,
+        dead_thread=str(ran.dead_thread[0]) if ran.dead_thread else None,
         exit_code=outcome.status,
         stdout=outcome.stdout.read().decode(errors="replace"),
         stderr=outcome.stderr.decode(errors="replace"),

@@ -6,19 +6,20 @@ from dataclasses import replace
 from pathlib import Path, PurePosixPath
 
 from runners.agent.errors import InfrastructureFailure, Unjudgeable
-from runners.agent.judging.base import Trial
-from runners.agent.judging.compilation import Program
+from runners.agent.judging.blame import Ran
+from runners.agent.judging.compilation import Program, ProgramCommand
 from runners.agent.judging.compiler_flags import flags_for
-from runners.agent.judging.judgement import Submission
+from runners.agent.judging.executor import Executor
+from runners.agent.judging.judgement import RunLimits, Submission
 from runners.agent.judging.languages import Language
 from runners.agent.packages.icpc.generating_plan import Plan, PlannedProgram
 from runners.agent.packages.sizes import MB
-from runners.agent.sandbox import Command, Ended, Limits, Outcome
+from runners.agent.sandbox import Ended, Outcome
 from runners.agent.sandbox.artefacts import BadArtefact
 from runners.agent.sandbox.memfd import Blob
 from runners.agent.text import printable
 
-LIMITS = Limits(cpu_ms=60_000, memory_bytes=2048 * MB, output_bytes=256 * MB)
+LIMITS = RunLimits(time_ms=60_000, memory_bytes=2048 * MB, output_bytes=256 * MB)
 """Of one run."""
 
 MAX_TOTAL_MINUTES = 60
@@ -26,7 +27,7 @@ MAX_TOTAL_MINUTES = 60
 
 MESSAGE_CHARACTERS = 2000
 STOPPED = {
-    Ended.CPU: f"needed more than {LIMITS.cpu_ms // 1000} s",
+    Ended.CPU: f"needed more than {LIMITS.time_ms // 1000} s",
     Ended.IDLE: "waited without end",
     Ended.MEMORY: f"needed more than {LIMITS.memory_bytes // MB} MB of memory",
     Ended.OUTPUT: f"wrote more than {LIMITS.output_bytes // MB} MB",
@@ -39,10 +40,10 @@ class Programs:
     A fault of the package raises Unjudgeable, with a message for the director.
     """
 
-    def __init__(self, root: Path, plan: Plan, trial: Trial, stack: contextlib.ExitStack, pause: Callable[[], None]) -> None:
+    def __init__(self, root: Path, plan: Plan, executor: Executor, stack: contextlib.ExitStack, pause: Callable[[], None]) -> None:
         self._pause = pause
         self._root = root
-        self._trial = trial
+        self._executor = executor
         self._stack = stack
         self._resources = self._opened(plan.resources)
         self._compiled: dict[str, Program] = {}
@@ -62,7 +63,7 @@ class Programs:
 
     def can_build(self, planned: PlannedProgram) -> bool:
         """Return True if this runner has a program's language, and the program compiles."""
-        if self._trial.toolchains.languages.keys().isdisjoint(planned.languages):
+        if self._executor.tools.toolchains.languages.keys().isdisjoint(planned.languages):
             return False
         try:
             self._program(planned)
@@ -70,11 +71,11 @@ class Programs:
             return False
         return True
 
-    def command(self, planned: PlannedProgram, *arguments: str) -> Command:
+    def command(self, planned: PlannedProgram, *arguments: str) -> ProgramCommand:
         """Return the command that runs a program, with the resources in its working directory."""
         return self._started(planned, self._program(planned), arguments)
 
-    def command_in(self, folder: str, planned: PlannedProgram, *arguments: str) -> Command:
+    def command_in(self, folder: str, planned: PlannedProgram, *arguments: str) -> ProgramCommand:
         """Return the command that runs a program in a folder of its own, which is kept. The sandbox cannot keep its top folder."""
         program = self._program(planned)
         command = self._started(planned, replace(program, entry=f"../{program.entry}"), arguments)
@@ -87,54 +88,62 @@ class Programs:
             keep_bytes=2 * LIMITS.output_bytes,
         )
 
-    def run(self, command: Command, *, name: str) -> Outcome:
+    def run(self, command: ProgramCommand, *, name: str) -> Outcome:
         """Run a command that must end well. `name` begins the message if it does not. The caller closes the outcome."""
-        self._pause()
+        self._before_program()
         try:
-            outcome = self._trial.box.run(command, self._trial.cancelled)
+            ran = self._executor.run(command)
         except BadArtefact as error:
             raise Unjudgeable(f"{name} did not leave the expected files: {error}.") from error
         with contextlib.ExitStack() as on_failure:
-            on_failure.callback(outcome.close)
-            self._check(outcome, command, name)
+            on_failure.callback(ran.close)
+            self._check(ran, name)
             on_failure.pop_all()
-        return outcome
+        return ran.outcome
 
-    def converse(self, solution: Command, interactor: Command, *, names: tuple[str, str]) -> Outcome:
+    def converse(self, solution: ProgramCommand, interactor: ProgramCommand, *, names: tuple[str, str]) -> Outcome:
         """Run a dialogue that must end well, and return the interactor's outcome. The caller closes it."""
-        self._pause()
+        self._before_program()
         try:
-            solved, outcome = self._trial.box.converse(solution, interactor, self._trial.cancelled)
+            solved, ran = self._executor.converse(solution, interactor)
         except BadArtefact as error:
             raise Unjudgeable(f"{names[1]} did not leave the expected files: {error}.") from error
-        sides = [(solved, solution, names[0]), (outcome, interactor, names[1])]
+        sides = [(solved, names[0]), (ran, names[1])]
         with contextlib.closing(solved), contextlib.ExitStack() as on_failure:
-            on_failure.callback(outcome.close)
+            on_failure.callback(ran.close)
             # The side that ended first is the cause if both failed.
-            for side in sorted(sides, key=lambda side: side[0].ended_at):
+            for side in sorted(sides, key=lambda side: side[0].outcome.ended_at):
                 self._check(*side)
             on_failure.pop_all()
-        return outcome
+        return ran.outcome
 
-    def _check(self, outcome: Outcome, command: Command, name: str) -> None:
+    def _before_program(self) -> None:
+        self._pause()
+        # The job goes on after some failures, and those must not use up another program's repeat.
+        self._executor.repeat.allow()
+
+    def _check(self, ran: Ran, name: str) -> None:
+        outcome = ran.outcome
         said = printable(outcome.stderr[-MESSAGE_CHARACTERS:], MESSAGE_CHARACTERS)
         if outcome.ended is not Ended.EXITED:
             raise Unjudgeable(f"{name} {STOPPED.get(outcome.ended, 'was stopped')}.\n{said}".strip())
-        if outcome.status not in command.keep_after:
+        if outcome.status not in ran.command.keep_after:
             raise Unjudgeable(f"{name} ended with the exit code {outcome.status}.\n{said}".strip())
+        # No answer exists yet that could show the output to be whole.
+        if ran.dead_thread:
+            raise Unjudgeable(f"{name} had a thread that ended with an exception.\n{said}".strip())
         self._cpu_ms += outcome.cpu_ms
         if self._cpu_ms > MAX_TOTAL_MINUTES * 60_000:
             raise Unjudgeable(f"Generating needs more than the limit of {MAX_TOTAL_MINUTES} minutes of processor time.")
 
-    def _started(self, planned: PlannedProgram, program: Program, arguments: tuple[str, ...]) -> Command:
-        command = program.started(self._trial.toolchains, LIMITS, *arguments)
+    def _started(self, planned: PlannedProgram, program: Program, arguments: tuple[str, ...]) -> ProgramCommand:
+        command = self._executor.jury_command(program, {}, *arguments, limits=LIMITS)
         return replace(command, files={**self.files_of(planned), **command.files})
 
     def _program(self, planned: PlannedProgram) -> Program:
         if planned.source in self._faults:
             raise self._faults[planned.source]
         if planned.source not in self._compiled:
-            self._pause()
             try:
                 program = self._compile(planned)
             except Unjudgeable as fault:
@@ -146,7 +155,7 @@ class Programs:
 
     def _compile(self, planned: PlannedProgram) -> Program:
         name = PurePosixPath(planned.source).name
-        installed = self._trial.toolchains.languages
+        installed = self._executor.tools.toolchains.languages
         languages = [installed[language] for language in planned.languages if language in installed]
         if not languages:
             # Not the package's fault: the job goes to another runner.
@@ -155,10 +164,11 @@ class Programs:
         graders = self._opened(planned.graders)
         logs = []
         for language in languages:
+            self._before_program()
             others = {**self._resources_for(language), **graders}
             others.pop(name, None)
             flags = flags_for(planned.features, language.family)
-            built = self._trial.compile(language, Submission(source, name, language.id, others, flags=flags))
+            built = self._executor.compile(language, Submission(source, name, language.id, others, flags=flags))
             if built.program:
                 return built.program
             logs.append(built.log)

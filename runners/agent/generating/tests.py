@@ -10,8 +10,9 @@ from typing import Any
 
 from runners.agent.errors import Unjudgeable
 from runners.agent.generating.programs import Programs
-from runners.agent.judging.base import Trial
 from runners.agent.judging.checkers import ACCEPT, PART
+from runners.agent.judging.executor import Executor
+from runners.agent.judging.judgement import Progress
 from runners.agent.packages.archive import MAX_ENTRIES
 from runners.agent.packages.features import OUTPUT_FILE, SHARED_FOLDER
 from runners.agent.packages.icpc.generating_plan import INPUT_ARGUMENT, REPORT_NAME, STARTERS, Plan, PlannedProgram, PlannedTest, read_plan
@@ -68,22 +69,28 @@ def _matches(labels: list[str], patterns: list[str]) -> bool:
     return any(fnmatchcase(label, pattern) for label in labels for pattern in patterns)
 
 
-def generate_tests(root: Path, trial: Trial, store: Store, pause: Callable[[], None] = lambda: None) -> None:
+def generate_tests(
+    root: Path,
+    executor: Executor,
+    store: Store,
+    pause: Callable[[], None] = lambda: None,
+    progress: Progress = lambda _done, _total: None,
+) -> None:
     """Generate what the package at `root` lacks, and call `pause` before each program.
 
     Raises Unjudgeable for a fault of the package, InfrastructureFailure, Interrupted.
     """
     plan = read_plan(root)
     report = Report(plan)
-    trial.progress(0, max(len(plan.tests), 1))
+    progress(0, max(len(plan.tests), 1))
     with contextlib.ExitStack() as stack:
-        programs = Programs(root, plan, trial, stack, pause)
+        programs = Programs(root, plan, executor, stack, pause)
         plan = _with_usable_solution(plan, programs, report)
         inputs = stack.enter_context(contextlib.closing(_inputs(root, plan, programs, report)))
         for done, one in enumerate(inputs, start=1):
             with holding(one.content):
                 plan = _complete(one, plan, programs, report, store)
-            trial.progress(done, len(plan.tests) + len(report.found))
+            progress(done, len(plan.tests) + len(report.found))
     if plan.open_folders or report.warnings:
         told = Blob.of(json.dumps({"found": report.found, "warnings": list(report.warnings.values())}).encode())
         with holding(told):

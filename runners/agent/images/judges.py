@@ -19,13 +19,13 @@ from runners.agent.errors import InfrastructureFailure, Interrupted, Unavailable
 from runners.agent.images import selftest
 from runners.agent.images.container import NO_NETWORK, TOO_MUCH_OUTPUT, Allowance, Container, NotStarted
 from runners.agent.images.podman import OUTPUT_BYTES, Called, Podman, PodmanFailed
+from runners.agent.jobs.kind import HeldJob, JobKind
+from runners.agent.judging.executor import Executor
 from runners.agent.machine.folders import ENOUGH_BYTES
 from runners.agent.sandbox import BoxSettings, Cancelled
 from runners.agent.sandbox.hierarchy import open_hierarchy
 from runners.agent.sandbox.room import require_own
 from runners.agent.sandbox.sweep import remove_tree
-from runners.agent.worker.job import Claim
-from runners.agent.worker.spool import Finished
 
 PULL_S = 600
 """The job's token lasts this long."""
@@ -38,8 +38,10 @@ NETWORKS = ("slirp4netns", "pasta")
 REMEDY = "install podman, runc and slirp4netns, and start the runner as root"
 
 
-class Images:
-    """Safe for several threads."""
+class Images(JobKind):
+    begins_at_once = False
+    is_of_machine = True
+    proven_file = "images/proven"
 
     def __init__(self, server: str, folder: Path, settings: BoxSettings) -> None:
         self._server = httpx.URL(server)
@@ -66,11 +68,12 @@ class Images:
                 self._is_tidy = False
                 raise Unavailable(f"Podman cannot judge: {error}", REMEDY) from error
 
-    def judge(self, claim: Claim, cancelled: Cancelled, *, on_pulled: Callable[[], None]) -> Finished:
+    def do(self, job: HeldJob, executor: Executor) -> dict[str, Any]:
         """Return the run's output, of which the server makes the verdict.
 
         Raises InfrastructureFailure, Interrupted, and Blocked if the problem's jobs must wait.
         """
+        claim, cancelled = job.claim, executor.cancelled
         spec, config = claim.frame["spec"], claim.frame["config"]
         with self._one:
             self._tidy()
@@ -84,11 +87,13 @@ class Images:
                 self._is_tidy = False
                 raise
             try:
-                on_pulled()
+                job.fetched()
+                # Only now, because the server counts the problem's time from this message.
+                job.began()
                 result = self._run(image, allowed, config["file_paths"], cancelled)
             finally:
                 self._clean_up(claim.version_id, image, allowed)
-        return Finished(claim.job_id, claim.lease_token, {"results": [result]}, {})
+        return {"results": [result]}
 
     def close(self) -> None:
         """Leave no team's files behind. If Podman fails, the next start does that."""

@@ -2,9 +2,9 @@
 
 import re
 import signal
+from dataclasses import dataclass
 
-from runners.agent.judging.judgement import RunLimits
-from runners.agent.judging.languages import Language
+from runners.agent.judging.compilation import ProgramCommand
 from runners.agent.judging.verdicts import Verdict
 from runners.agent.sandbox import Ended, Outcome
 from runners.agent.sandbox.run import PROCESSES
@@ -21,18 +21,52 @@ DEAD_THREAD = re.compile(rb"^Exception in thread |^#<Thread:.* terminated with e
 """What Java and Python, Ruby and Rust print. A traceback alone may be of an exception that the program caught."""
 
 
-def misbehaved(outcome: Outcome, limits: RunLimits) -> Bad | None:
-    """The verdict of a run that broke a limit or crashed; None when it ended well."""
-    match outcome.ended:
-        case Ended.MEMORY:
-            return Verdict.MEMORY_LIMIT, f"more than {limits.memory_bytes} bytes"
-        case Ended.OUTPUT:
-            return Verdict.OUTPUT_LIMIT, f"more than {limits.output_bytes} bytes"
-        case Ended.CPU:
-            return Verdict.TIME_LIMIT, f"more than {limits.time_ms} ms of CPU time"
-        case Ended.IDLE if not outcome.lacked_processes:
-            return Verdict.TIME_LIMIT, f"idle: not over after {outcome.wall_ms} ms, {outcome.cpu_ms} ms of them at work"
-    return _crash(outcome) if outcome.status else None
+@dataclass(frozen=True, slots=True)
+class Ran:
+    """How a run ended."""
+
+    command: ProgramCommand
+    outcome: Outcome
+
+    @property
+    def failure(self) -> Bad | None:
+        """The verdict of a run that broke a limit or crashed; None when it ended well."""
+        outcome, limits = self.outcome, self.command.limits
+        match outcome.ended:
+            case Ended.MEMORY:
+                return self._out_of_memory()
+            case Ended.OUTPUT:
+                return Verdict.OUTPUT_LIMIT, f"more than {limits.output_bytes} bytes"
+            case Ended.CPU:
+                return Verdict.TIME_LIMIT, f"more than {limits.cpu_ms} ms of CPU time"
+            case Ended.IDLE if not outcome.lacked_processes:
+                times = f"{outcome.wall_ms} ms, {outcome.cpu_ms} ms of them at work"
+                return Verdict.TIME_LIMIT, f"idle: not over after {times}"
+        return _crash(outcome) if outcome.status else None
+
+    @property
+    def dead_thread(self) -> Bad | None:
+        """The cause of a wrong output, if a thread died. Java and Python still end with 0."""
+        if not DEAD_THREAD.search(self.outcome.stderr):
+            return None
+        if self.outcome.lacked_processes:
+            return TOO_MANY_PROCESSES
+        sign = self.command.out_of_memory.encode()
+        if sign and sign in self.outcome.stderr:
+            return self._out_of_memory()
+        return Verdict.RUNTIME_ERROR, "a thread ended with an exception"
+
+    @property
+    def has_crashed(self) -> bool:
+        bad = self.failure or self.dead_thread
+        return bad is not None and bad[0] is Verdict.RUNTIME_ERROR
+
+    def _out_of_memory(self) -> Bad:
+        limit = self.command.limits.memory_bytes - self.command.language.memory_bytes
+        return Verdict.MEMORY_LIMIT, f"more than {limit} bytes"
+
+    def close(self) -> None:
+        self.outcome.close()
 
 
 def _crash(outcome: Outcome) -> Bad:
@@ -41,17 +75,6 @@ def _crash(outcome: Outcome) -> Bad:
     if outcome.status == SEGMENTATION_FAULT:
         return Verdict.RUNTIME_ERROR, f"{exit_reason(outcome.status)}: {ITS_CAUSES}"
     return Verdict.RUNTIME_ERROR, exit_reason(outcome.status)
-
-
-def crashed_thread(outcome: Outcome, language: Language, limits: RunLimits) -> Bad | None:
-    """Return the cause of a wrong answer, if a thread died. In Java and Python the program then still ends with 0."""
-    if not DEAD_THREAD.search(outcome.stderr):
-        return None
-    if outcome.lacked_processes:
-        return TOO_MANY_PROCESSES
-    if language.out_of_memory and language.out_of_memory.encode() in outcome.stderr:
-        return Verdict.MEMORY_LIMIT, f"more than {limits.memory_bytes} bytes"
-    return Verdict.RUNTIME_ERROR, "a thread ended with an exception"
 
 
 def interactor_first(outcome: Outcome, other: Outcome) -> bool:

@@ -7,10 +7,11 @@ from dataclasses import asdict, dataclass
 from typing import Any, TypeVar
 
 from runners.agent.errors import InfrastructureFailure, Shortage
-from runners.agent.judging.base import Trial
+from runners.agent.judging.checkers import check
 from runners.agent.judging.compilation import Program
 from runners.agent.judging.data import open_answer, open_input
 from runners.agent.judging.evidence import SAMPLE
+from runners.agent.judging.executor import Executor
 from runners.agent.judging.judgement import Test
 from runners.agent.sandbox.memfd import Blob, holding
 from runners.agent.text import printable
@@ -90,8 +91,8 @@ def _passes_all(output: bytes, tests: Sequence[SomeTest], is_right: Callable[[So
         return False
 
 
-def gives_all(trial: Trial, checker: Program, test: Test, output: Blob) -> bool:
+def gives_all(executor: Executor, checker: Program, test: Test, output: Blob) -> bool:
     """Return True if a checker of Assize's own format gives an output all points of a test."""
     given, answer = open_input(test), open_answer(test)
     with holding(given, answer):
-        return trial.check(checker, given, output, answer).share == 1
+        return check(executor, checker, given, output, answer).share == 1

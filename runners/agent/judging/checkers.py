@@ -1,33 +1,20 @@
-"""The jury's own programs, checkers and interactors: built once and kept, run in the box, never trusted to be right."""
+"""Read the judgement of a checker or an interactor, which is never trusted to be right."""
 
 import contextlib
-import hashlib
 import re
-import tempfile
-from collections import Counter
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, field, replace
-from pathlib import Path
+from dataclasses import dataclass
 
-from runners.agent.errors import InfrastructureFailure, LanguageBroken
-from runners.agent.judging import trial_program
-from runners.agent.judging.compilation import Program, Source, build
-from runners.agent.judging.compiler import Compiler, Missed
-from runners.agent.judging.language_table import find_language
-from runners.agent.judging.languages import Language, Recipe, Toolchains
-from runners.agent.judging.libraries import prove_library
+from runners.agent.errors import InfrastructureFailure, Shortage
+from runners.agent.judging.blame import Ran
+from runners.agent.judging.compilation import Program
+from runners.agent.judging.executor import MOST_HEARD, Executor
+from runners.agent.judging.languages import Language
 from runners.agent.judging.verdicts import Verdict
-from runners.agent.packages.cache import Cache
-from runners.agent.sandbox import Box, Cancelled, Ended, Limits, Outcome
+from runners.agent.sandbox import Ended, Outcome
 from runners.agent.sandbox.artefacts import BadArtefact
-from runners.agent.sandbox.memfd import Blob, holding
+from runners.agent.sandbox.memfd import Blob
 from runners.agent.text import first_line, printable
-
-MOST_HEARD = 8 << 20
-"""A jury program is expected to bear so many bytes from a submission."""
-
-LIMITS = Limits(cpu_ms=30_000, memory_bytes=1 << 30, output_bytes=8 * MOST_HEARD)
-"""It can quote all that it hears, with more beside each line."""
 
 ACCEPT, REFUSE, REFUSE_FORMAT, PART = 0, 1, 2, 7
 POINTS = re.compile(r"points\s+([0-9]*\.?[0-9]+)\b")
@@ -67,112 +54,25 @@ class Word:
         return {Verdict.WRONG_ANSWER: f"refused by the {role}", Verdict.PARTIAL: "worth a part of the points"}.get(self.verdict, "")
 
 
-@dataclass(frozen=True, slots=True)
-class Bench:
-    """The folder where the jury's programs are built and kept."""
+def check(executor: Executor, checker: Program, given: Blob, output: Blob, answer: Blob) -> Word:
+    """Return a checker's judgement of an output.
 
-    box: Box
-    toolchains: Toolchains
-    cache: Cache
-    missed: Missed = field(default_factory=Counter)
-    used: set[str] = field(default_factory=set)
-    """The ids of the languages that were asked for. A failure may be the fault of any of them."""
-    entries: set[str] = field(default_factory=set)
-    """The cache's entries that were asked for. So it may be of any of these."""
-
-    @property
-    def compiler(self) -> Compiler:
-        return Compiler(self.box, self.toolchains, self.cache, self.missed)
-
-    def program(self, source: Path, root: Path, language: str, cancelled: Cancelled) -> Program:
-        """Return the program of a source in the package at `root`, built with what lies in the same folder.
-
-        Raises InfrastructureFailure if it does not compile.
-        """
-        known = find_language(language)
-        if known is not None:
-            self.used.add(known.id)
-        if known is None or known.id not in self.toolchains.languages:
-            raise InfrastructureFailure(f"{source.name}: this runner has no toolchain for {language!r}")
-        beside = [source] if source.parent == root else sorted(path for path in source.parent.rglob("*") if path.is_file())
-        files = {str(path.relative_to(source.parent)): path for path in beside}
-        return self.made(Recipe(source.name, known, (source.name,), files), cancelled)
-
-    def made(self, recipe: Recipe, cancelled: Cancelled) -> Program:
-        """The program of a recipe, from the cache when it was made before. Raises InfrastructureFailure as `program` does."""
-        self.used.add(recipe.language.id)
-        name = f"program-{self._key(recipe)}"
-        self.entries.add(name)
-        with self.cache.entry(name, lambda target: self._build(recipe, target, cancelled)) as kept:
-            return Program.load(kept, recipe.language)
-
-    def prove(self, language: Language, cancelled: Cancelled) -> None:
-        """Compile the language's trial program anew, run it, and check the library. Raises LanguageBroken.
-
-        A kept program would prove nothing: a part of the compiler may have been deleted since.
-        """
-        if language.id not in self.toolchains.languages:
-            raise LanguageBroken(language.id, "it is not installed")
-        if not language.trial:
-            return
-        name, text = trial_program.source_name(language), Blob.of(language.trial.encode())
-        with holding(text):
-            built = self.compiler.build(language, Source(name, {name: text}), cancelled)
-        if built.program is None:
-            raise LanguageBroken(language.id, built.log[:1500] or "the compiler fails")
-        self._run_trial(built.program, cancelled)
-
-    def prove_running(self, language: Language, cancelled: Cancelled) -> None:
-        """Run the language's trial program, which is compiled only once, and check the library. Raises InfrastructureFailure."""
-        if not language.trial:
-            return
-        with tempfile.TemporaryDirectory() as folder:
-            source = Path(folder, trial_program.source_name(language))
-            source.write_text(language.trial)
-            recipe = Recipe(source.name, language, (source.name,), {source.name: source}, is_of_package=False)
-            program = self.made(recipe, cancelled)
-        self._run_trial(program, cancelled)
-
-    def _run_trial(self, program: Program, cancelled: Cancelled) -> None:
-        with contextlib.closing(program):
-            fault, _ = trial_program.run_trial(self.box, self.toolchains, program, cancelled)
-        if fault:
-            raise LanguageBroken(program.language.id, f"a trial program {fault}")
-        prove_library(self.box, self.toolchains, program.language, cancelled)
-
-    def _key(self, recipe: Recipe) -> str:
-        """Everything the program follows from: its files, its command, and the compilers by size and time."""
-        digest = hashlib.sha256(repr((recipe.language, recipe.sources, sorted(recipe.files))).encode())
-        for tool in recipe.language.tools:
-            if tool not in self.toolchains.paths:
-                raise InfrastructureFailure(f"{recipe.name}: this runner has no {tool}")
-            try:
-                seen = Path(self.toolchains.paths[tool]).stat()
-            except OSError as error:
-                raise LanguageBroken(recipe.language.id, f"{tool}: {error.strerror}") from error
-            digest.update(repr((tool, seen.st_size, seen.st_mtime_ns)).encode())
-        for _, path in sorted(recipe.files.items()):
-            with path.open("rb") as file:
-                digest.update(hashlib.file_digest(file, "sha256").digest())
-        return digest.hexdigest()
-
-    def _build(self, recipe: Recipe, target: Path, cancelled: Cancelled) -> None:
-        blobs = {name: Blob.of_file(path) for name, path in recipe.files.items()}
-        with holding(*blobs.values()):
-            source = Source(next(iter(recipe.sources), ""), blobs, recipe.sources[1:])
-            built = self.compiler.build(recipe.language, source, cancelled)
-            # Packages outlive the default standard, and C++ 20 refuses some older code.
-            if (
-                built.program is None
-                and recipe.language.id == "cpp"
-                and recipe.is_of_package
-                and (older := self.toolchains.languages.get("cpp17"))
-            ):
-                built = replace(build(self.box, self.toolchains, older, source, cancelled), log=built.log)
-        if built.program is None:
-            raise InfrastructureFailure(f"{recipe.name} does not compile: {built.log[:1500]}")
-        built.program.save(target)
-        built.program.close()
+    Raises InfrastructureFailure when it gives none and the output is not why.
+    """
+    data = {"input": given, "output": output, "answer": answer}
+    with contextlib.closing(executor.ask(executor.jury_command(checker, data, *data))) as ran:
+        try:
+            if cms_result(ran.outcome):  # It took the output for the answer: CMS has another order.
+                command = executor.jury_command(checker, data, "input", "answer", "output")
+                with contextlib.closing(executor.ask(command)) as again:
+                    return cms_word(again.outcome)
+            return word_of(ran, "checker", ran.outcome.stdout.read(SPOKEN_CHARACTERS))
+        except Shortage:
+            raise
+        except InfrastructureFailure as failure:
+            if provokes(output, checker.language):
+                return Word(0, str(failure))
+            raise
 
 
 @contextlib.contextmanager
@@ -207,11 +107,12 @@ def was_wronged(outcome: Outcome, *data: Blob) -> bool:
     return outcome.was_left or outcome.read_bytes > MOST_HEARD + sum(blob.size for blob in data)
 
 
-def word_of(outcome: Outcome, language: Language, role: str, spoken: bytes) -> Word:
+def word_of(ran: Ran, role: str, spoken: bytes) -> Word:
     """Read a checker's or an interactor's judgement: its words, `spoken`, or else its exit code.
 
     Raises InfrastructureFailure for any other answer.
     """
+    outcome, language = ran.outcome, ran.command.language
     said = first_line(outcome.stderr) or first_line(spoken)
     if outcome.ended is not Ended.EXITED:
         raise InfrastructureFailure(f"the {role} was stopped: {outcome.ended}; {said}")
@@ -220,7 +121,8 @@ def word_of(outcome: Outcome, language: Language, role: str, spoken: bytes) -> W
         return _spoken_word(lines, role)
     if partial := _partially_correct(outcome, said, role):
         return partial
-    if outcome.status == ACCEPT:
+    # A checker whose thread has crashed ends with 0 too.
+    if outcome.status == ACCEPT and not ran.dead_thread:
         return Word(1, said)
     if outcome.status in {REFUSE, REFUSE_FORMAT} and lines[0].strip() != "OK" and not language.crashed(outcome.stderr):
         return Word(0, said)

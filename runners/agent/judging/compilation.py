@@ -51,6 +51,25 @@ STOPPED = {
 }
 
 
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ProgramCommand(Command):
+    """A command with the settings of its language."""
+
+    language: Language
+
+    @classmethod
+    def of(cls, language: Language, argv: tuple[str, ...], limits: Limits) -> Self:
+        """What the language's own machinery needs is added to the memory limit."""
+        return cls(
+            argv,
+            replace(limits, memory_bytes=limits.memory_bytes + language.memory_bytes),
+            environ=environ(language, limits.memory_bytes),
+            sees=language.sees,
+            out_of_memory=language.out_of_memory,
+            language=language,
+        )
+
+
 @dataclass(frozen=True, slots=True)
 class Program:
     """Something that can be started. Whoever made it closes it."""
@@ -63,18 +82,12 @@ class Program:
     main: str = ""
     """The class to start, or the source's name without its extension."""
 
-    def started(self, toolchains: Toolchains, limits: Limits, *arguments: str) -> Command:
-        """Return the command that runs it. What its language's own machinery needs is added to the memory limit."""
-        language, memory = self.language, limits.memory_bytes
-        argv = toolchains.command(language.run, program=self.entry, main=self.main, **memory_sizes(memory))
-        return Command(
-            (*argv, *arguments),
-            replace(limits, memory_bytes=memory + language.memory_bytes),
-            files=self.files,
-            environ=environ(language, memory),
-            sees=language.sees,
-            out_of_memory=language.out_of_memory,
-        )
+    def started(self, toolchains: Toolchains, limits: Limits, *arguments: str) -> ProgramCommand:
+        """Return the command that runs it."""
+        sizes = memory_sizes(limits.memory_bytes)
+        argv = toolchains.command(self.language.run, program=self.entry, main=self.main, **sizes)
+        command = ProgramCommand.of(self.language, (*argv, *arguments), limits)
+        return replace(command, files=self.files)
 
     def below(self, folder: str) -> Self:
         """Return the same program in a folder of its working directory, apart from other files."""

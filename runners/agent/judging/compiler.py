@@ -14,7 +14,7 @@ from pathlib import Path
 from runners.agent import VERSION
 from runners.agent.errors import InfrastructureFailure, OutOfRoom
 from runners.agent.judging.compilation import Built, Source, build, compiler_command, run_compiler
-from runners.agent.judging.languages import Language, Toolchains
+from runners.agent.judging.languages import Language, Recipe, Toolchains
 from runners.agent.judging.precompiled import NAME, Precompiler, precompilers_for
 from runners.agent.judging.program_cache import ProgramCache
 from runners.agent.judging.sealed_files import SealedFiles
@@ -100,6 +100,36 @@ class Compiler:
             return replace(build(self.box, self.toolchains, language, source, cancelled), is_doubtful=False)
         return build(self.box, self.toolchains, language, source, cancelled)
 
+    def entry_of(self, recipe: Recipe) -> str:
+        """Return the name of a jury's program in the cache. Raises InfrastructureFailure."""
+        for tool in recipe.language.tools:
+            if tool not in self.toolchains.paths:
+                raise InfrastructureFailure(f"{recipe.name}: this runner has no {tool}")
+        files = {}
+        for name, path in sorted(recipe.files.items()):
+            with path.open("rb") as file:
+                files[name] = hashlib.file_digest(file, "sha256").digest()
+        return f"program-{self._key(recipe.language, recipe.sources, files)}"
+
+    def build_recipe(self, recipe: Recipe, cancelled: Cancelled, target: Path) -> None:
+        """Compile a jury's program into an empty folder. Raises InfrastructureFailure."""
+        blobs = {name: Blob.of_file(path) for name, path in recipe.files.items()}
+        with holding(*blobs.values()):
+            source = Source(next(iter(recipe.sources), ""), blobs, recipe.sources[1:])
+            built = self.build(recipe.language, source, cancelled)
+            # Packages outlive the default standard, and C++ 20 refuses some older code.
+            if (
+                built.program is None
+                and recipe.language.id == "cpp"
+                and recipe.is_of_package
+                and (older := self.toolchains.languages.get("cpp17"))
+            ):
+                built = replace(build(self.box, self.toolchains, older, source, cancelled), log=built.log)
+        if built.program is None:
+            raise InfrastructureFailure(f"{recipe.name} does not compile: {built.log[:1500]}")
+        built.program.save(target)
+        built.program.close()
+
     def precompile(self, language: Language, precompiler: Precompiler, cancelled: Cancelled) -> None:
         """Have a precompiled file in the cache. Raises InfrastructureFailure, Interrupted, OSError."""
         with self.cache.entry(self._entry(language, precompiler), lambda folder: self._make(language, precompiler, folder, cancelled)):
@@ -132,9 +162,8 @@ class Compiler:
     def _key(self, language: Language, *inputs: object) -> str:
         """Return a digest of the inputs, and of all else that the compiler's result follows from."""
         installed = [_stamp(Path(path)) for path in (*(self.toolchains.paths[tool] for tool in language.tools), *INSTALLED)]
-        how = (language.compile, language.lenient, language.environ, language.sees, language.keep, language.jar, language.finds_others)
         edited = _stamp_below((*language.sees, *EDITED_BY_HAND))
-        return hashlib.sha256(repr((VERSION, self.box.isolated, installed, edited, how, inputs)).encode()).hexdigest()
+        return hashlib.sha256(repr((VERSION, self.box.isolated, installed, edited, language, inputs)).encode()).hexdigest()
 
 
 @functools.cache

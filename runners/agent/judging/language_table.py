@@ -9,7 +9,7 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
-from runners.agent.errors import Invalid, Unavailable
+from runners.agent.errors import Invalid, Unavailable, WrongLanguage
 from runners.agent.judging.languages import Language, memory_sizes
 from runners.agent.packages.validation import Reading, overlay
 from runners.agent.packages.yaml_documents import parse_yaml
@@ -152,6 +152,15 @@ def _words(value: Any, where: str, reading: Reading) -> tuple[str, ...]:
 def find_language(name: str) -> Language | None:
     """Return the language that is called so, by its id or another of its names."""
     return next((language for language in languages() if language.is_called(name)), None)
+
+
+def known_language(identifier: str) -> Language:
+    """Return the language of that name. Raises WrongLanguage if the table has none."""
+    language = find_language(identifier)
+    if language is None:
+        known = ", ".join(language.id for language in languages())
+        raise WrongLanguage(f"The language {identifier[:100]!r} is not known here. These are: {known}.")
+    return language
 
 
 def names_of_family(family: str) -> set[str]:

@@ -6,29 +6,30 @@ itself counts, also if it fails. Once a run meets a limit, all unfinished tests 
 
 import contextlib
 import threading
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from typing import Generic, Self, TypeVar
 
 from runners.agent.errors import Interrupted
-from runners.agent.judging.base import Trial
+from runners.agent.judging.base import Engine, JudgeTest
 from runners.agent.judging.early_runs import Disturbed, EarlyRuns
 from runners.agent.judging.evidence import MOST_FAILED, Evidence
+from runners.agent.judging.executor import Executor
 from runners.agent.judging.judgement import Judged, Test
 from runners.agent.judging.repeat import Repeat
 
-TrialT = TypeVar("TrialT", bound=Trial)
 TestT = TypeVar("TestT", bound=Test)
 
 
-class SideBySide(Generic[TrialT, TestT]):
-    """The tests of one submission. `attempt` judges one of them by the means of a trial."""
+class SideBySide(Generic[TestT]):
+    """The tests of one submission."""
 
-    def __init__(self, trial: TrialT, tests: Iterable[TestT], attempt: Callable[[TrialT, TestT], Judged]) -> None:
-        self._trial = trial
-        self._attempt = attempt
-        self._places = trial.places
-        self._changed = trial.places.changed
+    def __init__(self, engine: Engine, tests: Iterable[TestT], judge_test: JudgeTest) -> None:
+        self._engine = engine
+        self._executor = engine.executor
+        self._judge_test = judge_test
+        self._places = engine.executor.tools.places
+        self._changed = self._places.changed
         """Guards all that follows."""
 
         self._left = {test.number: test for test in tests}
@@ -60,7 +61,7 @@ class SideBySide(Generic[TrialT, TestT]):
             runs.close()
 
     def judged(self, test: TestT) -> Judged:
-        """Return the result of a test. Raises what `attempt` raises."""
+        """Return the result of a test. Raises what `judge_test` raises."""
         with self._changed:
             self._changed.wait_for(lambda: not self._is_for_helpers(test.number))
             self._left.pop(test.number, None)
@@ -71,12 +72,13 @@ class SideBySide(Generic[TrialT, TestT]):
             judged = replace(passed, test=test)
         elif runs:
             runs.has_turn = True
+            engine = replace(self._engine, executor=self._executor.inside(runs))
             with contextlib.closing(runs):
-                judged = self._attempt(replace(self._trial, box=runs), test)
+                judged = self._judge_test(engine, test)
         else:
             with self._alone():
-                judged = self._attempt(self._trial, test)
-        self._trial.on_test(judged)
+                judged = self._judge_test(self._engine, test)
+        self._engine.on_test(judged)
         return judged
 
     def skip(self, test: TestT) -> None:
@@ -92,7 +94,7 @@ class SideBySide(Generic[TrialT, TestT]):
         return number in self._running or (number in self._left and self._may_begin(0))
 
     def _has_place(self, place: int) -> bool:
-        if self._is_over or self._trial.cancelled():
+        if self._is_over or self._executor.must_stop():
             return False
         return self._places.each() > max(place, 1)
 
@@ -121,7 +123,7 @@ class SideBySide(Generic[TrialT, TestT]):
             while (test := self._next(place)) is not None:
                 self._run_early(test, place)
         finally:
-            self._trial.box.discard_prepared()
+            self._executor.tools.sandbox.discard_prepared()
 
     def _next(self, place: int) -> TestT | None:
         """Wait for a test to run early. None at the end, and not before: a test that was stopped is begun again."""
@@ -137,15 +139,16 @@ class SideBySide(Generic[TrialT, TestT]):
         def must_stop() -> bool:
             return test.number in self._skipped or not self._has_place(place)
 
-        runs = EarlyRuns(self._trial.box, self._alone)
+        runs = EarlyRuns(self._executor.tools.sandbox, self._alone)
         # Only the tests' order decides which failure gets the repeat, and which the jury sees.
         evidence = Evidence(failed=MOST_FAILED)
-        early = replace(self._trial, box=runs, cancelled=must_stop, evidence=evidence, repeat=Repeat(most=0))
+        executor = Executor(self._executor.tools, must_stop, Repeat(most=0)).inside(runs)
+        early = replace(self._engine, executor=executor, evidence=evidence)
         judged, is_stopped = None, False
         # Any other error comes again in the test's turn, unless it was an accident.
         with contextlib.suppress(Exception):
             try:
-                judged = self._attempt(early, test)
+                judged = self._judge_test(early, test)
             except Interrupted:
                 is_stopped = True
             except Disturbed:

@@ -16,6 +16,7 @@ from typing import Any
 from runners.agent.errors import InfrastructureFailure, Interrupted, Shortage, Unavailable
 from runners.agent.judging.compilation import COMPILE
 from runners.agent.judging.language_table import find_language
+from runners.agent.judging.tools import Tools
 from runners.agent.machine.compilers import Compilers
 from runners.agent.machine.folders import fault_of_folders
 from runners.agent.machine.speed import Speed
@@ -23,7 +24,6 @@ from runners.agent.problem_types import PROBLEM_TYPES
 from runners.agent.sandbox.limits import inherited
 from runners.agent.sandbox.reopening import ReopeningBox
 from runners.agent.worker.job import Claim
-from runners.agent.worker.judge_job import Workshop
 
 log = logging.getLogger(__name__)
 EVERY_S = 5.0
@@ -46,21 +46,21 @@ class Checkup:
 
     def __init__(
         self,
-        workshop: Workshop,
+        tools: Tools,
         box: ReopeningBox,
         *,
         folders: Sequence[Path],
         well_file: Path,
         stop: threading.Event,
-        prove_podman: Callable[[], None] = lambda: None,
+        prove_kinds: Callable[[], None] = lambda: None,
     ) -> None:
-        self._prove_podman = prove_podman
-        self._workshop = workshop
+        self._prove_kinds = prove_kinds
+        self._tools = tools
         self._box = box
         self._folders = folders
         self._well_file = well_file
         self._stop = stop
-        self._compilers = Compilers(workshop.bench)
+        self._compilers = Compilers(tools)
         self._speed = Speed()
         self._checking = threading.Lock()
         self.fault = ""
@@ -76,7 +76,7 @@ class Checkup:
         broken = self._compilers.broken
         withheld = [version for version, needed in self._needs.items() if needed & broken.keys()]
         return {
-            "languages": sorted(self._workshop.toolchains.languages),
+            "languages": sorted(self._tools.toolchains.languages),
             "fault": self.fault,
             "brokenLanguages": broken,
             "withheldVersions": withheld[-MOST_WITHHELD:],
@@ -94,7 +94,7 @@ class Checkup:
         """Check the folders and the limits, and the sandbox if it is asked for or has failed before."""
         with self._checking:
             self._doubts_sandbox = self._doubts_sandbox or with_sandbox
-            fault = fault_of_folders(self._workshop.cache, self._folders) or self._fault_of_limits()
+            fault = fault_of_folders(self._tools.cache, self._folders) or self._fault_of_limits()
             if not fault and self._doubts_sandbox:
                 fault = self._fault_of_sandbox()
                 self._doubts_sandbox = bool(fault)
@@ -117,7 +117,7 @@ class Checkup:
             return True
         try:
             # One that was never installed is no fault of this machine: the job ends at its cap.
-            for language in self._workshop.toolchains.languages.values():
+            for language in self._tools.toolchains.languages.values():
                 if language.id in used:
                     self._compilers.try_language(language, self._stop.is_set)
         except (InfrastructureFailure, Interrupted, OSError) as error:
@@ -154,7 +154,7 @@ class Checkup:
         # The rest takes seconds. No verdict depends on it: each failure is checked before its report.
         if self._is_needed():
             return
-        if self._workshop.places.are_unused():
+        if self._tools.places.are_unused():
             self._speed.measure_if_due()
         began = time.monotonic()
         if began < self._next_trial_at:
@@ -164,14 +164,14 @@ class Checkup:
             self._next_trial_at = ended + TRIAL_REST * (ended - began)
 
     def _is_needed(self) -> bool:
-        return self._stop.is_set() or not self._workshop.places.are_free()
+        return self._stop.is_set() or not self._tools.places.are_free()
 
     def _fault_of_limits(self) -> str:
         if self._box.room.usual() < SMALLEST_JOB.memory_bytes:
             return f"No memory is left for programs. {self._box.room.remedy()}"
         try:
             # Do not count a running program's share against the machine.
-            self._box.require(SMALLEST_JOB, beside_others=self._workshop.places.are_unused())
+            self._box.require(SMALLEST_JOB, beside_others=self._tools.places.are_unused())
         except Shortage as shortage:
             return str(shortage)
         return ""
@@ -179,7 +179,7 @@ class Checkup:
     def _fault_of_sandbox(self) -> str:
         try:
             self._prove_or_reopen()
-            self._prove_podman()
+            self._prove_kinds()
         except Unavailable as error:
             # The remedy may end with a command, so it must arrive whole and without a full stop.
             remedy = f". Remedy: {error.remedy}"
@@ -194,7 +194,7 @@ class Checkup:
             self._box.prove()
         except (Unavailable, InfrastructureFailure, OSError):
             # Opening it anew would end the runs of other jobs.
-            if not self._workshop.places.are_free():
+            if not self._tools.places.are_free():
                 raise
             self._box.open()
             self._box.prove()

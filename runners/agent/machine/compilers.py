@@ -8,10 +8,11 @@ from collections.abc import Collection
 from pathlib import Path
 
 from runners.agent.errors import LanguageBroken, OutOfRoom
-from runners.agent.judging.checkers import Bench
+from runners.agent.judging.executor import Executor
 from runners.agent.judging.language_table import languages
 from runners.agent.judging.languages import LIBRARIES, LONGEST_LIBRARIES, Language, find_toolchains
 from runners.agent.judging.libraries import further_libraries, notice_change
+from runners.agent.judging.tools import Tools
 from runners.agent.judging.trial_program import short_version, version_line
 from runners.agent.sandbox import Cancelled
 from runners.agent.text import printable
@@ -31,18 +32,18 @@ class Compilers:
     A trial raises InfrastructureFailure or OSError if it could not tell, and Interrupted.
     """
 
-    def __init__(self, bench: Bench) -> None:
+    def __init__(self, tools: Tools) -> None:
         self.broken: dict[str, str] = {}
         self.versions: dict[str, str] = {}
-        self._bench = bench
+        self._tools = tools
         self._retry_at: dict[str, float] = {}
-        self._stamps = _stamps(bench.toolchains.paths.values())
-        self._untried = _one_of_each_compiler(bench.toolchains.languages.values())
+        self._stamps = _stamps(tools.toolchains.paths.values())
+        self._untried = _one_of_each_compiler(tools.toolchains.languages.values())
         self._unread = list(self._untried)
 
     def notice_changes(self, cancelled: Cancelled) -> None:
         """Take up the tools that were installed, and try those that were replaced or deleted."""
-        known = self._bench.toolchains
+        known = self._tools.toolchains
         known.add(find_toolchains(languages()))
         stamps = _stamps(known.paths.values())
         changed = {tool for tool, path in known.paths.items() if stamps[path] != self._stamps.get(path)}
@@ -87,14 +88,14 @@ class Compilers:
 
     def _with_changed_library(self) -> list[Language]:
         """A job's own trial may have seen the change first, so the declared libraries are compared too."""
-        compilers = _one_of_each_compiler(self._bench.toolchains.languages.values())
+        compilers = _one_of_each_compiler(self._tools.toolchains.languages.values())
         working = [language for language in compilers if language.id not in self.broken]
         return [each for each in working if notice_change(each) or _listed(each) != self.versions.get(each.id + LIBRARIES)]
 
     def _try(self, language: Language, cancelled: Cancelled) -> None:
         began = time.monotonic()
         try:
-            self._bench.prove(language, cancelled)
+            Executor(self._tools, cancelled).prove(language)
         except OutOfRoom:
             # It is not broken. Each of its jobs goes to a larger runner by itself.
             log.warning("%s cannot be tried in this little memory", language.id)
@@ -117,14 +118,14 @@ class Compilers:
     def _read_version(self, language: Language, cancelled: Cancelled) -> None:
         line = ""
         with contextlib.suppress(OutOfRoom):
-            line = version_line(self._bench.box, self._bench.toolchains, language, cancelled)
+            line = version_line(self._tools.sandbox, self._tools.toolchains, language, cancelled)
         if version := short_version(language, line):
             self.versions = self.versions | {each.id: version for each in self._siblings(language)}
         if (libraries := _listed(language)) is not None:
             self.versions = self.versions | {language.id + LIBRARIES: libraries}
 
     def _siblings(self, language: Language) -> list[Language]:
-        installed = self._bench.toolchains.languages.values()
+        installed = self._tools.toolchains.languages.values()
         return [each for each in installed if _compiler_of(each) == _compiler_of(language)]
 
 

@@ -1,6 +1,6 @@
-"""The problem types this runner judges: how a package of each is read. `judges.py` has the judge of each.
+"""The problem types this runner judges: how a package of each is read. `engines/` judges them.
 
-The one table: the agent registers with its names, and whoever takes packages from people asks `look_over`
+Whoever takes packages from people asks `look_over`
 what is wrong with one before it is used.
 """
 

@@ -7,11 +7,11 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from runners.agent.errors import InfrastructureFailure
-from runners.agent.judging.base import Trial
+from runners.agent.judging.executor import Executor
 from runners.agent.judging.judgement import Submission
 from runners.agent.packages.formats import Readable
 from runners.agent.packages.icpc.package import Package as IcpcPackage
-from runners.agent.packages.judges import judge_for
+from runners.agent.packages.judges import ENGINES
 from runners.agent.packages.standard_io import TYPE
 from runners.agent.packages.standard_io.package import Package
 from runners.agent.sandbox.memfd import Blob, holding
@@ -24,15 +24,16 @@ PROGRAMS = {
 }
 
 
-def not_borne(trial: Trial, package: Readable, problem_type: str, over: Mapping[str, Any]) -> Iterator[str]:
+def not_borne(executor: Executor, package: Readable, problem_type: str, over: Mapping[str, Any]) -> Iterator[str]:
     """Yield a sentence for each of the programs that leaves the jury's own one without a judgement."""
-    if not _judges_programs_itself(package, problem_type) or LANGUAGE not in trial.toolchains.languages:
+    if not _judges_programs_itself(package, problem_type) or LANGUAGE not in executor.tools.toolchains.languages:
         return
     for what, code in PROGRAMS.items():
+        executor.repeat.allow()
         source = Blob.of(code.encode())
         with holding(source):
             try:
-                judge_for(problem_type, trial).judge(package, {**over, "languages": []}, Submission(source, "main.py", LANGUAGE))
+                ENGINES[problem_type](executor).judge(package, {**over, "languages": []}, Submission(source, "main.py", LANGUAGE))
             except InfrastructureFailure as failure:
                 yield f"a submission that {what} gets no verdict: {failure}"
 

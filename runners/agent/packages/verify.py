@@ -11,14 +11,14 @@ from pathlib import Path
 from typing import Any, TextIO
 
 from runners.agent.errors import InfrastructureFailure, Invalid
-from runners.agent.judging.base import Trial
-from runners.agent.judging.checkers import Bench
 from runners.agent.judging.compilation import Source
+from runners.agent.judging.executor import Executor
 from runners.agent.judging.judgement import Judgement, Submission
 from runners.agent.judging.language_table import languages
 from runners.agent.judging.languages import Toolchains, find_toolchains
 from runners.agent.judging.limits import MAX_TIME_MS
 from runners.agent.judging.precompiled import Precompiler, precompilers_for
+from runners.agent.judging.tools import Tools
 from runners.agent.judging.verdicts import Verdict
 from runners.agent.packages import output_only, rude_programs
 from runners.agent.packages.archive import packed
@@ -28,7 +28,7 @@ from runners.agent.packages.expected import Promised
 from runners.agent.packages.formats import KINDS, Readable, type_of, unpacked
 from runners.agent.packages.icpc.inputs import refused_inputs
 from runners.agent.packages.icpc.package import Package as IcpcPackage
-from runners.agent.packages.judges import judge_for
+from runners.agent.packages.judges import ENGINES
 from runners.agent.packages.standard_io.judge import UNREAD
 from runners.agent.sandbox import BoxSettings, Cancelled, open_box
 from runners.agent.sandbox.memfd import Blob, holding
@@ -59,7 +59,7 @@ def verify(package: Path, settings: BoxSettings, out: TextIO, cancelled: Cancell
             if not promised:
                 out.write("submissions/: there are none to judge\n")
                 return EXIT_DIFFERENT
-            return Verification(_trial(settings, toolchains, cancelled), read, problem_type, out, all_tests).all(promised)
+            return Verification(_executor(settings, toolchains, cancelled), read, problem_type, out, all_tests).all(promised)
     except Invalid as error:
         out.writelines(f"{fault}\n" for fault in error.faults)
         return EXIT_DIFFERENT
@@ -78,17 +78,17 @@ def _unpacked(package: Path, scratch: Path) -> Iterator[tuple[Path, tuple[str, .
         raise Invalid("package", [f"{package}: there is no such file or folder"])
 
 
-def _trial(settings: BoxSettings, toolchains: Toolchains, cancelled: Cancelled) -> Trial:
+def _executor(settings: BoxSettings, toolchains: Toolchains, cancelled: Cancelled) -> Executor:
     box = open_box(settings)
     cache = Cache(settings.scratch.parent / "cache").open()
-    return Trial(box, toolchains, Bench(box, toolchains, cache), cancelled)
+    return Executor(Tools(box, toolchains, cache), cancelled)
 
 
 @dataclass
 class Verification:
     """One package's submissions, judged one after the other."""
 
-    trial: Trial
+    executor: Executor
     package: Readable
     problem_type: str
     out: TextIO
@@ -108,14 +108,14 @@ class Verification:
             self.out.write(f"note: no time limit is said; {found} ms by the slowest accepted submission, of {self.slowest_ms} ms\n")
             over = {"limits": {"timeMs": found}}
         different += self._each(others, over)
-        faults += self._bad(rude_programs.not_borne(self.trial, self.package, self.problem_type, over))
+        faults += self._bad(rude_programs.not_borne(self.executor, self.package, self.problem_type, over))
         kept = len(promised) - self.skipped - different
         self.out.write(f"{kept} as expected, {different} not{f', {self.skipped} not judged' if self.skipped else ''}\n")
         return EXIT_DIFFERENT if faults or different or self.skipped == len(promised) else EXIT_AS_PROMISED
 
     def _precompile(self, promised: list[Promised]) -> None:
         """Make the precompiled files that enough of the submissions can use. One that cannot be made only costs time."""
-        for language in self.trial.toolchains.languages.values():
+        for language in self.executor.tools.toolchains.languages.values():
             users = Counter[Precompiler]()
             paths = [one.files[one.source] for one in promised if one.language == language.id]
             for path in paths:
@@ -125,11 +125,11 @@ class Verification:
             for precompiler, count in users.items():
                 if count >= precompiler.pays_from:
                     with contextlib.suppress(InfrastructureFailure, OSError):
-                        self.trial.bench.compiler.precompile(language, precompiler, self.trial.cancelled)
+                        self.executor.tools.compiler.precompile(language, precompiler, self.executor.cancelled)
 
     def _inputs(self) -> int:
         """Return how many inputs the package's own input validators refuse."""
-        return self._bad(refused_inputs(self.trial, self.package)) if isinstance(self.package, IcpcPackage) else 0
+        return self._bad(refused_inputs(self.executor, self.package)) if isinstance(self.package, IcpcPackage) else 0
 
     def _bad(self, sentences: Iterable[str]) -> int:
         """Write what is wrong with the package. Return how much it is."""
@@ -142,7 +142,7 @@ class Verification:
 
     def _one(self, promise: Promised, over: Mapping[str, Any]) -> bool:
         """Judge one and say how it went; whether it kept its promise."""
-        if promise.language not in {*self.trial.toolchains.languages, output_only.LANGUAGE}:
+        if promise.language not in {*self.executor.tools.toolchains.languages, output_only.LANGUAGE}:
             self.out.write(f"skip {promise.name}: not judged, there is no language for it on this machine\n")
             self.skipped += 1
             return True
@@ -178,7 +178,8 @@ class Verification:
         with holding(*blobs.values()):
             others = {name: blob for name, blob in blobs.items() if name != promise.source}
             submission = Submission(blobs[promise.source], promise.source, str(promise.language), others)
-            return judge_for(self.problem_type, self.trial).judge(self.package, over, submission)
+            self.executor.repeat.allow()
+            return ENGINES[self.problem_type](self.executor).judge(self.package, over, submission)
 
     def _say(self, promise: Promised, judgement: Judgement) -> bool:
         broken = promise.check(judgement)

@@ -1,12 +1,15 @@
 """Choose what a run's program reads: the samples that the server names, or the team's own input. Never a secret test."""
 
-from collections.abc import Iterable, Mapping
+import contextlib
+import tempfile
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, TypeVar
 
 from runners.agent.errors import InfrastructureFailure
-from runners.agent.judging.judgement import Test
+from runners.agent.jobs.kind import HeldJob
+from runners.agent.judging.judgement import NO_FILE, Test
 from runners.agent.running import MOST_SAMPLES, sample_digest
 
 T = TypeVar("T", bound=Test)
@@ -46,6 +49,18 @@ def read_samples(props: Mapping[str, Any]) -> dict[int, str]:
         return {int(sample["number"]): str(sample["sha256"]) for sample in props.get("samples", [])[:MOST_SAMPLES]}
     except (KeyError, TypeError, ValueError) as error:
         raise InfrastructureFailure("the run's samples cannot be read") from error
+
+
+@contextlib.contextmanager
+def own_input(job: HeldJob) -> Iterator[Path]:
+    """Fetch a run's own input into a file, as a test has one. The server stores no file for an empty input."""
+    if job.claim.input is None:
+        yield NO_FILE
+        return
+    with tempfile.TemporaryDirectory(prefix="assize-input-") as folder:
+        path = Path(folder, "input")
+        job.fetch(job.claim.input, path)
+        yield path
 
 
 def _digest_of(test: Test) -> str:

@@ -108,6 +108,7 @@ class BwrapVessel:
         self._settled = False
         self.stdout: int | None = None
         self.stderr = self.done = -1
+        self.has_started = True
 
     def start(self) -> None:
         """Up to the moment before the command begins. `clear` must follow, whatever happens."""
@@ -264,6 +265,7 @@ class BwrapVessel:
         if self._parent and self._parent.poll() is not None:
             raise InfrastructureFailure(ENDED)
         # bwrap tells no exit code of a command that it could not start.
+        self.has_started = not self._over
         return NOT_STARTED if self._over else 128 + signal.SIGKILL
 
     def _hear_out(self) -> None:

@@ -75,6 +75,9 @@ class Vessel(Protocol):
     done: int
     """A descriptor that becomes readable when the command has ended."""
 
+    has_started: bool
+    """Known after settling."""
+
     def start(self) -> None:
         """Up to the moment before the command begins. `clear` must follow, whatever happens."""
 

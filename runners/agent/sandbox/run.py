@@ -154,6 +154,9 @@ class Outcome:
     lacked_processes: bool = False
     """True if it tried to start more threads or processes than its limit allows."""
 
+    has_started: bool = True
+    """False if the kernel refused to start the command. Only the real sandbox can tell."""
+
     @property
     def is_doubtful(self) -> bool:
         """True if it failed without using up a limit of its own, as it would if it was killed or stopped from outside."""

@@ -62,6 +62,7 @@ class UnsafeVessel:
 
         self.stdout: int | None = None
         self.stderr = self.done = -1
+        self.has_started = True
 
     def start(self) -> None:
         with Descriptors() as theirs:

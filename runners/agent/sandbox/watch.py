@@ -238,6 +238,7 @@ class Watched:
             was_left=self._was_left,
             decided=not (ended is Ended.STARVED or (ended is Ended.CPU and self._undecided(usage))),
             lacked_processes=lacked_processes,
+            has_started=self.vessel.has_started,
         )
 
     def _how(self, usage: Usage, status: int, *, lacked_processes: bool) -> Ended:

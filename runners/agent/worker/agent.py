@@ -28,22 +28,24 @@ from runners.agent.client.websocket import ChannelApi, OnUpdate
 from runners.agent.errors import EXIT_FAILED, EXIT_FINE, EXIT_REFUSED, EXIT_REVOKED, AgentError, Interrupted, Unavailable
 from runners.agent.functions.judges import JUDGE_S, Functions
 from runners.agent.images.judges import Images
+from runners.agent.jobs.kind import JobKind
+from runners.agent.jobs.table import BUILT_IN, JobKinds
 from runners.agent.judging.compiler import PROGRAMS_SHARE
 from runners.agent.judging.judgement import Progress
 from runners.agent.judging.language_table import languages
 from runners.agent.judging.languages import find_toolchains
 from runners.agent.judging.places import Places
+from runners.agent.judging.tools import Tools
 from runners.agent.machine.checkup import Checkup
 from runners.agent.machine.declaration import Declaration
 from runners.agent.packages.cache import CAPACITY, Cache
 from runners.agent.packages.features import FEATURES
-from runners.agent.problem_types import IMAGE_TYPE, PROBLEM_TYPES
+from runners.agent.problem_types import IMAGE_TYPE
 from runners.agent.sandbox import UNPRIVILEGED_UID, BoxSettings
 from runners.agent.sandbox.reopening import ReopeningBox
 from runners.agent.updating.install import install
 from runners.agent.updating.start import give_up, start_again, start_newest
 from runners.agent.worker.init import stopping_signals
-from runners.agent.worker.judge_job import Workshop
 from runners.agent.worker.log import Bars, leave_closed_terminal
 from runners.agent.worker.loop import Habits, Phase, Worker
 from runners.agent.worker.opinions import Opinions
@@ -125,35 +127,32 @@ class Agent:
             # The checkup tells the server of a folder that cannot be made.
             with contextlib.suppress(OSError):
                 store.open()
-        workshop = Workshop(box, find_toolchains(languages()), cache, Places(settings.parallel_tests))
-        self._functions = Functions(settings.judges, workshop.bench, scratch=settings.box().scratch, seconds=settings.judge_s)
-        if settings.judges:
-            _load_at_start(self._functions, settings)
+        tools = Tools(box, find_toolchains(languages()), cache, Places(settings.parallel_tests))
+        self._kinds = _kinds(settings, tools)
+        for kind in self._kinds:
+            is_open = _prove_at_start(kind, settings) and is_open
         folders = (spool.root, settings.box().scratch, Path(tempfile.gettempdir()))
-        self._images = None
-        if settings.images:
-            self._images = Images(settings.server, settings.state / "images", settings.box())
-            is_open = _prove_at_start(self._images, settings) and is_open
         self._checkup = Checkup(
-            workshop,
+            tools,
             box,
             folders=folders,
             well_file=settings.state / "well",
             stop=self._drain,
-            prove_podman=self._images.prove if self._images else lambda: None,
+            prove_kinds=self._kinds.prove_machine,
         )
         self._checkup.check(with_sandbox=not is_open)
         self._declaration = Declaration(self._api, _facts(settings), self._checkup.condition)
-        profile = _profile(settings, self._declaration.document)
+        types, machine = tuple(self._kinds.by_type), self._declaration.document
+        profile = Profile(settings.name, PRODUCT, VERSION, types, settings.tags, machine, settings.fleet_token)
         self._enrolment = Enrolment(self._api, profile, fingerprint=identity.fingerprint, sleep=lambda delay: not self._drain.wait(delay))
-        self._prefetch = Prefetch(self._api, workshop, self._enrolment, self._drain, self._declaration.troubles)
-        self._precompile = Precompile(workshop.bench.compiler, workshop.places, self._drain)
-        self._opinions = Opinions(self._api, workshop, is_idle=self._is_idle, stop=self._drain)
+        self._prefetch = Prefetch(self._api, tools, self._enrolment, self._drain, self._declaration.troubles)
+        self._precompile = Precompile(tools.compiler, tools.places, self._drain)
+        self._opinions = Opinions(self._api, tools, is_idle=self._is_idle, stop=self._drain)
         outbox = Outbox(spool, self._api)
         self._workers = [
             Worker(
                 api=self._api,
-                workshop=workshop,
+                kinds=self._kinds,
                 outbox=outbox,
                 enrolment=self._enrolment,
                 checkup=self._checkup,
@@ -161,8 +160,6 @@ class Agent:
                 habits=settings.habits,
                 stop=self._stop,
                 drain=self._drain,
-                functions=self._functions,
-                images=self._images,
             )
             for _ in range(settings.workers)
         ]
@@ -192,9 +189,8 @@ class Agent:
             self._stop.set()
             self._let_end([*threads, *helpers], since=began)
         self._sign_off()
-        self._functions.close()
-        if self._images:
-            self._images.close()
+        for kind in self._kinds:
+            kind.close()
         return self._code
 
     def end_trial(self) -> int:
@@ -341,30 +337,32 @@ def run(settings: Settings) -> int:
     return code
 
 
-def _load_at_start(functions: Functions, settings: Settings) -> None:
-    """Raise Unavailable if new judges do not load. A later bad edit must not stop all other types."""
-    has_worked = settings.state / f"judges-{hashlib.sha256(repr(settings.judges).encode()).hexdigest()[:10]}"
+def _kinds(settings: Settings, tools: Tools) -> JobKinds:
+    functions = Functions(settings.judges, scratch=settings.box().scratch, seconds=settings.judge_s)
+    by_type = {**BUILT_IN, **dict.fromkeys(settings.judges, functions)}
+    if settings.images:
+        by_type[IMAGE_TYPE] = Images(settings.server, settings.state / "images", settings.box())
+    return JobKinds(tools, by_type)
+
+
+def _prove_at_start(kind: JobKind, settings: Settings) -> bool:
+    """Return whether the machine is well. Raises Unavailable while a person sets the kind up.
+
+    A later fault must not end the runner. A fleet's member tells the server of its machine.
+    """
+    proven = settings.state / kind.proven_file
     try:
-        functions.check()
+        kind.prove()
     except Unavailable as error:
-        if settings.is_trial or not has_worked.exists():
+        tells_server = kind.is_of_machine and settings.fleet_token is not None
+        if settings.is_trial or not (proven.is_file() or tells_server):
+            kind.close()
             raise
         log.error("%s. Remedy: %s", error.reason, error.remedy)
-    with contextlib.suppress(OSError):
-        has_worked.touch()
-
-
-def _prove_at_start(images: Images, settings: Settings) -> bool:
-    """Return whether Podman works. Raises Unavailable by the rule of `_open_at_start`."""
-    has_worked = images.podman.folder / "proven"
-    try:
-        images.prove()
-    except Unavailable:
-        if settings.fleet_token is None and not has_worked.exists():
-            images.close()
-            raise
-        return False
-    has_worked.touch()
+        return not kind.is_of_machine
+    if kind.proven_file:
+        with contextlib.suppress(OSError):
+            proven.touch()
     return True
 
 
@@ -418,10 +416,3 @@ def _facts(settings: Settings) -> dict[str, Any]:
         "isolated": not settings.unsafe,
         "workers": settings.workers,
     }
-
-
-def _profile(settings: Settings, machine: Mapping[str, Any]) -> Profile:
-    problem_types: tuple[str, ...] = (*PROBLEM_TYPES, *settings.judges)
-    if settings.images:
-        problem_types += (IMAGE_TYPE,)
-    return Profile(settings.name, PRODUCT, VERSION, problem_types, settings.tags, machine, settings.fleet_token)

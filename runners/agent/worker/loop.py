@@ -12,24 +12,21 @@ from pathlib import Path
 
 from runners.agent.client.api import Api
 from runners.agent.client.backoff import NEEDED_REPEATS, REPEATS, Backoff, insist
+from runners.agent.client.finished import Finished, failed
 from runners.agent.client.registration import Enrolment
 from runners.agent.client.responses import Blocked, LeaseLost, MaybeForgotten, NotEnrolled, Refused, Revoked, Unreachable
 from runners.agent.errors import AgentError, InfrastructureFailure, Interrupted, Unavailable
-from runners.agent.functions.judges import Functions
-from runners.agent.images.judges import Images
+from runners.agent.jobs.kind import HeldJob, JobKind
+from runners.agent.jobs.table import JobKinds
 from runners.agent.judging.judgement import Progress
 from runners.agent.machine.checkup import Checkup
 from runners.agent.machine.declaration import Declaration
-from runners.agent.packages.icpc.generating_plan import GENERATING_TYPE
 from runners.agent.problem_types import IMAGE_TYPE
-from runners.agent.running import RUN_TYPE
 from runners.agent.watchdog import Watchdog, resting, working
 from runners.agent.worker.give_way import Pauses
 from runners.agent.worker.job import Claim, File
-from runners.agent.worker.judge_job import Workshop, failed
 from runners.agent.worker.lease import Keeper
 from runners.agent.worker.send_report import Courier, Delivered, Outbox
-from runners.agent.worker.spool import Finished
 from runners.agent.worker.tests_done import Teller
 from runners.agent.worker.troubles import HUNG
 
@@ -65,7 +62,7 @@ class Worker:
         self,
         *,
         api: Api,
-        workshop: Workshop,
+        kinds: JobKinds,
         outbox: Outbox,
         enrolment: Enrolment,
         checkup: Checkup,
@@ -73,13 +70,9 @@ class Worker:
         habits: Habits,
         stop: threading.Event,
         drain: threading.Event | None = None,
-        functions: Functions | None = None,
-        images: Images | None = None,
     ) -> None:
         self._api = api
-        self._workshop = workshop
-        self._functions = functions
-        self._images = images
+        self._kinds = kinds
         self._outbox = outbox
         self._enrolment = enrolment
         self._checkup = checkup
@@ -239,8 +232,8 @@ class Worker:
             if finished.report.get("infrastructureFailure"):
                 finished = self._examined(claim, finished)
             self.phase = Phase.DELIVERING
-            # A run is not kept on disk: after a restart, its team has stopped waiting.
-            place = None if claim.problem_type == RUN_TYPE else self._outbox.put(finished)
+            kind = self._kinds.by_type.get(claim.problem_type, JobKind)
+            place = self._outbox.put(finished) if kind.is_spooled else None
             delivered = self._outbox.send(place, finished, self._courier(keeper))
         _journal(claim, delivered, time.monotonic() - began, finished)
 
@@ -269,21 +262,18 @@ class Worker:
             return keeper.lost() or self._stop.is_set()
 
         try:
-            if self._images and claim.problem_type == IMAGE_TYPE:
-                return self._judge_image(self._images, claim, cancelled)
-            self._say_it_arrived(claim)
             with Teller(self._api, claim, progress) as teller:
-                fetch = self._fetcher(claim, cancelled)
-                pause = self._pauses(claim, cancelled, progress)
-                if self._functions and claim.problem_type in self._functions.targets:
-                    judge = partial(self._functions.judge, claim, fetch, cancelled)
-                    return self._workshop.delegate(claim, judge, cancelled)
-                if claim.problem_type == GENERATING_TYPE:
-                    attach = partial(self._courier(keeper).attach_now, claim)
-                    return self._workshop.generate(claim, fetch, attach, cancelled, teller, pause=pause)
-                if claim.problem_type == RUN_TYPE:
-                    return self._workshop.run(claim, fetch, cancelled)
-                return self._workshop.work(claim, fetch, cancelled, teller, teller.note_run, pause=pause)
+                job = HeldJob(
+                    claim,
+                    self._fetcher(claim, cancelled),
+                    attach=partial(self._courier(keeper).attach_now, claim),
+                    began=partial(self._say_it_arrived, claim),
+                    fetched=partial(self._troubles.note_fetched, claim.version_id),
+                    progress=teller,
+                    on_test=teller.note_run,
+                    pause=self._pauses(claim, cancelled, progress),
+                )
+                return self._kinds.do(job, cancelled)
         except LeaseLost as error:
             log.info("job %s is not ours any more: %s", claim.job_id, error.code)
             keeper.lose()
@@ -296,19 +286,10 @@ class Worker:
             log.info("judging of job %s stopped", claim.job_id)
         return None
 
-    def _judge_image(self, images: Images, claim: Claim, cancelled: Callable[[], bool]) -> Finished:
-        def on_pulled() -> None:
-            self._troubles.note_fetched(claim.version_id)
-            # Only now, because the server counts the problem's time from this message.
-            self._say_it_arrived(claim)
-
-        judge = partial(images.judge, claim, cancelled, on_pulled=on_pulled)
-        return self._workshop.delegate(claim, judge, cancelled)
-
     def _pauses(self, claim: Claim, cancelled: Callable[[], bool], progress: Progress) -> Callable[[], None]:
         """Return what the job calls between two of its programs."""
         # The urgent job would come over REST, which has no token for an image.
-        if not claim.gives_way or self._images:
+        if not claim.gives_way or IMAGE_TYPE in self._kinds.by_type:
             return lambda: None
 
         def ask(paused_s: float) -> Claim | None:
@@ -318,7 +299,7 @@ class Worker:
 
         def judge(urgent: Claim) -> None:
             log.info("job %s gives way to job %s", claim.job_id, urgent.job_id)
-            self._workshop.box.discard_prepared()
+            self._kinds.tools.sandbox.discard_prepared()
             self._take(urgent, progress)
 
         return Pauses(ask, judge, cancelled)

@@ -15,13 +15,15 @@ from pathlib import Path
 from typing import Any
 
 from runners.agent.client.api import OPINIONS, Api
+from runners.agent.client.finished import Finished
 from runners.agent.client.responses import Refused, Unreachable
 from runners.agent.errors import AgentError, Interrupted
+from runners.agent.jobs.kind import HeldJob
+from runners.agent.jobs.table import JobKinds
 from runners.agent.judging.near_limit import is_near_limit
 from runners.agent.judging.places import Places
+from runners.agent.judging.tools import Tools
 from runners.agent.worker.job import Claim, File
-from runners.agent.worker.judge_job import Workshop
-from runners.agent.worker.spool import Finished
 
 log = logging.getLogger(__name__)
 BETWEEN_S = 1.0
@@ -38,16 +40,16 @@ class Opinions:
     def __init__(
         self,
         api: Api,
-        workshop: Workshop,
+        tools: Tools,
         *,
         is_idle: Callable[[], bool],
         stop: threading.Event,
     ) -> None:
         self._api = api
-        self._places = workshop.places
+        self._places = tools.places
         # An opinion must not keep packages from being fetched.
-        places = Places(workshop.places.most)
-        self._workshop = replace(workshop, places=places, missed=Counter())
+        places = Places(tools.places.most)
+        self._kinds = JobKinds(replace(tools, places=places, missed=Counter()))
         self._is_idle = is_idle
         self._stop = stop
 
@@ -90,7 +92,7 @@ class Opinions:
 
         self._places.gives_opinion = True
         try:
-            return _opinion(self._workshop.work(claim, fetch, self._is_needed, lambda *_: None))
+            return _opinion(self._kinds.do(HeldJob(claim, fetch), self._is_needed))
         except (Refused, Unreachable):
             # Unless the server hears of it, this runner is asked for the same program again and again.
             return {}

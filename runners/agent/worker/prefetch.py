@@ -13,9 +13,11 @@ from runners.agent.client.backoff import REPEATS, insist
 from runners.agent.client.registration import Enrolment
 from runners.agent.client.responses import Blocked, Refused
 from runners.agent.errors import AgentError, InfrastructureFailure, Interrupted
+from runners.agent.jobs.verdict import prepare
+from runners.agent.judging.executor import Executor
+from runners.agent.judging.tools import Tools
 from runners.agent.packages.formats import KINDS
 from runners.agent.worker.job import File, file_of
-from runners.agent.worker.judge_job import Workshop
 from runners.agent.worker.troubles import Troubles
 
 log = logging.getLogger(__name__)
@@ -28,11 +30,11 @@ RETRY_S = 20.0
 class Prefetch:
     """Asks the server from time to time. A server that does not know the question is asked again, which costs it nothing."""
 
-    def __init__(self, api: Api, workshop: Workshop, enrolment: Enrolment, stop: threading.Event, troubles: Troubles) -> None:
+    def __init__(self, api: Api, tools: Tools, enrolment: Enrolment, stop: threading.Event, troubles: Troubles) -> None:
         self._troubles = troubles
         self._api = api
         self._enrolment = enrolment
-        self._workshop = workshop
+        self._tools = tools
         self._stop = stop
         self._tried: set[str] = set()
         """Each package is tried once: one that left the cache since then would push out others again and again."""
@@ -40,7 +42,7 @@ class Prefetch:
     def work(self) -> None:
         """Until the agent stops. A fleet that sees a contest start does not ask in one instant."""
         while not self._stop.wait(random.uniform(0.5, 1.5) * self._every_s()):
-            if self._enrolment.times and self._workshop.places.are_free():
+            if self._enrolment.times and self._tools.places.are_free():
                 self.look()
 
     def _every_s(self) -> float:
@@ -65,7 +67,7 @@ class Prefetch:
             return
         fetch = partial(self._fetch, repeats=0 if has_failed else REPEATS)
         try:
-            self._workshop.prepare(problem_type, file, fetch, self._is_needed)
+            prepare(problem_type, file, fetch, Executor(self._tools, self._is_needed))
             log.info("package %s is ready for its first submission", file.sha256[:8])
         except Blocked as error:
             self._troubles.note_unfetched(version, str(error))
@@ -98,4 +100,4 @@ class Prefetch:
 
     def _is_needed(self) -> bool:
         """Return True if the machine has something better to do."""
-        return self._stop.is_set() or not self._workshop.places.are_free()
+        return self._stop.is_set() or not self._tools.places.are_free()

@@ -5,31 +5,15 @@ import json
 import logging
 import os
 import secrets
-from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any, Self
+from typing import Self
 
-from runners.agent.errors import OutOfRoom
+from runners.agent.client.finished import Finished
 from runners.agent.sandbox.sweep import remove_tree
 
 log = logging.getLogger(__name__)
 REPORT = "report.json"
-
-
-@dataclass(frozen=True, slots=True)
-class Finished:
-    """The outcome of one delivery: what to report and what to attach, by role."""
-
-    job_id: str
-    lease_token: str
-    report: Mapping[str, Any]
-    attachments: Mapping[str, bytes]
-    suspects: frozenset[str] = frozenset()
-    """Of a failure: the ids of the languages that the job used. They are not kept on disk."""
-
-    out_of_room: OutOfRoom | None = None
-    """Of a failure: the job needs a runner with more memory."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -12,7 +12,7 @@ from runners.agent.judging.details import log
 from runners.agent.judging.verdicts import Verdict
 from runners.agent.packages import icpc
 from runners.agent.packages.expected import CHECKER_TRIAL
-from runners.agent.packages.judges import judge_for
+from runners.agent.packages.judges import ENGINES
 from tests import factories
 from tests.support.dropping import drop
 from tests.support.foreign_problems import cms, converted, tps
@@ -90,7 +90,7 @@ def test_a_grader_in_python_is_parsed(tmp_path, line, is_warned):
 def test_a_checker_that_prints_no_share_is_named(cup, client, runner, tmp_path):
     files = tps() | {"checker/checker.py": "import sys\nprint('ok', file=sys.stderr)"}
     package, _ = converted(tmp_path, files)
-    findings = judge_for(icpc.TYPE, runner.trial).try_checker(package, {})
+    findings = ENGINES[icpc.TYPE](runner.executor).try_checker(package, {})
     props = json.dumps({CHECKER_TRIAL: findings.document()})
 
     def report_for(item, box):

@@ -4,7 +4,7 @@ import pytest
 
 from runners.agent.errors import InfrastructureFailure, Invalid
 from runners.agent.packages import icpc, standard_io
-from runners.agent.packages.judges import judge_for
+from runners.agent.packages.judges import ENGINES
 from runners.agent.packages.standard_io.package import read_package
 from tests.support.converted_problems import result
 from tests.support.foreign_problems import ADD, NEAR, SMALL_ONLY, cms, converted, polygon, write_files
@@ -90,7 +90,7 @@ def test_a_checker_gets_the_answers_themselves_and_garbled_ones(runner, tmp_path
         files = {"config.yml": config, "checker/check.py": checker, "tests/1a.in": "1 2\n", "tests/1a.out": "3\n"}
         package = read_package(write_files(tmp_path, files))
 
-    findings = judge_for(problem_type, runner.trial).try_checker(package, {})
+    findings = ENGINES[problem_type](runner.executor).try_checker(package, {})
     runner.box.discard_prepared()
 
     assert (findings.accepts_answers, findings.rejects_garbled, bool(findings.failure)) == found

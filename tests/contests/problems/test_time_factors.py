@@ -24,6 +24,8 @@ from judging import queue
 from judging.files.facts import fill_missing_facts
 from judging.models import Job, Lane, present_version, present_versions
 from runners.abilities import features
+from runners.agent.jobs.kind import HeldJob
+from runners.agent.jobs.table import JobKinds
 from runners.agent.judging.language_table import find_language, languages
 from runners.agent.judging.limits import FACTORS, read_allowance
 from runners.agent.packages.features import FEATURES, TIME_FACTORS
@@ -225,7 +227,7 @@ def test_a_script_sets_them_for_the_contest_and_not_for_a_problem(lesson):
 @pytest.mark.exhaustive
 @pytest.mark.languages("python3")
 @pytest.mark.parametrize(("factors", "verdict"), [({"java": 9}, "Time limit exceeded"), ({"python": 9}, "Accepted")])
-def test_a_slow_program_passes_with_its_factor_also_in_a_run(lesson, workshop, factors, verdict):
+def test_a_slow_program_passes_with_its_factor_also_in_a_run(lesson, tools, factors, verdict):
     slow = f"import time\nwhile time.process_time() < 0.4: pass\n{ADD}"
     declare(None, FEATURES)
     standard = lesson.add(OWN_LIMIT | {"config.yml": OWN_LIMIT["config.yml"].replace("python", "go")})
@@ -238,10 +240,10 @@ def test_a_slow_program_passes_with_its_factor_also_in_a_run(lesson, workshop, f
         set_time_limit(problem, 0.2)
         send(problem, source=slow)
         job = lesson.runner.claim()
-        assert workshop.work(Claim.read(job, granted_s=60), fetch, never, lambda *_: None).report["verdict"] == verdict
+        assert JobKinds(tools).do(HeldJob(Claim.read(job, granted_s=60), fetch), never).report["verdict"] == verdict
         lesson.runner.about(job, "report", verdict=verdict)
     lesson.start(slow)
-    assert lesson.work(workshop)["tests"][0]["status"] == verdict
+    assert lesson.work(tools)["tests"][0]["status"] == verdict
 
 
 def warnings_about(lesson, factors):

@@ -10,14 +10,14 @@ from tests.support.browser import PHONE
 pytestmark = [pytest.mark.browser, pytest.mark.box, pytest.mark.exhaustive]
 
 
-def test_a_pupil_runs_reads_the_difference_and_is_led_to_the_line_of_an_error(visit, shoot, live_server, lesson, workshop):
+def test_a_pupil_runs_reads_the_difference_and_is_led_to_the_line_of_an_error(visit, shoot, live_server, lesson, tools):
     from axe_playwright_python.sync_playwright import Axe
 
     def run(button, code):
         page.evaluate("code => codeEditor.setText(document.getElementById('id_code'), code)", code)
         page.get_by_role("button", name=button).click()
         page.locator("[data-again]").wait_for()
-        lesson.work(workshop)
+        lesson.work(tools)
 
     ContestOptions.objects.update(kind="class")
     page = visit({"width": 1366, "height": 768}, refused="422")

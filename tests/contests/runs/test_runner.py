@@ -4,7 +4,6 @@ import json
 
 import pytest
 
-from runners.agent.running import judges
 from tests.support.reading import attributes, texts, words
 from tests.support.runs import ADD, SECRET, SUM
 
@@ -26,12 +25,12 @@ VALIDATOR = "import sys\nassert open(sys.argv[1]).read() in ('1 2\\n', '-4 11\\n
 
 
 @pytest.fixture
-def ran(lesson, workshop):
+def ran(lesson, tools):
     """`ran(code)`: the result as the page's script gets it."""
 
     def result(code, **more):
         address = lesson.start(code, **more)
-        transcript = lesson.work(workshop)
+        transcript = lesson.work(tools)
         assert SECRET.split()[0] not in json.dumps(transcript)
         return lesson.read(address)
 
@@ -99,12 +98,12 @@ def test_a_sample_that_the_page_hides_behind_another_text_is_not_run(lesson, ran
 
 def test_a_run_is_short_whatever_the_problem_allows(lesson, ran, monkeypatch):
     lesson.add(SUM | {"problem.yaml": SUM["problem.yaml"].replace("time_limit: 1", "time_limit: 600")})
-    monkeypatch.setattr(judges, "LONGEST_MS", 200)
+    monkeypatch.setattr("runners.agent.running.transcript.LONGEST_MS", 200)
     endless = ran("print('begun', flush=True)\nwhile True: pass", problem="B")
     assert texts(endless, "summary, [data-output]") == ["Sample 1: Stopped", "begun"]
 
-    monkeypatch.setattr(judges, "ALL_INPUTS_SECONDS", 0.2)
+    monkeypatch.setattr("runners.agent.running.judges.ALL_INPUTS_SECONDS", 0.2)
     assert texts(ran("import time\ntime.sleep(600)", own="", problem="B"), "[data-summary]") == ["Stopped"]
 
-    monkeypatch.setattr(judges, "COMPILE_SECONDS", 0)
+    monkeypatch.setattr("runners.agent.running.judges.COMPILE_SECONDS", 0)
     assert "Compiling took more than" in words(ran("print('slow to compile')", problem="B"))

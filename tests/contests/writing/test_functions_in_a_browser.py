@@ -12,12 +12,12 @@ pytestmark = [pytest.mark.browser, pytest.mark.box, pytest.mark.exhaustive]
 LAPTOP = {"width": 1366, "height": 768}
 
 
-def test_a_function_is_set_and_tried(visit, log_in, shoot, *, live_server, lesson, workshop):
+def test_a_function_is_set_and_tried(visit, log_in, shoot, *, live_server, lesson, tools):
     def run(button, code):
         page.evaluate("code => codeEditor.setText(document.getElementById('id_code'), code)", code)
         page.locator(f"button[name=run][value={button}]").click()
         page.locator("[data-again]").wait_for()
-        lesson.work(workshop)
+        lesson.work(tools)
 
     ContestOptions.objects.update(kind="class", languages=["python3", "cpp", "java"])
     form = visit(LAPTOP)

@@ -12,16 +12,19 @@ from judging import queue
 from judging.channel.job_message import job_frame
 from judging.channel.messages import write
 from judging.models import Problem, Result
+from runners.agent.client.finished import Finished
 from runners.agent.client.responses import Blocked
 from runners.agent.errors import OutOfRoom, Unavailable, Unjudgeable
 from runners.agent.images import container
 from runners.agent.images.judges import Images
 from runners.agent.images.podman import Podman, PodmanFailed
+from runners.agent.jobs.kind import HeldJob
+from runners.agent.judging.executor import Executor
 from runners.agent.sandbox import BoxSettings
 from runners.agent.sandbox.room import Room
 from runners.agent.worker.agent import Settings
 from runners.agent.worker.job import Claim
-from runners.agent.worker.spool import Finished, Spool
+from runners.agent.worker.spool import Spool
 from runners.models import Pool
 from tests.support import needs
 from tests.support.channel import ACCEPTED, OPERATOR, stored
@@ -155,7 +158,7 @@ def run(hall, images, careless):
         claimed = queue.claim_on_channel(hall.runner(problem_types=("image@1",)))
         frame = json.loads(write(job_frame(claimed, registry=""))) | changes
         claim = Claim("job", "token", 60, frame["claim"], frame)
-        return images.judge(claim, never, on_pulled=lambda: None).report["results"][0]
+        return images.do(HeldJob(claim, None), Executor(None, never))["results"][0]
 
     return ran
 

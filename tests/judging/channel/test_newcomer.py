@@ -12,12 +12,14 @@ import pytest
 from config import launch
 from contests.demo.packages import package
 from judging import queue
+from runners.agent.jobs.kind import HeldJob
+from runners.agent.jobs.table import JobKinds
 from runners.agent.judging.language_table import languages
 from runners.agent.judging.languages import find_toolchains
+from runners.agent.judging.tools import Tools
 from runners.agent.packages.cache import CAPACITY, Cache
 from runners.agent.sandbox import BoxSettings, open_box
 from runners.agent.worker.job import Claim
-from runners.agent.worker.judge_job import Workshop
 from tests import factories
 from tests.judging.channel.pushing import ask
 from tests.runners.agent.icpc import legacy, written
@@ -56,14 +58,14 @@ def test_the_client_in_the_docs_judges_a_job(served, clock, tmp_path):
 
 
 @pytest.fixture
-def workshop(tmp_path) -> Workshop:
+def tools(tmp_path) -> Tools:
     """What judges our own problem types, without anything that talks to a server."""
     box = open_box(BoxSettings(tmp_path / "scratch", f"newcomer{os.getpid()}", unsafe=True))
-    return Workshop(box, find_toolchains(languages()), Cache(tmp_path / "cache", CAPACITY).open())
+    return Tools(box, find_toolchains(languages()), Cache(tmp_path / "cache", CAPACITY).open())
 
 
 @pytest.mark.parametrize("problem_type", [factories.STANDARD_IO, "icpc@1"])
-def test_a_runner_that_knows_only_the_channel_judges_our_own_problem_types(hall, workshop, tmp_path, problem_type):
+def test_a_runner_that_knows_only_the_channel_judges_our_own_problem_types(hall, tools, tmp_path, problem_type):
     """It fetches the package and the program with the token of the job, and prints the report."""
     icpc = zipped(written(tmp_path / "icpc", legacy()), tmp_path / "icpc.zip").read_bytes()
     content = {factories.STANDARD_IO: package("A"), "icpc@1": icpc}[problem_type]
@@ -79,7 +81,7 @@ def test_a_runner_that_knows_only_the_channel_judges_our_own_problem_types(hall,
             path.write_bytes(ask(hall, told["oci_token"], "GET", address).raise_for_status().content)
 
         wire.ask("running")
-        done = workshop.work(Claim.read(told["claim"], granted_s=60), fetch, lambda: False, lambda _done, _total: None)
+        done = JobKinds(tools).do(HeldJob(Claim.read(told["claim"], granted_s=60), fetch), lambda: False)
         wire.ask("completed", job=job, results=[{"exit_code": 0, "stdout": json.dumps(done.report)}])
 
         until(lambda job=job: stored(job).state == "completed")

@@ -4,15 +4,15 @@ import contextlib
 
 import pytest
 
-from runners.agent.judging.checkers import Bench
 from runners.agent.judging.evidence import Evidence
+from runners.agent.judging.executor import Executor
 from runners.agent.judging.judgement import Submission
+from runners.agent.judging.tools import Tools
 from runners.agent.packages.cache import Cache
-from runners.agent.packages.standard_io.judge import Judge
+from runners.agent.packages.standard_io.judge import StandardEngine
 from runners.agent.packages.standard_io.package import read_package
 from runners.agent.sandbox import BoxSettings, open_box
 from runners.agent.sandbox.memfd import Blob
-from runners.agent.worker.judge_job import Workshop
 from tests.runners.agent.jobs import Jobs
 from tests.support import needs
 from tests.support.judging import PLAIN, SUM, made_package, never, processes_named, ran
@@ -44,14 +44,14 @@ def package(tmp_path):
 @pytest.fixture
 def judge(box, toolchains, tmp_path):
     """`judge(folder, language, name, source, config)`: the judgement of a submission in the real box."""
-    bench = Bench(box, toolchains, Cache(tmp_path / "cache").open())
+    tools = Tools(box, toolchains, Cache(tmp_path / "cache").open())
 
     def judged(folder, language, name, source, config=None, *, cancelled=never, evidence=None):
         needs.languages(language)
         source = source if isinstance(source, bytes) else source.encode()
-        trial = Judge(box, toolchains, bench, cancelled, evidence=evidence or Evidence())
+        engine = StandardEngine(Executor(tools, cancelled), evidence=evidence or Evidence())
         with contextlib.closing(Blob.of(source)) as blob:
-            return trial.judge(read_package(folder), config or {}, Submission(blob, name, language))
+            return engine.judge(read_package(folder), config or {}, Submission(blob, name, language))
 
     return judged
 
@@ -70,13 +70,13 @@ def evidence(judge):
 
 @pytest.fixture
 def jobs(box, toolchains, tmp_path):
-    """Jobs for a workshop with the real box."""
-    return Jobs(Workshop(box, toolchains, Cache(tmp_path / "cache").open()))
+    """Jobs for a runner with the real box."""
+    return Jobs(Tools(box, toolchains, Cache(tmp_path / "cache").open()))
 
 
 @pytest.fixture
 def unsafe_jobs(toolchains, tmp_path):
-    """Jobs for a workshop without a sandbox."""
+    """Jobs for a runner without a sandbox."""
     needs.open_files()
     box = open_box(BoxSettings(tmp_path / "scratch", "unsafe", unsafe=True))
-    return Jobs(Workshop(box, toolchains, Cache(tmp_path / "cache").open()))
+    return Jobs(Tools(box, toolchains, Cache(tmp_path / "cache").open()))

@@ -1,11 +1,13 @@
-"""Jobs for a runner's workshop, without a server."""
+"""Jobs for a runner, without a server."""
 
 import hashlib
 from dataclasses import dataclass, field
 
+from runners.agent.jobs.kind import HeldJob
+from runners.agent.jobs.table import JobKinds
+from runners.agent.judging.tools import Tools
 from runners.agent.packages import icpc, standard_io
 from runners.agent.worker.job import Claim
-from runners.agent.worker.judge_job import Workshop
 from tests.support import needs
 from tests.support.judging import never
 from tests.support.runs import packed
@@ -28,15 +30,15 @@ def number_problem(*, memory_mib=256, time_s=1, answer=None):
 
 @dataclass
 class Jobs:
-    """Gives jobs to a workshop, and notes what it fetched and told."""
+    """Gives jobs to a runner, and notes what it fetched and told."""
 
-    workshop: Workshop
+    tools: Tools
     fetched: list[str] = field(default_factory=list)
     told: list[str] = field(default_factory=list)
 
     def report(self, package, source, language="python3", *, pause=lambda: None):
         needs.languages(language)
-        extension = self.workshop.toolchains.languages[language].extensions[0]
+        extension = self.tools.toolchains.languages[language].extensions[0]
         content = {"package": packed(package), "source": source.encode()}
         # A ZIP holds the time at which it was made.
         digest = hashlib.sha256(repr(package).encode()).hexdigest()
@@ -59,7 +61,7 @@ class Jobs:
 
         self.told.clear()
         claim = Claim("job", "token", 60, document)
-        self.finished = self.workshop.work(claim, fetch, never, lambda *_: None, on_test, pause=pause)
+        self.finished = JobKinds(self.tools).do(HeldJob(claim, fetch, on_test=on_test, pause=pause), never)
         return self.finished.report
 
     def verdict(self, *job, **how):

@@ -137,15 +137,16 @@ from runners.agent.sandbox.memfd import Blob, holding
 from runners.agent.sandbox import BoxSettings, open_box
 from runners.agent.packages.cache import Cache
 from runners.agent.judging.judgement import Submission
-from runners.agent.judging.checkers import Bench
 from runners.agent.judging.language_table import languages
 from runners.agent.judging.languages import find_toolchains
-from runners.agent.packages.standard_io.judge import Judge
+from runners.agent.judging.executor import Executor
+from runners.agent.judging.tools import Tools
+from runners.agent.packages.standard_io.judge import StandardEngine
 from runners.agent.packages.standard_io.package import read_package
 state, cgroup, by_ending = Path(sys.argv[1]), sys.argv[2], json.loads(sys.argv[3])
 compilation.COMPILE = replace(compilation.COMPILE, cpu_ms=5000, memory_bytes=256 << 20)
 box, toolchains = open_box(BoxSettings(state / "scratch", f"u{os.getpid()}", cgroup=cgroup)), find_toolchains(languages())
-judge = Judge(box, toolchains, Bench(box, toolchains, Cache(state / "cache").open()), lambda: False)
+judge = StandardEngine(Executor(Tools(box, toolchains, Cache(state / "cache").open()), lambda: False))
 for path in sorted(Path("adversaries").iterdir()):
     source = Blob.of_file(path)
     with holding(source):

@@ -61,13 +61,13 @@ def flip_a_bit(path, chance):
 
 
 def cached(jobs, pattern):
-    (path,) = jobs.workshop.cache.root.glob(f"entries/package-*/content/{pattern}")
+    (path,) = jobs.tools.cache.root.glob(f"entries/package-*/content/{pattern}")
     return path
 
 
 def sweep(jobs, package, verdicts, language):
     """Damage each file of the warm cache in each way, before each program."""
-    chance, root = random.Random(78), jobs.workshop.cache.root
+    chance, root = random.Random(78), jobs.tools.cache.root
     for source in verdicts:
         jobs.verdict(package, source, language)
     warm = shutil.copytree(root, root.with_name("warm"))
@@ -205,16 +205,16 @@ def test_no_bit_of_a_kept_submission_gives_another_program(tmp_path, toolchains)
 @pytest.mark.parametrize("damage", [delete, empty, flip_a_bit])
 def test_a_damaged_precompiled_header_is_not_used_and_is_made_again(jobs, damage):
     needs.languages("cpp")
-    compiler, language = jobs.workshop.bench.compiler, jobs.workshop.toolchains.languages["cpp"]
+    compiler, language = jobs.tools.compiler, jobs.tools.toolchains.languages["cpp"]
     with contextlib.closing(Blob.of((IN_CPP % "n").encode())) as text:
         best = precompilers_for(language, Source("main.cpp", {"main.cpp": text}))[0]
     compiler.precompile(language, best, never)
-    (path,) = jobs.workshop.cache.root.glob("entries/precompiled-*/.precompiled")
+    (path,) = jobs.tools.cache.root.glob("entries/precompiled-*/.precompiled")
 
     damage(path, random.Random(1))
     assert jobs.verdict(number_problem(), IN_CPP % "n", "cpp") == "Accepted"
-    assert jobs.workshop.missed.pop(("cpp", best)) == 1
+    assert jobs.tools.missed.pop(("cpp", best)) == 1
 
     compiler.precompile(language, best, never)
     assert jobs.verdict(number_problem(), IN_CPP % "1", "cpp") == "Wrong answer"
-    assert not jobs.workshop.missed
+    assert not jobs.tools.missed

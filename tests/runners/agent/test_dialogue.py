@@ -4,12 +4,12 @@ from pathlib import Path
 
 import pytest
 
-from runners.agent.judging import base
-from runners.agent.judging.checkers import Bench
 from runners.agent.judging.dialogue import FROM_INTERACTOR, FROM_PROGRAM, KEPT_LINES, Recording
+from runners.agent.judging.executor import Executor
 from runners.agent.judging.judgement import Submission
+from runners.agent.judging.tools import Tools
 from runners.agent.packages.cache import Cache
-from runners.agent.packages.icpc.judge import Judge
+from runners.agent.packages.icpc.judge import IcpcEngine
 from runners.agent.packages.icpc.package import read_package
 from runners.agent.sandbox.memfd import Blob, holding
 from tests.runners.agent.icpc import legacy, written
@@ -45,16 +45,16 @@ def test_pieces_become_lines_in_their_order():
 @pytest.fixture
 def judge(box, toolchains, tmp_path):
     """`judge(rounds, source)` returns the verdict, and the dialogue of the failed test."""
-    bench = Bench(box, toolchains, Cache(tmp_path / "cache").open())
+    tools = Tools(box, toolchains, Cache(tmp_path / "cache").open())
 
     def judged(rounds, source):
         files = legacy("validation: custom interactive\n", **{"output_validators/doubles.py": DOUBLES.format(rounds=rounds)})
-        trial, blob = Judge(box, toolchains, bench, never), Blob.of(source.encode())
+        engine, blob = IcpcEngine(Executor(tools, never)), Blob.of(source.encode())
         with holding(blob):
             config = {"limits": {"timeMs": 500}}
-            judgement = trial.judge(read_package(written(tmp_path / "package", files)), config, Submission(blob, "a.py", "python3"))
+            judgement = engine.judge(read_package(written(tmp_path / "package", files)), config, Submission(blob, "a.py", "python3"))
         box.discard_prepared()
-        return judgement.verdict, next((test["dialogue"] for test in trial.evidence.tests if "dialogue" in test), None)
+        return judgement.verdict, next((test["dialogue"] for test in engine.evidence.tests if "dialogue" in test), None)
 
     return judged
 
@@ -105,6 +105,6 @@ def test_a_second_run_that_ends_otherwise_says_so_and_leaves_no_descriptor(judge
 
 @pytest.mark.box
 def test_a_test_that_passes_is_not_played_again(judge, monkeypatch):
-    monkeypatch.setattr(base, "record", None)
+    monkeypatch.setattr("runners.agent.judging.base.record", None)
 
     assert judge(3, ANSWERS.format(rounds=3)) == ("Accepted", None)

@@ -13,11 +13,13 @@ import pytest
 
 from config.launch import PROJECT
 from runners.agent import cli
-from runners.agent.errors import InfrastructureFailure, Interrupted, OutOfRoom, Unavailable
+from runners.agent.errors import Interrupted, Unavailable
 from runners.agent.functions.judges import Functions
-from runners.agent.judging.checkers import Bench
+from runners.agent.jobs.kind import HeldJob
+from runners.agent.jobs.table import JobKinds
 from runners.agent.judging.language_table import languages
 from runners.agent.judging.languages import find_toolchains
+from runners.agent.judging.tools import Tools
 from runners.agent.machine.checkup import Checkup
 from runners.agent.packages.cache import Cache
 from runners.agent.sandbox import refusals
@@ -29,6 +31,7 @@ from tests.support.patience import until
 
 PAGE = (PROJECT / "docs/contest/judge-function.md").read_text()
 RIDDLE, COMPILING = re.findall(r"(?s)```python\n(.*?)```", PAGE)
+COMPILING = COMPILING.replace("compile()", 'compile("c")')
 HEAD = "import os, subprocess, sys, time\nfrom runners.judge import Job, Result\n"
 
 
@@ -41,20 +44,22 @@ class Author:
         self.scratch.mkdir()
         self.fetched = []
         targets = {"riddle@1": target or f"{self.file}:judge"}
-        self.bench = Bench(box, find_toolchains(languages()), Cache(folder / "cache").open())
-        self.functions = Functions(targets, self.bench, scratch=self.scratch, **more)
+        self.tools = Tools(box, find_toolchains(languages()), Cache(folder / "cache").open())
+        self.functions = Functions(targets, scratch=self.scratch, **more)
 
     def write(self, body):
         self.file.write_text(f"{HEAD}def judge(job):\n{textwrap.indent(body, '    ')}\n")
 
-    def judge(self, source=b"a piano", *, name="guess.txt", cancelled=never, frame=None, **document):
+    def judge(self, source=b"a piano", *, name="guess", cancelled=never, frame=None, **document):
         def fetch(file, target):
             self.fetched.append(file.role)
             target.write_bytes(b"piano\n" if file.role == "package" else source)
 
         files = [{"name": "source", "fileName": name, "fileId": "s", "sha256": "1" * 64}]
         usual = {"problemType": "riddle@1", "packageFileId": "p", "packageSha256": "2" * 64, "files": files}
-        finished = self.functions.judge(Claim("job", "token", 60, usual | document, frame or {}), fetch, cancelled)
+        job = HeldJob(Claim("job", "token", 60, usual | document, frame or {}), fetch)
+        finished = JobKinds(self.tools, {"riddle@1": self.functions}).do(job, cancelled)
+        self.out_of_room = finished.out_of_room
         self.suspects = finished.suspects
         self.log = finished.attachments.get("log", b"").decode()
         assert list(self.scratch.iterdir()) == []
@@ -99,7 +104,7 @@ def test_a_module_gets_the_jobs_documents_and_keeps_nothing_between_jobs(author_
         "return Result(job.files['source'].name, score=0, props=job.props | job.config, metrics=numbers)"
     )
 
-    assert author.judge()["verdict"] == "guess.txt"
+    assert author.judge()["verdict"] == "guess"
     report = author.judge(name="../../key", props={"a": 1}, config={"b": 2}, packageFileId="")
 
     assert (report["verdict"], report["score"], report["props"]) == ("file", 0, {"a": 1, "b": 2})
@@ -140,7 +145,7 @@ def test_a_failing_function_names_its_cause_and_stops_no_other_job(author, body,
 def test_a_function_that_prints_for_ever_is_killed_at_the_shorter_time(author_with, seconds, frame):
     author = author_with(seconds=seconds)
     author.write("while True: print('x' * 999)")
-    author.functions.check()
+    author.functions.prove()
 
     assert "did not end within 1 s" in author.judge(frame=frame)["failureReason"]
     assert len(author.log) == 64 << 10
@@ -172,14 +177,14 @@ def test_a_function_that_cannot_be_loaded_is_refused_at_the_start(author, conten
     author.file.write_bytes(content)
 
     with pytest.raises(Unavailable, match=cause):
-        author.functions.check()
+        author.functions.prove()
 
 
 @pytest.mark.parametrize(
     ("call", "cause"),
     [
         ("['no-such-tool']", "neither below /usr"),
-        ("['./main']", "nor among its files"),
+        ("['./main']", "not among its files"),
         ("['true'], files={'../a': ''}", "leads out"),
         ("['true'], keep='out/key'", "only a name in the working folder"),
     ],
@@ -187,8 +192,7 @@ def test_a_function_that_cannot_be_loaded_is_refused_at_the_start(author, conten
 def test_a_mistaken_command_is_not_the_teams_runtime_error(author, call, cause):
     author.write(f"return Result(job.run({call}).failure)")
 
-    with pytest.raises(InfrastructureFailure, match=cause):
-        author.judge()
+    assert cause in author.judge()["failureReason"]
 
 
 @pytest.mark.exhaustive
@@ -210,8 +214,8 @@ def test_the_sandbox_holds_a_teams_program_to_its_limits(author_with, box, monke
 
     monkeypatch.setattr(Room, "free", lambda _: 20 << 20)
     monkeypatch.setattr(Room, "is_crowded", lambda _: False)
-    with pytest.raises(OutOfRoom):
-        author.judge(b"b'x' * (50 << 20)")
+    assert author.judge(b"b'x' * (50 << 20)")["infrastructureFailure"]
+    assert author.out_of_room
 
 
 @pytest.mark.exhaustive
@@ -268,7 +272,7 @@ def test_a_judge_that_notepad_saved_is_loaded(author_with, tmp_path, name):
 def test_a_broken_compiler_is_not_the_teams_compilation_error(author_with, box):
     author = author_with(box)
     author.file.write_text(HEAD + COMPILING)
-    author.bench.toolchains.paths |= {"gcc": "/usr/bin/false"}
+    author.tools.toolchains.paths |= {"gcc": "/usr/bin/false"}
 
     assert "this runner cannot compile" in author.judge(b"int")["failureReason"]
     assert len(author.suspects) == 1
@@ -280,14 +284,14 @@ def test_a_crash_with_an_array_that_the_machine_refuses_gets_no_verdict(author_w
     author.file.write_text(HEAD + COMPILING.replace("stdin=", "memory_mib=1024, stdin="))
     monkeypatch.setattr(refusals, "largest_request", lambda: 512 << 20)
 
-    with pytest.raises(OutOfRoom):
-        author.judge(b"char large[800 << 20]; int main() { return *(volatile int *)0; }")
+    assert author.judge(b"char large[800 << 20]; int main() { return *(volatile int *)0; }")["infrastructureFailure"]
+    assert author.out_of_room
 
 
 @pytest.mark.parametrize(("problem_type", "needs"), [("riddle@1", [{"c"}]), ("icpc@1", [])])
 def test_an_own_problem_waits_for_a_broken_language_also_if_the_team_named_it(problem_type, needs):
     checkup = Mock(fault="", _needs={}, _compilers=Mock(broken={"c": "no cc1"}))
-    checkup._workshop.toolchains.languages = {}
+    checkup._tools.toolchains.languages = {}
     claim = Claim("job", "token", 60, {"problemType": problem_type, "props": {"language": "c"}})
 
     assert Checkup.is_to_blame(checkup, claim, {"c"})

@@ -7,6 +7,8 @@ import pytest
 from judging.models import Lane, present_version
 from judging.rules.states import Priority
 from runners.agent.client.responses import Unreachable
+from runners.agent.jobs.kind import HeldJob
+from runners.agent.jobs.table import JobKinds
 from runners.agent.judging.places import Places
 from runners.agent.worker import give_way
 from runners.agent.worker.job import Claim
@@ -47,8 +49,8 @@ def test_a_fault_of_the_other_job_only_ends_the_pause(monkeypatch, error):
 @pytest.mark.exhaustive
 @pytest.mark.box
 @pytest.mark.parametrize("places", [1, 4])
-def test_a_jury_solution_and_the_submissions_in_its_pauses_get_their_own_verdicts(lesson, workshop, places):
-    shop, task = replace(workshop, places=Places(places)), lesson.problem
+def test_a_jury_solution_and_the_submissions_in_its_pauses_get_their_own_verdicts(lesson, tools, places):
+    shop, task = replace(tools, places=Places(places)), lesson.problem
 
     def send(source):
         work = factories.Work(task.problem, present_version(task), task.lane)
@@ -58,7 +60,7 @@ def test_a_jury_solution_and_the_submissions_in_its_pauses_get_their_own_verdict
         target.write_bytes(lesson.runner.get(f"runner/files/{file.file_id}").body)
 
     def verdict_of(job, **more):
-        return shop.work(Claim.read(job, granted_s=60), fetch, never, lambda *_: None, **more).report["verdict"]
+        return JobKinds(shop).do(HeldJob(Claim.read(job, granted_s=60), fetch, **more), never).report["verdict"]
 
     Lane.objects.update(priority=Priority.JURY)
     send(ADD)

@@ -7,11 +7,11 @@ from pathlib import Path
 import pytest
 
 from runners.agent.judging import trial_program
-from runners.agent.judging.base import Trial
-from runners.agent.judging.checkers import Bench
+from runners.agent.judging.executor import Executor
 from runners.agent.judging.judgement import RunLimits, Submission
 from runners.agent.judging.language_table import find_language
 from runners.agent.judging.languages import SEARCHED, find_toolchains
+from runners.agent.judging.tools import Tools
 from runners.agent.packages.cache import Cache
 from runners.agent.sandbox.memfd import Blob, holding
 from tests.support.judging import never
@@ -93,20 +93,20 @@ def trial_of(box, tmp_path):
         toolchains = find_toolchains([language], searched)
         if not toolchains.languages:
             pytest.skip(f"needs {' and '.join(language.tools)} in {searched}")
-        return Trial(box, toolchains, Bench(box, toolchains, Cache(tmp_path / "cache").open()), never), language
+        return Executor(Tools(box, toolchains, Cache(tmp_path / "cache").open()), never), language
 
     return made
 
 
-def compiled(trial, language, source):
+def compiled(executor, language, source):
     with holding(text := Blob.of(source.encode())):
-        return trial.compile(language, Submission(text, f"x{language.extensions[0]}", language.id))
+        return executor.compile(language, Submission(text, f"x{language.extensions[0]}", language.id))
 
 
-def printed(trial, language, source):
-    built = compiled(trial, language, source)
+def printed(executor, language, source):
+    built = compiled(executor, language, source)
     assert built.program, built.log
-    outcome = trial.box.run(trial.start(built.program, LIMITS), never)
+    outcome = executor.tools.sandbox.run(executor.command(built.program, LIMITS), never)
     with holding(outcome.stdout, *built.program.files.values()):
         return outcome.stdout.read().strip() or outcome.stderr
 
@@ -135,7 +135,7 @@ def test_a_sound_library_passes_and_a_wrong_program_does_not(trial_of, name):
 )
 def test_what_cannot_start_does_not_compile(trial_of, monkeypatch, name, source):
     # After a failure the runner would compile Go's whole library, which takes minutes on a busy machine.
-    monkeypatch.setattr(Bench, "prove", lambda *_: None)
+    monkeypatch.setattr(Tools, "prove", lambda *_: None)
     built = compiled(*trial_of(name), source)
 
     assert built.program is None
@@ -144,19 +144,19 @@ def test_what_cannot_start_does_not_compile(trial_of, monkeypatch, name, source)
 
 @pytest.mark.parametrize("name", ["c", "cpp"])
 def test_a_char_is_signed_also_with_the_default_of_arm(trial_of, name):
-    trial, language = trial_of(name)
+    executor, language = trial_of(name)
     compiler, *flags = language.compile
     on_arm = replace(language, compile=(compiler, "-funsigned-char", *flags))
     source = '#include <stdio.h>\nint main() { char c = getchar(); printf("%d", c == EOF); }'
 
-    assert printed(trial, on_arm, source) == b"1"
+    assert printed(executor, on_arm, source) == b"1"
 
 
 def test_a_cached_recursion_passes_unless_teams_are_warned(trial_of):
-    trial, python = trial_of("python3")
-    version = trial_program.version_line(trial.box, trial.toolchains, python, never)
+    executor, python = trial_of("python3")
+    version = trial_program.version_line(executor.tools.sandbox, executor.tools.toolchains, python, never)
 
-    assert (printed(trial, python, CACHED_RECURSION) == b"7") is not bool(python.note_with([version]))
+    assert (printed(executor, python, CACHED_RECURSION) == b"7") is not bool(python.note_with([version]))
 
 
 @pytest.mark.parametrize(("opening", "is_explained"), [("", True), ("#define ONLINE_JUDGE\n", False)])

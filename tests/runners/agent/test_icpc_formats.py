@@ -7,11 +7,12 @@ import zipfile
 import pytest
 
 from runners.agent.errors import InfrastructureFailure, Unjudgeable
-from runners.agent.judging.checkers import Bench
+from runners.agent.judging.executor import Executor
 from runners.agent.judging.judgement import Submission
+from runners.agent.judging.tools import Tools
 from runners.agent.packages.cache import Cache
 from runners.agent.packages.formats import unpacked
-from runners.agent.packages.icpc.judge import Judge
+from runners.agent.packages.icpc.judge import IcpcEngine
 from runners.agent.packages.icpc.package import read_package
 from runners.agent.packages.verify import verify
 from runners.agent.sandbox import BoxSettings
@@ -41,7 +42,7 @@ def packed(files):
 @pytest.fixture
 def judge(box, toolchains, cache, tmp_path):
     """`judge(files, source)`: the judgement of a submission by a zipped package of these files."""
-    bench = Bench(box, toolchains, cache)
+    tools = Tools(box, toolchains, cache)
     made = iter(range(100))
 
     def judged(files, source, language="python3", name="a.py", config=None):
@@ -49,7 +50,7 @@ def judge(box, toolchains, cache, tmp_path):
         package = read_package(folder, notes=unpacked(packed(files), folder))
         blob = Blob.of(source.encode() if isinstance(source, str) else source)
         with holding(blob):
-            return Judge(box, toolchains, bench, never).judge(package, config or {}, Submission(blob, name, language))
+            return IcpcEngine(Executor(tools, never)).judge(package, config or {}, Submission(blob, name, language))
 
     return judged
 

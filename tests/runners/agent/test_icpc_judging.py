@@ -6,11 +6,12 @@ from pathlib import Path
 import pytest
 
 from runners.agent.errors import InfrastructureFailure
-from runners.agent.judging.checkers import Bench
 from runners.agent.judging.details import details, log
+from runners.agent.judging.executor import Executor
 from runners.agent.judging.judgement import Submission
+from runners.agent.judging.tools import Tools
 from runners.agent.packages.cache import Cache
-from runners.agent.packages.icpc.judge import Judge
+from runners.agent.packages.icpc.judge import IcpcEngine
 from runners.agent.packages.icpc.package import read_package
 from runners.agent.sandbox.memfd import Blob, holding
 from tests.runners.agent.icpc import ADD, legacy, new, written
@@ -29,13 +30,13 @@ def cache(tmp_path_factory):
 @pytest.fixture
 def judge(box, toolchains, cache, tmp_path):
     """`judge(files, source)`: the judgement of a submission by a package of these files."""
-    bench = Bench(box, toolchains, cache)
+    tools = Tools(box, toolchains, cache)
 
     def judged(files, source, language="python3", name="a.py", config=None):
         package = read_package(written(tmp_path / "package", files))
         blob = Blob.of(source.encode())
         with holding(blob):
-            return Judge(box, toolchains, bench, never).judge(package, config or {}, Submission(blob, name, language))
+            return IcpcEngine(Executor(tools, never)).judge(package, config or {}, Submission(blob, name, language))
 
     return judged
 

@@ -1,12 +1,15 @@
 """A test that subtasks share is run once, and counts in each of them."""
 
+from dataclasses import replace
+
 import pytest
 
-from runners.agent.judging.checkers import Bench
+from runners.agent.judging.executor import Executor
 from runners.agent.judging.judgement import Submission
 from runners.agent.judging.places import Places
+from runners.agent.judging.tools import Tools
 from runners.agent.packages.cache import Cache
-from runners.agent.packages.icpc.judge import Judge
+from runners.agent.packages.icpc.judge import IcpcEngine
 from runners.agent.packages.icpc.package import read_package
 from runners.agent.packages.icpc.run_test import Bout
 from runners.agent.sandbox.memfd import Blob, holding
@@ -32,14 +35,14 @@ WRONG_FOR = "a, b = map(int, input().split())\nprint(0 if a == {} else a + b)"
 @pytest.fixture(params=[1, 2], ids=["alone", "side by side"])
 def judge(request, box, toolchains, tmp_path, monkeypatch):
     """Return a function that gives a program's points and the names of the secret tests that ran. Every result must be reported."""
-    bench, ran, reported, run = Bench(box, toolchains, Cache(tmp_path / "cache").open()), set(), [], Bout.judged
+    tools, ran, reported, run = Tools(box, toolchains, Cache(tmp_path / "cache").open()), set(), [], Bout.judged
     monkeypatch.setattr(Bout, "judged", lambda bout, case: ran.add(case.name) or run(bout, case))
 
     def judged(files, source):
         package, blob = read_package(written(tmp_path / "package", files)), Blob.of(source.encode())
         with holding(blob):
-            trial = Judge(box, toolchains, bench, never, on_test=reported.append, places=Places(request.param))
-            judgement = trial.judge(package, {}, Submission(blob, "a.py", "python3"))
+            engine = IcpcEngine(Executor(replace(tools, places=Places(request.param)), never), on_test=reported.append)
+            judgement = engine.judge(package, {}, Submission(blob, "a.py", "python3"))
         assert [one.test.name for one in reported] == [one.test.name for one in judgement.tests if one.verdict]
         return judgement.score, {name.removeprefix("secret/") for name in ran - {"sample/a"}}
 

@@ -5,13 +5,14 @@ import itertools
 import pytest
 
 from runners.agent.errors import InfrastructureFailure
-from runners.agent.judging.checkers import Bench
 from runners.agent.judging.details import details
+from runners.agent.judging.executor import Executor
 from runners.agent.judging.judgement import Judged, Submission
+from runners.agent.judging.tools import Tools
 from runners.agent.judging.verdicts import Verdict
 from runners.agent.packages.cache import Cache
 from runners.agent.packages.icpc.grading import DEFAULT, Grade, read_grading
-from runners.agent.packages.icpc.judge import Judge
+from runners.agent.packages.icpc.judge import IcpcEngine
 from runners.agent.packages.icpc.package import read_package
 from runners.agent.packages.icpc.scoring import Folder, OutOfRange, Round, final
 from runners.agent.packages.validation import Reading
@@ -51,13 +52,13 @@ def package(files, yaml="type: scoring\n"):
 @pytest.fixture
 def judge(box, toolchains, tmp_path):
     """`judge(files, source)`: what a Python program gets."""
-    bench = Bench(box, toolchains, Cache(tmp_path / "cache").open())
+    tools = Tools(box, toolchains, Cache(tmp_path / "cache").open())
 
     def judged(files, source, config=None):
         read = read_package(written(tmp_path / "package", files))
         blob = Blob.of(source.encode())
         with holding(blob):
-            return Judge(box, toolchains, bench, never).judge(read, config or {}, Submission(blob, "a.py", "python3"))
+            return IcpcEngine(Executor(tools, never)).judge(read, config or {}, Submission(blob, "a.py", "python3"))
 
     return judged
 

@@ -8,7 +8,7 @@ from string import ascii_lowercase
 import pytest
 
 from runners.agent.errors import InfrastructureFailure, Interrupted, Unjudgeable
-from runners.agent.judging import checkers, compilation
+from runners.agent.judging import checkers, compilation, executor
 from runners.agent.judging.details import details, log
 from runners.agent.judging.verdicts import Verdict
 from tests.support.judging import PLAIN, SUM
@@ -236,7 +236,7 @@ def test_a_checker_that_fails_is_never_a_participants_verdict(checked, judge, ou
 @pytest.mark.each_user
 @pytest.mark.languages("cpp")
 def test_a_checker_that_never_ends_is_never_a_participants_verdict(checked, judge, monkeypatch):
-    monkeypatch.setattr("runners.agent.judging.base.LIMITS", replace(checkers.LIMITS, cpu_ms=300))
+    monkeypatch.setattr(executor, "JURY_LIMITS", replace(executor.JURY_LIMITS, time_ms=300))
     with pytest.raises(InfrastructureFailure, match="stopped: cpu"):
         judge(checked, "python3", "a.py", "print(77)")
 
@@ -416,7 +416,7 @@ if said != '3': sys.exit(f'expected 3 and not {said[:200]}')
     ids=["honest", "wrong", "leaves at once", "closes its output", "says what a crash looks like", "never ends its line"],
 )
 def test_nobody_escapes_a_verdict_by_what_he_says_to_the_interactor(package, judge, monkeypatch, source, verdict):
-    monkeypatch.setattr("runners.agent.judging.base.LIMITS", replace(checkers.LIMITS, memory_bytes=128 << 20))
+    monkeypatch.setattr(executor, "JURY_LIMITS", replace(executor.JURY_LIMITS, memory_bytes=128 << 20))
     config = PLAIN.replace("1000", "5000") + "interactor: {source: i.py, language: python3}\n"
     root = package(config, {"1a": ("", None)}, {"interactor/i.py": HEARS})
 

@@ -4,13 +4,14 @@ import pytest
 
 from runners.agent.errors import InfrastructureFailure, Unavailable
 from runners.agent.judging import language_table
-from runners.agent.judging.checkers import Bench
+from runners.agent.judging.executor import Executor
 from runners.agent.judging.file_names import demanded_name, pasted_name
 from runners.agent.judging.judgement import Submission
 from runners.agent.judging.language_table import find_language, language_of, languages
 from runners.agent.judging.languages import find_toolchains
+from runners.agent.judging.tools import Tools
 from runners.agent.packages.cache import Cache
-from runners.agent.packages.standard_io.judge import Judge
+from runners.agent.packages.standard_io.judge import StandardEngine
 from runners.agent.packages.standard_io.package import read_package
 from runners.agent.sandbox.memfd import Blob, holding
 from tests.support.judging import PLAIN, SUM, never
@@ -211,10 +212,10 @@ def judged(own, box, package, tmp_path):
 
     def verdict(text, language, name, source):
         toolchains = find_toolchains(own(text).values())
-        trial = Judge(box, toolchains, Bench(box, toolchains, Cache(tmp_path / "cache").open()), never)
+        engine = StandardEngine(Executor(Tools(box, toolchains, Cache(tmp_path / "cache").open()), never))
         blob = Blob.of(source.encode())
         with holding(blob):
-            return trial.judge(read_package(package(PLAIN, SUM)), {}, Submission(blob, name, language)).verdict
+            return engine.judge(read_package(package(PLAIN, SUM)), {}, Submission(blob, name, language)).verdict
 
     return verdict
 

@@ -10,9 +10,10 @@ import pytest
 
 from runners.agent.errors import LanguageBroken
 from runners.agent.judging import libraries
-from runners.agent.judging.checkers import Bench
+from runners.agent.judging.executor import Executor
 from runners.agent.judging.language_table import find_language, languages
 from runners.agent.judging.languages import find_toolchains
+from runners.agent.judging.tools import Tools
 from runners.agent.machine import compilers
 from runners.agent.packages.cache import Cache
 from tests.support import needs
@@ -30,8 +31,8 @@ def folder():
 
 
 @pytest.fixture
-def bench_of(box, tmp_path):
-    return lambda language: Bench(box, find_toolchains([language]), Cache(tmp_path / "cache").open())
+def tools_of(box, tmp_path):
+    return lambda language: Tools(box, find_toolchains([language]), Cache(tmp_path / "cache").open())
 
 
 def asked(*command):
@@ -88,21 +89,21 @@ def cut(path):
         (own_cpp, "libgcc.a", empty),
     ],
 )
-def test_damage_is_found_before_and_after_the_first_trial_until_it_is_mended(bench_of, folder, own, name, damage):
+def test_damage_is_found_before_and_after_the_first_trial_until_it_is_mended(tools_of, folder, own, name, damage):
     language, library = own(folder)
-    bench, path = bench_of(language), library / name
+    tools, path = tools_of(language), library / name
     sound = path.read_bytes()
 
     damage(path)
     with pytest.raises(LanguageBroken):
-        bench.prove(language, never)
+        Executor(tools, never).prove(language)
 
     path.write_bytes(sound)
-    bench.prove_running(language, never)
+    Executor(tools, never).prove_running(language)
 
     damage(path)
     with pytest.raises(LanguageBroken):
-        bench.prove_running(language, never)
+        Executor(tools, never).prove_running(language)
 
 
 @pytest.mark.parametrize("name", [one.id for one in languages() if one.id in {one.family, "python3", "pypy3"}])
@@ -114,9 +115,9 @@ def test_a_sound_library_is_tried_only_once(box, toolchains, monkeypatch, name):
     libraries.prove_library(box, toolchains, find_language(name), never)
 
 
-def test_an_idle_runner_notices_a_new_library_and_then_damage(bench_of, folder):
+def test_an_idle_runner_notices_a_new_library_and_then_damage(tools_of, folder):
     python, library = own_python(folder)
-    known = compilers.Compilers(bench_of(python))
+    known = compilers.Compilers(tools_of(python))
     assert known.try_next_untried(never)
     assert not known.try_next_untried(never)
     assert "abacus" not in known.versions["python3 libraries"]

@@ -15,6 +15,7 @@ from websockets.http11 import Response
 from runners.agent import watchdog
 from runners.agent.client import backoff, websocket
 from runners.agent.client.api import CLAIM_MARGIN_S, Api, Profile
+from runners.agent.client.finished import Finished, failed
 from runners.agent.client.http import Http
 from runners.agent.client.identity import load_identity
 from runners.agent.client.registration import Enrolment
@@ -26,10 +27,9 @@ from runners.agent.machine.declaration import Declaration
 from runners.agent.packages.cache import Cache
 from runners.agent.worker import lease, send_report, tests_done
 from runners.agent.worker.job import Claim
-from runners.agent.worker.judge_job import failed
 from runners.agent.worker.loop import Habits, Worker
 from runners.agent.worker.send_report import Outbox
-from runners.agent.worker.spool import Finished, Spool
+from runners.agent.worker.spool import Spool
 from runners.agent.worker.troubles import HUNG
 from tests.runners.agent.server import ENDLESS_HEADS, FakeServer, Problem
 from tests.support.levels import first_in_gate
@@ -44,16 +44,20 @@ def server(monkeypatch):
 
 
 class Bench:
-    """A workshop that judges nothing: it does what the test says and reports that."""
+    """Stands for all kinds of job: it does what the test says and reports that."""
+
+    by_type = {}
 
     def __init__(self, judge):
         self.judge = judge
         self.began = threading.Event()
 
-    def work(self, claim, fetch, cancelled, progress, on_test, *, pause):
+    def do(self, job, cancelled):
+        claim, fetch = job.claim, job.fetch
+        job.began()
         self.began.set()
         try:
-            self.progress, self.on_test = progress, on_test
+            self.progress, self.on_test = job.progress, job.on_test
             report = self.judge(claim, fetch, cancelled) or {"verdict": "Accepted", "score": 1, "maxScore": 1}
         except InfrastructureFailure as failure:
             return failed(claim, str(failure))
@@ -75,7 +79,7 @@ class Running:
         self.checkup = Mock(fault="", is_to_blame=Mock(return_value=False))
         self.worker = Worker(
             api=api,
-            workshop=self.bench,  # type: ignore[arg-type]
+            kinds=self.bench,  # type: ignore[arg-type]
             outbox=Outbox(self.spool, api),
             enrolment=Enrolment(api, profile, fingerprint=identity.fingerprint, sleep=lambda s: not self.stop.wait(s)),
             checkup=self.checkup,

@@ -7,11 +7,12 @@ import zipfile
 import pytest
 
 from runners.agent.errors import InfrastructureFailure, Invalid, Unjudgeable
-from runners.agent.judging.checkers import Bench
 from runners.agent.judging.details import details
+from runners.agent.judging.executor import Executor
 from runners.agent.judging.judgement import Submission
+from runners.agent.judging.tools import Tools
 from runners.agent.packages.cache import Cache
-from runners.agent.packages.output_only.judge import Judge
+from runners.agent.packages.output_only.judge import OutputOnlyEngine
 from runners.agent.packages.output_only.package import read_package
 from runners.agent.packages.verify import verify
 from runners.agent.sandbox import BoxSettings
@@ -42,10 +43,10 @@ def judge(tmp_path):
 
     def judged(archive, config=CONFIG, over=None, *, box=None, toolchains=None, files=(), language="zip"):
         package = read_package(made_package(tmp_path / "package", config, TESTS, files))
-        bench = Bench(box, toolchains, Cache(tmp_path / "cache").open())
+        tools = Tools(box, toolchains, Cache(tmp_path / "cache").open())
         blob = Blob.of(archive)
         with holding(blob):
-            return Judge(box, toolchains, bench, never).judge(package, over or {}, Submission(blob, "a.zip", language))
+            return OutputOnlyEngine(Executor(tools, never)).judge(package, over or {}, Submission(blob, "a.zip", language))
 
     return judged
 

@@ -12,12 +12,14 @@ from runners.agent.client.api import Api, Profile
 from runners.agent.client.http import Http
 from runners.agent.client.identity import load_identity
 from runners.agent.client.registration import Enrolment
+from runners.agent.jobs.kind import HeldJob
+from runners.agent.jobs.table import JobKinds
 from runners.agent.judging.language_table import languages
 from runners.agent.judging.languages import find_toolchains
+from runners.agent.judging.tools import Tools
 from runners.agent.packages.cache import Cache
 from runners.agent.sandbox import BoxSettings, open_box
 from runners.agent.worker.job import Claim
-from runners.agent.worker.judge_job import Workshop
 from runners.agent.worker.prefetch import Prefetch
 from runners.agent.worker.troubles import Troubles
 from tests.runners.agent.server import FakeServer, Problem
@@ -48,10 +50,10 @@ def listed(server, tmp_path):
 
 
 @pytest.fixture
-def workshop(tmp_path):
+def tools(tmp_path):
     needs.open_files()
     box = open_box(BoxSettings(tmp_path / "scratch", "t", unsafe=True))
-    return Workshop(box, find_toolchains(languages()), Cache(tmp_path / "cache").open())
+    return Tools(box, find_toolchains(languages()), Cache(tmp_path / "cache").open())
 
 
 @pytest.fixture
@@ -60,22 +62,22 @@ def troubles():
 
 
 @pytest.fixture
-def prefetch(server, workshop, troubles, tmp_path):
+def prefetch(server, tools, troubles, tmp_path):
     http = Http(server.url)
     identity = load_identity(tmp_path / "key")
     api = Api(http, identity)
     profile = Profile("box", "test", "1", ("standard-io@1",), (), {})
     enrolment = Enrolment(api, profile, fingerprint=identity.fingerprint, sleep=lambda _: True)
     enrolment.ensure(0)
-    yield Prefetch(api, workshop, enrolment, threading.Event(), troubles)
+    yield Prefetch(api, tools, enrolment, threading.Event(), troubles)
     http.close()
 
 
 @pytest.mark.languages("python3", "cpp")
-def test_the_first_submission_waits_for_no_package_and_no_checker(server, listed, prefetch, workshop):
+def test_the_first_submission_waits_for_no_package_and_no_checker(server, listed, prefetch, tools):
     content = listed()
     prefetch.look()
-    programs = {path.name for path in (workshop.cache.root / "entries").glob("program-*")}
+    programs = {path.name for path in (tools.cache.root / "entries").glob("program-*")}
     server.submit(content, b"int main() { return 0; }", "a.c", "c")
     job = server.queue[0]
 
@@ -83,25 +85,25 @@ def test_the_first_submission_waits_for_no_package_and_no_checker(server, listed
         assert file.role == "source"
         target.write_bytes(server.files[file.file_id])
 
-    finished = workshop.work(Claim("j", "t", 60, job), fetch, never, lambda done, total: None)
+    finished = JobKinds(tools).do(HeldJob(Claim("j", "t", 60, job), fetch), never)
 
     assert finished.report["verdict"] == "Accepted"
     assert len(programs) == 1
-    assert {path.name for path in (workshop.cache.root / "entries").glob("program-*")} == programs
+    assert {path.name for path in (tools.cache.root / "entries").glob("program-*")} == programs
 
 
 @pytest.mark.languages("python3", "cpp")
-def test_nothing_is_fetched_while_there_is_something_to_judge(server, listed, prefetch, workshop):
+def test_nothing_is_fetched_while_there_is_something_to_judge(server, listed, prefetch, tools):
     listed()
-    with workshop.places.job():
+    with tools.places.job():
         prefetch.look()
-    assert list((workshop.cache.root / "entries").iterdir()) == []
+    assert list((tools.cache.root / "entries").iterdir()) == []
 
     prefetch.look()
-    assert len(list((workshop.cache.root / "entries").iterdir())) == 2
+    assert len(list((tools.cache.root / "entries").iterdir())) == 2
 
 
-def test_a_package_that_cannot_be_judged_is_tried_once_and_the_others_come(server, listed, prefetch, workshop):
+def test_a_package_that_cannot_be_judged_is_tried_once_and_the_others_come(server, listed, prefetch, tools):
     listed("groups: 7\n")
     listed(PLAIN, ())
     server.packages += [{"problemType": "unheard-of@9"}, 5]
@@ -110,7 +112,7 @@ def test_a_package_that_cannot_be_judged_is_tried_once_and_the_others_come(serve
     prefetch.look()
 
     assert len(server.called("runner/packages/")) == 2
-    assert len(list((workshop.cache.root / "entries").iterdir())) == 1
+    assert len(list((tools.cache.root / "entries").iterdir())) == 1
 
 
 def test_a_damaged_package_is_withheld_until_its_repair_and_the_later_ones_come(server, listed, prefetch, troubles, monkeypatch):

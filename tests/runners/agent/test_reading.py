@@ -12,10 +12,10 @@ from hypothesis import strategies as st
 from runners.agent.client.identity import load_identity
 from runners.agent.client.responses import Answer, LeaseLost, NotEnrolled, Refused, Revoked, Unreachable, read, retry_after_s
 from runners.agent.errors import AgentError, InfrastructureFailure, Invalid, Unavailable, Unjudgeable
+from runners.agent.jobs.verdict import report_of
 from runners.agent.packages import yaml_documents
 from runners.agent.text import first_line, printable
 from runners.agent.worker.job import Claim, granted_s
-from runners.agent.worker.judge_job import judged
 
 JSON = st.none() | st.booleans() | st.integers() | st.text(max_size=5) | st.lists(st.none() | st.just({})) | st.just({"name": "source"})
 MEMBERS = ["jobId", "leaseToken", "files", "props", "config", "packageFileId", "packageSha256", "attempt"]
@@ -170,11 +170,11 @@ def test_props_stay_small_whatever_the_compiler_says(tmp_path):
     judgement = Judgement("standard-io@1", Verdict.COMPILATION_ERROR, 1, limits, compiled=False, compiler_log="\x1b\U0001f600" * 40_000)
     claim = Claim.read({"jobId": "j", "leaseToken": "t", "props": {"language": "cpp"}}, granted_s=1)
 
-    report = judged(claim, judgement, (), isolated=True).report
+    report = report_of(claim, judgement, isolated=True)
 
     assert len(json.dumps(report["props"], ensure_ascii=True)) < 262144
     assert "extra" not in report
-    assert judged(claim, judgement, (), isolated=False).report["extra"] == {"isolated": False}
+    assert report_of(claim, judgement, isolated=False)["extra"] == {"isolated": False}
 
 
 @pytest.mark.parametrize("name", ["", "../a.py", "/etc/passwd", "a/../../b", "a\x00b", "x" * 256])

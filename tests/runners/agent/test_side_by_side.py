@@ -8,18 +8,17 @@ from dataclasses import replace
 import pytest
 
 from runners.agent.errors import Interrupted
-from runners.agent.judging.base import Trial
-from runners.agent.judging.checkers import Bench
 from runners.agent.judging.details import details
-from runners.agent.judging.evidence import Evidence
+from runners.agent.judging.executor import Executor
 from runners.agent.judging.judgement import Judged, Submission
 from runners.agent.judging.judgement import Test as PackageTest
 from runners.agent.judging.places import Places
 from runners.agent.judging.side_by_side import SideBySide
+from runners.agent.judging.tools import Tools
 from runners.agent.judging.verdicts import Verdict
 from runners.agent.packages.cache import Cache
 from runners.agent.packages.formats import KINDS, type_of
-from runners.agent.packages.judges import judge_for
+from runners.agent.packages.judges import ENGINES
 from runners.agent.sandbox.memfd import Blob, holding
 from tests.runners.agent.icpc import legacy, new, scoring, written
 from tests.support.judging import never
@@ -88,11 +87,11 @@ def judged(box, toolchains, tmp_path):
     def judge(folder, source, at_once, noted=None):
         kind = KINDS[type_of(folder)]
         mine = noted or box
-        trial = Trial(mine, toolchains, Bench(mine, toolchains, cache), never, places=Places(at_once), evidence=Evidence())
+        engine = ENGINES[type_of(folder)](Executor(Tools(mine, toolchains, cache, Places(at_once)), never))
         blob = Blob.of((READ + source).encode())
         with holding(blob):
-            judgement = judge_for(type_of(folder), trial).judge(kind.read(folder, ()), {}, Submission(blob, "a.py", "python3"))
-        return judgement, trial.evidence.attachments()
+            judgement = engine.judge(kind.read(folder, ()), {}, Submission(blob, "a.py", "python3"))
+        return judgement, engine.evidence.attachments()
 
     return judge
 
@@ -224,14 +223,14 @@ def numbered(count):
     return [PackageTest(number, str(number), 1, None, None) for number in range(1, count + 1)]  # type: ignore[arg-type]
 
 
-def trial(places, cancelled=never):
+def engine_with(places, cancelled=never):
     class Nothing:
         isolated = True
 
         def discard_prepared(self):
             pass
 
-    return Trial(Nothing(), None, None, cancelled, places=places)  # type: ignore[arg-type]
+    return ENGINES["icpc@1"](Executor(Tools(Nothing(), None, None, places), cancelled))
 
 
 def accepted(_mine, test):
@@ -249,7 +248,7 @@ class Endless:
         self.running.add(test.number)
         try:
             while not self.quick.wait(0.001):
-                if mine.cancelled():
+                if mine.executor.cancelled():
                     raise Interrupted
         finally:
             self.running.remove(test.number)
@@ -259,7 +258,7 @@ class Endless:
 @pytest.mark.quick
 def test_other_jobs_take_their_part_of_the_places_and_what_they_stopped_is_judged_all_the_same():
     places, attempts = Places(4), Endless()
-    with places.job(), SideBySide(trial(places), numbered(9), attempts) as turns:
+    with places.job(), SideBySide(engine_with(places), numbered(9), attempts) as turns:
         until(lambda: len(attempts.running) == 4)
         with places.job():
             until(lambda: len(attempts.running) == 2)
@@ -275,7 +274,7 @@ def test_other_jobs_take_their_part_of_the_places_and_what_they_stopped_is_judge
 @pytest.mark.quick
 def test_the_results_come_in_the_order_in_which_they_are_asked_for():
     places = Places(4)
-    with places.job(), SideBySide(trial(places), numbered(30), accepted) as turns:
+    with places.job(), SideBySide(engine_with(places), numbered(30), accepted) as turns:
         asked = [test for test in numbered(30) if test.number % 3]
         for test in numbered(30):
             if test not in asked:
@@ -287,7 +286,7 @@ def test_the_results_come_in_the_order_in_which_they_are_asked_for():
 def test_without_the_setting_no_thread_is_started():
     places = Places()
     before = threading.active_count()
-    with places.job(), SideBySide(trial(places), numbered(3), accepted) as turns:
+    with places.job(), SideBySide(engine_with(places), numbered(3), accepted) as turns:
         assert threading.active_count() == before
         assert turns.judged(numbered(1)[0]).verdict == "Accepted"
 
@@ -301,7 +300,7 @@ def test_a_fault_of_the_runner_is_raised_where_the_test_is_asked_for():
             raise ZeroDivisionError
         return Judged(test, Verdict.ACCEPTED, share=1)
 
-    with places.job(), SideBySide(trial(places), numbered(5), broken) as turns:
+    with places.job(), SideBySide(engine_with(places), numbered(5), broken) as turns:
         assert [turns.judged(test).verdict for test in numbered(2)] == ["Accepted"] * 2
         with pytest.raises(ZeroDivisionError):
             turns.judged(numbered(3)[2])

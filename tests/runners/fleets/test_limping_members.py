@@ -22,11 +22,12 @@ PROGRAM = """
 import os, sys, time
 from runners.agent import cli, watchdog
 from runners.agent.client import backoff
-from runners.agent.worker import agent, judge_job, send_report, troubles
+from runners.agent.worker import agent, send_report, troubles
+from runners.agent.jobs import verdict
 {change}
 cli.main(sys.argv[1:])
 """
-HANGS = "watchdog.TICK_S = 0.05; judge_job.Workshop.work = lambda *_, **__: time.sleep(600)"
+HANGS = "watchdog.TICK_S = 0.05; verdict.VerdictKind.do = lambda *_, **__: time.sleep(600)"
 
 
 @pytest.fixture

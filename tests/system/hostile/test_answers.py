@@ -12,10 +12,11 @@ from contests.contest_api.archives import unzipped
 from judging import queue
 from judging.errors import MalformedRequest, PayloadTooLarge
 from judging.models import Job
-from runners.agent.judging.checkers import Bench
+from runners.agent.judging.executor import Executor
 from runners.agent.judging.judgement import Submission
+from runners.agent.judging.tools import Tools
 from runners.agent.packages.cache import Cache
-from runners.agent.packages.output_only.judge import Judge
+from runners.agent.packages.output_only.judge import OutputOnlyEngine
 from runners.agent.packages.output_only.package import read_package
 from runners.agent.sandbox.memfd import Blob, holding
 from runners.models import Runner
@@ -35,12 +36,12 @@ EMPTY = Entry()
 @pytest.fixture
 def judge(tmp_path):
     package = read_package(made_package(tmp_path / "package", CONFIG, {"1a": ("1 2\n", "3\n")}, ()))
-    bench = Bench(None, None, Cache(tmp_path / "cache").open())
+    tools = Tools(None, None, Cache(tmp_path / "cache").open())
 
     def judged(content):
         blob = Blob.of(content)
         with holding(blob), capped(megabytes=64):
-            return Judge(None, None, bench, never).judge(package, {}, Submission(blob, "a.zip", "zip"))
+            return OutputOnlyEngine(Executor(tools, never)).judge(package, {}, Submission(blob, "a.zip", "zip"))
 
     return judged
 

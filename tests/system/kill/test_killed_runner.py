@@ -12,9 +12,10 @@ from config import launch
 from contests.models import Assignment
 from judging import queue
 from judging.models import Job, ProblemVersion, Result, present_version
+from runners.agent.client.finished import Finished
 from runners.agent.packages.icpc.generating_plan import GENERATING_TYPE
 from runners.agent.running import RUN_TYPE
-from runners.agent.worker.spool import Finished, Spool
+from runners.agent.worker.spool import Spool
 from runners.models import Runner
 from tests import factories
 from tests.support.channel import OPERATOR, free_port, serving

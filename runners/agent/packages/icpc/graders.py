@@ -6,8 +6,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
 from runners.agent.errors import InfrastructureFailure
-from runners.agent.judging.base import Trial
 from runners.agent.judging.compilation import Program
+from runners.agent.judging.executor import Executor
 from runners.agent.judging.verdicts import Verdict
 from runners.agent.packages.expected import CLASSES
 from runners.agent.packages.icpc.grading import Grade
@@ -30,7 +30,7 @@ VERDICTS = {
 class OwnGrader:
     """The built grader."""
 
-    trial: Trial
+    executor: Executor
     program: Program
 
     def __call__(self, flags: tuple[str, ...], grades: Sequence[Grade]) -> Grade:
@@ -38,8 +38,8 @@ class OwnGrader:
         results = "".join(f"{CLASSES[grade.verdict]} {grade.score}\n" for grade in grades)
         given = Blob.of(results.encode())
         with holding(given):
-            command = replace(self.trial.jury_command(self.program, {}, *flags), stdin=given)
-            outcome = self.trial.box.run(command, self.trial.cancelled)
+            command = replace(self.executor.jury_command(self.program, {}, *flags), stdin=given)
+            outcome = self.executor.ask(command).outcome
         with contextlib.closing(outcome):
             text = outcome.stdout.read(200).decode(errors="replace")
             said = SAID.fullmatch(text.strip())

@@ -4,9 +4,9 @@ import contextlib
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
-from runners.agent.judging.base import Trial
 from runners.agent.judging.compilation import Program
 from runners.agent.judging.data import open_input
+from runners.agent.judging.executor import Executor
 from runners.agent.packages.icpc.data import Case
 from runners.agent.packages.icpc.package import Package
 from runners.agent.packages.icpc.validators import Validator
@@ -16,23 +16,23 @@ from runners.agent.sandbox.memfd import Blob, holding
 from runners.agent.text import first_line
 
 
-def refused_inputs(trial: Trial, package: Package) -> Iterator[str]:
+def refused_inputs(executor: Executor, package: Package) -> Iterator[str]:
     """A sentence for each input that a validator does not take. Raises InfrastructureFailure for one that does not compile."""
     for validator in package.input_validators:
-        with contextlib.closing(trial.bench.made(validator.recipe, trial.cancelled)) as program:
+        with contextlib.closing(executor.jury_program(validator.recipe)) as program:
             for case in package.cases:
-                said = None if case.is_static else _refusal(trial, package, validator, program, case)
+                said = None if case.is_static else _refusal(executor, package, validator, program, case)
                 if said is not None:
                     yield f"{case.name}.in: not accepted by the input validator {validator.name}: {said}"
 
 
-def _refusal(trial: Trial, package: Package, validator: Validator, program: Program, case: Case) -> str | None:
+def _refusal(executor: Executor, package: Package, validator: Validator, program: Program, case: Case) -> str | None:
     given = open_input(case)
     flags = case.input_flags.get(validator.name, ()) if isinstance(case.input_flags, Mapping) else case.input_flags
     files = {name: Blob.of_file(path) for name, path in case.files.items()}
     with holding(given, *files.values()):
-        command = trial.jury_command(program, {}, *flags, *case.args, limits=package.limits.validation)
-        outcome = trial.box.run(replace(command, stdin=given, files={**files, **command.files}), trial.cancelled)
+        command = executor.jury_command(program, {}, *flags, *case.args, limits=package.limits.validation)
+        outcome = executor.ask(replace(command, stdin=given, files={**files, **command.files})).outcome
     with contextlib.closing(outcome):
         if outcome.ended is Ended.EXITED and outcome.status == ACCEPT:
             return None

@@ -4,18 +4,19 @@ from __future__ import annotations
 
 import contextlib
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from functools import partial
 from pathlib import PurePosixPath
 from typing import Any
 
-from runners.agent.errors import Interrupted, Invalid, WrongLanguage
-from runners.agent.judging.base import Trial, known_language
+from runners.agent.errors import Invalid, WrongLanguage
+from runners.agent.judging.base import Compiled, Engine
 from runners.agent.judging.checker_trial import Findings, try_checker
 from runners.agent.judging.compilation import Built, Program
 from runners.agent.judging.compiler_flags import flags_for
 from runners.agent.judging.file_names import demanded_name, source_name
 from runners.agent.judging.judgement import Judged, Judgement, RunLimits, Submission
+from runners.agent.judging.language_table import known_language
 from runners.agent.judging.languages import Language
 from runners.agent.judging.side_by_side import SideBySide
 from runners.agent.judging.verdicts import Verdict
@@ -33,58 +34,71 @@ from runners.agent.packages.output_only import LANGUAGE
 from runners.agent.sandbox.memfd import Blob, holding
 
 FUNCTIONS_FILE = "main.py"
+LimitsOf = Callable[[Case], RunLimits]
 
 
-@dataclass(frozen=True, slots=True)
-class Source:
-    """The compiled programs."""
-
-    submission: Submission
-    included: tuple[Blob, ...]
-    """The package's part of it, to be closed."""
-
-
-@dataclass(frozen=True, slots=True)
-class Judge(Trial):
-    """Judges submissions in one box."""
-
+class IcpcEngine(Engine):
     def judge(self, package: Package, over: Mapping[str, Any], submission: Submission) -> Judgement:
-        """Raises InfrastructureFailure when there can be no verdict, Interrupted when told to stop."""
-        allowance = package.configured(over)
         if package.metadata.answers:
             return self._answers_judged(package, over, submission)
+        with contextlib.ExitStack() as stack:
+            compiled = self.compile(package, over, submission, stack)
+            if compiled.judge_test is None:
+                return compiled.judgement
+            metadata = package.metadata
+            turns: SideBySide[Case]
+            # An interactor may draw random numbers, so that equal tests differ.
+            if metadata.scoring and not metadata.interactive and not metadata.multi_pass:
+                limits_of = _limits_of(package, over, known_language(submission.language))
+                turns = EachOnce(self, package.cases, compiled.judge_test, limits_of)
+            else:
+                turns = SideBySide(self, package.cases, compiled.judge_test)
+            return self._judged(compiled.judgement, package, over, turns)
+
+    def compile(
+        self,
+        package: Package,
+        over: Mapping[str, Any],
+        submission: Submission,
+        stack: contextlib.ExitStack,
+    ) -> Compiled:
+        """Compile the submission and the validators. `stack` closes them."""
+        allowance = package.configured(over)
         language = known_language(submission.language)
-        limits_of = partial(package.declared.limit_factors.limits_of, allowance, language)
-        limits = limits_of()
+        limits = package.declared.limit_factors.limits_of(allowance, language)
         judgement = Judgement(TYPE, Verdict.ACCEPTED, package.max_score, limits)
         if not allowance.allows(language):
-            return replace(judgement, verdict=Verdict.POLICY_VIOLATION, reason=f"{language.id} is not allowed here")
+            return Compiled.refused(judgement, f"{language.id} is not allowed here")
         if reason := _why_refused(package, submission):
-            return replace(judgement, verdict=Verdict.POLICY_VIOLATION, reason=reason)
+            return Compiled.refused(judgement, reason)
         if FUNCTION_CALLS in package.declared.features:
             submission = replace(submission, file_name=FUNCTIONS_FILE)
-        source = self._source(package, language, submission)
-        with holding(*source.included):
-            built = self._built(package, language, submission, source)
-            judgement = replace(judgement, compiled=built.program is not None, compiler_log=built.log, whole_compiler_log=built.whole_log)
-            if built.program is None:
-                return replace(judgement, verdict=Verdict.COMPILATION_ERROR)
-            with contextlib.closing(built.program) as program, contextlib.ExitStack() as stack:
-                bout = replace(self._bout(package, limits, stack), for_validators=_team_source(package, submission, stack))
-                bout = replace(bout, program=program, source=source.submission, static=self._made(package.static_validator, stack))
-                bout = replace(bout, own_code=built.own_code)
-                return self._judged(judgement, bout, over, stack, lambda case: limits_of(case.name))
+        sources = self._sources(package, language, submission, stack)
+        built = self._built(package, language, submission, sources)
+        if built.program is None:
+            return Compiled.of(judgement, sources, built)
+        stack.callback(built.program.close)
+        bout = replace(
+            self._bout(package, limits, stack),
+            program=built.program,
+            source=sources,
+            static=self._made(package.static_validator, stack),
+            for_validators=_team_source(package, submission, stack),
+            own_code=built.own_code,
+        )
+        judge_test = partial(_judge_test, bout, _limits_of(package, over, language))
+        return Compiled.of(judgement, sources, built, judge_test)
 
-    def _built(self, package: Package, language: Language, submission: Submission, source: Source) -> Built:
+    def _built(self, package: Package, language: Language, submission: Submission, sources: Submission) -> Built:
         if FUNCTION_CALLS in package.declared.features:
             # Only the driver loads the functions, so a syntax error would otherwise show as a crash.
-            checked = self.compile(language, submission, package.limits.compilation)
+            checked = self.executor.compile(language, submission, package.limits.compilation)
             if checked.program is None:
                 return checked
             checked.program.close()
         flags = flags_for(package.declared.features, language.family)
-        whole = replace(source.submission, hidden_code=package.hidden_code.get(language.family), flags=flags)
-        return self.compile(language, whole, package.limits.compilation)
+        whole = replace(sources, hidden_code=package.hidden_code.get(language.family), flags=flags)
+        return self.executor.compile(language, whole, package.limits.compilation)
 
     def prepare(self, package: Package) -> None:
         """Build the validators and the grader."""
@@ -107,43 +121,33 @@ class Judge(Trial):
         try:
             with sent(submission) as answers, contextlib.ExitStack() as stack:
                 bout = replace(self._bout(package, judgement.limits, stack), answers=answers)
-                return self._judged(judgement, bout, over, stack, lambda _: judgement.limits)
+                judge_test = partial(_judge_test, bout, lambda _: judgement.limits)
+                turns = SideBySide(self, package.cases, judge_test)
+                return self._judged(judgement, package, over, turns)
         except Invalid as error:
             return replace(judgement, verdict=Verdict.COMPILATION_ERROR, compiled=False, compiler_log="\n".join(error.faults))
 
-    def _judged(
-        self, judgement: Judgement, bout: Bout, over: Mapping[str, Any], stack: contextlib.ExitStack, limits_of: Callable[[Case], RunLimits]
-    ) -> Judgement:
-        def attempt(judge: Judge, case: Case) -> Judged:
-            return replace(bout, trial=judge, limits=limits_of(case)).judged(case)
-
-        package = bout.package
-        # An interactor may draw random numbers, so that equal tests differ.
-        may_reuse = package.metadata.scoring and not package.metadata.interactive and not package.metadata.multi_pass
-        turns: SideBySide[Judge, Case]
-        if may_reuse and bout.program:
-            turns = EachOnce(self, package.cases, attempt, limits_of)
-        else:
-            turns = SideBySide(self, package.cases, attempt)
-        play = partial(self._play, package, stack.enter_context(turns), to_the_end=package.wants_all_tests(over))
-        grader = self._made(package.grader, stack)
-        done = with_results(judgement, package, play, OwnGrader(self, grader) if grader else None)
+    def _judged(self, judgement: Judgement, package: Package, over: Mapping[str, Any], turns: SideBySide[Case]) -> Judgement:
+        play = partial(self._play, package, turns, to_the_end=package.wants_all_tests(over))
+        with turns, contextlib.ExitStack() as stack:
+            program = self._made(package.grader, stack)
+            grader = OwnGrader(self.executor, program) if program else None
+            done = with_results(judgement, package, play, grader)
         self.progress(len(package.cases), len(package.cases))
         return done
 
-    def _play(self, package: Package, turns: SideBySide[Judge, Case], case: Case, over: bool, *, to_the_end: bool) -> Judged:  # noqa: FBT001
+    def _play(self, package: Package, turns: SideBySide[Case], case: Case, over: bool, *, to_the_end: bool) -> Judged:  # noqa: FBT001
         """Judge a test. One whose result has no part in any grade (`over`) is skipped, unless all are to be judged."""
-        self.progress(case.number - 1, len(package.cases))
-        if self.cancelled():
-            raise Interrupted
+        self.before_test(case.number - 1, len(package.cases))
         if over and not to_the_end:
             turns.skip(case)
             return Judged(case, None, reason="an earlier test failed")
         return turns.judged(case)
 
-    def _source(self, package: Package, language: Language, submission: Submission) -> Source:
+    def _sources(self, package: Package, language: Language, submission: Submission, stack: contextlib.ExitStack) -> Submission:
         """Return the submission together with what the package includes, which may be what is started."""
         included = {name: Blob.of_file(path) for name, path in package.included(language).items()}
+        stack.enter_context(holding(*included.values()))
         name = source_name(submission.file_name, language)
         if name in included and demanded_name(included[name].read(), language) not in {None, name}:
             # The included file only starts the grader, and is compiled under the name of its class. It must not replace the team's.
@@ -154,7 +158,7 @@ class Judge(Trial):
             drivers += [path for path in included if PurePosixPath(path).name in set(language.entry) - {"__main__.py"}]
         name = next(iter(drivers), name)
         folder = name.rpartition("/")[0]
-        return Source(Submission(files.pop(name), name, submission.language, files, folder), tuple(included.values()))
+        return Submission(files.pop(name), name, submission.language, files, folder)
 
     def _bout(self, package: Package, limits: RunLimits, stack: contextlib.ExitStack) -> Bout:
         validators = {one.name: self._made(one, stack) for one in package.validators}
@@ -164,9 +168,18 @@ class Judge(Trial):
         """Return the built program, closed when `stack` is."""
         if validator is None:
             return None
-        made = self.bench.made(validator.recipe, self.cancelled)
+        made = self.executor.jury_program(validator.recipe)
         stack.callback(made.close)
         return made
+
+
+def _limits_of(package: Package, over: Mapping[str, Any], language: Language) -> LimitsOf:
+    allowance = package.configured(over)
+    return lambda case: package.declared.limit_factors.limits_of(allowance, language, case.name)
+
+
+def _judge_test(bout: Bout, limits_of: LimitsOf, engine: Engine, case: Case) -> Judged:
+    return replace(bout, engine=engine, limits=limits_of(case)).judged(case)
 
 
 def _why_refused(package: Package, submission: Submission) -> str:

@@ -5,12 +5,13 @@ The package's included code makes the file's name a link into `FOLDER`, if that 
 
 from dataclasses import replace
 
-from runners.agent.sandbox import Command, Outcome
+from runners.agent.judging.compilation import ProgramCommand
+from runners.agent.sandbox import Outcome
 
 FOLDER = "assize-written-output"
 
 
-def with_output_folder(command: Command) -> Command:
+def with_output_folder(command: ProgramCommand) -> ProgramCommand:
     return replace(command, folders=(*command.folders, FOLDER), keep=FOLDER, keep_bytes=command.limits.output_bytes)
 
 

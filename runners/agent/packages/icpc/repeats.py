@@ -7,21 +7,20 @@ from dataclasses import replace
 from functools import lru_cache
 from pathlib import Path
 
+from runners.agent.judging.base import Engine, JudgeTest
 from runners.agent.judging.judgement import Judged, RunLimits
-from runners.agent.judging.side_by_side import SideBySide, TrialT
+from runners.agent.judging.side_by_side import SideBySide
 from runners.agent.packages.archive import MAX_ENTRIES
 from runners.agent.packages.icpc.data import SECRET, Case
 
 
-class EachOnce(SideBySide[TrialT, Case]):
+class EachOnce(SideBySide[Case]):
     """The tests of one submission. Of equal secret tests in different folders, only the first that is asked for is run."""
 
-    def __init__(
-        self, trial: TrialT, tests: Sequence[Case], attempt: Callable[[TrialT, Case], Judged], limits_of: Callable[[Case], RunLimits]
-    ) -> None:
+    def __init__(self, engine: Engine, tests: Sequence[Case], judge_test: JudgeTest, limits_of: Callable[[Case], RunLimits]) -> None:
         self._first = {test.number: test.number for test in tests} | _first_copies(tests, limits_of)
         self._results: dict[int, Judged] = {}
-        super().__init__(trial, [test for test in tests if self._first[test.number] == test.number], attempt)
+        super().__init__(engine, [test for test in tests if self._first[test.number] == test.number], judge_test)
 
     def judged(self, test: Case) -> Judged:
         first = self._first[test.number]
@@ -30,7 +29,7 @@ class EachOnce(SideBySide[TrialT, Case]):
             return self._results[first]
         self.skip(test)
         judged = replace(self._results[first], test=test)
-        self._trial.on_test(judged)
+        self._engine.on_test(judged)
         return judged
 
 

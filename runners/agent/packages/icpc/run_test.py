@@ -6,10 +6,10 @@ from dataclasses import dataclass, field, replace
 from functools import partial
 
 from runners.agent.errors import InfrastructureFailure
-from runners.agent.judging.base import Trial
-from runners.agent.judging.blame import LEFT, Bad, crashed_thread, interactor_first, misbehaved
+from runners.agent.judging.base import Engine
+from runners.agent.judging.blame import LEFT, Bad, Ran, interactor_first
 from runners.agent.judging.checkers import files_left_by, provokes, was_wronged
-from runners.agent.judging.compilation import Program
+from runners.agent.judging.compilation import Program, ProgramCommand
 from runners.agent.judging.data import open_answer, open_input
 from runners.agent.judging.dialogue import Ending
 from runners.agent.judging.evidence import Excerpt, Written
@@ -25,7 +25,7 @@ from runners.agent.packages.icpc.output_file import with_file_as_output, with_ou
 from runners.agent.packages.icpc.package import Package, default_flags
 from runners.agent.packages.icpc.verdicts import FEEDBACK, NEXT, REFUSED, Word, all_of, blamed, carried, gave_word, word_of
 from runners.agent.packages.output_only.answers import TooLarge, Unreadable
-from runners.agent.sandbox import Command, Ended, Outcome
+from runners.agent.sandbox import Ended, Outcome
 from runners.agent.sandbox.artefacts import BadArtefact
 from runners.agent.sandbox.memfd import Blob, holding
 
@@ -65,7 +65,7 @@ class Pass:
 class Bout:
     """A submission against a package's tests: a built program, or answers."""
 
-    trial: Trial
+    engine: Engine
     package: Package
     limits: RunLimits
     validators: Mapping[str, Program]
@@ -107,10 +107,10 @@ class Bout:
         sources, entry = {**self.source.others, name: self.source.source}, self.program.main if language.jar else name
         arguments = (FORMATS_NAMES.get(language.family, language.family), entry, f"{FEEDBACK}/", *case.flags)
         limits = self.package.limits.validation
-        command = self.trial.jury_command(self.static.below(VALIDATOR), {}, *arguments, limits=limits)
+        command = self.engine.executor.jury_command(self.static.below(VALIDATOR), {}, *arguments, limits=limits)
         command = self._with_feedback(replace(command, files={**sources, **command.files}), {})
         with files_left_by("the static validator"):
-            outcome = self.trial.box.run(command, self.trial.cancelled)
+            outcome = self.engine.executor.ask(command).outcome
         with contextlib.closing(outcome):
             turn = Pass(Blob.of(b""), {}, word=word_of(outcome, "static", scoring=self.package.metadata.scoring))
         turn.close()
@@ -134,7 +134,7 @@ class Bout:
             turn.written = Written(Excerpt.of(output))
             for blob in self._output_judged(case, turn, output, answer).values():
                 blob.close()
-        return self.trial.evidence.keep(_summed(case, [turn]), turn.written)
+        return self.engine.evidence.keep(_summed(case, [turn]), turn.written)
 
     def _played(self, case: Case) -> Judged:
         turn, passes = Pass(open_input(case), {}), list[Pass]()
@@ -143,7 +143,7 @@ class Bout:
                 following = self._turn(case, turn)
             passes.append(turn)
             if following is None:
-                return self.trial.evidence.keep(_summed(case, passes), self._readable(turn.written, case))
+                return self.engine.evidence.keep(_summed(case, passes), self._readable(turn.written, case))
             turn = following
         turn.close()
         raise InfrastructureFailure(f"the output validator asks for more than {len(passes)} passes")
@@ -165,7 +165,7 @@ class Bout:
         with holding(answer, *files.values()):
             if self.program is None:
                 raise InfrastructureFailure("there is no program to run")
-            command = self.trial.start(self.program, self.limits, *case.args)
+            command = self.engine.executor.command(self.program, self.limits, *case.args)
             # An interpreted program has the included files already.
             beside = self.source.others if self.source and self.program.language.keep else {}
             command = replace(command, files={**beside, **command.files, **files})
@@ -177,26 +177,26 @@ class Bout:
             blob.close()
         return None
 
-    def _run(self, case: Case, turn: Pass, command: Command, answer: Blob) -> dict[str, Blob]:
+    def _run(self, case: Case, turn: Pass, command: ProgramCommand, answer: Blob) -> dict[str, Blob]:
         if OUTPUT_FILE in self.package.declared.features:
             command = with_output_folder(command)
         try:
-            outcome = with_file_as_output(self.trial.run_submission(replace(command, stdin=turn.given)))
+            ran = self.engine.executor.run(replace(command, stdin=turn.given))
         except BadArtefact:
             turn.bad = NO_OUTPUT_FILE
             return {}
-        with contextlib.closing(outcome):
+        with contextlib.closing(with_file_as_output(ran.outcome)) as outcome:
             turn.heard(outcome)
-            turn.bad = misbehaved(outcome, self.limits)
+            turn.bad = ran.failure
             if turn.bad:
                 return {}
             kept = self._output_judged(case, turn, outcome.stdout, answer)
-            self._name_the_cause(turn, outcome)
+            self._name_the_cause(turn, ran)
             return kept
 
-    def _name_the_cause(self, turn: Pass, outcome: Outcome) -> None:
-        if self.program and turn.bad and turn.bad[0] is Verdict.WRONG_ANSWER:
-            turn.bad = crashed_thread(outcome, self.program.language, self.limits) or turn.bad
+    def _name_the_cause(self, turn: Pass, ran: Ran) -> None:
+        if turn.bad and turn.bad[0] is Verdict.WRONG_ANSWER:
+            turn.bad = ran.dead_thread or turn.bad
 
     def _output_judged(self, case: Case, turn: Pass, output: Blob, answer: Blob) -> dict[str, Blob]:
         """Compare an output, or let the package's validators read it. Return what they left for the next pass."""
@@ -213,35 +213,36 @@ class Bout:
         for name, validator in self.validators.items():
             command = replace(self._validation(validator, case, turn, answer), stdin=output)
             with files_left_by(f"the output validator {name}"):
-                outcome = self.trial.box.run(command, self.trial.cancelled)
+                outcome = self.engine.executor.ask(command).outcome
             words.append(self._word(outcome, name, partial(provokes, output, validator.language)))
             kept = self._left(outcome)
         turn.word = all_of(words)
         turn.bad = None if turn.word.accepted else REFUSED
         return kept
 
-    def _dialogue(self, case: Case, turn: Pass, command: Command, answer: Blob) -> dict[str, Blob]:
+    def _dialogue(self, case: Case, turn: Pass, command: ProgramCommand, answer: Blob) -> dict[str, Blob]:
         ((name, validator),) = self.validators.items()
         theirs = self._validation(validator, case, turn, answer, extra_wall_ms=command.limits.wall_ms)
         with files_left_by(f"the output validator {name}"):
-            outcome, other = self.trial.converse(command, theirs)
+            ran, validated = self.engine.executor.converse(command, theirs)
+        outcome, other = ran.outcome, validated.outcome
         with contextlib.closing(outcome):
             turn.heard(outcome)
             ending = Ending.of(outcome, other)
-            bad = misbehaved(outcome, self.limits)
+            bad = ran.failure
             if other.ended is Ended.DESERTED:
                 turn.bad = bad or LEFT
             elif bad and outcome.ended_at < other.ended_at and not gave_word(other):
                 turn.bad = bad
             else:
                 turn.word = self._word(other, name, partial(was_wronged, other, turn.given, answer))
-                turn.bad = blamed(outcome, other, turn.word, self.limits)
+                turn.bad = blamed(ran, other, turn.word)
             if not interactor_first(outcome, other):
-                self._name_the_cause(turn, outcome)
+                self._name_the_cause(turn, ran)
         if not turn.bad:
             return self._left(other)
         other.close()
-        turn.written = replace(turn.written, dialogue=self.trial.dialogue_of(command, theirs, ending))
+        turn.written = replace(turn.written, dialogue=self.engine.dialogue_of(command, theirs, ending))
         return {}
 
     def _left(self, outcome: Outcome) -> dict[str, Blob]:
@@ -263,15 +264,15 @@ class Bout:
                 return Word(accepted=False, said=str(failure))
             raise
 
-    def _validation(self, validator: Program, case: Case, turn: Pass, answer: Blob, *, extra_wall_ms: int = 0) -> Command:
+    def _validation(self, validator: Program, case: Case, turn: Pass, answer: Blob, *, extra_wall_ms: int = 0) -> ProgramCommand:
         """How a validator is run. Its input is what the submission was given in this pass."""
         data = {"input": turn.given, "answer": answer}
         limits = replace(self.package.limits.validation, output_bytes=self._most_feedback())
         arguments = (*data, f"{FEEDBACK}/", *case.flags)
-        command = self.trial.jury_command(validator, data, *arguments, limits=limits, extra_wall_ms=extra_wall_ms)
+        command = self.engine.executor.jury_command(validator, data, *arguments, limits=limits, extra_wall_ms=extra_wall_ms)
         return self._with_feedback(replace(command, files={**command.files, **self.for_validators}), turn.feedback)
 
-    def _with_feedback(self, command: Command, feedback: Mapping[str, Blob]) -> Command:
+    def _with_feedback(self, command: ProgramCommand, feedback: Mapping[str, Blob]) -> ProgramCommand:
         """Give a validator its feedback directory, with what is in it."""
         most = self._most_feedback()
         return replace(command, folders=(FEEDBACK,), copies=feedback, keep=FEEDBACK, keep_bytes=most, keep_after=ANY_CODE)

@@ -5,8 +5,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from runners.agent.errors import InfrastructureFailure
-from runners.agent.judging.blame import Bad, misbehaved
-from runners.agent.judging.judgement import RunLimits
+from runners.agent.judging.blame import Bad, Ran
 from runners.agent.judging.verdicts import Verdict
 from runners.agent.sandbox import Ended, Outcome
 from runners.agent.sandbox.memfd import Blob
@@ -86,11 +85,11 @@ def all_of(words: Sequence[Word]) -> Word:
     return Word(all(word.accepted for word in words), said, any(word.again for word in words), points[-1], parts[-1])
 
 
-def blamed(outcome: Outcome, other: Outcome, word: Word, limits: RunLimits) -> Bad | None:
+def blamed(ran: Ran, other: Outcome, word: Word) -> Bad | None:
     """In a dialogue of a submission and a validator that gave its word. None when the submission passes."""
-    if not word.accepted and other.ended_at < outcome.ended_at:
+    if not word.accepted and other.ended_at < ran.outcome.ended_at:
         return REFUSED
-    return misbehaved(outcome, limits) or (None if word.accepted else REFUSED)
+    return ran.failure or (None if word.accepted else REFUSED)
 
 
 def carried(kept: Mapping[str, Blob]) -> dict[str, Blob]:

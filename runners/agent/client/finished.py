@@ -1,0 +1,43 @@
+"""What a runner reports at the end of a job."""
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import Any
+
+from runners.agent import VERSION
+from runners.agent.errors import WRONG_LANGUAGE, OutOfRoom, Unjudgeable, WrongLanguage
+from runners.agent.text import printable
+from runners.agent.worker.job import Claim
+
+REASON_CHARACTERS = 4000
+
+
+@dataclass(frozen=True, slots=True)
+class Finished:
+    """The outcome of one delivery: what to report and what to attach, by role."""
+
+    job_id: str
+    lease_token: str
+    report: Mapping[str, Any]
+    attachments: Mapping[str, bytes]
+    suspects: frozenset[str] = frozenset()
+    """Of a failure: the ids of the languages that the job used. They are not kept on disk."""
+
+    out_of_room: OutOfRoom | None = None
+    """Of a failure: the job needs a runner with more memory."""
+
+
+def failed(claim: Claim, reason: str) -> Finished:
+    """A report that the job could not be judged, and why."""
+    report = {"infrastructureFailure": True, "failureReason": printable(reason, REASON_CHARACTERS), "runnerVersion": VERSION}
+    return Finished(claim.job_id, claim.lease_token, report, {})
+
+
+def unjudgeable(claim: Claim, failure: Unjudgeable) -> Finished:
+    """A report that no machine can judge the job. A server that does not know this takes it for an ordinary failure."""
+    finished = failed(claim, str(failure))
+    attachments = {"log": printable(failure.details, 1 << 20).encode()} if failure.details else {}
+    report = {**finished.report, "unjudgeable": True}
+    if isinstance(failure, WrongLanguage):
+        report["extra"] = {"cause": WRONG_LANGUAGE}
+    return Finished(claim.job_id, claim.lease_token, report, attachments)

@@ -1,0 +1,88 @@
+"""Give each job to its kind, inside the protections that all kinds share."""
+
+import logging
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field, replace
+from typing import Any
+
+from runners.agent import VERSION
+from runners.agent.client.finished import Finished, failed, unjudgeable
+from runners.agent.errors import AgentError, InfrastructureFailure, OutOfRoom, Unjudgeable
+from runners.agent.generating.kind import GeneratingKind
+from runners.agent.jobs.kind import HeldJob, JobKind
+from runners.agent.jobs.verdict import VerdictKind
+from runners.agent.judging.executor import Executor
+from runners.agent.judging.tools import Tools
+from runners.agent.packages.icpc.generating_plan import GENERATING_TYPE
+from runners.agent.packages.judges import ENGINES
+from runners.agent.packages.manifest import Damaged
+from runners.agent.running import RUN_TYPE
+from runners.agent.running.judges import TeamRunKind
+from runners.agent.sandbox import Cancelled
+
+log = logging.getLogger(__name__)
+BUILT_IN: Mapping[str, JobKind] = {
+    **dict.fromkeys(ENGINES, VerdictKind()),
+    GENERATING_TYPE: GeneratingKind(),
+    RUN_TYPE: TeamRunKind(),
+}
+
+
+@dataclass(frozen=True, slots=True)
+class JobKinds:
+    """The runner registers with the keys of `by_type`."""
+
+    tools: Tools
+    by_type: Mapping[str, JobKind] = field(default_factory=lambda: BUILT_IN)
+
+    def __iter__(self) -> Iterator[JobKind]:
+        return iter(dict.fromkeys(self.by_type.values()))
+
+    def prove_machine(self) -> None:
+        """Raises Unavailable."""
+        for kind in self:
+            if kind.is_of_machine:
+                kind.prove()
+
+    def do(self, job: HeldJob, cancelled: Cancelled) -> Finished:
+        """Return the job's report, or that of its failure. Raises Interrupted when told to stop."""
+        claim, executor = job.claim, Executor(self.tools, cancelled)
+        try:
+            with self.tools.places.job():
+                report = {**self._report(job, executor), "runnerVersion": VERSION}
+            return Finished(claim.job_id, claim.lease_token, report, job.attachments)
+        except Unjudgeable as failure:
+            finished = unjudgeable(claim, failure)
+        except OutOfRoom as failure:
+            return replace(failed(claim, str(failure)), out_of_room=failure)
+        except InfrastructureFailure as failure:
+            finished = failed(claim, str(failure))
+        except AgentError:
+            raise
+        except Exception as error:
+            # A fault of ours or of the machine must reach the queue, and not end the runner.
+            log.exception("job %s could not be judged", claim.job_id)
+            finished = failed(claim, f"the runner failed: {type(error).__name__}: {error}")
+        finally:
+            self.tools.sandbox.discard_prepared()
+        # A broken compiler may have built the jury's programs, which would fail every attempt.
+        self.tools.cache.remove(executor.entries)
+        if not finished.attachments and "log" in job.attachments:
+            finished = replace(finished, attachments={"log": job.attachments["log"]})
+        return replace(finished, suspects=frozenset(executor.used))
+
+    def _report(self, job: HeldJob, executor: Executor) -> dict[str, Any]:
+        kind = self.by_type.get(job.claim.problem_type)
+        if kind is None:
+            raise InfrastructureFailure(f"this runner does not judge {job.claim.problem_type!r}")
+        if kind.begins_at_once:
+            job.began()
+        try:
+            report = kind.do(job, executor)
+        except Damaged:
+            # The cache has mended itself by now.
+            job.attachments.clear()
+            executor.repeat.allow()
+            report = kind.do(job, executor)
+        executor.rule_out_machine()
+        return report

@@ -1,0 +1,125 @@
+"""Judge a submission by its package."""
+
+import json
+import math
+from collections.abc import Mapping
+from typing import Any
+
+from runners.agent.jobs.files import cached_package, in_memory, opened
+from runners.agent.jobs.kind import Fetch, HeldJob, JobKind
+from runners.agent.judging.checker_trial import Findings
+from runners.agent.judging.details import compilation, details, log
+from runners.agent.judging.executor import Executor
+from runners.agent.judging.judgement import Judged, Judgement
+from runners.agent.judging.verdicts import Verdict
+from runners.agent.packages.examples import thoroughly
+from runners.agent.packages.expected import CHECKER_TRIAL, Demand
+from runners.agent.packages.judges import ENGINES
+from runners.agent.text import printable
+from runners.agent.worker.job import Claim, File
+
+PROPS_LOG_CHARACTERS = 16 << 10
+"""The whole document may have 256 KiB of JSON, in which one character can take six bytes."""
+
+
+class VerdictKind(JobKind):
+    def do(self, job: HeldJob, executor: Executor) -> dict[str, Any]:
+        problem_type, config = job.claim.problem_type, job.claim.opaque("config")
+        promise = _promise(job)
+
+        def progress(done: int, total: int) -> None:
+            job.progress(done, total)
+            if done < total:
+                job.pause()
+
+        def on_test(judged: Judged) -> None:
+            # Nobody may hear a result that came from damaged data.
+            manifest.check_files(judged.test.data)
+            job.on_test(judged)
+
+        engine = ENGINES[problem_type](executor, progress, on_test)
+        with opened(problem_type, job, executor.tools.cache) as (package, manifest, submission):
+            if promise.get(CHECKER_TRIAL):
+                findings = engine.try_checker(package, config)
+                manifest.check()
+                return _report_of_checker(problem_type, findings)
+            judgement = engine.judge(package, config, submission)
+            # Tests that were not run can decide whether the jury's promise is kept.
+            if any(Demand.read(one).is_open(judgement) for one in promise.get("demands", ())):
+                engine.evidence.forget()
+                executor.repeat.allow()
+                judgement = engine.judge(package, thoroughly(problem_type, config), submission)
+
+        # A broken interpreter can also make the checker refuse every output.
+        verdicts = {test.verdict for test in judgement.tests} - {None}
+        if Verdict.RUNTIME_ERROR in verdicts or verdicts == {Verdict.WRONG_ANSWER}:
+            executor.suspect_machine()
+        job.attachments |= attachments_of(judgement, package.notes) | engine.evidence.attachments()
+        return report_of(job.claim, judgement, isolated=executor.tools.sandbox.isolated)
+
+
+def prepare(problem_type: str, file: File, fetch: Fetch, executor: Executor) -> None:
+    """Have a package and its programs ready for its first job. Raises as a job does."""
+    try:
+        with cached_package(problem_type, file, fetch, executor.tools.cache) as (package, _):
+            ENGINES[problem_type](executor).prepare(package)
+    finally:
+        executor.tools.sandbox.discard_prepared()
+
+
+def _promise(job: HeldJob) -> dict[str, Any]:
+    """Return what the jury expects of the job. It is empty for a participant's submission."""
+    if job.claim.promise is None:
+        return {}
+    with in_memory(job.claim.promise, job.fetch) as blob:
+        return dict(json.loads(blob.read()))
+
+
+def _report_of_checker(problem_type: str, findings: Findings) -> dict[str, Any]:
+    """The verdict is that of the jury's own answers."""
+    is_sound = findings.tests and findings.accepts_answers
+    return {
+        "verdict": str(Verdict.ACCEPTED if is_sound else Verdict.WRONG_ANSWER),
+        "props": {"type": problem_type, CHECKER_TRIAL: findings.document()},
+    }
+
+
+def attachments_of(judgement: Judgement, notes: tuple[str, ...]) -> dict[str, bytes]:
+    return {
+        "log": printable(log(judgement, notes), 1 << 20).encode(),
+        "details": json.dumps(details(judgement), ensure_ascii=False).encode(),
+    }
+
+
+def report_of(claim: Claim, judgement: Judgement, *, isolated: bool) -> dict[str, Any]:
+    report: dict[str, Any] = {
+        "verdict": str(judgement.verdict),
+        "score": judgement.score,
+        "props": props(claim, judgement),
+    }
+    if math.isfinite(judgement.max_score):
+        report["maxScore"] = judgement.max_score
+    if not isolated:
+        report["extra"] = {"isolated": False}
+    return report
+
+
+def props(claim: Claim, judgement: Judgement) -> Mapping[str, Any]:
+    """For the participant: the costliest test, the first one that failed, the points of each group, and what the compiler said."""
+    document: dict[str, Any] = {
+        "type": judgement.problem_type,
+        "language": claim.language,
+        "timeMs": max((one.time_ms for one in judgement.tests), default=0),
+        "compilation": compilation(judgement, log_characters=PROPS_LOG_CHARACTERS),
+        "tests": len(judgement.tests),
+        "groupScores": [group.score for group in judgement.groups],
+    }
+    failed_test = next((place for place, one in enumerate(judgement.tests, start=1) if one.failed), None)
+    if failed_test is not None:
+        document["failedTest"] = failed_test
+    memory = [one.memory_bytes for one in judgement.tests if one.memory_bytes is not None]
+    if memory:
+        document["memoryBytes"] = max(memory)
+    if judgement.reason:
+        document["reason"] = judgement.reason
+    return document
