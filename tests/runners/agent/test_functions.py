@@ -28,6 +28,7 @@ from runners.agent.sandbox.unsafe import UnsafeBox
 from runners.agent.worker.job import Claim
 from tests.support.judging import is_running, never
 from tests.support.patience import until
+from tests.support.runs import packed
 
 PAGE = (PROJECT / "docs/contest/judge-function.md").read_text()
 RIDDLE, COMPILING = re.findall(r"(?s)```python\n(.*?)```", PAGE)
@@ -296,3 +297,41 @@ def test_an_own_problem_waits_for_a_broken_language_also_if_the_team_named_it(pr
 
     assert Checkup.is_to_blame(checkup, claim, {"c"})
     assert list(checkup._needs.values()) == needs
+
+
+NO_INTERPRETER = "#!/bin/sh\r\necho 1\r\n"
+
+
+@pytest.mark.parametrize(
+    ("content", "source", "result"),
+    [
+        (repr(NO_INTERPRETER), b"a piano", "cannot start"),
+        ("job.files['source']", NO_INTERPRETER.encode(), "Runtime error"),
+        ("zipfile.ZipFile(job.files['source']).read('a')", packed({"a": NO_INTERPRETER * 99}), "Runtime error"),
+        ("job.run(['sh'], stdin=job.files['source'], keep='a').kept['a']", b"echo '#!'/none >a", "Runtime error"),
+        (repr("#!/bin/sh\necho 'bwrap: execvp ./a: No such file' >&2; exit 127"), b"", "Runtime error"),
+    ],
+    ids=["the judge's", "submitted", "in a ZIP", "built", "only looks so"],
+)
+def test_a_file_that_cannot_start_is_a_runtime_error_only_if_it_is_the_teams(author_with, box, content, source, result):
+    author = author_with(box)
+    author.write(f"import zipfile\nreturn Result(job.run(['./a'], files={{'a': {content}}}).failure)")
+
+    report = author.judge(source)
+
+    assert result in (report.get("verdict") or report["failureReason"])
+
+
+def test_a_function_compiles_its_driver_with_the_teams_file(author):
+    files = "{'driver.py': 'import team, sys; print(team.f(sys.argv[1]))', 'team.py': job.files['source']}"
+    author.write(f"run = job.compile(files={files}).run('ab')\nreturn Result(run.failure or run.stdout.strip())")
+
+    assert author.judge(b"f = len")["verdict"] == "2"
+    assert author.judge(b"def")["verdict"] == "Compilation error"
+
+
+@pytest.mark.parametrize("props", [{}, {"language": "klingon"}])
+def test_a_language_is_not_guessed(author, props):
+    author.write("job.compile()")
+
+    assert author.judge(props=props)["extra"] == {"cause": "language"}

@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 
+from runners.agent.judging import compiler
 from runners.agent.sandbox import watch
 from runners.agent.sandbox.running import VesselBox
 from tests.runners.agent.jobs import number_problem
@@ -213,3 +214,30 @@ FILLS = "for (auto &row : a) for (auto &cell : row) cell = 1;"
 def test_a_failure_gets_its_right_name(jobs, language, source, verdict, reason):
     assert jobs.verdict(number_problem(time_s=5, answer="1\n"), source, language) == verdict
     assert reason in jobs.log
+
+
+def checked_by(checker):
+    limits = "limits: {timeMs: 5000, memoryBytes: 67108864}\ngroups: [{group: 1, points: 1}]\n"
+    config = limits + "checker: {source: check.py, language: python3}\n"
+    return {"config.yml": config, "check.py": checker, "tests/1a.in": "1\n", "tests/1a.out": "1\n"}
+
+
+@pytest.mark.gate
+def test_a_checker_whose_thread_dies_accepts_nothing(jobs):
+    assert "which is no judgement" in jobs.verdict(checked_by(PYTHON_THREAD), "print(2)")
+
+
+@pytest.mark.gate
+def test_a_checker_is_compiled_again_after_an_installed_header_has_changed(jobs, runs, tmp_path, monkeypatch):
+    header = tmp_path / "testlib.h"
+    monkeypatch.setattr(compiler, "EDITED_BY_HAND", (str(header),))
+
+    def compilations_after_a_restart():
+        compiler._stamp_below.cache_clear()
+        assert jobs.verdict(checked_by("pass"), "print(1)") == "Accepted"
+        return sum(command.argv[-2:] == ("py_compile", "./check.py") for command in runs)
+
+    header.write_text("wrong")
+    assert [compilations_after_a_restart() for _ in range(2)] == [1, 1]
+    header.write_text("corrected")
+    assert compilations_after_a_restart() == 2
