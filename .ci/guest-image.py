@@ -16,9 +16,9 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from typing import Any
 
-from runners.agent.images.judges import Images
+from runners.agent.client.claim import Claim
+from runners.agent.jobs.image.kind import Images
 from runners.agent.sandbox import BoxSettings
-from runners.agent.worker.job import Claim
 
 SUM = "read a b; echo $((a + b))"
 PROGRAMS = {

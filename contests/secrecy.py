@@ -22,7 +22,7 @@ from contests.standings.timetable import Timetable
 from contests.visibility import attempts, listed, one_of, page_before
 from judging.models import Job
 from judging.rules.states import JobState
-from runners.agent.judging.verdicts import Verdict
+from runners.agent.rules.verdicts import Verdict
 
 BEFORE_ANY_TEST = frozenset({Verdict.COMPILATION_ERROR, Verdict.POLICY_VIOLATION})
 """With these verdicts the program ran on no test, so they tell nothing about the secret ones."""

@@ -7,9 +7,9 @@ from typing import Any
 
 from runners.agent import PRODUCT
 from runners.agent.errors import Unavailable
-from runners.agent.judging.language_table import languages
-from runners.agent.judging.languages import Language
 from runners.agent.packages.features import LANGUAGES_1, TIME_FACTORS, features_of_generation
+from runners.agent.rules.language_table import languages
+from runners.agent.rules.languages import Language
 
 
 def abilities(product: str, version: str, machine: str) -> dict[str, Any]:

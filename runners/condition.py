@@ -7,8 +7,8 @@ from typing import Any
 from uuid import UUID
 
 from runners.agent.errors import Unavailable
-from runners.agent.judging.language_table import find_language
-from runners.agent.judging.languages import LIBRARIES, LONGEST_LIBRARIES
+from runners.agent.rules.language_table import find_language
+from runners.agent.rules.languages import LIBRARIES, LONGEST_LIBRARIES
 from runners.agent.text import printable
 
 LONGEST_TEXT = 500

@@ -14,7 +14,7 @@ from config.dev_postgres.binaries import OLDEST
 from config.disk import why_full
 from contests.accounts.ownership import openid_accounts_with_password
 from judging.health import schema
-from runners.agent.packages.validation import first_names
+from runners.agent.rules.validation import first_names
 
 Findings = Iterator[checks.CheckMessage]
 CLOCK_TOLERANCE = timedelta(seconds=2)

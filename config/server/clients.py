@@ -17,7 +17,7 @@ from judging.channel.tokens import pull_of, push_of
 from judging.errors import Unauthenticated
 from judging.files.multipart import FRAME_BYTES
 from judging.transactions import one_read
-from runners.agent.packages.sizes import max_package_bytes
+from runners.agent.rules.sizes import max_package_bytes
 from runners.models import RunnerState
 
 sessions = SessionMiddleware(lambda _: HttpResponse())

@@ -6,8 +6,8 @@ import shlex
 import sys
 from pathlib import Path
 
-from runners.agent.judging.language_table import VARIABLE, languages
-from runners.agent.judging.languages import tool_path
+from runners.agent.rules.language_table import VARIABLE, languages
+from runners.agent.rules.languages import tool_path
 
 
 def offer_own_python(folder: Path) -> None:

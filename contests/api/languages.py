@@ -10,7 +10,7 @@ from contests.problems.offered import offered
 from contests.site.viewer import viewer_of
 from judging.api.base import PeopleViewSet
 from judging.api.documents import Document
-from runners.agent.judging.languages import Language
+from runners.agent.rules.languages import Language
 
 
 class LanguageDocument(Document):

@@ -31,7 +31,7 @@ from judging.errors import (
 )
 from judging.files.uploads import NAME_LENGTH
 from judging.models import present_version
-from runners.agent.judging.language_table import find_language, languages
+from runners.agent.rules.language_table import find_language, languages
 
 FRAMING_BYTES = 64 * 1024
 # Separators of any system, and what PostgreSQL, a terminal or a shell would trip over.

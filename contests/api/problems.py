@@ -29,7 +29,7 @@ from judging.api.strict import ActSerializer
 from judging.errors import Refusal
 from judging.json_documents import compact
 from judging.notify import Everyone, announce
-from runners.agent.packages.harmless_settings import MAX_SECONDS
+from runners.agent.rules.harmless_settings import MAX_SECONDS
 
 VIEW, CHANGE = "contests.view_assignment", "contests.change_assignment"
 MOST_TRIES = 10_000

@@ -16,8 +16,8 @@ from contests.standings.timetable import Timetable
 from judging.json_documents import read_object
 from judging.models import Verification, present_versions
 from judging.text import listed, many
-from runners.agent.judging.limits import FACTORS
 from runners.agent.packages.features import TIME_FACTORS
+from runners.agent.rules.limits import FACTORS
 from runners.models import Runner, RunnerState
 
 

@@ -12,7 +12,7 @@ from contests.standings.compute import Scoring
 from contests.standings.late import Lateness
 from contests.standings.points import DIGITS, Problem
 from runners.agent import VERSION
-from runners.agent.judging.verdicts import Verdict
+from runners.agent.rules.verdicts import Verdict
 
 Document = dict[str, Any]
 

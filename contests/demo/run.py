@@ -19,8 +19,8 @@ from contests.demo.programs import NEWCOMER, Programs
 from contests.demo.scenario import Entry, Recovery, send_all, watch
 from contests.demo.solutions import LANGUAGES, PATIENT, Solution, in_languages
 from contests.models import Activity
-from runners.agent.judging.language_table import languages
-from runners.agent.judging.languages import find_toolchains
+from runners.agent.rules.language_table import languages
+from runners.agent.rules.languages import find_toolchains
 from runners.models import RunnerState
 
 BANNER = "ASSIZE DEMO: its passwords are published, so never use it for a real contest."

@@ -7,7 +7,7 @@ from typing import Any
 from contests.errors import PackageRefused
 from judging.text import storable
 from runners.agent.errors import Invalid
-from runners.agent.packages.yaml_documents import parse_yaml
+from runners.agent.rules.yaml_documents import parse_yaml
 
 Record = Mapping[str, Any]
 MAX_JSON_VALUES = 2_000_000

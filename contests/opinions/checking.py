@@ -17,7 +17,7 @@ from judging.json_documents import read_object
 from judging.models import PromiseState, Result, VerificationItem
 from judging.transactions import one_transaction
 from judging.verification.expected import has_demands, not_kept
-from runners.agent.judging.near_limit import OVER_A_LIMIT, is_near_limit
+from runners.agent.rules.near_limit import OVER_A_LIMIT, is_near_limit
 from runners.models import Runner
 
 MOST_SOLUTIONS = 10

@@ -10,7 +10,7 @@ from uuid import UUID
 from contests.models.opinions import Finding, Opinion
 from contests.standings.compute import ACCEPTED, FREE
 from contests.standings.points import TOLERANCE
-from runners.agent.judging.near_limit import OVER_A_LIMIT
+from runners.agent.rules.near_limit import OVER_A_LIMIT
 
 STEADY = 10
 """Equal runs on each of two runners. A program that tosses a coin splits them so twice in a million."""

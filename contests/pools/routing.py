@@ -21,7 +21,7 @@ from judging.models import Lane, Problem, ProblemVersion
 from judging.notify import announce
 from judging.notify.events import Everyone
 from judging.transactions import one_transaction
-from runners.agent.judging.limits import FACTORS
+from runners.agent.rules.limits import FACTORS
 from runners.models import pools_of
 from runners.registration import clean_tags, note_pools
 

@@ -18,11 +18,11 @@ from judging.errors import StorageUnavailable
 from judging.json_documents import read_object
 from judging.models import Delivery, LedgerRecord, ProblemVersion, facts_of
 from judging.rules.states import RecordType
-from runners.agent.judging.language_table import languages
-from runners.agent.judging.languages import Language
-from runners.agent.judging.limits import FACTORS, read_allowance
 from runners.agent.packages.fact_records import Limits
-from runners.agent.packages.validation import Reading
+from runners.agent.rules.language_table import languages
+from runners.agent.rules.languages import Language
+from runners.agent.rules.limits import FACTORS, read_allowance
+from runners.agent.rules.validation import Reading
 
 Change = tuple[datetime, Mapping[str, Any]]
 """When a contest's configuration of a problem changed, and the ledger's data of that."""

@@ -9,8 +9,8 @@ import json
 from typing import Any
 
 from runners.agent.errors import Unavailable
-from runners.agent.judging.language_table import find_language
 from runners.agent.packages import icpc, standard_io
+from runners.agent.rules.language_table import find_language
 
 TYPES = frozenset({standard_io.TYPE, icpc.TYPE})
 

@@ -19,11 +19,11 @@ from judging.models import Lane, ProblemVersion, present_versions
 from judging.text import storable
 from runners.agent import PRODUCT
 from runners.agent.errors import Unavailable
-from runners.agent.judging.language_table import find_language, languages
-from runners.agent.judging.languages import Language
 from runners.agent.packages.fact_records import Limits
 from runners.agent.packages.output_only import LANGUAGE
 from runners.agent.packages.output_only import TYPE as OUTPUT_ONLY
+from runners.agent.rules.language_table import find_language, languages
+from runners.agent.rules.languages import Language
 from runners.models import Runner, RunnerState
 
 ENDING_LENGTH = 20

@@ -9,8 +9,8 @@ from contests.problems.time_factors import refuse_factors
 from judging.files.images import IMAGE_TYPE
 from judging.json_documents import read_object
 from runners.agent.packages.fact_records import Limits
-from runners.agent.packages.harmless_settings import MAX_SECONDS
 from runners.agent.problem_types import PROBLEM_TYPES
+from runners.agent.rules.harmless_settings import MAX_SECONDS
 
 TYPE_LENGTH = 128
 TYPE_NAME = re.compile(r"[\w.:/+@-]+")

@@ -36,8 +36,8 @@ from judging.text import cut, storable
 from judging.transactions import one_transaction, other_cause
 from runners.agent.errors import Invalid
 from runners.agent.packages.fact_records import Limits, PackageFacts
-from runners.agent.packages.sizes import PACKAGE_VARIABLE, max_package_bytes, megabytes
 from runners.agent.packages.zip_reader import is_archive
+from runners.agent.rules.sizes import PACKAGE_VARIABLE, max_package_bytes, megabytes
 
 MOST_FAULTS = 5
 TITLE_LENGTH = 200

@@ -12,10 +12,10 @@ from contests.problems.stored_findings import stored_findings
 from judging.models import ProblemVersion, PromiseState, VerificationItem
 from judging.verification import checker_trial, wrong_programs
 from judging.verification.expected import has_demands
-from runners.agent.judging.verdicts import Verdict
-from runners.agent.packages.findings import Finding, Gravity, finding_of
-from runners.agent.packages.harmless_settings import MIN_MEMORY_MB, MIN_TIME_MS
-from runners.agent.packages.sizes import MB
+from runners.agent.rules.findings import Finding, Gravity, finding_of
+from runners.agent.rules.harmless_settings import MIN_MEMORY_MB, MIN_TIME_MS
+from runners.agent.rules.sizes import MB
+from runners.agent.rules.verdicts import Verdict
 
 SUGGESTED_TIME = "suggested time limit"
 COULD_MATTER = ", which could matter for judging, but has no effect here."

@@ -9,7 +9,7 @@ from contests.problems.statements.cache import Download
 from contests.problems.statements.contents import KEPT, extract_again, statement_of
 from contests.problems.statements.statement import Statement
 from judging.models import ProblemVersion
-from runners.agent.judging.language_table import languages
+from runners.agent.rules.language_table import languages
 
 TEMPLATES, EARLIER_TEMPLATES = "templates", "template"
 """Below `attachments/`: the folder of the ICPC format, and the one that release 0.3.1 wrote."""

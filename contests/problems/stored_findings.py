@@ -6,7 +6,7 @@ from typing import Any
 
 from contests.models import VersionOrigin
 from judging.text import storable
-from runners.agent.packages.findings import WARNING, Finding, finding_of
+from runners.agent.rules.findings import WARNING, Finding, finding_of
 
 EARLIER_KINDS = {
     "Programs must print exactly the digits of the answers.": "exact digits",

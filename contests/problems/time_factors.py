@@ -11,10 +11,10 @@ from django.core.exceptions import ValidationError
 
 from contests.problems.statements import Statement
 from judging.json_documents import read_object
-from runners.agent.judging.language_table import languages
-from runners.agent.judging.languages import Language
-from runners.agent.judging.limits import FACTORS, MAX_TIME_MS, Allowance, read_allowance
-from runners.agent.packages.validation import Reading, overlay
+from runners.agent.rules.language_table import languages
+from runners.agent.rules.languages import Language
+from runners.agent.rules.limits import FACTORS, MAX_TIME_MS, Allowance, read_allowance
+from runners.agent.rules.validation import Reading, overlay
 
 MAX_FACTOR = 20
 TIMES = "\N{MULTIPLICATION SIGN}"

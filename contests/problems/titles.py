@@ -6,7 +6,7 @@ from pathlib import Path, PurePosixPath
 from contests.problems.statements.sources import texts_in
 from runners.agent.packages.icpc.domjudge import read_name
 from runners.agent.packages.icpc.problem_file import read_problem_file
-from runners.agent.packages.sizes import MB
+from runners.agent.rules.sizes import MB
 
 LATEX_NAME = re.compile(r"^[^%\n]*?\\problemname\{([^}]{1,500}+)\}", re.MULTILINE)
 

@@ -20,11 +20,11 @@ from judging.models import ProblemVersion, PromiseState, Verification, Verificat
 from judging.models.facts import lacks_tests
 from judging.verification.expected import may_lose_points
 from judging.verification.progress import Row
-from runners.agent.judging.limits import FACTORS
-from runners.agent.judging.verdicts import Verdict
 from runners.agent.packages.expected import AC, TLE, Demand
-from runners.agent.packages.findings import Finding
-from runners.agent.packages.harmless_settings import MAX_SECONDS
+from runners.agent.rules.findings import Finding
+from runners.agent.rules.harmless_settings import MAX_SECONDS
+from runners.agent.rules.limits import FACTORS
+from runners.agent.rules.verdicts import Verdict
 
 MEASURING = "To propose a time limit"
 FIRST_SECONDS, LONG_SECONDS = 10, 60

@@ -28,7 +28,7 @@ from judging.errors import NotFound, Unprocessable
 from judging.models import Job, LedgerRecord
 from judging.notify import Poll
 from judging.rules.states import OPEN, JobState, RecordType
-from runners.agent.judging.language_table import find_language
+from runners.agent.rules.language_table import find_language
 
 WAIT = OpenApiParameter("waitSeconds", float, description="Wait for the result, this long at most.")
 LONGEST_ESCAPE = len(r"\u0000")

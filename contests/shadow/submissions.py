@@ -23,8 +23,8 @@ from judging.models import present_version
 from judging.queue.exclude import exclude, include
 from judging.queue.submit import NewSubmission, submit_within
 from judging.transactions import one_transaction
-from runners.agent.judging.language_table import find_language
 from runners.agent.packages.output_only import LANGUAGE
+from runners.agent.rules.language_table import find_language
 
 WITHDRAWN = "The primary has deleted or changed it."
 ROUNDING = timedelta(milliseconds=2)

@@ -6,8 +6,8 @@ from pathlib import PurePosixPath
 from typing import IO, Literal
 from zipfile import ZipInfo
 
-from runners.agent.packages.sizes import TEST_VARIABLE, max_test_bytes, megabytes
 from runners.agent.packages.zip_reader import Archive, TooLarge
+from runners.agent.rules.sizes import TEST_VARIABLE, max_test_bytes, megabytes
 
 
 @dataclass(frozen=True, slots=True)

@@ -9,8 +9,8 @@ from contests.standings.compute import ACCEPTED
 from judging.files import open_file
 from judging.models import SubmissionFile
 from runners.agent.errors import Unavailable
-from runners.agent.judging.language_table import find_language
 from runners.agent.packages import output_only
+from runners.agent.rules.language_table import find_language
 
 LINES_OF_A_FILE = 1_000_000
 """Line 7 of a program's second file is its line 1,000,007."""

@@ -13,8 +13,8 @@ from pygments.lexer import Lexer
 from pygments.lexers import find_lexer_class_for_filename, get_lexer_by_name
 from pygments.token import Comment, Keyword, Name, Number, String
 
-from runners.agent.judging.language_table import language_of
-from runners.agent.judging.source_text import as_utf8
+from runners.agent.rules.language_table import language_of
+from runners.agent.rules.source_text import as_utf8
 
 MAX_SOURCE_KB = 512
 MAX_LEXING_SECONDS = 3

@@ -7,9 +7,9 @@ from django.utils.translation import gettext as _
 
 from contests.models import Activity
 from contests.problems.offered import ANSWERS, allowed, offered
-from runners.agent.judging.file_names import pasted_name
-from runners.agent.judging.language_table import find_language
-from runners.agent.judging.languages import Language, memory_sizes
+from runners.agent.rules.file_names import pasted_name
+from runners.agent.rules.language_table import find_language
+from runners.agent.rules.languages import Language, memory_sizes
 
 
 def name_of(identifier: str) -> str:

@@ -15,7 +15,7 @@ from judging.errors import StorageUnavailable
 from judging.ledger.restarts import SERVER_RUN
 from judging.models import ProblemVersion, present_versions
 from judging.models.facts import facts_of
-from runners.agent.judging.languages import Language
+from runners.agent.rules.languages import Language
 from runners.models import RunnerState
 
 MOST_CONTESTS = 200

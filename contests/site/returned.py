@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from django.utils.translation import gettext as _
 
 from contests.site.differences import Excerpt
-from runners.agent.judging.verdicts import Verdict
+from runners.agent.rules.verdicts import Verdict
 
 REASON = re.compile(r"# ([a-z]+)((?: \w+)*)\n")
 """The first line of an output that is not just a value."""

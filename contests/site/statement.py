@@ -18,7 +18,7 @@ from contests.problems.statements.translations import Translation, choose, trans
 from contests.problems.time_factors import other_limits
 from contests.site.problem_set import ProblemSet
 from judging.json_documents import read_object
-from runners.agent.judging.limits import FACTORS
+from runners.agent.rules.limits import FACTORS
 
 FIRST_HEADING = re.compile(r"\s*<h[12]\b[^>]*>(?P<text>.{1,1000}?)</h[12]>", re.DOTALL)
 Numbered = list[tuple[int, Sample]]

@@ -35,7 +35,7 @@ from judging.json_documents import read_object
 from judging.models import Job
 from judging.queue.tests_done import at_test
 from judging.rules.states import JobState
-from runners.agent.judging.verdicts import Verdict
+from runners.agent.rules.verdicts import Verdict
 
 VERDICTS = (
     gettext_noop("Wrong answer"),

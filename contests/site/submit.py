@@ -31,10 +31,10 @@ from contests.submissions.submit import is_repeat, submit
 from judging.files.images import IMAGE_TYPE
 from judging.files.source_text import decode
 from judging.queue import Receipt
-from runners.agent.judging.file_names import pasted_name
-from runners.agent.judging.language_table import languages
-from runners.agent.judging.languages import Language
 from runners.agent.packages import output_only
+from runners.agent.rules.file_names import pasted_name
+from runners.agent.rules.language_table import languages
+from runners.agent.rules.languages import Language
 from runners.keys import new_id
 
 NOT_OFFERED = gettext_noop("This language is not offered in this $contest.")

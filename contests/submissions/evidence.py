@@ -20,7 +20,7 @@ from judging.files import open_file
 from judging.files.source_text import Piece, legible
 from judging.json_documents import read_object
 from judging.models import Attachment, Job, StoredFile
-from runners.agent.judging.details import EVIDENCE_ROLE
+from runners.agent.rules.details import EVIDENCE_ROLE
 
 MAX_NAME = 300
 MOST_READ = 8 << 20

@@ -10,7 +10,7 @@ from django.utils.translation import gettext as _
 
 from contests.problems.statements import statement_of
 from judging.models import ProblemVersion
-from runners.agent.judging.hidden_code import BEFORE_LINE, ERROR_ELSEWHERE, NAME_TAKEN
+from runners.agent.rules.hidden_code import BEFORE_LINE, ERROR_ELSEWHERE, NAME_TAKEN
 
 SANDBOX_FOLDER = re.compile(r"(?<![\w/.])/box/(?:\./)?")
 # A file of the same name in another folder is a library's. A runner without a sandbox names its own folder before "./".

@@ -3,7 +3,7 @@
 from collections.abc import Mapping
 
 from contests.models import Activity, options_of
-from runners.agent.judging.verdicts import Verdict
+from runners.agent.rules.verdicts import Verdict
 
 SIMPLIFIED: Mapping[str, str] = {Verdict.MEMORY_LIMIT: Verdict.RUNTIME_ERROR.value, Verdict.OUTPUT_LIMIT: Verdict.WRONG_ANSWER.value}
 

@@ -12,8 +12,8 @@ from django.conf import settings
 from judging import files
 from judging.files.source_text import decode
 from judging.queue import SourceFile
-from runners.agent.judging.language_table import languages
-from runners.agent.worker.job import BESIDE
+from runners.agent.client.claim import BESIDE
+from runners.agent.rules.language_table import languages
 
 MAX_FILES = 10
 ENTRY_POINT = re.compile(r"\b[Mm]ain ?(\(|=|::)|__main__|^(?i:program) \w", re.MULTILINE)

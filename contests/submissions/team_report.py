@@ -12,7 +12,7 @@ from contests.submissions.details import Details, Subtask, Test, details_of
 from contests.visibility import counting_job
 from judging.json_documents import read_object
 from judging.models import Job
-from runners.agent.judging.verdicts import SKIPPED
+from runners.agent.rules.verdicts import SKIPPED
 
 
 @dataclass(frozen=True, slots=True)

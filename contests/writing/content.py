@@ -9,7 +9,7 @@ from enum import StrEnum
 from contests.errors import PackageRefused
 from contests.importing.formats.cleaning import with_unix_line_ends
 from judging.errors import Refusal
-from runners.agent.judging.hidden_code import HiddenCode
+from runners.agent.rules.hidden_code import HiddenCode
 
 MAX_TESTS = 150
 """A test has six fields, and Django takes 1,000 in a request."""

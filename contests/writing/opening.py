@@ -16,12 +16,12 @@ from contests.writing.tests_reader import NotEditable, read_tests
 from judging.files import open_file
 from judging.models import ProblemVersion
 from runners.agent.errors import Invalid
-from runners.agent.judging.language_table import languages
 from runners.agent.packages import icpc
 from runners.agent.packages.archive import unpack
 from runners.agent.packages.formats import KINDS
 from runners.agent.packages.icpc.constants import constants_in
 from runners.agent.packages.icpc.package import read_package
+from runners.agent.rules.language_table import languages
 
 NEW_TEXT = "statement/problem.en.md"
 KEPT = 16

@@ -15,11 +15,11 @@ from contests.problems.starter_code import folders_for
 from contests.writing.content import WrittenProblem
 from contests.writing.opening import OpenedProblem
 from contests.writing.tests_writer import Files, check_calls, settings_of, with_known_answers, write_settings, write_tests
-from runners.agent.judging.language_table import languages
 from runners.agent.packages.archive import hidden_part, refusing, survey, unpack
 from runners.agent.packages.icpc.limits import TIMELIMIT
-from runners.agent.packages.yaml_documents import ShallowLoader
 from runners.agent.packages.zip_reader import open_archive
+from runners.agent.rules.language_table import languages
+from runners.agent.rules.yaml_documents import ShallowLoader
 
 
 def unpack_whole(content: IO[bytes], root: Path) -> None:

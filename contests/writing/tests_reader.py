@@ -24,7 +24,6 @@ from contests.writing.content import (
 )
 from contests.writing.functions import package_files
 from contests.writing.tests_writer import SOLUTIONS_FILE, flags_of
-from runners.agent.judging.language_table import find_language, language_of
 from runners.agent.packages.features import EVAL_MACRO, TESTS_TO_GENERATE
 from runners.agent.packages.icpc.data import SAMPLE, SECRET, Case
 from runners.agent.packages.icpc.flags import read_flags
@@ -34,7 +33,8 @@ from runners.agent.packages.icpc.package import Package, default_flags
 from runners.agent.packages.icpc.plans import SUM
 from runners.agent.packages.icpc.points import Points
 from runners.agent.packages.icpc.scoring import Folder
-from runners.agent.packages.yaml_documents import parse_yaml
+from runners.agent.rules.language_table import find_language, language_of
+from runners.agent.rules.yaml_documents import parse_yaml
 
 GROUP_KEYS = frozenset({"output_validator_args", "max_score", "score_aggregation"})
 SOLUTION_KEYS = frozenset({"language", "permitted"})

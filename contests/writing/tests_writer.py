@@ -29,14 +29,14 @@ from contests.writing.content import (
     WrittenTests,
 )
 from contests.writing.functions import checks, package_files
-from runners.agent.judging.language_table import find_language
-from runners.agent.judging.languages import Language
 from runners.agent.packages.features import EVAL_MACRO, TESTS_TO_GENERATE
 from runners.agent.packages.icpc.generating_plan import FOLDER, PLAN_FILE, Plan, PlannedProgram, PlannedTest
 from runners.agent.packages.icpc.limits import OUTPUT_MIB
 from runners.agent.packages.icpc.own_file import OWN_FILE
 from runners.agent.packages.icpc.problem_file import read_problem_file
-from runners.agent.packages.yaml_documents import parse_yaml
+from runners.agent.rules.language_table import find_language
+from runners.agent.rules.languages import Language
+from runners.agent.rules.yaml_documents import parse_yaml
 
 SOLUTIONS_FILE = "submissions/submissions.yaml"
 MEMORY_MIB = 1024

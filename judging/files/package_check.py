@@ -15,9 +15,9 @@ from typing import IO
 import yaml
 
 from runners.agent.packages.archive import MAX_ENTRIES, hidden_part
-from runners.agent.packages.sizes import size_fault
-from runners.agent.packages.yaml_documents import MAX_DEPTH, MAX_VALUES, TOO_DEEP, ShallowLoader, TooDeep, most_values
 from runners.agent.packages.zip_reader import Archive, BadArchive, open_archive
+from runners.agent.rules.sizes import size_fault
+from runners.agent.rules.yaml_documents import MAX_DEPTH, MAX_VALUES, TOO_DEEP, ShallowLoader, TooDeep, most_values
 
 MOST_DOCUMENT = 1024**2
 MOST_FAULTS = 200

@@ -10,7 +10,7 @@ from judging.files.images import IMAGE_TYPE
 from judging.models import JudgeImage, Problem, ProblemVersion, StoredFile
 from judging.transactions import one_transaction
 from runners.agent.packages.fact_records import PackageFacts
-from runners.agent.packages.sizes import max_package_bytes
+from runners.agent.rules.sizes import max_package_bytes
 
 
 def publish(

@@ -11,7 +11,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from itertools import islice
 
-from runners.agent.judging.source_text import DECLARED, UNMARKED, WINDOWS_1252
+from runners.agent.rules.source_text import DECLARED, UNMARKED, WINDOWS_1252
 
 _MARKS = {name: "\ufeff".encode(name) for name in ("utf-8", "utf-32-le", "utf-32-be", "utf-16-le", "utf-16-be")}
 _DECLARABLE = ("cp", "iso8859", "koi8", "mac", "gb", "big5", "euc", "shift_jis")

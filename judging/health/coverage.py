@@ -14,9 +14,9 @@ from judging.health.why_waiting import Obstacle
 from judging.models import Lane, VersionFacts
 from judging.models.present import present_version_id
 from runners.agent.errors import Unavailable
-from runners.agent.judging.language_table import languages
-from runners.agent.judging.limits import FACTORS
 from runners.agent.packages import icpc, standard_io
+from runners.agent.rules.language_table import languages
+from runners.agent.rules.limits import FACTORS
 from runners.models import Runner, RunnerState
 
 SOON = timedelta(hours=1)

@@ -16,9 +16,9 @@ from judging.models import Delivery, Job
 from judging.models.submissions import PRIVATE_WORK
 from judging.rules.states import JobState
 from runners.agent.errors import WRONG_LANGUAGE
-from runners.agent.judging.language_table import find_language
 from runners.agent.packages import output_only
 from runners.agent.packages.icpc.generating_plan import GENERATING_TYPE
+from runners.agent.rules.language_table import find_language
 
 SETTLED = StartupHook[Q]()
 """Each is a condition on a job: its submission needs no verdict of a runner any more."""

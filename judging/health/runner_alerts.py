@@ -26,7 +26,7 @@ from judging.health.why_waiting import Obstacle, language_title
 from judging.models import ProblemVersion
 from judging.text import identifier, listed, many
 from runners.abilities import machine_document
-from runners.agent.judging.languages import LIBRARIES
+from runners.agent.rules.languages import LIBRARIES
 from runners.models import IS_FLEET, Runner, RunnerState, pools_of
 
 LATELY = timedelta(minutes=30)

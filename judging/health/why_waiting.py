@@ -7,8 +7,8 @@ from uuid import UUID
 
 from judging.text import listed, many
 from runners.agent.errors import Unavailable
-from runners.agent.judging.language_table import find_language
 from runners.agent.packages.features import TIME_FACTORS
+from runners.agent.rules.language_table import find_language
 
 MOST_NAMES = 5
 NO_TESTS_YET = "The problem's tests are not generated yet. The contest's list of problems says why."

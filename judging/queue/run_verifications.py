@@ -19,7 +19,7 @@ from judging.transactions import one_read, one_transaction
 from judging.verification import checker_trial, wrong_programs
 from judging.verification.expected import fallback_language, may_lose_points, not_kept
 from judging.verification.languages import declared_languages, runners_for
-from runners.agent.judging.verdicts import Verdict
+from runners.agent.rules.verdicts import Verdict
 
 CHUNK = 50
 MOST_READ = 4 << 20

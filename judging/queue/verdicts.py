@@ -12,8 +12,8 @@ from judging.errors import Refusal
 from judging.queue.metrics import reported_metrics
 from judging.rules.limits import Limits
 from judging.rules.run_output import Iteration, Output
-from runners.agent.judging.named_tests import with_named_tests
-from runners.agent.judging.verdicts import known_verdict
+from runners.agent.rules.named_tests import with_named_tests
+from runners.agent.rules.verdicts import known_verdict
 
 ACCEPTED = "Accepted"
 RUNTIME_ERROR = "Runtime error"

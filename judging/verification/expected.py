@@ -8,10 +8,10 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
-from runners.agent.judging.details import judgement_of
-from runners.agent.judging.judgement import Judged, Judgement, RunLimits, Test
-from runners.agent.judging.verdicts import Verdict
 from runners.agent.packages.expected import ACCEPTED_BY_GRADER, IN_TIME, Demand, Promised, broken
+from runners.agent.rules.details import judgement_of
+from runners.agent.rules.judgement import Judged, Judgement, RunLimits, Test
+from runners.agent.rules.verdicts import Verdict
 
 FALLBACK = "fallbackLanguage"
 

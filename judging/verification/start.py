@@ -33,12 +33,12 @@ from judging.verification import checker_trial, wrong_programs
 from judging.verification.expected import stored
 from judging.verification.languages import declared_languages, runners_for
 from judging.verification.wrong_programs import WrongProgram
+from runners.agent.client.claim import BESIDE, MOST_BESIDE, PROMISE
 from runners.agent.errors import Invalid
-from runners.agent.judging.file_names import pasted_name
-from runners.agent.judging.language_table import find_language
 from runners.agent.packages.expected import PYPY, Promised
 from runners.agent.problem_types import PACKAGE_TYPES
-from runners.agent.worker.job import BESIDE, MOST_BESIDE, PROMISE
+from runners.agent.rules.file_names import pasted_name
+from runners.agent.rules.language_table import find_language
 from runners.models import DEFAULT_POOL, pools_of
 
 MOST = 500

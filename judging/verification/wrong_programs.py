@@ -5,7 +5,7 @@ from dataclasses import dataclass
 
 from judging.models import PromiseState, Result
 from judging.text import storable
-from runners.agent.judging.verdicts import Verdict
+from runners.agent.rules.verdicts import Verdict
 
 PREFIX = "wrong on purpose: "
 """Of an item's name."""

@@ -35,7 +35,7 @@ from runners.admin.performance import add_standing
 from runners.admin.runner_actions import ChannelActionsMixin
 from runners.admin.setup import setup_for
 from runners.admin.stranding import revoke_after
-from runners.agent.judging.language_table import languages
+from runners.agent.rules.language_table import languages
 from runners.models import BY_NAME, Runner, RunnerState, pools_of
 
 MOST_DELIVERIES = 30

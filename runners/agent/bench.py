@@ -11,9 +11,9 @@ from pathlib import Path
 from typing import TextIO
 
 from runners.agent.errors import Unavailable
-from runners.agent.judging.compilation import Program, Source, build
-from runners.agent.judging.language_table import find_language, languages
-from runners.agent.judging.languages import Toolchains, find_toolchains
+from runners.agent.programs.compilation import Program, Source, build
+from runners.agent.rules.language_table import find_language, languages
+from runners.agent.rules.languages import Toolchains, find_toolchains
 from runners.agent.sandbox import Box, BoxSettings, Cancelled, Command, Limits, open_box
 from runners.agent.sandbox.memfd import Blob, holding
 

@@ -17,21 +17,21 @@ from typing import Any
 import httpx
 
 from runners.agent import bench, doctor
+from runners.agent.client.claim import MAX_LEASE_S, MIN_LEASE_S
 from runners.agent.client.identity import read_fleet_token
+from runners.agent.engines import verify
 from runners.agent.errors import EXIT_REFUSED, Interrupted, Unavailable
-from runners.agent.functions.judges import JUDGE_S
-from runners.agent.functions.local import try_function
-from runners.agent.machine.size import require_cores
-from runners.agent.packages import verify
-from runners.agent.packages.cache import CAPACITY
-from runners.agent.packages.sizes import max_package_bytes
+from runners.agent.jobs.function.kind import JUDGE_S
+from runners.agent.jobs.function.local import try_function
+from runners.agent.machine_size import require_cores
 from runners.agent.problem_types import IMAGE_TYPE, PROBLEM_TYPES
+from runners.agent.programs.cache import CAPACITY
+from runners.agent.rules.sizes import max_package_bytes
 from runners.agent.sandbox import UNPRIVILEGED_UID, BoxSettings, Cancelled, remedies
 from runners.agent.updating.install import require_safe_way
 from runners.agent.updating.start import TRIAL_OPTION
 from runners.agent.worker import agent
 from runners.agent.worker.init import stopping_signals
-from runners.agent.worker.job import MAX_LEASE_S, MIN_LEASE_S
 from runners.agent.worker.log import set_up_logging
 from runners.agent.worker.loop import Habits
 

@@ -10,12 +10,12 @@ from pathlib import Path
 from typing import TextIO
 
 from runners.agent.errors import InfrastructureFailure, LanguageBroken, OutOfRoom, Shortage, Unavailable
-from runners.agent.judging.compilation import Source, build
-from runners.agent.judging.language_table import languages
-from runners.agent.judging.languages import Language, Toolchains, find_toolchains
-from runners.agent.judging.libraries import prove_library
-from runners.agent.judging.trial_program import LIMITS, run_trial, source_name, version_line
 from runners.agent.machine.checkup import SMALLEST_JOB
+from runners.agent.programs.compilation import Source, build
+from runners.agent.programs.libraries import prove_library
+from runners.agent.programs.trial_program import LIMITS, run_trial, source_name, version_line
+from runners.agent.rules.language_table import languages
+from runners.agent.rules.languages import Language, Toolchains, find_toolchains
 from runners.agent.sandbox import Box, BoxSettings, Cancelled, Command, open_box
 from runners.agent.sandbox.cgroup import NEEDED
 from runners.agent.sandbox.hierarchy import open_hierarchy

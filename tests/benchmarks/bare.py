@@ -5,8 +5,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from runners.agent.judging.compilation import environ
-from runners.agent.judging.languages import Language, Toolchains, memory_sizes
+from runners.agent.programs.compilation import environ
+from runners.agent.rules.languages import Language, Toolchains, memory_sizes
 
 MEMORY = 2 << 30
 

@@ -11,8 +11,8 @@ from pathlib import Path
 
 import yaml
 
-from runners.agent.judging.languages import Toolchains
 from runners.agent.packages.icpc.data import Case
+from runners.agent.rules.languages import Toolchains
 from tests.benchmarks.bare import MEMORY
 from tests.benchmarks.workloads import TIME_LIMIT_S, Workload
 

@@ -4,13 +4,13 @@ import hashlib
 import shutil
 from pathlib import Path
 
+from runners.agent.client.claim import Claim, File
 from runners.agent.jobs.kind import HeldJob
 from runners.agent.jobs.table import JobKinds
 from runners.agent.jobs.verdict import prepare
-from runners.agent.judging.executor import Executor
-from runners.agent.judging.tools import Tools
 from runners.agent.packages.icpc import TYPE
-from runners.agent.worker.job import Claim, File
+from runners.agent.programs.executor import Executor
+from runners.agent.programs.tools import Tools
 from tests.benchmarks.workloads import Workload
 
 

@@ -14,7 +14,7 @@ from django.conf import settings
 
 from judging import queue
 from judging.channel.job_message import job_frame
-from runners.agent.images.podman import Podman
+from runners.agent.jobs.image.podman import Podman
 from tests import factories
 from tests.benchmarks import runs
 from tests.benchmarks.measure import Figure, in_turn, ratio

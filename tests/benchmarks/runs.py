@@ -24,9 +24,9 @@ from contests.runs.site.views import WAIT_SECONDS
 from judging import files, queue
 from judging.models import Problem, ProblemVersion
 from runners.agent.errors import Unavailable
-from runners.agent.judging.language_table import languages
-from runners.agent.judging.languages import find_toolchains
 from runners.agent.packages import icpc
+from runners.agent.rules.language_table import languages
+from runners.agent.rules.languages import find_toolchains
 from runners.agent.sandbox import BoxSettings, open_box
 from tests.benchmarks.bare import Bare
 from tests.benchmarks.measure import Figure, Spread, in_turn

@@ -14,8 +14,8 @@ from typing import Any
 from django.conf import settings
 
 from judging.models import Delivery
-from runners.agent.judging.language_table import languages
-from runners.agent.judging.languages import find_toolchains
+from runners.agent.rules.language_table import languages
+from runners.agent.rules.languages import find_toolchains
 from tests.benchmarks.measure import Figure, Spread
 from tests.benchmarks.opening import stored_in, team_sessions
 from tests.benchmarks.runs import PROGRAMS, _class_with_a_problem, _has_sandbox, _runner, fresh_program

@@ -16,12 +16,12 @@ from judging.models import Attachment, LedgerRecord, Result
 from runners.agent.client.api import Api
 from runners.agent.client.http import Http
 from runners.agent.jobs.table import JobKinds
-from runners.agent.judging.language_table import languages
-from runners.agent.judging.languages import find_toolchains
-from runners.agent.judging.tools import Tools
 from runners.agent.machine.declaration import Declaration
 from runners.agent.packages import icpc
-from runners.agent.packages.cache import Cache
+from runners.agent.programs.cache import Cache
+from runners.agent.programs.tools import Tools
+from runners.agent.rules.language_table import languages
+from runners.agent.rules.languages import find_toolchains
 from runners.agent.sandbox import BoxSettings, open_box
 from runners.agent.worker import lease, tests_done
 from runners.agent.worker.loop import FIRST_LEASE_S, Habits, Worker

@@ -12,16 +12,16 @@ from dataclasses import astuple
 from pathlib import Path
 
 from runners.agent.errors import InfrastructureFailure, Unavailable
-from runners.agent.judging.compilation import Source
-from runners.agent.judging.executor import Executor
-from runners.agent.judging.judgement import Submission
-from runners.agent.judging.language_table import languages
-from runners.agent.judging.languages import Language, find_toolchains
-from runners.agent.judging.precompiled import precompilers_for
-from runners.agent.judging.tools import Tools
-from runners.agent.packages.cache import Cache
 from runners.agent.packages.formats import KINDS
 from runners.agent.packages.icpc import TYPE
+from runners.agent.programs.cache import Cache
+from runners.agent.programs.compilation import Source
+from runners.agent.programs.executor import Executor
+from runners.agent.programs.precompiled import precompilers_for
+from runners.agent.programs.tools import Tools
+from runners.agent.rules.judgement import Submission
+from runners.agent.rules.language_table import languages
+from runners.agent.rules.languages import Language, find_toolchains
 from runners.agent.sandbox import Box, BoxSettings, Cancelled, Command, Outcome, open_box
 from runners.agent.sandbox.memfd import Blob
 from tests.benchmarks import dmoj

@@ -21,12 +21,12 @@ from judging import files, queue
 from judging.ledger.audit import audit
 from judging.models import Attachment, Job
 from runners.agent import VERSION
+from runners.agent.client.claim import Claim
 from runners.agent.client.finished import Finished
 from runners.agent.jobs.verdict import attachments_of, report_of
-from runners.agent.judging.judgement import Judged, Judgement, RunLimits, Test
-from runners.agent.judging.verdicts import Verdict
 from runners.agent.packages import icpc
-from runners.agent.worker.job import Claim
+from runners.agent.rules.judgement import Judged, Judgement, RunLimits, Test
+from runners.agent.rules.verdicts import Verdict
 from runners.models import Runner
 from tests.benchmarks import load, runs
 from tests.benchmarks.measure import Figure, in_turn, ratio

@@ -4,8 +4,8 @@ import os
 
 import pytest
 
-from runners.agent.judging.language_table import languages
-from runners.agent.judging.languages import find_toolchains
+from runners.agent.rules.language_table import languages
+from runners.agent.rules.languages import find_toolchains
 from runners.agent.sandbox import BoxSettings, open_box
 from tests.support import needs
 

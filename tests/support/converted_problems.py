@@ -7,16 +7,16 @@ from datetime import timedelta
 from contests.importing.generating.filling import fill_in_tests
 from contests.standings import compute
 from contests.standings.points import Subtask, VersionPoints, identify_subtasks
-from runners.agent.generating.result import zipped_in_parts
-from runners.agent.generating.tests import generate_tests
-from runners.agent.judging.executor import Executor
-from runners.agent.judging.judgement import Submission
-from runners.agent.judging.language_table import language_of, languages
-from runners.agent.judging.languages import find_toolchains
-from runners.agent.judging.tools import Tools
+from runners.agent.engines.table import ENGINES
+from runners.agent.jobs.generate.result import zipped_in_parts
+from runners.agent.jobs.generate.tests import generate_tests
 from runners.agent.packages import icpc, output_only
-from runners.agent.packages.cache import Cache
-from runners.agent.packages.judges import ENGINES
+from runners.agent.programs.cache import Cache
+from runners.agent.programs.executor import Executor
+from runners.agent.programs.tools import Tools
+from runners.agent.rules.judgement import Submission
+from runners.agent.rules.language_table import language_of, languages
+from runners.agent.rules.languages import find_toolchains
 from runners.agent.sandbox import BoxSettings, open_box
 from runners.agent.sandbox.memfd import Blob
 from tests.support.foreign_problems import converted

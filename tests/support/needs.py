@@ -10,8 +10,8 @@ from pathlib import Path
 import pytest
 
 from runners.agent.errors import Unavailable
-from runners.agent.judging.language_table import find_language
-from runners.agent.judging.languages import tool_path
+from runners.agent.rules.language_table import find_language
+from runners.agent.rules.languages import tool_path
 from runners.agent.sandbox import BoxSettings, open_box
 from runners.agent.sandbox.limits import OPEN_FILES, inherited
 from runners.agent.sandbox.remedies import allow_namespaces

@@ -11,13 +11,13 @@ from contests.models import ContestOptions
 from contests.problems import packages
 from judging import queue
 from judging.queue import Report
-from runners.agent.judging.details import details
-from runners.agent.judging.executor import Executor
-from runners.agent.judging.judgement import Submission
-from runners.agent.judging.tools import Tools
-from runners.agent.packages.cache import Cache
+from runners.agent.engines.table import ENGINES
 from runners.agent.packages.formats import KINDS, unpacked
-from runners.agent.packages.judges import ENGINES
+from runners.agent.programs.cache import Cache
+from runners.agent.programs.executor import Executor
+from runners.agent.programs.tools import Tools
+from runners.agent.rules.details import details
+from runners.agent.rules.judgement import Submission
 from runners.agent.sandbox.memfd import Blob
 from tests import factories
 from tests.support.judging import never

@@ -13,16 +13,16 @@ from django.test import Client
 from config.shared.database import database_now
 from contests.models import Activity, Assignment, ContestOptions, Participant
 from contests.pools.routing import assign
+from runners.agent.client.claim import Claim
 from runners.agent.jobs.kind import HeldJob
 from runners.agent.jobs.table import JobKinds
-from runners.agent.judging.language_table import languages
-from runners.agent.judging.languages import find_toolchains
-from runners.agent.judging.tools import Tools
 from runners.agent.packages import icpc, standard_io
-from runners.agent.packages.cache import Cache
+from runners.agent.programs.cache import Cache
+from runners.agent.programs.tools import Tools
+from runners.agent.rules.language_table import languages
+from runners.agent.rules.languages import find_toolchains
 from runners.agent.running import OUTPUT_ROLE, RAN, RUN_TYPE
 from runners.agent.sandbox import BoxSettings, open_box
-from runners.agent.worker.job import Claim
 from runners.models import Runner
 from tests import factories
 from tests.factories import ActivityFactory, ParticipantFactory, ProblemFactory, ProblemVersionFactory, RoundFactory, logged_in

@@ -13,8 +13,8 @@ from judging.models import present_version
 from judging.queue import Report
 from runners.agent import PRODUCT
 from runners.agent.errors import Unjudgeable
-from runners.agent.generating.result import zipped_in_parts
-from runners.agent.generating.tests import generate_tests
+from runners.agent.jobs.generate.result import zipped_in_parts
+from runners.agent.jobs.generate.tests import generate_tests
 from runners.agent.packages.features import FEATURES
 from runners.agent.packages.formats import unpacked
 from runners.agent.packages.icpc.generating_plan import GENERATED, GENERATING_TYPE

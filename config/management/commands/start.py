@@ -14,7 +14,7 @@ from config.standalone.processes import Died
 from config.standalone.sizing import Sizing
 from config.standalone.supervisor import Supervisor
 from runners.agent.errors import Unavailable
-from runners.agent.machine.size import require_cores, usable_cores, usable_memory
+from runners.agent.machine_size import require_cores, usable_cores, usable_memory
 
 
 class Command(BaseCommand):

@@ -16,7 +16,7 @@ from contests.models.options import FOLLOWED_OPTIONS, ContestKind
 from contests.pools.routing import set_time_factors
 from contests.problems.time_factors import read_factors, written
 from contests.registry import SettingsGroup
-from runners.agent.judging.language_table import languages
+from runners.agent.rules.language_table import languages
 
 
 def switch(label: str, help_text: str) -> forms.BooleanField:

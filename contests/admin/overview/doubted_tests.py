@@ -12,7 +12,7 @@ from contests.standings.compute import ACCEPTED, FREE
 from contests.submissions.evidence import names_of_tests, output_digests
 from judging.json_documents import read_object
 from judging.models import ProblemVersion, SubmissionFile
-from runners.agent.judging.verdicts import Verdict
+from runners.agent.rules.verdicts import Verdict
 
 LEAST_PROGRAMS = 3
 LEAST_TEAMS = 5

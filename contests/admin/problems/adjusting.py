@@ -26,7 +26,7 @@ from contests.problems.trials import USUAL_SECONDS
 from contests.scoreboard.board import COLORS, POINTS, assignments_of
 from contests.scoreboard.facts import version_points
 from judging.models import ProblemVersion, present_version
-from runners.agent.packages.harmless_settings import MAX_SECONDS
+from runners.agent.rules.harmless_settings import MAX_SECONDS
 
 
 def already(letter: str, part: Round, *, but: UUID) -> str:

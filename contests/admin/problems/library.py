@@ -41,8 +41,8 @@ from judging.models import Lane, Problem, ProblemVersion, VerificationState, Ver
 from judging.transactions import remove_unused
 from runners.agent.packages.fact_records import PackageFacts
 from runners.agent.packages.formats import KINDS, look_over
-from runners.agent.packages.sizes import PACKAGE_VARIABLE, max_package_bytes, megabytes
 from runners.agent.packages.zip_reader import is_archive
+from runners.agent.rules.sizes import PACKAGE_VARIABLE, max_package_bytes, megabytes
 from runners.models import Runner
 
 MOST_NOTES = 20

@@ -30,9 +30,9 @@ from judging.models import ProblemVersion, PromiseState, Result, Verification, V
 from judging.text import many
 from judging.verification import Tally, checker_trial, wrong_programs
 from judging.verification.expected import has_demands
-from runners.agent.judging.verdicts import Verdict
-from runners.agent.packages.findings import Finding
 from runners.agent.packages.formats import KINDS
+from runners.agent.rules.findings import Finding
+from runners.agent.rules.verdicts import Verdict
 
 STATEMENT_WARNINGS = {State.MISSING: "no statement", State.CONVERTING: "converting the statement", State.INCOMPLETE: "incomplete statement"}
 MEASURED_LIMIT = "The package names no time limit, so the jury's solutions were timed for it."

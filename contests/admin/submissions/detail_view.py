@@ -45,7 +45,7 @@ from judging.files.file_responses import saved_text
 from judging.models import Attachment, Job, ProblemVersion, RejudgingItem, RejudgingState, Submission, present_version
 from judging.models.carried import was_carried_over
 from judging.rules.states import JobState
-from runners.agent.judging.verdicts import SKIPPED
+from runners.agent.rules.verdicts import SKIPPED
 
 MOST_TRIES = 20
 MOST_ATTACHMENTS = 100

@@ -23,7 +23,7 @@ from contests.site.submissions import VERDICTS
 from contests.standings.compute import ACCEPTED, FREE, Scoring
 from contests.standings.points import PASS_FAIL, format_points
 from judging.models import Result, Submission
-from runners.agent.judging.verdicts import SKIPPED
+from runners.agent.rules.verdicts import SKIPPED
 
 PARTIAL = "Partial"
 _NUMBER = re.compile(r"[0-9]{1,12}([.,][0-9]{1,2})?")

@@ -11,7 +11,7 @@ from contests.models import Activity
 from contests.site.languages import name_of
 from contests.site.wording import worded
 from judging.models import Delivery
-from runners.agent.judging.language_table import languages
+from runners.agent.rules.language_table import languages
 
 NAMES = ("teams", "language", "machine", "since", "until")
 

@@ -18,8 +18,8 @@ from contests.models.external_ids import MAIN_GROUP_ID, VALID_ID
 from contests.problems.offered import ANSWERS, offered
 from contests.scoreboard.board import balloon, board_of
 from contests.standings.compute import NO_TIME, Rules, Scoring
-from runners.agent.judging.language_table import find_language
-from runners.agent.judging.languages import Language, memory_sizes
+from runners.agent.rules.language_table import find_language
+from runners.agent.rules.languages import Language, memory_sizes
 
 OTHER_LANGUAGE = "other"
 

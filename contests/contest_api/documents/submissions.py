@@ -13,7 +13,7 @@ from contests.standings import compute
 from contests.standings.points import Problem
 from contests.submissions.attempts import Attempt, attempts_of
 from contests.submissions.simplified import team_verdict
-from runners.agent.judging.verdicts import SKIPPED
+from runners.agent.rules.verdicts import SKIPPED
 
 TYPES = ("submissions", "judgements", "runs")
 BATCH = 200

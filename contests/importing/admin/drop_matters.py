@@ -15,7 +15,7 @@ from contests.registry import IncomingProblems
 from contests.site.viewer import Viewer
 from contests.tasks import why_tasks_wait
 from judging.text import many
-from runners.agent.packages.sizes import max_package_bytes
+from runners.agent.rules.sizes import max_package_bytes
 
 
 def incoming(request: HttpRequest, viewer: Viewer, replacing: UUID | None) -> IncomingProblems:

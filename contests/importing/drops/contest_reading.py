@@ -22,7 +22,7 @@ from judging.files import open_file, remove_unattached, store
 from judging.models import StoredFile
 from judging.text import storable
 from judging.transactions import one_transaction
-from runners.agent.packages.findings import Finding, finding_of
+from runners.agent.rules.findings import Finding, finding_of
 
 MOST_FAULTS = 20
 TOO_OLD = "This preview is out of date. Choose the ZIP file again."

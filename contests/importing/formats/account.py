@@ -34,9 +34,9 @@ from contests.importing.formats.source import (
     natural,
 )
 from runners.agent.packages.facts import digest_of_file
-from runners.agent.packages.findings import finding_of
-from runners.agent.packages.harmless_settings import HARMLESS_KEY
 from runners.agent.packages.zip_reader import BadArchive, open_archive
+from runners.agent.rules.findings import finding_of
+from runners.agent.rules.harmless_settings import HARMLESS_KEY
 
 JURY_WORD = re.compile(
     r"check(?!ers|list)|chk(?![a-z])|spj|interact|grader|correttore"

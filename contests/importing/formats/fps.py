@@ -12,7 +12,7 @@ from contests.importing.formats.problem import Checking, Group, Problem, Protoco
 from contests.importing.formats.programs import INCLUDES_TESTLIB, LINES_IGNORED, as_on_online_judge, mentions
 from contests.importing.formats.source import Source, Unconvertible, listed, number
 from contests.importing.formats.testlib import with_header
-from runners.agent.judging.sums import add_points
+from runners.agent.rules.sums import add_points
 
 UNITS = {"time_limit": {"s": 1, "ms": 1000}, "memory_limit": {"mb": 1, "kb": 1024}}
 """The divisor for each unit. The first unit is the default."""

@@ -9,7 +9,7 @@ from typing import Any
 from contests.importing.formats.limits import by_family, family_called, note_default_time
 from contests.importing.formats.problem import Group, Limits, Test, TestLimits, in_order_of_needs, whole_shares
 from contests.importing.formats.source import Source, Unconvertible, mapping, natural, number, sequence
-from runners.agent.judging.sums import add_points
+from runners.agent.rules.sums import add_points
 
 Settings = dict[str, Any]
 

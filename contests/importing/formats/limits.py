@@ -6,9 +6,9 @@ from typing import Any
 
 from contests.importing.formats.problem import Limits, Problem, Test, TestLimits
 from contests.importing.formats.source import Source, Unconvertible, listed
-from runners.agent.judging.language_table import find_language, language_of
-from runners.agent.packages.harmless_settings import MIN_MEMORY_MB, MIN_TIME_MS
 from runners.agent.packages.icpc.limit_factors import EVERY
+from runners.agent.rules.harmless_settings import MIN_MEMORY_MB, MIN_TIME_MS
+from runners.agent.rules.language_table import find_language, language_of
 
 ENDINGS = {"py3": "py", "py2": "py", "python": "py", "cc": "cpp"}
 """Other systems' names for languages that are not the ending of a source."""

@@ -12,9 +12,9 @@ from contests.importing.formats.recipes import is_python_2
 from contests.importing.formats.source import Source, beginning, files_below, listed
 from runners.agent.errors import Invalid
 from runners.agent.packages import icpc
-from runners.agent.packages.findings import finding_of
 from runners.agent.packages.formats import type_of
 from runners.agent.packages.icpc.package import CHECKER, KNOWN_AT_TOP
+from runners.agent.rules.findings import finding_of
 
 OF_TESTS = frozenset({".in", ".ans", ".yaml", ".interaction", ".args", ".statement", ".download"})
 FOR_PEOPLE = frozenset({"solution", "solutions"})

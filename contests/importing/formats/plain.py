@@ -34,8 +34,8 @@ from contests.importing.formats.statements import (
     statement,
 )
 from contests.importing.formats.testlib import with_header
-from runners.agent.packages.findings import choice, warning
 from runners.agent.packages.icpc.domjudge import DEFAULT_PROGRAMS, INI, read_ini, read_name
+from runners.agent.rules.findings import choice, warning
 
 TEST_FOLDER = re.compile(
     r"(?:tests?[-_ ]?)?(?:data|cases)?|in|out|ans|secret|(?:input|output|answer|sample|example)s?"

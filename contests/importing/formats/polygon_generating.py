@@ -12,8 +12,8 @@ from contests.importing.formats.problem import Files, Test
 from contests.importing.formats.programs import family_of
 from contests.importing.formats.recipes import FALLBACKS, MAX_COMMAND_CHARACTERS, places_in
 from contests.importing.formats.source import MAX_TEXT_MB, Source, Unconvertible
-from runners.agent.judging.language_table import find_language, language_of
 from runners.agent.packages.icpc.generating_plan import FOLDER, PLAN_NAME, Plan, PlannedProgram, PlannedTest
+from runners.agent.rules.language_table import find_language, language_of
 
 USE_FULL_PACKAGE = "Download the full package (Linux) from Polygon."
 LANGUAGES = {"pypy3": "pypy3", "++11": "cpp11", "++14": "cpp14", "++17": "cpp17", "++20": "cpp20", "++23": "cpp23"}

@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Literal
 
 from contests.importing.formats.source import Unconvertible
-from runners.agent.judging.sums import add_points
+from runners.agent.rules.sums import add_points
 
 Files = dict[str, Path | str]
 """Files by their names in the package: an original, or a text."""

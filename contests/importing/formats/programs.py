@@ -11,7 +11,7 @@ from contests.importing.formats.includes import with_headers
 from contests.importing.formats.mistakes import Mistake
 from contests.importing.formats.problem import Checking, Files, Solution
 from contests.importing.formats.source import MAX_TEXT_MB, Source, Unconvertible
-from runners.agent.judging.language_table import language_of
+from runners.agent.rules.language_table import language_of
 
 SHIPPED = Path(__file__).parent / "shipped"
 HEADERS = frozenset({".h", ".hpp", ".hh"})

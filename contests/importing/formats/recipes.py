@@ -11,7 +11,6 @@ from contests.importing.formats.includes import included_names, with_headers
 from contests.importing.formats.problem import Files, Problem, Test
 from contests.importing.formats.programs import COMPILERS, HEADERS, family_of
 from contests.importing.formats.source import Source, Unconvertible, beginning
-from runners.agent.judging.language_table import find_language, language_of
 from runners.agent.packages.features import RECIPES, SHARED_FOLDER, TESTS_TO_GENERATE
 from runners.agent.packages.icpc.generating_plan import (
     FOLDER,
@@ -24,6 +23,7 @@ from runners.agent.packages.icpc.generating_plan import (
     PlannedTest,
 )
 from runners.agent.packages.python_2 import needs_python_2
+from runners.agent.rules.language_table import find_language, language_of
 
 FALLBACKS = {"cpp": ["cpp17", "cpp11"], "python": ["python3"]}
 """By family. They are tried if a runner lacks the stated language, or if its compiler refuses the source."""

@@ -16,9 +16,9 @@ from contests.importing.formats.code_pages import likeliest_code_page
 from contests.importing.formats.mistakes import Mistake
 from runners.agent.errors import Invalid
 from runners.agent.packages.archive import MAX_ENTRIES
-from runners.agent.packages.findings import listed as listed  # noqa: PLC0414 - the importers take it from here
-from runners.agent.packages.findings import warning
-from runners.agent.packages.yaml_documents import parse_yaml
+from runners.agent.rules.findings import listed as listed  # noqa: PLC0414 - the importers take it from here
+from runners.agent.rules.findings import warning
+from runners.agent.rules.yaml_documents import parse_yaml
 
 MAX_TEXT_MB = 4
 MAX_TESTS = MAX_ENTRIES // 2

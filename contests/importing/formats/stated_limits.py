@@ -13,8 +13,8 @@ from contests.importing.formats import documents
 from contests.importing.formats.documents import INPUT_HEADING, MAX_PAGES, PAGE_BREAK, letters_of
 from contests.importing.formats.plain import SAMPLE
 from contests.importing.formats.source import beginning, files_below
-from runners.agent.packages.findings import Basis, choice, may_decide, warning
 from runners.agent.packages.icpc.limits import TIMELIMIT
+from runners.agent.rules.findings import Basis, choice, may_decide, warning
 
 MEMLIMIT = ".memlimit"
 """Older packages of Kattis keep the memory limit in this file, in MB."""

@@ -16,8 +16,8 @@ from contests.importing.formats.problem import Files, Group, Problem, Test
 from contests.importing.formats.programs import output_validator
 from contests.importing.formats.source import Source, Unconvertible, link_or_copy
 from contests.problems.naming_tests import in_order, names_of_inputs, padded, safe_name
-from runners.agent.judging.language_table import language_of
-from runners.agent.packages.harmless_settings import MAX_SECONDS
+from runners.agent.rules.harmless_settings import MAX_SECONDS
+from runners.agent.rules.language_table import language_of
 
 MIB = 1 << 20
 MIN_OUTPUT_MIB, MAX_OUTPUT_MIB = 64, 256

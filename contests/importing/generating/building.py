@@ -24,7 +24,7 @@ from runners.agent.errors import Invalid
 from runners.agent.packages.archive import unpack
 from runners.agent.packages.fact_records import PackageFacts
 from runners.agent.packages.icpc.generating_plan import PART_PREFIX
-from runners.agent.packages.sizes import max_package_bytes
+from runners.agent.rules.sizes import max_package_bytes
 
 
 @dataclass(frozen=True, slots=True)

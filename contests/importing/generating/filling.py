@@ -15,13 +15,13 @@ from contests.problems.naming_tests import safe_name
 from runners.agent.errors import Invalid
 from runners.agent.packages.archive import MAX_ENTRIES, refusing
 from runners.agent.packages.features import RECIPES, SHARED_FOLDER, TESTS_TO_GENERATE
-from runners.agent.packages.findings import listed, warning
 from runners.agent.packages.icpc.generating_plan import FOLDER, MAX_PLAN_BYTES, REPORT_NAME, Plan, PlannedTest, read_plan
 from runners.agent.packages.icpc.own_file import OWN_FILE
 from runners.agent.packages.icpc.package import NEW_FOLDER
-from runners.agent.packages.sizes import size_fault
-from runners.agent.packages.yaml_documents import parse_yaml
 from runners.agent.packages.zip_reader import Archive, open_archive
+from runners.agent.rules.findings import listed, warning
+from runners.agent.rules.sizes import size_fault
+from runners.agent.rules.yaml_documents import parse_yaml
 from runners.agent.text import printable
 
 EMPTY_ANSWER = "The solution printed nothing for {detail}. Only a program that prints nothing passes there."

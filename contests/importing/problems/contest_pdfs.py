@@ -14,7 +14,7 @@ from contests.importing.formats.source import beginning
 from contests.importing.formats.statements import SECRET_TEXT
 from contests.importing.problems.namesakes import Files, Name, is_of_another_round
 from contests.importing.problems.places import Place
-from runners.agent.packages.findings import warning
+from runners.agent.rules.findings import warning
 
 SHARED_PDF = "lies beside the problems, so each shows it whole as its statement."
 MAX_READ = 12

@@ -14,8 +14,8 @@ from contests.importing.formats.source import link_or_copy
 from contests.importing.problems.unpacking import ECHO_SCRIPT, Usage, is_ignored, leads_to_echo, target_within
 from runners.agent.packages.archive import MAX_ENTRIES, NEEDED, name_fault
 from runners.agent.packages.facts import digest_of_file
-from runners.agent.packages.sizes import MB, size_fault
 from runners.agent.packages.zip_reader import MAX_DEPTH
+from runners.agent.rules.sizes import MB, size_fault
 
 
 def copy_without_links(folder: Path, target: Path, *, root: Path, usage: Usage) -> list[str]:

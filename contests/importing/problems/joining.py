@@ -32,9 +32,9 @@ from contests.importing.problems.namesakes import (
 )
 from contests.importing.problems.places import Place, Workspace, by_name
 from contests.importing.problems.unpacking import target_within
-from runners.agent.packages.findings import choice, warning
 from runners.agent.packages.icpc.domjudge import INI
 from runners.agent.packages.icpc.limits import TIMELIMIT
+from runners.agent.rules.findings import choice, warning
 
 STRAY_CHECKER = "These look like its checker or grader, but lie outside its folder and are not used"
 NOT_JOINED = "The files beside its tests are not used, since these folders look like other problems"

@@ -8,7 +8,7 @@ from contests.importing.problems.listing import Entry
 from contests.models import Assignment
 from contests.pools.routing import configure
 from judging.json_documents import read_object
-from runners.agent.packages.harmless_settings import MAX_SECONDS
+from runners.agent.rules.harmless_settings import MAX_SECONDS
 
 MAX_MEMORY_MIB = 65536
 MAX_POINTS = 10**9

@@ -14,8 +14,8 @@ from contests.errors import PackageRefused
 from contests.models import HEX
 from judging.text import storable
 from runners.agent.errors import Invalid
-from runners.agent.packages.sizes import MB, megabytes
-from runners.agent.packages.yaml_documents import parse_document
+from runners.agent.rules.sizes import MB, megabytes
+from runners.agent.rules.yaml_documents import parse_document
 
 FILES = [*(f"{name}.{form}" for name in ("problems", "problemset", "contest") for form in ("yaml", "yml", "json")), "contest.xml"]
 LETTER = re.compile(r"[a-zA-Z0-9][-a-zA-Z0-9_]{0,7}")

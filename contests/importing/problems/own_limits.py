@@ -15,13 +15,13 @@ from contests.problems.statements.sources import texts_in
 from contests.problems.titles import title_in
 from runners.agent.errors import Invalid
 from runners.agent.packages import icpc
-from runners.agent.packages.findings import warning
 from runners.agent.packages.formats import type_of
 from runners.agent.packages.icpc.domjudge import INI
 from runners.agent.packages.icpc.limits import TIMELIMIT
 from runners.agent.packages.icpc.metadata import FILE
 from runners.agent.packages.icpc.package import Package, default_flags, read_package
 from runners.agent.packages.icpc.problem_file import ProblemFile, read_problem_file
+from runners.agent.rules.findings import warning
 
 NO_SETTINGS = "It has the default memory limit. To have its own, add a problem.yaml with limits: {memory: {detail}}."
 

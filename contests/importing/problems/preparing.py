@@ -22,11 +22,11 @@ from contests.problems.naming_tests import with_numbered_tests
 from contests.problems.packages import Package
 from judging.models import StoredFile
 from runners.agent.errors import Invalid
-from runners.agent.packages.findings import warning
-from runners.agent.packages.harmless_settings import MAX_SECONDS
 from runners.agent.packages.icpc.limits import TIMELIMIT
 from runners.agent.packages.icpc.package import read_package
 from runners.agent.packages.settings_files import check_settings
+from runners.agent.rules.findings import warning
+from runners.agent.rules.harmless_settings import MAX_SECONDS
 
 LETTERED = re.compile(r"([A-Za-z])|([A-Z])(?:_|\.| -|-(?!th\b)).+")
 """Names that give a problem's letter: B, B-bellows, B_bellows."""

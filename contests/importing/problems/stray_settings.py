@@ -6,7 +6,7 @@ from contests.importing.formats import Format
 from contests.importing.formats.source import beginning
 from contests.importing.problems.namesakes import Files
 from contests.importing.problems.places import Place
-from runners.agent.packages.findings import warning
+from runners.agent.rules.findings import warning
 
 WITH_FEW_SETTINGS = frozenset({Format.PLAIN, Format.RIME})
 """The other formats have their own place for points and limits."""

@@ -13,9 +13,9 @@ from contests.errors import PackageRefused
 from contests.importing.formats.stated_limits import MEMLIMIT
 from contests.problems.packages import check_size, scratch
 from runners.agent.packages.archive import WANTED, name_fault, read_link
-from runners.agent.packages.sizes import PACKAGE_VARIABLE, max_package_bytes, max_test_bytes, megabytes
 from runners.agent.packages.tar_reader import repack_as_zip
 from runners.agent.packages.zip_reader import OF_THE_MACHINE, Archive, BadArchive, TooLarge, is_archive, open_archive
+from runners.agent.rules.sizes import PACKAGE_VARIABLE, max_package_bytes, max_test_bytes, megabytes
 
 Source = Path | IO[bytes]
 MAX_FILES = 100_000

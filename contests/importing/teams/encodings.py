@@ -7,7 +7,7 @@ from contests.errors import PackageRefused
 from contests.importing.formats.code_pages import CODE_PAGES, guess_by_letters, readings_of
 from contests.importing.teams.columns import heading_score
 from contests.importing.teams.table import MAX_LINE_LENGTH, MAX_TITLE_ROWS
-from runners.agent.judging.source_text import UNMARKED
+from runners.agent.rules.source_text import UNMARKED
 from runners.agent.text import marked_encoding
 
 

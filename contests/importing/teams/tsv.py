@@ -12,7 +12,7 @@ from contests.importing.documents import Record
 from contests.importing.teams import spreadsheet_errors
 from contests.importing.teams.columns import heading_score
 from contests.importing.teams.table import MAX_COLUMNS, MAX_TEAMS, MAX_TITLE_ROWS, TOO_LONG, Row
-from runners.agent.packages.findings import listed
+from runners.agent.rules.findings import listed
 
 MEMBERS = {
     "teams": ("id", "icpc_id", "group_id", "name", "affiliation", "short_affiliation", "country", "organization_id"),

@@ -15,8 +15,8 @@ from contests.importing.teams import workbook_reader
 from contests.importing.teams.columns import heading_score
 from contests.importing.teams.table import MAX_COLUMNS, MAX_ROWS, MAX_TITLE_ROWS, TOO_LONG, TOO_WIDE, as_text
 from contests.importing.teams.workbook_reader import OUT_OF_MEMORY, XLSX, Limits, Sheet
-from runners.agent.packages.sizes import MB, megabytes
 from runners.agent.packages.zip_reader import BadArchive, open_archive
+from runners.agent.rules.sizes import MB, megabytes
 
 log = structlog.get_logger()
 XLS = b"\xd0\xcf\x11\xe0"

@@ -24,13 +24,13 @@ from contests.tasks import scratch
 from judging.files import blob_name
 from judging.json_documents import read_object
 from runners.agent.errors import AgentError, Invalid
-from runners.agent.judging.language_table import language_of
 from runners.agent.packages.examples import promised_by
 from runners.agent.packages.facts import is_pass_fail, limits_of_package
 from runners.agent.packages.features import FUNCTION_CALLS
-from runners.agent.packages.findings import finding_of
 from runners.agent.packages.formats import KINDS, unpacked
 from runners.agent.packages.icpc.limits import PackageLimits
+from runners.agent.rules.findings import finding_of
+from runners.agent.rules.language_table import language_of
 
 CONVERTED_CHECKING = "output_validator/assize.json"
 """Where the conversion of another system's problem says how its checker is called."""

@@ -11,7 +11,7 @@ from contests.problems.statements.samples import Sample
 from contests.problems.statements.sources import Text
 from judging.verification.wrong_programs import WrongProgram
 from runners.agent.packages.fact_records import Limits
-from runners.agent.packages.findings import Finding
+from runners.agent.rules.findings import Finding
 
 MODEL_SOLUTION = PurePosixPath("submissions/accepted/model")
 """Without its ending. The form for writing problems shows this solution, and has it compute answers."""

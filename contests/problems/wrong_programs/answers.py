@@ -8,11 +8,11 @@ from typing import Any
 from contests.problems.functions.shipped.driver import parsed
 from contests.problems.functions.shipped.validator import UNREADABLE, is_right, tolerance_in
 from judging.verification.wrong_programs import full_points_for
-from runners.agent.judging.judgement import Test
 from runners.agent.packages.facts import is_pass_fail
 from runners.agent.packages.icpc.data import SAMPLE, Case
 from runners.agent.packages.icpc.flags import FLOAT, Flags
 from runners.agent.packages.icpc.package import Package, default_flags
+from runners.agent.rules.judgement import Test
 
 MAX_BYTES = 64 << 10
 """A longer answer is not typed into a program."""

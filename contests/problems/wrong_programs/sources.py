@@ -19,10 +19,10 @@ from contests.problems.wrong_programs.answers import (
     with_empty,
 )
 from judging.verification.wrong_programs import BESIDE_GRADER, WrongProgram
-from runners.agent.judging.file_names import APART
-from runners.agent.judging.language_table import languages
-from runners.agent.judging.languages import Language
 from runners.agent.packages.icpc.package import Package
+from runners.agent.rules.file_names import APART
+from runners.agent.rules.language_table import languages
+from runners.agent.rules.languages import Language
 
 PYTHON = "python"
 NOTHING = "\n"

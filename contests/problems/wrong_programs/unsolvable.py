@@ -4,13 +4,13 @@ from collections.abc import Iterator
 from typing import Any
 
 from contests.problems.wrong_programs.answers import MAX_BYTES, all_tests, answer_of, is_accepted
-from runners.agent.judging.judgement import Test
 from runners.agent.packages.facts import limits_of_package
 from runners.agent.packages.features import TESTS_TO_GENERATE
-from runners.agent.packages.findings import Note, warning
 from runners.agent.packages.icpc.data import Case
 from runners.agent.packages.icpc.package import Package, default_flags
-from runners.agent.packages.sizes import MB
+from runners.agent.rules.findings import Note, warning
+from runners.agent.rules.judgement import Test
+from runners.agent.rules.sizes import MB
 
 LARGE_ANSWERS, CONTRADICTING_TESTS = "large answers", "contradicting tests"
 UNSOLVABLE_KINDS = {LARGE_ANSWERS, CONTRADICTING_TESTS}

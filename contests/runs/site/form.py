@@ -18,7 +18,7 @@ from contests.site.viewer import Viewer
 from contests.submissions.sources import Source, store_sources
 from judging import files
 from judging.queue import SourceFile
-from runners.agent.judging.file_names import pasted_name
+from runners.agent.rules.file_names import pasted_name
 from runners.agent.running import INPUT_ROLE
 
 SAMPLES, OWN_INPUT = "samples", "input"

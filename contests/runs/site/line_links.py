@@ -7,7 +7,7 @@ from django.utils.html import escape, format_html
 from django.utils.safestring import SafeString, mark_safe
 
 from contests.submissions.short_messages import BEFORE_NAME, without_sandbox_folder
-from runners.agent.judging.hidden_code import BEFORE_LINE
+from runners.agent.rules.hidden_code import BEFORE_LINE
 
 MOST_LINKS = 200
 

@@ -17,7 +17,7 @@ from contests.site.returned import CallResult, call_result
 from contests.submissions.short_messages import in_readers_language, shortened
 from judging.models import Job, ProblemVersion
 from judging.rules.states import JobState
-from runners.agent.judging.verdicts import Verdict
+from runners.agent.rules.verdicts import Verdict
 from runners.agent.running import ALL_INPUTS_SECONDS, COMPILE_SECONDS, FINISHED, ONE_INPUT_SECONDS, STOPPED
 
 

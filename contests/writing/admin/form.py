@@ -16,8 +16,8 @@ from contests.site.wording import worded
 from contests.writing.admin.rows import add_row, code_field
 from contests.writing.admin.tests_form import TestsForm, add_tests
 from contests.writing.content import NO_LIMIT, WrittenProblem, WrittenTest, as_file_content
-from runners.agent.judging.language_table import languages
-from runners.agent.judging.languages import Language
+from runners.agent.rules.language_table import languages
+from runners.agent.rules.languages import Language
 
 STARTER = "starter-"
 NEW_ROWS = (WrittenTest("", "", is_sample=True), WrittenTest("", ""), WrittenTest("", ""))

@@ -8,10 +8,10 @@ from django.http import QueryDict
 
 from contests.writing.admin.rows import code_field
 from contests.writing.content import as_file_content
-from runners.agent.judging.hidden_code import HiddenCode
-from runners.agent.judging.language_table import languages
-from runners.agent.judging.languages import Language
 from runners.agent.packages.icpc.hidden_code import MAX_BYTES
+from runners.agent.rules.hidden_code import HiddenCode
+from runners.agent.rules.language_table import languages
+from runners.agent.rules.languages import Language
 
 SIDES = {"before": "Hidden code before", "after": "Hidden code after"}
 

@@ -27,10 +27,10 @@ from contests.writing.content import (
     as_file_content,
 )
 from contests.writing.functions import checks
-from runners.agent.judging.hidden_code import HiddenCode
-from runners.agent.judging.language_table import languages
-from runners.agent.judging.languages import Language
-from runners.agent.packages.harmless_settings import MAX_SECONDS
+from runners.agent.rules.harmless_settings import MAX_SECONDS
+from runners.agent.rules.hidden_code import HiddenCode
+from runners.agent.rules.language_table import languages
+from runners.agent.rules.languages import Language
 
 USUAL_TOLERANCE = "0.000001"
 TOLERANCE_HELP = "Absolute or relative. For a function, it is only relative below 0.001, and a whole number must be exact."

@@ -11,13 +11,13 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from runners.agent.client.claim import Claim, File, granted_s
 from runners.agent.client.http import SILENCE_S, Cancelled, Http
 from runners.agent.client.identity import Identity, read_fleet_token
 from runners.agent.client.responses import Answer, MaybeForgotten, NotEnrolled, Refused, Unreachable, problem_of, read, retry_after_s
 from runners.agent.errors import Interrupted
-from runners.agent.packages.sizes import max_package_bytes
+from runners.agent.rules.sizes import max_package_bytes
 from runners.agent.watchdog import resting
-from runners.agent.worker.job import Claim, File, granted_s
 
 CLAIM_MARGIN_S = 15
 SHORT_SILENCE_S = 5

@@ -5,9 +5,9 @@ from dataclasses import dataclass
 from typing import Any
 
 from runners.agent import VERSION
+from runners.agent.client.claim import Claim
 from runners.agent.errors import WRONG_LANGUAGE, OutOfRoom, Unjudgeable, WrongLanguage
 from runners.agent.text import printable
-from runners.agent.worker.job import Claim
 
 REASON_CHARACTERS = 4000
 

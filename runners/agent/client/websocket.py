@@ -20,17 +20,17 @@ from websockets.sync.client import ClientConnection, connect
 from runners.agent import PRODUCT, VERSION
 from runners.agent.client import tls
 from runners.agent.client.api import Api, Profile
+from runners.agent.client.claim import Claim
 from runners.agent.client.http import ASK_EVERY_S, CONNECT_S, Cancelled, Http
 from runners.agent.client.identity import Identity
 from runners.agent.client.proxies import route_to
 from runners.agent.client.responses import Answer, LeaseLost, NotEnrolled, Refused, Unreachable, problem_of, retry_after_s
 from runners.agent.errors import Interrupted
-from runners.agent.judging.verdicts import Verdict
 from runners.agent.packages.icpc.generating_plan import GENERATED
+from runners.agent.rules.verdicts import Verdict
 from runners.agent.running import RAN
 from runners.agent.versions import SITE_CHANNEL
 from runners.agent.watchdog import resting
-from runners.agent.worker.job import Claim
 
 log = logging.getLogger(__name__)
 ANSWER_S = 15.0

@@ -6,15 +6,15 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from runners.agent import GENERATION
+from runners.agent.client.claim import File
 from runners.agent.errors import InfrastructureFailure, Invalid, Unjudgeable
 from runners.agent.jobs.kind import Fetch, HeldJob
-from runners.agent.judging.judgement import Submission
 from runners.agent.packages.archive import OverLimit
-from runners.agent.packages.cache import Cache
 from runners.agent.packages.formats import KINDS, Readable, unpacked
-from runners.agent.packages.manifest import Manifest
+from runners.agent.programs.cache import Cache
+from runners.agent.programs.manifest import Manifest
+from runners.agent.rules.judgement import Submission
 from runners.agent.sandbox.memfd import Blob, Capture, holding
-from runners.agent.worker.job import File
 
 
 @contextlib.contextmanager

@@ -6,9 +6,9 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from runners.agent.judging.executor import Executor
-from runners.agent.judging.judgement import Judged, Progress
-from runners.agent.worker.job import Claim, File
+from runners.agent.client.claim import Claim, File
+from runners.agent.programs.executor import Executor
+from runners.agent.rules.judgement import Judged, Progress
 
 Fetch = Callable[[File, Path], None]
 """Bring a file of the job to a path, verified. Raises Interrupted or LeaseLost."""

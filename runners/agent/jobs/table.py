@@ -7,17 +7,17 @@ from typing import Any
 
 from runners.agent import VERSION
 from runners.agent.client.finished import Finished, failed, unjudgeable
+from runners.agent.engines.table import ENGINES
 from runners.agent.errors import AgentError, InfrastructureFailure, OutOfRoom, Unjudgeable
-from runners.agent.generating.kind import GeneratingKind
+from runners.agent.jobs.generate.kind import GeneratingKind
 from runners.agent.jobs.kind import HeldJob, JobKind
+from runners.agent.jobs.team_run.kind import TeamRunKind
 from runners.agent.jobs.verdict import VerdictKind
-from runners.agent.judging.executor import Executor
-from runners.agent.judging.tools import Tools
 from runners.agent.packages.icpc.generating_plan import GENERATING_TYPE
-from runners.agent.packages.judges import ENGINES
-from runners.agent.packages.manifest import Damaged
+from runners.agent.programs.executor import Executor
+from runners.agent.programs.manifest import Damaged
+from runners.agent.programs.tools import Tools
 from runners.agent.running import RUN_TYPE
-from runners.agent.running.judges import TeamRunKind
 from runners.agent.sandbox import Cancelled
 
 log = logging.getLogger(__name__)

@@ -5,18 +5,18 @@ import math
 from collections.abc import Mapping
 from typing import Any
 
+from runners.agent.client.claim import Claim, File
+from runners.agent.engines.checker_trial import Findings
+from runners.agent.engines.table import ENGINES
 from runners.agent.jobs.files import cached_package, in_memory, opened
 from runners.agent.jobs.kind import Fetch, HeldJob, JobKind
-from runners.agent.judging.checker_trial import Findings
-from runners.agent.judging.details import compilation, details, log
-from runners.agent.judging.executor import Executor
-from runners.agent.judging.judgement import Judged, Judgement
-from runners.agent.judging.verdicts import Verdict
 from runners.agent.packages.examples import thoroughly
 from runners.agent.packages.expected import CHECKER_TRIAL, Demand
-from runners.agent.packages.judges import ENGINES
+from runners.agent.programs.executor import Executor
+from runners.agent.rules.details import compilation, details, log
+from runners.agent.rules.judgement import Judged, Judgement
+from runners.agent.rules.verdicts import Verdict
 from runners.agent.text import printable
-from runners.agent.worker.job import Claim, File
 
 PROPS_LOG_CHARACTERS = 16 << 10
 """The whole document may have 256 KiB of JSON, in which one character can take six bytes."""

@@ -13,17 +13,17 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
+from runners.agent.client.claim import Claim
 from runners.agent.errors import InfrastructureFailure, Interrupted, Shortage, Unavailable
-from runners.agent.judging.compilation import COMPILE
-from runners.agent.judging.language_table import find_language
-from runners.agent.judging.tools import Tools
 from runners.agent.machine.compilers import Compilers
 from runners.agent.machine.folders import fault_of_folders
 from runners.agent.machine.speed import Speed
 from runners.agent.problem_types import PROBLEM_TYPES
+from runners.agent.programs.compilation import COMPILE
+from runners.agent.programs.tools import Tools
+from runners.agent.rules.language_table import find_language
 from runners.agent.sandbox.limits import inherited
 from runners.agent.sandbox.reopening import ReopeningBox
-from runners.agent.worker.job import Claim
 
 log = logging.getLogger(__name__)
 EVERY_S = 5.0

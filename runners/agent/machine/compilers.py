@@ -8,12 +8,12 @@ from collections.abc import Collection
 from pathlib import Path
 
 from runners.agent.errors import LanguageBroken, OutOfRoom
-from runners.agent.judging.executor import Executor
-from runners.agent.judging.language_table import languages
-from runners.agent.judging.languages import LIBRARIES, LONGEST_LIBRARIES, Language, find_toolchains
-from runners.agent.judging.libraries import further_libraries, notice_change
-from runners.agent.judging.tools import Tools
-from runners.agent.judging.trial_program import short_version, version_line
+from runners.agent.programs.executor import Executor
+from runners.agent.programs.libraries import further_libraries, notice_change
+from runners.agent.programs.tools import Tools
+from runners.agent.programs.trial_program import short_version, version_line
+from runners.agent.rules.language_table import languages
+from runners.agent.rules.languages import LIBRARIES, LONGEST_LIBRARIES, Language, find_toolchains
 from runners.agent.sandbox import Cancelled
 from runners.agent.text import printable
 

@@ -8,8 +8,8 @@ from typing import Any
 
 from runners.agent.client.api import Api
 from runners.agent.client.responses import Refused, Unreachable
+from runners.agent.machine.troubles import Troubles
 from runners.agent.watchdog import resting
-from runners.agent.worker.troubles import Troubles
 
 log = logging.getLogger(__name__)
 AGAIN_S = 15.0

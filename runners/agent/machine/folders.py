@@ -5,7 +5,7 @@ import tempfile
 from collections.abc import Iterable
 from pathlib import Path
 
-from runners.agent.packages.cache import Cache
+from runners.agent.programs.cache import Cache
 
 MIB = 1 << 20
 ENOUGH_BYTES = 100 * MIB

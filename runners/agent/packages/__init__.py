@@ -1,1 +1,1 @@
-"""Problem packages: fetching and checking them, and one folder for each format."""
+"""Read problem packages, with one folder for each format. Nothing here runs a program."""

@@ -16,9 +16,7 @@ from pathlib import Path, PurePosixPath
 from typing import IO
 
 from runners.agent.errors import Invalid
-from runners.agent.packages.findings import for_author
 from runners.agent.packages.settings_files import check_settings
-from runners.agent.packages.sizes import megabytes, size_fault
 from runners.agent.packages.zip_reader import (
     MAX_DEPTH,
     OF_THE_MACHINE,
@@ -29,6 +27,8 @@ from runners.agent.packages.zip_reader import (
     open_archive,
     shared_length,
 )
+from runners.agent.rules.findings import for_author
+from runners.agent.rules.sizes import megabytes, size_fault
 
 MAX_ENTRIES = 20_000
 MAX_AT_ONCE = 32 << 20

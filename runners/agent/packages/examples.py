@@ -10,14 +10,14 @@ from collections.abc import Container, Iterator, Mapping
 from pathlib import Path
 from typing import IO, Any
 
-from runners.agent.judging.language_table import find_language, language_of
-from runners.agent.judging.verdicts import Verdict
 from runners.agent.packages import icpc, output_only
 from runners.agent.packages.expected import Demand, Promised
 from runners.agent.packages.formats import KINDS, Readable, unpacked
 from runners.agent.packages.icpc.examples import examples, usable_pypy
 from runners.agent.packages.icpc.package import Package as IcpcPackage
 from runners.agent.packages.standard_io.package import Package
+from runners.agent.rules.language_table import find_language, language_of
+from runners.agent.rules.verdicts import Verdict
 
 PROMISES = {
     "accepted": Verdict.ACCEPTED,

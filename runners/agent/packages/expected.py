@@ -9,8 +9,8 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, Self
 
-from runners.agent.judging.judgement import Judged, Judgement
-from runners.agent.judging.verdicts import Verdict
+from runners.agent.rules.judgement import Judged, Judgement
+from runners.agent.rules.verdicts import Verdict
 
 AC, WA, TLE, RTE = "AC", "WA", "TLE", "RTE"
 ALL = frozenset({AC, WA, TLE, RTE})

@@ -6,7 +6,6 @@ import math
 from pathlib import Path
 from typing import IO
 
-from runners.agent.judging.judgement import NO_FILE, Subtask, Test
 from runners.agent.packages.fact_records import Limits, PackageFacts, SubtaskFacts
 from runners.agent.packages.features import YAML_AS_WRITTEN, features_of_generation
 from runners.agent.packages.generations import generation_of_unpacked
@@ -14,6 +13,7 @@ from runners.agent.packages.icpc.data import Case
 from runners.agent.packages.icpc.package import Package as IcpcPackage
 from runners.agent.packages.icpc.problem_file import read_problem_file
 from runners.agent.packages.standard_io.package import Package as StandardPackage
+from runners.agent.rules.judgement import NO_FILE, Subtask, Test
 
 SHORT_DIGEST = 16
 

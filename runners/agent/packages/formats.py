@@ -11,7 +11,6 @@ from pathlib import Path
 from typing import IO, Any, Protocol
 
 from runners.agent.errors import Invalid
-from runners.agent.judging.judgement import Subtask, Test
 from runners.agent.packages import icpc, output_only, standard_io
 from runners.agent.packages.archive import unpack
 from runners.agent.packages.fact_records import PackageFacts
@@ -21,7 +20,8 @@ from runners.agent.packages.icpc.package import read_package as read_icpc
 from runners.agent.packages.line_ends import saved_on_windows
 from runners.agent.packages.output_only.package import read_package as read_answers
 from runners.agent.packages.standard_io.package import read_package as read_standard
-from runners.agent.packages.yaml_documents import parse_yaml
+from runners.agent.rules.judgement import Subtask, Test
+from runners.agent.rules.yaml_documents import parse_yaml
 
 
 class Readable(Protocol):

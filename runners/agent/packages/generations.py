@@ -12,7 +12,6 @@ from typing import IO, Any
 
 from runners.agent import GENERATION
 from runners.agent.errors import Invalid
-from runners.agent.judging.language_table import find_language
 from runners.agent.packages import icpc
 from runners.agent.packages.archive import survey, unpack
 from runners.agent.packages.features import LANGUAGES_1
@@ -22,9 +21,10 @@ from runners.agent.packages.icpc.metadata import Version, read_metadata
 from runners.agent.packages.icpc.validators import TEAM_SOURCE
 from runners.agent.packages.standard_io.config import Config, Jury, read_config
 from runners.agent.packages.standard_io.interactor_arguments import MAX_SOURCE_BYTES, Arguments, arguments_of
-from runners.agent.packages.validation import Reading
-from runners.agent.packages.yaml_documents import parse_yaml
 from runners.agent.packages.zip_reader import open_archive
+from runners.agent.rules.language_table import find_language
+from runners.agent.rules.validation import Reading
+from runners.agent.rules.yaml_documents import parse_yaml
 
 MALFORMED = (Invalid, TypeError, LookupError, AttributeError)
 """What a malformed document raises here. The newest runner explains it best."""

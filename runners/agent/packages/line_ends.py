@@ -4,8 +4,8 @@ import re
 from collections.abc import Iterator
 from pathlib import Path
 
-from runners.agent.packages.findings import warning
-from runners.agent.packages.validation import first_names
+from runners.agent.rules.findings import warning
+from runners.agent.rules.validation import first_names
 
 TESTS = ("tests/*", "data/sample/**/*", "data/secret/**/*")
 END_BYTES = 1 << 16

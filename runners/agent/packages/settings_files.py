@@ -4,8 +4,8 @@ import re
 from pathlib import Path
 
 from runners.agent.errors import Invalid
-from runners.agent.packages.sizes import MB, megabytes
-from runners.agent.packages.yaml_documents import MAX_VALUES, count_values, most_values
+from runners.agent.rules.sizes import MB, megabytes
+from runners.agent.rules.yaml_documents import MAX_VALUES, count_values, most_values
 
 AT_THE_TOP = ("config.yml", "problem.yaml", "domjudge-problem.ini", ".timelimit", "submissions.json")
 OF_SUBMISSIONS = ("submissions/submissions.yaml", "submissions/submissions.json")

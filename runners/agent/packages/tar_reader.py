@@ -12,8 +12,8 @@ import zlib
 from pathlib import Path
 from typing import IO
 
-from runners.agent.packages.sizes import MB, megabytes
 from runners.agent.packages.zip_reader import MAX_ENTRIES, OF_THE_MACHINE, PIECE, BadArchive, TooLarge
+from runners.agent.rules.sizes import MB, megabytes
 
 ENDINGS = (".tar.gz", ".tgz", ".tar")
 GZIP_MARK = b"\x1f\x8b"

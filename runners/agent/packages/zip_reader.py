@@ -20,7 +20,7 @@ from itertools import chain
 from pathlib import Path
 from typing import IO, Any, Protocol
 
-from runners.agent.packages.sizes import MB, megabytes
+from runners.agent.rules.sizes import MB, megabytes
 
 
 def _if_available(module: str) -> Any:

@@ -26,21 +26,21 @@ from runners.agent.client.registration import Enrolment
 from runners.agent.client.responses import Revoked
 from runners.agent.client.websocket import ChannelApi, OnUpdate
 from runners.agent.errors import EXIT_FAILED, EXIT_FINE, EXIT_REFUSED, EXIT_REVOKED, AgentError, Interrupted, Unavailable
-from runners.agent.functions.judges import JUDGE_S, Functions
-from runners.agent.images.judges import Images
+from runners.agent.jobs.function.kind import JUDGE_S, Functions
+from runners.agent.jobs.image.kind import Images
 from runners.agent.jobs.kind import JobKind
 from runners.agent.jobs.table import BUILT_IN, JobKinds
-from runners.agent.judging.compiler import PROGRAMS_SHARE
-from runners.agent.judging.judgement import Progress
-from runners.agent.judging.language_table import languages
-from runners.agent.judging.languages import find_toolchains
-from runners.agent.judging.places import Places
-from runners.agent.judging.tools import Tools
 from runners.agent.machine.checkup import Checkup
 from runners.agent.machine.declaration import Declaration
-from runners.agent.packages.cache import CAPACITY, Cache
 from runners.agent.packages.features import FEATURES
 from runners.agent.problem_types import IMAGE_TYPE
+from runners.agent.programs.cache import CAPACITY, Cache
+from runners.agent.programs.compiler import PROGRAMS_SHARE
+from runners.agent.programs.places import Places
+from runners.agent.programs.tools import Tools
+from runners.agent.rules.judgement import Progress
+from runners.agent.rules.language_table import languages
+from runners.agent.rules.languages import find_toolchains
 from runners.agent.sandbox import UNPRIVILEGED_UID, BoxSettings
 from runners.agent.sandbox.reopening import ReopeningBox
 from runners.agent.updating.install import install

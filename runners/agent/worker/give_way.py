@@ -4,9 +4,9 @@ import logging
 import time
 from collections.abc import Callable
 
+from runners.agent.client.claim import Claim
 from runners.agent.errors import AgentError
 from runners.agent.sandbox import Cancelled
-from runners.agent.worker.job import Claim
 
 log = logging.getLogger(__name__)
 WORK_S = 5.0

@@ -7,9 +7,9 @@ from typing import Self
 
 from runners.agent.client.api import Api
 from runners.agent.client.backoff import Backoff
+from runners.agent.client.claim import Claim
 from runners.agent.client.responses import LeaseLost, NotEnrolled, Revoked
 from runners.agent.errors import AgentError
-from runners.agent.worker.job import Claim
 
 log = logging.getLogger(__name__)
 RENEWALS_PER_LEASE = 4

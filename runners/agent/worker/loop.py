@@ -12,23 +12,23 @@ from pathlib import Path
 
 from runners.agent.client.api import Api
 from runners.agent.client.backoff import NEEDED_REPEATS, REPEATS, Backoff, insist
+from runners.agent.client.claim import Claim, File
 from runners.agent.client.finished import Finished, failed
 from runners.agent.client.registration import Enrolment
 from runners.agent.client.responses import Blocked, LeaseLost, MaybeForgotten, NotEnrolled, Refused, Revoked, Unreachable
 from runners.agent.errors import AgentError, InfrastructureFailure, Interrupted, Unavailable
 from runners.agent.jobs.kind import HeldJob, JobKind
 from runners.agent.jobs.table import JobKinds
-from runners.agent.judging.judgement import Progress
 from runners.agent.machine.checkup import Checkup
 from runners.agent.machine.declaration import Declaration
+from runners.agent.machine.troubles import HUNG
 from runners.agent.problem_types import IMAGE_TYPE
+from runners.agent.rules.judgement import Progress
 from runners.agent.watchdog import Watchdog, resting, working
 from runners.agent.worker.give_way import Pauses
-from runners.agent.worker.job import Claim, File
 from runners.agent.worker.lease import Keeper
 from runners.agent.worker.send_report import Courier, Delivered, Outbox
 from runners.agent.worker.tests_done import Teller
-from runners.agent.worker.troubles import HUNG
 
 log = logging.getLogger(__name__)
 UNWELL_LOOK_S = 1.0

@@ -15,15 +15,15 @@ from pathlib import Path
 from typing import Any
 
 from runners.agent.client.api import OPINIONS, Api
+from runners.agent.client.claim import Claim, File
 from runners.agent.client.finished import Finished
 from runners.agent.client.responses import Refused, Unreachable
 from runners.agent.errors import AgentError, Interrupted
 from runners.agent.jobs.kind import HeldJob
 from runners.agent.jobs.table import JobKinds
-from runners.agent.judging.near_limit import is_near_limit
-from runners.agent.judging.places import Places
-from runners.agent.judging.tools import Tools
-from runners.agent.worker.job import Claim, File
+from runners.agent.programs.places import Places
+from runners.agent.programs.tools import Tools
+from runners.agent.rules.near_limit import is_near_limit
 
 log = logging.getLogger(__name__)
 BETWEEN_S = 1.0

@@ -5,9 +5,9 @@ import os
 import threading
 
 from runners.agent.errors import InfrastructureFailure, Interrupted
-from runners.agent.judging.compiler import Compiler
-from runners.agent.judging.places import Places
-from runners.agent.judging.precompiled import Precompiler
+from runners.agent.programs.compiler import Compiler
+from runners.agent.programs.places import Places
+from runners.agent.programs.precompiled import Precompiler
 from runners.agent.sandbox.alone import TURNS
 from runners.agent.sandbox.room import own_room
 

@@ -10,15 +10,15 @@ from typing import Any
 
 from runners.agent.client.api import PACKAGES, Api
 from runners.agent.client.backoff import REPEATS, insist
+from runners.agent.client.claim import File, file_of
 from runners.agent.client.registration import Enrolment
 from runners.agent.client.responses import Blocked, Refused
 from runners.agent.errors import AgentError, InfrastructureFailure, Interrupted
 from runners.agent.jobs.verdict import prepare
-from runners.agent.judging.executor import Executor
-from runners.agent.judging.tools import Tools
+from runners.agent.machine.troubles import Troubles
 from runners.agent.packages.formats import KINDS
-from runners.agent.worker.job import File, file_of
-from runners.agent.worker.troubles import Troubles
+from runners.agent.programs.executor import Executor
+from runners.agent.programs.tools import Tools
 
 log = logging.getLogger(__name__)
 EVERY_S = 60.0

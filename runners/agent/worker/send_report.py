@@ -11,10 +11,10 @@ from pathlib import Path
 
 from runners.agent.client.api import Api
 from runners.agent.client.backoff import NEEDED_REPEATS, REPEATS, insist
+from runners.agent.client.claim import Claim
 from runners.agent.client.finished import Finished
 from runners.agent.client.responses import Blocked, LeaseLost, Refused, Unreachable
 from runners.agent.errors import InfrastructureFailure, Interrupted
-from runners.agent.worker.job import Claim
 from runners.agent.worker.spool import Spool
 
 log = logging.getLogger(__name__)

@@ -5,9 +5,9 @@ import threading
 from typing import Self
 
 from runners.agent.client.api import Api
+from runners.agent.client.claim import Claim
 from runners.agent.errors import AgentError
-from runners.agent.judging.judgement import Judged, Progress
-from runners.agent.worker.job import Claim
+from runners.agent.rules.judgement import Judged, Progress
 
 log = logging.getLogger(__name__)
 EVERY_S = 2.0

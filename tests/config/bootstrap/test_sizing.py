@@ -6,8 +6,8 @@ import pytest
 from django.core.management import CommandError, call_command
 
 from config.standalone.sizing import GIB, Sizing
+from runners.agent import machine_size as size
 from runners.agent.cli import parser
-from runners.agent.machine import size
 
 pytestmark = pytest.mark.quick
 

@@ -14,7 +14,7 @@ from contests.scoreboard.board import assignments_of
 from judging import queue, verification
 from judging.models import Job, Verification
 from judging.queue import Report
-from runners.agent.judging.verdicts import Verdict
+from runners.agent.rules.verdicts import Verdict
 from runners.models import Runner
 from tests import factories
 from tests.support.dropping import drop, problem

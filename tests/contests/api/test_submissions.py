@@ -18,7 +18,7 @@ from judging.files import blob_name
 from judging.models import Job, Lane, StoredFile, Submission, SubmissionFile
 from judging.notify import Judged, Poll
 from judging.queue import Report, exclude
-from runners.agent.judging.language_table import languages
+from runners.agent.rules.language_table import languages
 from runners.keys import new_id
 from tests import factories
 from tests.factories import ActivityFactory, ProblemVersionFactory, RoundFactory, UserFactory, logged_in

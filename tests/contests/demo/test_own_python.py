@@ -7,8 +7,8 @@ from pathlib import Path
 import pytest
 
 from config.standalone import own_python
-from runners.agent.judging.language_table import VARIABLE, languages
-from runners.agent.judging.languages import find_toolchains
+from runners.agent.rules.language_table import VARIABLE, languages
+from runners.agent.rules.languages import find_toolchains
 
 pytestmark = pytest.mark.quick
 

@@ -14,7 +14,7 @@ from contests.demo.solutions import PATIENT, SOLUTIONS, in_languages
 from contests.models import Activity, Assignment, Participant, Round
 from judging import files
 from judging.models import Job, Lane, Problem, ProblemVersion, StoredFile, Submission
-from runners.agent.packages.yaml_documents import parse_yaml
+from runners.agent.rules.yaml_documents import parse_yaml
 from tests.factories import ActivityFactory, logged_in
 from tests.support.contests import account, program
 

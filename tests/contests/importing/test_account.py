@@ -10,8 +10,8 @@ from contests.importing.formats import IMPORTERS, Format, convert, format_of
 from contests.importing.formats.own_packages import account_for_package
 from contests.problems.review import _rated
 from runners.agent.errors import Invalid
-from runners.agent.packages.findings import finding_of
 from runners.agent.packages.formats import KINDS, type_of
+from runners.agent.rules.findings import finding_of
 from tests.support.foreign_problems import ADD, PDF, cms, converted, dmoj_tests, domjudge, pairs, polygon, tps, write_files
 from tests.support.other_systems import boca, fps, hydro, sinol, uoj
 from tests.support.recipes import CMS, RIME, TPS

@@ -8,11 +8,11 @@ from judging import queue
 from judging.models import PromiseState, Result, VerificationItem
 from judging.queue import Report
 from judging.verification import checker_trial, wrong_programs
-from runners.agent.judging.details import log
-from runners.agent.judging.verdicts import Verdict
+from runners.agent.engines.table import ENGINES
 from runners.agent.packages import icpc
 from runners.agent.packages.expected import CHECKER_TRIAL
-from runners.agent.packages.judges import ENGINES
+from runners.agent.rules.details import log
+from runners.agent.rules.verdicts import Verdict
 from tests import factories
 from tests.support.dropping import drop
 from tests.support.foreign_problems import cms, converted, tps

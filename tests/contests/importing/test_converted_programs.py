@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from runners.agent.judging.compilation import main_class
+from runners.agent.programs.compilation import main_class
 from tests.support.converted_problems import result
 from tests.support.foreign_problems import ADD, cms, converted, dmoj, tps
 

@@ -2,9 +2,9 @@
 
 import pytest
 
+from runners.agent.engines.table import ENGINES
 from runners.agent.errors import InfrastructureFailure, Invalid
 from runners.agent.packages import icpc, standard_io
-from runners.agent.packages.judges import ENGINES
 from runners.agent.packages.standard_io.package import read_package
 from tests.support.converted_problems import result
 from tests.support.foreign_problems import ADD, NEAR, SMALL_ONLY, cms, converted, polygon, write_files

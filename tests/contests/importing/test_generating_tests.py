@@ -7,13 +7,13 @@ import random
 import pytest
 
 from contests.importing.generating.filling import fill_in_tests
+from runners.agent.client.claim import Claim
 from runners.agent.client.responses import Refused, Unreachable
 from runners.agent.errors import InfrastructureFailure, Invalid, Unjudgeable
-from runners.agent.generating import result
+from runners.agent.jobs.generate import result
 from runners.agent.packages.icpc.generating_plan import PLAN_FILE
 from runners.agent.packages.icpc.package import read_package
 from runners.agent.sandbox.memfd import Blob
-from runners.agent.worker.job import Claim
 from runners.agent.worker.send_report import Courier
 from tests.support import converted_problems, needs
 from tests.support.dropping import archive

@@ -6,8 +6,8 @@ import re
 
 import pytest
 
-from runners.agent.packages import rude_programs
-from runners.agent.packages.verify import verify
+from runners.agent.engines import rude_programs
+from runners.agent.engines.verify import verify
 from runners.agent.sandbox import BoxSettings
 from tests.support.foreign_problems import ADD, CMS_CHECKER, SMALL_ONLY, cms, converted, dmoj, domjudge, polygon, tps, write_files
 

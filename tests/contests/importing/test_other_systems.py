@@ -7,8 +7,8 @@ import pytest
 from contests.importing.formats import Format, format_of
 from contests.importing.formats.fps_files import is_fps, split
 from runners.agent.errors import Invalid
-from runners.agent.judging.language_table import language_of
 from runners.agent.packages.features import LIMIT_FACTORS
+from runners.agent.rules.language_table import language_of
 from tests.support.foreign_problems import ADD, PDF, TESTS, cms, converted, pairs, write_files
 from tests.support.other_systems import boca, boca_limits, fps, fps_file, fps_item, hydro, hydro_subtasks, sinol, uoj
 

@@ -4,8 +4,8 @@ import pytest
 
 from contests.importing.formats import convert
 from contests.importing.problems.own_limits import add_stated_limits
-from runners.agent.packages.findings import finding_of
 from runners.agent.packages.icpc.package import read_package
+from runners.agent.rules.findings import finding_of
 from tests.support.foreign_problems import pairs, write_files
 
 pytestmark = pytest.mark.quick

@@ -9,7 +9,7 @@ import pytest
 from contests.models.opinions import Finding, Opinion
 from contests.opinions.rules import STEADY, UNANSWERED, Evidence, agree
 from judging.rules.blame import was_ever_at_fault
-from runners.agent.judging.near_limit import is_near_limit
+from runners.agent.rules.near_limit import is_near_limit
 
 pytestmark = pytest.mark.quick
 

@@ -24,14 +24,14 @@ from judging import queue
 from judging.files.facts import fill_missing_facts
 from judging.models import Job, Lane, present_version, present_versions
 from runners.abilities import features
+from runners.agent.client.claim import Claim
 from runners.agent.jobs.kind import HeldJob
 from runners.agent.jobs.table import JobKinds
-from runners.agent.judging.language_table import find_language, languages
-from runners.agent.judging.limits import FACTORS, read_allowance
 from runners.agent.packages.features import FEATURES, TIME_FACTORS
 from runners.agent.packages.icpc.limit_factors import read_limit_factors
-from runners.agent.packages.validation import Reading
-from runners.agent.worker.job import Claim
+from runners.agent.rules.language_table import find_language, languages
+from runners.agent.rules.limits import FACTORS, read_allowance
+from runners.agent.rules.validation import Reading
 from runners.models import Runner
 from tests import factories
 from tests.factories import ActivityFactory, ProblemFactory, UserFactory, logged_in

@@ -98,12 +98,12 @@ def test_a_sample_that_the_page_hides_behind_another_text_is_not_run(lesson, ran
 
 def test_a_run_is_short_whatever_the_problem_allows(lesson, ran, monkeypatch):
     lesson.add(SUM | {"problem.yaml": SUM["problem.yaml"].replace("time_limit: 1", "time_limit: 600")})
-    monkeypatch.setattr("runners.agent.running.transcript.LONGEST_MS", 200)
+    monkeypatch.setattr("runners.agent.jobs.team_run.transcript.LONGEST_MS", 200)
     endless = ran("print('begun', flush=True)\nwhile True: pass", problem="B")
     assert texts(endless, "summary, [data-output]") == ["Sample 1: Stopped", "begun"]
 
-    monkeypatch.setattr("runners.agent.running.judges.ALL_INPUTS_SECONDS", 0.2)
+    monkeypatch.setattr("runners.agent.jobs.team_run.kind.ALL_INPUTS_SECONDS", 0.2)
     assert texts(ran("import time\ntime.sleep(600)", own="", problem="B"), "[data-summary]") == ["Stopped"]
 
-    monkeypatch.setattr("runners.agent.running.judges.COMPILE_SECONDS", 0)
+    monkeypatch.setattr("runners.agent.jobs.team_run.kind.COMPILE_SECONDS", 0)
     assert "Compiling took more than" in words(ran("print('slow to compile')", problem="B"))

@@ -17,7 +17,7 @@ from config.shared.words import filled
 from contests.access import Role
 from contests.models.options import ContestOptions
 from contests.site.wording import WORDS
-from runners.agent.judging.language_table import languages
+from runners.agent.rules.language_table import languages
 from runners.models import Runner
 from tests import factories
 from tests.support.reading import attributes, elements, texts, words

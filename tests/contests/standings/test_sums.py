@@ -15,8 +15,8 @@ from contests.standings.published import table_of
 from contests.submissions.submit import submit
 from judging import queue
 from judging.rules.subtasks import Subtask, identify
-from runners.agent.judging import sums
 from runners.agent.packages.icpc.grading import Grading
+from runners.agent.rules import sums
 from tests import factories
 from tests.support.checker import checked, publish
 from tests.support.levels import first_in_gate

@@ -24,12 +24,12 @@ from contests.writing.functions.package_files import SHIPPED
 from contests.writing.tests_writer import settings_of, write_settings, write_tests
 from judging import queue
 from judging.queue import Report
-from runners.agent.judging.details import details, log
-from runners.agent.judging.file_names import class_with_main
-from runners.agent.judging.hidden_code import ERROR_ELSEWHERE, HiddenCode
 from runners.agent.packages.features import FEATURES, FUNCTION_CALLS
 from runners.agent.packages.icpc.generating_plan import GENERATING_TYPE
 from runners.agent.packages.icpc.package import read_package
+from runners.agent.rules.details import details, log
+from runners.agent.rules.file_names import class_with_main
+from runners.agent.rules.hidden_code import ERROR_ELSEWHERE, HiddenCode
 from runners.models import Runner
 from tests import factories
 from tests.support import converted_problems, needs

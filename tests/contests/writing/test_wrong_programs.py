@@ -20,10 +20,10 @@ from judging.errors import Refusal
 from judging.files import open_file
 from judging.models import VerificationItem
 from judging.queue import Report
-from runners.agent.judging.details import details
-from runners.agent.judging.hidden_code import NAME_TAKEN, HiddenCode
-from runners.agent.judging.taken_names import taken_name
 from runners.agent.packages.icpc.package import read_package
+from runners.agent.rules.details import details
+from runners.agent.rules.hidden_code import NAME_TAKEN, HiddenCode
+from runners.agent.rules.taken_names import taken_name
 from tests import factories
 from tests.support import converted_problems, needs
 from tests.support.reading import words

@@ -12,18 +12,18 @@ from judging import queue
 from judging.channel.job_message import job_frame
 from judging.channel.messages import write
 from judging.models import Problem, Result
+from runners.agent.client.claim import Claim
 from runners.agent.client.finished import Finished
 from runners.agent.client.responses import Blocked
 from runners.agent.errors import OutOfRoom, Unavailable, Unjudgeable
-from runners.agent.images import container
-from runners.agent.images.judges import Images
-from runners.agent.images.podman import Podman, PodmanFailed
+from runners.agent.jobs.image import container
+from runners.agent.jobs.image.kind import Images
+from runners.agent.jobs.image.podman import Podman, PodmanFailed
 from runners.agent.jobs.kind import HeldJob
-from runners.agent.judging.executor import Executor
+from runners.agent.programs.executor import Executor
 from runners.agent.sandbox import BoxSettings
 from runners.agent.sandbox.room import Room
 from runners.agent.worker.agent import Settings
-from runners.agent.worker.job import Claim
 from runners.agent.worker.spool import Spool
 from runners.models import Pool
 from tests.support import needs

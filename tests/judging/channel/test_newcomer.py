@@ -12,14 +12,14 @@ import pytest
 from config import launch
 from contests.demo.packages import package
 from judging import queue
+from runners.agent.client.claim import Claim
 from runners.agent.jobs.kind import HeldJob
 from runners.agent.jobs.table import JobKinds
-from runners.agent.judging.language_table import languages
-from runners.agent.judging.languages import find_toolchains
-from runners.agent.judging.tools import Tools
-from runners.agent.packages.cache import CAPACITY, Cache
+from runners.agent.programs.cache import CAPACITY, Cache
+from runners.agent.programs.tools import Tools
+from runners.agent.rules.language_table import languages
+from runners.agent.rules.languages import find_toolchains
 from runners.agent.sandbox import BoxSettings, open_box
-from runners.agent.worker.job import Claim
 from tests import factories
 from tests.judging.channel.pushing import ask
 from tests.runners.agent.icpc import legacy, written

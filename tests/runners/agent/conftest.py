@@ -4,13 +4,13 @@ import contextlib
 
 import pytest
 
-from runners.agent.judging.evidence import Evidence
-from runners.agent.judging.executor import Executor
-from runners.agent.judging.judgement import Submission
-from runners.agent.judging.tools import Tools
-from runners.agent.packages.cache import Cache
-from runners.agent.packages.standard_io.judge import StandardEngine
+from runners.agent.engines.evidence import Evidence
+from runners.agent.engines.standard_io import StandardEngine
 from runners.agent.packages.standard_io.package import read_package
+from runners.agent.programs.cache import Cache
+from runners.agent.programs.executor import Executor
+from runners.agent.programs.tools import Tools
+from runners.agent.rules.judgement import Submission
 from runners.agent.sandbox import BoxSettings, open_box
 from runners.agent.sandbox.memfd import Blob
 from tests.runners.agent.jobs import Jobs

@@ -3,11 +3,11 @@
 import hashlib
 from dataclasses import dataclass, field
 
+from runners.agent.client.claim import Claim
 from runners.agent.jobs.kind import HeldJob
 from runners.agent.jobs.table import JobKinds
-from runners.agent.judging.tools import Tools
 from runners.agent.packages import icpc, standard_io
-from runners.agent.worker.job import Claim
+from runners.agent.programs.tools import Tools
 from tests.support import needs
 from tests.support.judging import never
 from tests.support.runs import packed

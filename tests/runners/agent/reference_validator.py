@@ -4,7 +4,7 @@ import hashlib
 import re
 from collections.abc import Iterator
 
-from runners.agent.judging.compare import WHITESPACE, Difference, first_difference, same_bytes
+from runners.agent.engines.compare import WHITESPACE, Difference, first_difference, same_bytes
 from runners.agent.packages.icpc.flags import Flags
 from runners.agent.sandbox.memfd import Blob
 

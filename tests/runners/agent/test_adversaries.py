@@ -15,7 +15,7 @@ from pathlib import Path
 
 import pytest
 
-from runners.agent.judging import compilation
+from runners.agent.programs import compilation
 from runners.agent.sandbox import UNPRIVILEGED_UID
 from tests.support import own_site
 from tests.support.other_user import needs_root
@@ -132,16 +132,16 @@ AS_ANYBODY = """
 import json, os, sys, time
 from dataclasses import replace
 from pathlib import Path
-from runners.agent.judging import compilation
+from runners.agent.programs import compilation
 from runners.agent.sandbox.memfd import Blob, holding
 from runners.agent.sandbox import BoxSettings, open_box
-from runners.agent.packages.cache import Cache
-from runners.agent.judging.judgement import Submission
-from runners.agent.judging.language_table import languages
-from runners.agent.judging.languages import find_toolchains
-from runners.agent.judging.executor import Executor
-from runners.agent.judging.tools import Tools
-from runners.agent.packages.standard_io.judge import StandardEngine
+from runners.agent.programs.cache import Cache
+from runners.agent.rules.judgement import Submission
+from runners.agent.rules.language_table import languages
+from runners.agent.rules.languages import find_toolchains
+from runners.agent.programs.executor import Executor
+from runners.agent.programs.tools import Tools
+from runners.agent.engines.standard_io import StandardEngine
 from runners.agent.packages.standard_io.package import read_package
 state, cgroup, by_ending = Path(sys.argv[1]), sys.argv[2], json.loads(sys.argv[3])
 compilation.COMPILE = replace(compilation.COMPILE, cpu_ms=5000, memory_bytes=256 << 20)

@@ -11,7 +11,7 @@ import time
 
 import pytest
 
-from runners.agent.packages.cache import Cache
+from runners.agent.programs.cache import Cache
 
 pytestmark = pytest.mark.quick
 
@@ -124,7 +124,7 @@ def test_readers_and_evictors_side_by_side_never_see_a_half(tmp_path):
 KILLED = """
 import sys, time
 from pathlib import Path
-from runners.agent.packages.cache import Cache
+from runners.agent.programs.cache import Cache
 def make(folder):
     (folder / "half").write_text("x")
     print("making", flush=True)
@@ -187,7 +187,7 @@ def test_an_agent_that_starts_while_another_begins_to_make_an_entry_takes_nothin
             started.append(Cache(tmp_path).open())
         flock(fd, how)
 
-    monkeypatch.setattr("runners.agent.packages.cache.fcntl.flock", started_in_between)
+    monkeypatch.setattr("runners.agent.programs.cache.fcntl.flock", started_in_between)
 
     with cache.entry("a", fill(7)) as folder:
         assert (folder / "file").stat().st_size == 7

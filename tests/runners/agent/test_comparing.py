@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from runners.agent.judging.compare import canonical, compare_tokens, first_difference
+from runners.agent.engines.compare import canonical, compare_tokens, first_difference
 from runners.agent.sandbox.memfd import Blob
 
 pytestmark = pytest.mark.quick

@@ -5,8 +5,8 @@ import random
 
 import pytest
 
-from runners.agent.judging.compare import canonical
-from runners.agent.packages.icpc import compare, numbers
+from runners.agent.engines.compare import canonical
+from runners.agent.engines.icpc import compare, numbers
 from runners.agent.packages.icpc.flags import FLOAT, Flags
 from runners.agent.sandbox.memfd import Blob, holding
 from tests.runners.agent import reference_validator

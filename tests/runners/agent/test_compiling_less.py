@@ -7,17 +7,17 @@ from dataclasses import replace
 
 import pytest
 
-from runners.agent.judging import compiler as compiler_module
-from runners.agent.judging.compilation import COMPILE, Program, Source
-from runners.agent.judging.compiler import Compiler
-from runners.agent.judging.judgement import RunLimits
-from runners.agent.judging.language_table import find_language
-from runners.agent.judging.places import Places
-from runners.agent.judging.precompiled import NAME, PRECOMPILERS, AllHeadersFirst, precompilers_for
-from runners.agent.judging.program_cache import FOLDERS, ProgramCache
-from runners.agent.judging.sealed_files import SealedFiles
-from runners.agent.packages.cache import Cache
-from runners.agent.packages.manifest import write_manifest
+from runners.agent.programs import compiler as compiler_module
+from runners.agent.programs.cache import Cache
+from runners.agent.programs.compilation import COMPILE, Program, Source
+from runners.agent.programs.compiler import Compiler
+from runners.agent.programs.manifest import write_manifest
+from runners.agent.programs.places import Places
+from runners.agent.programs.precompiled import NAME, PRECOMPILERS, AllHeadersFirst, precompilers_for
+from runners.agent.programs.program_cache import FOLDERS, ProgramCache
+from runners.agent.programs.sealed_files import SealedFiles
+from runners.agent.rules.judgement import RunLimits
+from runners.agent.rules.language_table import find_language
 from runners.agent.sandbox import Command
 from runners.agent.sandbox.memfd import Blob, holding
 from runners.agent.worker.precompile import URGENT, Precompile

@@ -3,9 +3,9 @@
 import pytest
 
 from runners.agent.errors import Invalid
-from runners.agent.judging.language_table import languages
 from runners.agent.packages.standard_io.package import read_package
-from runners.agent.packages.validation import overlay
+from runners.agent.rules.language_table import languages
+from runners.agent.rules.validation import overlay
 from tests.support.judging import PLAIN, SUM
 
 pytestmark = pytest.mark.quick

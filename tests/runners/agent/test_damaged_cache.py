@@ -7,11 +7,11 @@ import shutil
 
 import pytest
 
-from runners.agent.judging.compilation import Program, Source
-from runners.agent.judging.precompiled import precompilers_for
-from runners.agent.judging.program_cache import ProgramCache
-from runners.agent.packages.cache import Cache
-from runners.agent.packages.manifest import Damaged
+from runners.agent.programs.cache import Cache
+from runners.agent.programs.compilation import Program, Source
+from runners.agent.programs.manifest import Damaged
+from runners.agent.programs.precompiled import precompilers_for
+from runners.agent.programs.program_cache import ProgramCache
 from runners.agent.sandbox.memfd import Blob
 from tests.runners.agent.jobs import number_problem
 from tests.support import needs

@@ -9,8 +9,8 @@ import pytest
 from hypothesis import example, given
 from hypothesis import strategies as st
 
-from runners.agent.judging.compare import compare_tokens
-from runners.agent.packages.icpc.compare import validate
+from runners.agent.engines.compare import compare_tokens
+from runners.agent.engines.icpc.compare import validate
 from runners.agent.packages.icpc.flags import BadFlags, Flags, read_flags
 from runners.agent.sandbox.memfd import Blob, holding
 from tests.support.levels import first_in_gate

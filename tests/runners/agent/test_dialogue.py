@@ -4,13 +4,13 @@ from pathlib import Path
 
 import pytest
 
-from runners.agent.judging.dialogue import FROM_INTERACTOR, FROM_PROGRAM, KEPT_LINES, Recording
-from runners.agent.judging.executor import Executor
-from runners.agent.judging.judgement import Submission
-from runners.agent.judging.tools import Tools
-from runners.agent.packages.cache import Cache
-from runners.agent.packages.icpc.judge import IcpcEngine
+from runners.agent.engines.icpc.engine import IcpcEngine
 from runners.agent.packages.icpc.package import read_package
+from runners.agent.programs.cache import Cache
+from runners.agent.programs.dialogue import FROM_INTERACTOR, FROM_PROGRAM, KEPT_LINES, Recording
+from runners.agent.programs.executor import Executor
+from runners.agent.programs.tools import Tools
+from runners.agent.rules.judgement import Submission
 from runners.agent.sandbox.memfd import Blob, holding
 from tests.runners.agent.icpc import legacy, written
 from tests.support.judging import never
@@ -105,6 +105,6 @@ def test_a_second_run_that_ends_otherwise_says_so_and_leaves_no_descriptor(judge
 
 @pytest.mark.box
 def test_a_test_that_passes_is_not_played_again(judge, monkeypatch):
-    monkeypatch.setattr("runners.agent.judging.base.record", None)
+    monkeypatch.setattr("runners.agent.engines.base.record", None)
 
     assert judge(3, ANSWERS.format(rounds=3)) == ("Accepted", None)

@@ -13,19 +13,19 @@ import pytest
 
 from config.launch import PROJECT
 from runners.agent import cli
+from runners.agent.client.claim import Claim
 from runners.agent.errors import Interrupted, Unavailable
-from runners.agent.functions.judges import Functions
+from runners.agent.jobs.function.kind import Functions
 from runners.agent.jobs.kind import HeldJob
 from runners.agent.jobs.table import JobKinds
-from runners.agent.judging.language_table import languages
-from runners.agent.judging.languages import find_toolchains
-from runners.agent.judging.tools import Tools
 from runners.agent.machine.checkup import Checkup
-from runners.agent.packages.cache import Cache
+from runners.agent.programs.cache import Cache
+from runners.agent.programs.tools import Tools
+from runners.agent.rules.language_table import languages
+from runners.agent.rules.languages import find_toolchains
 from runners.agent.sandbox import refusals
 from runners.agent.sandbox.room import Room
 from runners.agent.sandbox.unsafe import UnsafeBox
-from runners.agent.worker.job import Claim
 from tests.support.judging import is_running, never
 from tests.support.patience import until
 from tests.support.runs import packed

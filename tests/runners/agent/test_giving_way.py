@@ -6,12 +6,12 @@ import pytest
 
 from judging.models import Lane, present_version
 from judging.rules.states import Priority
+from runners.agent.client.claim import Claim
 from runners.agent.client.responses import Unreachable
 from runners.agent.jobs.kind import HeldJob
 from runners.agent.jobs.table import JobKinds
-from runners.agent.judging.places import Places
+from runners.agent.programs.places import Places
 from runners.agent.worker import give_way
-from runners.agent.worker.job import Claim
 from tests import factories
 from tests.support.judging import never
 from tests.support.runs import ADD

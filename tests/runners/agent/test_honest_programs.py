@@ -6,13 +6,13 @@ from pathlib import Path
 
 import pytest
 
-from runners.agent.judging import trial_program
-from runners.agent.judging.executor import Executor
-from runners.agent.judging.judgement import RunLimits, Submission
-from runners.agent.judging.language_table import find_language
-from runners.agent.judging.languages import SEARCHED, find_toolchains
-from runners.agent.judging.tools import Tools
-from runners.agent.packages.cache import Cache
+from runners.agent.programs import trial_program
+from runners.agent.programs.cache import Cache
+from runners.agent.programs.executor import Executor
+from runners.agent.programs.tools import Tools
+from runners.agent.rules.judgement import RunLimits, Submission
+from runners.agent.rules.language_table import find_language
+from runners.agent.rules.languages import SEARCHED, find_toolchains
 from runners.agent.sandbox.memfd import Blob, holding
 from tests.support.judging import never
 

@@ -6,15 +6,15 @@ import zipfile
 
 import pytest
 
+from runners.agent.engines.icpc.engine import IcpcEngine
+from runners.agent.engines.verify import verify
 from runners.agent.errors import InfrastructureFailure, Unjudgeable
-from runners.agent.judging.executor import Executor
-from runners.agent.judging.judgement import Submission
-from runners.agent.judging.tools import Tools
-from runners.agent.packages.cache import Cache
 from runners.agent.packages.formats import unpacked
-from runners.agent.packages.icpc.judge import IcpcEngine
 from runners.agent.packages.icpc.package import read_package
-from runners.agent.packages.verify import verify
+from runners.agent.programs.cache import Cache
+from runners.agent.programs.executor import Executor
+from runners.agent.programs.tools import Tools
+from runners.agent.rules.judgement import Submission
 from runners.agent.sandbox import BoxSettings
 from runners.agent.sandbox.memfd import Blob, holding
 from tests.runners.agent.icpc import ADD, NEW, legacy, new, scoring

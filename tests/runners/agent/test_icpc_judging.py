@@ -5,14 +5,14 @@ from pathlib import Path
 
 import pytest
 
+from runners.agent.engines.icpc.engine import IcpcEngine
 from runners.agent.errors import InfrastructureFailure
-from runners.agent.judging.details import details, log
-from runners.agent.judging.executor import Executor
-from runners.agent.judging.judgement import Submission
-from runners.agent.judging.tools import Tools
-from runners.agent.packages.cache import Cache
-from runners.agent.packages.icpc.judge import IcpcEngine
 from runners.agent.packages.icpc.package import read_package
+from runners.agent.programs.cache import Cache
+from runners.agent.programs.executor import Executor
+from runners.agent.programs.tools import Tools
+from runners.agent.rules.details import details, log
+from runners.agent.rules.judgement import Submission
 from runners.agent.sandbox.memfd import Blob, holding
 from tests.runners.agent.icpc import ADD, legacy, new, written
 from tests.support.judging import never

@@ -6,11 +6,11 @@ import shutil
 import pytest
 
 from runners.agent.errors import Invalid
-from runners.agent.judging.judgement import Judged
-from runners.agent.judging.verdicts import Verdict
 from runners.agent.packages.icpc.package import read_package
 from runners.agent.packages.icpc.points import BadPoints, Tally
 from runners.agent.packages.icpc.scoring import Folder
+from runners.agent.rules.judgement import Judged
+from runners.agent.rules.verdicts import Verdict
 from tests.runners.agent.icpc import new, written
 
 pytestmark = pytest.mark.quick

@@ -6,14 +6,14 @@ import zipfile
 
 import pytest
 
+from runners.agent.engines.evidence import Evidence, Written
 from runners.agent.errors import Invalid
-from runners.agent.judging.evidence import Evidence, Written
-from runners.agent.judging.judgement import Judged
-from runners.agent.judging.language_table import languages
-from runners.agent.judging.verdicts import Verdict
 from runners.agent.packages.formats import look_over
 from runners.agent.packages.icpc.examples import examples
 from runners.agent.packages.icpc.package import read_package
+from runners.agent.rules.judgement import Judged
+from runners.agent.rules.language_table import languages
+from runners.agent.rules.verdicts import Verdict
 from tests.runners.agent.icpc import legacy, new, scoring, written
 
 pytestmark = pytest.mark.quick

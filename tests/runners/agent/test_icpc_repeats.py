@@ -4,14 +4,14 @@ from dataclasses import replace
 
 import pytest
 
-from runners.agent.judging.executor import Executor
-from runners.agent.judging.judgement import Submission
-from runners.agent.judging.places import Places
-from runners.agent.judging.tools import Tools
-from runners.agent.packages.cache import Cache
-from runners.agent.packages.icpc.judge import IcpcEngine
+from runners.agent.engines.icpc.engine import IcpcEngine
+from runners.agent.engines.icpc.run_test import Bout
 from runners.agent.packages.icpc.package import read_package
-from runners.agent.packages.icpc.run_test import Bout
+from runners.agent.programs.cache import Cache
+from runners.agent.programs.executor import Executor
+from runners.agent.programs.places import Places
+from runners.agent.programs.tools import Tools
+from runners.agent.rules.judgement import Submission
 from runners.agent.sandbox.memfd import Blob, holding
 from tests.runners.agent.icpc import ADD, written
 from tests.support.judging import never

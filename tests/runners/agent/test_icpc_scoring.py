@@ -4,18 +4,18 @@ import itertools
 
 import pytest
 
+from runners.agent.engines.icpc.engine import IcpcEngine
 from runners.agent.errors import InfrastructureFailure
-from runners.agent.judging.details import details
-from runners.agent.judging.executor import Executor
-from runners.agent.judging.judgement import Judged, Submission
-from runners.agent.judging.tools import Tools
-from runners.agent.judging.verdicts import Verdict
-from runners.agent.packages.cache import Cache
 from runners.agent.packages.icpc.grading import DEFAULT, Grade, read_grading
-from runners.agent.packages.icpc.judge import IcpcEngine
 from runners.agent.packages.icpc.package import read_package
 from runners.agent.packages.icpc.scoring import Folder, OutOfRange, Round, final
-from runners.agent.packages.validation import Reading
+from runners.agent.programs.cache import Cache
+from runners.agent.programs.executor import Executor
+from runners.agent.programs.tools import Tools
+from runners.agent.rules.details import details
+from runners.agent.rules.judgement import Judged, Submission
+from runners.agent.rules.validation import Reading
+from runners.agent.rules.verdicts import Verdict
 from runners.agent.sandbox.memfd import Blob, holding
 from tests.runners.agent.icpc import scoring, written
 from tests.support.judging import never

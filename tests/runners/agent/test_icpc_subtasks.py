@@ -6,14 +6,14 @@ import random
 
 import pytest
 
+from runners.agent.engines.icpc.results import with_results
 from runners.agent.errors import Invalid
-from runners.agent.judging.details import details, judgement_of
-from runners.agent.judging.judgement import Judged, Judgement, RunLimits
-from runners.agent.judging.verdicts import Verdict
 from runners.agent.packages.expected import Demand
 from runners.agent.packages.icpc.expected import glob
 from runners.agent.packages.icpc.package import read_package
-from runners.agent.packages.icpc.results import with_results
+from runners.agent.rules.details import details, judgement_of
+from runners.agent.rules.judgement import Judged, Judgement, RunLimits
+from runners.agent.rules.verdicts import Verdict
 from tests.runners.agent.icpc import LEGACY, NEW, written
 
 pytestmark = pytest.mark.quick

@@ -7,14 +7,14 @@ from dataclasses import replace
 
 import pytest
 
-from runners.agent.judging.judgement import Group, GroupScore, Judged, Judgement, RunLimits
-from runners.agent.judging.judgement import Test as PackageTest
-from runners.agent.judging.verdicts import Verdict
+from runners.agent.engines.verify import verify
 from runners.agent.packages.icpc.examples import examples
 from runners.agent.packages.icpc.expected import by_tags, glob
 from runners.agent.packages.icpc.limits import PackageLimits
 from runners.agent.packages.icpc.package import read_package
-from runners.agent.packages.verify import verify
+from runners.agent.rules.judgement import Group, GroupScore, Judged, Judgement, RunLimits
+from runners.agent.rules.judgement import Test as PackageTest
+from runners.agent.rules.verdicts import Verdict
 from runners.agent.sandbox import BoxSettings
 from tests.runners.agent.icpc import ADD, legacy, new, written
 

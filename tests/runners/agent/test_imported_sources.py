@@ -2,7 +2,7 @@
 
 import pytest
 
-from runners.agent.judging.compilation import Source, build
+from runners.agent.programs.compilation import Source, build
 from runners.agent.sandbox.memfd import Blob, holding
 
 pytestmark = [pytest.mark.box, pytest.mark.exhaustive]

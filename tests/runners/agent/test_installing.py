@@ -50,9 +50,7 @@ def test_the_agent_needs_no_package_but_those_of_its_own_list():
     done = subprocess.run([sys.executable, "-c", ALONE, json.dumps(tops())], cwd=ROOT, capture_output=True, text=True, check=False)
 
     assert done.returncode == 0, done.stderr
-    assert {"runners.agent.cli", "runners.agent.packages.icpc.judge", "runners.agent.packages.output_only.judge"} <= set(
-        done.stdout.split()
-    )
+    assert {"runners.agent.cli", "runners.agent.engines.icpc.engine", "runners.agent.engines.output_only"} <= set(done.stdout.split())
 
 
 @pytest.mark.gate

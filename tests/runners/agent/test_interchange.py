@@ -5,9 +5,9 @@ import os
 
 import pytest
 
+from runners.agent.engines.verify import verify
 from runners.agent.errors import InfrastructureFailure, Invalid
 from runners.agent.packages.standard_io.package import read_package
-from runners.agent.packages.verify import verify
 from runners.agent.sandbox import BoxSettings
 from tests.support.judging import PLAIN, SUM
 

@@ -7,10 +7,11 @@ from string import ascii_lowercase
 
 import pytest
 
+from runners.agent.engines import checkers
 from runners.agent.errors import InfrastructureFailure, Interrupted, Unjudgeable
-from runners.agent.judging import checkers, compilation, executor
-from runners.agent.judging.details import details, log
-from runners.agent.judging.verdicts import Verdict
+from runners.agent.programs import compilation, executor
+from runners.agent.rules.details import details, log
+from runners.agent.rules.verdicts import Verdict
 from tests.support.judging import PLAIN, SUM
 
 pytestmark = [pytest.mark.box, pytest.mark.exhaustive]

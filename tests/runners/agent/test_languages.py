@@ -2,17 +2,17 @@
 
 import pytest
 
+from runners.agent.engines.standard_io import StandardEngine
 from runners.agent.errors import InfrastructureFailure, Unavailable
-from runners.agent.judging import language_table
-from runners.agent.judging.executor import Executor
-from runners.agent.judging.file_names import demanded_name, pasted_name
-from runners.agent.judging.judgement import Submission
-from runners.agent.judging.language_table import find_language, language_of, languages
-from runners.agent.judging.languages import find_toolchains
-from runners.agent.judging.tools import Tools
-from runners.agent.packages.cache import Cache
-from runners.agent.packages.standard_io.judge import StandardEngine
 from runners.agent.packages.standard_io.package import read_package
+from runners.agent.programs.cache import Cache
+from runners.agent.programs.executor import Executor
+from runners.agent.programs.tools import Tools
+from runners.agent.rules import language_table
+from runners.agent.rules.file_names import demanded_name, pasted_name
+from runners.agent.rules.judgement import Submission
+from runners.agent.rules.language_table import find_language, language_of, languages
+from runners.agent.rules.languages import find_toolchains
 from runners.agent.sandbox.memfd import Blob, holding
 from tests.support.judging import PLAIN, SUM, never
 

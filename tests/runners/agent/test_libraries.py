@@ -9,13 +9,13 @@ from pathlib import Path
 import pytest
 
 from runners.agent.errors import LanguageBroken
-from runners.agent.judging import libraries
-from runners.agent.judging.executor import Executor
-from runners.agent.judging.language_table import find_language, languages
-from runners.agent.judging.languages import find_toolchains
-from runners.agent.judging.tools import Tools
 from runners.agent.machine import compilers
-from runners.agent.packages.cache import Cache
+from runners.agent.programs import libraries
+from runners.agent.programs.cache import Cache
+from runners.agent.programs.executor import Executor
+from runners.agent.programs.tools import Tools
+from runners.agent.rules.language_table import find_language, languages
+from runners.agent.rules.languages import find_toolchains
 from tests.support import needs
 from tests.support.judging import never
 

@@ -15,22 +15,22 @@ from websockets.http11 import Response
 from runners.agent import watchdog
 from runners.agent.client import backoff, websocket
 from runners.agent.client.api import CLAIM_MARGIN_S, Api, Profile
+from runners.agent.client.claim import Claim
 from runners.agent.client.finished import Finished, failed
 from runners.agent.client.http import Http
 from runners.agent.client.identity import load_identity
 from runners.agent.client.registration import Enrolment
 from runners.agent.client.responses import Refused, Revoked, Unreachable
 from runners.agent.errors import InfrastructureFailure, Interrupted, Unavailable
-from runners.agent.judging import judgement
-from runners.agent.judging.verdicts import Verdict
 from runners.agent.machine.declaration import Declaration
-from runners.agent.packages.cache import Cache
+from runners.agent.machine.troubles import HUNG
+from runners.agent.programs.cache import Cache
+from runners.agent.rules import judgement
+from runners.agent.rules.verdicts import Verdict
 from runners.agent.worker import lease, send_report, tests_done
-from runners.agent.worker.job import Claim
 from runners.agent.worker.loop import Habits, Worker
 from runners.agent.worker.send_report import Outbox
 from runners.agent.worker.spool import Spool
-from runners.agent.worker.troubles import HUNG
 from tests.runners.agent.server import ENDLESS_HEADS, FakeServer, Problem
 from tests.support.levels import first_in_gate
 

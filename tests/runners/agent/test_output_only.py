@@ -6,15 +6,15 @@ import zipfile
 
 import pytest
 
+from runners.agent.engines.output_only import OutputOnlyEngine
+from runners.agent.engines.verify import verify
 from runners.agent.errors import InfrastructureFailure, Invalid, Unjudgeable
-from runners.agent.judging.details import details
-from runners.agent.judging.executor import Executor
-from runners.agent.judging.judgement import Submission
-from runners.agent.judging.tools import Tools
-from runners.agent.packages.cache import Cache
-from runners.agent.packages.output_only.judge import OutputOnlyEngine
 from runners.agent.packages.output_only.package import read_package
-from runners.agent.packages.verify import verify
+from runners.agent.programs.cache import Cache
+from runners.agent.programs.executor import Executor
+from runners.agent.programs.tools import Tools
+from runners.agent.rules.details import details
+from runners.agent.rules.judgement import Submission
 from runners.agent.sandbox import BoxSettings
 from runners.agent.sandbox.memfd import Blob, holding
 from tests.support.judging import made_package, never

@@ -12,8 +12,8 @@ from runners.agent.errors import Invalid, Unavailable
 from runners.agent.packages.formats import look_over, unpacked
 from runners.agent.packages.generations import generation_needed
 from runners.agent.packages.icpc.package import default_flags, read_package
-from runners.agent.packages.sizes import max_package_bytes, max_test_bytes
-from runners.agent.packages.yaml_documents import parse_yaml
+from runners.agent.rules.sizes import max_package_bytes, max_test_bytes
+from runners.agent.rules.yaml_documents import parse_yaml
 from tests.runners.agent.icpc import legacy, new
 
 pytestmark = pytest.mark.quick

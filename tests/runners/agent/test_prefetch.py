@@ -9,19 +9,19 @@ import pytest
 
 from runners.agent.client import backoff
 from runners.agent.client.api import Api, Profile
+from runners.agent.client.claim import Claim
 from runners.agent.client.http import Http
 from runners.agent.client.identity import load_identity
 from runners.agent.client.registration import Enrolment
 from runners.agent.jobs.kind import HeldJob
 from runners.agent.jobs.table import JobKinds
-from runners.agent.judging.language_table import languages
-from runners.agent.judging.languages import find_toolchains
-from runners.agent.judging.tools import Tools
-from runners.agent.packages.cache import Cache
+from runners.agent.machine.troubles import Troubles
+from runners.agent.programs.cache import Cache
+from runners.agent.programs.tools import Tools
+from runners.agent.rules.language_table import languages
+from runners.agent.rules.languages import find_toolchains
 from runners.agent.sandbox import BoxSettings, open_box
-from runners.agent.worker.job import Claim
 from runners.agent.worker.prefetch import Prefetch
-from runners.agent.worker.troubles import Troubles
 from tests.runners.agent.server import FakeServer, Problem
 from tests.support import needs
 from tests.support.judging import PLAIN, SUM, made_package, never, zipped

@@ -11,7 +11,7 @@ import pytest
 
 from runners.agent import doctor, sandbox
 from runners.agent.client.identity import load_identity
-from runners.agent.judging.languages import Toolchains
+from runners.agent.rules.languages import Toolchains
 from runners.agent.sandbox.hierarchy import find_hierarchy
 from runners.agent.sandbox.sweep import sweep
 from runners.agent.worker.agent import Settings

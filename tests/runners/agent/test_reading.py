@@ -9,13 +9,13 @@ from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PublicKey
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from runners.agent.client.claim import Claim, granted_s
 from runners.agent.client.identity import load_identity
 from runners.agent.client.responses import Answer, LeaseLost, NotEnrolled, Refused, Revoked, Unreachable, read, retry_after_s
 from runners.agent.errors import AgentError, InfrastructureFailure, Invalid, Unavailable, Unjudgeable
 from runners.agent.jobs.verdict import report_of
-from runners.agent.packages import yaml_documents
+from runners.agent.rules import yaml_documents
 from runners.agent.text import first_line, printable
-from runners.agent.worker.job import Claim, granted_s
 
 JSON = st.none() | st.booleans() | st.integers() | st.text(max_size=5) | st.lists(st.none() | st.just({})) | st.just({"name": "source"})
 MEMBERS = ["jobId", "leaseToken", "files", "props", "config", "packageFileId", "packageSha256", "attempt"]
@@ -163,8 +163,8 @@ def test_the_first_line_that_says_something_is_the_reason(raw, line):
 def test_props_stay_small_whatever_the_compiler_says(tmp_path):
     import json
 
-    from runners.agent.judging.judgement import Judgement, RunLimits
-    from runners.agent.judging.verdicts import Verdict
+    from runners.agent.rules.judgement import Judgement, RunLimits
+    from runners.agent.rules.verdicts import Verdict
 
     limits = RunLimits(1, 1 << 20)
     judgement = Judgement("standard-io@1", Verdict.COMPILATION_ERROR, 1, limits, compiled=False, compiler_log="\x1b\U0001f600" * 40_000)

@@ -5,8 +5,8 @@ from unittest import mock
 
 import pytest
 
+from runners.agent.engines.answers import opened
 from runners.agent.errors import Interrupted, OutOfRoom
-from runners.agent.packages.output_only.answers import opened
 from runners.agent.sandbox import Ended, refusals, room
 from runners.agent.sandbox.alone import Turns
 from runners.agent.sandbox.cgroup import Group1, Group2

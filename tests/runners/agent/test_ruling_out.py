@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from runners.agent.judging import compiler
+from runners.agent.programs import compiler
 from runners.agent.sandbox import watch
 from runners.agent.sandbox.running import VesselBox
 from tests.runners.agent.jobs import number_problem

@@ -4,10 +4,10 @@ from pathlib import Path
 
 import pytest
 
-from runners.agent.judging.judgement import Group, Judged
-from runners.agent.judging.judgement import Test as PackageTest
-from runners.agent.judging.scoring import overall, score_group
-from runners.agent.judging.verdicts import Verdict
+from runners.agent.rules.judgement import Group, Judged
+from runners.agent.rules.judgement import Test as PackageTest
+from runners.agent.rules.scoring import overall, score_group
+from runners.agent.rules.verdicts import Verdict
 
 pytestmark = pytest.mark.quick
 

@@ -7,18 +7,18 @@ from dataclasses import replace
 
 import pytest
 
+from runners.agent.engines.side_by_side import SideBySide
+from runners.agent.engines.table import ENGINES
 from runners.agent.errors import Interrupted
-from runners.agent.judging.details import details
-from runners.agent.judging.executor import Executor
-from runners.agent.judging.judgement import Judged, Submission
-from runners.agent.judging.judgement import Test as PackageTest
-from runners.agent.judging.places import Places
-from runners.agent.judging.side_by_side import SideBySide
-from runners.agent.judging.tools import Tools
-from runners.agent.judging.verdicts import Verdict
-from runners.agent.packages.cache import Cache
 from runners.agent.packages.formats import KINDS, type_of
-from runners.agent.packages.judges import ENGINES
+from runners.agent.programs.cache import Cache
+from runners.agent.programs.executor import Executor
+from runners.agent.programs.places import Places
+from runners.agent.programs.tools import Tools
+from runners.agent.rules.details import details
+from runners.agent.rules.judgement import Judged, Submission
+from runners.agent.rules.judgement import Test as PackageTest
+from runners.agent.rules.verdicts import Verdict
 from runners.agent.sandbox.memfd import Blob, holding
 from tests.runners.agent.icpc import legacy, new, scoring, written
 from tests.support.judging import never

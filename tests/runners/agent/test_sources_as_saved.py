@@ -2,9 +2,9 @@
 
 import pytest
 
-from runners.agent.judging.compilation import main_class
-from runners.agent.judging.language_table import language_of
-from runners.agent.judging.source_text import as_utf8
+from runners.agent.programs.compilation import main_class
+from runners.agent.rules.language_table import language_of
+from runners.agent.rules.source_text import as_utf8
 
 pytestmark = pytest.mark.exhaustive
 

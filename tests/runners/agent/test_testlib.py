@@ -5,10 +5,10 @@ import os
 
 import pytest
 
+from runners.agent.engines.verify import verify
 from runners.agent.errors import InfrastructureFailure
 from runners.agent.packages.archive import packed
 from runners.agent.packages.generations import generation_needed
-from runners.agent.packages.verify import verify
 from runners.agent.sandbox import BoxSettings
 from tests.support.foreign_problems import CMS_CHECKER
 

@@ -10,15 +10,15 @@ from pathlib import Path
 
 import pytest
 
-from runners.agent.functions.judges import Functions
-from runners.agent.images.judges import Images
+from runners.agent.jobs.function.kind import Functions
+from runners.agent.jobs.image.kind import Images
 from runners.agent.jobs.kind import JobKind
 from runners.agent.jobs.table import BUILT_IN
-from runners.agent.judging.judgement import RunLimits
-from runners.agent.judging.language_table import known_language, languages
-from runners.agent.judging.tools import Tools
-from runners.agent.packages.cache import Cache
 from runners.agent.problem_types import PROBLEM_TYPES
+from runners.agent.programs.cache import Cache
+from runners.agent.programs.tools import Tools
+from runners.agent.rules.judgement import RunLimits
+from runners.agent.rules.language_table import known_language, languages
 from runners.agent.sandbox.memfd import Blob
 from runners.agent.sandbox.running import VesselBox
 from runners.agent.worker import agent  # noqa: F401 - it loads every kind of job
@@ -72,9 +72,9 @@ def entry_of(box, toolchains, cache, tmp_path, monkeypatch):
         needs.languages(language)
         seconds = 0.3 if number == does.LOOP else 20
         limits = RunLimits(int(seconds * 1000), ways.MEMORY_MIB << 20, ways.OUTPUT_MIB << 20)
-        monkeypatch.setattr("runners.agent.generating.programs.LIMITS", limits)
+        monkeypatch.setattr("runners.agent.jobs.generate.programs.LIMITS", limits)
         # A busy machine must not stop a team's run.
-        monkeypatch.setattr("runners.agent.running.judges.ALL_INPUTS_SECONDS", 300)
+        monkeypatch.setattr("runners.agent.jobs.team_run.kind.ALL_INPUTS_SECONDS", 300)
         source = does.SOURCES[known_language(language).family]
         return ways.Entry(Tools(box, toolchains, cache), tmp_path, language, source, f"{number}\n", seconds)
 

@@ -11,15 +11,15 @@ from functools import partial
 from pathlib import Path
 
 from config.launch import PROJECT
-from runners.agent.functions.judges import Functions
+from runners.agent.client.claim import Claim
+from runners.agent.jobs.function.kind import Functions
 from runners.agent.jobs.kind import HeldJob
 from runners.agent.jobs.table import BUILT_IN, JobKinds
-from runners.agent.judging.language_table import known_language
-from runners.agent.judging.places import Places
-from runners.agent.judging.tools import Tools
 from runners.agent.packages.icpc.generating_plan import PLAN_FILE, Plan, PlannedProgram, PlannedTest
+from runners.agent.programs.places import Places
+from runners.agent.programs.tools import Tools
+from runners.agent.rules.language_table import known_language
 from runners.agent.running import sample_digest
-from runners.agent.worker.job import Claim
 from tests.support.judging import never
 from tests.support.runs import packed
 

@@ -22,7 +22,9 @@ PROGRAM = """
 import os, sys, time
 from runners.agent import cli, watchdog
 from runners.agent.client import backoff
-from runners.agent.worker import agent, send_report, troubles
+from runners.agent.worker import agent
+from runners.agent.worker import send_report
+from runners.agent.machine import troubles
 from runners.agent.jobs import verdict
 {change}
 cli.main(sys.argv[1:])

@@ -12,12 +12,12 @@ from contests.contest_api.archives import unzipped
 from judging import queue
 from judging.errors import MalformedRequest, PayloadTooLarge
 from judging.models import Job
-from runners.agent.judging.executor import Executor
-from runners.agent.judging.judgement import Submission
-from runners.agent.judging.tools import Tools
-from runners.agent.packages.cache import Cache
-from runners.agent.packages.output_only.judge import OutputOnlyEngine
+from runners.agent.engines.output_only import OutputOnlyEngine
 from runners.agent.packages.output_only.package import read_package
+from runners.agent.programs.cache import Cache
+from runners.agent.programs.executor import Executor
+from runners.agent.programs.tools import Tools
+from runners.agent.rules.judgement import Submission
 from runners.agent.sandbox.memfd import Blob, holding
 from runners.models import Runner
 from tests import factories

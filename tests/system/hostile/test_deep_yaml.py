@@ -5,8 +5,8 @@ import yaml
 
 from judging.files import package_check
 from runners.agent.errors import Invalid
-from runners.agent.packages import yaml_documents
-from runners.agent.packages.yaml_documents import MAX_DEPTH, TOO_DEEP, count_values, parse_document, parse_yaml
+from runners.agent.rules import yaml_documents
+from runners.agent.rules.yaml_documents import MAX_DEPTH, TOO_DEEP, count_values, parse_document, parse_yaml
 
 pytestmark = pytest.mark.quick
 

@@ -24,10 +24,10 @@ from contests.importing.problems import State, drop, unpacked
 from contests.importing.teams.files import read_files
 from judging.errors import Refusal
 from judging.files import package_check
+from runners.agent.engines import answers
 from runners.agent.errors import Invalid
 from runners.agent.packages.formats import look_over
 from runners.agent.packages.generations import generation_needed
-from runners.agent.packages.output_only import answers
 from runners.agent.sandbox.memfd import Blob, holding
 from tests.factories import ActivityFactory
 from tests.support.caps import OutOfTime, capped

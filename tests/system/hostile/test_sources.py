@@ -3,8 +3,8 @@
 import pytest
 
 from contests.submissions.sources import Source, main_first
-from runners.agent.judging.file_names import demanded_name
-from runners.agent.judging.language_table import find_language
+from runners.agent.rules.file_names import demanded_name
+from runners.agent.rules.language_table import find_language
 from tests.support.caps import MB, capped
 
 SIZE = 8 * MB

@@ -6,7 +6,7 @@ from config.launch import PROJECT
 
 MAY_READ = {
     "runners/agent/packages/zip_reader.py",
-    "runners/agent/judging/program_cache.py",  # only the files that the runner wrote itself
+    "runners/agent/programs/program_cache.py",  # only the files that the runner wrote itself
 }
 
 

@@ -21,7 +21,7 @@ from judging.text import many
 from runners.agent.client import tls
 from runners.agent.client.proxies import route_to
 from runners.agent.errors import Unavailable
-from runners.agent.judging.language_table import find_language
+from runners.agent.rules.language_table import find_language
 
 PASSWORD_VARIABLE = "ASSIZE_PRIMARY_PASSWORD"
 

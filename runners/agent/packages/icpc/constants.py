@@ -8,7 +8,7 @@ from runners.agent.errors import Invalid
 from runners.agent.packages.archive import MAX_AT_ONCE
 from runners.agent.packages.icpc.problem_file import read_problem_file
 from runners.agent.packages.settings_files import check_settings
-from runners.agent.packages.sizes import MB, megabytes
+from runners.agent.rules.sizes import MB, megabytes
 
 USED = re.compile(rb"\{\{([a-zA-Z_][a-zA-Z0-9_]*(?:\.[a-zA-Z0-9_]+)?)\}\}")
 FOLDERS = ("input_validators", "output_validators", "output_validator", "static_validator", "include", "submissions")

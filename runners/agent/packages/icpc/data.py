@@ -5,13 +5,13 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
-from runners.agent.judging.judgement import MAX_DESCRIPTION, NO_FILE, Test
-from runners.agent.packages.findings import warning
 from runners.agent.packages.icpc.grading import DEFAULT, Grading, read_grading
 from runners.agent.packages.icpc.metadata import FILE, Metadata, Version
 from runners.agent.packages.icpc.plans import Plan
 from runners.agent.packages.icpc.settings import FILES, Flags, Settings, SettingsReader
-from runners.agent.packages.validation import Reading, first_names
+from runners.agent.rules.findings import warning
+from runners.agent.rules.judgement import MAX_DESCRIPTION, NO_FILE, Test
+from runners.agent.rules.validation import Reading, first_names
 
 SAMPLE, SECRET = "sample", "secret"
 VISIBLE = re.compile(r"[a-zA-Z0-9_][a-zA-Z0-9_.-]{0,254}")

@@ -5,7 +5,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from runners.agent.packages.icpc.metadata import Metadata
-from runners.agent.packages.validation import Reading
+from runners.agent.rules.validation import Reading
 from runners.agent.text import marked_encoding
 
 INI = "domjudge-problem.ini"

@@ -8,8 +8,6 @@ from pathlib import Path
 from typing import Any
 
 from runners.agent.errors import Invalid
-from runners.agent.judging.language_table import find_language, language_of
-from runners.agent.judging.languages import Language
 from runners.agent.packages.expected import ACCEPTED_BY_GRADER, ALL, IN_TIME, PYPY, TLE, Demand, Promised
 from runners.agent.packages.icpc.data import SAMPLE
 from runners.agent.packages.icpc.expected import ACCEPTED, MAX_GLOBS, by_folder, by_map, by_score, by_tags, glob
@@ -18,8 +16,10 @@ from runners.agent.packages.icpc.package import Package
 from runners.agent.packages.icpc.validators import entry_first
 from runners.agent.packages.output_only import LANGUAGE
 from runners.agent.packages.python_2 import needs_python_2
-from runners.agent.packages.validation import overlay
-from runners.agent.packages.yaml_documents import parse_yaml
+from runners.agent.rules.language_table import find_language, language_of
+from runners.agent.rules.languages import Language
+from runners.agent.rules.validation import overlay
+from runners.agent.rules.yaml_documents import parse_yaml
 
 YAML = "submissions/submissions.yaml"
 JSON = ("submissions.json", "submissions/submissions.json")

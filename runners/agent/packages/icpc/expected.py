@@ -8,8 +8,8 @@ from functools import lru_cache
 from typing import Any
 
 from runners.agent.errors import Invalid
-from runners.agent.judging.verdicts import Verdict
 from runners.agent.packages.expected import AC, RTE, TLE, WA, Demand, Range
+from runners.agent.rules.verdicts import Verdict
 
 MAX_GLOBS = 2000
 MAX_GLOB_LENGTH = 500

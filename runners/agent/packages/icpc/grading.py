@@ -5,11 +5,11 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
-from runners.agent.judging.judgement import Judged
-from runners.agent.judging.sums import add_points
-from runners.agent.judging.verdicts import Verdict
 from runners.agent.packages.icpc.words import words
-from runners.agent.packages.validation import Reading
+from runners.agent.rules.judgement import Judged
+from runners.agent.rules.sums import add_points
+from runners.agent.rules.validation import Reading
+from runners.agent.rules.verdicts import Verdict
 
 WORST_FIRST = (
     Verdict.RUNTIME_ERROR,

@@ -2,10 +2,10 @@
 
 from collections.abc import Sequence
 
-from runners.agent.judging.judgement import Subtask
-from runners.agent.packages.findings import warning
 from runners.agent.packages.icpc.data import SAMPLE, SECRET
 from runners.agent.packages.icpc.scoring import Folder
+from runners.agent.rules.findings import warning
+from runners.agent.rules.judgement import Subtask
 
 
 def notes_on_grading(root: Folder, subtasks: Sequence[Subtask]) -> list[str]:

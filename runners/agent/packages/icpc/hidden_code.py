@@ -2,8 +2,8 @@
 
 from pathlib import Path
 
-from runners.agent.judging.hidden_code import HiddenCode
-from runners.agent.packages.validation import Reading
+from runners.agent.rules.hidden_code import HiddenCode
+from runners.agent.rules.validation import Reading
 
 FOLDER = "hidden_code"
 MAX_BYTES = 64 << 10

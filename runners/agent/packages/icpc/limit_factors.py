@@ -12,10 +12,10 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Any
 
-from runners.agent.judging.judgement import RunLimits
-from runners.agent.judging.languages import Language
-from runners.agent.judging.limits import MAX_MEMORY, MAX_TIME_MS, MIN_MEMORY, Allowance
-from runners.agent.packages.validation import Reading
+from runners.agent.rules.judgement import RunLimits
+from runners.agent.rules.languages import Language
+from runners.agent.rules.limits import MAX_MEMORY, MAX_TIME_MS, MIN_MEMORY, Allowance
+from runners.agent.rules.validation import Reading
 
 EVERY = ""
 """In place of a language family or of a test's name."""

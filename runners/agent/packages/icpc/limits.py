@@ -7,10 +7,10 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from runners.agent.judging.judgement import RunLimits
 from runners.agent.packages.icpc.domjudge import INI, read_ini, read_text
 from runners.agent.packages.icpc.metadata import FILE, Version
-from runners.agent.packages.validation import Reading
+from runners.agent.rules.judgement import RunLimits
+from runners.agent.rules.validation import Reading
 
 MIB = 1 << 20
 MEMORY_MIB, OUTPUT_MIB = 2048, 8

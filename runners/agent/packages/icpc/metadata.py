@@ -7,7 +7,7 @@ from typing import Any
 
 from runners.agent.packages.icpc.grading import general_grading
 from runners.agent.packages.icpc.words import words
-from runners.agent.packages.validation import Reading
+from runners.agent.rules.validation import Reading
 
 FILE = "problem.yaml"
 

@@ -10,8 +10,8 @@ from runners.agent.packages.features import FEATURES, LIMIT_FACTORS, TESTS_TO_GE
 from runners.agent.packages.icpc.generating_plan import read_plan
 from runners.agent.packages.icpc.limit_factors import LimitFactors, read_limit_factors
 from runners.agent.packages.icpc.scoring import Folder
-from runners.agent.packages.validation import Reading
-from runners.agent.packages.yaml_documents import parse_yaml
+from runners.agent.rules.validation import Reading
+from runners.agent.rules.yaml_documents import parse_yaml
 
 OWN_FILE = "assize.yaml"
 

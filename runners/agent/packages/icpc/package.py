@@ -8,12 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from runners.agent.errors import Invalid
-from runners.agent.judging.hidden_code import HiddenCode
-from runners.agent.judging.language_table import names_of_family
-from runners.agent.judging.languages import Language
-from runners.agent.judging.limits import MAX_TIME_MS, MEMBERS, Allowance, read_allowance
 from runners.agent.packages.features import HIDDEN_CODE, TESTS_TO_GENERATE
-from runners.agent.packages.findings import for_author
 from runners.agent.packages.icpc import TYPE
 from runners.agent.packages.icpc.data import Case, DataReader
 from runners.agent.packages.icpc.domjudge import INI, with_named_programs
@@ -29,8 +24,13 @@ from runners.agent.packages.icpc.problem_file import read_problem_file
 from runners.agent.packages.icpc.scoring import Folder, Graders, folders
 from runners.agent.packages.icpc.subtasks import FolderSubtask, pass_fail_subtasks, scoring_subtasks
 from runners.agent.packages.icpc.validators import Validator, read_validators
-from runners.agent.packages.validation import Reading, overlay
-from runners.agent.packages.yaml_documents import at_line
+from runners.agent.rules.findings import for_author
+from runners.agent.rules.hidden_code import HiddenCode
+from runners.agent.rules.language_table import names_of_family
+from runners.agent.rules.languages import Language
+from runners.agent.rules.limits import MAX_TIME_MS, MEMBERS, Allowance, read_allowance
+from runners.agent.rules.validation import Reading, overlay
+from runners.agent.rules.yaml_documents import at_line
 
 OLD_FOLDER, NEW_FOLDER = "output_validators", "output_validator"
 INPUT_FOLDERS = ("input_validators", "input_format_validators", "input_validator")

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from runners.agent.packages.icpc.words import words
-from runners.agent.packages.validation import Reading
+from runners.agent.rules.validation import Reading
 
 PASS_FAIL, SUM, MIN = "pass-fail", "sum", "min"
 KEYS = frozenset({"scoring", "max_score", "score_aggregation", "require_pass"})

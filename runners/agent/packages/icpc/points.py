@@ -9,15 +9,15 @@ from collections.abc import Mapping, Sequence
 from collections.abc import Set as AbstractSet
 from dataclasses import dataclass, field
 
-from runners.agent.judging.judgement import Judged
-from runners.agent.judging.sums import add_points
-from runners.agent.judging.verdicts import Verdict
-from runners.agent.packages.findings import warning
 from runners.agent.packages.icpc.data import SAMPLE, SECRET, Case
 from runners.agent.packages.icpc.grading import Grade
 from runners.agent.packages.icpc.plans import MIN, PASS_FAIL, SUM, Plan
 from runners.agent.packages.icpc.scoring import Folder, FolderScore, Play, final
-from runners.agent.packages.validation import Reading
+from runners.agent.rules.findings import warning
+from runners.agent.rules.judgement import Judged
+from runners.agent.rules.sums import add_points
+from runners.agent.rules.validation import Reading
+from runners.agent.rules.verdicts import Verdict
 
 SECRET_POINTS = 100
 EXACT = 1e-9

@@ -7,8 +7,8 @@ from pathlib import Path
 from typing import Any
 
 from runners.agent.packages.icpc.metadata import FILE
-from runners.agent.packages.validation import first_names
-from runners.agent.packages.yaml_documents import parse_document
+from runners.agent.rules.validation import first_names
+from runners.agent.rules.yaml_documents import parse_document
 
 JUDGING_KEYS = frozenset({"problem_format_version", "type", "validation", "validator_flags", "languages", "limits", "grading", "constants"})
 """If one of these occurs twice, nobody can tell how to judge."""

@@ -10,11 +10,11 @@ import math
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
-from runners.agent.judging.judgement import Judged
-from runners.agent.judging.sums import add_points
-from runners.agent.judging.verdicts import Verdict
 from runners.agent.packages.icpc.data import Case
 from runners.agent.packages.icpc.grading import Grade, Grading
+from runners.agent.rules.judgement import Judged
+from runners.agent.rules.sums import add_points
+from runners.agent.rules.verdicts import Verdict
 
 Play = Callable[[Case, bool], Judged]
 """Judge a test; True: what it gets has no part in any grade."""

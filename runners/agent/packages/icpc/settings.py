@@ -12,8 +12,8 @@ from runners.agent.packages.icpc.metadata import Metadata
 from runners.agent.packages.icpc.plans import KEYS as PLAN_KEYS
 from runners.agent.packages.icpc.plans import NOTHING, STATIC_KEYS, Plan, StaticTest, read_plan, read_static
 from runners.agent.packages.icpc.words import words
-from runners.agent.packages.validation import Reading
-from runners.agent.packages.yaml_documents import at_line, parse_yaml
+from runners.agent.rules.validation import Reading
+from runners.agent.rules.yaml_documents import at_line, parse_yaml
 
 FILES = ("test_group.yaml", "testdata.yaml")
 """The names of a folder's settings in the formats, the newest first. All names are read in all formats."""

@@ -8,10 +8,10 @@ from collections.abc import Set as AbstractSet
 from dataclasses import dataclass
 from typing import Protocol
 
-from runners.agent.judging.judgement import Group, GroupScore, Judged, Subtask
-from runners.agent.judging.verdicts import SKIPPED, Verdict
 from runners.agent.packages.icpc.data import SAMPLE, SECRET, Case
 from runners.agent.packages.icpc.scoring import Folder, FolderScore
+from runners.agent.rules.judgement import Group, GroupScore, Judged, Subtask
+from runners.agent.rules.verdicts import SKIPPED, Verdict
 
 ROOT_NAME = "data"
 """The name of the only subtask where the root does not add."""

@@ -4,9 +4,9 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from pathlib import Path, PurePosixPath
 
-from runners.agent.judging.language_table import language_of
-from runners.agent.judging.languages import SCRIPT, Language, Recipe
-from runners.agent.packages.validation import Reading
+from runners.agent.rules.language_table import language_of
+from runners.agent.rules.languages import SCRIPT, Language, Recipe
+from runners.agent.rules.validation import Reading
 
 NOT_RUN = {".ctd": "checktestdata", ".viva": "VIVA"}
 """Languages of their own for input validators. No package of Debian or Ubuntu runs them."""

@@ -3,7 +3,7 @@
 import shlex
 from typing import Any
 
-from runners.agent.packages.validation import Reading
+from runners.agent.rules.validation import Reading
 
 MAX_LENGTH = 100_000
 """`shlex` needs a time that grows with the square of a word's length."""

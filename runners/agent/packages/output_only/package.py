@@ -4,13 +4,13 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from runners.agent.judging.judgement import OUTPUT_BYTES, RunLimits
-from runners.agent.judging.limits import MAX_OUTPUT, MIN_MEMORY, Allowance
 from runners.agent.packages.output_only import TYPE
 from runners.agent.packages.standard_io import package
 from runners.agent.packages.standard_io.config import OLD_TYPE, Config, read_groups, read_jury, type_said
 from runners.agent.packages.standard_io.package import Package
-from runners.agent.packages.validation import Reading
+from runners.agent.rules.judgement import OUTPUT_BYTES, RunLimits
+from runners.agent.rules.limits import MAX_OUTPUT, MIN_MEMORY, Allowance
+from runners.agent.rules.validation import Reading
 
 TOP = OLD_TYPE | {"type", "groups", "checker", "limits"}
 

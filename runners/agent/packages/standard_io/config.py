@@ -6,12 +6,12 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from runners.agent.judging.judgement import Group, RunLimits
-from runners.agent.judging.languages import Language
-from runners.agent.judging.limits import MEMBERS, Allowance, read_allowance, read_limits
-from runners.agent.judging.sums import add_points
 from runners.agent.packages.standard_io import TYPE
-from runners.agent.packages.validation import Reading
+from runners.agent.rules.judgement import Group, RunLimits
+from runners.agent.rules.languages import Language
+from runners.agent.rules.limits import MEMBERS, Allowance, read_allowance, read_limits
+from runners.agent.rules.sums import add_points
+from runners.agent.rules.validation import Reading
 
 OLD_TYPE = frozenset({"format", "version"})
 """Older packages say `format: standard-io` and `version: 1` instead of `type`."""

@@ -8,11 +8,11 @@ from pathlib import Path
 from typing import Any
 
 from runners.agent.errors import Invalid
-from runners.agent.judging.judgement import NO_FILE, Group, Subtask, Test
-from runners.agent.judging.limits import FACTORS
 from runners.agent.packages.standard_io.config import Config, file_of, read_config
-from runners.agent.packages.validation import PackageReading, Reading, overlay
-from runners.agent.packages.yaml_documents import parse_yaml
+from runners.agent.rules.judgement import NO_FILE, Group, Subtask, Test
+from runners.agent.rules.limits import FACTORS
+from runners.agent.rules.validation import PackageReading, Reading, overlay
+from runners.agent.rules.yaml_documents import parse_yaml
 
 TEST_NAME = re.compile(r"(?P<group>[0-9]{1,9})(?P<letters>[A-Za-z]*)\.(?P<kind>in|out)")
 KNOWN_AT_TOP = frozenset({"config.yml", "tests", "checker", "interactor", "submissions", "solutions"})

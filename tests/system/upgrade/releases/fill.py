@@ -61,7 +61,7 @@ from judging.models import Lane, Problem, ProblemVersion
 from judging.models.tokens import revoke_tokens
 from judging.queue.exclude import exclude
 from judging.transactions import one_transaction
-from runners.agent.judging.details import EVIDENCE_ROLE
+from runners.agent.rules.details import EVIDENCE_ROLE
 from runners.agent.running import OUTPUT_ROLE, RAN
 from runners.models import Pool, Runner
 from tests import factories

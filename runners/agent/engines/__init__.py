@@ -1,0 +1,1 @@
+"""Judge a submission by its package: one engine for each format."""

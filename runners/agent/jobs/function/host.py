@@ -1,0 +1,114 @@
+"""The process that calls judge functions. It forks for each call, which spares Python's start.
+
+The runner sends a `Call`. The fork sends any number of requests to compile or run,
+and then a report, or a sentence that says why it has none. The host sends None when the fork is gone.
+"""
+
+import contextlib
+import importlib
+import os
+import select
+import signal
+import sys
+import threading
+import traceback
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass, field
+from multiprocessing.connection import Connection
+from pathlib import Path
+from types import ModuleType
+from typing import Any
+
+from runners.agent.jobs.function.interface import CompileRequest, Job, Result, RunRequest, report_of
+from runners.agent.sandbox.bwrap import FIRST_TO_BE_KILLED
+from runners.agent.sandbox.start_boxes import pidfd_open
+
+
+@dataclass(frozen=True, slots=True)
+class Call:
+    """`target` is FILE.py:NAME or MODULE:NAME. Without a `job`, the function is only loaded."""
+
+    target: str
+    folder: Path = Path()
+    job: Mapping[str, Any] = field(default_factory=dict)
+
+
+def serve(fd: int) -> None:
+    """Answer calls until the runner hangs up, as it also does when it is killed."""
+    os.set_inheritable(fd, False)
+    runner = Connection(fd)
+    with contextlib.suppress(EOFError, ConnectionError):
+        while True:
+            call = runner.recv()
+            child = os.fork()
+            if child == 0:
+                try:
+                    os.setpgid(0, 0)
+                    runner.send(_answer(call, runner))
+                finally:
+                    os._exit(0)
+            if code := _wait_for(child, runner):
+                # The fork may have sent half of a message, so this connection must end.
+                sys.exit(code if code > 0 else 128 - code)
+            runner.send(None)
+
+
+def _wait_for(child: int, runner: Connection) -> int:
+    """Wait until the fork ends or the runner hangs up, and kill all that the fork has started."""
+    ended = pidfd_open(child)
+    events = select.poll()
+    events.register(ended, select.POLLIN)
+    events.register(runner, select.POLLHUP)
+    events.poll()
+    os.close(ended)
+    os.kill(child, signal.SIGKILL)
+    with contextlib.suppress(ProcessLookupError):
+        os.killpg(child, signal.SIGKILL)
+    return os.waitstatus_to_exitcode(os.waitpid(child, 0)[1])
+
+
+def _answer(call: Call, runner: Connection) -> dict[str, Any] | str:
+    one_thread = threading.Lock()
+
+    def sandbox(request: RunRequest | CompileRequest) -> Any:
+        with one_thread:
+            runner.send(request)
+            return runner.recv()
+
+    # If the function fills the memory, the kernel must not choose the runner.
+    with contextlib.suppress(OSError):
+        Path("/proc/self/oom_score_adj").write_text(str(FIRST_TO_BE_KILLED))
+    try:
+        function = _load(call.target)
+        if not call.job:
+            return {}
+        os.chdir(call.folder)
+        result = function(Job(**call.job, _sandbox=sandbox))
+        if not isinstance(result, Result):
+            return f"returned {type(result).__name__} instead of a Result"
+        return report_of(result)
+    except BaseException as error:
+        traceback.print_exc()
+        return f"raised {type(error).__name__}: {error}"
+
+
+def _load(target: str) -> Callable[[Job], object]:
+    place, _, name = target.rpartition(":")
+    file = Path(place).resolve()
+    if place.lower().endswith((".py", ".py.txt")):
+        # Last, so that a judge in sqlite3.py can import the library of that name.
+        sys.path.append(str(file.parent))
+        try:
+            source = file.read_text(encoding="utf-8-sig")
+        except UnicodeDecodeError:
+            raise ValueError(f"save {place} as UTF-8") from None
+        module = sys.modules["__judge__"] = ModuleType("__judge__")
+        module.__file__ = str(file)
+        exec(compile(source, file, "exec"), vars(module))
+    else:
+        sys.path.append(str(Path.cwd()))
+        module = importlib.import_module(place)
+    function = getattr(module, name, None)
+    if not callable(function):
+        raise TypeError(f"{place} has no function {name}")
+    return function

@@ -1,0 +1,121 @@
+"""Give a claimed job to the function of its type."""
+
+import contextlib
+import hashlib
+import queue
+import tempfile
+import time
+from collections.abc import Iterator, Mapping
+from pathlib import Path
+from typing import Any
+
+from runners.agent.client.claim import Claim
+from runners.agent.errors import Interrupted, Unavailable
+from runners.agent.jobs.function.host import Call
+from runners.agent.jobs.function.process import FunctionFailed, Host
+from runners.agent.jobs.function.requests import Requests
+from runners.agent.jobs.kind import Fetch, HeldJob, JobKind
+from runners.agent.packages.archive import name_fault
+from runners.agent.programs.cache import Cache
+from runners.agent.programs.executor import Executor
+from runners.agent.text import printable
+
+JUDGE_S = 120
+
+
+class Functions(JobKind):
+    """`targets` names the function of each problem type."""
+
+    def __init__(self, targets: Mapping[str, str], *, scratch: Path, seconds: int = JUDGE_S) -> None:
+        self.targets = targets
+        self.proven_file = f"judges-{hashlib.sha256(repr(targets).encode()).hexdigest()[:10]}"
+        self._scratch = scratch
+        self._seconds = seconds
+        self._idle: queue.SimpleQueue[Host] = queue.SimpleQueue()
+
+    def prove(self) -> None:
+        """Load each function, so that a mistake shows before any job."""
+        for target in self.targets.values():
+            try:
+                self._load(target)
+            except FunctionFailed as failure:
+                raise Unavailable(str(failure), "correct it. “assize-runner try” shows the traceback") from failure
+
+    def _load(self, target: str) -> None:
+        deadline = time.monotonic() + JUDGE_S
+        try:
+            with self._host() as host:
+                host.call(Call(target), lambda _: None, lambda: time.monotonic() > deadline)
+        except Interrupted:
+            raise FunctionFailed(f"the judge {target} did not load within {JUDGE_S} s") from None
+
+    def do(self, job: HeldJob, executor: Executor) -> dict[str, Any]:
+        """Return the function's result. What it printed is the log."""
+        claim = job.claim
+        # The channel would cancel a longer job for good, and not say why.
+        seconds = min(self._seconds, claim.frame.get("timeout", self._seconds))
+        with contextlib.ExitStack() as stack:
+            call = stack.enter_context(self._call(claim, job.fetch, executor.tools.cache))
+            host = stack.enter_context(self._host())
+            requests = Requests(executor, claim, call.job["files"], stack)
+            executor.allow(seconds)
+            try:
+                report = host.call(call, requests, executor.must_stop)
+            except Interrupted:
+                if executor.cancelled():
+                    raise
+                raise FunctionFailed(f"the judge {call.target} did not end within {seconds} s") from None
+            finally:
+                if host.printed:
+                    job.attachments["log"] = printable(host.printed, 1 << 20).encode()
+        if not executor.tools.sandbox.isolated:
+            report["extra"] = {**report.get("extra", {}), "isolated": False}
+        return report
+
+    def close(self) -> None:
+        while not self._idle.empty():
+            self._idle.get().close()
+
+    @contextlib.contextmanager
+    def _host(self) -> Iterator[Host]:
+        try:
+            host = self._idle.get_nowait()
+        except queue.Empty:
+            host = Host()
+        if not host.is_alive():
+            host.close()
+            host = Host()
+        try:
+            yield host
+        except BaseException:
+            host.close()
+            raise
+        self._idle.put(host)
+
+    @contextlib.contextmanager
+    def _call(self, claim: Claim, fetch: Fetch, cache: Cache) -> Iterator[Call]:
+        """Hold the job's files. After a kill, the next start empties the scratch folder."""
+        with tempfile.TemporaryDirectory(dir=self._scratch) as name, self._package(claim, fetch, cache) as package:
+            folder = Path(name).absolute()
+            files = {}
+            for number, file in enumerate(claim.files):
+                is_plain = "/" not in file.file_name and not name_fault(file.file_name)
+                path = folder / str(number) / (file.file_name if is_plain else "file")
+                path.parent.mkdir()
+                fetch(file, path)
+                files[file.role] = path
+            (folder / "work").mkdir()
+            job = {"files": files, "package": package, "props": claim.opaque("props"), "config": claim.opaque("config")}
+            yield Call(self.targets[claim.problem_type], folder / "work", job)
+
+    @contextlib.contextmanager
+    def _package(self, claim: Claim, fetch: Fetch, cache: Cache) -> Iterator[Path]:
+        file = claim.package if claim.document.get("packageFileId") else None
+
+        def make(folder: Path) -> None:
+            (folder / "package").touch()
+            if file:
+                fetch(file, folder / "package")
+
+        with cache.entry(f"file-{file.sha256.lower() if file else 'none'}", make) as folder:
+            yield folder.absolute() / "package"

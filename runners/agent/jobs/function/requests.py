@@ -1,0 +1,140 @@
+"""Answer a judge function's requests with the job's executor."""
+
+import zlib
+from collections.abc import Mapping
+from contextlib import ExitStack, closing, suppress
+from dataclasses import dataclass, field, replace
+from pathlib import Path
+
+from runners.agent.client.claim import Claim
+from runners.agent.errors import InfrastructureFailure, WrongLanguage
+from runners.agent.jobs.function.interface import CompileRequest, Run, RunRequest
+from runners.agent.packages.archive import name_fault
+from runners.agent.packages.zip_reader import BadArchive, open_archive
+from runners.agent.programs.compilation import Program, ProgramCommand
+from runners.agent.programs.executor import Executor
+from runners.agent.programs.ran import Ran
+from runners.agent.rules.file_names import pasted_name
+from runners.agent.rules.judgement import RunLimits, Submission
+from runners.agent.rules.language_table import known_language, language_of
+from runners.agent.rules.verdicts import Verdict
+from runners.agent.sandbox.artefacts import BadArtefact
+from runners.agent.sandbox.memfd import Blob
+
+
+@dataclass(slots=True)
+class Requests:
+    """Of one job. `submitted` is by role, and `stack` closes the compiled programs."""
+
+    executor: Executor
+    claim: Claim
+    submitted: Mapping[str, Path]
+    stack: ExitStack
+    _programs: list[Program] = field(default_factory=list)
+    _proven: set[str] = field(default_factory=set)
+    _kept_checksums: set[int] = field(default_factory=set)
+
+    def __call__(self, request: RunRequest | CompileRequest) -> object:
+        """Raises InfrastructureFailure and Interrupted, which the function cannot catch."""
+        for name in request.files:
+            if fault := name_fault(name):
+                raise InfrastructureFailure(f"the name of a file that the judge gives has {fault}")
+        with ExitStack() as stack:
+            files = {name: _blob(content, stack) for name, content in request.files.items()}
+            if isinstance(request, RunRequest):
+                return self._run(request, files, stack)
+            if not files:
+                for file in (self.claim.source, *self.claim.beside):
+                    files.setdefault(file.file_name, _blob(self.submitted[file.role], stack))
+            return self._compile(request, files)
+
+    def _compile(self, request: CompileRequest, files: dict[str, Blob]) -> tuple[int | None, str]:
+        name = next(iter(files))
+        source = files.pop(name)
+        chosen = request.language or ("" if request.files else self.claim.named_language)
+        language = known_language(str(chosen)) if chosen else language_of(name)
+        if language is None:
+            raise WrongLanguage("The submission names no language, and its file's name tells none.")
+        if not Path(name).suffix:
+            name = pasted_name(source.read(), language)
+        built = self.executor.compile(language, Submission(source, name, language.id, files))
+        if built.program is None:
+            return None, built.log
+        self._programs.append(self.stack.enter_context(closing(built.program)))
+        return len(self._programs) - 1, built.log
+
+    def _run(self, request: RunRequest, files: dict[str, Blob], stack: ExitStack) -> Run:
+        command = self._command(request)
+        command = replace(
+            command,
+            # The judge's files win over a team's of the same name.
+            files={name: blob for name, blob in command.files.items() if name not in files},
+            copies=files,
+            stdin=_blob(request.stdin, stack),
+            keep=request.keep,
+            keep_bytes=request.output_bytes,
+        )
+        try:
+            ran = stack.enter_context(closing(self.executor.run(command)))
+        except BadArtefact as error:
+            return Run(str(Verdict.RUNTIME_ERROR), 0, "", str(error))
+        if request.program is None and ran.outcome.is_doubtful:
+            self._rule_out_the_judge(ran)
+        run = _run_of(ran)
+        self._kept_checksums.update(map(zlib.crc32, run.kept.values()))
+        return run
+
+    def _command(self, request: RunRequest) -> ProgramCommand:
+        # The program could make a folder on the way a link to the runner's own files.
+        if request.keep is not None and ("/" in request.keep or name_fault(request.keep)):
+            raise InfrastructureFailure("the judge can keep only a name in the working folder")
+        limits = RunLimits(request.cpu_ms, request.memory_bytes, request.output_bytes)
+        program, *arguments = request.command
+        if request.program is not None:
+            return self.executor.command(self._programs[request.program], limits, *arguments)
+        if program.startswith("./") and program[2:] not in request.files:
+            raise InfrastructureFailure(f"the judge runs {program}, which is not among its files")
+        return self.executor.plain_command(request.command, limits)
+
+    def _rule_out_the_judge(self, ran: Ran) -> None:
+        """Raise InfrastructureFailure if this plain command would fail for every team."""
+        file = ran.command.copies.get(ran.command.argv[0].removeprefix("./"))
+        if not ran.outcome.has_started and not (file and self._is_teams(file.read())):
+            advice = "check the line with #! and its line end"
+            raise InfrastructureFailure(f"the judge's {ran.command.argv[0]} cannot start: {advice}")
+        # The command may have been a compiler's.
+        language = self.executor.tools.toolchains.languages.get(ran.command.language.id)
+        if language and language.id not in self._proven:
+            self._proven.add(language.id)
+            self.executor.prove(language)
+
+    def _is_teams(self, content: bytes) -> bool:
+        """Return True if a program was submitted, also in a ZIP, or was made by a run."""
+        checksums = set(self._kept_checksums)
+        # This line decides whether a script starts, whatever the judge has added.
+        first_line = content.partition(b"\n")[0]
+        for path in self.submitted.values():
+            if first_line in path.read_bytes():
+                return True
+            with suppress(BadArchive), open_archive(path) as archive:
+                checksums.update(entry.CRC for entry in archive.entries)
+        return zlib.crc32(content) in checksums
+
+
+def _blob(content: Path | bytes, stack: ExitStack) -> Blob:
+    blob = Blob.of_file(content) if isinstance(content, Path) else Blob.of(content)
+    return stack.enter_context(closing(blob))
+
+
+def _run_of(ran: Ran) -> Run:
+    outcome = ran.outcome
+    return Run(
+        failure=str(ran.failure[0]) if ran.failure else None,
+        dead_thread=str(ran.dead_thread[0]) if ran.dead_thread else None,
+        exit_code=outcome.status,
+        stdout=outcome.stdout.read().decode(errors="replace"),
+        stderr=outcome.stderr.decode(errors="replace"),
+        seconds=outcome.cpu_ms / 1000,
+        memory_bytes=outcome.memory_bytes,
+        kept={name: blob.read() for name, blob in outcome.kept.items()},
+    )

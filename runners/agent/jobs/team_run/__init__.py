@@ -1,0 +1,1 @@
+"""Try a team's program on the samples or on its own input."""

@@ -1,1 +1,0 @@
-"""The tools of all problem types: languages, compilation, checkers, limits, verdicts."""

@@ -1,0 +1,56 @@
+"""Give a command that a judge has written the settings of the table of languages."""
+
+import itertools
+import re
+from collections.abc import Sequence
+from dataclasses import replace
+from os.path import realpath
+
+from runners.agent.errors import InfrastructureFailure
+from runners.agent.programs.compilation import ProgramCommand
+from runners.agent.rules.languages import SCRIPT, Language, Toolchains, memory_sizes, tool_path
+from runners.agent.sandbox import Limits
+
+SETTINGS = (
+    re.compile(r"@|-Xm[xsn]|-XX:\w*(?:HeapSize|RAM|NewSize|NewRatio)"),
+    re.compile(r"@|-XX:[+-]Use\w+GC"),
+)
+"""Java refuses a mix of two heaps or collectors, which an @file may set. Else the last option wins."""
+
+
+def plain_command(toolchains: Toolchains, argv: Sequence[str], limits: Limits) -> ProgramCommand:
+    """Raises InfrastructureFailure if its program is not installed."""
+    program, *arguments = argv
+    installed = toolchains.languages.values()
+    # Any program can start any other, as sh and make do.
+    sees = tuple(sorted({path for language in installed for path in language.sees}))
+    path = program if program.startswith("./") else tool_path(program, sees=sees)
+    if path is None:
+        raise InfrastructureFailure(f"the judge runs {program}, which is neither below /usr nor among its files")
+
+    tools = {tool for tool, found in toolchains.paths.items() if realpath(found) == realpath(path)}
+    language = next((one for one in installed if tools.intersection(one.tools)), None)
+    if language is None:
+        environ = {name: value for one in installed for name, value in one.environ.items()}
+        language = replace(SCRIPT, environ=environ)
+    elif language.run[0] in tools:
+        sizes = memory_sizes(limits.memory_bytes)
+        arguments[:0] = [option.format(**sizes) for option in _options(language, arguments)]
+    return ProgramCommand.of(replace(language, sees=sees), (path, *arguments), limits)
+
+
+def _options(language: Language, arguments: Sequence[str]) -> list[str]:
+    """Return the runtime's options from the table, without those that clash with the judge's."""
+
+    def is_option(word: str) -> bool:
+        names_program = word in {"-cp", "-classpath", "-jar"} or re.search("{(program|main)}", word)
+        return not names_program
+
+    options = list(itertools.takewhile(is_option, language.run[1:]))
+    # A word such as `run` belongs to a command that the judge has written itself.
+    if not all(option.startswith("-") for option in options):
+        return []
+    for setting in SETTINGS:
+        if any(map(setting.match, arguments)):
+            options = list(itertools.filterfalse(setting.match, options))
+    return options

@@ -1,0 +1,25 @@
+"""What all jobs of one runner share."""
+
+from collections import Counter
+from dataclasses import dataclass, field
+
+from runners.agent.programs.cache import Cache
+from runners.agent.programs.compiler import Compiler, Missed
+from runners.agent.programs.places import Places
+from runners.agent.rules.languages import Toolchains
+from runners.agent.sandbox import Box
+
+
+@dataclass(frozen=True, slots=True)
+class Tools:
+    """Safe for several threads. A job uses them through its own `Executor`."""
+
+    sandbox: Box
+    toolchains: Toolchains
+    cache: Cache
+    places: Places = field(default_factory=Places)
+    missed: Missed = field(default_factory=Counter)
+
+    @property
+    def compiler(self) -> Compiler:
+        return Compiler(self.sandbox, self.toolchains, self.cache, self.missed)
