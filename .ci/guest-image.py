@@ -18,6 +18,8 @@ from typing import Any
 
 from runners.agent.client.claim import Claim
 from runners.agent.jobs.image.kind import Images
+from runners.agent.jobs.kind import HeldJob
+from runners.agent.programs.executor import Executor
 from runners.agent.sandbox import BoxSettings
 
 SUM = "read a b; echo $((a + b))"
@@ -90,8 +92,8 @@ def main() -> int:
     with closing(Images(address, folder / "images", BoxSettings(folder, f"g{os.getpid()}"))) as images:
         images.prove()
         for expected, program in PROGRAMS.items():
-            finished = images.judge(claim_of(image, program), lambda: False, on_pulled=lambda: None)
-            verdict = json.loads(finished.report["results"][0]["stdout"])["verdict"]
+            report = images.do(HeldJob(claim_of(image, program), None), Executor(None, lambda: False))
+            verdict = json.loads(report["results"][0]["stdout"])["verdict"]
             sys.stderr.write(f"Expected {expected}, and got {verdict}.\n")
             wrong += verdict != expected
     return wrong
