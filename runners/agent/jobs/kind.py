@@ -54,6 +54,13 @@ class JobKind(abc.ABC):
     def prove(self) -> None:  # noqa: B027
         """Raise Unavailable if this runner cannot do such jobs."""
 
+    def condition(self) -> dict[str, Any]:
+        """Return at once what it adds to the machine's description."""
+        return {}
+
+    def refresh(self) -> None:  # noqa: B027
+        """Bring `condition` up to date. A thread of its own calls this from time to time."""
+
     @abc.abstractmethod
     def do(self, job: HeldJob, executor: Executor) -> dict[str, Any]:
         """Return the report. Raises InfrastructureFailure, and Interrupted when told to stop."""

@@ -76,6 +76,9 @@ class Command:
     keep_after: frozenset[int] = frozenset({0})
     """The exit codes after which there is something to bring out."""
 
+    keeps_after_failure: bool = field(default=False, kw_only=True)
+    """True if `keep` is brought out after other exit codes too, where that is possible."""
+
     @property
     def talks(self) -> bool:
         """True if its input and output are the ends of a dialogue's pipes."""

@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+import contextlib
 import math
 import os
 import select
 import time
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 
 from runners.agent.errors import Interrupted
+from runners.agent.sandbox.artefacts import BadArtefact
 from runners.agent.sandbox.line import Line
 from runners.agent.sandbox.memfd import Blob, Capture
 from runners.agent.sandbox.pauses import is_pausing
@@ -222,8 +224,7 @@ class Watched:
         usage = self.vessel.usage()
         lacked_processes = self.vessel.lacked_processes()
         ended = self._how(usage, status, lacked_processes=lacked_processes)
-        keep = self._command.keep if ended is Ended.EXITED and status in self._command.keep_after else None
-        kept = self.vessel.kept(keep, self._command.keep_bytes) if keep else {}
+        kept = self._kept(status) if ended is Ended.EXITED else {}
         return Outcome(
             ended=ended,
             status=status,
@@ -240,6 +241,15 @@ class Watched:
             lacked_processes=lacked_processes,
             has_started=self.vessel.has_started,
         )
+
+    def _kept(self, status: int) -> Mapping[str, Blob]:
+        command = self._command
+        if command.keep and status in command.keep_after:
+            return self.vessel.kept(command.keep, command.keep_bytes)
+        if command.keep and command.keeps_after_failure:
+            with contextlib.suppress(BadArtefact):
+                return self.vessel.kept(command.keep, command.keep_bytes)
+        return {}
 
     def _how(self, usage: Usage, status: int, *, lacked_processes: bool) -> Ended:
         """The last counters are the exact ones: a limit may have been passed between two looks."""

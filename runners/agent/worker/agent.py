@@ -141,7 +141,7 @@ class Agent:
             prove_kinds=self._kinds.prove_machine,
         )
         self._checkup.check(with_sandbox=not is_open)
-        self._declaration = Declaration(self._api, _facts(settings), self._checkup.condition)
+        self._declaration = Declaration(self._api, _facts(settings), self._condition)
         types, machine = tuple(self._kinds.by_type), self._declaration.document
         profile = Profile(settings.name, PRODUCT, VERSION, types, settings.tags, machine, settings.fleet_token)
         self._enrolment = Enrolment(self._api, profile, fingerprint=identity.fingerprint, sleep=lambda delay: not self._drain.wait(delay))
@@ -174,7 +174,7 @@ class Agent:
                 threading.Thread(target=self._guard, args=(worker, bars.row(number)), name=f"worker-{number}", daemon=True)
                 for number, worker in enumerate(self._workers, start=1)
             ]
-            others = [threading.Thread(target=work, daemon=True) for work in (self._beat, self._prefetch.work)]
+            others = [threading.Thread(target=work, daemon=True) for work in (self._beat, self._refresh, self._prefetch.work)]
             # These start programs, which must have ended before the agent does.
             with_programs = (self._precompile.work, self._checkup.work, self._opinions.work)
             helpers = [threading.Thread(target=work, daemon=True) for work in with_programs]
@@ -209,6 +209,17 @@ class Agent:
             log.info("release %s is installed: starting again", offer["version"])
             self._is_updated = True
             self._drain.set()
+
+    def _condition(self) -> dict[str, Any]:
+        condition = self._checkup.condition()
+        for kind in self._kinds:
+            condition |= kind.condition()
+        return condition
+
+    def _refresh(self) -> None:
+        while not self._drain.wait(HEARTBEAT_S):
+            for kind in self._kinds:
+                kind.refresh()
 
     def _idle_s(self) -> float | None:
         """Return the seconds since the last job; None while a worker has one."""

@@ -116,14 +116,14 @@ def test_a_module_gets_the_jobs_documents_and_keeps_nothing_between_jobs(author_
 @pytest.mark.parametrize(
     ("body", "cause"),
     [
-        ("1 / 0", "raised ZeroDivisionError: division by zero"),
+        ("1 / 0", "raised ZeroDivisionError"),
         ("sys.exit(0)", "raised SystemExit"),
         ("os._exit(0)", "exited without a result"),
         ("os.kill(os.getpid(), 9)", "crashed: ended by SIGKILL"),
         ("return 'Accepted'", "returned str instead of a Result"),
         ("return Result(None)", "a verdict must be a text"),
         ("return Result('Accepted', score=float('nan'))", "raised ValueError"),
-        ("return Result('Accepted', metrics={'rows': '3'})", "must be an int or a float"),
+        ("return Result('Accepted', metrics={'rows': '3'})", "must be a number"),
         ("return Result('Accepted', extra={'tour': 'é' * 1024})", "at most 2048 bytes"),
         ("job.run(['ls'], keep=['a'])", "one name"),
         ("job.run(['ls'], files=[job.package])", "files by name"),
@@ -135,7 +135,7 @@ def test_a_failing_function_names_its_cause_and_stops_no_other_job(author, body,
     report = author.judge()
 
     assert report["infrastructureFailure"]
-    assert cause in report["failureReason"]
+    assert cause in report["failureReason"] + author.log
     assert ("Traceback" in author.log) == (" raised " in report["failureReason"])
 
     author.file.write_text(RIDDLE)
@@ -148,7 +148,11 @@ def test_a_function_that_prints_for_ever_is_killed_at_the_shorter_time(author_wi
     author.write("while True: print('x' * 999)")
     author.functions.prove()
 
-    assert "did not end within 1 s" in author.judge(frame=frame)["failureReason"]
+    report = author.judge(frame=frame)
+
+    assert report["unjudgeable"]
+    assert "did not end within 1 s" in report["failureReason"]
+    assert ("--judge-seconds" in report["failureReason"]) == (not frame)
     assert len(author.log) == 64 << 10
 
 
@@ -335,3 +339,77 @@ def test_a_language_is_not_guessed(author, props):
     author.write("job.compile()")
 
     assert author.judge(props=props)["extra"] == {"cause": "language"}
+
+
+def test_the_text_of_an_error_is_only_in_the_log(author):
+    author.write("raise ValueError(job.package.read_text())")
+
+    assert "piano" not in json.dumps(author.judge())
+    assert "ValueError: piano" in author.log
+
+
+def test_the_digest_follows_the_file_and_its_imported_neighbours_only(author, tmp_path):
+    def digest_after(name, text, **saving):
+        (tmp_path / name).parent.mkdir(exist_ok=True)
+        (tmp_path / name).write_text(text, **saving)
+        author.functions.refresh()
+        declared = author.functions.condition()["judges"]["riddle@1"]
+        assert author.judge().get("judgeDigest", declared) == declared
+        return declared
+
+    first = digest_after("riddle.py", RIDDLE)
+    assert author.judge()["judgeDigest"] == first
+    assert digest_after("riddle.py", RIDDLE, encoding="utf-8-sig", newline="\r\n") == first
+    assert digest_after("unused.py", "") == first
+    assert digest_after("riddle.py", f"import scoring.rides\n{RIDDLE}") == first
+    second = digest_after("scoring/rides.py", "BONUS = 1")
+    assert len({first, second, digest_after("scoring/rides.py", "BONUS = 2")}) == 3
+
+
+def test_the_same_code_has_one_digest_in_any_place(tmp_path, monkeypatch):
+    (tmp_path / "other").mkdir()
+    for name in ("riddle.py", "other/copy.py"):
+        (tmp_path / name).write_text(RIDDLE)
+    monkeypatch.chdir(tmp_path)
+    targets = {"a@1": "riddle:judge", "b@1": "riddle.py:judge", "c@1": "other/copy.py:judge"}
+
+    with closing(Functions(targets, scratch=tmp_path)) as functions:
+        functions.prove()
+        one, *others = functions.condition()["judges"].values()
+
+    assert others == [one, one]
+
+
+def test_an_ordinary_result_costs_no_verdict(author):
+    author.write(
+        "import array, decimal, fractions\n"
+        "return Result('accepted\\n', score=fractions.Fraction(1, 2), max_score=decimal.Decimal(2),\n"
+        "  extra={'row': array.array('i', [1])}, props={'compilation': {'log': 'é' * 500_000}},\n"
+        "  tests=[{'name': 'Empty', 'verdict': 'Accepted'}], message='m' * 500_000)"
+    )
+
+    report = author.judge()
+
+    assert (report["verdict"], report["score"], report["maxScore"], report["extra"]["row"]) == ("Accepted", 0.5, 2, [1])
+    assert report["props"]["compilation"]["log"].endswith("[cut]")
+    assert report["props"]["judgeDetails"]["tests"][0]["shownName"] == "Empty"
+    assert len(json.dumps(report["props"])) < 256 << 10
+
+
+@pytest.mark.quick
+@pytest.mark.parametrize("choice", ["", "multiprocessing.set_start_method('fork')"])
+def test_a_judge_gives_its_own_helper_to_other_processes(author, choice):
+    author.write(f"import multiprocessing\n{choice}\nreturn Result(multiprocessing.Pool(1).apply(helper))")
+    author.file.write_text(author.file.read_text() + "def helper(): return 'Accepted'")
+
+    assert author.judge()["verdict"] == "Accepted"
+
+
+@pytest.mark.parametrize(("script", "kept"), [("echo 5 >r.xml", ["r.xml"]), ("true", [])])
+def test_a_failing_command_keeps_its_file_its_exit_code_and_its_output(author, script, kept):
+    author.write(
+        f"run = job.run(['sh', '-c', '{script}; echo failed; exit 3'], keep='r.xml')\n"
+        "return Result(run.failure, props={'run': [run.exit_code, run.stdout, list(run.kept)]})"
+    )
+
+    assert author.judge()["props"]["run"] == [3, "failed\n", kept]

@@ -1,25 +1,26 @@
 """The process that calls judge functions. It forks for each call, which spares Python's start.
 
-The runner sends a `Call`. The fork sends any number of requests to compile or run,
+The runner sends a `Call`. The fork sends its `Code`, any number of requests to compile or run,
 and then a report, or a sentence that says why it has none. The host sends None when the fork is gone.
 """
 
 import contextlib
-import importlib
+import multiprocessing
 import os
 import select
 import signal
 import sys
 import threading
 import traceback
-from collections.abc import Callable, Mapping
+from collections.abc import Mapping
 from dataclasses import dataclass, field
+from functools import partial
 from multiprocessing.connection import Connection
 from pathlib import Path
-from types import ModuleType
 from typing import Any
 
 from runners.agent.jobs.function.interface import CompileRequest, Job, Result, RunRequest, report_of
+from runners.agent.jobs.function.loading import load
 from runners.agent.sandbox.bwrap import FIRST_TO_BE_KILLED
 from runners.agent.sandbox.start_boxes import pidfd_open
 
@@ -36,6 +37,9 @@ class Call:
 def serve(fd: int) -> None:
     """Answer calls until the runner hangs up, as it also does when it is killed."""
     os.set_inheritable(fd, False)
+    # Python 3.14 would start processes that cannot import a judge's file. A judge can still choose.
+    multiprocessing.set_start_method = partial(multiprocessing.set_start_method, force=True)
+    multiprocessing.set_start_method("fork")
     runner = Connection(fd)
     with contextlib.suppress(EOFError, ConnectionError):
         while True:
@@ -79,7 +83,8 @@ def _answer(call: Call, runner: Connection) -> dict[str, Any] | str:
     with contextlib.suppress(OSError):
         Path("/proc/self/oom_score_adj").write_text(str(FIRST_TO_BE_KILLED))
     try:
-        function = _load(call.target)
+        function, code = load(call.target)
+        runner.send(code)
         if not call.job:
             return {}
         os.chdir(call.folder)
@@ -89,26 +94,5 @@ def _answer(call: Call, runner: Connection) -> dict[str, Any] | str:
         return report_of(result)
     except BaseException as error:
         traceback.print_exc()
-        return f"raised {type(error).__name__}: {error}"
-
-
-def _load(target: str) -> Callable[[Job], object]:
-    place, _, name = target.rpartition(":")
-    file = Path(place).resolve()
-    if place.lower().endswith((".py", ".py.txt")):
-        # Last, so that a judge in sqlite3.py can import the library of that name.
-        sys.path.append(str(file.parent))
-        try:
-            source = file.read_text(encoding="utf-8-sig")
-        except UnicodeDecodeError:
-            raise ValueError(f"save {place} as UTF-8") from None
-        module = sys.modules["__judge__"] = ModuleType("__judge__")
-        module.__file__ = str(file)
-        exec(compile(source, file, "exec"), vars(module))
-    else:
-        sys.path.append(str(Path.cwd()))
-        module = importlib.import_module(place)
-    function = getattr(module, name, None)
-    if not callable(function):
-        raise TypeError(f"{place} has no function {name}")
-    return function
+        # This sentence becomes public, and the error's text can quote the answer.
+        return f"raised {type(error).__name__}"

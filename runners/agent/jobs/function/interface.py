@@ -4,13 +4,20 @@ import json
 import math
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import KW_ONLY, dataclass, field, replace
+from decimal import Decimal
+from numbers import Real
 from pathlib import Path
 from typing import Any
+
+from runners.agent.rules.named_tests import PROPS_BYTES, with_named_tests
+from runners.agent.rules.verdicts import known_verdict
+from runners.agent.text import printable
 
 Content = Path | bytes | str
 """A file's path, or the content itself."""
 LONGEST_VERDICT = 64
 EXTRA_BYTES = 2048
+SHORTENED_CHARACTERS = 16 << 10
 
 
 @dataclass(frozen=True, slots=True)
@@ -145,6 +152,8 @@ class Result:
     extra: Mapping[str, Any] = field(default_factory=dict)
     props: Mapping[str, Any] = field(default_factory=dict)
     metrics: Mapping[str, float] = field(default_factory=dict)
+    tests: Sequence[Mapping[str, Any]] = ()
+    message: str = ""
 
     def __post_init__(self) -> None:
         """Refuse a mistake here, where the traceback shows the author's line."""
@@ -153,23 +162,48 @@ class Result:
             raise ValueError(f"a verdict must be a text of 1 to {LONGEST_VERDICT} characters")
         scores = [score for score in (self.score, self.max_score) if score is not None]
         for number in (*scores, *self.metrics.values()):
-            if isinstance(number, bool) or not isinstance(number, int | float):
-                raise TypeError(f"a score or a metric must be an int or a float, not {number!r}")
-        extra = json.dumps(report_of(self).get("extra"), ensure_ascii=False, separators=(",", ":"))
-        if len(extra.encode()) > EXTRA_BYTES:
+            if isinstance(number, bool) or not isinstance(number, Real | Decimal):
+                raise TypeError(f"a score or a metric must be a number, not {number!r}")
+        if len(_json(report_of(self).get("extra"))) > EXTRA_BYTES:
             raise ValueError(f"extra can have at most {EXTRA_BYTES} bytes of JSON, but props has more room")
 
 
 def report_of(result: Result) -> dict[str, Any]:
     """Return a report's members as plain JSON values. Raises TypeError, ValueError."""
+    props = json.loads(_json(dict(result.props)))
+    if len(_json(props)) > PROPS_BYTES:
+        props = _shortened(props)
     members = {
-        "verdict": result.verdict,
+        "verdict": known_verdict(result.verdict),
         "score": result.score,
         "maxScore": result.max_score,
         "extra": dict(result.extra) or None,
-        "props": dict(result.props) or None,
+        "props": with_named_tests(props, result.tests, result.message) or None,
         "metrics": dict(result.metrics) or None,
     }
     given = {name: value for name, value in members.items() if value is not None}
+    return json.loads(_json(given))
+
+
+def _json(value: object) -> bytes:
+    text = json.dumps(value, allow_nan=False, ensure_ascii=False, separators=(",", ":"), default=_plain)
     # Encoding refuses half of a character, which could not be sent.
-    return json.loads(json.dumps(given, allow_nan=False, ensure_ascii=False).encode())
+    return text.encode()
+
+
+def _plain(value: object) -> object:
+    """Convert NumPy's numbers and arrays, fractions and decimals."""
+    if hasattr(value, "tolist"):
+        return value.tolist()
+    if isinstance(value, Real | Decimal):
+        return float(value)
+    raise TypeError(f"JSON cannot hold a {type(value).__name__}")
+
+
+def _shortened(value: Any) -> Any:
+    """Cut long texts, and mark that. A team decides how much its compiler says."""
+    if isinstance(value, dict):
+        return {name: _shortened(member) for name, member in value.items()}
+    if isinstance(value, list):
+        return [_shortened(item) for item in value]
+    return printable(value, SHORTENED_CHARACTERS) if isinstance(value, str) else value

@@ -10,17 +10,19 @@ from pathlib import Path
 from typing import Any
 
 from runners.agent.client.claim import Claim
-from runners.agent.errors import Interrupted, Unavailable
+from runners.agent.errors import Interrupted, Unavailable, Unjudgeable
 from runners.agent.jobs.function.host import Call
+from runners.agent.jobs.function.loading import Code
 from runners.agent.jobs.function.process import FunctionFailed, Host
 from runners.agent.jobs.function.requests import Requests
 from runners.agent.jobs.kind import Fetch, HeldJob, JobKind
 from runners.agent.packages.archive import name_fault
 from runners.agent.programs.cache import Cache
 from runners.agent.programs.executor import Executor
-from runners.agent.text import printable
+from runners.agent.text import first_line, printable
 
 JUDGE_S = 120
+REMEDY = "correct it. “assize-runner try” shows the traceback"
 
 
 class Functions(JobKind):
@@ -31,23 +33,39 @@ class Functions(JobKind):
         self.proven_file = f"judges-{hashlib.sha256(repr(targets).encode()).hexdigest()[:10]}"
         self._scratch = scratch
         self._seconds = seconds
+        self._code: dict[str, Code] = {}
+        """What each target was when it last loaded."""
+
         self._idle: queue.SimpleQueue[Host] = queue.SimpleQueue()
 
     def prove(self) -> None:
         """Load each function, so that a mistake shows before any job."""
         for target in self.targets.values():
-            try:
-                self._load(target)
-            except FunctionFailed as failure:
-                raise Unavailable(str(failure), "correct it. “assize-runner try” shows the traceback") from failure
+            self._load(target)
+
+    def condition(self) -> dict[str, Any]:
+        digests = {name: self._code[target].digest for name, target in self.targets.items() if target in self._code}
+        return {"judges": digests}
+
+    def refresh(self) -> None:
+        for target in self.targets.values():
+            if target not in self._code or self._code[target].has_changed():
+                # Its jobs tell the jury of a judge that does not load.
+                with contextlib.suppress(Unavailable, OSError):
+                    self._load(target)
 
     def _load(self, target: str) -> None:
         deadline = time.monotonic() + JUDGE_S
-        try:
-            with self._host() as host:
+        with self._host() as host:
+            try:
                 host.call(Call(target), lambda _: None, lambda: time.monotonic() > deadline)
-        except Interrupted:
-            raise FunctionFailed(f"the judge {target} did not load within {JUDGE_S} s") from None
+            except FunctionFailed as failure:
+                last_line = first_line(host.printed.rstrip().rpartition(b"\n")[2])
+                raise Unavailable(f"{failure}. {last_line}".strip(), REMEDY) from failure
+            except Interrupted:
+                raise Unavailable(f"the judge {target} did not load within {JUDGE_S} s", REMEDY) from None
+            if host.code:
+                self._code[target] = host.code
 
     def do(self, job: HeldJob, executor: Executor) -> dict[str, Any]:
         """Return the function's result. What it printed is the log."""
@@ -64,10 +82,15 @@ class Functions(JobKind):
             except Interrupted:
                 if executor.cancelled():
                     raise
-                raise FunctionFailed(f"the judge {call.target} did not end within {seconds} s") from None
+                # Another lease would take as long, while other teams wait.
+                bound = "the runner's --judge-seconds" if seconds == self._seconds else "the problem's timeout"
+                raise Unjudgeable(f"The judge did not end within {seconds} s. The jury can raise {bound}.") from None
             finally:
                 if host.printed:
                     job.attachments["log"] = printable(host.printed, 1 << 20).encode()
+            if host.code:
+                report["judgeDigest"] = host.code.digest
+                self._code[call.target] = host.code
         if not executor.tools.sandbox.isolated:
             report["extra"] = {**report.get("extra", {}), "isolated": False}
         return report

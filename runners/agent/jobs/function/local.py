@@ -57,6 +57,6 @@ def try_function(
     if reason := finished.report.get("failureReason"):
         sys.stderr.write(f"No verdict: {reason}\n")
         return EXIT_FAILED
-    result = {name: value for name, value in finished.report.items() if name != "runnerVersion"}
+    result = {name: value for name, value in finished.report.items() if name not in {"runnerVersion", "judgeDigest"}}
     sys.stdout.write(json.dumps(result, ensure_ascii=False) + "\n")
     return EXIT_FINE

@@ -9,6 +9,7 @@ from typing import Any
 from runners.agent.errors import InfrastructureFailure, Interrupted
 from runners.agent.jobs.function.host import Call
 from runners.agent.jobs.function.interface import CompileRequest, RunRequest, Sandbox
+from runners.agent.jobs.function.loading import Code
 from runners.agent.programs.ran import exit_reason
 from runners.agent.sandbox import Cancelled
 from runners.agent.sandbox.cgroup import signal_all
@@ -29,10 +30,11 @@ class FunctionFailed(InfrastructureFailure):
 
 
 class Host:
-    """Makes one call at a time. `printed` is the end of what the last one printed."""
+    """Makes one call at a time. It keeps the last one's `code`, and the end of what it `printed`."""
 
     def __init__(self) -> None:
         self.printed = b""
+        self.code: Code | None = None
         self._line, theirs = Pipe()
         self._output, writing = os.pipe()
         # The same path, so that a runner which has updated itself gets a host of its own version.
@@ -56,13 +58,15 @@ class Host:
 
     def call(self, call: Call, sandbox: Sandbox, must_stop: Cancelled) -> dict[str, Any]:
         """Return the function's report. After any exception, the host must be closed."""
-        self.printed = b""
+        self.printed, self.code = b"", None
         answer: dict[str, Any] | str = "exited without a result"
         try:
             self._line.send(call)
             while (message := self._receive(must_stop)) is not None:
                 if isinstance(message, RunRequest | CompileRequest):
                     self._line.send(sandbox(message))
+                elif isinstance(message, Code):
+                    self.code = message
                 else:
                     answer = message
         except (EOFError, ConnectionError):

@@ -73,6 +73,7 @@ class Requests:
             stdin=_blob(request.stdin, stack),
             keep=request.keep,
             keep_bytes=request.output_bytes,
+            keeps_after_failure=True,
         )
         try:
             ran = stack.enter_context(closing(self.executor.run(command)))
