@@ -47,9 +47,12 @@ SHARED_FOLDER = "shared-folder"
 TIME_FACTORS = "time-factors"
 """A job's configuration can have `contestTimeFactors`. Runners of other makers can declare this one too."""
 
+TEST_NAMES = "test-names"
+"""Teams can read the names of the tests."""
+
 FEATURES = frozenset(
     {*BY_GENERATION.values(), CMS_ANSWER_NAMES, FUNCTION_CALLS, HIDDEN_CODE, JAVA_STARTER, LIMIT_FACTORS, RECIPES, YAML_AS_WRITTEN}
-    | {EVAL_MACRO, OUTPUT_FILE, OWN_HEADERS, SHARED_FOLDER, TIME_FACTORS}
+    | {EVAL_MACRO, OUTPUT_FILE, OWN_HEADERS, SHARED_FOLDER, TEST_NAMES, TIME_FACTORS}
 )
 """The features of this runner."""
 

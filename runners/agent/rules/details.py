@@ -9,6 +9,7 @@ from runners.agent.rules.verdicts import SKIPPED, Verdict
 from runners.agent.text import printable
 
 NOTES = 50
+SAMPLE_MESSAGES = 30
 LOG_CHARACTERS = 64 << 10
 EVIDENCE_ROLE = "jury"
 """The attachment with the data of failed tests. Participants may read `details`, so this is a file of its own."""
@@ -58,7 +59,19 @@ def _tests(judgement: Judgement) -> list[dict[str, Any]]:
         for group in judgement.groups
         for one, worth in zip([one for one in judgement.tests if one.test.group == group.group.group], group.per_test, strict=True)
     }
-    return [_test(one, *points[one.test.number]) for one in judgement.tests]
+    # Teams read no other messages, and the file must stay small.
+    samples = [one.test.number for one in judgement.tests if one.test.group == "sample"]
+    failed = [one.test.number for one in judgement.tests if one.failed]
+    with_message = {*samples[:SAMPLE_MESSAGES], *failed[:1]}
+    rows = []
+    for one in judgement.tests:
+        row = _test(one, *points[one.test.number])
+        if judgement.shows_names:
+            row["shownName"] = one.test.name.partition("/")[2]
+        if one.team_message and one.test.number in with_message:
+            row["teamMessage"] = one.team_message
+        rows.append(row)
+    return rows
 
 
 def _test(one: Judged, score: float, max_score: float) -> dict[str, Any]:

@@ -126,6 +126,9 @@ class Judged:
     part: float | None = None
     """The part of its points that a validator said it is worth."""
 
+    team_message: str = ""
+    """What a validator wrote for the team."""
+
     @property
     def failed(self) -> bool:
         return self.verdict not in {None, Verdict.ACCEPTED, Verdict.PARTIAL}
@@ -178,6 +181,9 @@ class Judgement:
 
     folder_scores: Mapping[str, float] = field(default_factory=dict)
     """The score of each folder of a scoring ICPC package. The jury's promises can be about folders that are not subtasks."""
+
+    shows_names: bool = False
+    """True if the package lets teams read the names of its tests."""
 
     @property
     def score(self) -> float:

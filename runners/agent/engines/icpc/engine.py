@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import math
 from collections.abc import Callable, Mapping
 from dataclasses import replace
 from functools import partial
@@ -18,7 +19,7 @@ from runners.agent.engines.icpc.results import with_results
 from runners.agent.engines.icpc.run_test import Bout
 from runners.agent.engines.side_by_side import SideBySide
 from runners.agent.errors import Invalid, WrongLanguage
-from runners.agent.packages.features import FUNCTION_CALLS
+from runners.agent.packages.features import FUNCTION_CALLS, TEST_NAMES
 from runners.agent.packages.icpc import TYPE
 from runners.agent.packages.icpc.data import Case
 from runners.agent.packages.icpc.package import Package
@@ -111,7 +112,11 @@ class IcpcEngine(Engine):
         with contextlib.ExitStack() as stack:
             bout = self._bout(package, package.configured(over).limits, stack)
             is_usable = package.validators and not package.metadata.interactive and not package.metadata.multi_pass
-            return try_checker(package.cases if is_usable else (), bout.gives_all)
+            findings = try_checker(package.cases if is_usable else (), bout.gives_all)
+        if math.isinf(package.max_score):
+            # No output can get full points.
+            findings.accepts_nothing = findings.accepts_first_answer = False
+        return findings
 
     def _answers_judged(self, package: Package, over: Mapping[str, Any], submission: Submission) -> Judgement:
         """Judge answers that were sent instead of a program."""
@@ -134,7 +139,7 @@ class IcpcEngine(Engine):
             grader = OwnGrader(self.executor, program) if program else None
             done = with_results(judgement, package, play, grader)
         self.progress(len(package.cases), len(package.cases))
-        return done
+        return replace(done, shows_names=TEST_NAMES in package.declared.features)
 
     def _play(self, package: Package, turns: SideBySide[Case], case: Case, over: bool, *, to_the_end: bool) -> Judged:  # noqa: FBT001
         """Judge a test. One whose result has no part in any grade (`over`) is skipped, unless all are to be judged."""

@@ -89,13 +89,21 @@ class Bout:
 
     def gives_all(self, case: Case, output: Blob) -> bool:
         """Return True if the validators give an output all points of a test. Raises InfrastructureFailure if they fail."""
+        judged = self._judged_alone(case, output)
+        if judged.failed or judged.points == 0 or (judged.part is not None and judged.part < 1):
+            return False
+        if judged.points is None:
+            return True
+        # Points that a validator writes have no upper bound here, so the jury's answer sets one.
+        with contextlib.closing(open_answer(case)) as answer:
+            return judged.points >= (self._judged_alone(case, answer).points or 0)
+
+    def _judged_alone(self, case: Case, output: Blob) -> Judged:
         turn, answer = Pass(open_input(case), {}), open_answer(case)
         with contextlib.closing(turn), holding(answer):
             for blob in self._output_judged(case, turn, output, answer).values():
                 blob.close()
-        # Points that a validator writes have no upper bound here, so only a share can show that some are missing.
-        word = turn.word
-        return turn.bad is None and not (word and (word.points == 0 or (word.part is not None and word.part < 1)))
+        return _summed(case, [turn])
 
     def _looked_over(self, case: Case) -> Judged:
         """Let the static validator read the sources, which lie in its working directory."""
@@ -294,6 +302,7 @@ def _summed(case: Case, passes: list[Pass]) -> Judged:
         share=0 if last.bad else 1,
         points=word.points if word else None,
         part=word.part if word else None,
+        team_message=word.team_message if word else "",
         time_ms=max(turn.time_ms for turn in passes),
         memory_bytes=max(memory, default=None),
         reason=last.bad[1] if last.bad else "",

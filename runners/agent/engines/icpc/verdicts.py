@@ -14,6 +14,7 @@ from runners.agent.text import first_line, printable
 ACCEPT, REJECT = 42, 43
 FEEDBACK = "feedback"
 MESSAGE, NEXT = f"{FEEDBACK}/judgemessage.txt", f"{FEEDBACK}/nextpass.in"
+TEAM_MESSAGE = f"{FEEDBACK}/teammessage.txt"
 SCORE, MULTIPLIER = "score.txt", "score_multiplier.txt"
 MESSAGE_CHARACTERS = 2000
 REFUSED: Bad = (Verdict.WRONG_ANSWER, "refused by the output validator")
@@ -36,6 +37,8 @@ class Word:
     part: float | None = None
     """The part of the test's points that it said the run is worth."""
 
+    team_message: str = ""
+
 
 def gave_word(outcome: Outcome) -> bool:
     """Return True if the validator accepted or rejected."""
@@ -53,13 +56,18 @@ def word_of(outcome: Outcome, name: str, *, multi_pass: bool = False, scoring: b
     accepted, again = outcome.status == ACCEPT, multi_pass and NEXT in outcome.kept
     if again and not accepted:
         raise InfrastructureFailure(f"the output validator {name} rejected and asked for another pass")
-    return Word(accepted, said, again, *(_number(outcome, file, name) if scoring else None for file in (SCORE, MULTIPLIER)))
+    points, part = (_number(outcome, file, name) if scoring else None for file in (SCORE, MULTIPLIER))
+    return Word(accepted, said, again, points, part, _text(outcome, TEAM_MESSAGE).rstrip())
+
+
+def _text(outcome: Outcome, file: str) -> str:
+    blob = outcome.kept.get(file)
+    return printable(blob.read(4 * MESSAGE_CHARACTERS), MESSAGE_CHARACTERS) if blob else ""
 
 
 def message(outcome: Outcome) -> str:
     """Return what the validator left for the jury, on one line."""
-    blob: Blob | None = outcome.kept.get(MESSAGE)
-    text = printable(blob.read(4 * MESSAGE_CHARACTERS), MESSAGE_CHARACTERS) if blob else ""
+    text = _text(outcome, MESSAGE)
     return " | ".join(line.strip() for line in text.splitlines() if line.strip())
 
 
@@ -82,7 +90,8 @@ def all_of(words: Sequence[Word]) -> Word:
     """Several validators must all accept."""
     said = " | ".join(word.said for word in words if word.said)
     points, parts = ([getattr(word, kind) for word in words if getattr(word, kind) is not None] or [None] for kind in ("points", "part"))
-    return Word(all(word.accepted for word in words), said, any(word.again for word in words), points[-1], parts[-1])
+    for_team = "\n".join(word.team_message for word in words if word.team_message)
+    return Word(all(word.accepted for word in words), said, any(word.again for word in words), points[-1], parts[-1], for_team)
 
 
 def blamed(ran: Ran, other: Outcome, word: Word) -> Bad | None:

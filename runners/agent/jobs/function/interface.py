@@ -160,7 +160,7 @@ class Result:
         is_text = isinstance(self.verdict, str) and self.verdict.strip()
         if not is_text or len(self.verdict) > LONGEST_VERDICT:
             raise ValueError(f"a verdict must be a text of 1 to {LONGEST_VERDICT} characters")
-        scores = [score for score in (self.score, self.max_score) if score is not None]
+        scores: list[object] = [score for score in (self.score, self.max_score) if score is not None]
         for number in (*scores, *self.metrics.values()):
             if isinstance(number, bool) or not isinstance(number, Real | Decimal):
                 raise TypeError(f"a score or a metric must be a number, not {number!r}")

@@ -13,7 +13,8 @@ Calling convention of an output validator:
 
 Exit code 42 accepts and 43 rejects. Anything else is the jury's fault and never a participant's verdict: 0 and 1,
 a crash, an exceeded limit. But a validator that fails on more than 8 MiB, or on bytes that are no text, has rejected them.
-`judgemessage.txt` goes to the `log` attachment only. Several validators, which the legacy format allows, must all accept.
+`judgemessage.txt` goes to the `log` attachment only, and `teammessage.txt` to `details`.
+Several validators, which the legacy format allows, must all accept.
 
 An interactive validator reads the submission's stdout and writes to its stdin. In this order:
 
