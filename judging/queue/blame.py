@@ -11,9 +11,11 @@ from uuid import UUID
 from django.db import connection
 
 from judging.rules.blame import SEVERAL, EndedLease, is_at_fault, lone_failures
+from judging.rules.failures import LEASE_RAN_OUT
 
 _FAILED = """
-SELECT d.runner_id, l.problem_id, j.version_id, s.id, s.author, d.ended_at, d.failure
+SELECT d.runner_id, l.problem_id, j.version_id, s.id, s.author, d.ended_at, d.failure,
+    d.ending IN ('requeued', 'reported') AND d.failure <> %s
 FROM judging_delivery d JOIN judging_job j ON j.id = d.job_id JOIN judging_lane l ON l.id = j.lane_id
     JOIN judging_submission s ON s.id = j.submission_id LEFT JOIN runners_runner u ON u.id = d.runner_id
 WHERE d.failure <> '' AND d.ended_at > (SELECT judge_now()) - interval '1 hour' AND (d.ended_at < u.resumed_at) IS NOT TRUE
@@ -44,7 +46,7 @@ class Blamed(NamedTuple):
 def recent_leases() -> list[EndedLease]:
     """Return none while too few have failed to blame anything. The newest failure is in front."""
     with connection.cursor() as cursor:
-        cursor.execute(_FAILED)
+        cursor.execute(_FAILED, [LEASE_RAN_OUT])
         failed = [EndedLease(*row) for row in cursor.fetchall()]
         if _programs(failed) < SEVERAL:
             return []

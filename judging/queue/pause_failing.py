@@ -43,7 +43,11 @@ def pause_failing() -> int:
     with connection.cursor() as cursor:
         cursor.execute(_HELD_BACK)
         names = dict(cursor.fetchall())
-    blamed = blamed_runners(recent_leases()) if names else {}
+    leases = recent_leases() if names else []
+    # A reported failure can be the program's doing, until some runner has judged that program.
+    judged = {lease.program for lease in leases if not lease.failure}
+    proven = blamed_runners([lease for lease in leases if lease.program in judged or not lease.was_reported])
+    blamed = {runner: proven[runner] for runner in blamed_runners(leases) if runner in proven}
     paused = 0
     for runner, blame in blamed.items():
         if runner in names and blame.is_broken and blame.others_do_better and _can_be_spared(runner):

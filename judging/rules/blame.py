@@ -44,6 +44,8 @@ class EndedLease(NamedTuple):
     team: UUID | None
     ended_at: datetime
     failure: str
+    was_reported: bool = False
+    """Its runner reported the failure in a way that lets another runner try the program."""
 
 
 def lone_failures(leases: Sequence[EndedLease]) -> Iterator[EndedLease]:

@@ -1,11 +1,14 @@
 """PURE: when a delivery brought no verdict and why."""
 
+from datetime import timedelta
+
 from judging.rules.job import JobRow, Move
 from judging.rules.states import Cause, JobState, RecordType
 
 OUT_OF_TIME = "it gave way to other jobs, and so ran out of time"
 OVER_LIMIT = "the run exceeded its limit"
 LEASE_RAN_OUT = "the lease ran out"
+NEVER_FINISHED = "the run never finished: its time ran out, or its machine did not start"
 MORE_MEMORY = "Give a runner more memory, or lower the memory limit in the problem's package"
 LONGEST = 500
 _LOST = {Cause.INFRASTRUCTURE, Cause.SILENT, Cause.UNDONE}
@@ -19,9 +22,18 @@ def failure_of(move: Move, before: JobRow, after: JobRow) -> str:
     """
     if after.state in {JobState.COMPLETED, JobState.CANCELLED} or move.data.get("unjudgeable"):
         return ""
+    if move.type is RecordType.FAILED and _has_run(move, before):
+        return ""
     cause = move.data.get("cause")
     if move.type is RecordType.EXPIRED or cause == Cause.SILENT:
         return LEASE_RAN_OUT
     if after.deliveries < before.deliveries or (move.type is RecordType.REQUEUED and cause not in _LOST):
         return ""
     return str(move.data.get("reason") or cause or move.type)[:LONGEST]
+
+
+def _has_run(move: Move, before: JobRow) -> bool:
+    """Return True if the container ended by itself, or used all of its time. A program can cause both."""
+    if before.outcome and not str(move.data["reason"]).endswith(NEVER_FINISHED):
+        return True
+    return before.started_at is not None and move.at - before.started_at >= timedelta(seconds=before.timeout)

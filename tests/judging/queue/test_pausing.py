@@ -10,7 +10,7 @@ from django.db import connections
 
 from judging import queue
 from judging.health.current_alerts import current_alerts
-from judging.models import Job
+from judging.models import Job, Problem
 from judging.queue import ClaimedJob, Nothing, Report
 from judging.queue.claim import waits_for
 from runners.authentication import Bearer, seen
@@ -112,6 +112,27 @@ def test_a_broken_problem_pauses_no_runner_and_none_waits_for_another(hall, boxe
 
     assert (paused(), Job.objects.filter(state="failed").count()) == ([], 20)
     assert {alert.kind.name for alert in current_alerts()} == {"problem", "given-up"}
+
+
+@pytest.mark.parametrize("fault", ["no verdict", "out of time", "the judge raises"])
+def test_three_teams_programs_pause_no_sound_runner(hall, boxes, clock, fault):
+    Problem.objects.update(max_deliveries=1, timeout_seconds=2)
+    send(hall, 8)
+    for _ in range(3):
+        if fault == "no verdict":
+            assert fail_on_channel(boxes[0], output=b'{"results":[{"exit_code":137}]}')
+        elif fault == "out of time":
+            row = queue.claim_on_channel(boxes[0]).row
+            queue.start(row.id, token=row.token)
+            clock.forward(seconds=3)
+            queue.process(outcome_of(row.id, boxes[0], b'{"results":[]}'))
+        else:
+            report(claimed(boxes[0]), BROKEN)
+    for _ in range(5):
+        report(claimed(boxes[1]))
+
+    assert (queue.sweep().paused, Job.objects.filter(state="failed").count()) == (0, 3)
+    assert "given-up" in {alert.kind.name for alert in current_alerts()}
 
 
 def test_one_teams_programs_neither_hold_back_nor_pause_a_runner(hall, boxes):
