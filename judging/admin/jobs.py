@@ -121,9 +121,11 @@ class JobAdmin(PriorityActionsMixin, GivenUpActionMixin, SearchByIdMixin, ReadOn
         siblings = Job.objects.filter(submission=obj.submission_id).exclude(id=obj.id).select_related("result").order_by("attempt")
         # Only its team reads what a run has printed.
         is_readable = not obj.lane.private_work
+        reads_output = request.user.has_perms(READ_REPORT)
         return {
+            "reads_output": reads_output,
             "extra": document(obj.result.extra) if is_readable and hasattr(obj, "result") else None,
-            "output": shown_output(obj.id) if is_readable and request.user.has_perms(READ_REPORT) else None,
+            "output": shown_output(obj.id) if is_readable and reads_output else None,
             "title": pieces.job_name(obj),
             "job_pools": obj.pools,
             "job": obj,

@@ -22,14 +22,17 @@ def shown_output(job: UUID) -> ShownOutput | None:
     """Return the streams of the first iteration; None if the job has no output."""
     try:
         stored = run_outputs.of_job(job)
-        results = msgspec.json.decode(stored, type=Output).results if stored else []
+        output = msgspec.json.decode(stored, type=Output) if stored else Output([])
     except (StorageUnavailable, msgspec.MsgspecError):
         return ShownOutput("It cannot be read now.")
+    results = output.results
+    if output.error and not results:
+        return ShownOutput("The run failed.", [("Error", as_written(output.error))])
     if not results:
         return None
     first = results[0]
     summary = f"Exit code {first.exit_code}."
     if len(results) > 1 or first.output:
         summary += " The JSON also has collected files and further iterations."
-    streams = {"Standard error": first.stderr, "Standard output": first.stdout}
+    streams = {"Error": output.error, "Standard error": first.stderr, "Standard output": first.stdout}
     return ShownOutput(summary, [(title, as_written(text)) for title, text in streams.items() if text])

@@ -9,7 +9,7 @@ from rest_framework.request import Request
 from rest_framework.response import Response
 
 from judging.api.base import PeopleViewSet, path_id
-from judging.api.permissions import IsOperatorOfSite
+from judging.api.permissions import READ_REPORT, IsOperatorOfSite
 from judging.errors import NotFound
 from judging.files import run_outputs
 from judging.models import Job, LedgerRecord
@@ -36,13 +36,15 @@ class ProjectJobViewSet(PeopleViewSet):
     def retrieve(self, request: Request, named: str, job: str) -> Response:
         """One job, with its output once there is one. `named` is its problem's id or short name."""
         of_problem = Q(version__problem=identifier(named)) | Q(version__problem__slug=storable(named))
-        row = Job.objects.filter(of_problem, id=path_id(job)).select_related("version").first()
+        row = Job.objects.filter(of_problem, id=path_id(job)).select_related("version", "lane").first()
         if row is None:
             raise NotFound
-        return Response(document(row, row.version.problem_id))
+        # Only its team reads what a run has printed.
+        may_read = request.user.has_perms(READ_REPORT) and not row.lane.private_work
+        return Response(document(row, row.version.problem_id, with_output=may_read))
 
 
-def document(row: Job, of: UUID) -> dict[str, Any]:
+def document(row: Job, of: UUID, *, with_output: bool = True) -> dict[str, Any]:
     """State, times, runner, and what the run left behind. Times are the ledger's: those of the last delivery."""
     begun = _begun(row)
     found: dict[str, Any] = {
@@ -56,7 +58,7 @@ def document(row: Job, of: UUID) -> dict[str, Any]:
         "finishedAt": instant(row.finished_at) if row.finished_at else None,
         "reason": row.reason,
     }
-    output = run_outputs.read(of, row.id)
+    output = run_outputs.read(of, row.id) if with_output else None
     if output is not None:
         found["output"] = msgspec.Raw(output)
     return found

@@ -15,6 +15,7 @@ from judging.files import run_outputs
 from judging.models import Delivery, Job, LedgerRecord, Outcome, OutcomeKind, ProblemVersion
 from judging.queue.lock import LockedThread, lock_job
 from judging.queue.process_outcome import is_live
+from judging.queue.public_reasons import public_reason
 from judging.queue.reap import cancel_over_limit, end_overdue
 from judging.queue.renew import hear
 from judging.rules.job import JobRow, Scalar
@@ -188,7 +189,7 @@ def fail(job: UUID, *, runner: UUID, token: UUID | None, output: bytes, error: s
             return
         if word.in_hand:
             _keep(word, OutcomeKind.FAILED, output, error)
-            reason = cut(storable(error), ERROR_BYTES) or "no reason given"
+            reason = public_reason(cut(storable(error), ERROR_BYTES), job=job, runner=runner) or "no reason given"
             word.locked.move(job, RecordType.FAILED, actor=f"runner:{runner}", token=str(word.token), reason=reason)
         elif word.lost and is_live(word.row.submission) and not Outcome.objects.filter(token=word.token).exists():
             _keep(word, OutcomeKind.FAILED, output, error)

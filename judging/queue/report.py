@@ -1,5 +1,6 @@
 """report: the holder's result ends the job; its infrastructure failure sends it back."""
 
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import Any
 from uuid import UUID
@@ -8,6 +9,7 @@ from django.conf import settings
 from django.db import connection
 
 from config.shared.database import prepared_cursor
+from judging import files as stored_files
 from judging.errors import LeaseMalformed, LeaseStale, Refusal, VerdictMissing, VerdictTooLong
 from judging.ledger.records import canonical, documents_digest
 from judging.ledger.salts import new_salt, public_documents
@@ -16,12 +18,13 @@ from judging.notify import Judged, Work, announce
 from judging.queue.attach import attach_held
 from judging.queue.larger_runner import ask_for_larger_runner
 from judging.queue.lock import LockedThread
+from judging.queue.public_reasons import public_reason
 from judging.queue.refusals import lock_by_lease
 from judging.queue.renew import hear
 from judging.rules.job import JobRow, Scalar
 from judging.rules.states import OPEN, Cause, JobState, RecordType
 from judging.text import cut, storable
-from judging.transactions import one_statement
+from judging.transactions import one_read, one_statement
 from runners.keys import new_id
 
 _FIELDS = Result._meta.concrete_fields
@@ -59,6 +62,8 @@ class Report(metaclass=_EitherOrder):
     files: tuple[tuple[str, UUID | None], ...] = ()
     room_mib: int | None = None
     metrics: str = ""
+    public_reason: str = ""
+    """Replaces a `failure_reason` that has a judge's own words in the ledger. `report` sets it."""
 
     @property
     def judged(self) -> bool:
@@ -151,10 +156,29 @@ def report(job: UUID, said: Report, *, token: UUID | None, runner: UUID) -> Repo
     taken = _at_once(job, said, token=token, runner=runner)
     if taken is not None:
         return taken
+    if not said.judged:
+        said = _with_public_reason(job, said, runner=runner)
     answer = _under_lock(job, said, token=token, runner=runner)
     if isinstance(answer, Refusal):
         raise answer
     return answer
+
+
+def _with_public_reason(job: UUID, said: Report, *, runner: UUID) -> Report:
+    """Move a reason that has a judge's own words to the job's log."""
+    reason = cut(storable(said.failure_reason), settings.LIMITS.reason_bytes)
+    with one_read():
+        public = public_reason(reason, job=job, runner=runner)
+    if public == reason:
+        return said
+    files = said.files
+    content = reason.encode()
+    # The job must go back to the queue even while the storage is away.
+    with suppress(Refusal):
+        log = stored_files.store([content], name="error.txt", uploaded_by=runner, most_bytes=len(content))
+        # A file is attached once, so it gets the second role only if the runner has left a log.
+        files += (("log", log.id), ("error", log.id))
+    return replace(said, public_reason=public, files=files)
 
 
 def _under_lock(job: UUID, said: Report, *, token: UUID | None, runner: UUID) -> Reported | Refusal:
@@ -289,6 +313,7 @@ def _fail(locked: LockedThread, row: JobRow, said: Report) -> Reported:
         has_larger = ask_for_larger_runner(row, room_mib=said.room_mib)
         is_final = not has_larger or row.deliveries >= row.cap
         said = replace(said, unjudgeable=True, failure_reason=reason)
+    reason = said.public_reason or reason
     if not is_final:
         cause = Cause.INFRASTRUCTURE
         locked.move(row.id, RecordType.REQUEUED, actor=actor, cause=cause, token=str(row.token), reason=reason)

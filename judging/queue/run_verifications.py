@@ -19,6 +19,7 @@ from judging.transactions import one_read, one_transaction
 from judging.verification import checker_trial, wrong_programs
 from judging.verification.expected import fallback_language, may_lose_points, not_kept
 from judging.verification.languages import declared_languages, runners_for
+from runners.agent.problem_types import PACKAGE_TYPES
 from runners.agent.rules.verdicts import Verdict
 
 CHUNK = 50
@@ -174,6 +175,9 @@ def _points_in_words(result: Result) -> str:
 def _without_verdict(job: Job | None, result: Result | None) -> tuple[PromiseState, str, str]:
     """Return the end of an attempt without a verdict. A failed job counts against the package or the machines, a cancelled one does not."""
     why = (result.failure_reason if result else "") or (job.reason if job else "") or ""
+    if job and job.lane.problem_type not in PACKAGE_TYPES:
+        # Observers read this, and the result can have an own judge's words.
+        why = job.reason or ""
     if job is None or job.state == JobState.FAILED:
         return PromiseState.BROKEN, "", f"given up: {why or GONE}"
     return PromiseState.ENDED, "", why or str(job.state)

@@ -52,7 +52,7 @@ def test_a_kill_in_mid_job_leaves_one_verdict_and_nothing_else(own, clock, tmp_p
     assert json.loads(Result.objects.get().metrics) == {"half": 21}
 
     raising = send(work, "many")
-    assert "raised ValueError: invalid literal" in own.outcome(raising)
+    assert "raised ValueError" in own.outcome(raising)
     assert stored(raising).delivery_set.filter(attachments__name="log").exists()
     assert own.outcome(send(work, "41")) == "Wrong answer"
     Problem.objects.update(adapter="exit-code")
