@@ -5,14 +5,19 @@ from datetime import datetime, timedelta
 from typing import NamedTuple
 from uuid import UUID
 
-from django.db.models import Count, Q
+from django.db.models import Count, Exists, OuterRef, Q
+from django.db.models.functions import Greatest, Least
 
 from contests.models import Activity, Assignment, ContestSubmission, SubmissionKind, options_of
 from contests.standings.timetable import Part, Phase, Timetable
-from judging.rules.states import OPEN
+from judging.models import Job
+from judging.rules.states import OPEN, JobState
 
 USING_A_TRY = (SubmissionKind.COUNTING, SubmissionKind.NOT_COUNTED)
 """The kinds that `judging.queue.require_allowance` counts."""
+_FAILED_JOBS = Job.objects.filter(submission=OuterRef("id"), state=JobState.FAILED)
+_SPARED = Least(Count("id", filter=Q(Exists(_FAILED_JOBS), verdict=None)), 1)
+"""One given-up submission uses no try while it has no verdict. With more, a team could probe the judge."""
 
 
 class Deadline(NamedTuple):
@@ -70,10 +75,18 @@ def terms_of(contest: Activity, problem: Assignment, times: Timetable, team: str
     )
 
 
+def most_submissions(terms: Terms, lane: UUID, team: UUID) -> int | None:
+    """Return how many submissions a team may have at a problem; None without a limit."""
+    if terms.most_tries is None:
+        return None
+    sent = ContestSubmission.objects.filter(lane=lane, team=team, kind__in=USING_A_TRY)
+    return terms.most_tries + int(sent.aggregate(spared=_SPARED)["spared"])
+
+
 def teams_without_tries(lane: str, limit: int) -> set[str]:
     """Return the teams that have used so many tries at a problem."""
     sent = ContestSubmission.objects.filter(lane=UUID(lane), kind__in=USING_A_TRY)
-    counted = sent.values("team").annotate(used=Count("id"))
+    counted = sent.values("team").annotate(used=Count("id") - _SPARED)
     return {str(team) for team in counted.filter(used__gte=limit).values_list("team", flat=True)}
 
 
@@ -88,5 +101,8 @@ def read_tries(lanes: Collection[str], teams: Collection[str]) -> dict[tuple[str
     )
     gets_no_verdict = Q(verdict=None) & ~Q(state__in=OPEN)
     is_wasted = Q(kind=SubmissionKind.NOT_COUNTED) | gets_no_verdict
-    counted = sent.values_list("team", "lane").annotate(used=Count("id"), wasted=Count("id", filter=is_wasted))
+    counted = sent.values_list("team", "lane").annotate(
+        used=Count("id") - _SPARED,
+        wasted=Greatest(Count("id", filter=is_wasted) - _SPARED, 0),
+    )
     return {(str(team), str(lane)): UsedTries(used, wasted) for team, lane, used, wasted in counted}

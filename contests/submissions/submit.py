@@ -18,7 +18,7 @@ from contests.errors import ActivityClosed, Disqualified, LanguageRefused, NotEn
 from contests.models import Activity, Assignment, Grain, Participant, disqualification_of, options_of
 from contests.problems.languages import refused_language
 from contests.problems.offered import require_allowed
-from contests.situations.terms import Terms, terms_of
+from contests.situations.terms import Terms, most_submissions, terms_of
 from judging import queue
 from judging.errors import NotFound, RateLimited, SubmissionLimit
 from judging.models import present_version
@@ -65,7 +65,8 @@ def admit(participant: Participant, assignment: Assignment, *, key: str | None, 
         if terms.phase is Phase.COMING or _is_closed_copy(assignment, at):
             raise ActivityClosed
         per_minute = assignment.round.activity.submissions_per_minute
-        queue.require_allowance(participant.id, assignment.lane_id, at_most=terms.most_tries, per_minute=per_minute)
+        at_most = most_submissions(terms, assignment.lane_id, participant.id)
+        queue.require_allowance(participant.id, assignment.lane_id, at_most=at_most, per_minute=per_minute)
     except (ActivityClosed, RateLimited, SubmissionLimit):
         # Asked again: what fills the limit may be its own twin, accepted a moment ago.
         if not is_repeat(participant, assignment, key):
@@ -127,7 +128,7 @@ def submit(
         author=participant.id,
         props=props,
         thread_key=_thread_key(participant, assignment),
-        at_most=terms.most_tries,
+        at_most=most_submissions(terms, assignment.lane_id, participant.id),
         per_minute=assignment.round.activity.submissions_per_minute,
         rivals=_rivals(assignment.round.activity),
         key=key,
