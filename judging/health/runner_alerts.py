@@ -18,7 +18,7 @@ from django.urls import reverse_lazy
 from judging.errors import StorageUnavailable
 from judging.files import blob_name, open_file
 from judging.health import queries
-from judging.health.alerts import Alert, Kind, Mend, as_sentence, shortened, source
+from judging.health.alerts import NO_PROOF, Alert, Kind, Mend, as_sentence, shortened, source
 from judging.health.coverage import Covers
 from judging.health.server_alerts import is_without_server
 from judging.health.survey import Survey
@@ -57,6 +57,8 @@ def why_not_at_work(runner_id: str, _survey: Survey) -> str:
 
 def _still_damaged(version_id: str, _survey: Survey) -> str:
     version = ProblemVersion.objects.filter(id=version_id).select_related("package").first()
+    if version and version.image_id:
+        return NO_PROOF
     if version is None or version.package is None:
         return "The problem was deleted."
     is_whole = False
@@ -136,17 +138,26 @@ def _lost_packages(now: datetime) -> Iterator[Alert]:
     for name, unfetched in _present(now).exclude(unfetched={}).values_list("name", "unfetched"):
         for version_id, reason in unfetched.items():
             reasons[identifier(version_id)][name] = reason
-    versions = ProblemVersion.objects.filter(id__in=[key for key in reasons if key]).exclude(package=None)
+    versions = ProblemVersion.objects.filter(id__in=[key for key in reasons if key])
     for version in versions.select_related("problem", "package").order_by("id"):
-        assert version.package is not None
         name, reason = next(iter(reasons[version.id].items()))
+        if version.image_id:
+            headline = f"A runner cannot use the image of {version.problem.slug}."
+            remedy = "Check its Podman, and that it reaches the site's /v2/. It tries again each minute."
+        elif version.package:
+            headline = f"The server does not deliver the package of {version.problem.slug}."
+            blob = blob_name(version.package.sha256)
+            remedy = f"Check the file storage. If {blob} is missing or damaged there, copy it from a backup."
+        else:
+            continue
+        verb = "says" if version.image_id else "cannot fetch it"
         yield Alert(
             PACKAGE,
-            f"The server does not deliver the package of {version.problem.slug}.",
-            f"Check the file storage. If {blob_name(version.package.sha256)} is missing or damaged there, copy it from a backup.",
+            headline,
+            remedy,
             subject=version.id,
             row=str(version.problem_id),
-            cause=f"{name} cannot fetch it: {reason.strip(' .')}.",
+            cause=f"{name} {verb}: {reason.strip(' .')}.",
             concerns=frozenset([version.problem_id]),
         )
 

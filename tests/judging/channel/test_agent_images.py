@@ -11,6 +11,7 @@ import pytest
 from judging import queue
 from judging.channel.job_message import job_frame
 from judging.channel.messages import write
+from judging.health.current_alerts import current_alerts
 from judging.models import Problem, Result
 from runners.agent.client.claim import Claim
 from runners.agent.client.finished import Finished
@@ -215,6 +216,7 @@ def test_without_a_network_only_the_jobs_that_need_one_wait(own, careless, hall,
     Pool.objects.update(network=True)
     waiting = send(careless, ACCEPT)
     own.wait_for(lambda: "no network access" in str(own.row.unfetched) and stored(waiting).state == "queued")
+    assert any("cannot use the image" in alert.headline for alert in current_alerts())
 
     Pool.objects.update(network=False)
 
