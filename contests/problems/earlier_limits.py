@@ -12,6 +12,7 @@ from django.db.models.functions import Coalesce, Lower
 from django.db.models.lookups import GreaterThanOrEqual, In, LessThan
 
 from contests.models import ContestSubmission
+from contests.problems.earlier_code import results_of_other_code
 from contests.problems.statements import Statement, statement_of
 from contests.problems.time_factors import factors_in_effect
 from judging.errors import StorageUnavailable
@@ -35,10 +36,11 @@ CLAIMED_AT = Coalesce(Subquery(_LEASE.values("claimed_at")), "result__created_at
 """When the runner of a row's `result` was told the limits. Old leases are pruned."""
 
 
-def judged_with_other_limit(judged: Sequence[ContestSubmission], present: Mapping[UUID, ProblemVersion]) -> set[UUID]:
-    """Return the ids of these submissions that were claimed while the contest had another limit. Mostly one query."""
+def judged_otherwise(judged: Sequence[ContestSubmission], present: Mapping[UUID, ProblemVersion]) -> set[UUID]:
+    """Return the ids of these submissions that were claimed while the contest had another limit, or other code."""
     lanes = {sent.lane_id for sent in judged} & present.keys()
-    in_other_times = results_with_other_limit({lane: present[lane] for lane in lanes})
+    versions = {lane: present[lane] for lane in lanes}
+    in_other_times = results_with_other_limit(versions) | results_of_other_code(versions)
     if not in_other_times:
         return set()
     found = ContestSubmission.objects.filter(in_other_times, id__in=[sent.id for sent in judged])

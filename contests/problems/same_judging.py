@@ -10,7 +10,7 @@ from django.db.models.functions import Coalesce, Concat
 
 from contests.models import ContestSubmission, SubmissionKind
 from contests.models.submissions import ContestSubmissionQuerySet
-from contests.problems.earlier_limits import judged_with_other_limit
+from contests.problems.earlier_limits import judged_otherwise
 from judging.models import Lane, ProblemVersion, present_versions
 
 Key = TypeVar("Key")
@@ -41,7 +41,7 @@ def versions_alike(versions: Iterable[ProblemVersion]) -> dict[UUID, set[UUID]]:
 
 
 def outdated_among(submissions: Iterable[ContestSubmission], present: Mapping[UUID, ProblemVersion] | None = None) -> set[UUID]:
-    """Return the ids of those that count with a runner's verdict from replaced tests, or under other limits.
+    """Return the ids of those that count with a runner's verdict from replaced tests or code, or under other limits.
 
     A rejudging that is on hold changes nothing. A caller that has the `present` version of each lane saves two queries.
     """
@@ -51,7 +51,7 @@ def outdated_among(submissions: Iterable[ContestSubmission], present: Mapping[UU
     if present is None:
         present = present_versions(Lane.objects.filter(id__in={sent.lane_id for sent in judged}))
     pairs = {sent.id: (sent.version_id, present[sent.lane_id].id) for sent in judged if sent.lane_id in present}
-    return with_other_tests(pairs) | judged_with_other_limit(judged, present)
+    return with_other_tests(pairs) | judged_otherwise(judged, present)
 
 
 def with_other_tests(pairs: Mapping[Key, tuple[UUID, UUID]]) -> set[Key]:

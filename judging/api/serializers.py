@@ -34,6 +34,7 @@ from judging.errors import BatchSize, ChecksumMismatch, FileRequired, FileTooMan
 from judging.files import SentFile
 from judging.queue.long_jobs import gives_way
 from judging.queue.metrics import reported_metrics
+from judging.rules.judge_code import with_digest
 from judging.rules.states import JobState
 from judging.text import storable
 from runners.condition import room_mib
@@ -305,6 +306,13 @@ class FileBatchSerializer(HeldLeaseSerializer):
     files: serializers.ListSerializer = serializers.ListSerializer(child=BatchFileSerializer(), max_length=MAX_BATCH_FILES)
 
 
+class LenientText(Text):
+    """For a newer member, under whose name an older runner may send anything."""
+
+    def to_internal_value(self, data: Any) -> str:
+        return data if isinstance(data, str) else ""
+
+
 class ReportSerializer(HeldLeaseSerializer):
     """A result, or an infrastructure failure. A judged result needs a verdict."""
 
@@ -323,6 +331,10 @@ class ReportSerializer(HeldLeaseSerializer):
     maxScore = Number(source="max_score", default=None, validators=[finite])
     verdict = Text(default="")
     runnerVersion = StorableText(source="runner_version", max_length=64, default="")
+    judgeDigest = LenientText(
+        default="",
+        help_text="The SHA-256 of the judge's code, in hex. Anything else is ignored.",
+    )
     extra = Opaque(most_bytes=lambda: settings.LIMITS.extra_bytes, help_text="At most 2 KiB, public on boards.")
     props = Opaque(most_bytes=lambda: settings.LIMITS.opaque_bytes, help_text="At most 256 KiB, for this participant.")
     metrics = Metrics(help_text="Up to 32 finite numbers by name. They cannot fail the report.")
@@ -339,7 +351,9 @@ class ReportSerializer(HeldLeaseSerializer):
             # Without a sentence for its author it is an infrastructure failure like any other.
             attrs["unjudgeable"] = bool(attrs["failure_reason"].strip())
         written = attrs.pop("metrics", None)
+        digest = attrs.pop("judgeDigest")
         if not attrs["infrastructure_failure"]:
+            attrs["runner_version"] = with_digest(attrs["runner_version"], digest)
             attrs["metrics"], fault = reported_metrics(written)
             if fault:
                 attrs["failure_reason"] = f"{fault} {attrs['failure_reason']}".strip()

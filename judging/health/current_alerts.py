@@ -6,7 +6,7 @@ from dataclasses import replace
 import structlog
 
 from config.db_backend import call
-from judging.health import late_jobs, queue_alerts, runner_alerts, server_alerts, work_alerts
+from judging.health import late_jobs, queue_alerts, runner_alerts, server_alerts, unequal_judges, work_alerts
 from judging.health.alerts import ALERTS, Alert, Kind, Mend, Source, kind_of, known_alerts, measured_again
 from judging.health.recent import Recent
 from judging.health.survey import Survey
@@ -20,6 +20,7 @@ SOURCES = (
     server_alerts.of_servers,
     work_alerts.of_work,
     runner_alerts.of_runners,
+    unequal_judges.of_judges,
     late_jobs.of_late_jobs,
     queue_alerts.of_the_ledger,
     queue_alerts.of_the_reaper,

@@ -10,6 +10,8 @@ import msgspec
 from judging import json_documents
 from judging.errors import Refusal
 from judging.queue.metrics import reported_metrics
+from judging.rules.failures import NEVER_FINISHED
+from judging.rules.judge_code import with_digest
 from judging.rules.limits import Limits
 from judging.rules.run_output import Iteration, Output
 from runners.agent.rules.named_tests import with_named_tests
@@ -32,6 +34,7 @@ class Verdict:
     metrics: str = ""
     failure_reason: str = ""
     """Which members were not kept, and why."""
+    runner_version: str = ""
 
 
 class Unreadable(ValueError):
@@ -46,7 +49,7 @@ def verdict_of(document: bytes, *, adapter: str, limits: Limits) -> Verdict:
         raise Unreadable("the document cannot be read") from error
     if not output.results:
         # With `allow_failure`, a runner leaves out an iteration that it could not finish, and still says `completed`.
-        raise Unreadable("the run never finished: its time ran out, or its machine did not start")
+        raise Unreadable(NEVER_FINISHED)
     return ADAPTERS[adapter](output.results, limits)
 
 
@@ -128,6 +131,7 @@ def _report(members: dict[str, str], limits: Limits) -> Verdict:
         props=props,
         metrics=metrics,
         failure_reason=fault,
+        runner_version=with_digest("", json_documents.value(members.get("judgeDigest", "null"))),
     )
 
 

@@ -14,7 +14,8 @@ from tests.support.patience import until
 
 
 class OwnRunner:
-    def __init__(self, port, folder):
+    def __init__(self, port, folder, name="own"):
+        self.name = name
         self.state = folder / "state"
         self.url = f"http://127.0.0.1:{port}"
         self.process = None
@@ -27,11 +28,11 @@ class OwnRunner:
 
     @property
     def row(self):
-        return Runner.objects.get(name="own")
+        return Runner.objects.get(name=self.name)
 
     def start(self, *options, transport="channel", code=PROJECT, **variables):
         """Return when it has registered, and is approved. `code` is the folder that has `runners`."""
-        command = [sys.executable, "-m", "runners.agent", "run", "--server", self.url, "--state", self.state, "--name", "own"]
+        command = [sys.executable, "-m", "runners.agent", "run", "--server", self.url, "--state", self.state, "--name", self.name]
         command += ["--transport", transport, "--channel-key", self._key, *options]
         with self._log.open("wb") as log:
             self.process = subprocess.Popen(command, cwd=code, env=os.environ | {"no_proxy": "*"} | variables, stdout=log, stderr=log)

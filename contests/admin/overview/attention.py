@@ -18,6 +18,7 @@ from contests.admin.rejudgings.outdated import count_outdated
 from contests.admin.shared.replaced import awaiting_rejudge
 from contests.matters import Matter
 from contests.models import Activity, Assignment
+from contests.problems.earlier_code import what_changed
 from contests.problems.failed_tests import ReportedTest, name_tests
 from contests.problems.limits import limits_of
 from contests.problems.offered import leaves_no_language, offered
@@ -120,7 +121,7 @@ def _packages(contest: Activity, versions: Versions) -> Iterator[Matter]:
     outdated = awaiting_rejudge({task.lane_id: version for task, version in versions.items()})
     for task in versions:
         if count := outdated[task.lane_id]:
-            bold = f"The tests or limits of {task.slug} have changed."
+            bold = what_changed(task.slug, versions[task].problem.problem_type)
             rest = f"Still with an earlier verdict: {many(count, 'submission')}."
             address = reverse("jury_submissions", args=[contest.slug], query={"problem": task.slug})
             yield Matter(f"replaced {task.id}", bold, rest, f"Open submissions to {task.slug}", address, red=False, icon="replay")

@@ -7,6 +7,7 @@ from django.db.models import Q, QuerySet
 from django.db.models.functions import Coalesce
 
 from contests.models import ContestSubmission
+from contests.problems.earlier_code import results_of_other_code
 from contests.problems.earlier_limits import CLAIMED_AT, results_with_other_limit
 from contests.problems.same_judging import with_other_tests
 from judging.models import ItemState, Job, Lane, Rejudging, RejudgingItem, RejudgingState, Submission, present_versions
@@ -34,8 +35,9 @@ def count_outdated(batch: Rejudging) -> int:
     present = present_versions(Lane.objects.filter(id__in={job.lane_id for job in jobs}))
     versions = {job.id: (job.version_id, present[job.lane_id].id) for job in jobs if job.lane_id in present}
     outdated = with_other_tests(versions)
-    if with_other_limit := results_with_other_limit(present, Coalesce(CLAIMED_AT, "claimed_at")):
-        outdated |= set(deciding.filter(with_other_limit).values_list("id", flat=True))
+    with_other_limit = results_with_other_limit(present, Coalesce(CLAIMED_AT, "claimed_at"))
+    if judged_otherwise := with_other_limit | results_of_other_code(present):
+        outdated |= set(deciding.filter(judged_otherwise).values_list("id", flat=True))
     return len(outdated)
 
 

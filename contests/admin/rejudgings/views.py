@@ -23,7 +23,7 @@ from contests.admin.rejudgings.effects import Attempts, attempts_around, changed
 from contests.admin.rejudgings.outdated import count_outdated, warning_about
 from contests.admin.shared.page import contest_page, shown
 from contests.admin.submissions.list_view import filters, narrowed
-from contests.admin.submissions.rejudge_dialogs import manual_verdicts_among, organization_for
+from contests.admin.submissions.rejudge_dialogs import organization_for, rejudging_warnings
 from contests.admin.submissions.rows import contest_time
 from contests.admin.submissions.verdicts import Shown, verdict
 from contests.models import Activity, Assignment, ContestSubmission, Participant
@@ -76,7 +76,7 @@ class ContestRejudgeForm(ReasonForm):
             yield f"{seen.elsewhere} left out: another rejudging has them."
             if warning := warning_about(self.obj):
                 yield warning
-        yield from manual_verdicts_among(self.obj)
+        yield from rejudging_warnings(self.obj)
 
 
 @contest_page("judging.rejudge_submission")

@@ -7,6 +7,7 @@ from uuid import UUID
 from django.db.models import Exists, Max, OuterRef, Q, QuerySet
 
 from contests.models import ContestSubmission
+from contests.problems.earlier_code import results_of_other_code
 from contests.problems.earlier_limits import CHANGES
 from contests.problems.same_judging import outdated_in, with_other_tests
 from judging.models import ItemState, Job, ProblemVersion, RejudgingItem, Submission, facts_of
@@ -31,6 +32,8 @@ def awaiting_rejudge(present: Present) -> Counter[UUID]:
 def outdated_of(submissions: QuerySet[Submission], present: Present) -> list[ContestSubmission]:
     """Return those whose verdict is outdated. Only those that saw a change are asked for it."""
     saw_change = _saw_other_tests(present) | _saw_other_configuration(present)
+    if of_other_code := results_of_other_code(present):
+        saw_change |= Q(id__in=Job.objects.filter(of_other_code).values("submission"))
     if not saw_change:
         return []
     suspects = submissions.filter(saw_change).values("id")

@@ -18,8 +18,9 @@ from config.shared.signing import actor
 from contests.admin.shared.page import limit_in, sight_of
 from contests.models import ContestSubmission
 from contests.models.options import is_class
+from contests.problems.earlier_code import unequal_code_warnings
 from judging import queue, rejudging
-from judging.models import Rejudging
+from judging.models import Lane, Rejudging, Submission
 from judging.models.submissions import PRIORITIES
 from judging.rejudging import Wanted
 from judging.rejudging.start import MOST_REPEATS
@@ -65,7 +66,7 @@ class RejudgeForm(ReasonForm):
             self.fields["priority"].widget = forms.HiddenInput()
 
     def get_summary(self) -> Iterable[object]:
-        return manual_verdicts_among([getattr(self.obj, "submission_id", self.obj.id)])
+        return rejudging_warnings([getattr(self.obj, "submission_id", self.obj.id)])
 
     def clean(self) -> dict[str, Any]:
         """The mode as the verb takes it."""
@@ -114,7 +115,7 @@ class RejudgeManyForm(RejudgeForm):
         ):
             if count:
                 yield f"{count} skipped: {why}."
-        yield from manual_verdicts_among(self.chosen())
+        yield from rejudging_warnings(self.chosen())
 
     def begin(self, chosen: str) -> Rejudging:
         """Store the decision, with a note of what was `chosen`. Raises NothingChosen, TooManyChosen."""
@@ -127,6 +128,13 @@ def organization_for(request: HttpRequest) -> UUID | None:
     """Return the organization to which this operator's rejudgings belong, if the operator has one."""
     limit = limit_in(request)
     return limit.organization if limit and not limit.contests else None
+
+
+def rejudging_warnings(submissions: Sequence[UUID]) -> Iterator[str]:
+    """Yield why judging these again may not mend their verdicts."""
+    lanes = Submission.objects.filter(id__in=submissions).values("lane")
+    yield from unequal_code_warnings(Lane.objects.filter(id__in=lanes))
+    yield from manual_verdicts_among(submissions)
 
 
 def manual_verdicts_among(submissions: Sequence[UUID]) -> Iterator[str]:

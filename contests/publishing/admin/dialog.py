@@ -17,6 +17,7 @@ from config.shared.admin.forms import ReasonForm
 from contests import publishing
 from contests.models import Activity
 from contests.models.options import is_class
+from contests.problems.earlier_code import unequal_code_warnings, what_changed
 from contests.problems.same_judging import outdated_in
 from contests.publishing import Override, Readiness
 from contests.publishing.admin.cut_offs import cut_offs
@@ -24,6 +25,7 @@ from contests.publishing.medals import proposed_medals
 from contests.registry import BEFORE_PUBLISHING
 from contests.scoreboard.board import assignments_of
 from contests.site.wording import worded
+from judging.models import Lane
 from judging.text import many
 
 LATER = {"required": "Tick this, or publish later."}
@@ -117,7 +119,9 @@ def _replaced(contest: Activity) -> Iterator[str]:
     outdated = Counter(sent.lane_id for sent in outdated_in(contest.submissions.all()))
     for problem in assignments_of(contest):
         if count := outdated[problem.lane_id]:
-            yield (f"The tests or limits of {problem.slug} have changed. Still with an earlier verdict: {many(count, 'submission')}.")
+            changed = what_changed(problem.slug, problem.problem.problem_type)
+            yield f"{changed} Still with an earlier verdict: {many(count, 'submission')}."
+    yield from unequal_code_warnings(Lane.objects.filter(assignment__round__activity=contest))
 
 
 def _audited(ready: Readiness) -> Iterator[object]:

@@ -1,0 +1,124 @@
+"""Verdicts from different code of a judge are named, and a judge's failure costs no try."""
+
+import json
+
+import pytest
+
+from config.shared.database import database_now
+from contests.admin.rejudgings.outdated import count_outdated
+from contests.models import Assignment
+from contests.situations.terms import UsedTries, read_tries
+from judging import queue
+from judging.channel.messages import document
+from judging.errors import SubmissionLimit
+from judging.health.current_alerts import current_alerts
+from judging.models import Lane, Problem, Rejudging
+from judging.rules.run_output import Iteration
+from runners.models import Runner
+from runners.registration import describe
+from tests import factories
+from tests.support.channel import outcome_of
+from tests.support.dialogs import filled
+from tests.support.protocol import Api
+from tests.support.queue import OPERATOR
+from tests.support.reading import words
+
+OVERVIEW = "/admin/contest/cup/"
+REJUDGE = f"{OVERVIEW}rejudge/?problem=A"
+OLD, NEW = "a" * 64, "b" * 64
+DIFFER = "The runners of rides@1 differ in their judge's code."
+ONE_IS_OUTDATED = "The judge, tests or limits of A have changed. Still with an earlier verdict: 1 submission."
+
+
+@pytest.fixture(autouse=True)
+def _own_type(cup):
+    Problem.objects.update(problem_type="rides@1")
+    Lane.objects.update(problem_type="rides@1")
+    cup.at("running")
+
+
+def runner(digest, **more) -> Api:
+    api = Api(factories.box(problem_types=("rides@1",), **more))
+    describe(api.box.id, json.dumps({"judges": {"rides@1": digest}}))
+    Runner.objects.filter(id=api.box.id).update(last_seen_at=database_now())
+    return api
+
+
+def judge(api, digest, **more):
+    answer = api.about(api.claim(), "report", verdict="Accepted", judgeDigest=digest, **more)
+    assert answer.status_code == 200
+
+
+def alerts() -> list[bool]:
+    return [alert.red for alert in current_alerts() if alert.headline == DIFFER]
+
+
+def publishing_dialog(cup, client) -> str:
+    return words(client.get(f"/admin/contests/activity/{cup.activity.id}/publish/"))
+
+
+@pytest.mark.exhaustive
+def test_a_correction_on_one_of_two_runners_is_named_until_it_is_mended(cup, client):
+    stale, corrected = runner(OLD), runner(NEW)
+    first = cup.sent(cup.ravens)
+    judge(stale, OLD)
+    cup.sent(cup.otters)
+    job = queue.claim_on_channel(corrected.box.id).row.id
+    printed = json.dumps({"verdict": "Wrong answer", "judgeDigest": NEW})
+    queue.process(outcome_of(job, corrected.box.id, document([Iteration(1, printed)])))
+
+    assert alerts() == [True]
+    assert DIFFER in words(client.get(REJUDGE))
+    for page in (words(client.get(OVERVIEW)), publishing_dialog(cup, client)):
+        assert ONE_IS_OUTDATED in page
+        assert DIFFER in page
+
+    Runner.objects.update(last_seen_at=None)
+    assert ONE_IS_OUTDATED in publishing_dialog(cup, client)
+    queue.rejudge(first.id, by=OPERATOR, reason="corrected")
+    judge(corrected, NEW)
+    assert "have changed" not in publishing_dialog(cup, client)
+
+
+def test_a_rejudging_by_earlier_code_is_out_of_date(cup, client):
+    box = runner(NEW)
+    cup.sent(cup.ravens)
+    judge(box, OLD)
+    client.post(REJUDGE, filled(client.get(REJUDGE)))
+    queue.sweep()
+    judge(box, OLD)
+
+    assert count_outdated(Rejudging.objects.get()) == 1
+
+
+@pytest.mark.exhaustive
+def test_a_missing_digest_and_another_pool_differ_from_nothing(cup, client):
+    for digest in (NEW, None, [5], "\0"):
+        cup.sent(cup.ravens)
+        judge(runner(digest), digest, runnerVersion="v" * 64)
+    assert alerts() == []
+
+    runner(OLD, tags=("trying",))
+
+    assert alerts() == [False]
+    assert "have changed" not in words(client.get(OVERVIEW))
+
+
+def test_only_one_given_up_submission_uses_no_try(cup):
+    Assignment.objects.update(submission_limit=2)
+    box = runner(NEW)
+    team, lane = str(cup.ravens.id), str(Assignment.objects.get().lane_id)
+    given_up = []
+    for used in (0, 1, 2):
+        given_up.append(cup.sent(cup.ravens))
+        judge(box, NEW, unjudgeable=True, failureReason="Too slow.")
+        assert read_tries([lane], [team])[team, lane] == UsedTries(used, used)
+    with pytest.raises(SubmissionLimit):
+        cup.sent(cup.ravens)
+
+    for sent in given_up:
+        queue.rejudge(sent.id, by=OPERATOR, reason="more time")
+    assert read_tries([lane], [team])[team, lane] == UsedTries(2, 0)
+    for _ in given_up:
+        judge(box, NEW)
+    assert read_tries([lane], [team])[team, lane] == UsedTries(3, 0)
