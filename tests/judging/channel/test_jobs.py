@@ -4,6 +4,7 @@ import pytest
 from django.test import Client
 
 from judging import queue
+from judging.api.permissions import READ_REPORT
 from judging.channel import messages
 from judging.rules.run_output import Iteration
 from tests import factories
@@ -19,7 +20,7 @@ OUTPUT = messages.document([Iteration(0, "hello", "", {"out.txt": "1"})])
 
 @pytest.fixture
 def operator(transactional_db):
-    return logged_in(StaffFactory(permissions=["judging.view_job"]))
+    return logged_in(StaffFactory(permissions=["judging.view_job", *READ_REPORT]))
 
 
 @pytest.fixture
