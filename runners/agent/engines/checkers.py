@@ -117,12 +117,14 @@ def word_of(ran: Ran, role: str, spoken: bytes) -> Word:
     if outcome.ended is not Ended.EXITED:
         raise InfrastructureFailure(f"the {role} was stopped: {outcome.ended}; {said}")
     lines = [*printable(spoken, SPOKEN_CHARACTERS).splitlines(), "", "", ""]
-    if outcome.status == ACCEPT and lines[0].strip() in {"OK", "WRONG"}:
+    # A checker whose thread has crashed ends with 0 too, and may have said only half.
+    has_ended_well = outcome.status == ACCEPT and not ran.dead_thread
+    is_refusal = outcome.status == ACCEPT and lines[0].strip() == "WRONG"
+    if is_refusal or (has_ended_well and lines[0].strip() == "OK"):
         return _spoken_word(lines, role)
     if partial := _partially_correct(outcome, said, role):
         return partial
-    # A checker whose thread has crashed ends with 0 too.
-    if outcome.status == ACCEPT and not ran.dead_thread:
+    if has_ended_well:
         return Word(1, said)
     if outcome.status in {REFUSE, REFUSE_FORMAT} and lines[0].strip() != "OK" and not language.crashed(outcome.stderr):
         return Word(0, said)

@@ -63,7 +63,9 @@ class SideBySide(Generic[TestT]):
     def judged(self, test: TestT) -> Judged:
         """Return the result of a test. Raises what `judge_test` raises."""
         with self._changed:
-            self._changed.wait_for(lambda: not self._is_for_helpers(test.number))
+            while self._is_for_helpers(test.number):
+                # Nothing notifies this thread when the job is cancelled.
+                self._changed.wait(timeout=1)
             self._left.pop(test.number, None)
             passed = self._passed.pop(test.number, None)
             runs = self._early.pop(test.number, None)

@@ -11,11 +11,15 @@ from runners.agent.programs.compilation import ProgramCommand
 from runners.agent.rules.languages import SCRIPT, Language, Toolchains, memory_sizes, tool_path
 from runners.agent.sandbox import Limits
 
-SETTINGS = (
-    re.compile(r"@|-Xm[xsn]|-XX:\w*(?:HeapSize|RAM|NewSize|NewRatio)"),
-    re.compile(r"@|-XX:[+-]Use\w+GC"),
-)
-"""Java refuses a mix of two heaps or collectors, which an @file may set. Else the last option wins."""
+CLASHES = {
+    # This bound gives way to any size that the judge has set.
+    re.compile(r"@|-Xm[xsn]|-XX:\w*(?:HeapSize|RAM|NewSize|NewRatio)"): ["-XX:ErgoHeapSizeLimit={memory}"],
+    re.compile(r"@|-XX:[+-]Use\w+GC"): [],
+}
+"""Java refuses a mix of two heaps or collectors, so ours are replaced. An @file may set either.
+
+Of other options, the last one wins.
+"""
 
 
 def plain_command(toolchains: Toolchains, argv: Sequence[str], limits: Limits) -> ProgramCommand:
@@ -50,7 +54,7 @@ def _options(language: Language, arguments: Sequence[str]) -> list[str]:
     # A word such as `run` belongs to a command that the judge has written itself.
     if not all(option.startswith("-") for option in options):
         return []
-    for setting in SETTINGS:
-        if any(map(setting.match, arguments)):
-            options = list(itertools.filterfalse(setting.match, options))
+    for setting, instead in CLASHES.items():
+        if any(map(setting.match, arguments)) and any(map(setting.match, options)):
+            options = [*itertools.filterfalse(setting.match, options), *instead]
     return options

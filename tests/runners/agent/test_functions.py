@@ -1,5 +1,6 @@
 """A judge that is one function, without a server."""
 
+import gzip
 import json
 import re
 import subprocess
@@ -314,8 +315,11 @@ NO_INTERPRETER = "#!/bin/sh\r\necho 1\r\n"
         ("zipfile.ZipFile(job.files['source']).read('a')", packed({"a": NO_INTERPRETER * 99}), "Runtime error"),
         ("job.run(['sh'], stdin=job.files['source'], keep='a').kept['a']", b"echo '#!'/none >a", "Runtime error"),
         (repr("#!/bin/sh\necho 'bwrap: execvp ./a: No such file' >&2; exit 127"), b"", "Runtime error"),
+        (repr("#!/usr/bin/env python3\r\n"), b"#!/usr/bin/env python3\n", "cannot start"),
+        (repr("#!/usr/bin/pyth\n"), b"#!/usr/bin/python3\n", "cannot start"),
+        ("__import__('gzip').open(job.files['source']).read()", gzip.compress(b"#!/none\n" * 99), "Runtime error"),
     ],
-    ids=["the judge's", "submitted", "in a ZIP", "built", "only looks so"],
+    ids=["the judge's", "submitted", "in a ZIP", "built", "only looks so", "through env", "a similar line", "in gzip"],
 )
 def test_a_file_that_cannot_start_is_a_runtime_error_only_if_it_is_the_teams(author_with, box, content, source, result):
     author = author_with(box)
@@ -364,6 +368,8 @@ def test_the_digest_follows_the_file_and_its_imported_neighbours_only(author, tm
     assert digest_after("riddle.py", f"import scoring.rides\n{RIDDLE}") == first
     second = digest_after("scoring/rides.py", "BONUS = 1")
     assert len({first, second, digest_after("scoring/rides.py", "BONUS = 2")}) == 3
+    third = digest_after("riddle.py", f"import sys\nsys.path.append('{tmp_path}/scoring')\nimport rides\n{RIDDLE}")
+    assert digest_after("scoring/rides.py", "BONUS = 3") != third
 
 
 def test_the_same_code_has_one_digest_in_any_place(tmp_path, monkeypatch):
@@ -384,7 +390,7 @@ def test_an_ordinary_result_costs_no_verdict(author):
     author.write(
         "import array, decimal, fractions\n"
         "return Result('accepted\\n', score=fractions.Fraction(1, 2), max_score=decimal.Decimal(2),\n"
-        "  extra={'row': array.array('i', [1])}, props={'compilation': {'log': 'é' * 500_000}},\n"
+        "  extra={'row': array.array('i', [1])}, props={'compilation': {'log': 'é' * 500_000}, 'all': ['x' * 20000] * 20},\n"
         "  tests=[{'name': 'Empty', 'verdict': 'Accepted'}], message='m' * 500_000)"
     )
 
@@ -413,3 +419,23 @@ def test_a_failing_command_keeps_its_file_its_exit_code_and_its_output(author, s
     )
 
     assert author.judge()["props"]["run"] == [3, "failed\n", kept]
+
+
+def test_each_process_of_a_judge_gets_the_answer_to_its_own_run(author):
+    author.write("global JOB\nJOB = job\nreturn Result(''.join(multiprocessing.Pool(3).map(echo, '012345678', 1)))")
+    helper = "import multiprocessing\ndef echo(text): return JOB.run(['cat'], stdin=text).stdout"
+    author.file.write_text(author.file.read_text() + helper)
+
+    assert author.judge()["verdict"] == "012345678"
+
+
+def test_a_judges_file_never_starts_in_place_of_the_teams(author):
+    author.write("return Result(job.compile().run(files={'solution.py': 'print(42)'}).stdout.strip())")
+
+    assert author.judge(b"print(1)", name="solution.py")["verdict"] == "1"
+
+
+def test_a_mistyped_language_is_the_judges_fault(author):
+    author.write("job.compile('pyhton')")
+
+    assert "The judge asks" in author.judge(props={"language": "python3"})["failureReason"]

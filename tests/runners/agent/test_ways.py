@@ -182,6 +182,8 @@ def judge(job):
         ("java", "java Main", does.RIGHT, "42"),
         ("java", "/usr/bin/java -cp . Main", does.DEEP, "42"),
         ("java", "java -Xmx200m -XX:+UseG1GC Main", does.DEEP, "42"),
+        ("java", "java -Xms16m Main", does.RIGHT, "42"),
+        ("java", "java -Xms300m Main", does.DEEP, "42"),
         ("java", "java -Xmx32m Main", does.RIGHT, "Memory limit exceeded"),
         ("java", "java -Xss1m Main", does.DEEP, "Runtime error"),
         ("javascript", "node Main.js", does.DEEP, "42"),

@@ -5,6 +5,7 @@ and then a report, or a sentence that says why it has none. The host sends None 
 """
 
 import contextlib
+import fcntl
 import multiprocessing
 import os
 import select
@@ -22,6 +23,7 @@ from typing import Any
 from runners.agent.jobs.function.interface import CompileRequest, Job, Result, RunRequest, report_of
 from runners.agent.jobs.function.loading import load
 from runners.agent.sandbox.bwrap import FIRST_TO_BE_KILLED
+from runners.agent.sandbox.memfd import memfd_create
 from runners.agent.sandbox.start_boxes import pidfd_open
 
 
@@ -72,12 +74,17 @@ def _wait_for(child: int, runner: Connection) -> int:
 
 
 def _answer(call: Call, runner: Connection) -> dict[str, Any] | str:
-    one_thread = threading.Lock()
+    # The function's threads and processes share the connection, and must not swap answers.
+    one_thread, one_process = threading.Lock(), memfd_create("lock")
 
     def sandbox(request: RunRequest | CompileRequest) -> Any:
         with one_thread:
-            runner.send(request)
-            return runner.recv()
+            fcntl.lockf(one_process, fcntl.LOCK_EX)
+            try:
+                runner.send(request)
+                return runner.recv()
+            finally:
+                fcntl.lockf(one_process, fcntl.LOCK_UN)
 
     # If the function fills the memory, the kernel must not choose the runner.
     with contextlib.suppress(OSError):

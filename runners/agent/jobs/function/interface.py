@@ -17,7 +17,7 @@ Content = Path | bytes | str
 """A file's path, or the content itself."""
 LONGEST_VERDICT = 64
 EXTRA_BYTES = 2048
-SHORTENED_CHARACTERS = 16 << 10
+SHORTENED_CHARACTERS = (16 << 10, 1 << 10, 64)
 
 
 @dataclass(frozen=True, slots=True)
@@ -171,8 +171,9 @@ class Result:
 def report_of(result: Result) -> dict[str, Any]:
     """Return a report's members as plain JSON values. Raises TypeError, ValueError."""
     props = json.loads(_json(dict(result.props)))
-    if len(_json(props)) > PROPS_BYTES:
-        props = _shortened(props)
+    for characters in SHORTENED_CHARACTERS:
+        if len(_json(props)) > PROPS_BYTES:
+            props = _shortened(props, characters)
     members = {
         "verdict": known_verdict(result.verdict),
         "score": result.score,
@@ -200,10 +201,10 @@ def _plain(value: object) -> object:
     raise TypeError(f"JSON cannot hold a {type(value).__name__}")
 
 
-def _shortened(value: Any) -> Any:
+def _shortened(value: Any, characters: int) -> Any:
     """Cut long texts, and mark that. A team decides how much its compiler says."""
     if isinstance(value, dict):
-        return {name: _shortened(member) for name, member in value.items()}
+        return {name: _shortened(member, characters) for name, member in value.items()}
     if isinstance(value, list):
-        return [_shortened(item) for item in value]
-    return printable(value, SHORTENED_CHARACTERS) if isinstance(value, str) else value
+        return [_shortened(item, characters) for item in value]
+    return printable(value, characters) if isinstance(value, str) else value

@@ -4,6 +4,7 @@ import codecs
 import hashlib
 import importlib
 import sys
+import sysconfig
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from pathlib import Path
@@ -12,6 +13,7 @@ from types import ModuleType
 from runners.agent.jobs.function.interface import Job
 
 FILE_MODULE = "__judge__"
+STANDARD_LIBRARY = sysconfig.get_path("stdlib")
 
 
 @dataclass(frozen=True, slots=True)
@@ -68,12 +70,12 @@ def _neighbours(folder: Path, package: str) -> dict[str, Path]:
     files = {}
     for name, module in list(sys.modules.items()):
         top = name.partition(".")[0]
-        file = Path(getattr(module, "__dict__", {}).get("__file__") or "")
-        # By its name, because the folder can also hold a virtual environment, or this runner.
-        is_in_folder = file == folder / f"{top}.py" or file.is_relative_to(folder / top)
-        is_neighbour = is_in_folder and top != "runners"
-        if (top == package or is_neighbour) and file.suffix == ".py" and file.is_file():
-            files[name] = file
+        path = str(getattr(module, "__dict__", {}).get("__file__"))
+        # The folder can also hold a virtual environment, Python itself, or this runner.
+        is_installed = path.startswith(STANDARD_LIBRARY) or "-packages/" in path
+        is_neighbour = not is_installed and top != "runners" and Path(path).is_relative_to(folder)
+        if (top == package or is_neighbour) and path.endswith(".py") and Path(path).is_file():
+            files[name] = Path(path)
     return files
 
 

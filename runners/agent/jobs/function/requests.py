@@ -1,22 +1,22 @@
 """Answer a judge function's requests with the job's executor."""
 
 import zlib
-from collections.abc import Mapping
-from contextlib import ExitStack, closing, suppress
+from collections.abc import Collection, Mapping
+from contextlib import ExitStack, closing
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from runners.agent.client.claim import Claim
-from runners.agent.errors import InfrastructureFailure, WrongLanguage
+from runners.agent.errors import InfrastructureFailure, Unjudgeable, WrongLanguage
 from runners.agent.jobs.function.interface import CompileRequest, Run, RunRequest
+from runners.agent.jobs.function.unstartable import is_from, lacks_interpreter
 from runners.agent.packages.archive import name_fault
-from runners.agent.packages.zip_reader import BadArchive, open_archive
 from runners.agent.programs.compilation import Program, ProgramCommand
 from runners.agent.programs.executor import Executor
 from runners.agent.programs.ran import Ran
 from runners.agent.rules.file_names import pasted_name
 from runners.agent.rules.judgement import RunLimits, Submission
-from runners.agent.rules.language_table import known_language, language_of
+from runners.agent.rules.language_table import find_language, language_of
 from runners.agent.rules.verdicts import Verdict
 from runners.agent.sandbox.artefacts import BadArtefact
 from runners.agent.sandbox.memfd import Blob
@@ -52,9 +52,11 @@ class Requests:
         name = next(iter(files))
         source = files.pop(name)
         chosen = request.language or ("" if request.files else self.claim.named_language)
-        language = known_language(str(chosen)) if chosen else language_of(name)
+        language = find_language(str(chosen)) if chosen else language_of(name)
+        if language is None and request.language not in {None, self.claim.named_language}:
+            raise Unjudgeable("The judge asks for a language that is not known here.")
         if language is None:
-            raise WrongLanguage("The submission names no language, and its file's name tells none.")
+            raise WrongLanguage("The submission is in no language that is known here.")
         if not Path(name).suffix:
             name = pasted_name(source.read(), language)
         built = self.executor.compile(language, Submission(source, name, language.id, files))
@@ -67,8 +69,6 @@ class Requests:
         command = self._command(request)
         command = replace(
             command,
-            # The judge's files win over a team's of the same name.
-            files={name: blob for name, blob in command.files.items() if name not in files},
             copies=files,
             stdin=_blob(request.stdin, stack),
             keep=request.keep,
@@ -92,7 +92,8 @@ class Requests:
         limits = RunLimits(request.cpu_ms, request.memory_bytes, request.output_bytes)
         program, *arguments = request.command
         if request.program is not None:
-            return self.executor.command(self._programs[request.program], limits, *arguments)
+            compiled = _apart_from(request.files, self._programs[request.program])
+            return self.executor.command(compiled, limits, *arguments)
         if program.startswith("./") and program[2:] not in request.files:
             raise InfrastructureFailure(f"the judge runs {program}, which is not among its files")
         return self.executor.plain_command(request.command, limits)
@@ -100,7 +101,9 @@ class Requests:
     def _rule_out_the_judge(self, ran: Ran) -> None:
         """Raise InfrastructureFailure if this plain command would fail for every team."""
         file = ran.command.copies.get(ran.command.argv[0].removeprefix("./"))
-        if not ran.outcome.has_started and not (file and self._is_teams(file.read())):
+        content = file.read() if file else b""
+        cannot_start = not ran.outcome.has_started or lacks_interpreter(content)
+        if cannot_start and not (file and self._is_teams(content)):
             advice = "check the line with #! and its line end"
             raise InfrastructureFailure(f"the judge's {ran.command.argv[0]} cannot start: {advice}")
         # The command may have been a compiler's.
@@ -110,16 +113,18 @@ class Requests:
             self.executor.prove(language)
 
     def _is_teams(self, content: bytes) -> bool:
-        """Return True if a program was submitted, also in a ZIP, or was made by a run."""
-        checksums = set(self._kept_checksums)
-        # This line decides whether a script starts, whatever the judge has added.
-        first_line = content.partition(b"\n")[0]
-        for path in self.submitted.values():
-            if first_line in path.read_bytes():
-                return True
-            with suppress(BadArchive), open_archive(path) as archive:
-                checksums.update(entry.CRC for entry in archive.entries)
-        return zlib.crc32(content) in checksums
+        was_built = zlib.crc32(content) in self._kept_checksums
+        return was_built or any(is_from(content, path) for path in self.submitted.values())
+
+
+def _apart_from(names: Collection[str], program: Program) -> Program:
+    """The judge's files win over a team's, but none of them may start in place of the program."""
+    files = {name: blob for name, blob in program.files.items() if name not in names}
+    entry = program.entry.removeprefix("./")
+    if entry in names and entry in program.files:
+        files[f"submitted-{entry}"] = program.files[entry]
+        program = replace(program, entry=f"./submitted-{entry}")
+    return replace(program, files=files)
 
 
 def _blob(content: Path | bytes, stack: ExitStack) -> Blob:
