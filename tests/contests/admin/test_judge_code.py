@@ -1,6 +1,7 @@
 """Verdicts from different code of a judge are named, and a judge's failure costs no try."""
 
 import json
+from contextlib import ExitStack, closing
 
 import pytest
 
@@ -12,13 +13,16 @@ from judging import queue
 from judging.channel.messages import document
 from judging.errors import SubmissionLimit
 from judging.health.current_alerts import current_alerts
-from judging.models import Lane, Problem, Rejudging
+from judging.health.unequal_judges import declared_judges
+from judging.models import Lane, Problem, Rejudging, Result
 from judging.rules.run_output import Iteration
 from runners.models import Runner
 from runners.registration import describe
 from tests import factories
-from tests.support.channel import outcome_of
+from tests.support.channel import outcome_of, serving
 from tests.support.dialogs import filled
+from tests.support.own_runner import OwnRunner
+from tests.support.patience import until
 from tests.support.protocol import Api
 from tests.support.queue import OPERATOR
 from tests.support.reading import words
@@ -28,6 +32,13 @@ REJUDGE = f"{OVERVIEW}rejudge/?problem=A"
 OLD, NEW = "a" * 64, "b" * 64
 DIFFER = "The runners of rides@1 differ in their judge's code."
 ONE_IS_OUTDATED = "The judge, tests or limits of A have changed. Still with an earlier verdict: 1 submission."
+JUDGE = """
+import scorer
+from runners.judge import Result
+
+def judge(job):
+    return Result(scorer.VERDICT)
+"""
 
 
 @pytest.fixture(autouse=True)
@@ -122,3 +133,32 @@ def test_only_one_given_up_submission_uses_no_try(cup):
     for _ in given_up:
         judge(box, NEW)
     assert read_tries([lane], [team])[team, lane] == UsedTries(3, 0)
+
+
+@pytest.mark.exhaustive
+@pytest.mark.box
+def test_real_runners_tell_of_a_corrected_neighbour(cup, client, tmp_path):
+    with serving() as site, ExitStack() as stack:
+        runners = []
+        for transport in ("rest", "channel"):
+            folder = tmp_path / transport
+            folder.mkdir()
+            (folder / "rides.py").write_text(JUDGE)
+            (folder / "scorer.py").write_text("VERDICT = 'Accepted'")
+            own = stack.enter_context(closing(OwnRunner(site.port, folder, name=transport)))
+            own.start(f"--judge=rides@1={folder}/rides.py:judge", transport=transport)
+            runners.append(own)
+        stale, corrected = runners
+        stale.wait_for(lambda: len(declared_judges().get("rides@1", ())) == 2)
+        assert alerts() == []
+
+        (tmp_path / "channel/scorer.py").write_text("VERDICT = 'Wrong answer'")
+        until(alerts, seconds=120, pause=1)
+        for own, other, verdict in [(stale, corrected, "Accepted"), (corrected, stale, "Wrong answer")]:
+            queue.pause_runner(other.row.id, reason="It is the other's turn.")
+            assert own.outcome(cup.sent(cup.ravens).jobs.get().id) == verdict
+            queue.resume_runner(other.row.id)
+
+        assert ONE_IS_OUTDATED in publishing_dialog(cup, client)
+        assert DIFFER in publishing_dialog(cup, client)
+        assert Result.objects.filter(runner_version__contains="+judge.").count() == 2

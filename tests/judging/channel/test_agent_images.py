@@ -4,6 +4,7 @@ import itertools
 import json
 import os
 import shutil
+import socket
 from contextlib import closing
 
 import pytest
@@ -32,6 +33,7 @@ from tests.support.channel import ACCEPTED, OPERATOR, stored
 from tests.support.images import SUM, image_problem
 from tests.support.judging import never
 from tests.support.own_runner import processes_with, send
+from tests.support.patience import until
 
 pytestmark = [pytest.mark.exhaustive, pytest.mark.box]
 LOOP = "while :; do :; done"
@@ -209,6 +211,23 @@ def test_a_failed_pull_is_told_apart_without_podmans_words(run, tmp_path, monkey
     policy.write_text('{"default": [{"type": "reject"}]}')
     with pytest.raises(Blocked, match="new words"):
         run("")
+
+
+def test_a_job_waits_while_the_registry_is_away(own, careless, hall, tmp_path):
+    away = tmp_path / "away"
+    away.touch()
+    # A socket that does not listen refuses every connection.
+    with socket.socket() as deaf:
+        deaf.bind(("127.0.0.1", 0))
+        script = f'[ -e {away} ] && set -- "${{@/:{hall.served.port}/:{deaf.getsockname()[1]}}}"'
+        own.start("--images", PATH=wrapped_podman(tmp_path, script))
+        job = send(careless, ACCEPT)
+        own.wait_for(lambda: own.row.unfetched and stored(job).state == "queued")
+        assert (own.row.fault, stored(job).deliveries) == ("", 0)
+        away.unlink()
+
+    until(lambda: stored(job).finished_at, seconds=150, pause=1)
+    assert own.outcome(job) == "Accepted"
 
 
 def test_without_a_network_only_the_jobs_that_need_one_wait(own, careless, hall, author, tmp_path):
