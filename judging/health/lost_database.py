@@ -47,10 +47,14 @@ def tell_if_lasting() -> None:
 
 
 def note_return() -> None:
-    """Call this after the database has answered. Those who heard of its loss then get the usual ending."""
-    _unmark("seen")
+    """End an outage if the database takes writes again. Those who heard of its loss then get the usual ending."""
+    if _is_marked("seen"):
+        # A periodic step also runs after the one before it has failed, so it needs its own proof.
+        if availability.ask(within=PROOF_SECONDS) is not None:
+            return
+        _unmark("seen")
     for address in receivers.addresses():
-        if address.digest not in _marks_in_memory and not _path(address.digest).exists():
+        if not _is_marked(address.digest):
             continue
         with one_transaction():
             receiver, _ = Receiver.objects.select_for_update().get_or_create(digest=address.digest)
@@ -61,6 +65,10 @@ def note_return() -> None:
 
 def _path(name: str) -> Path:
     return settings.DATA_DIR / f"database-away-{name[:16]}"
+
+
+def _is_marked(name: str) -> bool:
+    return name in _marks_in_memory or _path(name).exists()
 
 
 def _mark(name: str) -> bool:

@@ -121,6 +121,8 @@ def test_a_lasting_loss_of_the_database_is_told_once_and_a_restart_is_not(hall_1
             lost_database.tell_if_lasting()
             os.utime(settings.DATA_DIR / "database-away-seen", (time.time() - seconds,) * 2)
             for _ in range(2):
+                # The watch goes on during an outage, and reading may still work.
+                tell_receivers()
                 lost_database.tell_if_lasting()
         tell_receivers()
 

@@ -23,6 +23,7 @@ import pytest
 
 from config import launch
 from contests.demo.seed import ACTIVITY, STUDENTS
+from tests.support.alert_receiver import receiving
 from tests.support.channel import serving
 from tests.support.patience import until
 from tests.support.streams import OpenStream, stream_address
@@ -185,6 +186,22 @@ def stopped(server: Server) -> Iterator[None]:
 def test_when_the_primary_vanishes_and_its_standby_is_promoted_calls_go_on_and_nothing_is_lost(site, vanished):
     with ExitStack() as until_the_end:
         _fail_over(site, lambda: until_the_end.enter_context(vanished(site.primary)))
+
+
+def test_a_server_announces_its_silent_database_once_and_then_its_return(original):
+    def heard(words: str) -> int:
+        return sum(words in message for message in receiver.messages)
+
+    with prepared(original) as (primary, _, data), receiving() as receiver:
+        address = f"postgresql://assize@{primary.address}/assize"
+        with serving(DATABASE_URL=address, ASSIZE_DATA=str(data), ASSIZE_ALERT_URLS=receiver.url, ASSIZE_TICKER_SECONDS="5"):
+            until(lambda: primary.ask("SELECT last_watch_at FROM judging_installation", database="assize"), 60)
+            primary.signal(signal.SIGSTOP)
+            until(lambda: heard("The database is away"), 150)
+            primary.signal(signal.SIGCONT)
+            until(lambda: heard("The database answers again"), 150)
+
+    assert heard("The database is away") == 1
 
 
 class OpenPage:
