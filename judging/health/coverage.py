@@ -12,7 +12,7 @@ from config.shared.hooks import StartupHook
 from judging.health.waits import Work, silence_limits
 from judging.health.why_waiting import Obstacle
 from judging.models import Lane, VersionFacts
-from judging.models.present import present_version_id
+from judging.models.present import HAS_TIME_LIMIT, present_version_id
 from runners.agent.errors import Unavailable
 from runners.agent.packages import icpc, standard_io
 from runners.agent.rules.language_table import languages
@@ -121,8 +121,8 @@ class _Sample(NamedTuple):
 
 def _samples(lanes: Collection[UUID]) -> dict[UUID, _Sample]:
     """Return a sample for each lane that has a version. A school's thousand problems need few."""
-    found = Lane.objects.filter(id__in=lanes).annotate(present=present_version_id())
-    columns = ("id", "present", "problem_type", "external", "pools", "paused_at", "config")
+    found = Lane.objects.filter(id__in=lanes).annotate(present=present_version_id(), has_limit=HAS_TIME_LIMIT)
+    columns = ("id", "present", "problem_type", "external", "pools", "paused_at", "config", "has_limit")
     rows = list(found.exclude(present=None).order_by("id").values_list(*columns))
     facts = VersionFacts.objects.filter(version__in=[row[1] for row in rows])
     demands = {
@@ -133,9 +133,9 @@ def _samples(lanes: Collection[UUID]) -> dict[UUID, _Sample]:
     withheld = {name for names in withdrawn for name in names}
     alike: dict[tuple[object, ...], _Sample] = {}
     samples = {}
-    for lane, version, problem_type, external, pools, paused_at, config in rows:
+    for lane, version, problem_type, external, pools, paused_at, config, has_limit in rows:
         features, needs_limit = demands.get(version, ((), False))
-        lacks_limit = needs_limit and '"timeMs"' not in config
+        lacks_limit = needs_limit and not has_limit
         # A version that a runner withholds stands only for itself.
         own = version if str(version) in withheld else None
         kind = (problem_type, external, tuple(pools), paused_at is None, features, lacks_limit, FACTORS in config, own)

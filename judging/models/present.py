@@ -4,12 +4,15 @@ from collections.abc import Iterable
 from typing import Protocol
 from uuid import UUID
 
-from django.db.models import Exists, OuterRef, Q, Subquery, UUIDField
+from django.db.models import BooleanField, Exists, Func, OuterRef, Q, Subquery, UUIDField
 from django.db.models.functions import Coalesce
 
 from judging.models.facts import lacks_tests, versions_without_tests
 from judging.models.problems import ProblemVersion
 from judging.models.submissions import Lane
+
+HAS_TIME_LIMIT = Func("config", function="judge_has_time_limit", output_field=BooleanField())
+"""For a query of lanes. The limit then serves every version."""
 
 
 class ProblemUse(Protocol):

@@ -12,7 +12,7 @@ from django.db.models import Exists, OuterRef, Q
 from judging.models import ItemState, Job, Lane, RejudgingItem, RejudgingState, Submission, facts_of, present_versions
 from judging.models.carried import HAS_LIMIT, HAS_TESTS, IS_REJUDGED
 from judging.models.facts import versions_without_tests
-from judging.models.present import lanes_without_tests, present_version_id
+from judging.models.present import HAS_TIME_LIMIT, lanes_without_tests, present_version_id
 from judging.queue.batches import each_safely
 from judging.queue.lock import LockedThread, lock_job
 from judging.queue.submit import open_job
@@ -51,7 +51,7 @@ def _have_limit_now(most: int) -> list[UUID]:
     """Return the jobs that wait for a time limit (judging/sql/fits.sql), although a later version has brought one."""
     # A lane rests while all its waiting jobs are behind running ones.
     in_use = Q(active=True) | Q(id__in=Job.objects.filter(state=JobState.RUNNING).values("lane"))
-    without_limit = Lane.objects.filter(in_use, problem__versions__facts__needs_time_limit=True).exclude(config__contains='"timeMs"')
+    without_limit = Lane.objects.filter(in_use, problem__versions__facts__needs_time_limit=True).exclude(HAS_TIME_LIMIT)
     ready = []
     for lane, version in present_versions(without_limit.distinct()).items():
         facts = facts_of(version)

@@ -36,7 +36,7 @@ BEGIN
         IF p_generation IS NULL OR NOT EXISTS (
             SELECT 1 FROM judging_problemversion v JOIN judging_problem p ON p.id = v.problem_id
             WHERE v.id = left(p_needs, 36)::uuid AND p.problem_type NOT IN ('standard-io@1', 'icpc@1', 'output-only@1')
-                AND (p.problem_type = 'image@1' OR p_config !~ '"languages":\s*\[\s*"')
+                AND (p.problem_type = 'image@1' OR (judge_json_member(p_config, 'languages') ~ '^\[\s*"') IS NOT TRUE)
         ) THEN
             RETURN 'language';
         END IF;
@@ -54,7 +54,7 @@ BEGIN
     IF p_generation IS NULL THEN
         RETURN 'yes';
     END IF;
-    IF lacks_limit AND strpos(p_config, '"timeMs"') = 0 THEN
+    IF lacks_limit AND NOT judge_has_time_limit(p_config) THEN
         RETURN 'no limit';
     END IF;
     IF NOT wanted <@ p_features THEN

@@ -8,9 +8,11 @@ from django.db import connection
 from config.shared.database import database_now
 from judging import queue
 from judging.health import queries, waits
+from judging.health.coverage import ExpectedWork, covers_of
 from judging.health.place_in_queue import Waiting, waiting, waiting_of
 from judging.health.why_waiting import STEPPED_OVER, Obstacle
 from judging.models import Job, Lane, Maintenance
+from judging.queue.carry_over import carry_over
 from runners.agent import PRODUCT
 from runners.models import Runner
 from tests.support.queue import OPERATOR, claimed, stored
@@ -54,6 +56,28 @@ def test_team_and_operator_read_the_same_cause_of_a_job_that_nobody_gets(hall, o
     assert [(kind.wait.first.obstacle, kind.depth) for kind in waits.kinds()] == [(obstacle, 2)]
     for runner in Runner.objects.filter(state="approved").exclude(last_seen_at=None):
         assert isinstance(queue.claim(runner.id), queue.Nothing)
+
+
+@pytest.mark.parametrize(
+    ("config", "lacks_limit"),
+    [
+        ('{"overrideLimits":{"python":{"timeMs":3000}}}', True),
+        ('{"limits":{"timeMs":null}}', True),
+        ('{"timeMs":', True),
+        (r'{"note":["\u0000\ud800\\u0000",1e999999],"limits": {"timeMs": 3000}}', False),
+    ],
+)
+def test_only_a_time_limit_for_all_languages_ends_the_wait_for_one(hall, config, lacks_limit):
+    our_runner(hall)
+    next_version(hall, limit=False)
+    job = hall.submit(**written_in("python3")).job
+    Lane.objects.update(config=config)
+    expected = ExpectedWork(hall.lane, "Cup", is_running=True, problem="A", lane=hall.lane)
+
+    assert causes(job) == [Obstacle.NO_LIMIT if lacks_limit else Obstacle.IN_LINE]
+    assert covers_of([expected])[expected, ""].lacks_limit is lacks_limit
+    next_version(hall)
+    assert carry_over() == int(lacks_limit)
 
 
 def test_all_that_must_be_mended_is_told_at_once(hall):

@@ -1,0 +1,4 @@
+-- Whether a lane's configuration has `limits.timeMs`. A limit for only one language does not let a runner judge.
+CREATE OR REPLACE FUNCTION judge_has_time_limit(p_config text) RETURNS boolean LANGUAGE sql IMMUTABLE AS $$
+SELECT (judge_json_member(p_config, 'limits', 'timeMs') ~ '^[1-9][0-9]*$') IS TRUE
+$$;
