@@ -5,11 +5,14 @@ from collections.abc import Iterable
 from datetime import datetime
 
 from django.contrib.postgres.fields import ArrayField
+from django.contrib.postgres.functions import RandomUUID
 from django.core.validators import MaxValueValidator, MinValueValidator
 from django.db import models
 from django.db.models import Q
+from django.db.models.expressions import RawSQL
 from django.db.models.functions import Now
 
+from config.shared.prepared import InArray
 from runners.keys import new_id
 
 DEFAULT_POOL = "default"
@@ -52,8 +55,8 @@ class Architecture(models.TextChoices):
     AARCH64 = "aarch64", "aarch64"
 
 
-MOST_CPUS = 256
 MOST_MIB = 2**31 - 1
+MOST_CPUS = 256
 """Clients on the channel refuse a job whose pool has more processors, or none, or no memory or disk."""
 
 
@@ -102,6 +105,8 @@ class Pool(models.Model):
 
 
 IS_FLEET = Q(max_members__isnull=False)
+ONE_OF_EACH_KIND = Q(InArray(models.F("id"), RawSQL("ARRAY(SELECT id FROM judge_kinds())", [])))
+"""Of the approved runners. judging/sql/set_kind.sql says what one shares with the others of its kind."""
 
 
 class Runner(models.Model):
@@ -213,6 +218,11 @@ class Runner(models.Model):
         editable=False,
         help_text="The memory that a program can get there. Empty if the runner does not say.",
     )
+    kind = models.UUIDField(
+        db_default=RandomUUID(),
+        editable=False,
+        help_text="The same for runners that can judge the same work. The database sets it.",
+    )
 
     class Meta:
         verbose_name = "runner"
@@ -235,7 +245,8 @@ class Runner(models.Model):
             models.UniqueConstraint(name="fleet_name_once", fields=["name"], condition=IS_FLEET),
         ]
         indexes = [
-            models.Index(name="runner_by_state", fields=["state", "last_seen_at"]),
+            # No index has `last_seen_at`: each sign of life would then rewrite all of them.
+            models.Index(name="runner_by_kind", fields=["state", "kind", "room_mib"]),
             # Each silent runner is compared with the newer keys of its name.
             models.Index(name="runner_by_name", fields=["name"]),
         ]

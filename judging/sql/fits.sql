@@ -29,7 +29,8 @@ BEGIN
     IF named = ANY (p_missing) THEN
         lacks_language := true;
     ELSIF named <> '' AND named <> ALL (p_languages) THEN
-        lacks_language := EXISTS (SELECT 1 FROM runners_runner u WHERE u.state = 'approved' AND named = ANY (u.languages));
+        lacks_language := EXISTS (
+            SELECT FROM runners_runner u WHERE u.id = ANY (ARRAY(SELECT id FROM judge_kinds())) AND named = ANY (u.languages));
     END IF;
     IF lacks_language THEN
         -- Our runner declares its compilers. An image brings its own, and without a list a file's ending named the language.

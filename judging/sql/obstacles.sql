@@ -9,6 +9,7 @@ DECLARE
     fleet record;
     causes text[];
     asking text[];
+    room integer := judge_least_room(p_lane, p_needs);
 BEGIN
     SELECT l.problem_type, l.external,
             array_remove(ARRAY[
@@ -17,11 +18,11 @@ BEGIN
                 CASE WHEN l.external AND i.external_judging IS NOT TRUE THEN 'external off' END,
                 -- A runner that declares only these fits every job that any runner can take.
                 nullif(judge_fits(p_needs, l.config, NULL, '{recipes,time-factors}', NULL, NULL), 'yes')], NULL) AS causes,
-            EXISTS (SELECT 1 FROM judge_runners_for(p_lane, p_needs) u
-                WHERE u.approved AND NOT u.paused AND u.fits IN ('yes', 'unread')
+            EXISTS (SELECT 1 FROM judge_kinds_for(p_lane, p_needs) u
+                WHERE NOT u.paused AND u.fits IN ('yes', 'unread')
                     -- A fleet at zero will start a member. One that has members is as good as they are.
                     AND CASE WHEN u.can_start THEN judge_members(u.id, p_silent, p_connected, 1) = 0
-                        ELSE judge_answers(u.id, u.product, u.seen_at, p_silent, p_connected) END) AS is_served INTO lane
+                        ELSE judge_kind_answers(u.kind, room, p_silent, p_connected) END) AS is_served INTO lane
         FROM judging_lane l LEFT JOIN judging_installation i ON i.id = 1 WHERE l.id = p_lane;
     causes := coalesce(lane.causes, '{}');
     IF lane.is_served IS NOT FALSE THEN
@@ -31,14 +32,16 @@ BEGIN
     SELECT array_agg(m.fits) AS of_all, array_agg(m.fits) FILTER (WHERE m.answers AND NOT m.paused) AS of_working,
             bool_and(m.paused) FILTER (WHERE m.fits IN ('yes', 'unread', 'unwell'))
                 OR bool_or(m.paused AND m.answers) FILTER (WHERE m.fits IN ('yes', 'unread')) AS needs_resuming INTO fleet
-        FROM (SELECT u.fits, u.paused, judge_answers(u.id, u.product, u.seen_at, p_silent, p_connected) AS answers
-            FROM judge_runners_for(p_lane, p_needs) u WHERE u.approved OFFSET 0) m;
+        -- The kinds that could claim were asked above, and none answers.
+        FROM (SELECT u.fits, u.paused,
+                (u.paused OR u.fits NOT IN ('yes', 'unread')) AND judge_kind_answers(u.kind, room, p_silent, p_connected) AS answers
+            FROM judge_kinds_for(p_lane, p_needs) u OFFSET 0) m;
     IF fleet.of_all IS NULL THEN
         RETURN causes || (
             SELECT CASE WHEN count(*) = 0 THEN 'no runner of this type'
                 WHEN bool_or(u.external = lane.external) THEN 'no runner in these pools'
                 ELSE 'no runner with this external flag' END
-            FROM runners_runner u WHERE u.state = 'approved' AND lane.problem_type = ANY (u.problem_types));
+            FROM runners_runner u WHERE u.id = ANY (ARRAY(SELECT id FROM judge_kinds())) AND lane.problem_type = ANY (u.problem_types));
     END IF;
     IF 'no tests' = ANY (causes) THEN
         RETURN causes;

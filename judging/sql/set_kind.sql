@@ -1,0 +1,27 @@
+-- Give runners the same `kind` if one can answer for the others: about what fits, the offered languages and the compilers.
+--
+-- Name, speed, memory and contact are left out. To add a column, name it twice below. Each `migrate` sets all kinds anew.
+CREATE OR REPLACE FUNCTION judge_set_kind() RETURNS trigger LANGUAGE plpgsql SET search_path FROM CURRENT AS $$
+DECLARE
+    traits text := ROW(NEW.state, NEW.paused_at IS NULL, NEW.tags, NEW.fleet_id,
+        CASE WHEN NEW.max_members IS NOT NULL THEN NEW.id END,
+        NEW.product, NEW.problem_types, NEW.external, NEW.generation, NEW.features, NEW.languages, NEW.missing_languages,
+        NEW.fault = '', NEW.broken_languages = '{}', NEW.withdrawn, NEW.versions,
+        judge_json_member(NEW.machine, 'languages'), judge_json_member(NEW.machine, 'arch'), judge_json_member(NEW.machine, 'judges'));
+BEGIN
+    NEW.kind := left(encode(sha256(convert_to(traits, 'UTF8')), 'hex'), 32);
+    RETURN NEW;
+END
+$$;
+-- An upgrade installs the functions before the column is there, and again afterwards.
+DO $triggers$
+BEGIN
+    IF EXISTS (SELECT FROM pg_attribute WHERE attrelid = to_regclass('runners_runner') AND attname = 'kind') THEN
+        CREATE OR REPLACE TRIGGER runners_have_kinds
+            BEFORE INSERT OR UPDATE OF kind, state, paused_at, tags, fleet_id, max_members, product, problem_types, external,
+                generation, features, languages, missing_languages, fault, broken_languages, withdrawn, versions, machine ON runners_runner
+            FOR EACH ROW EXECUTE FUNCTION judge_set_kind();
+        UPDATE runners_runner SET kind = kind;
+    END IF;
+END
+$triggers$;
