@@ -17,8 +17,9 @@ from contests.api.multipart import Part, Unreadable, boundary_of, parts
 from contests.errors import FileName, LanguageRefused
 from contests.models import Assignment
 from contests.problems.languages import TYPES
-from contests.problems.offered import ANSWERS, offered, taken_by
+from contests.problems.offered import ANSWERS, taken_by
 from contests.site.languages import guessed
+from contests.site.problem_set import problem_set_of
 from contests.submissions.sources import MAX_FILES, Source, main_first
 from judging import json_documents
 from judging.errors import (
@@ -92,7 +93,8 @@ class ProgramSerializer(serializers.Serializer):
 
 def _guessed_language(file_name: str, assignment: Assignment) -> str:
     """Return the language that the page would choose for this file, or an empty text."""
-    taken = taken_by(assignment, present_version(assignment), offered(assignment.round.activity))
+    offered = problem_set_of(assignment.round.activity).languages
+    taken = taken_by(assignment, present_version(assignment), offered)
     if assignment.lane.problem_type not in TYPES:
         # The runner of a problem from before 0.7.0 has never been sent a guess.
         found = taken[0] if len(taken) == 1 else guessed(file_name, taken)

@@ -24,7 +24,7 @@ from runners.agent.packages.output_only import LANGUAGE
 from runners.agent.packages.output_only import TYPE as OUTPUT_ONLY
 from runners.agent.rules.language_table import find_language, languages
 from runners.agent.rules.languages import Language
-from runners.models import Runner, RunnerState
+from runners.models import ONE_OF_EACH_KIND, Runner
 
 ENDING_LENGTH = 20
 ANSWERS = Language(LANGUAGE, LANGUAGE, (f".{LANGUAGE}",), compile=(), run=())
@@ -48,7 +48,7 @@ def offered(contest: Activity) -> list[Language]:
     runners = [
         runner
         # A fleet stands for its members, however many there are.
-        for runner in Runner.objects.filter(state=RunnerState.APPROVED, fleet=None)
+        for runner in Runner.objects.filter(ONE_OF_EACH_KIND, fleet=None)
         if any(Squad(frozenset(runner.problem_types), runner.external, runner.pools).takes(need) for need in needs)
     ]
     machines = [_languages_of(runner.machine) if runner.product == PRODUCT else None for runner in runners]

@@ -16,7 +16,6 @@ from judging.ledger.restarts import SERVER_RUN
 from judging.models import ProblemVersion, present_versions
 from judging.models.facts import facts_of
 from runners.agent.rules.languages import Language
-from runners.models import RunnerState
 
 MOST_CONTESTS = 200
 
@@ -35,8 +34,8 @@ SELECT md5(ROW({SERVER_RUN},
         FROM contests_round r JOIN contests_assignment a ON a.round_id = r.id JOIN judging_problem p ON p.id = a.problem_id
             JOIN judging_lane l ON l.id = a.lane_id
         WHERE r.activity_id = %(contest)s ORDER BY a.id),
-    ARRAY(SELECT DISTINCT md5(ROW(n.product, n.machine, n.problem_types, n.external, n.tags)::text)
-        FROM runners_runner n WHERE n.state = '{RunnerState.APPROVED}' AND n.fleet_id IS NULL ORDER BY 1))::text)
+    -- Of the table runners_runner only the kinds count.
+    ARRAY(SELECT k.kind FROM judge_kinds() k WHERE k.fleet_id IS NULL))::text)
 """
 
 

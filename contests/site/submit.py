@@ -8,11 +8,13 @@ from typing import Any
 
 from django import forms
 from django.conf import settings
+from django.db.models import QuerySet
 from django.http import QueryDict
 from django.utils.html import format_html
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, gettext_noop
 
+from config.shared.prepared import Parameter, prepared
 from contests.errors import ActivityClosed
 from contests.models import Assignment, options_of
 from contests.models.letters import letters_of, present_letters
@@ -23,7 +25,6 @@ from contests.problems.starter_code import starter_code
 from contests.problems.statements import statement_of
 from contests.site.languages import endings, guessed, name_of
 from contests.site.parts import PartState
-from contests.site.problem_set import read_problem_set
 from contests.site.viewer import Viewer
 from contests.site.wording import translated
 from contests.submissions.sources import MAX_FILES, Source, main_first, store_sources
@@ -74,8 +75,7 @@ class SubmitForm(forms.Form):
         assert viewer.team is not None
         self.team = viewer.team
         self.contest = viewer.contest
-        # Submitting follows the models' relations, so it needs models of its own.
-        problems = read_problem_set(viewer.contest) if self.is_bound else viewer.problem_set
+        problems = viewer.problem_set
         self.tasks = {task.slug: task for task in problems.assignments if viewer.access.shows_problem(task, at=viewer.now)}
         self.languages = problems.languages
         self.noted_languages = [language for language in self.languages if language.note]
@@ -258,7 +258,18 @@ class SubmitForm(forms.Form):
         slug = given.get("problem") or self._named_for(name)
         if slug not in self.tasks:
             self.add_error("problem", _("Choose the problem."))
-        return self.tasks.get(slug)
+            return None
+        return self._for_sending(self.tasks[slug])
+
+    def _for_sending(self, shared: Assignment) -> Assignment | None:
+        """Submitting follows the model's relations to times and limits, so it needs a model of its own."""
+        assignment = next(iter(_with_contest(shared.id)), None)
+        if assignment is None:
+            self.add_error("problem", GONE)
+        else:
+            # The form knows it by this letter, also if the jury has just changed that.
+            assignment.slug = shared.slug
+        return assignment
 
     def _answers(self, sources: list[Source], task: Assignment) -> Language:
         """Refuse what cannot be answers, whichever language is chosen. An ICPC package also takes them without an archive."""
@@ -294,6 +305,11 @@ class SubmitForm(forms.Form):
             only = _("Problem %(letter)s takes only: %(languages)s.") % facts
             self.add_error("language", only if taken else translated(NONE_OFFERED, self.contest))
         return found
+
+
+@prepared
+def _with_contest(assignment: Parameter) -> QuerySet[Assignment]:
+    return Assignment.objects.filter(id=assignment).select_related("problem", "lane", "round__activity__options")
 
 
 def _language_choices(offered: list[Language]) -> list[tuple[str, Any]]:

@@ -4,9 +4,10 @@ from collections.abc import Iterable
 from typing import Protocol
 from uuid import UUID
 
-from django.db.models import BooleanField, Exists, Func, OuterRef, Q, Subquery, UUIDField
+from django.db.models import BooleanField, Exists, F, Func, OuterRef, Q, QuerySet, Subquery, UUIDField
 from django.db.models.functions import Coalesce
 
+from config.shared.prepared import InArray, Parameter, prepared
 from judging.models.facts import lacks_tests, versions_without_tests
 from judging.models.problems import ProblemVersion
 from judging.models.submissions import Lane
@@ -34,15 +35,23 @@ def present_versions(uses: Iterable[ProblemUse]) -> dict[UUID, ProblemVersion]:
     A problem without a version is left out.
     """
     uses = list(uses)
-    is_pinned = Q(id__in=[use.version_id for use in uses if use.version_id])
-    later = ProblemVersion.objects.filter(problem=OuterRef("problem"), number__gt=OuterRef("number"))
-    is_newest = Q(~Exists(later), problem__in=[use.problem_id for use in uses if not use.version_id])
-    versions = ProblemVersion.objects.filter(is_pinned | is_newest).select_related("problem", "package", "facts").order_by("number")
+    if not uses:
+        return {}
+    pinned = [use.version_id for use in uses if use.version_id]
+    versions = _versions(pinned, [use.problem_id for use in uses if not use.version_id])
     by_id = {version.id: version for version in versions}
     # In the order of numbers, the newest replaces a pinned one of the same problem.
     by_problem = {version.problem_id: version for version in versions}
     found = {use.id: by_id.get(use.version_id) if use.version_id else by_problem.get(use.problem_id) for use in uses}
     return {key: version for key, version in found.items() if version}
+
+
+@prepared
+def _versions(pinned: Parameter, problems: Parameter) -> QuerySet[ProblemVersion]:
+    later = ProblemVersion.objects.filter(problem=OuterRef("problem"), number__gt=OuterRef("number"))
+    is_newest = Q(~Exists(later), InArray(F("problem"), problems))
+    versions = ProblemVersion.objects.filter(Q(InArray(F("id"), pinned)) | is_newest)
+    return versions.select_related("problem", "package", "facts").order_by("number")
 
 
 def present_version(use: ProblemUse) -> ProblemVersion | None:

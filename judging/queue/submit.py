@@ -8,7 +8,9 @@ from typing import Any
 from uuid import UUID
 
 from django.db import IntegrityError, connection
+from django.db.models import QuerySet
 
+from config.shared.prepared import Parameter, prepared
 from judging.errors import KeyReused, SubmissionBusy
 from judging.ledger.covered import SUBMISSION, TICKET
 from judging.ledger.records import canonical
@@ -190,8 +192,13 @@ def sent_before(organization: UUID | None, scope: str, key: str) -> tuple[UUID, 
 
     For callers that choose either themselves: a repeat did not ask for what they would choose now.
     """
-    ticket = Ticket.objects.filter(organization=organization, scope=scope, key=key)
-    return ticket.values_list("submission__lane", "submission__version").first()
+    return next(iter(_sent_with(organization, scope, key, has_organization=organization is not None)), None)
+
+
+@prepared
+def _sent_with(organization: Parameter, scope: Parameter, key: Parameter, *, has_organization: bool) -> QuerySet[Ticket, tuple[UUID, UUID]]:
+    ticket = Ticket.objects.filter(organization=organization if has_organization else None, scope=scope, key=key)
+    return ticket.values_list("submission__lane", "submission__version")
 
 
 def _known(new: NewSubmission) -> Receipt | None:

@@ -9,6 +9,7 @@ from django.http import QueryDict
 from django.template import Context
 from django.utils.translation import gettext as _
 
+from contests.models import Assignment
 from contests.runs.limits import LIMITS
 from contests.runs.runnable import Runnable, runnable
 from contests.runs.site.offer import may_run, offer_for
@@ -40,11 +41,12 @@ class RunForm(SubmitForm):
     run = forms.ChoiceField(choices=[(SAMPLES, SAMPLES), (OWN_INPUT, OWN_INPUT)], required=False)
 
     def __init__(self, viewer: Viewer, data: QueryDict, uploads: Any) -> None:
-        # Bound only afterwards: the form then takes the problems that this process keeps, and a run only reads them.
-        super().__init__(viewer)
-        self.is_bound, self.data, self.files = True, data, uploads
-        self._follow_letters()
+        super().__init__(viewer, data, uploads)
         self._viewer = viewer
+
+    def _for_sending(self, shared: Assignment) -> Assignment:
+        """A run only reads it."""
+        return shared
 
     def _ask(self, given: dict[str, Any]) -> None:
         """Ask nothing: a run that was a mistake costs nothing."""
