@@ -5,13 +5,14 @@ teams read the problem, and any submission would bring the runner the package. B
 the jury's own submissions, gets one.
 """
 
-from django.db.models import Q
+from django.db.models import Exists, F, Q, QuerySet
 from django.http import HttpResponseBase
 from drf_spectacular.utils import extend_schema, extend_schema_serializer
 from rest_framework import serializers
 from rest_framework.request import Request
 from rest_framework.response import Response
 
+from config.shared.prepared import InArray, Parameter, prepared
 from contests.access import ended_now, started_now
 from contests.models import Assignment
 from judging.api.base import ProtocolViewSet, path_id
@@ -68,13 +69,18 @@ class PackageViewSet(ProtocolViewSet):
 
 def versions_for(runner: Runner) -> list[ProblemVersion]:
     """Return the versions in open contests that have a package, and whose submissions this runner may judge now."""
-    if runner.external or runner.paused_at is not None:
+    if runner.external:
         return []
-    mine = Q(
-        lane__problem_type__in=runner.problem_types, lane__pools__overlap=list(runner.pools), lane__external=False, lane__paused_at=None
-    )
-    assignments = Assignment.objects.filter(mine, *(started_now(path) & ~ended_now(path) for path in ("round__", "round__activity__")))
-    latest = assignments.order_by("-round__activity__created_at", "round__position", "position")
-    versions = {version.id: version for version in present_versions(latest[:MOST]).values()}
+    assignments = _open_assignments(runner.id, runner.problem_types, list(runner.pools))
+    versions = {version.id: version for version in present_versions(assignments).values()}
     usable = [version for version in versions.values() if not lacks_tests(version)]
     return [version for version in usable if version.package]
+
+
+@prepared
+def _open_assignments(runner: Parameter, types: Parameter, pools: Parameter) -> QuerySet[Assignment]:
+    is_working = Exists(Runner.objects.filter(id=runner, paused_at=None))
+    mine = Q(InArray(F("lane__problem_type"), types), lane__pools__overlap=pools, lane__external=False, lane__paused_at=None)
+    is_open = (started_now(path) & ~ended_now(path) for path in ("round__", "round__activity__"))
+    assignments = Assignment.objects.filter(is_working, mine, *is_open).only("problem", "version")
+    return assignments.order_by("-round__activity__created_at", "round__position", "position")[:MOST]

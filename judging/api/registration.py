@@ -81,15 +81,18 @@ class HandshakeViewSet(ProtocolViewSet):
 class PresenceViewSet(ProtocolViewSet):
     """What a runner says of itself. Authentication has noted by then that the runner was seen."""
 
-    @extend_schema(operation_id="sendHeartbeat", responses={204: None})
+    @extend_schema(operation_id="sendHeartbeat", responses={200: serializers.HeartbeatAnswerSerializer, 204: None})
     @action(detail=False, methods=["post"], serializer_class=serializers.HeartbeatSerializer)
     def heartbeat(self, request: Request) -> Response:
         """I am here. The body is optional, and ignored if it has another form."""
         process = {}
         with suppress(Refusal, APIException):
             process = self.validated(request.data)
+        digest = process.pop("machine_sha256", "")
         if process.get("process_id"):
             shared_keys.note_process(self.caller.runner.id, **process, address=request.META.get("REMOTE_ADDR"))
+        if digest:
+            return Response({"hasMachine": shared_keys.has_machine(self.caller.runner.id, digest)})
         return Response(status=HTTPStatus.NO_CONTENT)
 
     @extend_schema(operation_id="describeMachine", responses={204: None, 422: None})

@@ -101,6 +101,13 @@ class HeartbeatSerializer(RequestSerializer):
     processId = StorableText(source="process_id", max_length=64, default="", help_text="Random, and new at each start.")
     name = StorableText(max_length=128, default="")
     uptimeSeconds = Number(source="uptime_s", default=0)
+    machineSha256 = Text(source="machine_sha256", default="", help_text="Of its `machine`, as compact UTF-8 JSON.")
+
+
+class HeartbeatAnswerSerializer(AnswerSerializer):
+    """The answer to a heartbeat with `machineSha256`."""
+
+    hasMachine = serializers.BooleanField(help_text="If false, describe the machine again.")
 
 
 class RegistrationSerializer(RequestSerializer):

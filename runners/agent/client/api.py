@@ -1,6 +1,7 @@
 """The runner protocol over REST, call by call."""
 
 import hashlib
+import json
 import math
 import secrets
 import threading
@@ -200,10 +201,15 @@ class Api:
             raise Unreachable("the answer to a report without the job's state")
         return taken
 
-    def heartbeat(self, name: str) -> None:
-        """Be seen. The process's id and age let the server notice two machines with one key."""
+    def heartbeat(self, name: str, machine: Mapping[str, Any]) -> bool:
+        """Be seen, and return True if the server confirms that it has this description.
+
+        The process's id and age let the server notice two machines with one key.
+        """
+        compact = json.dumps(dict(machine), ensure_ascii=False, separators=(",", ":"))
         body = {"processId": self._process_id, "name": name, "uptimeSeconds": int(time.monotonic() - self._started_at)}
-        read(self._post("runner/heartbeat", body))
+        body["machineSha256"] = hashlib.sha256(compact.encode(errors="replace")).hexdigest()
+        return read(self._post("runner/heartbeat", body)).get("hasMachine") is True
 
     def describe_machine(self, machine: Mapping[str, Any]) -> None:
         """Replace what the registration said of this machine."""

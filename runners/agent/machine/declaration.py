@@ -2,7 +2,6 @@
 
 import logging
 import threading
-import time
 from collections.abc import Callable, Mapping
 from typing import Any
 
@@ -12,11 +11,6 @@ from runners.agent.machine.troubles import Troubles
 from runners.agent.watchdog import resting
 
 log = logging.getLogger(__name__)
-AGAIN_S = 15.0
-"""Another machine with this key may have replaced the description, or a proxy may have swallowed it.
-
-The fault of such a copy keeps jobs from this runner until then.
-"""
 
 
 class Declaration:
@@ -32,9 +26,21 @@ class Declaration:
         self._condition = condition
         self._telling = threading.Lock()
         self._told: tuple[int, Mapping[str, Any]] | None = None
-        self._told_at = 0.0
+        self._is_doubted = False
         self.troubles = Troubles()
         self.document = {**facts, **condition()}
+
+    def heartbeat(self, name: str, *, enrolments: int) -> None:
+        """Be seen, and send the description again unless the server confirms it. Raises what a call raises.
+
+        Another machine with this key may have replaced it, or a proxy may have swallowed it.
+        """
+        try:
+            self._is_doubted = not self._api.heartbeat(name, self.document)
+        except (Refused, Unreachable):
+            self._is_doubted = True
+            raise
+        self.tell(enrolments=enrolments)
 
     def tell(self, *, enrolments: int) -> bool:
         """Send the condition if it is new. Return True if the server has it.
@@ -44,7 +50,7 @@ class Declaration:
         """
         with resting(), self._telling:
             condition = self.troubles.added_to(self._condition())
-            if self._told == (enrolments, condition) and time.monotonic() - self._told_at < AGAIN_S:
+            if self._told == (enrolments, condition) and not self._is_doubted:
                 return True
             self.document.update(condition)
             try:
@@ -57,5 +63,5 @@ class Declaration:
                 # Other servers need not know this call.
                 log.debug("the server takes no description of this machine: %s", error)
             self._told = (enrolments, condition)
-            self._told_at = time.monotonic()
+            self._is_doubted = False
             return True

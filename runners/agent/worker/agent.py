@@ -314,7 +314,7 @@ class Agent:
                 is_told = self._declaration.tell(enrolments=self._enrolment.times)
                 if time.monotonic() - beat_at >= HEARTBEAT_S:
                     beat_at = time.monotonic()
-                    self._api.heartbeat(self._settings.name)
+                    self._declaration.heartbeat(self._settings.name, enrolments=self._enrolment.times)
                 is_heard = is_told
             if not is_heard:
                 self._stop.wait(HEARTBEAT_S)
