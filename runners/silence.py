@@ -8,15 +8,15 @@ from runners.agent import PRODUCT
 from runners.models import Runner, RunnerState
 
 
-def is_silent(runner: Runner, *, now: datetime, granted: int | None = None, lost_at: datetime | None = None) -> bool:
+def is_silent(runner: Runner, *, now: datetime, granted: int | None = None) -> bool:
     """Return whether a runner has said nothing for longer than usual, or was removed.
 
-    `granted` is the length in seconds of the lease that it holds, `lost_at` when its last lost lease ran out.
+    `granted` is the length in seconds of the lease that it holds.
 
     The reference runner speaks every 15 seconds. Others may wait for work for minutes, and renew a long lease seldom.
     """
     seen = runner.last_seen_at
-    if seen is None or runner.state == RunnerState.REVOKED or (lost_at is not None and lost_at > seen):
+    if seen is None or runner.state == RunnerState.REVOKED:
         return True
     usual = settings.LIMITS.silent_after
     if runner.product != PRODUCT:

@@ -6,6 +6,7 @@ from typing import Any
 from uuid import UUID
 
 from django.conf import settings
+from django.db.models import Count
 from django.http import HttpRequest
 from django.template import Context
 from django.urls import reverse
@@ -124,4 +125,5 @@ def _runners_of(contest: Activity) -> int:
     of_problems = Assignment.objects.filter(round__activity=contest).values_list("lane__pools", flat=True)
     pools = {pool for some in of_problems for pool in some}
     approved = Runner.objects.filter(state=RunnerState.APPROVED, max_members=None, external=False)
-    return sum(not pools.isdisjoint(pools_of(tags)) for tags in approved.values_list("tags", flat=True))
+    counts = approved.order_by().values_list("tags").annotate(Count("id"))
+    return sum(count for tags, count in counts if not pools.isdisjoint(pools_of(tags)))

@@ -27,9 +27,10 @@ SELECT EXISTS (
     AND NOT EXISTS (SELECT FROM judging_installation i WHERE i.level <> 'open')
 """
 _WITHOUT_RUNS = """
-SELECT l.id FROM judging_lane l, judge_runners_for(l.id, '') m JOIN runners_runner u ON u.id = m.id
-WHERE l.id = ANY (%(lanes)s::uuid[]) AND NOT l.external
-    AND m.approved AND NOT m.paused AND (m.can_start OR m.seen_at > (SELECT judge_now()) - %(seen)s::interval)
+WITH seen AS MATERIALIZED (
+    SELECT DISTINCT kind FROM runners_runner WHERE last_seen_at > (SELECT judge_now()) - %(seen)s::interval)
+SELECT l.id FROM judging_lane l, judge_kinds_for(l.id, '') m JOIN runners_runner u ON u.id = m.id
+WHERE l.id = ANY (%(lanes)s::uuid[]) AND NOT l.external AND NOT m.paused AND (m.can_start OR m.kind IN (TABLE seen))
 GROUP BY l.id HAVING NOT bool_or(%(type)s = ANY (u.problem_types))
 """
 

@@ -18,7 +18,7 @@ from config.shared.admin.side_bar import Mark
 from config.shared.database import database_now
 from judging.admin import reaper
 from judging.admin.charts import SECONDS, chart
-from judging.admin.pool_rows import MOST_ROWS, pool_rows
+from judging.admin.pool_rows import MOST_ROWS, pool_rows, with_tiles
 from judging.health import incidents, receivers
 from judging.health.alerts import Alert, Mend, first_of_each_kind
 from judging.health.current_alerts import current_alerts
@@ -28,7 +28,6 @@ from judging.health.survey import Survey
 from judging.models import Installation, Problem
 from judging.text import many
 from judging.transactions import one_read, require_database
-from runners.models import RunnerState
 
 T = TypeVar("T")
 log = structlog.get_logger()
@@ -108,15 +107,14 @@ def _unless_failing(read: Callable[[], T]) -> T | None:
 def _live() -> dict[str, Any]:
     survey = Survey()
     alerts = current_alerts(survey)
-    rows = _unless_failing(partial(pool_rows, survey, alerts))
-    runners = (runner for row in rows or () for runner in row.state.runners)
+    rows = _unless_failing(lambda: with_tiles(pool_rows(survey, alerts)))
     return {
         # The pages that share this answer share its rendering too.
         "answer": uuid4(),
         "alerts": [(alert, address_of(alert), more) for alert, more in first_of_each_kind(alerts, MOST_OF_A_KIND)],
         "rows": rows and rows[:MOST_ROWS],
         "pool_names": [row.name for row in rows or ()],
-        "has_runners": any(runner.state == RunnerState.APPROVED for runner in runners),
+        "has_runners": any(row.state.approved for row in rows or ()),
         "now": survey.now,
     }
 

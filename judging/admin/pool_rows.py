@@ -2,16 +2,17 @@
 
 from collections import defaultdict
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any
 
 from judging.health.alerts import Alert
 from judging.health.pool_alerts import BEHIND
 from judging.health.pools import PoolState, pool_states
-from judging.health.runner_states import add_jobs, state_of
+from judging.health.queries import with_contact
+from judging.health.runner_states import add_jobs, by_name, state_of, status_of
 from judging.health.survey import Survey
 from judging.text import listed
-from runners.models import BY_NAME, Pool, RunnerState
+from runners.models import BY_NAME, Pool, Runner, RunnerState
 
 MOST_ROWS = 20
 MOST_TILES, MOST_TILES_WHEN_FOLDED = 24, 6
@@ -28,7 +29,7 @@ class PoolRow:
     contests: str
     cause: str
     tone: str
-    tiles: list[Any]
+    tiles: list[Any] = field(default_factory=list)
 
 
 def pool_rows(survey: Survey, alerts: Sequence[Alert]) -> list[PoolRow]:
@@ -53,10 +54,9 @@ def pool_rows(survey: Survey, alerts: Sequence[Alert]) -> list[PoolRow]:
             tone = "bad" if name in stalled else _tone_of(name, state, alerts, is_needed=name in contests)
             if cause and tone != "bad":
                 tone = "warn"
-            rows.append(PoolRow(name, pages.get(name), state, listed(contests[name], most=2), cause, tone, _tiles(state)))
+            rows.append(PoolRow(name, pages.get(name), state, listed(contests[name], most=2), cause, tone))
     # By whole minutes, so that rows do not swap places under the pointer.
     rows.sort(key=lambda row: (TONES.index(row.tone), -((row.state.wait or 0) // 60)))
-    add_jobs([runner for row in rows[:MOST_ROWS] for runner in row.tiles])
     return rows
 
 
@@ -69,13 +69,23 @@ def _tone_of(pool: str, state: PoolState, alerts: Sequence[Alert], *, is_needed:
     return "off"
 
 
-def _tiles(state: PoolState) -> list[Any]:
+def with_tiles(rows: list[PoolRow]) -> list[PoolRow]:
+    """Give the rows that Health shows their tiles, in two queries."""
+    shown = [(row, _ids_of_tiles(row.state)) for row in rows[:MOST_ROWS]]
+    wanted = Runner.objects.filter(id__in={key for _, ids in shown for key in ids})
+    runners = {str(runner.id): runner for runner in with_contact(wanted)}
+    for runner in runners.values():
+        runner.status, runner.standing = status_of(runner), state_of(runner)
+    add_jobs(list(runners.values()))
+    for row, ids in shown:
+        row.tiles.extend(runners[key] for key in ids if key in runners)
+    return rows
+
+
+def _ids_of_tiles(state: PoolState) -> list[str]:
     """A fleet stands for its members. A large pool shows only fleets, and the runners that need a person."""
-    shown = [runner for runner in state.runners if runner.fleet_id is None]
-    if len(shown) > MOST_TILES:
-        unusual = [runner for runner in shown if runner.is_fleet or runner.status not in {"busy", "idle"}]
-        unusual.sort(key=lambda runner: runner.state != RunnerState.PENDING)
-        shown = unusual[:MOST_TILES_WHEN_FOLDED]
-    for runner in shown:
-        runner.standing = state_of(runner)
-    return shown
+    groups = [group for group in state.groups if group.sample.fleet_id is None]
+    if sum(map(len, groups)) <= MOST_TILES:
+        return list(by_name(groups))
+    unusual = by_name(group for group in groups if group.sample.is_fleet or status_of(group.sample) not in {"busy", "idle"})
+    return sorted(unusual, key=lambda key: unusual[key].state != RunnerState.PENDING)[:MOST_TILES_WHEN_FOLDED]

@@ -17,7 +17,7 @@ from runners.agent.errors import Unavailable
 from runners.agent.packages import icpc, standard_io
 from runners.agent.rules.language_table import languages
 from runners.agent.rules.limits import FACTORS
-from runners.models import Runner, RunnerState
+from runners.models import ONE_OF_EACH_KIND, Runner
 
 SOON = timedelta(hours=1)
 """A contest that begins within this time needs its runners already."""
@@ -26,8 +26,7 @@ WITH_LANGUAGES = frozenset({icpc.TYPE, standard_io.TYPE})
 
 _OBSTACLES = """
 SELECT w.lane, w.needs, judge_obstacles(w.lane, w.needs, %(silent)s, %(connected)s),
-    EXISTS (SELECT FROM judge_runners_for(w.lane, w.needs) u
-        WHERE u.approved AND u.fits IN ('yes', 'unread', 'unwell'))
+    EXISTS (SELECT FROM judge_kinds_for(w.lane, w.needs) u WHERE u.fits IN ('yes', 'unread', 'unwell'))
 FROM unnest(%(lanes)s::uuid[], %(needs)s::text[]) w (lane, needs)
 """
 
@@ -129,7 +128,7 @@ def _samples(lanes: Collection[UUID]) -> dict[UUID, _Sample]:
         version: (tuple(features or ()), needs_limit)
         for version, features, needs_limit in facts.values_list("version", "features", "needs_time_limit")
     }
-    withdrawn = Runner.objects.filter(state=RunnerState.APPROVED).exclude(withdrawn=[]).values_list("withdrawn", flat=True)
+    withdrawn = Runner.objects.filter(ONE_OF_EACH_KIND).exclude(withdrawn=[]).values_list("withdrawn", flat=True)
     withheld = {name for names in withdrawn for name in names}
     alike: dict[tuple[object, ...], _Sample] = {}
     samples = {}
@@ -146,7 +145,7 @@ def _samples(lanes: Collection[UUID]) -> dict[UUID, _Sample]:
 
 def _declared_languages() -> list[str]:
     """Return the ids of the languages that any approved runner has."""
-    approved = Runner.objects.filter(state=RunnerState.APPROVED).order_by()
+    approved = Runner.objects.filter(ONE_OF_EACH_KIND).order_by()
     lists = approved.values_list("languages", flat=True).distinct()
     names = {name for listed in lists for name in listed or ()}
     try:

@@ -1,10 +1,8 @@
 """The alerts about teams' jobs that take too long, were cancelled for that, or wait behind a long one."""
 
-from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from datetime import datetime, timedelta
 from typing import Any
-from uuid import UUID
 
 from django.conf import settings
 from django.db.models import Exists, OuterRef, Q, Subquery
@@ -74,19 +72,19 @@ def of_late_jobs(survey: Survey) -> Iterator[Alert]:
 def holding_alerts(heaps: Sequence[Heap], now: datetime) -> Iterator[Alert]:
     """Yield the runners that keep submissions waiting with a long job of the jury's. Older ones and other makers' do not give way."""
     since = now - HELD_TOO_LONG
-    lanes: dict[UUID | None, set[UUID]] = defaultdict(set)
-    for heap in heaps:
-        is_held_up = heap.oldest_of_teams is not None and heap.oldest_of_teams < since
-        if is_held_up and heap.wait.first.obstacle is Obstacle.ALL_BUSY:
-            able = [candidate for candidate in heap.wait.candidates if candidate.is_able]
-            for candidate in able:
-                lanes[candidate.id].add(heap.lane)
+    old = [heap for heap in heaps if heap.oldest_of_teams is not None and heap.oldest_of_teams < since]
+    held_up = [heap for heap in old if heap.wait.first.obstacle is Obstacle.ALL_BUSY]
+    if not held_up:
+        return
 
     later = Delivery.objects.filter(runner=OuterRef("runner"), claimed_at__gt=OuterRef("claimed_at"))
     gave_way = later.filter(Q(ended_at=None) | Q(ended_at__gt=since))
     is_long = Q(priority=Priority.JURY) | Q(lane__problem_type=GENERATING_TYPE)
-    holding = Job.objects.filter(is_long, ~Exists(gave_way), state=JobState.RUNNING, runner__in=lanes, claimed_at__lt=since)
+    holding = Job.objects.filter(is_long, ~Exists(gave_way), state=JobState.RUNNING, claimed_at__lt=since)
     for job, runner, name, claimed_at in holding.values_list("id", "runner", "runner__name", "claimed_at"):
+        lanes = frozenset(heap.lane for heap in held_up if heap.wait.fits(str(runner)))
+        if not lanes:
+            continue
         yield Alert(
             HOLDING,
             f"{name} is busy with one long job, and submissions wait for it.",
@@ -94,7 +92,7 @@ def holding_alerts(heaps: Sequence[Heap], now: datetime) -> Iterator[Alert]:
             subject=job,
             since=claimed_at,
             row=str(job),
-            concerns=frozenset(lanes[runner]),
+            concerns=lanes,
         )
 
 

@@ -38,8 +38,8 @@ WHERE state = 'completed' AND priority <> {Priority.JURY:d} AND lane_id NOT IN (
 
 class InstallationCollector(Collector):
     def collect(self) -> Iterator[GaugeMetricFamily]:
-        counts, runners = queries.counts(), queries.squads()
         survey = Survey()
+        counts, runners = queries.counts(), queries.squads(survey.groups)
         yield from _alerts(survey)
         yield from _pools(survey)
         yield from _queue(runners, waits.kinds(survey.heaps), counts.now)

@@ -5,7 +5,6 @@ from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import replace
 from typing import Any
-from uuid import UUID
 
 from django.conf import settings
 from django.db import connection
@@ -14,6 +13,8 @@ from django.urls import reverse_lazy
 from config.shared.hooks import StartupHook
 from judging.health.alerts import Alert, Kind, Mend
 from judging.health.backlogs import ARRIVALS_WITHIN, LONG_WAIT, TOO_LONG, Backlog, Estimate
+from judging.health.pools import pool_states
+from judging.health.runner_states import by_name, status_of
 from judging.health.survey import Survey
 from judging.queue.pause_failing import held_back_runners
 from judging.text import listed, many, roughly
@@ -24,15 +25,18 @@ RESERVED_POOLS = StartupHook[Callable[[], Iterable[str]]]()
 MOST_PROPOSED = 50
 """Their ids must fit into an address."""
 
-# The runners that a claim would give four in five of the next jobs, but for their pools.
+# The kinds of runners that a claim would give four in five of the next jobs, but for their pools, and the memory that this takes.
 _ABLE = """
 WITH next AS (
     SELECT lane_id, head_needs FROM judging_thread WHERE claimable AND lane_id = ANY (%(lanes)s)
-    ORDER BY head_priority, head_place LIMIT 50)
-SELECT u.id FROM (SELECT lane_id, head_needs, count(*) AS jobs FROM next GROUP BY 1, 2) w,
-    judge_runners_for(w.lane_id, w.head_needs, true) u
-WHERE u.id = ANY (%(idle)s) AND u.fits IN ('yes', 'unread')
-GROUP BY u.id HAVING sum(w.jobs) >= 0.8 * (SELECT count(*) FROM next)
+    ORDER BY head_priority, head_place LIMIT 50
+), fitting AS (
+    SELECT k.kind, judge_least_room(w.lane_id, w.head_needs) AS room, sum(w.jobs) AS jobs
+    FROM (SELECT lane_id, head_needs, count(*) AS jobs FROM next GROUP BY 1, 2) w,
+        judge_kinds_for(w.lane_id, w.head_needs, p_any_pool => true) k
+    WHERE k.fits IN ('yes', 'unread') GROUP BY 1, 2)
+SELECT kind, min(room) FROM (SELECT kind, room, sum(jobs) OVER (PARTITION BY kind ORDER BY room) AS jobs FROM fitting) up_to
+WHERE jobs >= 0.8 * (SELECT count(*) FROM next) GROUP BY kind
 """
 
 
@@ -78,7 +82,7 @@ def _with_remedy(alert: Alert, pool: str, estimate: Estimate, survey: Survey) ->
         return replace(alert, remedy=f"{alert.remedy} {remedy}", **changes)
 
     able = _able_idle_runners(estimate, survey)
-    fleets = [runner for runner in able if runner.is_fleet and pool in runner.pools]
+    fleets = [runner for runner in able.values() if runner.is_fleet and pool in runner.pools]
     if fleet := _growing_fleet(fleets, estimate, survey):
         return saying(f"The fleet {fleet} is still growing.", red=False)
     alone = estimate.catch_up()
@@ -86,9 +90,9 @@ def _with_remedy(alert: Alert, pool: str, estimate: Estimate, survey: Survey) ->
         return saying(f"It catches up in about {roughly(alone)}.")
 
     # Runners that were retagged a moment ago have claimed nothing yet, so the estimate lacks them.
-    idle = [runner for runner in able if not runner.is_fleet]
-    own = [runner for runner in idle if pool in runner.pools]
-    busy = sum(runner.status == "busy" and pool in runner.pools for runner in survey.runners)
+    idle = {key: runner for key, runner in able.items() if not runner.is_fleet}
+    own = [runner for runner in idle.values() if pool in runner.pools]
+    busy = pool_states(survey)[pool].counts["busy"]
     soon = replace(estimate, runners=busy + sum(runner.workers for runner in own))
     if own and soon.catch_up() and soon.wait <= TOO_LONG:
         return saying(f"With its {many(len(own), 'idle runner')} at work, it catches up in about {roughly(soon.catch_up())}.")
@@ -105,13 +109,14 @@ def _with_remedy(alert: Alert, pool: str, estimate: Estimate, survey: Survey) ->
     outcome = f"still need {lacking - workers.total()} more"
     if helped is not None:
         outcome = f"catch up in about {roughly(helped)}"
-    whole = [f"the fleet {runner.name}" for runner in survey.runners if runner.is_fleet and runner.id in workers]
+    all_fleets = by_name(group for group in survey.groups if group.sample.is_fleet)
+    whole = [f"the fleet {runner.name}" for key, runner in all_fleets.items() if key in workers]
 
     def named(noun: str) -> str:
         singles = len(workers) - len(whole)
         return listed([many(singles, noun), *whole] if singles else whole)
 
-    chosen = {"add": sorted(map(str, workers))}
+    chosen = {"add": sorted(workers)}
     return saying(
         f"With {named('idle runner')} of {donor}, it would {outcome}.",
         button=f"Add {named('runner')} to {pool}",
@@ -131,26 +136,30 @@ def _growing_fleet(fleets: list[Any], estimate: Estimate, survey: Survey) -> str
     return ""
 
 
-def _able_idle_runners(estimate: Estimate, survey: Survey) -> list[Any]:
-    idle = [runner for runner in survey.runners if runner.status == "idle"]
+def _able_idle_runners(estimate: Estimate, survey: Survey) -> dict[str, Any]:
+    """Return their ids by name, each with its group's sample."""
     with connection.cursor() as cursor:
-        cursor.execute(_ABLE, {"lanes": estimate.lanes, "idle": [runner.id for runner in idle]})
-        able = {runner for (runner,) in cursor.fetchall()} - held_back_runners().keys()
-    return [runner for runner in idle if runner.id in able]
+        cursor.execute(_ABLE, {"lanes": estimate.lanes})
+        rooms = dict(cursor.fetchall())
+    idle = [group for group in survey.groups if status_of(group.sample) == "idle" and group.sample.kind in rooms]
+    able = by_name(group.with_room(rooms[group.sample.kind]) for group in idle)
+    for held_back in held_back_runners():
+        able.pop(str(held_back), None)
+    return able
 
 
-def _spare_runners(pool: str, idle: list[Any], lacking: int, survey: Survey) -> tuple[str, Counter[UUID]]:
+def _spare_runners(pool: str, idle: dict[str, Any], lacking: int, survey: Survey) -> tuple[str, Counter[str]]:
     """Return the pool that can best spare runners, and their workers by the runner or fleet to retag."""
     barred = {pool}.union(*(find() for find in RESERVED_POOLS))
-    free = [runner for runner in idle if barred.isdisjoint(runner.pools)]
+    free = {key: runner for key, runner in idle.items() if barred.isdisjoint(runner.pools)}
     in_use = {name for work in survey.expected for name in work.pools}
-    offers: dict[str, Counter[UUID]] = defaultdict(Counter)
-    for runner in free:
+    offers: dict[str, Counter[str]] = defaultdict(Counter)
+    for key, runner in free.items():
         for donor in sorted(runner.pools):
             # A pool with a contest of its own gives no more than is lacking.
             is_enough = donor in in_use and offers[donor].total() >= lacking
             if not is_enough and len(offers[donor]) < MOST_PROPOSED:
-                offers[donor][runner.fleet_id or runner.id] += runner.workers
+                offers[donor][str(runner.fleet_id or key)] += runner.workers
 
     def merit(donor: str) -> tuple[bool, bool, int]:
         workers = offers[donor].total()

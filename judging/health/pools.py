@@ -1,11 +1,11 @@
 """Each pool with its runners and its backlog. Health, Pools, the API and the metrics all show these."""
 
-from collections import Counter, defaultdict
+from collections import defaultdict
 from dataclasses import dataclass, field
-from typing import Any
 
 from judging.health.backlogs import Backlog
-from judging.health.runner_states import STATUSES
+from judging.health.queries import RunnerGroup
+from judging.health.runner_states import STATUSES, present, status_of
 from judging.health.survey import Survey
 
 NOTICEABLE = 60
@@ -14,17 +14,19 @@ NOTICEABLE = 60
 
 @dataclass
 class PoolState:
-    """`runners` has fleets, their members, and keys that wait."""
+    """`groups` has fleets, their members, and keys that wait."""
 
-    runners: list[Any] = field(default_factory=list)
+    groups: list[RunnerGroup] = field(default_factory=list)
     backlog: Backlog = field(default_factory=Backlog)
     is_crowded_out: bool = False
     """All its working runners are busy, and serve another pool that has a long queue."""
 
+    def having(self, *statuses: str) -> list[RunnerGroup]:
+        return [group for group in self.groups if status_of(group.sample) in statuses]
+
     @property
     def counts(self) -> dict[str, int]:
-        counted = Counter(runner.status for runner in self.runners if not runner.is_fleet)
-        return {status: counted[status] for status in STATUSES}
+        return {status: sum(len(group) for group in self.having(status) if not group.sample.is_fleet) for status in STATUSES}
 
     @property
     def summary(self) -> str:
@@ -32,13 +34,13 @@ class PoolState:
         return ", ".join(counted) or ("at zero" if self.working else "no runner")
 
     @property
-    def approved(self) -> list[Any]:
-        """Return its approved runners, of which a fleet is one."""
-        return [runner for runner in self.runners if runner.fleet_id is None and runner.status in STATUSES]
+    def approved(self) -> int:
+        """Count its approved runners, of which a fleet is one."""
+        return sum(len(group) for group in self.having(*STATUSES) if group.sample.fleet_id is None)
 
     @property
     def working(self) -> int:
-        return sum(runner.status in {"busy", "idle"} for runner in self.approved)
+        return sum(len(group) for group in self.having("busy", "idle") if group.sample.fleet_id is None)
 
     @property
     def wait(self) -> int | None:
@@ -60,13 +62,13 @@ class PoolState:
 
 def pool_states(survey: Survey) -> dict[str, PoolState]:
     found: dict[str, PoolState] = defaultdict(PoolState)
-    for runner in survey.runners:
-        for pool in runner.pools:
-            found[pool].runners.append(runner)
+    for group in present(survey.groups):
+        for pool in group.sample.pools:
+            found[pool].groups.append(group)
     for pool, backlog in survey.backlogs.items():
         found[pool].backlog = backlog
     crowded = {pool for pool, state in found.items() if (state.wait or 0) >= NOTICEABLE}
     for state in found.values():
         if state.counts["busy"] and not state.counts["idle"] and not state.backlog.estimate:
-            state.is_crowded_out = all(runner.pools & crowded for runner in state.runners if runner.status == "busy")
+            state.is_crowded_out = all(group.sample.pools & crowded for group in state.having("busy"))
     return found

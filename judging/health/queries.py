@@ -1,21 +1,21 @@
 """Queries of the operators' pages. Each is bounded for a queue of any size."""
 
 from collections import Counter, defaultdict
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
+from itertools import compress
 from typing import Any
 from uuid import UUID
 
 from django.conf import settings
 from django.db import connection
-from django.db.models import Case, Count, Exists, F, Func, IntegerField, OuterRef, Q, QuerySet, Subquery, Value, When
+from django.db.models import BooleanField, Case, Count, Exists, F, Func, IntegerField, OuterRef, Q, QuerySet, Subquery, Value, When
 
 from config.shared.database import Clock, database_now
 from judging.health.why_waiting import Need, Squad
 from judging.models import Delivery, Job, Lane
 from judging.models.submissions import PRIVATE_WORK
-from judging.rules.failures import LEASE_RAN_OUT
 from judging.rules.states import JobState
 from runners.agent.packages.icpc.generating_plan import GENERATING_TYPE
 from runners.models import IS_FLEET, Runner, RunnerState
@@ -39,6 +39,41 @@ FROM (SELECT state, lane_id FROM judging_job WHERE finished_at > (SELECT judge_n
       ORDER BY finished_at DESC LIMIT {JUDGED_CAP}) f
 WHERE state = 'failed'
 """
+# One statement: a sample that was paused between two would speak wrongly for all the others.
+_GROUPS = """
+SELECT u.id, u.kind, u.name, u.state, u.paused_at, u.tags, u.problem_types, u.external, u.features, u.fault, u.broken_languages,
+    u.fleet_id, u.max_members, u.member_due_at, u.joined_at, u.registered_at, judge_now() AS now, g.*
+FROM (
+    SELECT workers, is_heard, has_successor, members_answering, max(granted) AS granted,
+        array_agg(id::text) AS ids, array_agg(name) AS names, array_agg(room_mib) AS rooms
+    FROM ({runners} OFFSET 0) runners
+    GROUP BY kind, workers, is_heard, has_successor, members_answering, granted IS NULL) g
+JOIN runners_runner u ON u.id = g.ids[1]::uuid ORDER BY u.name
+"""
+
+
+@dataclass(frozen=True, slots=True)
+class RunnerGroup:
+    """Runners of one kind (judging/sql/set_kind.sql) that are equally busy or silent, and have as many workers.
+
+    `sample` is any one of them, as if read `with_contact`. The lists have one order. A fleet is alone in its group.
+    """
+
+    sample: Any
+    ids: list[str]
+    names: list[str]
+    rooms: list[int | None]
+
+    def __len__(self) -> int:
+        return len(self.ids)
+
+    def with_room(self, least_mib: int) -> "RunnerGroup":
+        """Leave out the runners that have declared less memory."""
+        if not least_mib:
+            return self
+        is_large = [room is None or room >= least_mib for room in self.rooms]
+        columns: list[list[Any]] = [self.ids, self.names, self.rooms]
+        return RunnerGroup(self.sample, *(list(compress(column, is_large)) for column in columns))
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,17 +89,17 @@ class Counts:
 
 
 def with_contact(runners: QuerySet[Runner]) -> QuerySet[Any]:
-    """Add to each runner what `answers` reads: the time, the length of the lease that it holds, and when its last lost lease ran out.
+    """Add to each runner the time, whether it `is_heard`, and the length of the lease that it holds.
 
     A fleet gets the number of its members that answer.
     """
     limits = Value(settings.LIMITS.silent_after), Value(settings.LIMITS.connected_within)
     members = Func("id", *limits, function="judge_members", output_field=IntegerField())
     runners = runners.annotate(members_answering=Case(When(IS_FLEET, then=members), default=0))
-    runners = runners.annotate(has_successor=_has_successor())
+    is_heard = Func("id", "product", "last_seen_at", *limits, function="judge_answers", output_field=BooleanField())
+    runners = runners.annotate(is_heard=is_heard).annotate(has_successor=_has_successor())
     held = Job.objects.filter(runner=OuterRef("id"), state=JobState.RUNNING).order_by("-granted")
-    lost = Delivery.objects.filter(runner=OuterRef("id"), failure=LEASE_RAN_OUT).order_by("-ended_at")
-    return runners.annotate(now=Clock(), granted=Subquery(held.values("granted")[:1]), lost_at=Subquery(lost.values("ended_at")[:1]))
+    return runners.annotate(now=Clock(), granted=Subquery(held.values("granted")[:1]))
 
 
 def _has_successor() -> Case:
@@ -83,6 +118,7 @@ def _has_successor() -> Case:
     shared_names = Runner.objects.order_by().values("name").annotate(keys=Count("*")).filter(keys__gt=1).values("name")
     return Case(
         When(~Q(name__in=shared_names), then=False),
+        When(is_heard=True, then=False),
         When(is_single & Exists(later) & ~Exists(beside), then=True),
         default=False,
     )
@@ -92,14 +128,25 @@ def answers(runner: Any) -> bool:
     """Return whether a runner that was read `with_contact` answers. Every page asks this, or `is_silent` about the holder of a job."""
     if runner.is_fleet:
         return bool(runner.members_answering)
-    return not is_silent(runner, now=runner.now, granted=runner.granted, lost_at=runner.lost_at)
+    return bool(runner.is_heard and runner.state != RunnerState.REVOKED)
 
 
-def squads() -> tuple[Squad, ...]:
-    """Group the runners by the work that they may judge, without revoked keys."""
+def runner_groups() -> list[RunnerGroup]:
+    """Return all runners but the revoked ones, with one row for each group."""
+    runners = with_contact(Runner.objects.exclude(state=RunnerState.REVOKED).order_by())
+    contact = ("is_heard", "has_successor", "members_answering", "granted")
+    sql, values = runners.values("id", "name", "kind", "workers", "room_mib", *contact).query.sql_with_params()
+    samples: Any = Runner.objects.raw(_GROUPS.format(runners=sql), values)
+    return [RunnerGroup(sample, sample.ids, sample.names, sample.rooms) for sample in samples]
+
+
+def squads(groups: Iterable[RunnerGroup] | None = None) -> tuple[Squad, ...]:
+    """Count these runners, or all, by the work that they may judge."""
     found: dict[Squad, Any] = defaultdict(Counter)
-    for runner in with_contact(Runner.objects.exclude(state=RunnerState.REVOKED).order_by()):
-        found[Squad(frozenset(runner.problem_types), runner.external, frozenset(runner.pools))].update(counted_as(runner))
+    for group in runner_groups() if groups is None else groups:
+        runner = group.sample
+        squad = Squad(frozenset(runner.problem_types), runner.external, runner.pools)
+        found[squad].update(dict.fromkeys(counted_as(runner), len(group)))
     return tuple(replace(kind, **counted) for kind, counted in found.items())
 
 
@@ -178,4 +225,5 @@ def need_of(lane: Lane) -> Need:
 def silent_machines(now: datetime) -> int:
     """Return how many machines hold a job and do not answer."""
     held = Job.objects.filter(state=JobState.RUNNING).select_related("runner")
+    held = held.exclude(runner__state=RunnerState.APPROVED, runner__last_seen_at__gt=now - settings.LIMITS.silent_after)
     return len({job.runner_id for job in held if job.runner and is_silent(job.runner, now=now, granted=job.granted)})

@@ -12,7 +12,7 @@ from typing import Any, NamedTuple
 from uuid import UUID
 
 from django.conf import settings
-from django.db.models import Q, QuerySet
+from django.db.models import F, Q, QuerySet
 from django.urls import reverse_lazy
 
 from judging.errors import StorageUnavailable
@@ -173,8 +173,9 @@ def _shared_keys(now: datetime) -> Iterator[Alert]:
 
 def _silent(now: datetime) -> Iterator[Alert]:
     fell_silent = Q(last_seen_at__range=(now - LATELY, now - settings.LIMITS.silent_after))
-    for runner in queries.with_contact(_working().filter(fell_silent).exclude(IS_FLEET)):
-        if not queries.answers(runner) and not queries.has_gone(runner):
+    quiet = _working().filter(fell_silent).exclude(IS_FLEET).only("name", "tags", "state", "fleet", "max_members", "last_seen_at")
+    for runner in queries.with_contact(quiet).filter(is_heard=False):
+        if not queries.has_gone(runner):
             remedy = "Check its computer and network, or pause it."
             headline = f"{runner.name} does not answer."
             yield _about(runner, SILENT, headline, remedy, red=False, since=runner.last_seen_at)
@@ -221,7 +222,11 @@ def unequal_pools(now: datetime) -> dict[str, Alert]:
     """Return, by the pool's name, how its runners differ in architecture, compilers or speed."""
     declared = _present(now).exclude(versions={}, speed_ms=None)
     pools: dict[str, list[Machine]] = defaultdict(list)
-    rows = declared.values_list("name", "tags", "versions", "speed_ms", "machine")
+    # Of a kind, a sentence can name only the first, the fastest and the slowest.
+    is_named = Q()
+    for order in (["name"], ["speed_ms", "name"], [F("speed_ms").desc(nulls_last=True), "-name"]):
+        is_named |= Q(id__in=declared.order_by("kind", *order).distinct("kind").values("id"))
+    rows = _working().filter(is_named).values_list("name", "tags", "versions", "speed_ms", "machine")
     for name, tags, versions, speed_ms, machine in rows:
         arch = machine_document(machine).get("arch")
         if arch and isinstance(arch, str) and arch.isprintable():

@@ -1,15 +1,16 @@
 """The one state of a runner or a fleet, as its row shows it."""
 
-from collections.abc import Sequence
+import re
+from collections.abc import Iterable, Sequence
 from typing import Any, NamedTuple
 
-from judging.health.queries import answers, has_gone, with_contact
+from judging.health.queries import RunnerGroup, answers, has_gone
 from judging.health.why_waiting import language_title
 from judging.models import Job
 from judging.models.submissions import PRIVATE_WORK
 from judging.rules.states import JobState
 from judging.text import listed, many, roughly
-from runners.models import BY_NAME, Runner, RunnerState
+from runners.models import RunnerState
 
 STATUSES = ("busy", "idle", "away", "paused", "unwell")
 
@@ -78,13 +79,19 @@ def status_of(runner: Any) -> str:
     return "idle" if runner.granted is None else "busy"
 
 
-def present_runners() -> list[Any]:
-    """Return the runners that are neither revoked nor replaced, by name, each with its `status`."""
-    rows = Runner.objects.exclude(state=RunnerState.REVOKED).defer("machine", "versions", "languages", "features")
-    runners = [runner for runner in with_contact(rows.order_by(BY_NAME, "id")) if not has_gone(runner)]
-    for runner in runners:
-        runner.status = status_of(runner)
-    return runners
+def present(groups: Iterable[RunnerGroup]) -> list[RunnerGroup]:
+    """Leave out the runners that were replaced."""
+    return [group for group in groups if not has_gone(group.sample)]
+
+
+def by_name(groups: Iterable[RunnerGroup]) -> dict[str, Any]:
+    """Return each runner's id with its group's sample. As with BY_NAME, hall-2 comes before hall-10."""
+    runners = []
+    for group in groups:
+        for key, name in zip(group.ids, group.names, strict=True):
+            padded = re.sub(r"\d+", lambda number: number[0].zfill(10), name.lower())
+            runners.append((padded, key, group.sample))
+    return {key: sample for _, key, sample in sorted(runners)}
 
 
 def add_jobs(runners: Sequence[Any]) -> None:

@@ -4,14 +4,12 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from datetime import datetime
 from functools import cached_property
-from typing import Any
 from uuid import UUID
 
 from config.shared.database import database_now
 from judging.health import queries, waits
 from judging.health.backlogs import Backlog, backlogs
 from judging.health.coverage import PATIENT_LANES, Covers, ExpectedWork, covers_of, expected_work
-from judging.health.runner_states import present_runners
 from judging.models import Incident, Installation, Job
 
 
@@ -39,7 +37,7 @@ class Survey:
 
     @cached_property
     def heaps(self) -> Sequence[waits.Heap]:
-        return waits.heaps()
+        return waits.heaps(read_groups=lambda: self.groups)
 
     @cached_property
     def patient_lanes(self) -> set[UUID]:
@@ -52,8 +50,8 @@ class Survey:
         return queries.running()
 
     @cached_property
-    def runners(self) -> Sequence[Any]:
-        return present_runners()
+    def groups(self) -> Sequence[queries.RunnerGroup]:
+        return queries.runner_groups()
 
     @cached_property
     def backlogs(self) -> dict[str, Backlog]:

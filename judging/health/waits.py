@@ -1,7 +1,7 @@
 """Why waiting work is not being judged: the answer of judging/sql/obstacles.sql, with the runners that it is about."""
 
 from collections import Counter, defaultdict
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from typing import Any, NamedTuple
@@ -10,23 +10,25 @@ from uuid import UUID
 from django.conf import settings
 from django.db import connection
 
-from judging.health.queries import DEPTH_CAP, counted_as, with_contact
+from judging.health.queries import DEPTH_CAP, RunnerGroup, counted_as, runner_groups
 from judging.health.why_waiting import NO_TESTS_YET, Candidate, Need, Obstacle, Strength, Wait, Why
 from judging.models import ItemState, Job, Rejudging, RejudgingState
 from judging.models.present import lanes_without_tests
 from judging.rules.states import JobState, Priority
 from runners.agent.packages.features import TESTS_TO_GENERATE
-from runners.models import Runner, RunnerState
 
 KINDS_CAP = 100
 MOST_HEAPS = 1000
 MOST_ASKED = 100
+ReadGroups = Callable[[], Sequence[RunnerGroup]]
 
 _EXPLAIN = """
 SELECT w.lane, w.needs, l.problem_type, l.external, l.pools,
     f.features::text[] || CASE WHEN strpos(l.config, '"contestTimeFactors"') > 0 THEN ARRAY['time-factors'] END,
     judge_obstacles(w.lane, w.needs, %(silent)s, %(connected)s),
-    (SELECT json_object_agg(u.id, u.fits) FROM judge_runners_for(w.lane, w.needs) u)
+    (SELECT coalesce(json_object_agg(k.kind, k.fits), '{}')
+        FROM unnest(ARRAY['approved', 'pendingApproval']) state, judge_kinds_for(w.lane, w.needs, state) k),
+    judge_least_room(w.lane, w.needs)
 FROM unnest(%(lanes)s::uuid[], %(needs)s::text[]) w (lane, needs) JOIN judging_lane l ON l.id = w.lane
 LEFT JOIN judging_versionfacts f ON f.version_id = nullif(left(w.needs, 36), '')::uuid
 """
@@ -93,12 +95,26 @@ class Kind:
         return Obstacle.PAUSED in self.wait.lasting
 
 
+class _Answer(NamedTuple):
+    """A row of _EXPLAIN. `fits` is by the kind of runner."""
+
+    lane: UUID
+    needs: str
+    problem_type: str
+    external: bool
+    pools: list[str]
+    features: list[str] | None
+    causes: list[str]
+    fits: dict[str, str]
+    least_room: int
+
+
 def silence_limits() -> dict[str, Any]:
     """Return the parameters by which the SQL functions tell whether a runner answers."""
     return {"silent": settings.LIMITS.silent_after, "connected": settings.LIMITS.connected_within}
 
 
-def explain(works: Iterable[Work]) -> dict[Work, Wait]:
+def explain(works: Iterable[Work], read_groups: ReadGroups = runner_groups) -> dict[Work, Wait]:
     """Return why each would wait now. Two queries for any number, and none for none."""
     asked = list(set(works))
     if not asked:
@@ -106,33 +122,48 @@ def explain(works: Iterable[Work]) -> dict[Work, Wait]:
     values: dict[str, Any] = {"lanes": [work.lane for work in asked], "needs": [work.needs for work in asked]}
     with connection.cursor() as cursor:
         cursor.execute(_EXPLAIN, values | silence_limits())
-        rows = cursor.fetchall()
-    runners = with_contact(Runner.objects.exclude(state=RunnerState.REVOKED).order_by("name"))
-    fleet = [(str(runner.id), runner, frozenset(counted_as(runner))) for runner in runners]
-    found = {}
-    for lane, needs, problem_type, external, pools, features, causes, fits in rows:
-        wanted = frozenset(features or ()) - {TESTS_TO_GENERATE}
-        candidates = [
-            Candidate(runner.id, runner.name, fits[key], counted, wanted.difference(runner.features or ()), bool(runner.broken_languages))
-            for key, runner, counted in fleet
-            if fits and key in fits
-        ]
-        work = Work(lane, needs)
-        found[work] = Wait(
-            lasting=tuple(map(Obstacle, causes)),
-            need=Need(problem_type, external, frozenset(pools)),
-            language=work.language,
-            needs_room=work.needs_room,
-            candidates=tuple(candidates),
-            able=Strength(**Counter(name for each in candidates if each.is_able for name in each.counted)),
-        )
-    return found
+        answers = [_Answer(*row) for row in cursor.fetchall()]
+    groups = read_groups()
+    return {Work(answer.lane, answer.needs): _wait_of(answer, groups) for answer in answers}
 
 
-def heaps(lanes: Iterable[UUID] | None = None) -> list[Heap]:
+def _wait_of(answer: _Answer, groups: Sequence[RunnerGroup]) -> Wait:
+    work = Work(answer.lane, answer.needs)
+    candidates = tuple(_candidates(answer, groups))
+    able: Counter[str] = Counter()
+    for candidate in candidates:
+        if candidate.is_able:
+            able.update(dict.fromkeys(candidate.counted, len(candidate.ids)))
+    return Wait(
+        lasting=tuple(map(Obstacle, answer.causes)),
+        need=Need(answer.problem_type, answer.external, frozenset(answer.pools)),
+        language=work.language,
+        needs_room=work.needs_room,
+        candidates=candidates,
+        able=Strength(**able),
+    )
+
+
+def _candidates(answer: _Answer, groups: Sequence[RunnerGroup]) -> Iterator[Candidate]:
+    wanted = frozenset(answer.features or ()) - {TESTS_TO_GENERATE}
+    for group in groups:
+        runner = group.sample
+        fits = answer.fits.get(str(runner.kind))
+        if fits and (large := group.with_room(answer.least_room)):
+            yield Candidate(
+                ids=large.ids,
+                names=large.names,
+                fits=fits,
+                counted=frozenset(counted_as(runner)),
+                missing_features=wanted.difference(runner.features or ()),
+                lacks_compiler=bool(runner.broken_languages),
+            )
+
+
+def heaps(lanes: Iterable[UUID] | None = None, read_groups: ReadGroups = runner_groups) -> list[Heap]:
     """Return what waits in these lanes, or in all, the longest waiting first."""
     rows = _heap_rows(lanes)
-    waits = explain(Work(lane, needs) for lane, needs, *_ in rows)
+    waits = explain([Work(lane, needs) for lane, needs, *_ in rows], read_groups)
     found = []
     for lane, needs, depth, oldest, oldest_of_teams in rows:
         if wait := waits.get(Work(lane, needs)):

@@ -3,7 +3,7 @@
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from enum import StrEnum
-from uuid import UUID
+from functools import cached_property
 
 from judging.text import listed, many
 from runners.agent.errors import Unavailable
@@ -146,10 +146,10 @@ class Strength:
 
 @dataclass(frozen=True, slots=True)
 class Candidate:
-    """A runner that matches the lane. `fits` is the answer of judge_fits, and `counted` has the numbers of `Strength` that it is in."""
+    """Equal runners that match the lane. `fits` is judge_fits' answer, and `counted` has the numbers of `Strength` that each is in."""
 
-    id: UUID
-    name: str
+    ids: Sequence[str]
+    names: Sequence[str]
     fits: str
     counted: frozenset[str]
     missing_features: frozenset[str] = frozenset()
@@ -168,7 +168,7 @@ class Why:
     words: str
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Wait:
     """Why some work waits. `lasting` is empty if a runner can claim it. `able` counts the candidates that fit."""
 
@@ -189,7 +189,10 @@ class Wait:
             found.append(Obstacle.STARTING)
         return [Why(obstacle, sentence(obstacle, self)) for obstacle in found or [Obstacle.IN_LINE]]
 
-    @property
+    def fits(self, runner: str) -> bool:
+        return any(each.is_able and runner in each.ids for each in self.candidates)
+
+    @cached_property
     def first(self) -> Why:
         return self.reasons()[0]
 
@@ -245,7 +248,7 @@ def _of_absent(obstacle: Obstacle, wait: Wait) -> str:
     else:
         absent = [each for each in approved if each.is_able or each.fits == "unwell"]
         state = "not connected"
-    names = list(dict.fromkeys(each.name for each in absent))
+    names = sorted({name for each in absent for name in each.names})
     if not names:
         return "No runner for this work is connected."
     verb = "is" if len(names) == 1 else "are"
@@ -270,8 +273,9 @@ def _of_unfit(obstacle: Obstacle, wait: Wait) -> str:
 
 
 def _names(candidates: Sequence[Candidate]) -> str:
-    more = f" or one of {len(candidates) - MOST_NAMES} more" if len(candidates) > MOST_NAMES else ""
-    return " or ".join(each.name for each in candidates[:MOST_NAMES]) + more
+    names = sorted(name for each in candidates for name in each.names)
+    more = f" or one of {len(names) - MOST_NAMES} more" if len(names) > MOST_NAMES else ""
+    return " or ".join(names[:MOST_NAMES]) + more
 
 
 def language_title(name: str) -> str:

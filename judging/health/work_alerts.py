@@ -136,7 +136,7 @@ def of_work(survey: Survey) -> list[Alert]:
             others.append(heap)
 
     problems = Counter(work.contest for work in expected)
-    return [*_of_gaps(gaps, waiting, problems), *behind, *_of_heaps(others, problems, survey), *holding_alerts(heaps, now)]
+    return [*_of_gaps(gaps, waiting, problems, survey), *behind, *_of_heaps(others, problems, survey), *holding_alerts(heaps, now)]
 
 
 def maintenance_alert(level: str, expected: Sequence[ExpectedWork]) -> Alert:
@@ -165,11 +165,11 @@ def _gaps(covers: Covers) -> Iterator[Gap]:
             yield Gap(work, language, Obstacle.NO_LIMIT, cover)
 
 
-def _of_gaps(gaps: Sequence[Gap], waiting: Counter[Gap], problems: Counter[UUID]) -> Iterator[Alert]:
+def _of_gaps(gaps: Sequence[Gap], waiting: Counter[Gap], problems: Counter[UUID], survey: Survey) -> Iterator[Alert]:
     if not gaps:
         return
-    waits = explain(gap.cover.work for gap in gaps)
-    reports = Runner.objects.exclude(unfetched={}).values_list("unfetched", flat=True)
+    waits = explain([gap.cover.work for gap in gaps], lambda: survey.groups)
+    reports = Runner.objects.exclude(unfetched={}).order_by().values_list("unfetched", flat=True).distinct()
     unfetched = {version for report in reports for version in report}
 
     @functools.cache

@@ -1,4 +1,4 @@
--- Whether a runner still answers. This repeats `is_silent` in runners/silence.py, and a test compares them.
+-- Whether a runner still answers. `is_silent` in runners/silence.py repeats its times, and a test compares them.
 --
 -- p_silent and p_connected are the limits `silent_after` and `connected_within`.
 CREATE OR REPLACE FUNCTION judge_answers(p_runner uuid, p_product text, p_seen timestamptz, p_silent interval, p_connected interval)

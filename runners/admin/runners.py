@@ -21,8 +21,8 @@ from judging.admin.actors import actors
 from judging.files.file_responses import saved
 from judging.health import fleets
 from judging.health.pools import PoolState
-from judging.health.queries import answers, with_contact
-from judging.health.runner_states import present_runners
+from judging.health.queries import answers, runner_groups, with_contact
+from judging.health.runner_states import present
 from judging.markup.json_preview import document
 from judging.models import Delivery, Job, RunnerAttachment
 from judging.queue.blame import blamed_runners, recent_leases
@@ -218,7 +218,7 @@ class RunnerAdmin(FleetActionsMixin, ChannelActionsMixin, ReadOnlyAdmin):
         return found.annotate(may_approve=Value(request.user.has_perm(APPROVE)))
 
     def totals(self) -> str:
-        return f"In all: {PoolState(present_runners()).summary}"
+        return f"In all: {PoolState(present(runner_groups())).summary}"
 
     def get_search_results(self, request: HttpRequest, queryset: QuerySet[Any], search_term: str) -> tuple[QuerySet[Any], bool]:
         """By name, or by a fingerprint in the groups it is read aloud in."""

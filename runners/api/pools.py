@@ -33,7 +33,7 @@ class PoolDocument(Document):
     id = serializers.UUIDField(source="uuid")
     name = serializers.CharField()
     description = serializers.CharField()
-    runners = serializers.IntegerField(source="size")
+    runners = serializers.IntegerField(source="state.approved")
     working = serializers.IntegerField(source="state.working", help_text="The runners that take jobs now.")
     waitingJobs = serializers.IntegerField(source="state.backlog.jobs")
     waitingSince = Instant(source="state.backlog.since")
@@ -120,5 +120,4 @@ def _with_usage(pools: Any) -> Any:
     states = pool_states(Survey())
     for pool in pools:
         pool.state = states[pool.name]
-        pool.size = len(pool.state.approved)
     return pools

@@ -30,7 +30,7 @@ def test_runners_that_match_are_added_up():
 
 def test_the_sentence_names_the_work_and_the_runners():
     assert sentence(Obstacle.NO_POOL, Wait((), WORK)) == "No approved runner for standard-io@1 serves the pool hall-a."
-    away = tuple(Candidate(uuid4(), name, "yes", frozenset({"approved"})) for name in ("hall-1", "hall-2"))
+    away = tuple(Candidate([str(uuid4())], [name], "yes", frozenset({"approved"})) for name in ("hall-1", "hall-2"))
     words = sentence(Obstacle.NONE_CONNECTED, Wait((), WORK, candidates=away))
     assert words == "hall-1 and hall-2 are not connected, and the pool hall-a has no other runner for it."
 

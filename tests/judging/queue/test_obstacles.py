@@ -13,8 +13,10 @@ from judging.health.place_in_queue import Waiting, waiting, waiting_of
 from judging.health.why_waiting import STEPPED_OVER, Obstacle
 from judging.models import Job, Lane, Maintenance
 from judging.queue.carry_over import carry_over
+from judging.rules.failures import LEASE_RAN_OUT
 from runners.agent import PRODUCT
 from runners.models import Runner
+from runners.silence import is_silent
 from tests.support.queue import OPERATOR, claimed, stored
 from tests.support.versions import next_version, other_problem, our_runner, written_in
 
@@ -130,7 +132,9 @@ def test_the_database_and_the_pages_agree_on_who_answers(hall, clock):
             asked = "SELECT id FROM runners_runner WHERE judge_answers(id, product, last_seen_at, %(silent)s, %(connected)s)"
             cursor.execute(asked, waits.silence_limits())
             found = {runner for (runner,) in cursor.fetchall()}
-        assert found == {runner.id for runner in queries.with_contact(Runner.objects.all()) if queries.answers(runner)}
+        # Only the database knows that a lease has run out since the last contact.
+        runners = queries.with_contact(Runner.objects.exclude(delivery__failure=LEASE_RAN_OUT))
+        assert found == {runner.id for runner in runners if not is_silent(runner, now=runner.now, granted=runner.granted)}
         return len(found)
 
     for product in (PRODUCT, "another"):
