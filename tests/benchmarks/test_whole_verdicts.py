@@ -9,7 +9,7 @@ from unittest.mock import Mock
 
 import httpx
 import pytest
-from django.db import connection
+from django.db import connection, transaction
 from django.test.utils import CaptureQueriesContext
 
 from judging.models import Attachment, LedgerRecord, Result
@@ -27,6 +27,7 @@ from runners.agent.worker import lease, tests_done
 from runners.agent.worker.loop import FIRST_LEASE_S, Habits, Worker
 from runners.agent.worker.send_report import Outbox
 from runners.agent.worker.spool import Spool
+from runners.authentication import Bearer, seen
 from runners.models import Runner
 from tests import factories
 from tests.benchmarks import runs, whole_verdicts
@@ -55,6 +56,7 @@ class Recorder:
         if self.is_old:
             # An older server takes this word for a file's id.
             path = path.replace("files/batch", "files/unknown")
+            body = body.replace(b"machineSha256", b"unknown")
         with CaptureQueriesContext(connection) as queries:
             answer = self.api.send(method, path.removeprefix(protocol.PREFIX), body, content_type)
         # These two come by the clock, not with each call.
@@ -179,3 +181,34 @@ def test_a_batch_leaves_the_same_records_and_files_as_single_calls(site):
 
     assert records == ["submitted", "leased", "renewed", "reported"]
     assert (records, files) == left_by(one_by_one=True)
+
+
+@pytest.mark.parametrize("is_old", [False, True], ids=["this server", "an older server"])
+def test_a_heartbeat_repeats_the_description_unless_the_server_confirms_it(site, api, is_old):
+    declaration = Declaration(api, {"host": 'Gr\xf6\xdfe "1"/\n', "speedMs": 1e-7}, dict)
+    declaration.tell(enrolments=1)
+    site.is_old = is_old
+
+    def calls():
+        site.calls = []
+        declaration.heartbeat("hall-1", enrolments=1)
+        declaration.tell(enrolments=1)
+        return [call.path for call in site.calls]
+
+    assert calls() == (["heartbeat", "machine"] if is_old else ["heartbeat"])
+    site.api.post("runner/machine", {"machine": {"fault": "The disk of a copy is full."}})
+    assert calls() == ["heartbeat", "machine"]
+    assert Runner.objects.get().fault == ""
+
+
+def test_a_sign_of_life_rewrites_no_index(site):
+    with transaction.atomic(), connection.cursor() as cursor:
+
+        def updates_in_place():
+            cursor.execute("SELECT pg_stat_get_xact_tuples_hot_updated('runners_runner'::regclass)")
+            return cursor.fetchone()[0]
+
+        before = updates_in_place()
+        seen(Bearer(site.api.box.runner, seconds_left=60, unseen=None), address="127.0.0.1")
+
+        assert updates_in_place() == before + 1

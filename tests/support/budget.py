@@ -20,6 +20,8 @@ EXCEPTIONS = (
     "tests/judging/queue/test_races.py",
     "tests/judging/machine/test_crowd.py",
     "tests/system/kill/test_killed_sessions.py",
+    # It opens each page twice, to compare their costs.
+    "tests/judging/health/test_kinds.py::test_a_thousand_runners",
     # The journeys.
     "tests/judging/channel/test_agent.py",
     "tests/system/browser/test_team.py",
