@@ -14,6 +14,7 @@ from tests.benchmarks.claims import claims
 from tests.benchmarks.feeds import feeds
 from tests.benchmarks.fleets import fleets
 from tests.benchmarks.hall import hall
+from tests.benchmarks.idle import idle
 from tests.benchmarks.imports import imports
 from tests.benchmarks.last_hour import last_hour
 from tests.benchmarks.measure import Figure
@@ -56,7 +57,8 @@ SCENARIOS = {
     "runs": Scenario("from Run to the output, alone and for a whole class, against compiling and running bare", runs),
     "opinions": Scenario("a team's wait for its verdict, and claims with reports, with second opinions against without", opinions),
     "claims": Scenario("the claim as the queue grows, against a bare SKIP LOCKED claim", claims),
-    "verdicts": Scenario("all calls of our runner for a contest's submission, against those of older runners", whole_verdicts),
+    "verdicts": Scenario("a team's submission and all calls of our runner for it, against those of older runners", whole_verdicts),
+    "idle": Scenario("the server's share of a core with runners that have no work, against without them", idle),
     "pairs": Scenario("claims and reports over HTTP, against half the rate of a view that only authenticates", pairs),
     "waits": Scenario("waiting claims and work that trickles in, against a raw ASGI handler waiting the same way", waits),
     "channels": Scenario("channels that poll, and work that fits one of them", channels),

@@ -1,4 +1,4 @@
-"""Whole verdicts a second of one server process. test_whole_verdicts.py keeps the calls equal to our runner's."""
+"""Whole verdicts a second of one server process, with their submissions. test_whole_verdicts.py keeps the calls equal to our runner's."""
 
 import asyncio
 import hashlib
@@ -13,8 +13,10 @@ from itertools import cycle, islice
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any
+from urllib.parse import urlencode
 
 from django.conf import settings
+from django.middleware.csrf import CSRF_SECRET_LENGTH
 
 from contests.models import Assignment, Participant
 from judging import files, queue
@@ -38,6 +40,8 @@ from tests.benchmarks.size import Size
 from tests.benchmarks.wire import Wire
 
 PREFIX = "/api/v1/runner/"
+MACHINE = '{"languages":["python3"]}'
+CSRF = "x" * CSRF_SECRET_LENGTH
 TEAMS, TESTS = 200, 40
 JOBS_PER_RUNNER = 3
 """In one round."""
@@ -48,11 +52,11 @@ LONG_JOB_NOTES = 10
 def whole_verdicts(address: str, size: Size) -> Iterator[Figure]:
     """Measure a short job, the same with an older runner's calls, and a long job. Then audit it all."""
     acts = (verdict, partial(verdict, one_by_one=True), partial(verdict, notes=LONG_JOB_NOTES))
-    with contest_at_work(address, runners=size.runners) as (server, crew):
+    with contest_at_work(address, runners=size.runners) as (server, crew, sessions):
+        teams = cycle(sessions)
 
         def one_round(act: Act) -> float:
-            submit(JOBS_PER_RUNNER * len(crew))
-            return rate(server, crew, act)
+            return rate(server, crew, teams, act)
 
         # The server's threads load their code and connect.
         one_round(verdict)
@@ -65,14 +69,14 @@ def whole_verdicts(address: str, size: Size) -> Iterator[Figure]:
 
 
 @contextmanager
-def contest_at_work(address: str, *, runners: int) -> Iterator[tuple[Server, list[load.Machine]]]:
+def contest_at_work(address: str, *, runners: int) -> Iterator[tuple[Server, list[load.Machine], list[str]]]:
     with TemporaryDirectory() as data, stored_in(Path(data)), direct(address) as straight:
-        team_sessions(runs._class_with_a_problem(), TEAMS)
+        sessions = team_sessions(runs._class_with_a_problem(), TEAMS)
         crew = load.machines(runners)
-        Runner.objects.update(problem_types=[icpc.TYPE])
+        Runner.objects.update(problem_types=[icpc.TYPE], machine=MACHINE)
         load.give_tokens(straight, crew)
         with serving(address, ASSIZE_DATA=data, ASSIZE_SECRET_KEY=settings.SECRET_KEY) as server:
-            yield server, crew
+            yield server, crew, sessions
 
 
 def submit(count: int) -> None:
@@ -92,12 +96,13 @@ def submit(count: int) -> None:
         queue.submit(new, actor="system")
 
 
-def rate(server: Server, crew: Sequence[load.Machine], act: Act) -> float:
+def rate(server: Server, crew: Sequence[load.Machine], teams: Iterator[str], act: Act) -> float:
     """Return the verdicts a second of all runners together."""
 
     async def work(machine: load.Machine) -> None:
         wire = await Wire.open(server.port, machine.token)
         for _ in range(JOBS_PER_RUNNER):
+            await send_form(wire, next(teams))
             await act(wire)
         wire.close()
 
@@ -107,6 +112,22 @@ def rate(server: Server, crew: Sequence[load.Machine], act: Act) -> float:
         return JOBS_PER_RUNNER * len(crew) / (time.perf_counter() - began)
 
     return asyncio.run(together())
+
+
+async def send_form(wire: Wire, session: str) -> None:
+    """Submit a new program, as the script of a team's page does."""
+    form = urlencode({"key": "bench", "problem": "A", "language": "python3", "code": runs.fresh_program("python3")})
+    head = [
+        "POST /contests/class/submit HTTP/1.1",
+        "Host: bench",
+        f"Cookie: {settings.SESSION_COOKIE_NAME}={session}; {settings.CSRF_COOKIE_NAME}={CSRF}",
+        f"X-CSRFToken: {CSRF}",
+        "X-Requested-With: fetch",
+        "Content-Type: application/x-www-form-urlencoded",
+        f"Content-Length: {len(form)}",
+    ]
+    answer = await wire.send("\r\n".join([*head, "", form]).encode())
+    assert answer.status == 201, answer
 
 
 def prove() -> str:
