@@ -10,7 +10,7 @@ from django.db import connection
 
 from judging.health.place_in_queue import PACE
 from judging.health.queries import JUDGED_CAP, PRIVATE_LANES
-from judging.health.waits import silence_limits
+from judging.health.waits import AWAY, silence_limits
 from judging.rules.states import Priority
 
 TOO_LONG, BEARABLE, LONG_WAIT = 300, 180, 600
@@ -38,7 +38,7 @@ WITH served AS MATERIALIZED (
     SELECT l.id, l.pools, l.external, l.priority, w.needs, w.place
     FROM judging_lane l, judge_waiting_needs(l.id) w
     WHERE l.active AND l.id NOT IN ({PRIVATE_LANES})
-        AND judge_obstacles(l.id, w.needs, %(silent)s, %(connected)s) = '{{}}'
+        AND judge_obstacles(l.id, w.needs, %(silent)s, %(connected)s, {AWAY}) = '{{}}'
 ), firsts AS (
     SELECT DISTINCT ON (pool) pool, pools, external, least(priority, {Priority.PRACTICE:d}) AS priority
     FROM served, unnest(pools) pool ORDER BY pool, priority, place

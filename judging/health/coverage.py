@@ -9,7 +9,7 @@ from uuid import UUID
 from django.db import connection
 
 from config.shared.hooks import StartupHook
-from judging.health.waits import Work, silence_limits
+from judging.health.waits import AWAY, Work, silence_limits
 from judging.health.why_waiting import Obstacle
 from judging.models import Lane, VersionFacts
 from judging.models.present import HAS_TIME_LIMIT, present_version_id
@@ -24,8 +24,8 @@ SOON = timedelta(hours=1)
 
 WITH_LANGUAGES = frozenset({icpc.TYPE, standard_io.TYPE})
 
-_OBSTACLES = """
-SELECT w.lane, w.needs, judge_obstacles(w.lane, w.needs, %(silent)s, %(connected)s),
+_OBSTACLES = f"""
+SELECT w.lane, w.needs, judge_obstacles(w.lane, w.needs, %(silent)s, %(connected)s, {AWAY}),
     EXISTS (SELECT FROM judge_kinds_for(w.lane, w.needs) u WHERE u.fits IN ('yes', 'unread', 'unwell'))
 FROM unnest(%(lanes)s::uuid[], %(needs)s::text[]) w (lane, needs)
 """

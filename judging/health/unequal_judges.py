@@ -32,7 +32,8 @@ def declared_judges() -> dict[str, list[DeclaredJudge]]:
         paused_at=None,
         last_seen_at__gt=Clock() - settings.LIMITS.connected_within,
     ).exclude(problem_types__contained_by=[*PROBLEM_TYPES, IMAGE_TYPE])
-    rows = runners.order_by("name").values_list("name", "tags", "problem_types", "machine")
+    one_of_each_kind = runners.order_by("kind", "-name").distinct("kind").values("id")
+    rows = Runner.objects.filter(id__in=one_of_each_kind).order_by("name").values_list("name", "tags", "problem_types", "machine")
     found = defaultdict(list)
     for name, tags, problem_types, machine in rows:
         digests = machine_document(machine).get("judges")

@@ -22,11 +22,14 @@ MOST_HEAPS = 1000
 MOST_ASKED = 100
 ReadGroups = Callable[[], Sequence[RunnerGroup]]
 
-_EXPLAIN = """
+AWAY = "ARRAY(SELECT kind FROM judge_kinds() WHERE NOT judge_kind_answers(kind, 0, %(silent)s, %(connected)s))"
+"""The last argument of judge_obstacles. PostgreSQL computes it once for a statement."""
+
+_EXPLAIN = f"""
 SELECT w.lane, w.needs, l.problem_type, l.external, l.pools,
     f.features::text[] || CASE WHEN strpos(l.config, '"contestTimeFactors"') > 0 THEN ARRAY['time-factors'] END,
-    judge_obstacles(w.lane, w.needs, %(silent)s, %(connected)s),
-    (SELECT coalesce(json_object_agg(k.kind, k.fits), '{}')
+    judge_obstacles(w.lane, w.needs, %(silent)s, %(connected)s, {AWAY}),
+    (SELECT coalesce(json_object_agg(k.kind, k.fits), '{{}}')
         FROM unnest(ARRAY['approved', 'pendingApproval']) state, judge_kinds_for(w.lane, w.needs, state) k),
     judge_least_room(w.lane, w.needs)
 FROM unnest(%(lanes)s::uuid[], %(needs)s::text[]) w (lane, needs) JOIN judging_lane l ON l.id = w.lane

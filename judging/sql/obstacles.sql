@@ -2,7 +2,8 @@
 --
 -- Every page, place in line and metric asks this. The words are those of `Obstacle` in judging/health/why_waiting.py. What must
 -- be mended first is in front, and at most one is about runners. p_silent and p_connected are those of answers.sql.
-CREATE OR REPLACE FUNCTION judge_obstacles(p_lane uuid, p_needs text, p_silent interval, p_connected interval)
+-- A query about much work finds the kinds without an answering runner once, and passes them as p_away. That only saves time.
+CREATE OR REPLACE FUNCTION judge_obstacles(p_lane uuid, p_needs text, p_silent interval, p_connected interval, p_away uuid[] DEFAULT '{}')
 RETURNS text[] LANGUAGE plpgsql STABLE AS $$
 DECLARE
     lane record;
@@ -22,7 +23,7 @@ BEGIN
                 WHERE NOT u.paused AND u.fits IN ('yes', 'unread')
                     -- A fleet at zero will start a member. One that has members is as good as they are.
                     AND CASE WHEN u.can_start THEN judge_members(u.id, p_silent, p_connected, 1) = 0
-                        ELSE judge_kind_answers(u.kind, room, p_silent, p_connected) END) AS is_served INTO lane
+                        ELSE u.kind <> ALL (p_away) AND judge_kind_answers(u.kind, room, p_silent, p_connected) END) AS is_served INTO lane
         FROM judging_lane l LEFT JOIN judging_installation i ON i.id = 1 WHERE l.id = p_lane;
     causes := coalesce(lane.causes, '{}');
     IF lane.is_served IS NOT FALSE THEN
@@ -32,9 +33,7 @@ BEGIN
     SELECT array_agg(m.fits) AS of_all, array_agg(m.fits) FILTER (WHERE m.answers AND NOT m.paused) AS of_working,
             bool_and(m.paused) FILTER (WHERE m.fits IN ('yes', 'unread', 'unwell'))
                 OR bool_or(m.paused AND m.answers) FILTER (WHERE m.fits IN ('yes', 'unread')) AS needs_resuming INTO fleet
-        -- The kinds that could claim were asked above, and none answers.
-        FROM (SELECT u.fits, u.paused,
-                (u.paused OR u.fits NOT IN ('yes', 'unread')) AND judge_kind_answers(u.kind, room, p_silent, p_connected) AS answers
+        FROM (SELECT u.fits, u.paused, u.kind <> ALL (p_away) AND judge_kind_answers(u.kind, room, p_silent, p_connected) AS answers
             FROM judge_kinds_for(p_lane, p_needs) u OFFSET 0) m;
     IF fleet.of_all IS NULL THEN
         RETURN causes || (
