@@ -16,7 +16,7 @@ from django.utils.translation import gettext_lazy, gettext_noop
 
 from config.shared.prepared import Parameter, prepared
 from contests.errors import ActivityClosed
-from contests.models import Assignment, options_of
+from contests.models import Assignment, ContestSubmission, options_of
 from contests.models.letters import letters_of, present_letters
 from contests.models.options import ContestKind
 from contests.problems.offered import ANOTHER, ANSWERS
@@ -217,10 +217,8 @@ class SubmitForm(forms.Form):
 
     def _sent_before(self, task: Assignment, sources: list[Source]) -> datetime | None:
         """Return when the team sent this very program to this problem; None when it never did."""
-        same = self.team.submissions.existing().filter(lane=task.lane_id)
-        for source in sources:
-            same = same.filter(submission__files__file__sha256=hashlib.sha256(source.content).hexdigest())
-        return same.order_by("-created_at").values_list("created_at", flat=True).first()
+        digests = [hashlib.sha256(source.content).hexdigest() for source in sources]
+        return next((at for (at,) in _last_sent(self.team.id, task.lane_id, *digests)), None)
 
     def _keep(self, given: dict[str, Any]) -> None:
         """Put a file's text into the form: a browser does not send a file again by itself. What is not one text is chosen again."""
@@ -310,6 +308,14 @@ class SubmitForm(forms.Form):
 @prepared
 def _with_contest(assignment: Parameter) -> QuerySet[Assignment]:
     return Assignment.objects.filter(id=assignment).select_related("problem", "lane", "round__activity__options")
+
+
+@prepared
+def _last_sent(team: Parameter, lane: Parameter, *digests: Parameter) -> QuerySet[ContestSubmission, tuple[datetime]]:
+    same = ContestSubmission.objects.existing().filter(team=team, lane=lane)
+    for digest in digests:
+        same = same.filter(submission__files__file__sha256=digest)
+    return same.order_by("-created_at").values_list("created_at")[:1]
 
 
 def _language_choices(offered: list[Language]) -> list[tuple[str, Any]]:

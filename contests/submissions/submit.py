@@ -11,8 +11,10 @@ from typing import Any
 from uuid import UUID
 
 from django.db import connection
+from django.db.models import QuerySet
 
 from config.shared.database import database_now
+from config.shared.prepared import Parameter, prepared
 from contests.access import Phase, Role, access_to, window_of
 from contests.errors import ActivityClosed, Disqualified, LanguageRefused, NotEnrolled, ProblemUnknown
 from contests.models import Activity, Assignment, Grain, Participant, disqualification_of, options_of
@@ -172,19 +174,28 @@ def _as_sent_before(participant: Participant, assignment: Assignment, key: str |
 
 def participant_of(user_id: int, activity_slug: str) -> Participant:
     """The account's place in an activity. Raises NotEnrolled where it may join, NotFound for any other as for an unknown one."""
-    found = Participant.objects.filter(activity__slug=activity_slug, user_id=user_id)
-    participant = found.select_related("disqualification", "activity__options").first()
-    if participant is not None:
-        return participant
+    if found := _participants(user_id, activity_slug):
+        return found[0]
     raise NotEnrolled if Activity.objects.filter(slug=activity_slug, enrolment_open=True).exists() else NotFound
 
 
 def assignment_of(activity: Activity, slug: str, *, at: datetime, team: UUID | None = None) -> Assignment:
     """Return what participants call by this slug at a moment: in an open round, else in one that is over; of several, the last."""
-    found = Assignment.objects.filter(round__activity=activity, slug=slug).select_related("round__activity")
+    found = _assignments(activity.id, slug)
     if not found:
         raise ProblemUnknown
     return found[0] if len(found) == 1 else max(found, key=lambda item: (phase_of(item, at, team=team), item.round.position))
+
+
+@prepared
+def _participants(user: Parameter, activity_slug: Parameter) -> QuerySet[Participant]:
+    found = Participant.objects.filter(activity__slug=activity_slug, user_id=user)
+    return found.select_related("disqualification", "activity__options")
+
+
+@prepared
+def _assignments(activity: Parameter, slug: Parameter) -> QuerySet[Assignment]:
+    return Assignment.objects.filter(round__activity=activity, slug=slug).select_related("lane", "round__activity__options")
 
 
 def phase_of(assignment: Assignment, at: datetime, *, team: UUID | None = None) -> Phase:
@@ -215,7 +226,7 @@ def _thread_key(participant: Participant, assignment: Assignment) -> str | None:
 
 def _rivals(activity: Activity) -> int:
     """Return how many take part, as far as it matters to the queue."""
-    return Participant.objects.filter(activity=activity)[:MOST_RIVALS].count()
+    return Participant.objects.filter(activity=activity).order_by()[:MOST_RIVALS].count()
 
 
 def _scope(participant: Participant) -> str:
