@@ -3,19 +3,22 @@
 from datetime import timedelta
 from uuid import UUID
 
-from config.shared.database import prepared_cursor
+from django.db.models import Case, F, TextField, Value, When
+
+from config.shared.database import Clock, prepared_cursor
+from runners.models import Runner
 
 TRAVEL_S = 5
 """A process's last heartbeat may arrive so long after its successor has started."""
 LONGEST_UPTIME_S = 86_400
+_LAST_HEARD = "SELECT process_id, encode(sha256(convert_to(machine, 'UTF8')), 'hex') FROM runners_runner WHERE id = %s"
 
-# Prepared, because every runner sends four heartbeats a minute.
-_NOTE_PROCESS = """
-UPDATE runners_runner SET process_id = %(process)s, process_name = %(name)s, process_heard_at = judge_now(),
-    shared_with = CASE WHEN process_heard_at > judge_now() - %(running_for)s::interval THEN process_name ELSE '' END
-WHERE id = %(runner)s AND process_id <> %(process)s
-"""
-_MACHINE_DIGEST = "SELECT encode(sha256(convert_to(machine, 'UTF8')), 'hex') FROM runners_runner WHERE id = %s"
+
+def last_heard(runner: UUID) -> tuple[str, str]:
+    """Return the process of the last heartbeat, and the SHA-256 of the stored `machine`."""
+    with prepared_cursor() as cursor:
+        cursor.execute(_LAST_HEARD, [runner])
+        return cursor.fetchone() or ("", "")
 
 
 def note_process(runner: UUID, *, process_id: str, name: str, uptime_s: float, address: str | None) -> None:
@@ -24,13 +27,10 @@ def note_process(runner: UUID, *, process_id: str, name: str, uptime_s: float, a
     The key is shared if another process was heard while this one ran. After a restart, the other was heard only before that.
     """
     running_for = timedelta(seconds=max(min(uptime_s, LONGEST_UPTIME_S) - TRAVEL_S, 0))
-    place = f"{name} at {address}" if address else name
-    with prepared_cursor() as cursor:
-        cursor.execute(_NOTE_PROCESS, {"runner": runner, "process": process_id, "name": place, "running_for": str(running_for)})
-
-
-def has_machine(runner: UUID, digest: str) -> bool:
-    """Return True if the stored `machine` has this SHA-256. Another process with the key may have replaced it."""
-    with prepared_cursor() as cursor:
-        cursor.execute(_MACHINE_DIGEST, [runner])
-        return bool(cursor.fetchone() == (digest.lower(),))
+    ran_beside = When(process_heard_at__gt=Clock() - running_for, then=F("process_name"))
+    Runner.objects.filter(id=runner).exclude(process_id=process_id).update(
+        shared_with=Case(ran_beside, default=Value(""), output_field=TextField()),
+        process_id=process_id,
+        process_name=f"{name} at {address}" if address else name,
+        process_heard_at=Clock(),
+    )

@@ -87,12 +87,13 @@ class PresenceViewSet(ProtocolViewSet):
         """I am here. The body is optional, and ignored if it has another form."""
         process = {}
         with suppress(Refusal, APIException):
-            process = self.validated(request.data)
+            process = serializers.reused(serializers.HeartbeatSerializer).run_validation(request.data)
         digest = process.pop("machine_sha256", "")
-        if process.get("process_id"):
+        known_process, known_digest = shared_keys.last_heard(self.caller.runner.id)
+        if process.get("process_id") and process["process_id"] != known_process:
             shared_keys.note_process(self.caller.runner.id, **process, address=request.META.get("REMOTE_ADDR"))
         if digest:
-            return Response({"hasMachine": shared_keys.has_machine(self.caller.runner.id, digest)})
+            return Response({"hasMachine": digest.lower() == known_digest})
         return Response(status=HTTPStatus.NO_CONTENT)
 
     @extend_schema(operation_id="describeMachine", responses={204: None, 422: None})

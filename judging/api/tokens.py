@@ -7,8 +7,10 @@ from typing import Any
 from uuid import UUID
 
 from django.contrib.auth.models import User
+from django.db.models import QuerySet
 
 from config.shared.database import Clock, database_now
+from config.shared.prepared import Parameter, prepared
 from judging.errors import Refusal
 from judging.models.tokens import NAME_LENGTH, ApiToken, password_mark_of
 from judging.text import has_control_character
@@ -100,8 +102,12 @@ def why_ended(token: ApiToken, now: datetime) -> str:
 
 def find_token(secret: str) -> Any:
     """Return the token of this secret, with its account and the time `now`; None if there is none."""
-    found = ApiToken.objects.filter(digest=keys.digest(secret))
-    return found.select_related("user").annotate(now=Clock()).first()
+    return next(iter(_with_digest(keys.digest(secret))), None)
+
+
+@prepared
+def _with_digest(digest: Parameter) -> QuerySet[ApiToken]:
+    return ApiToken.objects.filter(digest=digest).select_related("user").annotate(now=Clock())
 
 
 def note_use(token: ApiToken, now: datetime) -> None:
