@@ -71,16 +71,16 @@ def versions_for(runner: Runner) -> list[ProblemVersion]:
     """Return the versions in open contests that have a package, and whose submissions this runner may judge now."""
     if runner.external:
         return []
-    assignments = _open_assignments(runner.id, runner.problem_types, list(runner.pools))
+    assignments = _open_assignments(runner.id, runner.problem_types, list(runner.pools), most=MOST)
     versions = {version.id: version for version in present_versions(assignments).values()}
     usable = [version for version in versions.values() if not lacks_tests(version)]
     return [version for version in usable if version.package]
 
 
 @prepared
-def _open_assignments(runner: Parameter, types: Parameter, pools: Parameter) -> QuerySet[Assignment]:
+def _open_assignments(runner: Parameter, types: Parameter, pools: Parameter, *, most: int) -> QuerySet[Assignment]:
     is_working = Exists(Runner.objects.filter(id=runner, paused_at=None))
     mine = Q(InArray(F("lane__problem_type"), types), lane__pools__overlap=pools, lane__external=False, lane__paused_at=None)
     is_open = (started_now(path) & ~ended_now(path) for path in ("round__", "round__activity__"))
     assignments = Assignment.objects.filter(is_working, mine, *is_open).only("problem", "version")
-    return assignments.order_by("-round__activity__created_at", "round__position", "position")[:MOST]
+    return assignments.order_by("-round__activity__created_at", "round__position", "position")[:most]
