@@ -23,3 +23,11 @@ class ContestsConfig(OurConfig):
 
         sql.FOLDERS.append(SQL)
         post_migrate.connect(partial(sql.follow_tables, SQL, table="contests_activity"), sender=self, weak=False)
+        post_migrate.connect(_mark_own_judges, sender=self)
+
+
+def _mark_own_judges(**_: object) -> None:
+    """No migration can do this, because the ledger's triggers are installed after the last one."""
+    from contests.problems.own_types import mark_stored_problems  # noqa: PLC0415 - it needs the models
+
+    mark_stored_problems()

@@ -194,7 +194,8 @@ class SubmissionDocument(Judged):
 
     def _problem(self, sent: ContestSubmission) -> Problem | None:
         problem: Problem | None = self.context.get("problems", {}).get(sent.lane_id)
-        return problem if sent.score is not None and shows_verdict(sent) else None
+        has_points = problem is not None and sent.points(problem) is not None
+        return problem if has_points and shows_verdict(sent) else None
 
     def get_byHand(self, sent: ContestSubmission) -> bool | None:
         """Present when the jury set the verdict and the score by hand. The attempts keep what the runners reported."""

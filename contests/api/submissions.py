@@ -197,7 +197,7 @@ def _context(activity: Activity, rows: list[ContestSubmission], *, evidence: boo
     """Return which members the reader's documents have, and what the problems are worth where points decide."""
     allowed = feedback_for(options_of(activity).feedback, Role.JURY if evidence else Role.TEAM)
     has_points, times = activity.scoring in POINTS, activity.timetable()
-    scored = {sent.assignment for sent in rows if sent.score is not None}
+    scored = {sent.assignment for sent in rows if sent.score is not None or sent.by_own_judge}
     return {
         "evidence": evidence,
         "simpler_verdicts": SIMPLIFIED if not evidence and options_of(activity).simplified_verdicts else {},

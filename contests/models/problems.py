@@ -3,7 +3,7 @@
 from django.contrib.postgres.fields import ArrayField
 from django.db import models
 
-from contests.models.contests import Assignment
+from contests.models.contests import Activity, Assignment
 from judging.models import Lane, ProblemVersion
 from runners.keys import new_id
 
@@ -73,6 +73,24 @@ class GeneratorRun(models.Model):
 
     def __str__(self) -> str:
         return f"generating the tests of {self.version}"
+
+
+class OwnJudge(models.Model):
+    """The mark of a problem of an own type. The ledger has it, since the rule for points asks.
+
+    Results from before `since` keep the points that releases up to 0.7.0 gave them.
+    """
+
+    id = models.UUIDField(primary_key=True, default=new_id, editable=False)
+    activity = models.ForeignKey(Activity, on_delete=models.CASCADE, related_name="+")
+    lane = models.OneToOneField(Lane, on_delete=models.CASCADE, related_name="own_judge")
+    since = models.DateTimeField()
+
+    class Meta:
+        default_permissions = ()
+
+    def __str__(self) -> str:
+        return f"own judge of {self.lane}"
 
 
 class HiddenOutput(models.Model):

@@ -121,6 +121,8 @@ class ContestSubmission(models.Model):
     version = models.ForeignKey(ProblemVersion, models.DO_NOTHING, related_name="+")
     """The version of the problem whose subtasks these are."""
     subtasks = ArrayField(models.FloatField())
+    by_own_judge = models.BooleanField()
+    """True if the rule for own judges gives its points."""
 
     # Set by contests/secrecy.py, which also empties what these hide.
     is_withheld = False
@@ -145,13 +147,17 @@ class ContestSubmission(models.Model):
         return list(self.submission.jobs.all())
 
     def points(self, problem: Problem) -> float | None:
-        """Return what its verdict gives for its problem, which `contests.scoreboard.worth.problems_of` reads. None without a score.
+        """Return what its verdict gives for its problem, which `contests.scoreboard.worth.problems_of` reads. None if it tells no points.
 
         Late work loses a share of them: see `lateness`.
         """
-        if self.score is None:
-            return None
-        return problem.points_for(self.score, self.max_score, by_hand=self.by_hand, version=self.version_id)
+        return problem.points_of_result(
+            self.score,
+            self.max_score,
+            own_verdict=self.verdict if self.by_own_judge else None,
+            by_hand=self.by_hand,
+            version=self.version_id,
+        )
 
     def lateness(self, rules: Rules, start: datetime) -> Lateness | None:
         """Return what it loses if it counts as late work, by the rules of its contest, whose clock began at `start`."""

@@ -11,8 +11,9 @@ from django.conf import settings
 from django.db import transaction
 from django.db.models import Q, QuerySet
 
+from config.shared.database import Clock
 from contests.models import Activity, Assignment, ContestOptions, Round, options_of
-from contests.models.problems import LANES_OF_A_PART, HiddenOutput
+from contests.models.problems import LANES_OF_A_PART, HiddenOutput, OwnJudge
 from judging import queue
 from judging.errors import NotFound
 from judging.health.coverage import WITH_LANGUAGES
@@ -21,6 +22,7 @@ from judging.models import Lane, Problem, ProblemVersion
 from judging.notify import announce
 from judging.notify.events import Everyone
 from judging.transactions import one_transaction
+from runners.agent.problem_types import PROBLEM_TYPES
 from runners.agent.rules.limits import FACTORS
 from runners.models import pools_of
 from runners.registration import clean_tags, note_pools
@@ -59,6 +61,8 @@ def assign(
         # The secret is the problem's, so one more contest must not give it away.
         if HiddenOutput.objects.filter(assignment__problem=problem).exists():
             HiddenOutput.objects.create(assignment=made)
+        if problem.problem_type not in PROBLEM_TYPES:
+            OwnJudge.objects.create(activity_id=round_.activity_id, lane=lane, since=Clock())
         return made
 
 

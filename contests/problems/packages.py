@@ -26,6 +26,7 @@ from contests.problems.own_types import is_own_type
 from contests.problems.sharing import free_slug, unshare
 from contests.problems.statements import oversized
 from contests.problems.stored_findings import records_of
+from contests.standings.points import SCALED, asks_to_scale
 from judging.errors import NotFound
 from judging.files import problem_versions, store
 from judging.json_documents import read_object
@@ -405,6 +406,14 @@ def adjust(task: Assignment, said: Mapping[str, Any]) -> None:
         # Writing the limit locks the lane, which a submission may need.
         if (float(said["seconds"]) if said["seconds"] else None) != time_limit(task):
             set_time_limit(task, said["seconds"])
+        if "is_scaled" in said:
+            _set_scaling(task, is_scaled=said["is_scaled"])
+
+
+def _set_scaling(task: Assignment, *, is_scaled: bool) -> None:
+    config = read_object(task.lane.config)
+    if is_scaled != asks_to_scale(config):
+        configure(task, config=json.dumps(config | {SCALED: is_scaled}, separators=(",", ":")))
 
 
 def remove(task: Assignment) -> None:

@@ -44,6 +44,8 @@ def _row(sent: Any, task: Assignment, names: dict[UUID, str]) -> dict[str, objec
     row["score"] = score_text(sent.score)
     row["maxScore"] = score_text(sent.max_score)
     row["version"] = str(sent.version_id)
+    if sent.by_own_judge:
+        row["ownJudge"] = True
     if sent.by_hand:
         return row | {"state": "completed", "attempt": None, "byHand": True, "subtasks": sent.subtasks_by_hand}
     return row | {"job": str(sent.job_id)}

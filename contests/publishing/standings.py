@@ -109,6 +109,7 @@ def _problems(activity: Activity, rows: Rows) -> list[dict[str, object]]:
                 "points": task.points,
                 "version": present.id,
                 "versions": {version: version_member(points) for version, points in versions.items()},
+                **({"scaled": True} if present.is_scaled else {}),
             }
         )
     return problems

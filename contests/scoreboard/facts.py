@@ -1,13 +1,15 @@
 """Read the facts that points are computed from: of the version that judges a problem now, and of those that judged results."""
 
 from collections.abc import Iterable, Mapping
+from dataclasses import replace
+from datetime import datetime
 from typing import Any, NamedTuple
 from uuid import UUID
 
 from django.db.models.expressions import RawSQL
 
 from contests.models import Assignment
-from contests.standings.points import Problem, ReportedScore, Subtask, VersionPoints, as_configured
+from contests.standings.points import Problem, ReportedScore, Subtask, VersionPoints, as_configured, asks_to_scale
 from judging.json_documents import read_object
 from judging.models import Lane, ProblemVersion, VersionFacts, facts_of, present_versions
 
@@ -28,10 +30,24 @@ class PresentVersion(NamedTuple):
     facts: VersionPoints | None
     config: Mapping[str, object]
     one_point_versions: frozenset[str] = frozenset()
+    own_judge_since: datetime | None = None
+
+    @property
+    def is_scaled(self) -> bool:
+        return self.own_judge_since is not None and asks_to_scale(self.config)
 
     def problem(self, assignment: Assignment, reported: Iterable[ReportedScore] = ()) -> Problem:
         """Return the problem as the rule for points takes it. Without facts, what runners `reported` tells its highest score."""
-        return Problem.of(str(assignment.lane_id), assignment.points, self.facts, reported, one_point_versions=self.one_point_versions)
+        problem = Problem.of(
+            str(assignment.lane_id),
+            assignment.points,
+            self.facts,
+            reported,
+            one_point_versions=self.one_point_versions,
+            version=self.id,
+            is_scaled=self.is_scaled,
+        )
+        return replace(problem, own_judge_since=self.own_judge_since)
 
 
 def present_points(
@@ -44,18 +60,19 @@ def present_points(
         versions = present_versions(assignments)
     lanes = Lane.objects.filter(id__in=[assignment.lane_id for assignment in assignments])
     lanes = lanes.annotate(one_point=RawSQL(_ONE_POINT_VERSIONS, ()))
-    by_lane = {lane: (config, one_point) for lane, config, one_point in lanes.values_list("id", "config", "one_point")}
+    rows = lanes.values_list("id", "config", "one_point", "own_judge__since")
+    by_lane = {row[0]: row[1:] for row in rows}
     found = {}
     for assignment in assignments:
         version = versions.get(assignment.id)
         version_id = str(version.id) if version else None
-        config_text, one_point = by_lane.get(assignment.lane_id, ("", ()))
+        config_text, one_point, since = by_lane.get(assignment.lane_id, ("", (), None))
         config = read_object(config_text)
         points = None
         if facts := facts_of(version):
             own = _points(facts.max_score, facts.subtasks, is_one_point=version_id in one_point)
             points = as_configured(own, config, version=str(version_id))
-        found[str(assignment.lane_id)] = PresentVersion(version_id, points, config, frozenset(one_point))
+        found[str(assignment.lane_id)] = PresentVersion(version_id, points, config, frozenset(one_point), since)
     return found
 
 

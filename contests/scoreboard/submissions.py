@@ -19,10 +19,11 @@ from judging.models import Result
 
 # OFFSET 0 makes PostgreSQL begin with the teams. Its statistics may say that a young contest's lanes are nearly empty.
 _SUBMISSIONS = """
-SELECT s.id::text, team::text, s.lane_id::text, s.created_at, s.late, s.verdict, s.score, s.max_score, s.by_hand, s.subtasks, s.version
+SELECT s.id::text, team::text, s.lane_id::text, s.created_at, s.late, s.verdict, s.score, s.max_score, s.by_hand, s.subtasks, s.version,
+    CASE WHEN s.by_own_judge THEN s.verdict END
 FROM unnest(string_to_array(%(teams)s, ',')::uuid[]) team,
     LATERAL (
-        SELECT id, lane_id, created_at, late, verdict, score, max_score, by_hand, version_id::text AS version,
+        SELECT id, lane_id, created_at, late, verdict, score, max_score, by_hand, by_own_judge, version_id::text AS version,
             CASE WHEN %(subtasks)s THEN subtasks END AS subtasks
         FROM contests_contestsubmission WHERE team_id = team AND kind = 'counting' OFFSET 0) s
 WHERE s.lane_id = ANY (string_to_array(%(lanes)s, ',')::uuid[])
@@ -45,14 +46,14 @@ class StoredSubmission(NamedTuple):
     by_hand: bool = False
     subtask_ids: tuple[str, ...] = ()
     version: str = ""
+    own_verdict: str | None = None
 
     @property
     def reported(self) -> ReportedScore | None:
         """Return what its runner's report tells about the problem's highest score."""
-        if self.score is None or self.by_hand:
+        if self.by_hand:
             return None
-        # Beside a maximum the score tells nothing more. Leaving it out makes most reports equal.
-        return ReportedScore(self.score if self.max_score is None else 0, self.max_score)
+        return ReportedScore.of(self.score, self.max_score, self.version, self.own_verdict)
 
     def unjudged(self) -> "StoredSubmission":
         """Return it without its verdict and points."""
@@ -64,7 +65,7 @@ class StoredSubmission(NamedTuple):
         if self.late:
             at = rules.late_at(self.team, self.problem, at)
         points = self.score, self.subtasks, self.max_score, self.by_hand, self.subtask_ids, self.version
-        return Submission(self.team, self.problem, at, self.verdict, *points)
+        return Submission(self.team, self.problem, at, self.verdict, *points, self.own_verdict)
 
     def with_subtasks(self, scores: Sequence[float], *, version: str, facts: VersionPoints | None) -> Self:
         """Return it with the points of the subtasks of the version that judged it."""
@@ -112,9 +113,19 @@ def read_submissions(teams: list[str], reading: Reading) -> dict[str, list[Store
     results = []
     with prepared_cursor() as cursor:
         cursor.execute(_SUBMISSIONS, values)
-        for id_, team, lane, at, late, verdict, score, max_score, by_hand, subtasks, version in cursor.fetchall():
+        for id_, team, lane, at, late, verdict, score, max_score, by_hand, subtasks, version, own in cursor.fetchall():
             sent = StoredSubmission(
-                id_, intern(team), intern(lane), at, late, verdict, score, max_score, by_hand=by_hand, version=intern(version)
+                id_,
+                intern(team),
+                intern(lane),
+                at,
+                late,
+                verdict,
+                score,
+                max_score,
+                by_hand=by_hand,
+                version=intern(version),
+                own_verdict=own,
             )
             results.append(ReportedSubtasks(sent, subtasks or (), version))
     found = defaultdict(list)
@@ -126,6 +137,7 @@ def read_submissions(teams: list[str], reading: Reading) -> dict[str, list[Store
 def as_judged_by(submissions: Sequence[StoredSubmission], jobs: Mapping[str, UUID | None], reading: Reading) -> list[StoredSubmission]:
     """Return submissions as if other attempts counted: `jobs` has the job of each, or None for no verdict. A verdict by hand stays."""
     results = Result.objects.filter(job__in=[job for job in jobs.values() if job]).annotate(version=F("job__version"))
+    results = results.annotate(own_since=F("submission__lane__own_judge__since"))
     by_job = {result.job_id: result for result in results}
     replaced = []
     for sent in submissions:
@@ -140,6 +152,8 @@ def as_judged_by(submissions: Sequence[StoredSubmission], jobs: Mapping[str, UUI
         judged = unjudged._replace(
             verdict=result.verdict or None, score=result.score, max_score=result.max_score, version=str(result.version)
         )
+        if result.own_since and result.created_at >= result.own_since:
+            judged = judged._replace(own_verdict=judged.verdict)
         replaced.append(ReportedSubtasks(judged, points_of(result.props), str(result.version)))
     by_id = {sent.id: sent for sent in reading.identified(replaced)}
     return [by_id.get(sent.id, sent) for sent in submissions]

@@ -160,7 +160,7 @@ def _judged(contest: Activity, sent: ContestSubmission, start: dict[str, Any], b
         return Entry(**start, notes=_some(*points, language, *counts, before))
     needs_reason = not points or options_of(contest).feedback == Feedback.FIRST_FAILED
     reason = _reason(contest, sent.verdict, report) if needs_reason else ""
-    if points and sent.max_score and sent.score == sent.max_score:
+    if points and sent.max_score and sent.score == sent.max_score and not sent.by_own_judge:
         points += (_("not accepted, because a sample or another test without points fails"),)
     link = _("What the compiler said") if sent.verdict in FREE else _("Details")
     return Entry(**start, notes=_some(*points, reason, language, *counts, before), link=link)

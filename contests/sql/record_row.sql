@@ -88,3 +88,8 @@ DO $$ BEGIN IF to_regclass('contests_opinion') IS NOT NULL THEN
     CREATE CONSTRAINT TRIGGER changes_are_recorded AFTER INSERT OR UPDATE OR DELETE ON contests_opinion
         DEFERRABLE INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION contest_record_row('opinion', 'result_id');
 END IF; END $$;
+DO $$ BEGIN IF to_regclass('contests_ownjudge') IS NOT NULL THEN
+    DROP TRIGGER IF EXISTS changes_are_recorded ON contests_ownjudge;
+    CREATE CONSTRAINT TRIGGER changes_are_recorded AFTER INSERT OR UPDATE OR DELETE ON contests_ownjudge
+        DEFERRABLE INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION contest_record_row('own_judge', 'activity_id');
+END IF; END $$;

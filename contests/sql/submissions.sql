@@ -22,7 +22,8 @@ RETURNS TABLE (
     language text, kind text, late boolean,
     job_id uuid, attempt integer, state text, voided boolean,
     by_hand boolean, manual_verdict_id uuid, result_id uuid,
-    verdict text, score double precision, max_score double precision, version_id uuid, subtasks double precision[]
+    verdict text, score double precision, max_score double precision, version_id uuid, subtasks double precision[],
+    by_own_judge boolean
 ) LANGUAGE sql STABLE AS $$
 SELECT s.id, s.id, s.number, s.created_at,
     part.activity_id, a.round_id, a.id, s.lane_id, s.author,
@@ -53,7 +54,10 @@ SELECT s.id, s.id, s.number, s.created_at,
         s.version_id),
     CASE WHEN m.id IS NOT NULL THEN m.subtasks
         WHEN c.verdict <> '' THEN contest_reported_subtasks((SELECT r.props FROM judging_result r WHERE r.job_id = c.job))
-        ELSE '{}' END
+        ELSE '{}' END,
+    coalesce(m.id IS NULL AND c.verdict <> '' AND (
+        SELECT o.since <= (SELECT r.created_at FROM judging_result r WHERE r.job_id = c.job)
+        FROM contests_ownjudge o WHERE o.lane_id = s.lane_id), false)
 FROM judging_submission s
     LEFT JOIN contests_assignment a ON a.lane_id = s.lane_id
     LEFT JOIN contests_round part ON part.id = a.round_id

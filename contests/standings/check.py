@@ -8,7 +8,7 @@ from typing import Any
 
 from contests.standings import anchored, members, since
 from contests.standings.anchored import Published
-from contests.standings.on_record import Fact, facts_of_contest, facts_of_versions, problem_of_lane, unproved_versions
+from contests.standings.on_record import Fact, facts_of_contest, facts_of_versions, own_judge_since, problem_of_lane, unproved_versions
 from contests.standings.personal import recorded_timetable
 from contests.standings.points import Adding, add_in_order, add_points, format_points
 from contests.standings.possible import require_possible_points
@@ -114,6 +114,9 @@ def _facts_of_verdict(document: Document, result: Document, proved: Proved) -> I
     yield "the verdict", result.get("verdict"), true.verdict
     yield "the score", result.get("score"), true.score
     yield "the maximum score", result.get("maxScore"), true.max_score
+    own_since = own_judge_since(proved.rows, proved.sent[result["submission"]]["lane"])
+    is_own = bool(true.job and own_since and proved.judgements[true.job].created_at >= own_since)
+    yield "whether an own judge gave it", result.get("ownJudge", False), is_own
     yield "the state", result["state"], true.state
     yield "the attempt", result["attempt"], true.attempt
     by_hand = json.loads(proved.manual[result["submission"]]["subtasks"]) if true.by_hand else None

@@ -11,11 +11,11 @@ from datetime import timedelta
 from enum import StrEnum
 
 from contests.standings.late import Lateness, LateWork
-from contests.standings.points import DIGITS, Adding, BestSubtasks, add_points
+from contests.standings.points import ACCEPTED as ACCEPTED  # noqa: PLC0414 - offered here too
+from contests.standings.points import DIGITS, Adding, BestSubtasks, add_points, is_rejection
 from contests.standings.points import PASS_FAIL as PASS_FAIL  # noqa: PLC0414 - offered here too
 from contests.standings.points import Problem as Problem  # noqa: PLC0414 - offered here too
 
-ACCEPTED = "Accepted"
 FREE = frozenset({"Compilation error"})
 """Verdicts that cost no penalty and are not counted as a try."""
 NO_TIME = timedelta()
@@ -157,6 +157,8 @@ class Submission:
     subtask_ids: tuple[str, ...] = ()
     version: str = ""
     """The id of the problem's version that judged it."""
+    own_verdict: str | None = None
+    """The verdict again, if the rule for own judges holds for it."""
 
     @property
     def subtask_points(self) -> dict[str, float]:
@@ -322,6 +324,7 @@ def solutions(
     if rules.scoring not in POINTS or not rules.first_by_points:
         yield from (sent for sent in judged if sent.verdict == ACCEPTED)
         return
+    judged = [sent for sent in judged if not is_rejection(sent.own_verdict)]
     tried = {sent.problem for sent in judged}
     for problem in (problem for problem in problems if problem.id in tried):
         tries = [sent for sent in judged if sent.problem == problem.id]
@@ -370,7 +373,7 @@ def _scoring(rules: Rules, problem: Problem, tries: Sequence[Submission], hidden
         if round(points, rules.digits) != round(score, rules.digits):
             score, at = points, rules.played_by(sent)
             lateness = rules.lateness(sent.team, sent.problem, sent.at)
-        elif at is None and lateness is None and sent.score:
+        elif at is None and lateness is None and (sent.score or sent.own_verdict == ACCEPTED):
             # All its points were deducted, so the score has never changed.
             lateness = rules.lateness(sent.team, sent.problem, sent.at)
     return Cell(len(judged), len(tries) - len(judged), at, score, lateness=lateness)
@@ -381,10 +384,20 @@ def _points_after_each(rules: Rules, problem: Problem, judged: Iterable[Submissi
     best = 0.0
     subtasks = BestSubtasks(problem)
     for sent in judged:
-        whole = problem.points_for(sent.score or 0, sent.max_score, by_hand=sent.by_hand, version=sent.version)
+        whole = problem.points_of_result(
+            sent.score,
+            sent.max_score,
+            own_verdict=sent.own_verdict,
+            by_hand=sent.by_hand,
+            version=sent.version,
+        )
+        if whole is None:
+            whole = problem.points_for(0, sent.max_score, by_hand=sent.by_hand, version=sent.version)
         own = rules.after_deduction(sent, whole)
         best = max(best, own)
-        if rules.scoring is Scoring.SUBTASKS and sent.subtasks:
+        # As a subtask, a rejection's 1 of 1 would give all points.
+        is_one_test = is_rejection(sent.own_verdict) and sent.score == sent.max_score == PASS_FAIL
+        if rules.scoring is Scoring.SUBTASKS and sent.subtasks and not is_one_test:
             # Each subtask by itself: those that were solved in time keep their points, and late work can add others.
             earned = {subtask: rules.after_deduction(sent, points) for subtask, points in sent.subtask_points.items()}
             subtasks.add(earned, sent.max_score, sent.version)

@@ -9,7 +9,7 @@ from datetime import datetime
 from typing import Any
 
 from contests.standings.personal import late_rule, personal_rule, recorded_timetable
-from contests.standings.points import Subtask, VersionPoints, as_configured
+from contests.standings.points import Subtask, VersionPoints, as_configured, asks_to_scale
 from contests.standings.published import Document, moment, problem_of
 from judging.text import instant
 
@@ -62,6 +62,9 @@ def facts_of_versions(document: Document, rows: Rows, facts: FactRows) -> Iterat
     assignments = _problems(rows)
     for problem in document["problems"]:
         name, assignment = problem["id"], assignments[problem["id"]]
+        has_own_judge = own_judge_since(rows, assignment["lane_id"]) is not None
+        is_scaled = has_own_judge and asks_to_scale(_config_of(assignment, rows))
+        yield f"whether problem {name} is scaled", problem.get("scaled", False), is_scaled
         # A version without facts is not on record, so the ledger cannot contradict a document that names one.
         if assignment["version_id"] or problem["version"] in recorded:
             yield f"the version of problem {name}", problem["version"], _present_version(assignment, facts)
@@ -70,6 +73,12 @@ def facts_of_versions(document: Document, rows: Rows, facts: FactRows) -> Iterat
         for version in sorted(versions):
             points = as_configured(_points_of(recorded[version]), _config_of(assignment, rows), version=version)
             yield f"version {recorded[version]['number']} of problem {name}", problem["versions"][version], version_member(points)
+
+
+def own_judge_since(rows: Rows, lane: str) -> datetime | None:
+    """Return from when on a problem's results follow the rule for own judges, if they do."""
+    own_judges = rows.get("own_judge", {}).values()
+    return next((moment(row["since"]) for row in own_judges if row["lane_id"] == lane), None)
 
 
 def unproved_versions(document: Document, rows: Rows, facts: FactRows) -> Iterator[str]:

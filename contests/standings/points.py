@@ -6,9 +6,13 @@ Standard library only: the site and the checker of results share it.
 import math
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
+from datetime import datetime
 from typing import NamedTuple, Self
 
 Adding = Callable[[Iterable[float]], float]
+ACCEPTED = "Accepted"
+SCALED = "scaleToPoints"
+"""The member of a configuration by which an own judge's scores become shares of the points."""
 PASS_FAIL = 1
 """The maximum score that runners report for a problem without points of its own. Only facts tell it from one point."""
 DIGITS = 2
@@ -42,6 +46,23 @@ class ReportedScore(NamedTuple):
 
     score: float
     max_score: float | None
+    version: str = ""
+    is_accepted_by_own_judge: bool = False
+
+    @classmethod
+    def of(
+        cls,
+        score: float | None,
+        max_score: float | None,
+        version: str,
+        own_verdict: str | None,
+    ) -> Self | None:
+        """Return what a runner's result tells about the problem's highest score, if anything."""
+        is_accepted = own_verdict == ACCEPTED
+        if max_score is not None and (score is not None or is_accepted):
+            # Beside a maximum the score tells nothing more. Leaving it out makes most reports equal.
+            return cls(0, max_score, version, is_accepted)
+        return None if score is None else cls(score, None, version)
 
 
 @dataclass(frozen=True, slots=True)
@@ -58,6 +79,8 @@ class Problem:
     subtask_ids: tuple[str, ...] = ()
     is_one_point: bool = False
     one_point_versions: frozenset[str] = frozenset()
+    own_judge_since: datetime | None = None
+    """Results that were reported from then on follow the rule for own judges."""
 
     @classmethod
     def of(
@@ -68,10 +91,15 @@ class Problem:
         reported: Iterable[ReportedScore] = (),
         *,
         one_point_versions: frozenset[str] = frozenset(),
+        version: str | None = None,
+        is_scaled: bool = False,
     ) -> Self:
         """Return a problem by the facts of its `present` version. Without any, what runners `reported` tells its highest score."""
         if present is None:
-            return cls(id_, points, _highest_reported(list(reported), points), one_point_versions=one_point_versions)
+            highest = _highest_reported(_since_accepted(list(reported), version), points)
+            if is_scaled and highest is not None:
+                highest = PASS_FAIL
+            return cls(id_, points, highest, one_point_versions=one_point_versions)
         subtask_ids = tuple(subtask.id for subtask in present.subtasks)
         return cls(id_, points, present.max_score, subtask_ids, present.is_one_point, one_point_versions)
 
@@ -88,6 +116,31 @@ class Problem:
     def is_solved_with(self, points: float) -> bool:
         """Return True if these are all of the problem's points."""
         return self.worth is not None and points > 0 and round(points, DIGITS) >= round(self.worth, DIGITS)
+
+    def own_verdict(self, verdict: str, reported_at: datetime) -> str | None:
+        """Return a runner's verdict if the rule for own judges holds for it."""
+        if self.own_judge_since is None or reported_at < self.own_judge_since:
+            return None
+        return verdict
+
+    def points_of_result(
+        self,
+        score: float | None,
+        max_score: float | None,
+        *,
+        own_verdict: str | None,
+        by_hand: bool = False,
+        version: object = None,
+    ) -> float | None:
+        """Return what a result gives; None if it tells no points. Only an own judge's verdict matters."""
+        if score is None:
+            if own_verdict != ACCEPTED:
+                return None
+            return self.points if self.worth is None else self.worth
+        if is_rejection(own_verdict) and max_score == PASS_FAIL and score >= max_score:
+            # It did not pass, so the judge has counted one test.
+            return self.points_for(max_score, None)
+        return self.points_for(score, max_score, by_hand=by_hand, version=version)
 
     def points_for(self, score: float, max_score: float | None, *, by_hand: bool = False, version: object = None) -> float:
         """Return what a result of `score` out of `max_score` gives here. That is never more than the problem is worth.
@@ -114,6 +167,31 @@ class Problem:
             return max_score
         # A result from a replaced package shrinks with the problem. It does not grow: the added points may be for new tests.
         return min(max_score, self.worth)
+
+
+def is_rejection(own_verdict: str | None) -> bool:
+    return own_verdict not in (None, ACCEPTED)
+
+
+def asks_to_scale(config: object) -> bool:
+    return isinstance(config, Mapping) and config.get(SCALED) is True
+
+
+def _since_accepted(reported: list[ReportedScore], present: str | None) -> list[ReportedScore]:
+    """Leave out the versions before the latest one whose own judge has accepted something.
+
+    A rejection does not lower a problem's worth: its judge may have found only some of the tests.
+    """
+
+    def recency(report: ReportedScore) -> tuple[bool, str]:
+        # Ids sort by their time, but an earlier version can be pinned.
+        return report.version == present, report.version
+
+    accepted = [one for one in reported if one.is_accepted_by_own_judge and one.max_score]
+    if not accepted:
+        return reported
+    latest = max(map(recency, accepted))
+    return [report for report in reported if recency(report) >= latest]
 
 
 def _highest_reported(reported: Sequence[ReportedScore], points: float) -> float | None:

@@ -33,7 +33,7 @@ from contests.standings.points import PASS_FAIL, Adding, ReportedScore, Subtask,
 Document = Mapping[str, Any]
 Facts = Mapping[tuple[str, str], VersionPoints]
 """By the ids of a problem and of its version."""
-VERSION = 8
+VERSION = 9
 """Version 2 adds awards, affiliations, the jury's rulings and personal time, and gives a pass-fail problem its points.
 
 Version 3 adds the facts of the problems' versions, and follows `contests.standings.points`. Older documents keep their arithmetic.
@@ -47,6 +47,8 @@ Version 6 adds `onePoint` to the facts of a version whose highest score of 1 doe
 Version 7 adds `grades` to a team that has grades by hand, and `grade` to their cells.
 
 Version 8 adds no member. Its totals are exact sums, which do not depend on the server's Python.
+
+Version 9 adds `ownJudge` to a result under the rule for own judges, and `scaled` to a problem.
 """
 WITH_EXACT_TOTALS = 8
 
@@ -98,15 +100,30 @@ def problems_in(document: Document) -> list[Problem]:
     taking_part = {team.id for team in _teams(document)}
     reported = defaultdict(list)
     for result in document["results"]:
-        is_reported = result.get("score") is not None and not result.get("byHand")
-        if is_reported and result["counts"] and result["participant"] in taking_part:
-            reported[problem_of(result)].append(ReportedScore(float(result["score"]), _number(result.get("maxScore"))))
+        if result.get("byHand") or not result["counts"] or result["participant"] not in taking_part:
+            continue
+        scores = _number(result.get("score")), _number(result.get("maxScore"))
+        if report := ReportedScore.of(*scores, result.get("version", ""), _own_verdict(result)):
+            reported[problem_of(result)].append(report)
     problems = []
     for problem in document["problems"]:
         present = facts.get((problem["id"], problem.get("version")))
         one_point = frozenset(version for version in problem.get("versions", ()) if facts[problem["id"], version].is_one_point)
-        problems.append(Problem.of(problem["id"], problem["points"], present, reported[problem["id"]], one_point_versions=one_point))
+        found = Problem.of(
+            problem["id"],
+            problem["points"],
+            present,
+            reported[problem["id"]],
+            one_point_versions=one_point,
+            version=problem.get("version"),
+            is_scaled=bool(problem.get("scaled")),
+        )
+        problems.append(found)
     return problems
+
+
+def _own_verdict(result: Document) -> str | None:
+    return result.get("verdict") if result.get("ownJudge") else None
 
 
 def facts_in(document: Document) -> Facts:
@@ -194,6 +211,7 @@ def _submission(document: Document, result: Document, *, at: timedelta) -> Submi
         subtasks=tuple(subtasks),
         max_score=_number(result.get("maxScore")),
         by_hand=by_hand,
+        own_verdict=_own_verdict(result),
     )
 
 

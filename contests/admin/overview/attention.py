@@ -22,6 +22,7 @@ from contests.problems.earlier_code import what_changed
 from contests.problems.failed_tests import ReportedTest, name_tests
 from contests.problems.limits import limits_of
 from contests.problems.offered import leaves_no_language, offered
+from contests.problems.own_types import is_own_type
 from contests.problems.statements import statement_of
 from contests.problems.wrong_programs.unsolvable import UNSOLVABLE_KINDS
 from contests.registry import MATTERS
@@ -30,7 +31,7 @@ from contests.site.wording import worded
 from contests.submissions.rejudgings import held_rejudgings
 from judging.errors import StorageUnavailable
 from judging.files.blobs import storage
-from judging.models import Job, ProblemVersion, RejudgingItem, RejudgingState, present_versions
+from judging.models import Job, ProblemVersion, RejudgingItem, RejudgingState, Result, present_versions
 from judging.rules.states import OPEN, JobState
 from judging.text import many
 from runners.models import DEFAULT_POOL
@@ -48,6 +49,7 @@ def lines(contest: Activity, board: Board, *, now: datetime, is_polled: bool = F
     versions = _versions(tasks)
     found = list(fault_matters(contest, tasks, now, is_polled=is_polled))
     found += [*_doubted(contest, board, versions), *_packages(contest, versions)]
+    found += _negative_scores(contest, tasks) if board.has_points else ()
     found += timetable_matters(contest, now)
     found += of_features(contest, now)
     if not has_ended(contest, at=now):  # after the end, the list of what is left to do names rejudgings
@@ -102,6 +104,21 @@ def _unsolvable(contest: Activity, versions: Versions) -> Iterator[Matter]:
             bold = f"Nobody can solve {row.task.slug}."
             address = reverse("jury_problems", args=[contest.slug])
             yield Matter(f"unsolvable {row.task.id}", bold, rest, "Open problems", address)
+
+
+def _negative_scores(contest: Activity, tasks: list[Assignment]) -> Iterator[Matter]:
+    """Yield a line about own judges that seem to take a lower score for a better one."""
+    own = [task.lane_id for task in tasks if is_own_type(task.lane.problem_type)]
+    if not own:
+        return
+    # The verdict that counts is computed only for these, since this page is polled.
+    reported = Result.objects.filter(submission__lane__in=own, score__lt=0).values("submission")
+    negative = contest.submissions.among(reported).counting().filter(score__lt=0)
+    for letter in sorted(set(negative.values_list("assignment__slug", flat=True))):
+        bold = f"The judge of {letter} gives negative scores."
+        rest = "They rank no higher than sending nothing. Give better work more points, and rejudge."
+        address = reverse("jury_submissions", args=[contest.slug], query={"problem": letter})
+        yield Matter(f"negative {letter}", bold, rest, f"Open submissions to {letter}", address, red=False)
 
 
 def _versions(tasks: list[Assignment]) -> Versions:

@@ -10,6 +10,7 @@ from unfold.widgets import (
     UnfoldAdminDecimalFieldWidget,
     UnfoldAdminIntegerFieldWidget,
     UnfoldAdminTextInputWidget,
+    UnfoldBooleanWidget,
 )
 
 from config.shared.admin.forms import ActionForm, ReasonForm
@@ -20,11 +21,15 @@ from contests.admin.problems.rows import rows_of
 from contests.models import HEX, Assignment, Round
 from contests.models.options import has_balloons
 from contests.problems.limits import limits_of
+from contests.problems.own_types import is_own_type
 from contests.problems.packages import time_limit, with_letter
 from contests.problems.statements import statement_of
 from contests.problems.trials import USUAL_SECONDS
 from contests.scoreboard.board import COLORS, POINTS, assignments_of
 from contests.scoreboard.facts import version_points
+from contests.scoreboard.worth import problems_of
+from contests.standings.points import asks_to_scale
+from judging.json_documents import read_object
 from judging.models import ProblemVersion, present_version
 from runners.agent.rules.harmless_settings import MAX_SECONDS
 
@@ -89,7 +94,13 @@ class AdjustProblemForm(ReasonForm):
     points = forms.FloatField(
         label="Points", min_value=0, widget=UnfoldAdminDecimalFieldWidget, help_text="For solving it, where points decide the places."
     )
-    field_order = ("letter", "color", "seconds", "tries", "points", "reason")
+    is_scaled = forms.BooleanField(
+        label="Scale the judge's scores to these points",
+        required=False,
+        widget=UnfoldBooleanWidget,
+        help_text="Otherwise the judge's own numbers count. A score without a maximum is never scaled.",
+    )
+    field_order = ("letter", "color", "seconds", "tries", "points", "is_scaled", "reason")
     shows_stored_values = True
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
@@ -110,6 +121,26 @@ class AdjustProblemForm(ReasonForm):
             self.fields["points"].widget = forms.HiddenInput()
         if not has_started(contest, at=database_now()):
             del self.fields["reason"]
+
+        is_own = is_own_type(row.lane.problem_type)
+        if is_own and contest.scoring in POINTS:
+            self.initial["is_scaled"] = asks_to_scale(read_object(row.lane.config))
+        else:
+            del self.fields["is_scaled"]
+        if is_own:
+            self.fields["seconds"].help_text = "The judge gets it as limits.timeMs, and must apply it."
+            if not self.initial["seconds"]:
+                self.fields["seconds"].widget = forms.HiddenInput()
+
+    def clean(self) -> dict[str, Any]:
+        """Refuse new points that an own judge's numbers would leave without effect."""
+        cleaned_data: dict[str, Any] = super().clean() or {}
+        has_new_points = cleaned_data.get("points", self.obj.points) != self.obj.points
+        if has_new_points and "is_scaled" in cleaned_data:
+            problem = problems_of([self.obj])[self.obj.lane_id]
+            if problem.worth is not None and not (problem.is_pass_fail or cleaned_data["is_scaled"]):
+                self.add_error("points", "The judge gives its own points. To use these, scale its scores.")
+        return cleaned_data
 
     def get_summary(self) -> Iterable[object]:
         """Return why the points cannot be set here, if they cannot."""

@@ -9,7 +9,7 @@ from uuid import UUID
 
 from django import forms
 from django.contrib import admin
-from django.db.models import Count, Q
+from django.db.models import Count, F, Q
 from django.http import Http404, HttpRequest, HttpResponse
 from django.urls import reverse
 from unfold.widgets import UnfoldBooleanSwitchWidget
@@ -25,7 +25,7 @@ from contests.admin.shared.page import contest_page, shown
 from contests.admin.submissions.list_view import filters, narrowed
 from contests.admin.submissions.rejudge_dialogs import organization_for, rejudging_warnings
 from contests.admin.submissions.rows import contest_time
-from contests.admin.submissions.verdicts import Shown, verdict
+from contests.admin.submissions.verdicts import Shown, points_of_result, verdict
 from contests.models import Activity, Assignment, ContestSubmission, Participant
 from contests.models.letters import named
 from contests.scoreboard.board import Balloon, Board, board_of
@@ -185,15 +185,16 @@ def page(request: HttpRequest, viewer: Viewer, batch: UUID) -> HttpResponse:
 def _in_points(changes: list[Change], attempts: tuple[Attempts, Attempts], board: Board) -> list[Change]:
     """Return the changes with the points that each verdict gives in place of the runners' scores."""
     jobs = [jobs.get(change.submission.id) for change in changes for jobs in attempts]
-    results = Result.objects.filter(job__in=[job for job in jobs if job]).values_list("job", "max_score", "job__version")
-    scales: dict[UUID | None, tuple[float | None, UUID | None]] = {job: (most, version) for job, most, version in results}
+    results = Result.objects.filter(job__in=[job for job in jobs if job]).defer("props")
+    by_job = {result.job_id: result for result in results.annotate(version=F("job__version"))}
 
     def converted(verdict: Verdict, submission: Submission, jobs: Attempts) -> Verdict:
         problem = board.problems.get(str(submission.lane_id))
-        if problem is None or verdict.score is None:
+        job = jobs.get(submission.id)
+        result = by_job.get(job) if job else None
+        if problem is None or result is None:
             return verdict
-        max_score, version = scales.get(jobs.get(submission.id), (None, None))
-        return replace(verdict, score=problem.points_for(verdict.score, max_score, version=version))
+        return replace(verdict, score=points_of_result(result, problem, result.version))
 
     old, new = attempts
     return [replace(one, old=converted(one.old, one.submission, old), new=converted(one.new, one.submission, new)) for one in changes]

@@ -44,7 +44,7 @@ def state_of(sent: ContestSubmission, problem: Problem | None, *, now: datetime)
     if sent.verdict is None:
         return judged_state_of(sent, problem, now=now)
     result = counting_result(sent)
-    part = _part_of_points(sent.score, sent.max_score, problem, by_hand=sent.by_hand, version=sent.version_id)
+    part = _part_of_points(sent, problem, sent.points(problem) if problem else None)
     shown = _verdict(sent.verdict, part, result.props if result else "")
     if sent.by_hand:
         return replace(shown, icon="gavel", more=f"{part}, set by hand" if part else "set by hand")
@@ -72,7 +72,13 @@ def verdict(result: Result, problem: Problem | None = None) -> Shown:
     """Return what a runner said, with the points that it gives for a `problem`."""
     # The job may cost a query, and its version matters to few problems.
     version = result.job.version_id if problem and problem.one_point_versions else None
-    return _verdict(result.verdict, _part_of_points(result.score, result.max_score, problem, version=version), result.props)
+    points = points_of_result(result, problem, version) if problem else None
+    return _verdict(result.verdict, _part_of_points(result, problem, points), result.props)
+
+
+def points_of_result(result: Result, problem: Problem, version: object) -> float | None:
+    own = problem.own_verdict(result.verdict, result.created_at)
+    return problem.points_of_result(result.score, result.max_score, own_verdict=own, version=version)
 
 
 def _verdict(word: str, part_of_points: str, props: str) -> Shown:
@@ -89,15 +95,13 @@ def _verdict(word: str, part_of_points: str, props: str) -> Shown:
     return Shown(short, "bad", "close", f"test {test}" if test else "", failed_test=number)
 
 
-def _part_of_points(
-    score: float | None, max_score: float | None, problem: Problem | None, *, by_hand: bool = False, version: object
-) -> str:
+def _part_of_points(judged: ContestSubmission | Result, problem: Problem | None, points: float | None) -> str:
     """Return points in words, unless they are none or all. Without a problem they are the score as it was given."""
+    score, max_score = judged.score, judged.max_score
     if not score:
         return ""
-    if problem is None:
+    if problem is None or points is None:
         return points_of(score, max_score) if max_score and score != max_score else ""
-    points = problem.points_for(score, max_score, by_hand=by_hand, version=version)
     return "" if points == problem.worth else points_of(points, problem.worth)
 
 

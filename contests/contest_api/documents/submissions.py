@@ -94,12 +94,18 @@ def _outcome(view: View, row: ContestSubmission, attempt: Attempt, problem: Prob
     if attempt.ended_at is None:
         return {}
     code = _type(view, attempt.verdict)
-    points = problem.points_for(attempt.score or 0, attempt.max_score, by_hand=attempt.by_hand, version=attempt.version)
+    points = problem.points_of_result(
+        attempt.score,
+        attempt.max_score,
+        own_verdict=None if attempt.by_hand else problem.own_verdict(attempt.verdict, attempt.ended_at),
+        by_hand=attempt.by_hand,
+        version=attempt.version,
+    )
     lateness = row.lateness(view.setup.rules, view.setup.start)
     return without_nulls(
         judgement_type_id=code,
         simplified_judgement_type_id=SIMPLIFIED.get(code, code),
-        score=score_of(problem, view.setup.rules.scoring, verdict=attempt.verdict, points=points, lateness=lateness),
+        score=score_of(problem, view.setup.rules.scoring, verdict=attempt.verdict, points=points or 0, lateness=lateness),
         max_run_time=_seconds(attempt.slowest_ms) if view.feedback.tests else None,
         **_times(view, "end_", attempt.ended_at),
     )
