@@ -21,6 +21,7 @@ from contests.scoreboard.outside_time import ids_outside_time
 from contests.situations.scores import records_of
 from contests.standings.late import Lateness
 from contests.standings.points import Problem
+from contests.submissions.details import Test
 from contests.visibility import counting_job, shown_metrics, shows_verdict, unjudgeable_because
 from judging.api.documents import AttemptDocument, Document, Judged
 from judging.api.fields import Instant
@@ -77,6 +78,16 @@ class TestDocument(Document):
     subtask = serializers.IntegerField()
     timeMs = serializers.IntegerField(source="time_ms")
     memoryMb = serializers.FloatField(source="megabytes")
+    name = serializers.SerializerMethodField()
+    message = serializers.SerializerMethodField()
+    score = serializers.FloatField(help_text="As an own judge reported it.")
+    maxScore = serializers.FloatField(source="max_score")
+
+    def get_name(self, test: Test) -> str | None:
+        return test.name or None
+
+    def get_message(self, test: Test) -> str | None:
+        return test.message or None
 
 
 class SubmissionDocument(Judged):
@@ -104,6 +115,7 @@ class SubmissionDocument(Judged):
     waitsFor = serializers.SerializerMethodField()
     teamId = serializers.SerializerMethodField()
     compilerMessage = serializers.SerializerMethodField()
+    message = serializers.SerializerMethodField()
     subtasks = serializers.SerializerMethodField()
     tests = serializers.SerializerMethodField()
     failedTest = serializers.SerializerMethodField()
@@ -121,6 +133,11 @@ class SubmissionDocument(Judged):
     def get_compilerMessage(self, sent: ContestSubmission) -> str | None:
         """Present if the compiler said anything. Lists do not tell."""
         return getattr(self.context.get("feedback"), "compiler", "") or None
+
+    def get_message(self, sent: ContestSubmission) -> str | None:
+        """What an own judge said, if the level of feedback shows it. Lists do not tell."""
+        feedback = self.context.get("feedback")
+        return (feedback.report.message or None) if feedback else None
 
     @extend_schema_field(SubtaskDocument(many=True))
     def get_subtasks(self, sent: ContestSubmission) -> Any:

@@ -27,6 +27,9 @@ def feedback_of(viewer: Viewer, sent: ContestSubmission, problem: Problem | None
         "metrics": shown_metrics(sent),
         "has_points": told.has_points,
         "tests": told.tests,
+        "judge_message": report.message,
+        "tests_have_times": any(test.time_ms is not None for test in told.tests),
+        "tests_have_scores": any(test.score is not None for test in told.tests),
         "tests_by_subtask": shows_subtasks and report.allowed.tests and len(report.subtasks) > 1,
         **_failures(report.job, sent, told.tests, report.allowed, is_hidden=told.hides_output),
     }
@@ -44,4 +47,4 @@ def _failures(job: Job | None, sent: ContestSubmission, tests: list[Test], allow
         return {"runs": runs}
     if secret := reported.on_secret_test(first):
         return {"runs": [secret, *runs]}
-    return {"runs": runs, "hidden_test": first}
+    return {"runs": runs, "hidden_test": None if first.message else first}

@@ -26,12 +26,12 @@ from contests.standings.compute import ACCEPTED, FREE, MINUTE
 from contests.standings.compute import Submission as Sent
 from contests.standings.late import Lateness
 from contests.standings.points import Problem, format_points
-from contests.submissions.details import MAX_REASON
+from contests.submissions.details import MAX_REASON, failed_test_in, own_details
 from contests.submissions.simplified import team_verdict
+from contests.submissions.team_report import props_for_team
 from contests.visibility import counting_job, counting_result, queued_job, shows_verdict, unjudgeable_because
 from judging.health.place_in_queue import MOST_AHEAD, Waiting, waiting_of
 from judging.health.why_waiting import WAITS_FOR, WaitsFor
-from judging.json_documents import read_object
 from judging.models import Job
 from judging.queue.tests_done import at_test
 from judging.rules.states import JobState
@@ -144,7 +144,7 @@ def _entry(viewer: Viewer, sent: ContestSubmission, balloon: Balloon, board: Boa
 def _judged(contest: Activity, sent: ContestSubmission, start: dict[str, Any], board: Board, whole: Board) -> Entry:
     assert sent.verdict is not None
     result = counting_result(sent)
-    report = read_object(result.props) if result else {}
+    report = props_for_team(sent, result.props) if result else {}
     # The runner names the language that it used, where the team named only its family.
     language = name_of(str(report.get("language") or sent.language))
     points = _points(sent, whole.problems[str(sent.lane_id)], start["lateness"]) if board.has_points else ()
@@ -293,7 +293,9 @@ def _reason(contest: Activity, verdict: str, report: dict[str, Any]) -> str:
         return "" if contest.compile_errors_cost else _("Not counted")
     if verdict == Verdict.POLICY_VIOLATION:
         return str(report.get("reason") or "")[:MAX_REASON]
-    test, tests = report.get("failedTest"), report.get("tests")
+    own = own_details(report)
+    test = failed_test_in(report)
+    tests = len(own.tests) if own and own.tests else report.get("tests")
     return _("Test %(test)s of %(tests)s") % {"test": test, "tests": tests} if test and tests and _names_tests(contest) else ""
 
 

@@ -4,13 +4,15 @@ import math
 import re
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
 from contests.standings.points import TOLERANCE, add_points
 from judging.files import open_file
 from judging.json_documents import read_object
 from judging.models import Attachment, Job, StoredFile
+from runners.agent.rules.named_tests import MEMBER, MESSAGE_CHARACTERS, NAME_CHARACTERS
+from runners.agent.text import printable
 
 MAX_BYTES = 4 << 20
 MAX_REASON = 500
@@ -23,12 +25,18 @@ class Test:
 
     no: int
     status: str
-    time_ms: int
+    time_ms: int | None
     megabytes: float | None
     is_sample: bool
     reason: str = ""
     """Such as the exit code. It may quote the expected output, so teams read it of samples only."""
     subtask: int | None = None
+    name: str = ""
+    message: str = ""
+    """It can quote the test, so teams read it only where they would read the test's data."""
+    score: float | None = None
+    max_score: float | None = None
+    """Both only from an own judge. A package's points are those of its subtasks."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,6 +55,37 @@ class Details:
 
     tests: tuple[Test, ...] = ()
     subtasks: tuple[Subtask, ...] = ()
+    message: str = ""
+    fault: str = ""
+    """For the jury: why an own judge's tests were left out."""
+
+
+def own_details(props: dict[str, Any]) -> Details | None:
+    """Return the tests and the message of an own judge, if a result's `props` have any."""
+    document = props.get(MEMBER)
+    if not isinstance(document, dict):
+        return None
+    tests = []
+    for row in _objects(document.get("tests")):
+        with suppress(*UNREADABLE):
+            test = Test(
+                int(row["no"]),
+                _text(row["status"], NAME_CHARACTERS),
+                time_ms=None,
+                megabytes=None,
+                is_sample=row.get("group") == "sample",
+                score=_finite(row.get("score")),
+                max_score=_finite(row.get("maxScore")),
+            )
+            tests.append(_with_words(test, row))
+    message = _text(document.get("teamMessage"), MESSAGE_CHARACTERS)
+    return Details(tuple(tests), message=message, fault=_text(document.get("fault"), MAX_REASON))
+
+
+def failed_test_in(props: dict[str, Any]) -> Any:
+    """Return what a result's `props` give as the number of the first failed test."""
+    own = props.get(MEMBER)
+    return props.get("failedTest", own.get("failedTest") if isinstance(own, dict) else None)
 
 
 def details_of(job: Job) -> Details:
@@ -94,7 +133,22 @@ def _tests(document: dict[str, Any], samples: set[str], numbers: dict[str, int])
         group, memory, reason = str(test.get("group")), test.get("memoryBytes"), str(test.get("reason") or "")[:MAX_REASON]
         with suppress(*UNREADABLE):
             megabytes = None if memory is None else round(int(memory) / 2**20, 1)
-            yield Test(int(test["no"]), str(test["status"]), int(test["timeMs"]), megabytes, group in samples, reason, numbers.get(group))
+            ran = Test(int(test["no"]), str(test["status"]), int(test["timeMs"]), megabytes, group in samples, reason, numbers.get(group))
+            yield _with_words(ran, test)
+
+
+def _with_words(test: Test, row: dict[str, Any]) -> Test:
+    name = _text(row.get("shownName"), NAME_CHARACTERS)
+    message = _text(row.get("teamMessage"), MESSAGE_CHARACTERS)
+    return replace(test, name=name, message=message) if name or message else test
+
+
+def _text(value: object, max_characters: int) -> str:
+    return printable(value, max_characters) if isinstance(value, str) else ""
+
+
+def _finite(value: Any) -> float | None:
+    return float(value) if value is not None and math.isfinite(value) else None
 
 
 def _subtasks(groups: dict[str, dict[str, Any]], numbers: dict[str, int]) -> Iterator[Subtask]:

@@ -15,12 +15,14 @@ from typing import Any
 from uuid import UUID
 
 from contests.problems.failed_tests import ReportedTest
+from contests.submissions.details import Details, own_details
 from judging.errors import StorageUnavailable
 from judging.files import open_file
 from judging.files.source_text import Piece, legible
 from judging.json_documents import read_object
-from judging.models import Attachment, Job, StoredFile
+from judging.models import Attachment, Job, Result, StoredFile
 from runners.agent.rules.details import EVIDENCE_ROLE
+from runners.agent.rules.named_tests import MEMBER
 
 MAX_NAME = 300
 MOST_READ = 8 << 20
@@ -102,6 +104,13 @@ def names_of_tests(failed: Mapping[UUID, ReportedTest]) -> dict[ReportedTest, st
     with suppress(StorageUnavailable):
         for test, file in newest.items():
             names[test] = _test_name(file, test.number)
+
+    unnamed = {test: delivery for delivery, test in failed.items() if test not in newest}
+    of_own_judges = Result.objects.filter(token__in=unnamed.values(), props__contains=MEMBER)
+    for delivery, props in of_own_judges.values_list("token", "props"):
+        test = failed[delivery]
+        details = own_details(read_object(props)) or Details()
+        names[test] = next((one.name for one in details.tests if one.no == test.number), "")
     return names
 
 

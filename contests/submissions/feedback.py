@@ -46,10 +46,13 @@ def feedback_on(
         reported = [replace(one, status=team_verdict(secrecy.contest, one.status)) for one in reported]
 
     compiler = without_sandbox_folder(str(report.compilation.get("log") or ""))
-    has_output = bool(compiler) or any(test.status != ACCEPTED for test in tests)
+    has_output = bool(compiler or report.message) or any(test.status != ACCEPTED or test.message for test in tests)
     # Most submissions have nothing to hide, and need not ask.
     is_hidden = has_output and not is_jury and hides_output(sent.assignment_id, version())
     if is_hidden:
+        # A message can quote the output.
+        report = replace(report, message="")
+        tests = [replace(test, message="") for test in tests]
         has_failed = report.compilation.get("status") == "failed"
         compiler = shortened(compiler, version()) if compiler and has_failed else ""
 

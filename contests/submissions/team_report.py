@@ -1,18 +1,20 @@
 """Read as much of a runner's report as a team may see."""
 
 from collections.abc import Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from itertools import takewhile
 from typing import Any
 
-from contests.access import FeedbackAccess
+from contests.access import Feedback, FeedbackAccess, Role
 from contests.models import ContestSubmission
+from contests.problems.own_types import is_own_type
 from contests.secrecy import Secrecy, Sight
-from contests.submissions.details import Details, Subtask, Test, details_of
+from contests.submissions.details import Subtask, Test, details_of, failed_test_in, own_details
 from contests.visibility import counting_job
 from judging.json_documents import read_object
-from judging.models import Job
-from runners.agent.rules.verdicts import SKIPPED
+from judging.models import Job, Lane
+from runners.agent.rules.named_tests import MEMBER
+from runners.agent.rules.verdicts import SKIPPED, Verdict
 
 
 @dataclass(frozen=True, slots=True)
@@ -26,6 +28,7 @@ class TeamReport:
     allowed: FeedbackAccess = field(default_factory=FeedbackAccess)
     failed_test: int | None = None
     """The number of the first failed test, if the team may know it."""
+    message: str = ""
 
 
 def report_of(sent: ContestSubmission, secrecy: Secrecy, *, has_points: bool) -> TeamReport:
@@ -34,18 +37,59 @@ def report_of(sent: ContestSubmission, secrecy: Secrecy, *, has_points: bool) ->
     job = _reported_job(sent, sight)
     if job is None or not hasattr(job, "result"):
         return TeamReport()
-    props = read_object(job.result.props)
+    is_jury = secrecy.role is Role.JURY
+    props = read_object(job.result.props) if is_jury else props_for_team(sent, job.result.props)
     compilation = props["compilation"] if isinstance(props.get("compilation"), dict) else {}
-    details: Details = details_of(job)
+    is_exam = not is_jury and secrecy.contest.feedback_level == Feedback.EXAM
+    has_compiled = job.result.verdict != Verdict.COMPILATION_ERROR
+    if is_exam and has_compiled and compilation.get("log") and is_own_type(sent.lane.problem_type):
+        # Up to 0.7.0, this was an own judge's only way to tell of failed tests.
+        compilation = {}
+
+    details = own_details(props) or details_of(job)
     if sight is Sight.SAMPLES:
-        return TeamReport(job, compilation, _that_ran(_leading_samples(details.tests), None), allowed=FeedbackAccess(samples=True))
+        allowed = FeedbackAccess(samples=True)
+        samples = _that_ran(_leading_samples(details.tests), None)
+        return TeamReport(job, compilation, _with_allowed_words(sent, samples, allowed), allowed=allowed)
     allowed = secrecy.feedback
     readable = [test for test in details.tests if (allowed.samples if test.is_sample else allowed.tests)]
     tests = _that_ran(readable, None if has_points else props.get("failedTest"))
     subtasks = details.subtasks if allowed.subtasks else ()
-    failed = props.get("failedTest")
+    if not is_jury:
+        tests = _with_allowed_words(sent, tests, allowed)
+    message = details.message if is_jury or allowed.failed_test_data else ""
+    failed = failed_test_in(props)
     names_test = allowed.first_failed and type(failed) is int
-    return TeamReport(job, compilation, tests, subtasks, allowed, failed if names_test else None)
+    return TeamReport(job, compilation, tests, subtasks, allowed, failed if names_test else None, message)
+
+
+def props_for_team(sent: ContestSubmission, stored: str) -> dict[str, Any]:
+    """Return a result's `props`, with an own judge's tests only if the problem shows them."""
+    props = read_object(stored)
+    if MEMBER in props and not _shows_messages(sent):
+        del props[MEMBER]
+    return props
+
+
+def _shows_messages(sent: ContestSubmission) -> bool:
+    return Lane.objects.filter(id=sent.lane_id, problem__shows_messages=True).exists()
+
+
+def _with_allowed_words(
+    sent: ContestSubmission,
+    tests: list[Test],
+    allowed: FeedbackAccess,
+) -> list[Test]:
+    """Keep names where each test is shown, and messages where a test's data would be."""
+    has_messages = any(test.message for test in tests) and _shows_messages(sent)
+    failed = [test for test in tests if test.status != Verdict.ACCEPTED]
+    first_failed = min(failed, key=lambda test: test.no, default=None)
+    shown = []
+    for test in tests:
+        shows_data = test.is_sample or (allowed.failed_test_data and test is first_failed)
+        message = test.message if has_messages and shows_data else ""
+        shown.append(replace(test, name=test.name if allowed.tests else "", message=message))
+    return shown
 
 
 def _reported_job(sent: ContestSubmission, sight: Sight) -> Job | None:

@@ -75,6 +75,12 @@ class Problem(models.Model):
         blank=True,
         size=MOST_FILE_PATHS,
     )
+    shows_messages = models.BooleanField(
+        "show the judge's messages",
+        default=True,
+        db_default=True,
+        help_text="A validator's teammessage.txt, or a judge's tests and message, under the level of feedback.",
+    )
     # Own types from before 0.7.0: their runners may rely on being told a language.
     offers_all_languages = models.BooleanField(default=False, db_default=False, editable=False)
     created_at = models.DateTimeField(db_default=Now(), editable=False)

@@ -17,6 +17,7 @@ from contests.problems.failed_tests import NamedTest, ReportedTest, name_tests
 from contests.problems.hidden_output import hides_output
 from contests.scoreboard.board import board_of
 from contests.site.viewer import Viewer
+from contests.submissions.details import failed_test_in
 from contests.submissions.evidence import names_of_tests
 from contests.visibility import submissions_in
 from judging.files.file_responses import saved
@@ -99,7 +100,7 @@ def failing_tests(lane: UUID) -> tuple[int, list[Failing]]:
     judged = [row for row in tries.values_list(*columns) if row[1]]
     failed, deliveries = {}, {}
     for sent, _, version, props, delivery in judged:
-        number = read_object(props).get("failedTest")
+        number = failed_test_in(read_object(props))
         if type(number) is int:
             failed[sent] = ReportedTest(lane, version, number)
             deliveries[delivery] = failed[sent]

@@ -191,7 +191,7 @@ class ProblemAdmin(BaseAdmin):
     organization_path = "organization"
     search_help_text = "A title or a short name"
     fieldsets: Any = [
-        (None, {"fields": ["title", "slug", "problem_type"]}),
+        (None, {"fields": ["title", "slug", "problem_type", "shows_messages"]}),
         ("Advanced", {"classes": ["collapse"], "fields": ["external", "max_deliveries", "timeout_seconds", "adapter", "file_paths"]}),
     ]
     when_empty = "Make a problem here, give it a version with its package, then add it to a contest."

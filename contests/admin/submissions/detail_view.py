@@ -36,12 +36,13 @@ from contests.site.wording import worded
 from contests.standings.compute import ACCEPTED, FREE, POINTS, Scoring
 from contests.standings.late import Lateness
 from contests.standings.points import Problem, format_points
-from contests.submissions.details import Subtask, Test, tests_of
+from contests.submissions.details import Subtask, Test, own_details, tests_of
 from contests.submissions.evidence import FailedTest, failed_tests
 from contests.submissions.subtask_points import in_points
 from contests.visibility import counting_job, one_of, submissions_in
 from judging.admin.actors import actors
 from judging.files.file_responses import saved_text
+from judging.json_documents import read_object
 from judging.models import Attachment, Job, ProblemVersion, RejudgingItem, RejudgingState, Submission, present_version
 from judging.models.carried import was_carried_over
 from judging.rules.states import JobState
@@ -256,7 +257,11 @@ def _how_it_counts(viewer: Viewer, row: Row, lateness: Lateness | None) -> str:
 
 def _tests(job: Job | None, request: HttpRequest) -> dict[str, Any]:
     """Return the tests as a strip, and the one that is open: the first failed one, unless the address names another."""
-    tests: Sequence[Test] = tests_of(job) if job else ()
+    result = getattr(job, "result", None)
+    details = own_details(read_object(result.props)) if result else None
+    tests: Sequence[Test] = ()
+    if job:
+        tests = details.tests if details else tests_of(job)
     known = failed_tests(job) if job else {}
     asked = request.GET.get("test", "")
     failed = [test.no for test in tests if test.status not in (ACCEPTED, SKIPPED)]
@@ -265,6 +270,8 @@ def _tests(job: Job | None, request: HttpRequest) -> dict[str, Any]:
     return {
         "is_interactive": test is not None and job is not None and statement_of(job.version).own_program == "interactor",
         "tests": [(test, test.no in known) for test in tests],
+        "own_details": details,
+        "named_tests": [one for one in tests if details or one.message],
         "passed": sum(test.status == ACCEPTED for test in tests),
         "skipped": sum(test.status == SKIPPED for test in tests),
         "test": test,

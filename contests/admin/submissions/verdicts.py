@@ -9,6 +9,7 @@ from django.utils.text import Truncator
 from contests.models import ContestSubmission, SubmissionKind
 from contests.standings.compute import ACCEPTED, FREE
 from contests.standings.points import Problem, format_points
+from contests.submissions.details import failed_test_in
 from contests.visibility import counting_job, counting_result
 from judging.json_documents import read_object
 from judging.markup.pieces import VERDICT_NAMES
@@ -90,7 +91,7 @@ def _verdict(word: str, part_of_points: str, props: str) -> Shown:
         return Shown(short, "off", "remove")
     if part_of_points:
         return Shown(short, "warn", "contrast", part_of_points)
-    test = read_object(props).get("failedTest")
+    test = failed_test_in(read_object(props))
     number = test if type(test) is int else None
     return Shown(short, "bad", "close", f"test {test}" if test else "", failed_test=number)
 

@@ -31,6 +31,7 @@ from contests.situations.terms import Terms, terms_of
 from contests.standings.compute import ACCEPTED, EMPTY, Cell, Scoring
 from contests.standings.late import Lateness
 from contests.standings.points import format_points
+from contests.submissions.details import failed_test_in
 from contests.submissions.evidence import names_of_tests
 from judging.json_documents import read_object
 from judging.models import Lane, ProblemVersion, Result, present_versions
@@ -265,7 +266,7 @@ def _add_failed_tests(cells: Sequence[ProgressCell], present: Mapping[UUID, Prob
     failed, deliveries = [], {}
     for cell in cells:
         report = reports.get(cell.latest.result_id)
-        number = read_object(report.props).get("failedTest") if report else None
+        number = failed_test_in(read_object(report.props)) if report else None
         if report and isinstance(number, int):
             test = ReportedTest(cell.latest.lane_id, cell.latest.version_id, number)
             failed.append((cell, test))
