@@ -1,10 +1,11 @@
 """The SQL functions and triggers in force, one file each.
 
 To change a rule, edit its file, and the Python rule that it repeats. After every migration `manage.py migrate` installs all
-files again and drops functions that have no file any more, so a change needs no migration of its own. Every audit compares the
+files if any differs, and drops functions that have no file any more, so a change needs no migration of its own. Every audit compares the
 database with the files.
 """
 
+import hashlib
 import re
 from collections.abc import Iterator
 from pathlib import Path
@@ -28,6 +29,10 @@ SELECT 'trigger', t.tgname || ' on ' || c.relname, CASE WHEN t.tgenabled IN ('O'
 FROM pg_trigger t JOIN pg_class c ON c.oid = t.tgrelid WHERE c.relnamespace = current_schema()::regnamespace AND NOT t.tgisinternal
 UNION ALL
 SELECT 'view', c.relname, pg_get_viewdef(c.oid) FROM pg_class c WHERE c.relnamespace = current_schema()::regnamespace AND c.relkind = 'v'
+"""
+_DEFINITIONS = """
+SELECT pg_get_functiondef(p.oid), ARRAY(SELECT pg_get_triggerdef(t.oid) FROM pg_trigger t WHERE t.tgfoid = p.oid ORDER BY 1)
+FROM pg_proc p WHERE p.pronamespace = current_schema()::regnamespace AND starts_with(p.proname, %s) ORDER BY 1
 """
 
 
@@ -54,7 +59,7 @@ def install(folder: Path = FOLDER, *, using: str = "default") -> None:
 def follow_tables(folder: Path, *, table: str, using: str, sequences: tuple[str, ...] = (), **_: object) -> None:
     """Install an app's functions after `migrate`. Without its first table, drop what its migrations leave behind."""
     if table in connections[using].introspection.table_names():
-        install(folder, using=using)
+        _install_if_changed(folder, using=using)
         return
     with connections[using].cursor() as cursor:
         for file in folder.glob("*.sql"):
@@ -62,6 +67,26 @@ def follow_tables(folder: Path, *, table: str, using: str, sequences: tuple[str,
                 cursor.execute(f"DROP FUNCTION IF EXISTS {name} CASCADE")
         for name in sequences:
             cursor.execute(f"DROP SEQUENCE IF EXISTS {name}")
+
+
+def _install_if_changed(folder: Path, *, using: str) -> None:
+    """Making a trigger locks its table, which can deadlock with a process that is at work.
+
+    So a comment on the first function says which files were installed, and what they made.
+    """
+    files = "".join(file.read_text() for file in sorted(folder.glob("*.sql")))
+    first = _NAME.findall(files)[0]
+    with connections[using].cursor() as cursor:
+
+        def digest() -> str:
+            cursor.execute(_DEFINITIONS, [f"{first.partition('_')[0]}_"])
+            return hashlib.sha256(repr((files, cursor.fetchall())).encode()).hexdigest()
+
+        cursor.execute("SELECT obj_description(to_regproc(%s), 'pg_proc')", [first])
+        [installed] = cursor.fetchone()
+        if installed != digest() or any(altered_in(cursor)):
+            install(folder, using=using)
+            cursor.execute(f"COMMENT ON FUNCTION {first} IS '{digest()}'")
 
 
 def _create(cursor: CursorWrapper, text: str, *, using: str) -> None:

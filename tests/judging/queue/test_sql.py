@@ -62,3 +62,19 @@ def test_a_service_that_refuses_the_control_functions_has_a_run_without_a_name(r
 
     assert name == ""
     assert float(started) > 0
+
+
+@pytest.mark.exhaustive
+def test_migrate_makes_triggers_anew_only_if_something_differs(transactional_db):
+    def triggers_after_migrate():
+        call_command("migrate", verbosity=0)
+        with connection.cursor() as cursor:
+            cursor.execute("SELECT oid, xmin::text FROM pg_trigger ORDER BY oid")
+            return cursor.fetchall()
+
+    before = triggers_after_migrate()
+    assert triggers_after_migrate() == before
+
+    with connection.cursor() as cursor:
+        cursor.execute("ALTER FUNCTION contest_record_row RESET timezone")
+    assert triggers_after_migrate() != before
