@@ -25,7 +25,7 @@ CURSOR_PARAMETERS = ("cursor", "pageSize")
 class StrictSerializer(serializers.Serializer):
     """Refuses a member that it does not know: that is a typing mistake.
 
-    An optional member of JSON that is empty counts as absent, as an empty cell of a table does.
+    An optional member of JSON that is empty counts as absent, as an empty cell of a table does, unless its field allows blanks.
     """
 
     def to_internal_value(self, data: Any) -> Any:
@@ -47,7 +47,8 @@ class StrictSerializer(serializers.Serializer):
 def _counts_as_absent(field: serializers.Field, value: object) -> bool:
     if field.required or field.allow_null:
         return False
-    return value is None or (isinstance(value, str) and not value.strip())
+    is_blank = isinstance(value, str) and not value.strip()
+    return value is None or (is_blank and not getattr(field, "allow_blank", False))
 
 
 def _refuse_long_list(field: serializers.Field, value: object) -> None:
