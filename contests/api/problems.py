@@ -4,6 +4,7 @@ from collections import Counter
 from typing import Any
 
 from django.conf import settings
+from django.core.exceptions import ValidationError
 from drf_spectacular.types import OpenApiTypes
 from drf_spectacular.utils import extend_schema, extend_schema_field, extend_schema_serializer
 from rest_framework import serializers
@@ -19,7 +20,7 @@ from contests.api.changes import change_if_confirmed
 from contests.errors import ProblemUnknown
 from contests.pools.routing import configure
 from contests.problems import packages, trials
-from contests.problems.own_types import validate_config
+from contests.problems.own_types import validate_config, validate_limits
 from contests.problems.review import mark_checked
 from contests.problems.same_judging import outdated_in
 from judging.api.base import actor
@@ -68,7 +69,9 @@ class ProblemLimitsSerializer(ActSerializer):
         max_value=MOST_TRIES,
         help_text="A team's tries. With null, there is no limit.",
     )
-    config = ConfigMember(required=False, help_text="It replaces the whole configuration, with its time limit.")
+    config = ConfigMember(
+        required=False, help_text="It replaces the whole configuration, with its time limit. It becomes public with the results."
+    )
 
 
 class ProblemReview(Document):
@@ -134,6 +137,10 @@ class ProblemViewSet(ContestViewSet):
         self.require(CHANGE)
         assignment = self.problem(problem)
         asked = self.validated(request.data, ProblemLimitsSerializer)
+        try:
+            validate_limits(asked.get("config", ""), assignment.problem.problem_type)
+        except ValidationError as error:
+            raise serializers.ValidationError(serializers.as_serializer_error(error)) from error
         is_first_limit = asked.get("seconds") and self._row(problem).needs_limit
 
         def change() -> None:

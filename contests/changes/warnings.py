@@ -57,7 +57,7 @@ def _new_time_limits(before: Setup, after: Setup) -> Iterator[Effect]:
         if FACTORS in lane.config and any(lane.problem_type in one.problem_types and one.pools & set(lane.pools) for one in unable):
             text = f"Some runners cannot apply factors. Submissions to {PROBLEMS} then wait for one that can, in every language."
             yield Effect(text, problem.slug)
-    if after.contest.submissions.exists():
+    if after.contest.submissions.exclude(team=None).exists():
         yield Effect("Earlier verdicts stay until you rejudge them. The overview names those whose limit has changed.")
 
 

@@ -10,9 +10,11 @@ from django.db import connection
 from contests.access import clock_start
 from contests.contest_api.formats import digest, reltime
 from contests.models import Activity, Assignment, Participant, external_ids
+from contests.models.problems import HANDOUT
 from contests.problems.limits import limits_of
 from contests.problems.statements import Statement, statement_of
 from contests.problems.statements.cache import Download
+from contests.problems.statements.translations import with_handout
 from contests.scoreboard.board import assignments_of, rules_of
 from contests.standings.compute import Rules, Scoring
 from contests.standings.timetable import Timetable
@@ -137,7 +139,7 @@ def _problems(contest: Activity) -> list[ProblemEntry]:
 def _statement(task: Assignment, version: ProblemVersion | None) -> Statement:
     """A lost package costs the problem's files, not the whole API."""
     try:
-        return statement_of(version, task.lane.config) if version else Statement()
+        return with_handout(statement_of(version, task.lane.config) if version else Statement(), task)
     except FileNotFoundError:
         return Statement()
 
@@ -145,5 +147,6 @@ def _statement(task: Assignment, version: ProblemVersion | None) -> Statement:
 def _pdfs(task: Assignment, statement: Statement) -> dict[str, Download]:
     """An uploaded PDF replaces the package's in its language. One without a language replaces all."""
     uploaded = {row.language: Download(row.file.name, blob_name(row.file.sha256), row.file.size_bytes) for row in task.statement_pdfs.all()}
+    uploaded.pop(HANDOUT, None)
     found = uploaded if "" in uploaded else statement.pdfs | uploaded
     return {f"statement{language and '.'}{language}.pdf": found[language] for language in sorted(found)}

@@ -1,9 +1,13 @@
 """The problems of a contest package, with the limits and statements that the contest lays over their own."""
 
 import re
+import shutil
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field, replace
 from pathlib import Path
+
+from django.conf import settings
+from django.core.exceptions import ValidationError
 
 from contests.errors import PackageRefused
 from contests.importing.formats import format_of
@@ -11,15 +15,22 @@ from contests.importing.problems import Found, Search
 from contests.importing.problems.adding import PreparedPackage, prepare_limited, typed_work_lost
 from contests.importing.problems.finding import NOTHING
 from contests.importing.problems.limits import points_of, set_limits
-from contests.importing.problems.listing import Entry, entries_in
+from contests.importing.problems.listing import HANDOUT_FILE, Entry, entries_in
 from contests.models import Activity, Assignment
 from contests.models.external_ids import keep_problem_id
+from contests.models.problems import HANDOUT
+from contests.pools.routing import configure
 from contests.problems import hidden_output, packages
+from contests.problems.own_types import validate_config, validate_new_type
 from contests.problems.statements import statement_of
+from contests.problems.statements.contents import extracted
 from contests.problems.statements.pdf import pdf_fault
 from contests.problems.statements.sources import MAX_FILE_MB
 from contests.tasks import LimitExceeded
+from judging.errors import Refusal
 from judging.files import store
+from judging.files.images import IMAGE_TYPE
+from judging.json_documents import compact
 from judging.models import StoredFile, present_version
 from judging.text import cut
 
@@ -39,6 +50,8 @@ class PreparedProblem:
     passed_over: tuple[str, ...]
     is_read_as_ever: bool = False
     hides_output: bool = False
+    config: str | None = None
+    """Of an own type."""
 
     @property
     def seconds(self) -> float | None:
@@ -65,7 +78,12 @@ def prepare_problems(root: Path, folder: Path, *, report: Callable[[int, int], N
     folders = {path.name.casefold(): path for path in folder.glob("problems/*") if path.is_dir()}
     own = {entry: folders[name.casefold()] for entry in entries for name in reversed(entry.names) if name.casefold() in folders}
     for entry, own_folder in own.items():
-        _lift_package(own_folder, entry)
+        if entry.own_type:
+            _add_own_type(problems, entry, own_folder)
+            # The search must not take a judge's file for a package.
+            shutil.rmtree(own_folder, ignore_errors=True)
+        else:
+            _lift_package(own_folder, entry)
 
     with Search().readings_of(root) as readings:
         present = [found for found in readings.best() if not _is_absent(found)]
@@ -82,6 +100,10 @@ def prepare_problems(root: Path, folder: Path, *, report: Callable[[int, int], N
     if others:
         problems.notes.append(f"Passed over: {', '.join(others)}. To choose among them, drop the ZIP in step 2.")
     present_entries = {found.entry for found in present}
+    if of_own_types := {entry for entry in own if entry.own_type}:
+        present_entries |= of_own_types
+        places = {entry.letter: place for place, entry in enumerate(entries)}
+        problems.ready.sort(key=lambda problem: places.get(problem.package.letter, len(places)))
     missing = [entry for entry in entries if entry not in present_entries]
     if names := ", ".join(f"{entry.letter} {entry.title or entry.names[0]}".strip() for entry in missing):
         problems.notes.append(f"Not in the ZIP: the packages of {names}. Drop their ZIP files in step 2.")
@@ -124,9 +146,62 @@ def _add(problems: ContestProblems, found: Found, folder: Path | None) -> None:
         )
         problems.ready.append(problem)
     except (PackageRefused, LimitExceeded) as refusal:
-        problems.faults.append(f"{name}: {refusal.detail}")
+        if entry.has_no_tests:
+            problems.notes.append(f"{name} is left out: it has no tests. Add it as a problem of your own type.")
+        else:
+            problems.faults.append(f"{name}: {refusal.detail}")
     if entry.unused:
         problems.notes.append(f"{name}: not used from {entry.file}: {', '.join(entry.unused)}.")
+
+
+def _add_own_type(problems: ContestProblems, entry: Entry, folder: Path) -> None:
+    name = f"Problem {entry.letter}, {entry.title}"
+    path = folder / f"{folder.name}.zip"
+    if entry.own_type == IMAGE_TYPE or not _is_plain_file(path):
+        problems.notes.append(f"{name} is left out: the ZIP lacks its image or file. Add it from the Problem library.")
+        return
+    title = cut(entry.title or folder.name, packages.TITLE_LENGTH)
+    if any((one.package.problem_type, one.package.title) == (entry.own_type, title) for one in problems.ready):
+        # It would replace its namesake.
+        title = cut(f"{entry.letter} {title}", packages.TITLE_LENGTH)
+    try:
+        problems.ready.append(_prepare_own_type(entry, path, title))
+    except ValidationError as error:
+        problems.faults.append(f"{name}: {error.messages[0]}")
+    except Refusal as refusal:
+        problems.faults.append(f"{name}: {refusal.detail}")
+
+
+def _is_plain_file(path: Path) -> bool:
+    return path.is_file() and not any(one.is_symlink() for one in (path, *path.parents[:2]))
+
+
+def _prepare_own_type(entry: Entry, path: Path, title: str) -> PreparedProblem:
+    """Store its file unread. Raises ValidationError, Refusal."""
+    validate_new_type(entry.own_type)
+    config = compact(entry.config or None, most_bytes=settings.LIMITS.opaque_bytes)
+    validate_config(config)
+    statements = _statements(path.parent, entry)
+    handout = path.with_name(HANDOUT_FILE)
+    if _is_plain_file(handout):
+        with handout.open("rb") as content:
+            packages.check_handout(content)
+            statements[HANDOUT] = packages.keep(content, name="statement.zip")
+    with path.open("rb") as content:
+        file = packages.keep(content, name=path.stem)
+    return PreparedProblem(
+        package=packages.Package(entry.own_type, title, letter=entry.letter, color=entry.color),
+        file=file,
+        limits={},
+        statements=statements,
+        points=points_of(entry),
+        external_id=entry.external_id,
+        format=entry.own_type,
+        doubt="",
+        passed_over=(),
+        hides_output=entry.hides_output,
+        config=config,
+    )
 
 
 def _statements(folder: Path | None, entry: Entry) -> dict[str, StoredFile]:
@@ -150,7 +225,7 @@ def _store_pdf(path: Path) -> StoredFile:
 def typed_work_in_danger(contest: Activity, problems: Iterable[PreparedProblem]) -> Iterator[str]:
     """Yield in words what was typed on the site and would be replaced by these problems."""
     for problem in problems:
-        known = packages.from_file(contest, problem.file.name)
+        known = packages.namesake(contest, problem.package, problem.file)
         if known is None or packages.was_edited_since(known, problem.package, problem.file):
             continue
         if loss := typed_work_lost(known, PreparedPackage(problem.package, problem.file, problem.limits, problem.external_id)):
@@ -166,10 +241,14 @@ def use_problem(contest: Activity, problem: PreparedProblem) -> None:
     keep_problem_id(task, problem.external_id)
     if not packages.was_edited_since(task, package, problem.file):
         set_limits(task, problem.limits)
+    if problem.config is not None:
+        configure(task, config=problem.config)
     if problem.hides_output:
         hidden_output.mark(task)
     version = present_version(task)
     own = statement_of(version, task.lane.config).pdfs if version and problem.statements else {}
+    if handout := problem.statements.get(HANDOUT):
+        own = extracted(handout.sha256, HANDOUT).pdfs
     for language, file in problem.statements.items():
         # A copy of the package's own PDF would hide the statement as a page, and that of a later package.
         if language not in own or not own[language].path.endswith(file.sha256):

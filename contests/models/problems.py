@@ -7,6 +7,8 @@ from contests.models.contests import Activity, Assignment
 from judging.models import Lane, ProblemVersion
 from runners.keys import new_id
 
+HANDOUT = "<handout>"
+"""Stands for both the language and the problem type of such a ZIP: see `StatementPdf`."""
 CONVERSION_REVISION = 2
 """Of the conversion of other systems' problems. Raise it when a problem that a release converted would get other verdicts or points.
 
@@ -131,7 +133,10 @@ class CheckedWarnings(models.Model):
 
 
 class StatementPdf(models.Model):
-    """A PDF that teams read in place of the package's statement: in one language, or in all if `language` is empty."""
+    """A PDF that teams read in place of the package's statement: in one language, or in all if `language` is empty.
+
+    With the language HANDOUT, it is the ZIP with an own type's statement and downloads.
+    """
 
     id = models.UUIDField(primary_key=True, default=new_id, editable=False)
     assignment = models.ForeignKey(Assignment, on_delete=models.CASCADE, related_name="statement_pdfs", db_index=False)

@@ -151,6 +151,9 @@ class ContestSubmission(models.Model):
 
         Late work loses a share of them: see `lateness`.
         """
+        if self.by_own_judge and self.team_id is None:
+            # Only teams' results tell what such a problem is worth.
+            return None
         return problem.points_of_result(
             self.score,
             self.max_score,

@@ -30,7 +30,7 @@ from contests.standings.points import SCALED, asks_to_scale
 from judging.errors import NotFound
 from judging.files import problem_versions, store
 from judging.json_documents import read_object
-from judging.models import JudgeImage, Problem, ProblemVersion, StoredFile, Submission, present_version, present_versions
+from judging.models import JudgeImage, Lane, Problem, ProblemVersion, StoredFile, Submission, present_version, present_versions
 from judging.notify.announce import announce
 from judging.notify.events import Everyone
 from judging.text import cut, storable
@@ -93,6 +93,21 @@ def keep(content: IO[bytes], *, name: str) -> StoredFile:
     check_size(content.seek(0, io.SEEK_END))
     content.seek(0)
     return store(content, name=name, most_bytes=max_package_bytes())
+
+
+def check_handout(content: IO[bytes]) -> None:
+    """Raise PackageRefused unless teams would get all of this ZIP, as a statement or as downloads."""
+    from contests.problems.statements.handout import unpack_handout  # noqa: PLC0415 - as in `read`
+
+    check_size(content.seek(0, io.SEEK_END))
+    content.seek(0)
+    with scratch() as folder:
+        root = folder / "handout"
+        root.mkdir()
+        try:
+            unpack_handout(content, root)
+        except Invalid as error:
+            raise refusal(error.faults) from error
 
 
 def check_size(size: int) -> None:
@@ -418,18 +433,19 @@ def _set_scaling(task: Assignment, *, is_scaled: bool) -> None:
 
 def remove(task: Assignment) -> None:
     """Take a problem out of its contest. It stays in the library. Raises ProblemInUse."""
-    if Submission.objects.filter(lane=task.lane_id).exists():
+    if Submission.objects.filter(lane=task.lane_id).exclude(author=None).exists():
         raise ProblemInUse
     if task.grades.exists():
         raise ProblemInUse("This problem has grades by hand. Take them back on Progress first.")
     try:
         with one_transaction():
             task.delete()
-            task.lane.delete()
+            # The ledger keeps what the jury has tried, and so its lane stays.
+            Lane.objects.filter(id=task.lane_id, submissions=None).delete()
     except ProtectedError as error:
         raise ProblemInUse from error
 
 
 def _must_not_have_begun(contest: Activity) -> None:
-    if has_started(contest, at=database_now()) and Submission.objects.filter(lane__assignment__round__activity=contest).exists():
+    if has_started(contest, at=database_now()) and contest.submissions.exclude(team=None).exists():
         raise ContestHasBegun

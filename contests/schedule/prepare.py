@@ -51,10 +51,11 @@ def remove(contest: UUID) -> None:
         row = lock_contest(contest)
         tasks = Assignment.objects.filter(round__activity=row)
         lanes = list(tasks.values_list("lane", flat=True))
-        if Submission.objects.filter(lane__in=lanes).exists():
+        if Submission.objects.filter(lane__in=lanes).exclude(author=None).exists():
             why = "teams sent submissions to it, and the audit log keeps those"
             raise StillUsed(f"{row} stays: {why}. To hide it, switch off who sees it.")
         colleagues = list(row.colleagues.values_list("user", flat=True))
-        remove_unused(row, parts=[tasks, Lane.objects.filter(id__in=lanes), row.rounds.all(), row.participants.all()])
+        unused_lanes = Lane.objects.filter(id__in=lanes, submissions=None)
+        remove_unused(row, parts=[tasks, unused_lanes, row.rounds.all(), row.participants.all()])
         retire_colleagues(colleagues)
         blank_answers(contest)

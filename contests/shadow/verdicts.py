@@ -90,7 +90,8 @@ def compare_verdicts(shadow: Shadow) -> list[Comparison]:
     times: dict[UUID | None, int | None] = {
         result.job_id: result.slowest_ms for result in Result.objects.filter(submission__in=shadow.mirror.values("submission"))
     }
-    copies = contest.submissions.only("job", "verdict", "score", "max_score", "by_hand", "by_own_judge", "version", "contest").in_bulk()
+    of_result = ("verdict", "score", "max_score", "by_hand", "by_own_judge", "version")
+    copies = contest.submissions.only("job", "contest", "team", *of_result).in_bulk()
     found = []
     for row, team, task, at in _submissions(shadow):
         copy = copies.get(row.submission_id) if row.submission_id else None

@@ -14,6 +14,7 @@ from django.views.decorators.http import require_safe
 
 from contests.models import Assignment
 from contests.models.letters import is_named
+from contests.problems.own_types import is_own_type
 from contests.problems.statements.background import convert_again
 from contests.problems.statements.cache import ROOT, Download
 from contests.problems.statements.contents import extract_again
@@ -46,9 +47,9 @@ def page(request: HttpRequest, slug: str, letter: str) -> HttpResponse:
     task = _task(viewer, letter)
     # A team that edits an old program finds it in the form.
     edited = request.GET.get("edit")
-    program = ("", "")
+    program, file_name = ("", ""), ""
     if edited and viewer.team:
-        lane, program = program_of(viewer, edited)
+        lane, program, file_name = program_of(viewer, edited)
         if lane != task.lane_id:
             # The link was made before the letters changed.
             return redirect(reverse("problem", args=[slug, _task(viewer, str(lane)).slug], query=request.GET))
@@ -72,7 +73,7 @@ def page(request: HttpRequest, slug: str, letter: str) -> HttpResponse:
     context["own_address"] = reverse("problem", args=[slug, str(task.lane_id)]) + context["language_query"]
     text = render_to_string("site/statement.html", context)
     context |= {"text": text, "edition": _edition(task, view, text)}
-    return render(request, "site/problem.html", context | _own(viewer, task, board, program))
+    return render(request, "site/problem.html", context | _own(viewer, task, board, program, file_name))
 
 
 def _edition(task: Assignment, view: StatementView, text: str) -> str:
@@ -185,13 +186,16 @@ def _view(request: HttpRequest, slug: str, letter: str) -> StatementView:
     return statement_view(request, viewer.problem_set, _task(viewer, letter))
 
 
-def _own(viewer: Viewer, task: Assignment, board: Any, program: tuple[str, str]) -> dict[str, Any]:
+def _own(viewer: Viewer, task: Assignment, board: Any, program: tuple[str, str], file_name: str) -> dict[str, Any]:
     """Return what only a team sees: its state in the strip of letters, its tries, the form."""
     if viewer.team is None:
         return {"tasks": tasks(board, None)}
     sent = viewer.submissions.latest(SHOWN, lane=task.lane_id)
     latest = entries(viewer, sent, board)
     form = SubmitForm(viewer, problem=task.slug, program=program)
+    if is_own_type(task.lane.problem_type):
+        # Its judge may look for this name. Other programs are named after their language and class.
+        form.initial["file_name"] = file_name
     form.propose_language(last_used=sent[0].language if sent else "")
     return {
         "tasks": tasks(board, own_board(viewer, board).row_of(viewer.team.id), viewer.solved_in_practice),

@@ -14,7 +14,7 @@ from django.utils.translation import get_language
 from contests.models import Assignment
 from contests.problems.statements import Sample, Statement, statement_of
 from contests.problems.statements.converter.source import NEXT_SAMPLE, REMAINING_SAMPLES
-from contests.problems.statements.translations import Translation, choose, translations_of
+from contests.problems.statements.translations import Translation, choose, translations_of, with_handout
 from contests.problems.time_factors import other_limits
 from contests.site.problem_set import ProblemSet
 from judging.json_documents import read_object
@@ -38,7 +38,9 @@ class StatementView:
 def statement_view(request: HttpRequest, problems: ProblemSet, task: Assignment) -> StatementView:
     version = problems.versions.get(task.id)
     statement = statement_of(version, task.lane.config) if version else Statement()
-    translations = translations_of(statement, task if getattr(task, "has_pdfs", True) else None)
+    with_uploads = task if getattr(task, "has_pdfs", True) else None
+    statement = with_handout(statement, with_uploads)
+    translations = translations_of(statement, with_uploads)
     chosen = choose(translations, request.GET.get("language", ""), get_language() or "")
     config = read_object(task.lane.config)
     limits = other_limits(statement, config, problems.languages_by_letter[task.slug]) if FACTORS in config else {}

@@ -100,14 +100,14 @@ def download(request: HttpRequest, slug: str, submission: UUID) -> HttpResponseB
     return saved(kept.file, name=kept.file_name)
 
 
-def program_of(viewer: Viewer, submission: str) -> tuple[UUID, tuple[str, str]]:
-    """Return the lane of a program that the team has sent, and its text and language. Raises Http404 unless the team can edit it."""
+def program_of(viewer: Viewer, submission: str) -> tuple[UUID, tuple[str, str], str]:
+    """Return the lane of a program that the team has sent, its text and language, and its name. Raises Http404 unless it can be edited."""
     asked = _id(submission)
     found = viewer.submissions.one(asked) if asked else None
     program = next(iter(_programs(found)), None) if found else None
     if found is None or program is None or not program.can_edit:
         raise Http404
-    return found.lane_id, (program.text, found.language)
+    return found.lane_id, (program.text, found.language), program.name
 
 
 def _programs(found: ContestSubmission) -> list[Program]:

@@ -20,7 +20,7 @@ from contests.models import Assignment, ContestSubmission, options_of
 from contests.models.letters import letters_of, present_letters
 from contests.models.options import ContestKind
 from contests.problems.offered import ANOTHER, ANSWERS
-from contests.problems.own_types import is_own_type
+from contests.problems.own_types import file_names, is_own_type
 from contests.problems.starter_code import starter_code
 from contests.problems.statements import statement_of
 from contests.site.languages import endings, guessed, name_of
@@ -30,7 +30,7 @@ from contests.site.wording import translated
 from contests.submissions.sources import MAX_FILES, Source, main_first, store_sources
 from contests.submissions.submit import is_repeat, submit
 from judging.files.images import IMAGE_TYPE
-from judging.files.source_text import decode
+from judging.files.source_text import decode, is_binary
 from judging.queue import Receipt
 from runners.agent.packages import output_only
 from runners.agent.rules.file_names import pasted_name
@@ -177,6 +177,9 @@ class SubmitForm(forms.Form):
         task = self._task(given, name)
         wants_answers = task is not None and self.taken[task.slug] == [ANSWERS]
         tool = self._answers(sources, task) if task and wants_answers else self._tool(given, name, task)
+        if task and tool and not given.get("file") and is_own_type(task.problem.problem_type):
+            name = self._name_for_own_judge(name, task, tool)
+            sources = [Source(name, content)]
         # Whoever goes back to a page and sends another program has sent two.
         content += b"".join(f"\0{source.name}\0".encode() + source.content for source in sources[1:])
         key = hashlib.sha256(f"{given.get('key')} {task and task.id} {tool and tool.id} ".encode() + content).hexdigest()
@@ -196,6 +199,13 @@ class SubmitForm(forms.Form):
             raise forms.ValidationError(_("Choose at most %(most)d files, with different names.") % {"most": MAX_FILES})
         return main_first([Source(file.name or "", file.read()) for file in chosen] or [Source(given.get("file_name", ""), code.encode())])
 
+    def _name_for_own_judge(self, name: str, task: Assignment, language: Language) -> str:
+        """Return the name of pasted or edited text, or nothing if its language must tell one."""
+        if expected := _expected_names(task):
+            return name if name in expected else expected[0]
+        is_of_another_language = guessed(name, self.taken[task.slug]) and not guessed(name, [language])
+        return "" if is_of_another_language else name
+
     def _ask(self, given: dict[str, Any]) -> None:
         """Ask before sending what is probably a mistake. The team says yes by submitting once more."""
         task, sources = given["task"], given["sources"]
@@ -204,7 +214,12 @@ class SubmitForm(forms.Form):
         if given["asked"] == doubt or is_repeat(self.team, task, given["key"]):
             return
         meant = self._named_for(given["name"])
-        if meant and meant != task.slug:
+        expected = _expected_names(task)
+        sent_names = {file.name for file in (*sources, *self.files.getlist("file"))}
+        if missing := [name for name in expected if name not in sent_names]:
+            words = _("Missing: %(names)s. To send it anyway, submit once more.")
+            self.add_error(None, words % {"names": ", ".join(missing)})
+        elif meant and meant != task.slug and not expected:
             words = _("The file is named for %(meant)s. To send it to %(chosen)s, submit once more.")
             self.add_error(None, words % {"meant": meant, "chosen": task.slug})
         elif not given.get("file") and text in self._starters(task).values():
@@ -223,9 +238,14 @@ class SubmitForm(forms.Form):
     def _keep(self, given: dict[str, Any]) -> None:
         """Put a file's text into the form: a browser does not send a file again by itself. What is not one text is chosen again."""
         task, tool = given["task"], given["tool"]
-        text, encoding, _replaced = decode(given["sources"][0].content)
+        content = given["sources"][0].content
+        text, encoding, _replaced = decode(content)
         # A text that declares its own encoding would be misread when it comes back as UTF-8.
-        if tool is ANSWERS or len(given["sources"]) > 1 or not (text.isascii() or encoding.startswith(("utf", "windows"))):
+        is_text = text.isascii() or encoding.startswith(("utf", "windows"))
+        if task and is_own_type(task.problem.problem_type):
+            # Its judge gets the very bytes, so even line breaks and a byte order mark must stay.
+            is_text = text.replace("\r", "").encode() == content
+        if tool is ANSWERS or len(given["sources"]) > 1 or not is_text or is_binary(content):
             self._show(problem=task.slug if task else "")
             return
         self._show(code=text, file_name=given["name"], problem=task.slug if task else "", language=tool.id if tool else "")
@@ -316,6 +336,10 @@ def _last_sent(team: Parameter, lane: Parameter, *digests: Parameter) -> QuerySe
     for digest in digests:
         same = same.filter(submission__files__file__sha256=digest)
     return same.order_by("-created_at").values_list("created_at")[:1]
+
+
+def _expected_names(task: Assignment) -> list[str]:
+    return file_names(task.lane.config) if is_own_type(task.problem.problem_type) else []
 
 
 def _language_choices(offered: list[Language]) -> list[tuple[str, Any]]:

@@ -55,7 +55,7 @@ def _imported_words(text: str) -> Iterator[str]:
         yield from (word[0] for word in re.finditer(r"\w+", line[0]))
 
 
-def store_sources(sources: Sequence[Source], *, team: UUID) -> tuple[SourceFile, ...]:
+def store_sources(sources: Sequence[Source], *, team: UUID | None) -> tuple[SourceFile, ...]:
     """Store the bytes unchanged. Erasing finds them by their team, also after a refusal. Raises ChecksumMismatch, StorageUnavailable."""
     stored = []
     for place, source in enumerate(sources):

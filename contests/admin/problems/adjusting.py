@@ -27,8 +27,7 @@ from contests.problems.statements import statement_of
 from contests.problems.trials import USUAL_SECONDS
 from contests.scoreboard.board import COLORS, POINTS, assignments_of
 from contests.scoreboard.facts import version_points
-from contests.scoreboard.worth import problems_of
-from contests.standings.points import asks_to_scale
+from contests.standings.points import PASS_FAIL, asks_to_scale
 from judging.json_documents import read_object
 from judging.models import ProblemVersion, present_version
 from runners.agent.rules.harmless_settings import MAX_SECONDS
@@ -136,9 +135,10 @@ class AdjustProblemForm(ReasonForm):
         """Refuse new points that an own judge's numbers would leave without effect."""
         cleaned_data: dict[str, Any] = super().clean() or {}
         has_new_points = cleaned_data.get("points", self.obj.points) != self.obj.points
-        if has_new_points and "is_scaled" in cleaned_data:
-            problem = problems_of([self.obj])[self.obj.lane_id]
-            if problem.worth is not None and not (problem.is_pass_fail or cleaned_data["is_scaled"]):
+        if has_new_points and cleaned_data.get("is_scaled") is False:
+            # What the jury has tried tells this too.
+            judged = self.obj.submissions.existing().filter(by_hand=False, max_score__gt=0)
+            if judged.exclude(max_score=PASS_FAIL).exists():
                 self.add_error("points", "The judge gives its own points. To use these, scale its scores.")
         return cleaned_data
 

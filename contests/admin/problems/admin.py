@@ -10,14 +10,17 @@ from django.utils.html import format_html
 from unfold.enums import ActionVariant
 
 from config.shared.admin import html
+from config.shared.admin.action_views import Redirect
 from config.shared.admin.decorators import column, dialog_action
 from config.shared.admin.filters import SeenSelectFilter
 from config.shared.admin.forms import NoteForm, ReasonForm
 from config.shared.admin.merging import MergingModelForm
 from config.shared.admin.options import BaseAdmin
+from config.shared.signing import actor
 from contests.admin.problems.adjusting import AdjustProblemForm, FirstLimitForm, already
 from contests.admin.problems.moving import MoveForm
 from contests.admin.problems.statement_pdf import StatementPdfForm, save_pdf
+from contests.admin.problems.trying import TrySolutionForm
 from contests.admin.runners.pool_fields import ability
 from contests.admin.shared.page import sight_of
 from contests.admin.shared.with_jury_page import JuryPageMixin
@@ -27,6 +30,7 @@ from contests.problems import hidden_output
 from contests.problems import packages as problem_packages
 from contests.problems.limits import limits_of
 from contests.problems.metric_bounds import validate_bounds
+from contests.problems.own_types import is_own_type, validate_limits, validate_own_members
 from contests.problems.time_factors import refuse_factors
 from judging.health import queries
 from judging.markup.json_preview import JsonField
@@ -41,9 +45,9 @@ class AssignmentForm(MergingModelForm):
 
     config = JsonField(
         label="Configuration",
-        help_text="A JSON object laid over the package's own configuration, or nothing.",
+        help_text="A JSON object laid over the package's own configuration, or nothing. It becomes public with the results.",
         rows=12,
-        validators=[validate_bounds, refuse_factors],
+        validators=[validate_bounds, refuse_factors, validate_own_members],
     )
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
@@ -61,6 +65,8 @@ class AssignmentForm(MergingModelForm):
         version: ProblemVersion | None = cleaned_data.get("version")
         if version is not None and problem is not None and version.problem_id != problem.id:
             self.add_error("version", "This version belongs to another problem.")
+        if problem is not None and "config" in self.changed_data:
+            validate_limits(cleaned_data.get("config", ""), problem.problem_type)
         return cleaned_data
 
 
@@ -89,7 +95,12 @@ class AssignmentAdmin(JuryPageMixin, BaseAdmin):
     search_fields = ("slug", "problem__slug", "round__activity__slug")
     fields: Any = [ROUND, PROBLEM, ("slug", "position"), ("version", "submission_limit"), "config"]
     when_empty = "Drop the problems' ZIP files on the contest's page Problems."
-    actions_detail = ["adjust", "set_limit", {"title": "More", "items": ["move", "upload_pdf", "hide_output", "show_output", "remove"]}]
+    actions_detail = [
+        "adjust",
+        "set_limit",
+        "try_solution",
+        {"title": "More", "items": ["move", "upload_pdf", "hide_output", "show_output", "remove"]},
+    ]
 
     def get_jury_url(self, obj: Assignment) -> str:
         return reverse("jury_problem", args=[obj.round.activity.slug, obj.slug])
@@ -148,6 +159,20 @@ class AssignmentAdmin(JuryPageMixin, BaseAdmin):
         return f"Problem {assignment.slug} has a time limit of {seconds:g} s."
 
     @dialog_action(
+        description="Try a solution",
+        permissions=["judging.verify_problemversion", "judging.view_submission"],
+        help_text="The judge gets these files as from a $team. They count for nobody.",
+        form_submit_text="Send",
+        form_class=TrySolutionForm,
+        is_available=lambda row: is_own_type(row.lane.problem_type),
+        atomic=False,
+    )
+    def try_solution(self, request: HttpRequest, assignment: Assignment, form: TrySolutionForm) -> Redirect:
+        sent = form.save(by=actor(request))
+        page = reverse("jury_submission", args=[assignment.round.activity.slug, sent])
+        return Redirect("The files were sent.", page)
+
+    @dialog_action(
         description="Hide output",
         permissions=["contests.change_assignment"],
         help_text="$Teams no longer read what their programs print, in submissions or in runs. "
@@ -189,7 +214,7 @@ class AssignmentAdmin(JuryPageMixin, BaseAdmin):
     @dialog_action(
         description="Upload statement",
         permissions=["contests.change_assignment"],
-        help_text="$Teams of this $contest read this PDF in place of the package's statement, also after you replace the ZIP.",
+        help_text="$Teams of this $contest read this in place of the package's statement, also after you replace the ZIP.",
         form_class=StatementPdfForm,
         atomic=False,
     )

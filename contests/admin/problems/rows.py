@@ -17,10 +17,11 @@ from contests.pools.routing import with_factors
 from contests.problems import trials
 from contests.problems.generating import Generating
 from contests.problems.offered import leaves_no_language, offered
+from contests.problems.own_types import is_own_type
 from contests.problems.review import SUGGESTED_TIME, digest_of, findings_on, is_checked, warnings_of_trial
 from contests.problems.same_judging import versions_alike
 from contests.problems.statements import Readability, State, Statement, readability, statement_of
-from contests.problems.statements.translations import translations_of
+from contests.problems.statements.translations import translations_of, with_handout
 from contests.problems.wrong_programs.unsolvable import UNSOLVABLE_KINDS
 from contests.registry import GENERATING, INCOMING, IncomingProblems
 from contests.scoreboard.board import POINTS, Balloon, assignments_of, balloon
@@ -99,7 +100,7 @@ class Row:
         if self.is_being_tried:
             return "being tried"
         if self.untried_program:
-            return f"{self.statement.own_program} not tried"
+            return f"{self.statement.own_program or 'judge'} not tried"
         return "wrong programs not tried" if self.lacks_wrong_programs else ""
 
     @property
@@ -139,6 +140,8 @@ class Row:
     @cached_property
     def untried_program(self) -> str:
         """Return what has yet to show that the package's own program works; empty if nothing has."""
+        if is_own_type(self.task.lane.problem_type) and not self._has_given(Verdict.ACCEPTED):
+            return "Its judge has accepted nothing yet. Open the problem, and choose Try a solution."
         program = self.statement.own_program
         if program and not self._has_given(Verdict.ACCEPTED, Verdict.PARTIAL):
             return f"Its {program} has accepted nothing yet, and may not even compile. Put a correct solution into the package and try it."
@@ -268,7 +271,7 @@ class Row:
     @property
     def kinds(self) -> str:
         """Return in which forms there is a statement: as PDF, as a page, or both."""
-        found = translations_of(self.statement, self.task)
+        found = translations_of(with_handout(self.statement, self.task), self.task)
         return ", ".join(["PDF"] * any(one.pdf for one in found) + ["page"] * any(one.page for one in found))
 
 

@@ -1,13 +1,19 @@
-"""Let a director give teams a PDF in place of a package's statement."""
+"""Let a director give teams a PDF in place of a package's statement, or an own type's statement and downloads."""
 
-from typing import Any
+import io
+import zipfile
+from typing import IO, Any
 
 from django import forms
 from django.core.files.uploadedfile import UploadedFile
 from unfold.widgets import UnfoldAdminFileFieldWidget, UnfoldAdminTextInputWidget, UnfoldBooleanWidget
 
 from config.shared.admin.forms import ActionForm
+from contests.errors import PackageRefused
 from contests.models import Assignment
+from contests.models.problems import HANDOUT
+from contests.problems import packages
+from contests.problems.own_types import is_own_type
 from contests.problems.statements.pdf import pdf_fault
 from contests.problems.statements.sources import MAX_FILE_MB
 from judging.files import store
@@ -24,12 +30,19 @@ class StatementPdfForm(ActionForm):
         required=False,
         strip=True,
         widget=UnfoldAdminTextInputWidget,
-        help_text="A code such as de or pt-BR. Empty: the PDF replaces the package's statements in all languages.",
+        help_text="A code such as de or pt-BR. Empty: a PDF replaces the package's statements in all languages.",
         error_messages={"invalid": "Enter a code such as de or pt-BR."},
     )
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
+        self._is_own = is_own_type(self.obj.problem.problem_type)
+        if self._is_own:
+            self.fields["pdf"].label = "File"
+            self.fields["pdf"].help_text = (
+                "A PDF, a Markdown file, or a ZIP with statement/problem.md and attachments/. "
+                "Markdown or a ZIP replaces the last such upload, with its downloads."
+            )
         if names := ", ".join(self.obj.statement_pdfs.values_list("file__name", flat=True)):
             self.fields["remove"] = forms.BooleanField(label=f"Remove the uploaded {names}", required=False, widget=UnfoldBooleanWidget)
             self.fields["pdf"].required = self.is_bound and not self.data.get("remove")
@@ -37,18 +50,53 @@ class StatementPdfForm(ActionForm):
 
     def clean_pdf(self) -> UploadedFile | None:
         pdf = self.cleaned_data["pdf"]
+        if pdf and self._is_own and pdf.name.lower().endswith((".md", ".zip")):
+            self.cleaned_data["handout"] = pdf
+            return None
         if pdf and pdf.size > MAX_FILE_MB << 20:
             raise forms.ValidationError(f"A statement may have {MAX_FILE_MB} MB.")
         if pdf and (fault := pdf_fault(pdf.file)):
             raise forms.ValidationError(fault)
         return pdf or None
 
+    def clean(self) -> dict[str, Any]:
+        cleaned_data: dict[str, Any] = super().clean() or {}
+        if handout := cleaned_data.get("handout"):
+            try:
+                cleaned_data["zip"] = _as_zip(handout, cleaned_data.get("language", ""))
+                packages.check_handout(cleaned_data["zip"])
+            except PackageRefused as refusal:
+                self.add_error("pdf", refusal.detail)
+            if not cleaned_data.get("remove") and self._is_hidden_by_pdf(handout):
+                self.add_error("remove", "The uploaded PDF would hide this statement.")
+        return cleaned_data
+
+    def _is_hidden_by_pdf(self, handout: Any) -> bool:
+        """A ZIP can have the downloads that belong to a PDF."""
+        return handout.name.lower().endswith(".md") and self.obj.statement_pdfs.filter(language="").exists()
+
+
+def _as_zip(upload: Any, language: str) -> IO[bytes]:
+    """Raises PackageRefused."""
+    if upload.name.lower().endswith(".zip"):
+        if language:
+            raise PackageRefused("A ZIP names its languages, as in problem.de.md. Leave Language empty.")
+        return upload.file
+    content = io.BytesIO()
+    with zipfile.ZipFile(content, "w") as archive:
+        # One byte too many is enough to be refused.
+        archive.writestr(f"problem.{language or 'en'}.md", upload.read((MAX_FILE_MB << 20) + 1))
+    return content
+
 
 def save_pdf(task: Assignment, cleaned_data: dict[str, Any]) -> None:
     pdf = cleaned_data["pdf"]
     file = store(pdf.file, name=pdf.name, mime_type="application/pdf", most_bytes=MAX_FILE_MB << 20) if pdf else None
+    language = cleaned_data["language"].lower()
+    if handout := cleaned_data.get("handout"):
+        file, language = packages.keep(cleaned_data["zip"], name=handout.name), HANDOUT
     with one_transaction():
         if cleaned_data.get("remove"):
             task.statement_pdfs.all().delete()
         if file:
-            task.statement_pdfs.update_or_create(language=cleaned_data["language"].lower(), defaults={"file": file})
+            task.statement_pdfs.update_or_create(language=language, defaults={"file": file})

@@ -19,9 +19,11 @@ from contests.contest_api.formats import API_INFORMATION, Document, without_null
 from contests.contest_api.snapshot import snapshot_of
 from contests.contest_api.view import JURY, View, current_view
 from contests.importing.contest_rules import SCORING_KEY, SCORINGS
-from contests.importing.problems.listing import HIDES_OUTPUT_KEY
-from contests.models import options_of
+from contests.importing.problems.listing import CONFIG_KEY, HANDOUT_FILE, HIDES_OUTPUT_KEY, OWN_TYPE_KEY, POINTS_KEY
+from contests.models import Assignment, options_of
+from contests.models.problems import HANDOUT
 from contests.problems.hidden_output import is_marked
+from contests.problems.own_types import is_own_type
 from contests.site.viewer import Viewer
 from contests.visibility import submissions_in
 from judging.files import open_file
@@ -81,6 +83,9 @@ def _members(view: View, documents: dict[str, Any], packages: Mapping[str, Store
     for problem in view.setup.problems:
         for name, pdf in problem.pdfs.items():
             yield f"problems/{problem.id}/{name}", chunks_of(default_storage.open(pdf.path))
+        for uploaded in problem.task.statement_pdfs.all():
+            if uploaded.language == HANDOUT:
+                yield f"problems/{problem.id}/{HANDOUT_FILE}", chunks_of(open_file(uploaded.file))
     for key, logo in teams.logos(view).items():
         yield f"organizations/{key}/logo.png", chunks_of(open_file(logo))
     listed = {submission["id"] for submission in documents["submissions"]}
@@ -98,7 +103,7 @@ def _configuration(view: View, documents: dict[str, Any], packages: Mapping[str,
     files = {
         key: {"package": [{"href": f"problems/{key}/{key}.zip", "filename": f"{key}.zip", "mime": "application/zip"}]} for key in packages
     }
-    marks = {problem.id: {HIDES_OUTPUT_KEY: True} for problem in view.setup.problems if is_marked(problem.task.id)}
+    marks = {problem.id: _own_members(problem.task) for problem in view.setup.problems}
     factors = without_nulls(assize_time_factors=options_of(view.contest).time_factors or None)
     return {
         "api": API_INFORMATION,
@@ -107,6 +112,15 @@ def _configuration(view: View, documents: dict[str, Any], packages: Mapping[str,
         "teams": [team | more.get(team["id"], {}) for team in documents["teams"]],
         "accounts": [{"id": key, "username": login, "type": "team", "team_id": key} for key, login in logins.items()],
     }
+
+
+def _own_members(assignment: Assignment) -> Document:
+    """Return what the format has no word for."""
+    members: Document = {HIDES_OUTPUT_KEY: True} if is_marked(assignment.id) else {}
+    lane = assignment.lane
+    if is_own_type(lane.problem_type):
+        members |= {OWN_TYPE_KEY: lane.problem_type, CONFIG_KEY: lane.config, POINTS_KEY: assignment.points}
+    return members
 
 
 def _events(documents: dict[str, Any]) -> Iterator[Document]:

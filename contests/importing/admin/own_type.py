@@ -37,7 +37,7 @@ class OwnTypeForm(ActionForm):
     config = JsonField(
         label="Configuration",
         validators=[validate_config],
-        help_text='Optional. A JSON object for the judge, such as {"languages": ["sql"]}.',
+        help_text='Optional. A JSON object for the judge, such as {"languages": ["sql"]}. It becomes public with the results.',
     )
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:

@@ -3,6 +3,7 @@
 import threading
 from functools import lru_cache
 
+from contests.models.problems import HANDOUT
 from contests.problems.statements import cache
 from contests.problems.statements.statement import Statement, contents_folder, with_limits
 from judging.json_documents import read_object
@@ -36,7 +37,7 @@ def _contents(version: ProblemVersion) -> Statement:
 
 def extracted(sha256: str, problem_type: str) -> Statement:
     """Return the contents of a stored package. Needs no database."""
-    if problem_type not in PACKAGE_TYPES:
+    if problem_type not in (*PACKAGE_TYPES, HANDOUT):
         return Statement()
     folder = contents_folder(sha256, problem_type)
     with _locks.setdefault(folder, threading.Lock()):

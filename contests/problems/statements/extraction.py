@@ -10,9 +10,11 @@ from typing import Any
 
 from django.core.files.storage import default_storage
 
+from contests.models.problems import HANDOUT
 from contests.problems.functions.signing import has_old_driver
 from contests.problems.statements import cache
 from contests.problems.statements.cache import Download
+from contests.problems.statements.handout import unpack_handout
 from contests.problems.statements.pdf import pdf_fault
 from contests.problems.statements.samples import has_dialogues, read_samples, sample_files
 from contests.problems.statements.sources import fill_in_constants, texts_in, usable_files
@@ -43,6 +45,9 @@ def extract_stored(sha256: str, problem_type: str) -> Statement:
         root = work / "package"
         root.mkdir()
         try:
+            if problem_type == HANDOUT:
+                unpack_handout(stream, root)
+                return extract(root, sha256, HANDOUT, ())
             notes = unpacked(stream, root, skim=True)
         except AgentError as error:
             return _with_notes([str(error)])
@@ -58,6 +63,8 @@ def extract(root: Path, sha256: str, problem_type: str, unpacking_notes: tuple[s
 
 
 def _read(root: Path, problem_type: str, folder: str, unpacking_notes: tuple[str, ...]) -> Statement:
+    if problem_type == HANDOUT:
+        return _with_texts(Statement(attachments=_keep_attachments(root, folder)), root, folder, [])
     try:
         package = KINDS[problem_type].read(root, unpacking_notes)
     except (Invalid, ValueError) as error:
@@ -66,7 +73,6 @@ def _read(root: Path, problem_type: str, folder: str, unpacking_notes: tuple[str
     offered = {f"{number}.{ending}": path for number, one in enumerate(files, 1) for ending, path in one.offered.items()}
     samples = tuple(read_samples(files))
     notes = [f"Sample {number} is too large for the page. Teams download it." for number, one in enumerate(samples, 1) if one.too_large]
-    attached = [path for path in sorted(root.glob("attachments/**/*")) if path.is_file()]
     statement = replace(
         _limits(package),
         samples=samples,
@@ -74,7 +80,7 @@ def _read(root: Path, problem_type: str, folder: str, unpacking_notes: tuple[str
         solution_endings=tuple(sorted({path.suffix.lower() for path in root.glob("submissions/accepted/*")})),
         model_solution=_keep_model_solution(root, folder),
         samples_zip=_keep_zip(folder, offered, root.with_name("samples.zip")),
-        attachments=tuple(cache.keep(folder, path, str(path.relative_to(root / "attachments"))) for path in attached),
+        attachments=_keep_attachments(root, folder),
         notes=(NO_DIALOGUE,) if has_dialogues(package) and not samples else tuple(notes),
     )
     weaknesses = weaknesses_of(package, own_program=statement.own_program, model=_model_solution(root))
@@ -82,6 +88,11 @@ def _read(root: Path, problem_type: str, folder: str, unpacking_notes: tuple[str
     unsolvable = map(finding_of, why_unsolvable(package, own_program=statement.own_program))
     statement = replace(statement, findings=(*statement.findings, *unsolvable))
     return _with_texts(statement, root, folder, list(offered.values()))
+
+
+def _keep_attachments(root: Path, folder: str) -> tuple[Download, ...]:
+    attached = [path for path in sorted(root.glob("attachments/**/*")) if path.is_file()]
+    return tuple(cache.keep(folder, path, str(path.relative_to(root / "attachments"))) for path in attached)
 
 
 def _with_notes(notes: Sequence[str]) -> Statement:

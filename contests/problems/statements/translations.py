@@ -2,17 +2,20 @@
 
 from dataclasses import dataclass
 from enum import StrEnum
+from functools import lru_cache
 
 from django.conf.locale import LANG_INFO
 
 from contests.models import Assignment, StatementPdf
+from contests.models.problems import HANDOUT
 from contests.problems.statements.background import pages_of
 from contests.problems.statements.cache import Download
-from contests.problems.statements.contents import statement_of
+from contests.problems.statements.contents import KEPT, extracted, statement_of
 from contests.problems.statements.conversion import Page, Pages
 from contests.problems.statements.statement import Statement
 from judging.files import blob_name
 from judging.models import ProblemVersion
+from runners.agent.problem_types import PACKAGE_TYPES
 
 MOST_NOTES = 30
 
@@ -55,7 +58,7 @@ class Translation:
 
 def readability(version: ProblemVersion | None, task: Assignment | None = None) -> Readability:
     """Tell whether teams can read the whole statement in all its languages. With `task`, its uploaded PDFs count. Starts the conversion."""
-    statement = statement_of(version) if version else Statement()
+    statement = with_handout(statement_of(version) if version else Statement(), task)
     found = translations_of(statement, task)
     notes = [*(note for one in found for note in one.notes), *statement.notes]
     if len(notes) > MOST_NOTES:
@@ -63,9 +66,24 @@ def readability(version: ProblemVersion | None, task: Assignment | None = None) 
     return Readability(min((one.state for one in found), key=list(State).index, default=State.MISSING), tuple(notes))
 
 
+def with_handout(statement: Statement, task: Assignment | None) -> Statement:
+    """Return what was uploaded for teams, if the problem has no package that Assize reads."""
+    if task is None or task.problem.problem_type in PACKAGE_TYPES:
+        return statement
+    uploaded = task.statement_pdfs.filter(language=HANDOUT)
+    sha256 = uploaded.values_list("file__sha256", flat=True).first()
+    return _handout(sha256) if sha256 else statement
+
+
+@lru_cache(maxsize=KEPT)
+def _handout(sha256: str) -> Statement:
+    return extracted(sha256, HANDOUT)
+
+
 def translations_of(statement: Statement, task: Assignment | None) -> list[Translation]:
     """Return all languages. An uploaded PDF replaces the package's statement in its language; one without a language replaces all."""
     found = {row.language: _uploaded(row) for row in task.statement_pdfs.select_related("file")} if task else {}
+    found.pop(HANDOUT, None)
     if "" not in found:
         pages = pages_of(statement)
         found = {text.language: _packaged(statement, text.language, pages) for text in statement.texts} | found

@@ -4,6 +4,7 @@ import structlog
 
 from contests.access import ended_now
 from contests.models import Assignment
+from contests.models.problems import HANDOUT, StatementPdf
 from contests.problems.statements import cache
 from contests.problems.statements.background import ask_for_pages
 from contests.problems.statements.contents import KEPT, statement_of
@@ -32,7 +33,9 @@ def prepare_statements() -> None:
 def remove_unused_statements() -> None:
     """Remove the pages and files of packages that no problem has any more."""
     unused = cache.folders()
-    for sha256, problem_type in ProblemVersion.objects.exclude(package=None).values_list("package__sha256", "problem__problem_type"):
+    packages = ProblemVersion.objects.exclude(package=None).values_list("package__sha256", "problem__problem_type")
+    handouts = StatementPdf.objects.filter(language=HANDOUT).values_list("file__sha256", "language")
+    for sha256, problem_type in (*packages, *handouts):
         folder = contents_folder(sha256, problem_type)
         statement = cache.read_index(folder, Statement)
         unused -= {folder, pages_folder(statement.sources)} if statement and statement.sources else {folder}

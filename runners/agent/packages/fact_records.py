@@ -1,5 +1,6 @@
 """The records that `facts.py` fills. The server's models import this, so it imports no reader."""
 
+import sys
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any
@@ -42,6 +43,8 @@ class Limits:
         listed = config.get("languages", list(self.languages))
         languages = tuple(map(str, listed)) if isinstance(listed, list) else ()
         memory_bytes = _positive(said.get("memoryBytes", self.memory_bytes))
+        if memory_bytes and memory_bytes > sys.float_info.max:
+            memory_bytes = None
         return Limits(time_ms, memory_bytes, languages, needs_time_limit=needs_time_limit)
 
 

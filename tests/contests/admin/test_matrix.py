@@ -151,6 +151,7 @@ ACTS = {
         "hide_output": "AC",
         "show_output": "AC",
         "set_limit": "AC",
+        "try_solution": "AC",
         "upload_pdf": "AC",
         "remove": "AC",
     },

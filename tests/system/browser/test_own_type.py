@@ -1,9 +1,13 @@
 """A problem of an own type in a browser, from its dialog to its metrics."""
 
+import json
+
 import pytest
 from django.urls import reverse
 from playwright.sync_api import expect
 
+from contests.access import Feedback
+from contests.models import Activity, ContestOptions
 from judging import queue
 from judging.channel import messages
 from judging.rules.run_output import Iteration
@@ -15,7 +19,12 @@ from tests.support.dropping import finish_import
 
 __all__ = ["contest"]
 pytestmark = [pytest.mark.exhaustive, pytest.mark.browser, pytest.mark.django_db(transaction=True)]
-RESULT = '{"verdict": "Accepted", "extra": {"seed": 7}, "metrics": {"length": 93, "seconds": 0.25}}'
+TESTS = [
+    {"name": "morning", "verdict": "Accepted", "sample": True, "score": 1, "maxScore": 1},
+    {"name": "test_walks_on_three_legs_in_the_evening", "verdict": "Wrong answer", "message": "Expected:\n" + "leg" * 60},
+]
+METRICS = {"length": 93, "seconds": 0.25}
+RESULT = json.dumps({"verdict": "Accepted", "extra": {"seed": 7}, "metrics": METRICS, "tests": TESTS, "message": "Close enough"})
 
 
 @pytest.mark.parametrize("size", [LAPTOP, PHONE], ids=["desktop", "phone"])
@@ -25,6 +34,8 @@ def test_a_riddle_is_added_answered_without_a_language_and_measured(visit, log_i
         shoot(page, f"own-type-{size['width']}-{name}")
 
     contest.at("running")
+    Activity.objects.update(scoring="best")
+    ContestOptions.objects.update_or_create(activity=contest.activity, defaults={"feedback": Feedback.FAILED_TEST})
     jury = visit(size)
     log_in(jury, reverse("jury_problems", args=["cup"]))
     jury.get_by_role("button", name="Add a problem of your own type").click()
@@ -67,3 +78,15 @@ def test_a_riddle_is_added_answered_without_a_language_and_measured(visit, log_i
         page.goto(address)
         expect(page.get_by_text(text, exact=True)).to_be_visible()
         look(page, name)
+
+    jury.goto(reverse("jury_problem", args=["cup", "B"]))
+    jury.get_by_role("button", name="Limits, letter and points").click()
+    expect(dialog.get_by_label("Scale the judge's scores")).to_be_visible()
+    look(jury, "points")
+    jury.reload()
+    jury.get_by_role("button", name="Try a solution").click()
+    dialog.locator("[type=file]").set_input_files([{"name": name, "mimeType": "text/plain", "buffer": b"man"} for name in "ab"])
+    look(jury, "try")
+    dialog.get_by_role("button", name="Send").click()
+    jury.get_by_text("The files were sent.").wait_for()
+    look(jury, "tried")

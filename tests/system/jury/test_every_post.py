@@ -333,6 +333,8 @@ def _problems(jury: Operating) -> None:
     riddle = SimpleUploadedFile("riddle.txt", b"echo")
     jury.send("contests_activity_add_own_type", contest, problem_type="riddle@1", package=riddle, part=jury.cup.later.id)
     run_tasks()
+    guess = SimpleUploadedFile("guess.txt", b"echo")
+    jury.send("contests_assignment_try_solution", Assignment.objects.get(problem__title="Riddle"), solution=guess)
 
     drop_from_page(client, contest, {"late.zip": archive(problem("Late"))}, part=jury.cup.later.id)
     waiting = Drop.objects.get(name="late.zip")
