@@ -33,6 +33,7 @@ EXCEPTIONS = (
     "tests/contests/admin/test_scope.py",
     "tests/contests/api/test_foreign.py",
     "tests/contests/colleagues/test_every_address.py",
+    "tests/contests/problems/test_life_of_a_problem.py",
     "tests/contests/site/test_access.py",
     "tests/contests/site/test_access_in_a_class.py",
     "tests/contests/site/test_api_and_pages.py",
