@@ -6,10 +6,11 @@ Functions and images share this. An image has no attachments, and the ledger has
 import json
 import math
 from collections.abc import Mapping
+from decimal import Decimal
 from numbers import Real
 from typing import Any
 
-from runners.agent.rules.verdicts import SKIPPED, Verdict
+from runners.agent.rules.verdicts import SKIPPED, Verdict, known_verdict
 from runners.agent.text import printable
 
 MEMBER = "judgeDetails"
@@ -19,7 +20,6 @@ VERDICT_CHARACTERS = 64
 MESSAGE_CHARACTERS = 4000
 BRIEF_CHARACTERS = 80
 PROPS_BYTES = 256 << 10
-KNOWN_VERDICTS = {str(verdict).casefold(): str(verdict) for verdict in (*Verdict, SKIPPED)}
 
 
 def with_named_tests(props: Mapping[str, Any], tests: object, message: object) -> dict[str, Any]:
@@ -56,13 +56,13 @@ def _rows(tests: object) -> list[dict[str, Any]]:
 
 
 def _row(number: int, test: object) -> dict[str, Any]:
-    if not isinstance(test, Mapping) or not test.get("verdict"):
-        raise ValueError(f"test {number} must be an object with a verdict")
-    verdict = " ".join(_text(test["verdict"], VERDICT_CHARACTERS).split())
+    if not isinstance(test, Mapping) or not isinstance(test.get("verdict"), str):
+        raise ValueError(f"test {number} must be an object with a verdict as text")
+    verdict = _text(test["verdict"], VERDICT_CHARACTERS).strip()
     row = {
         "no": number,
         "group": "sample" if test.get("sample") is True else None,
-        "status": KNOWN_VERDICTS.get(verdict.casefold(), verdict),
+        "status": SKIPPED if verdict.capitalize() == SKIPPED else known_verdict(verdict),
         "shownName": _text(test.get("name"), NAME_CHARACTERS),
         "teamMessage": _text(test.get("message"), MESSAGE_CHARACTERS),
         "score": _number(test.get("score")),
@@ -76,14 +76,15 @@ def _brief(row: dict[str, Any]) -> dict[str, Any]:
 
 
 def _text(value: object, max_characters: int) -> str:
-    if not isinstance(value, str | None):
-        raise ValueError(f"a name, verdict or message must be text, not {type(value).__name__}")
-    return printable(value or "", max_characters)
+    """A name can be a number or a path, and a message an exception or a program's bytes."""
+    if value is None:
+        return ""
+    return printable(value if isinstance(value, bytes) else str(value), max_characters)
 
 
 def _number(value: object) -> float | None:
     if value is None:
         return None
-    if not isinstance(value, Real) or not math.isfinite(value):
+    if not isinstance(value, Real | Decimal) or not math.isfinite(value):
         raise ValueError("a test's score must be a finite number")
     return float(value)

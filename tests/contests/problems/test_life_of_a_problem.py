@@ -24,6 +24,8 @@ from judging.models import Attachment, Job, Result, present_version
 from judging.queue.process_outcome import process
 from judging.rules.run_output import Iteration
 from judging.transactions import one_transaction
+from runners import judge
+from runners.agent.jobs.function.interface import report_of
 from runners.agent.rules.named_tests import with_named_tests
 from tests import factories
 from tests.support.channel import claimed_by, outcome_of
@@ -84,8 +86,8 @@ class Function:
         self.report(runner, verdict="Accepted")
 
     def reject(self, runner):
-        props = with_named_tests({}, TESTS, "said-of-result")
-        self.report(runner, verdict="Wrong answer", score=0, props=props)
+        result = judge.Result("Wrong answer", score=0, tests=TESTS, message="said-of-result")
+        self.report(runner, **report_of(result))
 
     def fail(self, runner):
         reason = f"the judge golf.py:judge raised ValueError: {SECRET}"

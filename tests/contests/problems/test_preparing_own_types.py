@@ -3,6 +3,7 @@
 import io
 import json
 import zipfile
+from decimal import Decimal
 
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
@@ -189,3 +190,10 @@ def test_long_messages_are_cut_until_they_fit():
     props = with_named_tests({}, [{"verdict": "Wrong answer", "message": "x" * 9000}] * 1000, "")
     assert len(json.dumps(props)) < PROPS_BYTES
     assert [len(row["teamMessage"]) for row in props[MEMBER]["tests"][:2]] == [4000, 80]
+
+
+@pytest.mark.gate
+def test_a_test_takes_the_values_that_a_function_has_at_hand():
+    test = {"name": 1, "verdict": "skipped", "message": ValueError("no"), "score": Decimal("0.5")}
+    [row] = with_named_tests({}, [test], None)[MEMBER]["tests"]
+    assert row == {"no": 1, "status": "Skipped", "shownName": "1", "teamMessage": "no", "score": 0.5}
