@@ -4,7 +4,7 @@ import runners.keys
 
 
 class Migration(migrations.Migration):
-    dependencies = [("contests", "0053_time_factors"), ("judging", "0022_all_languages")]
+    dependencies = [("contests", "0053_time_factors")]
 
     operations = [
         migrations.CreateModel(

@@ -214,13 +214,13 @@ def correct_the_judge(course, kind):
 
 def judged_by(contest):
     found = Assignment.objects.filter(round__activity=contest)
-    return [(one.lane.problem_type, hasattr(one.lane, "own_judge"), digest_of(one)) for one in found]
+    return [(one.lane.problem_type, hasattr(one.lane, "own_judge"), content_of(one)) for one in found]
 
 
-def digest_of(assignment):
-    """An import zips a package anew."""
+def content_of(assignment):
+    """An import makes a package anew, so its tests are counted."""
     version = present_version(assignment)
-    return version.origin.digest if hasattr(version, "origin") else version.package.sha256
+    return version.facts.tests if hasattr(version, "facts") else version.package.sha256
 
 
 def copy_and_export(course, kind):
