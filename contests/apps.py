@@ -28,6 +28,6 @@ class ContestsConfig(OurConfig):
 
 def _mark_own_judges(**_: object) -> None:
     """No migration can do this, because the ledger's triggers are installed after the last one."""
-    from contests.problems.own_types import mark_stored_problems  # noqa: PLC0415 - it needs the models
+    from contests.pools.routing import mark_stored_problems  # noqa: PLC0415 - it needs the models
 
     mark_stored_problems()

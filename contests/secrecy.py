@@ -14,7 +14,7 @@ from django.db.models import Count, F, QuerySet, prefetch_related_objects
 
 from config.shared.database import database_now
 from config.shared.prepared import InArray, Parameter, prepared
-from contests.access import Access, FeedbackAccess, Role, access_to, feedback_for, withheld_parts
+from contests.access import Access, Feedback, FeedbackAccess, Role, access_to, feedback_for, withheld_parts
 from contests.models import AFTER_THE_END, Activity, Assignment, ContestSubmission, Participant, SubmissionKind, options_of
 from contests.models.submissions import ContestSubmissionQuerySet
 from contests.standings import Scoring
@@ -53,6 +53,11 @@ class Secrecy:
     def feedback(self) -> FeedbackAccess:
         """Return the details that the reader gets of a submission whose result it sees."""
         return feedback_for(self.contest.feedback_level, self.role)
+
+    @property
+    def is_examined(self) -> bool:
+        """Return True for a team in an exam, also after its end."""
+        return self.role is not Role.JURY and self.contest.feedback_level == Feedback.EXAM
 
     @cached_property
     def contested(self) -> frozenset[UUID]:

@@ -8,7 +8,7 @@ from collections.abc import Iterable
 from uuid import UUID
 
 from django.conf import settings
-from django.db import transaction
+from django.db import connection, transaction
 from django.db.models import Q, QuerySet
 
 from config.shared.database import Clock
@@ -64,6 +64,16 @@ def assign(
         if problem.problem_type not in PROBLEM_TYPES:
             OwnJudge.objects.create(activity_id=round_.activity_id, lane=lane, since=Clock())
         return made
+
+
+def mark_stored_problems() -> None:
+    """Let the rule for own judges hold from now on at the problems of earlier releases."""
+    if OwnJudge._meta.db_table not in connection.introspection.table_names():
+        return
+    unmarked = Assignment.objects.filter(lane__own_judge=None)
+    of_own_types = unmarked.exclude(lane__problem_type__in=PROBLEM_TYPES)
+    for contest, lane in of_own_types.values_list("round__activity", "lane"):
+        OwnJudge.objects.create(activity_id=contest, lane_id=lane, since=Clock())
 
 
 def _lane(round_: Round, problem: Problem, *, version: ProblemVersion | None, config: str) -> Lane:

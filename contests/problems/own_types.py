@@ -3,11 +3,7 @@
 import re
 
 from django.core.exceptions import ValidationError
-from django.db import connection
 
-from config.shared.database import Clock
-from contests.models import Assignment
-from contests.models.problems import OwnJudge
 from contests.problems.metric_bounds import validate_bounds
 from contests.problems.time_factors import refuse_factors
 from contests.standings.points import SCALED
@@ -29,16 +25,6 @@ FILE_NAME = re.compile(r"\w[\w.+ -]{0,99}")
 def is_own_type(problem_type: str) -> bool:
     """Return True if a function, an image or another maker's runner judges this type."""
     return problem_type not in PROBLEM_TYPES
-
-
-def mark_stored_problems() -> None:
-    """Let the rule for own judges hold from now on at the problems of earlier releases."""
-    if OwnJudge._meta.db_table not in connection.introspection.table_names():
-        return
-    unmarked = Assignment.objects.filter(lane__own_judge=None)
-    of_own_types = unmarked.exclude(lane__problem_type__in=PROBLEM_TYPES)
-    for contest, lane in of_own_types.values_list("round__activity", "lane"):
-        OwnJudge.objects.create(activity_id=contest, lane_id=lane, since=Clock())
 
 
 def validate_new_type(problem_type: str) -> None:

@@ -5,7 +5,7 @@ from dataclasses import dataclass, field, replace
 from itertools import takewhile
 from typing import Any
 
-from contests.access import Feedback, FeedbackAccess, Role
+from contests.access import FeedbackAccess, Role
 from contests.models import ContestSubmission
 from contests.problems.own_types import is_own_type
 from contests.secrecy import Secrecy, Sight
@@ -40,9 +40,8 @@ def report_of(sent: ContestSubmission, secrecy: Secrecy, *, has_points: bool) ->
     is_jury = secrecy.role is Role.JURY
     props = read_object(job.result.props) if is_jury else props_for_team(sent, job.result.props)
     compilation = props["compilation"] if isinstance(props.get("compilation"), dict) else {}
-    is_exam = not is_jury and secrecy.contest.feedback_level == Feedback.EXAM
     has_compiled = job.result.verdict != Verdict.COMPILATION_ERROR
-    if is_exam and has_compiled and compilation.get("log") and is_own_type(sent.lane.problem_type):
+    if secrecy.is_examined and has_compiled and compilation.get("log") and is_own_type(sent.lane.problem_type):
         # Up to 0.7.0, this was an own judge's only way to tell of failed tests.
         compilation = {}
 

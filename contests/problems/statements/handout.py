@@ -1,12 +1,12 @@
 """The statement and downloads of an own type. They have their own ZIP, since its file is secret."""
 
-import zipfile
 from pathlib import Path
 from typing import IO
 
 from contests.problems.statements.sources import FOLDERS, oversized, texts_in, usable_files
 from runners.agent.errors import Invalid
 from runners.agent.packages.archive import unpack
+from runners.agent.packages.zip_reader import open_archive
 
 ATTACHMENTS = "attachments"
 MOST_NAMED = 5
@@ -34,12 +34,9 @@ def unpack_handout(content: IO[bytes], root: Path) -> None:
 
 def _restore_attachments(content: IO[bytes], root: Path) -> None:
     """Unpacking strips a ZIP's only folder."""
-    try:
-        with zipfile.ZipFile(content) as archive:
-            names = archive.namelist()
-    except (zipfile.BadZipFile, ValueError, NotImplementedError):
-        return
-    if any(name.replace("\\", "/").startswith(f"{ATTACHMENTS}/") and name[-1] != "/" for name in names):
+    with open_archive(content) as archive:
+        names = [entry.filename.replace("\\", "/") for entry in archive.entries if not entry.is_dir()]
+    if any(name.startswith(f"{ATTACHMENTS}/") for name in names):
         stripped = root.rename(root.with_name(ATTACHMENTS))
         root.mkdir()
         stripped.rename(root / ATTACHMENTS)

@@ -4,7 +4,7 @@ import pytest
 
 from contests.models import Assignment
 from contests.models.problems import OwnJudge
-from contests.problems.own_types import mark_stored_problems
+from contests.pools.routing import mark_stored_problems
 from contests.standings.points import Problem, ReportedScore
 from tests.support.checker import checked, publish, publish_altered
 from tests.support.own_types import API, Course
