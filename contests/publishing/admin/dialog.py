@@ -12,12 +12,13 @@ from django.utils.safestring import SafeString
 from unfold.widgets import UnfoldAdminIntegerFieldWidget, UnfoldBooleanSwitchWidget
 
 from config.shared.admin import html
-from config.shared.admin.confirmation import ConfirmSummaryMixin
+from config.shared.admin.confirmation import ConfirmSummaryMixin, ConfirmWarningsMixin
 from config.shared.admin.forms import ReasonForm
 from contests import publishing
 from contests.models import Activity
 from contests.models.options import is_class
 from contests.problems.earlier_code import unequal_code_warnings, what_changed
+from contests.problems.own_types import is_own_type
 from contests.problems.same_judging import outdated_in
 from contests.publishing import Override, Readiness
 from contests.publishing.admin.cut_offs import cut_offs
@@ -39,7 +40,7 @@ def medals_field(label: str, help_text: str = "") -> forms.IntegerField:
     )
 
 
-class PublishResultsForm(ConfirmSummaryMixin, ReasonForm):
+class PublishResultsForm(ConfirmWarningsMixin, ConfirmSummaryMixin, ReasonForm):
     """Why they are final, beside what they rest on; what is not finished must be overridden by name."""
 
     despite_open = forms.BooleanField(
@@ -64,7 +65,8 @@ class PublishResultsForm(ConfirmSummaryMixin, ReasonForm):
     silver = medals_field("Silver medals")
     bronze = medals_field("Bronze medals")
     extra_bronze = medals_field("Extra bronze medals", "Tied $teams get the same medal. With no medals at all, there are no honors either.")
-    field_order = ("despite_open", "despite_unjudged", "despite_unanswered", "gold", "silver", "bronze", "extra_bronze", "reason")
+    field_order = ("anyway", "despite_open", "despite_unjudged", "despite_unanswered", "gold", "silver", "bronze", "extra_bronze", "reason")
+    warns_on_opening = True
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -91,6 +93,11 @@ class PublishResultsForm(ConfirmSummaryMixin, ReasonForm):
         medals = replace(self.medals, **{name: cleaned_data.get(name) or 0 for name in asdict(self.medals) if name in self.data})
         return cleaned_data | {"medals": medals, "despite": [each for each in Override if cleaned_data.get(f"despite_{each}")]}
 
+    def get_consequences(self) -> list[str]:
+        """An own judge can change without any operator's decision, so this is the only question."""
+        lanes = Lane.objects.filter(assignment__round__activity=self.obj)
+        return [*_replaced(self.obj, of_own_types=True), *unequal_code_warnings(lanes)]
+
     def get_digest(self) -> str:
         """The sum of what would be published."""
         return self.ready.sum
@@ -102,7 +109,7 @@ class PublishResultsForm(ConfirmSummaryMixin, ReasonForm):
         yield f"{many(ready.open, 'job')} not over yet." if ready.open else "Every job is over."
         for one in publishing.held_rejudgings(self.obj):
             yield html.part("publishing/operators/on_hold.html", contest=self.obj, rejudging=one)
-        yield from _replaced(self.obj)
+        yield from _replaced(self.obj, of_own_types=False)
         for lines_of in BEFORE_PUBLISHING:
             yield from lines_of(self.request, self.obj)
         yield from _audited(ready)
@@ -115,13 +122,14 @@ class PublishResultsForm(ConfirmSummaryMixin, ReasonForm):
             yield from cut_offs(self.obj, self.medals)
 
 
-def _replaced(contest: Activity) -> Iterator[str]:
-    outdated = Counter(sent.lane_id for sent in outdated_in(contest.submissions.all()))
-    for problem in assignments_of(contest):
+def _replaced(contest: Activity, *, of_own_types: bool) -> Iterator[str]:
+    problems = [one for one in assignments_of(contest) if is_own_type(one.problem.problem_type) == of_own_types]
+    submissions = contest.submissions.filter(lane__in=[problem.lane_id for problem in problems])
+    outdated = Counter(sent.lane_id for sent in outdated_in(submissions))
+    for problem in problems:
         if count := outdated[problem.lane_id]:
             changed = what_changed(problem.slug, problem.problem.problem_type)
             yield f"{changed} Still with an earlier verdict: {many(count, 'submission')}."
-    yield from unequal_code_warnings(Lane.objects.filter(assignment__round__activity=contest))
 
 
 def _audited(ready: Readiness) -> Iterator[object]:

@@ -91,6 +91,22 @@ def test_a_correction_on_one_of_two_runners_is_named_until_it_is_mended(cup, cli
     assert "have changed" not in publishing_dialog(cup, client)
 
 
+@pytest.mark.exhaustive
+@pytest.mark.parametrize(("declared", "reported"), [([NEW], OLD), ([OLD, NEW], None)])
+def test_publishing_asks(cup, client, declared, reported):
+    boxes = [runner(digest) for digest in declared]
+    cup.sent(cup.ravens)
+    judge(boxes[0], reported)
+    address = f"/admin/contests/activity/{cup.activity.id}/publish/"
+    answers = {"reason": "Over.", "despite_open": "on"}
+
+    asked = client.post(address, filled(client.get(address)) | answers)
+    assert not cup.activity.publications.exists()
+
+    client.post(address, filled(asked) | answers | {"anyway": "on"})
+    assert cup.activity.publications.exists()
+
+
 def test_a_rejudging_by_earlier_code_is_out_of_date(cup, client):
     box = runner(NEW)
     cup.sent(cup.ravens)
