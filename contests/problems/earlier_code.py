@@ -1,12 +1,10 @@
 """Find the verdicts that other code gave than a problem's judge has now."""
 
 from collections import defaultdict
-from collections.abc import Iterator, Mapping
-from datetime import datetime
-from typing import NamedTuple
+from collections.abc import Iterator, Mapping, Sequence
 from uuid import UUID
 
-from django.db.models import Max, Min, Q, QuerySet
+from django.db.models import Min, Q, QuerySet
 from django.db.models.functions import Right
 
 from contests.problems.own_types import is_own_type
@@ -14,44 +12,48 @@ from judging.health.unequal_judges import declared_judges, digests_in
 from judging.models import Lane, ProblemVersion, Result
 from judging.rules.judge_code import DIGITS, MARK
 
-
-class CodeUse(NamedTuple):
-    """When the code with one digest gave its first and last verdict in a lane."""
-
-    first_at: datetime
-    last_at: datetime
+_DIGEST = Right("runner_version", DIGITS)
 
 
-def results_of_other_code(present: Mapping[UUID, ProblemVersion]) -> Q:
-    """Return the condition for rows of these lanes with such a `result`. It is empty if there is none."""
+def results_of_other_code(
+    present: Mapping[UUID, ProblemVersion],
+    among: Sequence[UUID] | None = None,
+) -> Q:
+    """Return the condition for rows of these lanes with such a `result`. It is empty if there is none.
+
+    A team's page cannot afford to read all results, so it asks only `among` its submissions.
+    """
     own = [lane for lane, version in present.items() if is_own_type(version.problem.problem_type)]
     if not own:
         return Q()
     results = Result.objects.filter(submission__lane__in=own, runner_version__contains=MARK)
-    grouped = results.values_list("submission__lane", Right("runner_version", DIGITS))
-    uses: dict[UUID, dict[str, CodeUse]] = defaultdict(dict)
-    for lane_id, digest, first_at, last_at in grouped.annotate(Min("created_at"), Max("created_at")):
-        uses[lane_id][digest] = CodeUse(first_at, last_at)
-    if not uses:
+    asked = results if among is None else results.filter(submission__in=among)
+    used: dict[UUID, set[str]] = defaultdict(set)
+    for lane_id, digest in asked.values_list("submission__lane", _DIGEST).order_by().distinct():
+        used[lane_id].add(digest)
+    if not used:
         return Q()
 
     judges = declared_judges()
     found = Q()
-    for lane in Lane.objects.filter(id__in=list(uses)):
+    for lane in Lane.objects.filter(id__in=list(used)):
         declared = digests_in(lane.pools, judges.get(lane.problem_type, ()))
-        present_digest = _present_digest(uses[lane.id], declared)
-        for digest in uses[lane.id].keys() - {present_digest}:
+        present_digest = _present_digest(results.filter(submission__lane=lane), declared)
+        for digest in used[lane.id] - {present_digest}:
             found |= Q(lane=lane.id, result__runner_version__endswith=f"{MARK}{digest}")
     return found
 
 
-def _present_digest(uses: Mapping[str, CodeUse], declared: set[str]) -> str:
+def _present_digest(results: QuerySet[Result], declared: set[str]) -> str | None:
     """Return the newest code that a runner has, or without runners the code that judged last."""
+    if len(declared) == 1:
+        return min(declared)
     if not declared:
-        return max(uses, key=lambda digest: uses[digest].last_at)
-    if unused := declared - uses.keys():
+        return results.order_by("created_at").values_list(_DIGEST, flat=True).last()
+    first_used_at = dict(results.values_list(_DIGEST).annotate(Min("created_at")))
+    if unused := declared - first_used_at.keys():
         return min(unused)
-    return max(declared, key=lambda digest: uses[digest].first_at)
+    return max(declared, key=lambda digest: first_used_at[digest])
 
 
 def what_changed(letter: str, problem_type: str) -> str:

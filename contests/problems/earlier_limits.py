@@ -40,10 +40,11 @@ def judged_otherwise(judged: Sequence[ContestSubmission], present: Mapping[UUID,
     """Return the ids of these submissions that were claimed while the contest had another limit, or other code."""
     lanes = {sent.lane_id for sent in judged} & present.keys()
     versions = {lane: present[lane] for lane in lanes}
-    in_other_times = results_with_other_limit(versions) | results_of_other_code(versions)
+    ids = [sent.id for sent in judged]
+    in_other_times = results_with_other_limit(versions) | results_of_other_code(versions, ids)
     if not in_other_times:
         return set()
-    found = ContestSubmission.objects.filter(in_other_times, id__in=[sent.id for sent in judged])
+    found = ContestSubmission.objects.filter(in_other_times, id__in=ids)
     return set(found.values_list("id", flat=True))
 
 
