@@ -78,7 +78,10 @@ def _unless_killed(found: Verdict, exit_code: int) -> Verdict:
 def by_exit_code(results: list[Iteration], limits: Limits) -> Verdict:
     """Accepted when every iteration ended with zero."""
     clean = all(iteration.exit_code == 0 for iteration in results)
-    return Verdict(verdict=ACCEPTED if clean else RUNTIME_ERROR)
+    stdout = results[0].stdout or ""
+    printed = json_documents.read_object(stdout) if '"judgeDigest"' in stdout else {}
+    runner_version = with_digest("", printed.get("judgeDigest"))
+    return Verdict(ACCEPTED if clean else RUNTIME_ERROR, runner_version=runner_version)
 
 
 ADAPTERS: dict[str, Callable[[list[Iteration], Limits], Verdict]] = {"json": by_json, "exit-code": by_exit_code}

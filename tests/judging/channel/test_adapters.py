@@ -131,3 +131,10 @@ def test_named_tests_join_the_props():
     props = json.loads(judged(Iteration(0, said("Accepted", tests=tests, props={"a": 1}))).props)
 
     assert (props["a"], props["judgeDetails"]["tests"][0]["shownName"]) == (1, "sums")
+
+
+@pytest.mark.parametrize("adapter", ["json", "exit-code"])
+def test_each_adapter_keeps_the_judges_digest(adapter):
+    found = judged(Iteration(0, said("Accepted", judgeDigest="a" * 64)), adapter=adapter)
+
+    assert found.runner_version == "+judge." + "a" * 16
