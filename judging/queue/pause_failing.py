@@ -1,5 +1,6 @@
 """pause_failing: pause a runner that is at fault and brings no verdict any more, if others can do its work."""
 
+import re
 from uuid import UUID
 
 import structlog
@@ -11,6 +12,9 @@ from judging.queue.runners import pause_runner
 from judging.transactions import one_read
 
 log = structlog.get_logger()
+
+_UP_TO_A_TEAM = re.compile(r"the judge .+:\S+ |this runner has no toolchain")
+"""A function's failure or a missing language. A team can cause these on just one sound runner."""
 
 # OFFSET 0 first leaves out the runners without failures, which are nearly all.
 _HELD_BACK = """
@@ -46,7 +50,8 @@ def pause_failing() -> int:
     leases = recent_leases() if names else []
     # A reported failure can be the program's doing, until some runner has judged that program.
     judged = {lease.program for lease in leases if not lease.failure}
-    proven = blamed_runners([lease for lease in leases if lease.program in judged or not lease.was_reported])
+    compared = [lease for lease in leases if lease.program in judged or not lease.was_reported]
+    proven = blamed_runners([lease for lease in compared if not _UP_TO_A_TEAM.match(lease.failure)])
     blamed = {runner: proven[runner] for runner in blamed_runners(leases) if runner in proven}
     paused = 0
     for runner, blame in blamed.items():

@@ -59,6 +59,19 @@ def test_a_runner_is_paused_at_the_third_job_that_it_fails_and_another_judges(ha
     assert queue.claim(boxes[0]) is Nothing.PAUSED
 
 
+@pytest.mark.parametrize(
+    "reason",
+    ["the judge a.py:judge crashed: killed", "this runner has no toolchain for 'java'"],
+)
+def test_what_teams_can_cause_on_one_runner_does_not_pause_it(hall, boxes, reason):
+    for _ in range(3):
+        hall.submit(author=uuid4())
+        report(claimed(boxes[0]), Report(infrastructure_failure=True, failure_reason=reason))
+        report(claimed(boxes[1]))
+
+    assert queue.sweep().paused == 0
+
+
 def fail_on_channel(box, *, output=None):
     """Return False if it gets no job."""
     job = queue.claim_on_channel(box)
