@@ -48,6 +48,8 @@ class JobDocument(AttemptDocument):
 
     def get_reason(self, job: Job) -> str | None:
         """Why it came back or ended, or why its metrics were not kept."""
+        if not self.context["request"].user.has_perms(READ_REPORT):
+            return super().get_reason(job)
         return super().get_reason(job) or getattr(self.judged(job), "failure_reason", "") or None
 
     def get_pools(self, job: Job) -> list[str] | None:
@@ -107,7 +109,7 @@ class QueuedJobViewSet(Paged, ListModelMixin, PeopleViewSet):
                 found.output = (run_outputs.of_job(job) or b"").decode()
         except StorageUnavailable:
             found.lacks_output = True
-        return Response(JobDocument(found).data)
+        return Response(JobDocument(found, context={"request": request}).data)
 
     @extend_schema(responses=JobDocument)
     @action(

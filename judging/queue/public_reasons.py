@@ -3,23 +3,15 @@
 They can quote the answers and a team's program, so they belong in the job's log.
 """
 
-import re
 from uuid import UUID
 
 from judging.models import Job
+from judging.rules.failures import without_quote
 from runners.agent import PRODUCT
 from runners.agent.problem_types import PROBLEM_TYPES
 from runners.models import Runner
 
 IN_THE_LOG = "the jury finds more in the job's log"
-_BEFORE_A_QUOTE = re.compile(
-    r" raised \w+(?=: )"
-    r"|podman run failed(?=: )"
-    r"|(does not compile|that is no number)(?=: )"
-    r"|(no judgement|a share from 0 to 1|(was stopped|gave no result): [^;]{1,40})(?=; )"
-    r"|(?= gave .{1,600} as a percentage)"
-)
-"""After these words, the releases of our runner quote a function, a container or a checker."""
 
 
 def public_reason(reason: str, *, job: UUID, runner: UUID) -> str:
@@ -30,6 +22,4 @@ def public_reason(reason: str, *, job: UUID, runner: UUID) -> str:
     if of_own_type.exists() and not Runner.objects.filter(id=runner, product=PRODUCT).exists():
         # Such a runner is the judge, or passes its words on.
         return f"the judge gave no verdict; {IN_THE_LOG}"
-    if found := _BEFORE_A_QUOTE.search(reason):
-        return f"{reason[: found.end()]}; {IN_THE_LOG}"
-    return reason
+    return without_quote(reason, instead=IN_THE_LOG)

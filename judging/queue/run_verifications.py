@@ -12,6 +12,7 @@ from judging.files import open_file
 from judging.json_documents import compact
 from judging.models import Attachment, Job, PromiseState, Result, Verification, VerificationItem, VerificationState
 from judging.queue.batches import each_safely, ended, some_of
+from judging.queue.public_reasons import public_reason
 from judging.queue.submit import NewSubmission, SourceFile, submit_within
 from judging.queue.unfit import all_lack
 from judging.rules.states import OPEN, JobState
@@ -19,7 +20,6 @@ from judging.transactions import one_read, one_transaction
 from judging.verification import checker_trial, wrong_programs
 from judging.verification.expected import fallback_language, may_lose_points, not_kept
 from judging.verification.languages import declared_languages, runners_for
-from runners.agent.problem_types import PACKAGE_TYPES
 from runners.agent.rules.verdicts import Verdict
 
 CHUNK = 50
@@ -174,10 +174,10 @@ def _points_in_words(result: Result) -> str:
 
 def _without_verdict(job: Job | None, result: Result | None) -> tuple[PromiseState, str, str]:
     """Return the end of an attempt without a verdict. A failed job counts against the package or the machines, a cancelled one does not."""
-    why = (result.failure_reason if result else "") or (job.reason if job else "") or ""
-    if job and job.lane.problem_type not in PACKAGE_TYPES:
-        # Observers read this, and the result can have an own judge's words.
-        why = job.reason or ""
+    why = (job.reason if job else "") or ""
+    if job and result and result.runner_id and result.failure_reason:
+        # Observers read this, and the result can have a judge's words.
+        why = public_reason(result.failure_reason, job=job.id, runner=result.runner_id)
     if job is None or job.state == JobState.FAILED:
         return PromiseState.BROKEN, "", f"given up: {why or GONE}"
     return PromiseState.ENDED, "", why or str(job.state)

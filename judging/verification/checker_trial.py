@@ -5,6 +5,7 @@ from typing import Any
 
 from judging.json_documents import read_object
 from judging.models import PromiseState
+from judging.rules.failures import without_quote
 from judging.verification.wrong_programs import full_points_for
 from runners.agent.packages.expected import CHECKER_TRIAL
 
@@ -36,7 +37,8 @@ def outcome(verdict: str, props: str) -> tuple[PromiseState, str, str]:
     if not findings.get("tests"):
         return PromiseState.ENDED, "", "no test has an answer that is small enough"
     if findings.get("failure"):
-        return PromiseState.BROKEN, verdict, f"The checker gives no verdict for {findings['failure']}"
+        failure = without_quote(str(findings["failure"]), instead=f"the submission “{NAME}” has its words")
+        return PromiseState.BROKEN, verdict, f"The checker gives no verdict for {failure}"
     if not findings.get("rejects_garbled"):
         return PromiseState.BROKEN, verdict, ACCEPTS_GARBLED
     for finding, description in ACCEPTED_EVERYWHERE.items():

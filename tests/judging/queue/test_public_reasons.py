@@ -1,5 +1,7 @@
 """A judge's words reach the job's log, and neither the ledger nor an observer."""
 
+import json
+
 import pytest
 
 from judging import files, queue
@@ -7,6 +9,7 @@ from judging.channel.messages import document
 from judging.models import Attachment, LedgerRecord
 from judging.queue import Report
 from judging.queue.public_reasons import IN_THE_LOG, public_reason
+from judging.verification import checker_trial
 from runners.agent import PRODUCT
 from tests import factories
 from tests.support.queue import claimed, report
@@ -70,7 +73,27 @@ def test_a_checkers_words_are_cut_and_a_machines_fault_is_not(hall, box_1):
         ("the output validator v left a score.txt that is no number", ": '42a'"),
         ("the grader gave no result: exited with 1", "; 42"),
         ("check.cpp does not compile", ": int answer = 42"),
+        ("solution.py ended with the exit code 1", ".\nAssertionError: 42"),
+        ("the judge's file", " '../42' has two dots"),
         ("the checker", " gave '42a' as a percentage"),
     ]:
         assert public_reason(ours + quoted, job=job, runner=box_1) == f"{ours}; {IN_THE_LOG}"
     assert public_reason("no room: disk", job=job, runner=box_1) == "no room: disk"
+
+
+def test_an_observer_reads_no_reason_beside_a_verdict(hall, box_1):
+    work = factories.work()
+    sent = factories.submission(work)
+    report(claimed(box_1), Report(verdict="Wrong answer", failure_reason=SECRET))
+
+    assert pages_with_secret("observer", work, sent) == []
+    assert f"/api/v1/jobs/{sent.job}" in pages_with_secret("judge", work, sent)
+
+
+def test_the_note_on_a_checkers_trial_does_not_quote_it():
+    findings = {"tests": 1, "failure": f"1: the checker was stopped: cpu; {SECRET}"}
+
+    _, _, note = checker_trial.outcome("Accepted", json.dumps({"checkerTrial": findings}))
+
+    assert "was stopped: cpu" in note
+    assert SECRET not in note
