@@ -174,7 +174,7 @@ class ProblemForm(MergingModelForm):
     def clean_problem_type(self) -> str:
         """Refuse a kind that nothing judges: a slip of the pen would show only when the first team waits."""
         cleaned_data: str = self.cleaned_data["problem_type"].strip()
-        known = {*KINDS, IMAGE_TYPE, *Runner.objects.annotate(kind=Func("problem_types", function="unnest")).values_list("kind", flat=True)}
+        known = {*KINDS, IMAGE_TYPE, *Runner.objects.values_list(Func("problem_types", function="unnest"), flat=True)}
         if cleaned_data not in {*known, self.instance.problem_type}:
             advice = "For a new type, choose Add a problem of your own type on a contest's page Problems."
             raise forms.ValidationError(f"No runner knows {cleaned_data}. Known are {', '.join(sorted(known))}. {advice}")
