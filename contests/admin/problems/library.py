@@ -32,9 +32,10 @@ from contests.problems.own_types import is_own_type
 from contests.problems.sharing import contests_with
 from judging import verification
 from judging.channel import tokens
+from judging.errors import ImageUnusable
 from judging.files import problem_versions, store
 from judging.files.facts import read_facts, read_facts_after_commit
-from judging.files.images import IMAGE_TYPE, archive
+from judging.files.images import IMAGE_TYPE, archive, push
 from judging.files.package_check import faults
 from judging.markup.json_preview import JsonField, document
 from judging.models import Lane, Problem, ProblemVersion, VerificationState, VersionFacts
@@ -65,11 +66,16 @@ class NewVersionForm(ConfirmWarningsMixin, ReasonForm):
         widget=UnfoldAdminFileFieldWidget({"hx-preserve": True}),
         help_text="The container image that judges the problem, as podman save or docker save writes it. Without a file, the image stays.",
     )
+    other_architecture = forms.BooleanField(
+        label="Allow another architecture",
+        required=False,
+        widget=UnfoldBooleanSwitchWidget,
+    )
     props = JsonField(label="Properties (props)", help_text="A JSON object that every runner gets with a submission, or nothing.")
     anyway = forms.BooleanField(label="Keep it all the same", required=False, widget=UnfoldBooleanSwitchWidget)
     had_package = forms.BooleanField(required=False, widget=forms.HiddenInput)
     """Set when the dialog comes back. A browser without our script has lost the file by then."""
-    field_order = ("package", "image", "props", "reason", "anyway")
+    field_order = ("package", "image", "other_architecture", "props", "reason", "anyway")
     facts: PackageFacts | None = None
     faults: Sequence[str] = ()
     notes: tuple[str, ...] = ()
@@ -80,7 +86,7 @@ class NewVersionForm(ConfirmWarningsMixin, ReasonForm):
         if self.obj.problem_type == IMAGE_TYPE:
             self.fields["package"].help_text = "A ZIP file, which the judge image finds as /judge/package.zip, or nothing."
         else:
-            del self.fields["image"]
+            del self.fields["image"], self.fields["other_architecture"]
         # An image finds its package as a ZIP file.
         self.is_unread = is_own_type(self.obj.problem_type) and "image" not in self.fields
         if self.is_unread:
@@ -230,6 +236,11 @@ class ProblemAdmin(BaseAdmin):
         name = (package.name if package else None) or "package.zip"
         kept = store(package.file, name=name, most_bytes=max_package_bytes()) if package and package.file else None
         taken = archive.take(problem.id, image.file, by=actor(request)) if image else None
+        if taken and not form.cleaned_data["other_architecture"]:
+            present, new = push.present_architecture(problem.id), push.architecture_of(taken)
+            if present not in {None, new}:
+                remedy = f"Build it with --platform linux/{present}, or allow another architecture."
+                raise ImageUnusable(f"The image is for {new}. {remedy}")
         props = form.cleaned_data["props"]
         add = partial(problem_versions.add_version, problem.id, package=kept, props=props, facts=form.facts, image=taken)
         made = change_from(request, contests_changed_by(problem), add)

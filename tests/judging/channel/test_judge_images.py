@@ -345,6 +345,22 @@ def test_what_is_no_archive_of_an_image_is_refused(page, problem, content):
     assert ProblemVersion.objects.filter(problem=problem).count() == 1
 
 
+def test_an_upload_changes_the_architecture_only_if_asked(page, problem):
+    def upload(architecture, **said):
+        layers = {"type": "layers", "diff_ids": [digest_of(b"layer")]}
+        config = {"architecture": architecture, "os": "linux", "config": {"Cmd": ["/judge"]}, "rootfs": layers}
+        manifest = b'[{"Config": "config", "Layers": ["layer"]}]'
+        content = tar(manifest__json=manifest, config=json.dumps(config).encode(), layer=b"layer")
+        return page("publish", image=SimpleUploadedFile("image.tar", content), **said)
+
+    upload("amd64")
+    assert "The image is for arm64" in words(upload("arm64"))
+    assert problem.versions.count() == 2
+
+    upload("arm64", other_architecture="on")
+    assert problem.versions.count() == 3
+
+
 def test_a_problem_that_an_image_judges_has_no_version_without_one(page, problem):
     page("publish")
 
