@@ -7,7 +7,6 @@ from string import ascii_lowercase
 
 import pytest
 
-from runners.agent.engines import checkers
 from runners.agent.errors import InfrastructureFailure, Interrupted, Unjudgeable
 from runners.agent.programs import compilation, executor
 from runners.agent.rules.details import details, log
@@ -307,7 +306,7 @@ def test_nobody_escapes_a_verdict_by_an_output_that_the_checker_cannot_bear(pack
 @pytest.mark.languages("cpp")
 def test_a_checker_is_built_once(checked, judge, monkeypatch):
     judge(checked, "python3", "a.py", "print(3)")
-    monkeypatch.setattr(checkers, "build", None)
+    monkeypatch.setattr("runners.agent.programs.compiler.Compiler.build_recipe", lambda *_: pytest.fail("built again"))
 
     assert judge(checked, "python3", "a.py", "print(3)").verdict == "Accepted"
 

@@ -549,14 +549,14 @@ def test_a_result_that_the_disk_does_not_take_is_sent_all_the_same(server, start
 
 def test_a_job_that_fails_as_nobody_foresaw_is_given_back_at_once(server, start, monkeypatch):
     failing = [True]
-    work = Bench.work
+    work = Bench.do
 
     def fails(*given, **named):
         if failing.pop() if failing else False:
             raise ZeroDivisionError
         return work(*given, **named)
 
-    monkeypatch.setattr(Bench, "work", fails)
+    monkeypatch.setattr(Bench, "do", fails)
     job = server.submit()
     start()
 

@@ -60,6 +60,7 @@ class TeamRunKind(JobKind):
             inputs = Inputs(read_samples(props), own)
             engine, compile_, tests = PLANS[problem_type](executor, package, job.claim.opaque("config"), inputs)
             engine = replace(engine, evidence=last)
+            transcript.source_name = submission.file_name
             try:
                 executor.allow(COMPILE_SECONDS)
                 compiled = compile_(submission, stack)
