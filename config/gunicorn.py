@@ -18,7 +18,7 @@ from django.core.exceptions import ImproperlyConfigured
 from config import launch
 from config.shared.environment import env, number
 
-# ASSIZE_WORKERS: processes. One lets ten thousand runners wait, and wakes its own at once; others it tells every 15 ms.
+# ASSIZE_WORKERS: processes. docs/operate/scaling.md says how many. Each wakes its own runners at once, and tells others every 15 ms.
 try:
     launch.read_env_file()
     workers = number("ASSIZE_WORKERS", 1)
