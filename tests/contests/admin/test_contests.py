@@ -63,7 +63,8 @@ def test_times_that_cannot_be_are_refused_in_the_form_s_own_words(client, said, 
 def test_a_contest_made_by_mistake_is_deleted_until_something_was_sent(client, contest):
     activity, _, assignment = contest
     lane = Lane.objects.get(assignment=assignment)
-    factories.submission(factories.Work(assignment.problem, assignment.problem.versions.get(), lane))
+    team = factories.ParticipantFactory(activity=activity)
+    factories.submission(factories.Work(assignment.problem, assignment.problem.versions.get(), lane), author=team.id)
     empty = ActivityFactory(slug="typo", title="Fnials")
     routing.assign(RoundFactory(activity=empty), assignment.problem, slug="A")
 

@@ -46,7 +46,7 @@ COPIED = {
     Assignment: {*PROBLEM_SETTINGS, "problem_id", "version_id", "slug", "position", "HiddenOutput", "StatementPdf", "AssignmentProfile"},
 }
 NEW_OR_LEFT_BEHIND = {
-    *("id", "slug", "title", "created_at", "activity_id", "round_id", "lane_id", "joining_code", "sheet_made_at"),
+    *("id", "slug", "title", "created_at", "activity_id", "round_id", "lane_id", "joining_code", "sheet_made_at", "OwnJudge"),
     *("practice_for_id", "Activity", "Reservation", "ApiKey", "EventFeed", "Shadow", "CountdownPause", "Interruption"),
     *("Participant", "GroupProfile", "PersonalTime", "ContestSubmission", "Clarification", "TakenMatter", "DeliveredBalloon"),
     *("Publication", "ManualVerdict", "PointsCorrection", "SimilarityReport", "Drop", "DropCandidate", "ProblemDraft", "RunLane"),
