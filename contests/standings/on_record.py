@@ -60,10 +60,10 @@ def facts_of_versions(document: Document, rows: Rows, facts: FactRows) -> Iterat
         if "version" in result:
             used[problem_of(result)].add(result["version"])
     assignments = _problems(rows)
+    scaled = scaled_lanes(rows)
     for problem in document["problems"]:
         name, assignment = problem["id"], assignments[problem["id"]]
-        has_own_judge = own_judge_since(rows, assignment["lane_id"]) is not None
-        is_scaled = has_own_judge and asks_to_scale(_config_of(assignment, rows))
+        is_scaled = assignment["lane_id"] in scaled
         yield f"whether problem {name} is scaled", problem.get("scaled", False), is_scaled
         # A version without facts is not on record, so the ledger cannot contradict a document that names one.
         if assignment["version_id"] or problem["version"] in recorded:
@@ -73,6 +73,11 @@ def facts_of_versions(document: Document, rows: Rows, facts: FactRows) -> Iterat
         for version in sorted(versions):
             points = as_configured(_points_of(recorded[version]), _config_of(assignment, rows), version=version)
             yield f"version {recorded[version]['number']} of problem {name}", problem["versions"][version], version_member(points)
+
+
+def scaled_lanes(rows: Rows) -> set[str]:
+    own_judges = rows.get("own_judge", {}).values()
+    return {row["lane_id"] for row in own_judges if asks_to_scale(_config_of(row, rows))}
 
 
 def own_judge_since(rows: Rows, lane: str) -> datetime | None:

@@ -5,7 +5,7 @@ from datetime import datetime
 from typing import NamedTuple
 
 from contests.standings.anchored import Published, added_row, changes, cut_at, threads_in
-from contests.standings.on_record import problem_of_lane
+from contests.standings.on_record import problem_of_lane, scaled_lanes
 from contests.standings.proved import Difference, Ledger, Proved, TooNew
 from contests.standings.published import Document
 from judging.rules.states import OPEN
@@ -75,7 +75,8 @@ def later_changes(ledger: Ledger, published: Published) -> Iterator[str]:
         yield f"for {judged} of the submissions another job counts since these results were published"
     if moved := len(listed.keys() ^ latest.keys()) + sum(listed[key].counts != latest[key].counts for key in kept):
         yield f"{many(moved, 'submission')} began or ceased to count since these results were published"
-    if any(before.rows[table] != after.rows[table] for table in RULING_TABLES):
+    is_rescaled = scaled_lanes(before.rows) != scaled_lanes(after.rows)
+    if is_rescaled or any(before.rows[table] != after.rows[table] for table in RULING_TABLES):
         yield "the contest's settings, problems or teams have changed since these results were published"
     for record in changes(ledger.threads[published.contest], "withdrawal"):
         if added_row(record).get("publication_id") == str(published.record.job):

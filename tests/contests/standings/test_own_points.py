@@ -118,9 +118,11 @@ def test_the_dialog_scales_or_says_that_the_judge_decides(course, tmp_path):
 
     course.act("adjust", is_scaled="on", **fields)
     assert course.cell() == (10, True)
-    assert checked(publish(course.contest), tmp_path).startswith("equal")
+    published = publish(course.contest)
+    assert checked(published, tmp_path).startswith("equal")
     course.act("adjust", **fields)
     assert course.cell() == (70, True)
+    assert "have changed since" in checked(published, tmp_path)
 
 
 @pytest.mark.exhaustive
