@@ -52,6 +52,7 @@ class PreparedProblem:
     hides_output: bool = False
     config: str | None = None
     """Of an own type."""
+    hides_messages: bool = False
 
     @property
     def seconds(self) -> float | None:
@@ -143,6 +144,7 @@ def _add(problems: ContestProblems, found: Found, folder: Path | None) -> None:
             passed_over=found.passed_over,
             is_read_as_ever=found.is_read_as_ever,
             hides_output=entry.hides_output,
+            hides_messages=entry.hides_messages,
         )
         problems.ready.append(problem)
     except (PackageRefused, LimitExceeded) as refusal:
@@ -200,6 +202,7 @@ def _prepare_own_type(entry: Entry, path: Path, title: str) -> PreparedProblem:
         doubt="",
         passed_over=(),
         hides_output=entry.hides_output,
+        hides_messages=entry.hides_messages,
         config=config,
     )
 
@@ -237,7 +240,8 @@ def use_problem(contest: Activity, problem: PreparedProblem) -> None:
     package = problem.package
     task = packages.use(contest, package, problem.file, after_start=True)  # the import may just have set a past start
     letter = package.letter if package.letter and not packages.with_letter(contest, package.letter, but=task.id) else task.slug
-    Assignment.objects.filter(id=task.id).update(slug=letter, color=package.color or task.color, points=problem.points or task.points)
+    points = task.points if problem.points is None else problem.points
+    Assignment.objects.filter(id=task.id).update(slug=letter, color=package.color or task.color, points=points)
     keep_problem_id(task, problem.external_id)
     if not packages.was_edited_since(task, package, problem.file):
         set_limits(task, problem.limits)
@@ -245,6 +249,8 @@ def use_problem(contest: Activity, problem: PreparedProblem) -> None:
         configure(task, config=problem.config)
     if problem.hides_output:
         hidden_output.mark(task)
+    if problem.hides_messages:
+        packages.hide_messages(task)
     version = present_version(task)
     own = statement_of(version, task.lane.config).pdfs if version and problem.statements else {}
     if handout := problem.statements.get(HANDOUT):

@@ -95,8 +95,8 @@ def keep(content: IO[bytes], *, name: str) -> StoredFile:
     return store(content, name=name, most_bytes=max_package_bytes())
 
 
-def check_handout(content: IO[bytes]) -> None:
-    """Raise PackageRefused unless teams would get all of this ZIP, as a statement or as downloads."""
+def check_handout(content: IO[bytes]) -> bool:
+    """Return whether a ZIP has a statement. Raises PackageRefused if teams would miss a file."""
     from contests.problems.statements.handout import unpack_handout  # noqa: PLC0415 - as in `read`
 
     check_size(content.seek(0, io.SEEK_END))
@@ -105,7 +105,7 @@ def check_handout(content: IO[bytes]) -> None:
         root = folder / "handout"
         root.mkdir()
         try:
-            unpack_handout(content, root)
+            return unpack_handout(content, root)
         except Invalid as error:
             raise refusal(error.faults) from error
 
@@ -160,6 +160,13 @@ def use_instead(task: Assignment, package: Package, kept: StoredFile, *, expecte
         return False
     _replace(task, package, kept, props=props)
     return True
+
+
+def hide_messages(task: Assignment) -> None:
+    """Keep the judge's messages from this contest's teams. The caller has the contest's lock."""
+    if task.problem.shows_messages:
+        unshare(task)
+        Problem.objects.filter(id=task.problem_id).update(shows_messages=False)
 
 
 def is_unchanged(task: Assignment, package: Package, kept: StoredFile) -> bool:

@@ -64,16 +64,13 @@ class StatementPdfForm(ActionForm):
         if handout := cleaned_data.get("handout"):
             try:
                 cleaned_data["zip"] = _as_zip(handout, cleaned_data.get("language", ""))
-                packages.check_handout(cleaned_data["zip"])
+                has_statement = packages.check_handout(cleaned_data["zip"])
             except PackageRefused as refusal:
-                self.add_error("pdf", refusal.detail)
-            if not cleaned_data.get("remove") and self._is_hidden_by_pdf(handout):
+                raise forms.ValidationError({"pdf": refusal.detail}) from refusal
+            has_pdf = self.obj.statement_pdfs.filter(language="").exists()
+            if has_statement and has_pdf and not cleaned_data.get("remove"):
                 self.add_error("remove", "The uploaded PDF would hide this statement.")
         return cleaned_data
-
-    def _is_hidden_by_pdf(self, handout: Any) -> bool:
-        """A ZIP can have the downloads that belong to a PDF."""
-        return handout.name.lower().endswith(".md") and self.obj.statement_pdfs.filter(language="").exists()
 
 
 def _as_zip(upload: Any, language: str) -> IO[bytes]:

@@ -19,7 +19,7 @@ from contests.contest_api.formats import API_INFORMATION, Document, without_null
 from contests.contest_api.snapshot import snapshot_of
 from contests.contest_api.view import JURY, View, current_view
 from contests.importing.contest_rules import SCORING_KEY, SCORINGS
-from contests.importing.problems.listing import CONFIG_KEY, HANDOUT_FILE, HIDES_OUTPUT_KEY, OWN_TYPE_KEY, POINTS_KEY
+from contests.importing.problems.listing import CONFIG_KEY, HANDOUT_FILE, HIDES_MESSAGES_KEY, HIDES_OUTPUT_KEY, OWN_TYPE_KEY, POINTS_KEY
 from contests.models import Assignment, options_of
 from contests.models.problems import HANDOUT
 from contests.problems.hidden_output import is_marked
@@ -117,6 +117,8 @@ def _configuration(view: View, documents: dict[str, Any], packages: Mapping[str,
 def _own_members(assignment: Assignment) -> Document:
     """Return what the format has no word for."""
     members: Document = {HIDES_OUTPUT_KEY: True} if is_marked(assignment.id) else {}
+    if not assignment.problem.shows_messages:
+        members[HIDES_MESSAGES_KEY] = True
     lane = assignment.lane
     if is_own_type(lane.problem_type):
         members |= {OWN_TYPE_KEY: lane.problem_type, CONFIG_KEY: lane.config, POINTS_KEY: assignment.points}

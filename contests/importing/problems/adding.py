@@ -66,6 +66,7 @@ class PreparedPackage:
     limits: dict[str, int]
     external_id: str
     hides_output: bool = False
+    hides_messages: bool = False
 
 
 def drop(
@@ -138,7 +139,7 @@ def prepare_limited(found: Found) -> PreparedPackage:
     # The other process counted in its own copy, and the bound is for the whole drop.
     found.usage.size = usage.size
     found.usage.files = usage.files
-    return PreparedPackage(package, file, limits, found.entry.external_id, found.entry.hides_output)
+    return PreparedPackage(package, file, limits, found.entry.external_id, found.entry.hides_output, found.entry.hides_messages)
 
 
 def _prepare(found: Found) -> tuple[packages.Package, StoredFile, Usage]:
@@ -178,6 +179,8 @@ def use_prepared(contest: Activity, prepared: PreparedPackage, *, after_start: b
         give_way_to_package(task)
     if prepared.hides_output:
         hidden_output.mark(task)
+    if prepared.hides_messages:
+        packages.hide_messages(task)
     now = database_now()
     contest_has_begun = has_started(contest, at=now)
     if state is State.ADDED or not (contest_has_begun and has_started(task.round, at=now)):

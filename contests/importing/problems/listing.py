@@ -21,6 +21,7 @@ FILES = [*(f"{name}.{form}" for name in ("problems", "problemset", "contest") fo
 LETTER = re.compile(r"[a-zA-Z0-9][-a-zA-Z0-9_]{0,7}")
 MAX_BYTES = 2 * MB
 HIDES_OUTPUT_KEY = "assize_hides_output"
+HIDES_MESSAGES_KEY = "assize_hides_messages"
 OWN_TYPE_KEY, CONFIG_KEY, POINTS_KEY = "assize_problem_type", "assize_config", "assize_points"
 HANDOUT_FILE = "handout.assize.zip"
 LISTS = ("problems", "problemset", "tasks")
@@ -48,6 +49,7 @@ class Entry:
     config: str = ""
     has_no_tests: bool = False
     """Release 0.7.0 exported an own type so, without naming it."""
+    hides_messages: bool = False
 
 
 def entries_in(folder: Path) -> list[Entry]:
@@ -101,11 +103,12 @@ def _entry(file: str, row: Mapping[str, Any]) -> Entry:
         file=file,
         names=tuple(values("short_name", "short-name", "id", "externalid", "label", "letter")),
         external_id=next(iter(values("id", "externalid", "short_name", "short-name")), ""),
-        max_score=amount(POINTS_KEY, "max_score"),
+        max_score="".join(values(POINTS_KEY)) or amount("max_score"),
         own_type="".join(values(OWN_TYPE_KEY)),
         config="".join(values(CONFIG_KEY)),
         has_no_tests=row.get("test_data_count") == "0" and "time_limit" not in row,
         hides_output=str(row.get(HIDES_OUTPUT_KEY)).casefold() == "true",
+        hides_messages=str(row.get(HIDES_MESSAGES_KEY)).casefold() == "true",
         letter=next(filter(LETTER.fullmatch, values("label", "letter")), ""),
         color=next((color.upper() for color in map(_six_digits, values("rgb", "color")) if re.fullmatch(HEX, color)), ""),
         time_limit=amount("time_limit", "time-limit", "timelimit"),

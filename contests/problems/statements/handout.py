@@ -12,8 +12,11 @@ ATTACHMENTS = "attachments"
 MOST_NAMED = 5
 
 
-def unpack_handout(content: IO[bytes], root: Path) -> None:
-    """Unpack into an empty folder. Raises Invalid, also for a file that teams would not get."""
+def unpack_handout(content: IO[bytes], root: Path) -> bool:
+    """Unpack into an empty folder, and return whether it has a statement.
+
+    Raises Invalid, also for a file that teams would not get.
+    """
     unpack(content, root)
     if not any((root / name).is_dir() for name in (ATTACHMENTS, *FOLDERS) if name):
         _restore_attachments(content, root)
@@ -30,6 +33,7 @@ def unpack_handout(content: IO[bytes], root: Path) -> None:
         )
     if faults:
         raise Invalid("statement", faults)
+    return bool(texts)
 
 
 def _restore_attachments(content: IO[bytes], root: Path) -> None:

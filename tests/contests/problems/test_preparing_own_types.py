@@ -19,6 +19,7 @@ from runners.agent.rules.named_tests import MEMBER, PROPS_BYTES, with_named_test
 from tests.support.dropping import archive, problem
 from tests.support.own_types import API, GOLF, Course
 from tests.support.reading import attributes, texts, words
+from tests.support.site import pdf
 
 pytestmark = pytest.mark.exhaustive
 PAGE = "/contests/course/problems/A"
@@ -78,6 +79,33 @@ def test_an_import_brings_type_configuration_points_and_downloads(course):
     assert (found[0].lane.config, found[0].points) == ('{"par":3.5}', 12)
     assert "train.csv" in words(course.jury.get(f"/contests/{imported.slug}/problems/A"))
     assert "Not in the ZIP" not in preview
+
+
+def test_an_import_keeps_hidden_messages_and_zero_points(course):
+    course.drop(package=SimpleUploadedFile("sum.zip", archive(problem("Sum"))))
+    Problem.objects.update(shows_messages=False)
+    Assignment.objects.filter(slug="A").update(points=0)
+    course.drop(problemType=GOLF, title="Polo")
+
+    imported, _ = course.export_and_import()
+
+    found = Assignment.objects.filter(round__activity=imported).order_by("position")
+    assert [one.problem.shows_messages for one in found] == [False, False, True]
+    assert [one.points for one in found] == [0, 100, 100]
+
+
+def test_a_drop_keeps_hidden_messages(course):
+    listing = json.dumps([{"id": "sum", "label": "B", "assize_hides_messages": True}])
+    files = {"problems.json": listing, "problems/sum/sum.zip": archive(problem("Sum"))}
+    course.drop(package=SimpleUploadedFile("all.zip", archive(files)))
+    assert not Problem.objects.get(title="Sum").shows_messages
+
+
+def test_a_pdf_takes_downloads_beside_it_but_hides_no_new_statement(course):
+    course.act("upload_pdf", pdf=SimpleUploadedFile("golf.pdf", pdf("Golf")))
+    assert "would hide this statement" in words(upload(course, HANDOUT))
+    upload(course, {"attachments/train.csv": "1,2"})
+    assert "train.csv" in words(course.team.get(PAGE))
 
 
 def test_an_export_of_0_7_0_brings_its_other_problems(course):
