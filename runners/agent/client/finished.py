@@ -1,4 +1,4 @@
-"""What a runner reports at the end of a job."""
+"""The report at the end of a job."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass

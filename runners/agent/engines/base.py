@@ -61,7 +61,7 @@ class Compiled:
 
     judgement: Judgement
     sources: Submission | None = None
-    """What the compiler got, with the package's files."""
+    """The team's files, with the package's files."""
 
     judge_test: JudgeTest | None = None
 

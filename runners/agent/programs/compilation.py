@@ -59,7 +59,7 @@ class ProgramCommand(Command):
 
     @classmethod
     def of(cls, language: Language, argv: tuple[str, ...], limits: Limits) -> Self:
-        """What the language's own machinery needs is added to the memory limit."""
+        """Return the command, with its runtime's own memory on top of the limit."""
         return cls(
             argv,
             replace(limits, memory_bytes=limits.memory_bytes + language.memory_bytes),

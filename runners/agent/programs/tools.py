@@ -1,4 +1,4 @@
-"""What all jobs of one runner share."""
+"""The sandbox, compilers and cache that all jobs of one runner share."""
 
 from collections import Counter
 from dataclasses import dataclass, field

@@ -127,7 +127,7 @@ class Judged:
     """The part of its points that a validator said it is worth."""
 
     team_message: str = ""
-    """What a validator wrote for the team."""
+    """A validator's text for the team."""
 
     @property
     def failed(self) -> bool:

@@ -364,6 +364,7 @@ def test_the_digest_follows_the_file_and_its_imported_neighbours_only(author, tm
     first = digest_after("riddle.py", RIDDLE)
     assert author.judge()["judgeDigest"] == first
     assert digest_after("riddle.py", RIDDLE, encoding="utf-8-sig", newline="\r\n") == first
+    assert digest_after("riddle.py", RIDDLE.rstrip()) == first
     assert digest_after("unused.py", "") == first
     assert digest_after("riddle.py", f"import scoring.rides\n{RIDDLE}") == first
     second = digest_after("scoring/rides.py", "BONUS = 1")

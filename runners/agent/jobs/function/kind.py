@@ -34,7 +34,7 @@ class Functions(JobKind):
         self._scratch = scratch
         self._seconds = seconds
         self._code: dict[str, Code] = {}
-        """What each target was when it last loaded."""
+        """Each target's code when it last loaded."""
 
         self._idle: queue.SimpleQueue[Host] = queue.SimpleQueue()
 

@@ -80,8 +80,12 @@ def _neighbours(folder: Path, package: str) -> dict[str, Path]:
 
 
 def _contents(files: Mapping[str, Path]) -> dict[str, bytes]:
-    """A copy that was saved on Windows is the same code."""
-    return {name: file.read_bytes().removeprefix(codecs.BOM_UTF8).replace(b"\r\n", b"\n") for name, file in files.items()}
+    """A copy with other line ends, or more of them at its end, is the same code."""
+    contents = {}
+    for name, file in files.items():
+        text = file.read_bytes().removeprefix(codecs.BOM_UTF8).rstrip()
+        contents[name] = b"\n".join(text.splitlines())
+    return contents
 
 
 def _digest(name: str, contents: Mapping[str, bytes]) -> str:
