@@ -62,7 +62,9 @@ class ReportedScore(NamedTuple):
         if max_score is not None and (score is not None or is_accepted):
             # Beside a maximum the score tells nothing more. Leaving it out makes most reports equal.
             return cls(0, max_score, version, is_accepted)
-        return None if score is None else cls(score, None, version)
+        if score is None and not is_accepted:
+            return None
+        return cls(score or 0, None, version, is_accepted)
 
 
 @dataclass(frozen=True, slots=True)
@@ -96,7 +98,7 @@ class Problem:
     ) -> Self:
         """Return a problem by the facts of its `present` version. Without any, what runners `reported` tells its highest score."""
         if present is None:
-            highest = _highest_reported(_since_accepted(list(reported), version), points)
+            highest = _highest_since_accepted(list(reported), version, points)
             if is_scaled and highest is not None:
                 highest = PASS_FAIL
             return cls(id_, points, highest, one_point_versions=one_point_versions)
@@ -177,7 +179,11 @@ def asks_to_scale(config: object) -> bool:
     return isinstance(config, Mapping) and config.get(SCALED) is True
 
 
-def _since_accepted(reported: list[ReportedScore], present: str | None) -> list[ReportedScore]:
+def _highest_since_accepted(
+    reported: list[ReportedScore],
+    present: str | None,
+    points: float,
+) -> float | None:
     """Leave out the versions before the latest one whose own judge has accepted something.
 
     A rejection does not lower a problem's worth: its judge may have found only some of the tests.
@@ -187,11 +193,20 @@ def _since_accepted(reported: list[ReportedScore], present: str | None) -> list[
         # Ids sort by their time, but an earlier version can be pinned.
         return report.version == present, report.version
 
-    accepted = [one for one in reported if one.is_accepted_by_own_judge and one.max_score]
-    if not accepted:
-        return reported
-    latest = max(map(recency, accepted))
-    return [report for report in reported if recency(report) >= latest]
+    accepted = [one for one in reported if one.is_accepted_by_own_judge]
+    if with_maximum := [recency(one) for one in accepted if one.max_score]:
+        first = max(with_maximum)
+        reported = [one for one in reported if recency(one) >= first]
+    highest = _highest_reported(reported, points)
+    if not accepted or highest is None:
+        return highest
+
+    # Later versions have only rejections, which may name the problem's first maximum.
+    last = max(map(recency, accepted))
+    before = _highest_reported([one for one in reported if recency(one) <= last], points)
+    if before == PASS_FAIL and highest != PASS_FAIL:
+        return max(highest, points)
+    return None if before is None else highest
 
 
 def _highest_reported(reported: Sequence[ReportedScore], points: float) -> float | None:
