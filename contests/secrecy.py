@@ -19,7 +19,8 @@ from contests.models import AFTER_THE_END, Activity, Assignment, ContestSubmissi
 from contests.models.submissions import ContestSubmissionQuerySet
 from contests.standings import Scoring
 from contests.standings.timetable import Timetable
-from contests.visibility import attempts, listed, one_of, page_before
+from contests.visibility import attempts, listed, page_before
+from judging.errors import NotFound
 from judging.models import Job
 from judging.rules.states import JobState
 from runners.agent.rules.verdicts import Verdict
@@ -173,7 +174,12 @@ class OwnSubmissions:
 
     def one(self, submission: UUID) -> ContestSubmission:
         """Raises NotFound: foreign, unknown and deleted are one answer."""
-        (found,) = self._redacted([one_of(self._whole_rows(), submission)], is_brief=False)
+        rows = _one(self.secrecy.contest.id, self.team.id, submission)
+        if not rows:
+            raise NotFound
+        rows[0].contest = self.secrecy.contest
+        prefetch_related_objects(rows, "submission__files__file")
+        (found,) = self._redacted(rows, is_brief=False)
         return found
 
     def some(self, submissions: Collection[UUID]) -> list[ContestSubmission]:
@@ -213,6 +219,12 @@ class OwnSubmissions:
         for sent in rows:
             self.secrecy.redact(sent, [job for job in jobs if job.submission_id == sent.id])
         return rows
+
+
+@prepared
+def _one(contest: Parameter, team: Parameter, submission: Parameter) -> ContestSubmissionQuerySet:
+    found = ContestSubmission.objects.filter(contest=contest, team=team, id=submission)
+    return listed(found).select_related("assignment", "lane")
 
 
 @prepared
