@@ -56,7 +56,7 @@ class Requests:
         if language is None and request.language not in {None, self.claim.named_language}:
             raise Unjudgeable("The judge asks for a language that is not known here.")
         if language is None:
-            raise WrongLanguage("The submission is in no language that is known here.")
+            raise WrongLanguage("The language is unknown. Send a file with its ending, such as .py.")
         if not Path(name).suffix:
             name = pasted_name(source.read(), language)
         built = self.executor.compile(language, Submission(source, name, language.id, files))
