@@ -61,7 +61,8 @@ def _row(number: int, test: object) -> dict[str, Any]:
     verdict = _text(test["verdict"], VERDICT_CHARACTERS).strip()
     row = {
         "no": number,
-        "group": "sample" if test.get("sample") is True else None,
+        # NumPy's true equals 1, but is not `True`. The text "false" must reveal no secret test.
+        "group": "sample" if test.get("sample") == 1 else None,
         "status": SKIPPED if verdict.capitalize() == SKIPPED else known_verdict(verdict),
         "shownName": _text(test.get("name"), NAME_CHARACTERS),
         "teamMessage": _text(test.get("message"), MESSAGE_CHARACTERS),

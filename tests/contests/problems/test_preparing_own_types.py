@@ -196,7 +196,7 @@ def test_a_stored_problem_and_one_that_hides_output_show_no_message(course):
     tests = [{"name": "<b>adds", "verdict": "wrong answer\n", "message": "expected 42", "score": 1, "max_score": 2}]
     props = with_named_tests({}, tests, "expected 43")
     page = judged_page(course, Feedback.FAILED_TEST, verdict="Wrong answer", props=props)
-    assert texts(course.team.get(page), "tbody tr") == ["1 <b>adds Wrong answer 1 / 2", "expected 42"]
+    assert texts(course.team.get(page), "tbody tr") == ["1 · <b>adds Wrong answer 1 / 2", "expected 42"]
     assert "Test 1 (<b>adds)" in words(course.jury.get(reverse("jury_problem", args=["course", "A"])))
 
     Problem.objects.update(shows_messages=False)
@@ -218,6 +218,13 @@ def test_long_messages_are_cut_until_they_fit():
     props = with_named_tests({}, [{"verdict": "Wrong answer", "message": "x" * 9000}] * 1000, "")
     assert len(json.dumps(props)) < PROPS_BYTES
     assert [len(row["teamMessage"]) for row in props[MEMBER]["tests"][:2]] == [4000, 80]
+
+
+@pytest.mark.gate
+def test_a_sample_is_marked_by_whatever_equals_true():
+    tests = [{"verdict": "Accepted", "sample": mark} for mark in (True, 1, False, "false")]
+    rows = with_named_tests({}, tests, None)[MEMBER]["tests"]
+    assert [row.get("group") for row in rows] == ["sample", "sample", None, None]
 
 
 @pytest.mark.gate
