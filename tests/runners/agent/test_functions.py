@@ -338,11 +338,14 @@ def test_a_function_compiles_its_driver_with_the_teams_file(author):
     assert author.judge(b"def")["verdict"] == "Compilation error"
 
 
-@pytest.mark.parametrize("props", [{}, {"language": "klingon"}])
-def test_a_language_is_not_guessed(author, props):
-    author.write("job.compile()")
+def test_a_language_is_not_guessed_and_pasted_code_without_one_is_not_the_teams_fault(author):
+    author.write("return Result(job.compile().failure)")
 
-    assert author.judge(props=props)["extra"] == {"cause": "language"}
+    assert author.judge(props={"language": "klingon"})["extra"] == {"cause": "language"}
+    assert author.judge(name="main.docx")["verdict"] == "Compilation error"
+    pasted = author.judge(name="main")
+    assert pasted["unjudgeable"]
+    assert "extra" not in pasted
 
 
 def test_the_text_of_an_error_is_only_in_the_log(author):

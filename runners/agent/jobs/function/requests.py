@@ -55,8 +55,13 @@ class Requests:
         language = find_language(str(chosen)) if chosen else language_of(name)
         if language is None and request.language not in {None, self.claim.named_language}:
             raise Unjudgeable("The judge asks for a language that is not known here.")
-        if language is None:
+        if language is None and chosen:
             raise WrongLanguage("The language is unknown. Send a file with its ending, such as .py.")
+        if language is None and Path(name).suffix:
+            return None, f"No language has files that end with {Path(name).suffix}."
+        if language is None:
+            # The editor offered no language, so the jury must hear of this.
+            raise Unjudgeable("Pasted code needs a language. The jury can list the problem's languages.")
         if not Path(name).suffix:
             name = pasted_name(source.read(), language)
         built = self.executor.compile(language, Submission(source, name, language.id, files))
