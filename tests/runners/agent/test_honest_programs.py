@@ -135,7 +135,7 @@ def test_a_sound_library_passes_and_a_wrong_program_does_not(trial_of, name):
 )
 def test_what_cannot_start_does_not_compile(trial_of, monkeypatch, name, source):
     # After a failure the runner would compile Go's whole library, which takes minutes on a busy machine.
-    monkeypatch.setattr(Tools, "prove", lambda *_: None)
+    monkeypatch.setattr(Executor, "prove", lambda *_: None)
     built = compiled(*trial_of(name), source)
 
     assert built.program is None

@@ -19,6 +19,7 @@ from runners.agent.programs.cache import Cache
 from runners.agent.programs.tools import Tools
 from runners.agent.rules.judgement import RunLimits
 from runners.agent.rules.language_table import known_language, languages
+from runners.agent.rules.languages import find_toolchains
 from runners.agent.sandbox.memfd import Blob
 from runners.agent.sandbox.running import VesselBox
 from runners.agent.worker import agent  # noqa: F401 - it loads every kind of job
@@ -67,7 +68,10 @@ def cache(tmp_path_factory):
 
 
 @pytest.fixture
-def entry_of(box, toolchains, cache, tmp_path, monkeypatch):
+def entry_of(box, cache, tmp_path, monkeypatch):
+    # Other tests read the table of languages anew, and these must be its present entries.
+    toolchains = find_toolchains(languages())
+
     def made(language, number):
         needs.languages(language)
         seconds = 0.3 if number == does.LOOP else 20
