@@ -1,5 +1,6 @@
 """Judge a submission by its package."""
 
+import contextlib
 import json
 import math
 from collections.abc import Mapping
@@ -26,11 +27,14 @@ class VerdictKind(JobKind):
     def do(self, job: HeldJob, executor: Executor) -> dict[str, Any]:
         problem_type, config = job.claim.problem_type, job.claim.opaque("config")
         promise = _promise(job)
+        # The server's forecast rests on the jury's solutions, which are among the jobs that give way.
+        executor.is_timed = job.claim.gives_way
 
         def progress(done: int, total: int) -> None:
             job.progress(done, total)
             if done < total:
-                job.pause()
+                with executor.aside.running():
+                    job.pause()
 
         def on_test(judged: Judged) -> None:
             # Nobody may hear a result that came from damaged data.
@@ -38,7 +42,10 @@ class VerdictKind(JobKind):
             job.on_test(judged)
 
         engine = ENGINES[problem_type](executor, progress, on_test)
-        with opened(problem_type, job, executor.tools.cache) as (package, manifest, submission):
+        with contextlib.ExitStack() as stack:
+            with executor.aside.running():
+                files = opened(problem_type, job, executor.tools.cache)
+                package, manifest, submission = stack.enter_context(files)
             if promise.get(CHECKER_TRIAL):
                 findings = engine.try_checker(package, config)
                 manifest.check()
@@ -48,14 +55,19 @@ class VerdictKind(JobKind):
             if any(Demand.read(one).is_open(judgement) for one in promise.get("demands", ())):
                 engine.evidence.forget()
                 executor.repeat.allow()
-                judgement = engine.judge(package, thoroughly(problem_type, config), submission)
+                executor.is_timed = False
+                with executor.aside.running():
+                    judgement = engine.judge(package, thoroughly(problem_type, config), submission)
 
         # A broken interpreter can also make the checker refuse every output.
         verdicts = {test.verdict for test in judgement.tests} - {None}
         if Verdict.RUNTIME_ERROR in verdicts or verdicts == {Verdict.WRONG_ANSWER}:
             executor.suspect_machine()
         job.attachments |= attachments_of(judgement, package.notes) | engine.evidence.attachments()
-        return report_of(job.claim, judgement, isolated=executor.tools.sandbox.isolated)
+        report = report_of(job.claim, judgement, isolated=executor.tools.sandbox.isolated)
+        if job.claim.gives_way:
+            report["props"]["asideMs"] = round(1000 * executor.aside.seconds)
+        return report
 
 
 def prepare(problem_type: str, file: File, fetch: Fetch, executor: Executor) -> None:

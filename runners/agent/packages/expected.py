@@ -24,6 +24,8 @@ CLASSES = {
 }
 """The format knows four verdicts of a test."""
 
+WORDS = {AC: Verdict.ACCEPTED, WA: Verdict.WRONG_ANSWER, TLE: Verdict.TIME_LIMIT, RTE: Verdict.RUNTIME_ERROR}
+
 PYPY = "pypy3"
 """The language that judges the jury's Python solutions where a runner has it."""
 
@@ -36,6 +38,10 @@ ROUNDING = 1e-6
 
 Range = tuple[float, float]
 """The lowest and the highest score."""
+
+
+def _either(classes: frozenset[str]) -> str:
+    return " or ".join(WORDS.get(name, name) for name in sorted(classes))
 
 
 @dataclass(frozen=True, slots=True)
@@ -85,8 +91,13 @@ class Demand:
         where = " in some tests" if self.tests else ""
         if self.results:
             return " or ".join(sorted(self.results))
-        said = f"{' or '.join(sorted(self.required))} somewhere" if self.required != ALL else ""
-        only = f"only {', '.join(sorted(self.permitted))}" if self.permitted != ALL else ""
+        said = _either(self.required) if self.required != ALL else ""
+        only = ""
+        if self.permitted == {AC}:
+            said = _either(self.permitted)
+        # That the other tests may pass goes without saying.
+        elif self.permitted not in (ALL, self.required | {AC}):
+            only = f"never {_either(ALL - self.permitted)}"
         asked = f"a validator says {self.message!r}" if self.message else ""
         return "; ".join(part for part in (said, only, asked, self._points()) if part) + where or "anything"
 

@@ -60,14 +60,14 @@ class Compiler:
     cache: Cache
     missed: Missed = field(default_factory=Counter)
 
-    def build_once(self, language: Language, source: Source, cancelled: Cancelled) -> Built:
+    def build_once(self, language: Language, source: Source, cancelled: Cancelled, *, anew: bool = False) -> Built:
         """Compile a submission, unless the very same was compiled before. The caller closes the program."""
         if language.keep is None or any(CLOCK_MACROS.search(blob.read()) for blob in source.files.values()):
             return self._build_submission(language, source, cancelled)
         programs = ProgramCache(self.cache.root / "submissions", self.cache.capacity // PROGRAMS_SHARE)
         files = [(name, hashlib.sha256(blob.read()).digest()) for name, blob in source.files.items()]
         key = self._key(language, source.name, source.others, source.limits, source.flags, files)
-        if kept := programs.get(key, language):
+        if not anew and (kept := programs.get(key, language)):
             return kept
         built = self._build_submission(language, source, cancelled)
         if built.program:

@@ -22,6 +22,7 @@ from runners.agent.programs.plain_commands import plain_command
 from runners.agent.programs.ran import Ran, interactor_first
 from runners.agent.programs.repeat import Repeat
 from runners.agent.programs.sources import build_submission
+from runners.agent.programs.stopwatch import Stopwatch
 from runners.agent.programs.tools import Tools
 from runners.agent.rules.judgement import RunLimits, Submission
 from runners.agent.rules.languages import Language, Recipe
@@ -58,6 +59,12 @@ class Executor:
     suspects: set[str] = field(default_factory=set)
     """The languages that `rule_out_machine` will try."""
 
+    is_timed: bool = False
+    """The job stands for a team's new program, so a kept compilation must not shorten it."""
+
+    aside: Stopwatch = field(default_factory=Stopwatch)
+    """The time for work that a usual job does not have."""
+
     def inside(self, sandbox: Box) -> Self:
         return replace(self, tools=replace(self.tools, sandbox=sandbox))
 
@@ -81,7 +88,7 @@ class Executor:
         return build_submission(partial(self._build, language), language, submission, limits)
 
     def _build(self, language: Language, source: Source) -> Built:
-        built = self.tools.compiler.build_once(language, source, self.must_stop)
+        built = self.tools.compiler.build_once(language, source, self.must_stop, anew=self.is_timed)
         if built.is_doubtful and self.repeat.take():
             built = self.tools.compiler.build_once(language, source, self.must_stop)
         if built.program is None:
@@ -95,7 +102,7 @@ class Executor:
         name = compiler.entry_of(recipe)
         self.entries.add(name)
         make = partial(compiler.build_recipe, recipe, self.cancelled)
-        with self.tools.cache.entry(name, make) as folder:
+        with self.aside.running(), self.tools.cache.entry(name, make) as folder:
             return Program.load(folder, recipe.language)
 
     def command(self, program: Program, limits: RunLimits, *arguments: str) -> ProgramCommand:

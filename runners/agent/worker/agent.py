@@ -390,6 +390,7 @@ def _open_at_start(box: ReopeningBox, settings: Settings) -> bool:
         box.open()
     except (Unavailable, OSError):
         if settings.fleet_token is None and not has_worked:
+            log.warning("There is no sandbox yet. To judge only the example, add --unsafe.")
             raise
         return False
 

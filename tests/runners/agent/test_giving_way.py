@@ -11,6 +11,7 @@ from runners.agent.client.responses import Unreachable
 from runners.agent.jobs.kind import HeldJob
 from runners.agent.jobs.table import JobKinds
 from runners.agent.programs.places import Places
+from runners.agent.programs.stopwatch import Stopwatch
 from runners.agent.worker import give_way
 from tests import factories
 from tests.support.judging import never
@@ -59,8 +60,8 @@ def test_a_jury_solution_and_the_submissions_in_its_pauses_get_their_own_verdict
     def fetch(file, target):
         target.write_bytes(lesson.runner.get(f"runner/files/{file.file_id}").body)
 
-    def verdict_of(job, **more):
-        return JobKinds(shop).do(HeldJob(Claim.read(job, granted_s=60), fetch, **more), never).report["verdict"]
+    def report_of(job, **more):
+        return JobKinds(shop).do(HeldJob(Claim.read(job, granted_s=60), fetch, **more), never).report
 
     Lane.objects.update(priority=Priority.JURY)
     send(ADD)
@@ -68,13 +69,16 @@ def test_a_jury_solution_and_the_submissions_in_its_pauses_get_their_own_verdict
     Lane.objects.update(priority=Priority.CONTEST)
     for source in ("print(0)", ADD, "1 / 0"):
         send(source)
-    meanwhile = []
+    meanwhile, pauses = [], Stopwatch()
 
     def pause():
         urgent = lesson.runner.about(long, "give-way").json()
         assert "givesWay" not in urgent
-        meanwhile.append(verdict_of(urgent))
+        with pauses.running():
+            meanwhile.append(report_of(urgent)["verdict"])
 
     assert long["givesWay"] is True
-    assert verdict_of(long, pause=pause) == "Accepted"
+    report = report_of(long, pause=pause)
+    assert report["verdict"] == "Accepted"
+    assert report["props"]["asideMs"] >= int(1000 * pauses.seconds) > 0
     assert meanwhile == ["Wrong answer", "Accepted", "Runtime error"]

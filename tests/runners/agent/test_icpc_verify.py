@@ -8,6 +8,7 @@ from dataclasses import replace
 import pytest
 
 from runners.agent.engines.verify import verify
+from runners.agent.packages.expected import Demand
 from runners.agent.packages.icpc.examples import examples
 from runners.agent.packages.icpc.expected import by_tags, glob
 from runners.agent.packages.icpc.limits import PackageLimits
@@ -350,3 +351,15 @@ def test_correct_allows_a_part_of_the_points_only_beside_a_promised_score(score_
     partial = replace(scored(80, "AC", "AC", "AC"), verdict=Verdict.PARTIAL)
 
     assert all(not demand.broken(partial) for demand in by_tags(b"@EXPECTED_RESULTS@: CORRECT\n" + score_tag)) is is_kept
+
+
+@pytest.mark.parametrize(
+    ("demand", "words"),
+    [
+        (Demand(frozenset({"AC"})), "Accepted"),
+        (Demand(frozenset({"AC", "WA"}), frozenset({"WA"})), "Wrong answer"),
+        (Demand(frozenset({"AC", "WA", "TLE"}), frozenset({"TLE"})), "Time limit exceeded; never Runtime error"),
+    ],
+)
+def test_a_promise_is_worded_with_the_verdicts_names(demand, words):
+    assert str(demand) == words

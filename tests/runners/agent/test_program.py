@@ -354,6 +354,7 @@ def test_without_bubblewrap_the_agent_refuses_instead_of_judging_unsafely(server
 
     assert done.returncode == 2
     assert "is not installed" in done.stderr
+    assert "To judge only the example, add --unsafe." in done.stderr
     assert f"Remedy: {sandbox.remedies.install('bubblewrap')}" in done.stderr
     assert not server.calls
 
