@@ -88,10 +88,10 @@ def prepare(argv: Sequence[str], *, check_arguments: Callable[[], None] = lambda
         os.environ["ASSIZE_ENV_FILE"] = ""
     try:
         read_env_file()
+        _warn_of_public_url(command)
         if command in HELP or asked.help or not _needs_database(command):
             leave_folder_alone()
             return
-        _warn_of_path(command)
         _choose_folder(command, asked, check_arguments)
         start_database()
         if command == "dbshell":
@@ -138,10 +138,14 @@ def _name_site(site: str) -> None:
         sys.stderr.write(f"Using {site}. For the demo's, add --data {demo}\n")
 
 
-def _warn_of_path(command: str) -> None:
+def _warn_of_public_url(command: str) -> None:
     """Only warn: the APIs work below a path, and a proxy can mend the pages."""
-    has_path = "/" in os.environ.get("ASSIZE_PUBLIC_URL", "").partition("://")[2].rstrip("/")
-    if has_path and command in {"start", "serve", "runserver", "doctor"}:
+    url = os.environ.get("ASSIZE_PUBLIC_URL", "").lower()
+    if not url or command not in {"start", "serve", "runserver", "doctor", "check"}:
+        return
+    if not url.startswith(("http://", "https://")):
+        sys.stderr.write("ASSIZE_PUBLIC_URL must begin with https:// or http://, or links and forms fail.\n")
+    elif "/" in url.partition("://")[2].rstrip("/"):
         sys.stderr.write("ASSIZE_PUBLIC_URL has a path, below which pages lose styles and links. Give the site its own host name.\n")
 
 

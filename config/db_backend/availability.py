@@ -114,11 +114,14 @@ def must_answer() -> None:
 
 def _prove_until_it_holds() -> None:
     """The thread's life: only a proof that holds ends it."""
+    logged = None
     while True:
         try:
             _prove()
         except Exception as error:
-            log.warning("database_unavailable", error=str(error).strip())
+            if str(error) != logged:
+                logged = str(error)
+                log.warning("database_unavailable", error=logged.strip())
             _note(proving=True, unconfirmed=isinstance(error, Unanswered))
             sleep(PAUSE_SECONDS)
         else:

@@ -8,8 +8,8 @@ from contests.tasks.tables import rows
 TABLES = ("procrastinate_jobs", "procrastinate_events", "procrastinate_periodic_defers", "procrastinate_workers")
 SILENT_AFTER = timedelta(seconds=10)
 """A worker without a heartbeat for this long counts as dead."""
-START_TAKES = timedelta(seconds=15)
-"""A server's worker begins within this time, so a shorter wait is not worth a warning."""
+START_TAKES = timedelta(seconds=60)
+"""A server's worker begins within this time, also on a busy machine. So a shorter wait is not worth a warning."""
 
 _WORKERS = "SELECT count(*) FROM procrastinate_workers WHERE last_heartbeat > now() - %s"
 _WORKERS_NOW = """

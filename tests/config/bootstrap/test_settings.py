@@ -194,3 +194,12 @@ def test_help_starts_no_database(monkeypatch, tmp_path):
 @pytest.mark.parametrize(("address", "origins"), [("https://Judge.example:443/judge/", ["https://judge.example"]), ("judge.example", [])])
 def test_forms_may_come_from_the_public_address(address, origins):
     assert tell("s.CSRF_TRUSTED_ORIGINS", PRODUCTION | {"ASSIZE_PUBLIC_URL": address}) == str(origins)
+
+
+@pytest.mark.parametrize(("url", "warns"), [("judge.example.org", True), ("HTTPS://judge.example.org/", False), ("", False)])
+def test_a_public_address_without_its_scheme_gets_a_warning(url, warns, monkeypatch, capsys):
+    monkeypatch.setenv("ASSIZE_PUBLIC_URL", url)
+
+    launch._warn_of_public_url("check")
+
+    assert ("must begin with https://" in capsys.readouterr().err) is warns
