@@ -49,16 +49,22 @@ class Loner:
     runs: int
     odd: int
     others: int
+    gave_verdict: bool = False
+    """The verdict itself is among its odd runs."""
+
+    @property
+    def rests_on_one_run(self) -> bool:
+        """It may be unable to repeat its run. And a sound repeat does not mend a wrong verdict."""
+        return self.runs == 1 or (self.gave_verdict and self.odd < STEADY)
 
     @property
     def others_needed(self) -> int:
         """With as many runs as it has, chance gives it all ten odd ones once in a thousand times."""
-        # A runner that has not repeated its run may be unable to.
-        return MOST_RUNS if self.runs == 1 else max(self.runs, STEADY)
+        return MOST_RUNS if self.rests_on_one_run else max(self.runs, STEADY)
 
     @property
     def stands_alone(self) -> bool:
-        return (self.odd >= STEADY or self.runs == 1) and self.others >= self.others_needed
+        return (self.odd >= STEADY or self.rests_on_one_run) and self.others >= self.others_needed
 
 
 @dataclass
@@ -107,7 +113,7 @@ class Evidence:
             odd = sum(not agree(run, others[0]) for run in own)
             # Near a limit, a sound machine is a little slower now and then. A slow one always is.
             if odd and (not self.is_near_limit or all(run.verdict in OVER_A_LIMIT for run in own)):
-                return Loner(runner, len(own), odd, len(others))
+                return Loner(runner, len(own), odd, len(others), not agree(self.first, others[0]))
         return None
 
     @cached_property
@@ -117,7 +123,7 @@ class Evidence:
             return False
         if self.loner.stands_alone:
             return len(self.runs_for + self.runs_against) <= PANEL
-        return self.loner.odd >= STEADY or self.loner.runs < MOST_RUNS
+        return self.loner.odd >= STEADY or self.loner.runs < MOST_RUNS or self.loner.gave_verdict
 
     @cached_property
     def conclusion(self) -> tuple[Finding, set[UUID]]:
@@ -149,7 +155,7 @@ class Evidence:
         lacks_runs = self.runs_for[runner] + self.runs_against[runner] < STEADY
         if self.is_open and self.loner:
             if runner == self.loner.runner:
-                return self.loner.odd < STEADY
+                return self.loner.odd < STEADY and self.loner.runs < MOST_RUNS
             return lacks_runs or self.loner.others < self.loner.others_needed
         if finding is Finding.UNSTEADY and self.loner:
             # It may only have been busy, and one repeat can clear it.

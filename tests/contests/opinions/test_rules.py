@@ -42,7 +42,8 @@ def after_accepted_on_a(*opinions, kept=None):
         ([runs(B, WRONG, 10), runs(B, RIGHT, 20), runs(A, RIGHT, 28)], Finding.UNSTEADY, set()),
         ([runs(B, WRONG, 10), runs(B, RIGHT, 20), runs(A, RIGHT, 29)], Finding.UNSTEADY, {B}),
         ([runs(B, WRONG, 9), runs(B, RIGHT)], Finding.UNSTEADY, set()),
-        ([runs(B, WRONG, UNANSWERED), runs(A, WRONG)], Finding.UNSTEADY, set()),
+        ([runs(B, WRONG, UNANSWERED), runs(A, WRONG)], Finding.UNSTEADY, {A}),
+        ([runs(B, WRONG, 49), runs(A, WRONG, 49)], Finding.UNSTEADY, set()),
         ([runs(B, WRONG, score=4), runs(B, WRONG, score=5)], Finding.UNSTEADY, set()),
         ([runs(B, WRONG, STEADY - 1), runs(A, RIGHT, STEADY)], Finding.DOUBTED, set()),
         ([runs(B, WRONG, STEADY), runs(A, RIGHT, STEADY - 2)], Finding.DOUBTED, set()),
@@ -145,6 +146,16 @@ class SimulatedClass:
         """It needs the limit, give or take a tenth. A run varies by 3 %, and one runner is 3 % slower."""
         time = self.dice.uniform(0.9, 1.1)
         self.judge(lambda runner: SLOW if self.dice.gauss(time + 0.03 * (runner == A), 0.03) > 1 else RIGHT, is_near=True)
+
+
+@pytest.mark.parametrize("runners", [(A, B), (A, B, C)])
+def test_a_runner_that_accepted_everything_until_its_restart_stands_alone(runners):
+    opinions = runs(B, WRONG)
+    while wanted := list(filter(after_accepted_on_a(opinions).needs_run_of, runners)):
+        opinions += runs(wanted[0], WRONG)
+        assert len(opinions) < 200
+
+    assert after_accepted_on_a(opinions).conclusion == (Finding.UNSTEADY, {A})
 
 
 @pytest.mark.exhaustive
