@@ -104,4 +104,13 @@ def alerts_of_contests(survey: Survey) -> Iterator[Alert]:
         subject, words = trouble.matter, trouble.bold
         if trouble.where is not None:
             subject, words = f"{subject} {trouble.where.id}", f"{trouble.where}: {words}"
-        yield Alert(TROUBLE, words, trouble.rest, subject, trouble.mend, red=trouble.red, address=trouble.address)
+        yield Alert(
+            TROUBLE,
+            words,
+            trouble.rest,
+            subject,
+            trouble.mend,
+            red=trouble.red,
+            address=trouble.address,
+            concerns=frozenset([trouble.where.id] if trouble.where else []),
+        )

@@ -9,17 +9,18 @@ from contests import audited
 from contests.accounts.login_addresses import delete_old_logins
 from contests.matters import alerts_of_contests
 from contests.pools.awaited import awaited_pools
-from contests.pools.expected import expected_work, patient_lanes, reserved_pools
+from contests.pools.expected import coming_contests, expected_work, patient_lanes
+from contests.pools.forecast import needed_workers
 from contests.problems.measured_limits import set_measured_limits
 from contests.problems.statements.upkeep import prepare_statements, remove_unused_statements
 from contests.submissions import retention
 from contests.submissions.export_files import remove_old_exports
 from contests.tasks.alerts import alerts_of_tasks
 from judging.health.alerts import ALERTS
-from judging.health.coverage import EXPECTED_WORK, PATIENT_LANES
+from judging.health.coverage import COMING_CONTESTS, EXPECTED_WORK, PATIENT_LANES
 from judging.health.fleets import AWAITED_POOLS
 from judging.health.given_up import SETTLED
-from judging.health.pool_alerts import RESERVED_POOLS
+from judging.health.spare_runners import NEEDED_WORKERS
 from judging.ledger import covered
 from judging.text import many
 
@@ -29,7 +30,8 @@ ALERTS.add(alerts_of_tasks)
 SETTLED.add(Q(submission__manual_verdict__isnull=False))
 EXPECTED_WORK.add(expected_work)
 PATIENT_LANES.add(patient_lanes)
-RESERVED_POOLS.add(reserved_pools)
+NEEDED_WORKERS.add(needed_workers)
+COMING_CONTESTS.add(coming_contests)
 AWAITED_POOLS.add(awaited_pools)
 
 # Our words for models of Django and django-otp. `migrate` names their permissions after them.

@@ -3,6 +3,7 @@
 import math
 from collections.abc import Iterable
 from datetime import datetime
+from functools import cached_property
 
 from django.contrib.postgres.fields import ArrayField
 from django.contrib.postgres.functions import RandomUUID
@@ -13,6 +14,7 @@ from django.db.models.expressions import RawSQL
 from django.db.models.functions import Now
 
 from config.shared.prepared import InArray
+from runners.abilities import machine_document
 from runners.keys import new_id
 
 DEFAULT_POOL = "default"
@@ -263,9 +265,33 @@ class Runner(models.Model):
     def is_fleet(self) -> bool:
         return self.max_members is not None
 
+    @cached_property
+    def lacks_sandbox(self) -> bool:
+        """Return True only if it says so. Other makers' runners need not declare anything."""
+        return not self.is_fleet and machine_document(self.machine).get("isolated") is False
+
     def can_start(self, now: datetime) -> bool:
         """Return True for a fleet that is trusted to start a member when there is work: it has not left any waiting for too long."""
         return self.is_fleet and (self.member_due_at is None or self.member_due_at > now)
+
+
+class Loan(models.Model):
+    """A pool that a runner or a fleet serves only until it is given back."""
+
+    runner = models.ForeignKey(Runner, on_delete=models.CASCADE, related_name="loans", db_index=False)
+    pool = models.CharField(max_length=64)
+
+    class Meta:
+        default_permissions = ()
+        constraints = [models.UniqueConstraint(name="loan_once", fields=["runner", "pool"])]
+
+    def __str__(self) -> str:
+        return f"loan of {self.runner_id} to {self.pool}"
+
+
+def lent_to(pool: str) -> models.QuerySet[Runner]:
+    lent = Runner.objects.filter(loans__pool=pool).exclude(state=RunnerState.REVOKED)
+    return lent.order_by(BY_NAME, "id")
 
 
 class FleetToken(models.Model):

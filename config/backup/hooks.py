@@ -14,6 +14,7 @@ class BackupsEntry(MenuEntry):
 
 
 MENU.add(BackupsEntry(Group.ADVANCED, 190, "Backups", "backup", Installation, route="backups"))
+PANELS.add(Panel("operators/forecast", "backup/forecast.html", download_page.warning_facts))
 PANELS.add(Panel("operators/health", "backup/warning.html", download_page.warning_facts))
 PANELS.add(Panel("operators/first administrator", "backup/offer.html", lambda _page: {"is_site_empty": handover.is_site_empty()}))
 UPLOADERS.add(Uploader(("/admin/setup/restore/",), restore_page.sender, handover.TOO_LARGE))

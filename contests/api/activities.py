@@ -22,9 +22,10 @@ from contests.accounts.login_addresses import note_login
 from contests.api.base import ContestViewSet, is_operator, only_of
 from contests.api.changes import change_if_confirmed, change_times
 from contests.api.new_contest import ActivityChangeSerializer, NewActivitySerializer, new_times
-from contests.api.responses import ActivityList, ActivityWithRounds, EnrolmentDocument
+from contests.api.responses import ActivityList, ActivityWithRounds, EnrolmentDocument, ForecastDocument
 from contests.models import Activity, Assignment
 from contests.pools import routing
+from contests.pools.forecast import Forecast
 from contests.schedule import prepare
 from contests.schedule.contest_changes import EndNow
 from contests.schedule.parts import start_window
@@ -83,14 +84,31 @@ class ActivityViewSet(ContestViewSet):
 
     @extend_schema(request=ActivityChangeSerializer, responses=ActivityWithRounds)
     def partial_update(self, request: Request, slug: str) -> Response:
-        """Give it another title, other times, or more time for slow languages."""
+        """Give it another title, other times or more time for slow languages, or switch runs."""
         self.require(CHANGE)
         contest = self.contest
         asked = self.validated(request.data, ActivityChangeSerializer)
         describe = partial(new_times, asked=asked)
-        change_times(request, contest, describe, confirm=asked.get("confirm", ""), factors=asked.get("timeFactors"))
-        self.note(contest, f"Title, times or time factors changed. {asked['reason']}")
+        change_times(
+            request,
+            contest,
+            describe,
+            confirm=asked.get("confirm", ""),
+            factors=asked.get("timeFactors"),
+            runs=asked.get("runs"),
+        )
+        self.note(contest, f"Title, times, time factors or runs changed. {asked['reason']}")
         return self.retrieve(request, slug)
+
+    @extend_schema(responses=ForecastDocument)
+    @action(detail=True)
+    def judging(self, request: Request, slug: str) -> Response:
+        """How many workers it needs, and how many it has. Not for an operator of single contests."""
+        self.require(VIEW)
+        contest = self.contest
+        if is_for_single_contests(only_of(request)):
+            raise NotAllowed
+        return Response(ForecastDocument(Forecast(contest)).data)
 
     @extend_schema(request=ActSerializer, responses=ActivityWithRounds)
     @action(detail=True, methods=["post"])

@@ -2,6 +2,7 @@
 
 from collections.abc import Callable
 
+from django.db.models import Q
 from rest_framework.request import Request
 
 from config.shared.contests import contests
@@ -10,7 +11,7 @@ from config.shared.signing import signed
 from contests.admin.shared.consequences import consequences_of, topics_of
 from contests.api.base import plain_text
 from contests.changes.path import current_attempt
-from contests.models import Activity
+from contests.models import Activity, ContestOptions
 from contests.pools.routing import set_time_factors
 from contests.problems.time_factors import read_factors
 from contests.schedule import store
@@ -54,6 +55,7 @@ def change_times(
     *,
     confirm: str,
     factors: str | None = None,
+    runs: bool | None = None,
 ) -> None:
     """`describe` gets the contest as it is under the lock."""
 
@@ -64,6 +66,9 @@ def change_times(
         store.write_plan(locked, plan)
         if factors is not None:
             set_time_factors(contest.id, read_factors(factors))
+        if runs is not None:
+            for each in Activity.objects.filter(Q(id=contest.id) | Q(practice_for=contest)):
+                ContestOptions.objects.update_or_create(activity=each, defaults={"runs": runs})
         current_attempt().said |= topics_of(plan)
         return Unconfirmed(sentences, mark=plan.mark) if plan.warnings else None
 

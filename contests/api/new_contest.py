@@ -87,6 +87,7 @@ class ActivityChangeSerializer(ActSerializer):
         help_text="With null, the scoreboard never freezes.",
     )
     timeFactors = serializers.CharField(required=False, allow_blank=True, validators=[read_factors], help_text="Such as Python x 3.")  # type: ignore[list-item]
+    runs = serializers.BooleanField(required=False, help_text="Whether teams can run programs before they submit.")
 
 
 def new_times(contest: Activity, asked: dict[str, Any]) -> SetTimes:

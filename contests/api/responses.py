@@ -115,3 +115,19 @@ class ActivityList(Document):
     """The contests that an account may see."""
 
     activities = ActivityDocument(many=True)
+
+
+class ForecastDocument(Document):
+    """A worker judges one job at a time."""
+
+    workersNeeded = serializers.IntegerField(
+        source="workers_needed",
+        required=False,
+        help_text="Absent where the forecast has no basis.",
+    )
+    workers = serializers.IntegerField(help_text="Those that answer, for the problem with the fewest.")
+    jobSeconds = serializers.FloatField(
+        source="job_seconds",
+        required=False,
+        help_text="The mean job of an accepted solution. Absent until one was judged.",
+    )

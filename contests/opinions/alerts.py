@@ -11,7 +11,7 @@ from django.urls import reverse_lazy
 
 from contests.models import ContestSubmission, SubmissionKind
 from contests.models.opinions import Finding, VerdictCheck
-from contests.opinions.faults import accusations, lone_results
+from contests.opinions.faults import accusations, advice_on_ties, lone_results
 from judging.health.alerts import Alert, Kind, Link, Mend, source
 from judging.health.survey import Survey
 from judging.text import listed, many
@@ -60,7 +60,15 @@ def alerts_of_opinions(survey: Survey) -> Iterator[Alert]:
         if ties[0].check.found_at < survey.now - TIE_BREAK:
             named = {names[one] for tie in ties for one in tie.check.suspects}
             headline = f"{listed(sorted(named))} disagree about {many(len(ties), 'verdict')}."
-            yield _alert(runner, headline, "A third runner would tell which is wrong, unless the limits have changed since.", ties)
+            yield _alert(runner, headline, advice_on_ties([tie.check.result_id for tie in ties]), ties)
+
+
+def doubted_runners(survey: Survey) -> set[UUID]:
+    """Return those that an alert names, also both sides of a tie."""
+    disputes = _disputes(survey.now)
+    runners = Runner.objects.in_bulk({runner for one in disputes for runner in one.check.suspects})
+    ties = [tie for some in _open_ties(disputes, runners).values() for tie in some]
+    return set(_proved_wrong(disputes, runners)).union(*(tie.check.suspects for tie in ties))
 
 
 def _disputes(now: datetime) -> list[Dispute]:
@@ -71,11 +79,13 @@ def _disputes(now: datetime) -> list[Dispute]:
     if not checks:
         return []
     sent = ContestSubmission.objects.filter(id__in=[check.result.submission_id for check in checks])
-    rows = {row.id: row for row in sent.values_list("id", "number", "contest", "result", "kind", named=True)}
+    columns = ("id", "number", "contest", "result", "kind", "team__disqualification")
+    rows = {row.id: row for row in sent.values_list(*columns, named=True)}
     disputes = []
     for check in checks:
         row = rows[check.result.submission_id]
         counts = row.result == check.result_id and row.kind == SubmissionKind.COUNTING
+        counts = counts and row.team__disqualification is None
         disputes.append(Dispute(check, row.number, row.contest, counts))
     return disputes
 

@@ -16,10 +16,9 @@ from config.shared.database import Clock, database_now
 from contests.access import ended_now
 from contests.models.opinions import Finding, VerdictCheck
 from contests.opinions.checking import Case
-from contests.opinions.faults import is_distrusted
+from contests.opinions.faults import LIMITS_CHANGED, is_distrusted
 from contests.opinions.rules import PANEL
-from judging.ledger.covered import CONFIGURATION
-from judging.models import Job, LedgerRecord, Result
+from judging.models import Job, Result
 from judging.rules.states import JobState
 from judging.transactions import one_read, one_transaction
 from runners.agent.problem_types import PACKAGE_TYPES
@@ -108,18 +107,12 @@ def _types_of(runner: Runner) -> list[str]:
 
 def _judgeable_by(runner: Runner, *, only_own: bool) -> QuerySet[Result]:
     """Return the teams' verdicts that count, that a sound runner would give again, and that this one may check."""
-    # After a new time limit, another verdict would be no disagreement.
-    reconfigured = LedgerRecord.objects.filter(
-        job=OuterRef("job__lane"),
-        data__table=CONFIGURATION.name,
-        at__gt=OuterRef("job__created_at"),
-    )
     rejudged = Job.objects.filter(submission=OuterRef("submission"), finished_at=None)
     results = Result.objects.filter(
         RawSQL(_FITS, [runner.id], BooleanField()),
         ~Q(verdict_check__distrusted__contains=[runner.id]),
         ~Exists(rejudged),
-        ~Exists(reconfigured),
+        ~LIMITS_CHANGED,
         runner__isnull=False,
         submission__author__isnull=False,
         submission__deleted_at=None,

@@ -7,10 +7,26 @@ from django.db.models import Exists, F, Func, OuterRef, Q, QuerySet, Value
 
 from config.shared.database import Clock, database_now
 from contests.models.opinions import Finding, Opinion, VerdictCheck
+from judging.ledger.covered import CONFIGURATION
+from judging.models import LedgerRecord, Result
 from judging.rules.blame import SEVERAL, was_ever_at_fault
 from runners.models import Runner
 
 REMEMBERED = timedelta(weeks=1)
+LIMITS_CHANGED = Exists(
+    LedgerRecord.objects.filter(
+        job=OuterRef("job__lane"),
+        data__table=CONFIGURATION.name,
+        at__gt=OuterRef("job__created_at"),
+    ),
+)
+"""Of a result. After a new time limit, another verdict would be no disagreement."""
+
+
+def advice_on_ties(results: list[UUID]) -> str:
+    if Result.objects.filter(~LIMITS_CHANGED, id__in=results).exists():
+        return "A third runner would tell which is wrong."
+    return "The limits have changed since, so no runner can settle it. A rejudge ends the dispute."
 
 
 def accusations(now: datetime) -> QuerySet[VerdictCheck]:

@@ -17,6 +17,7 @@ from contests.models import Activity, Assignment, SubmissionKind
 from contests.models.opinions import DISAGREEMENTS, Finding, VerdictCheck
 from contests.opinions.alerts import alerts_of_opinions, names_of
 from contests.opinions.checking import Case
+from contests.opinions.faults import advice_on_ties
 from contests.registry import BEFORE_PUBLISHING
 from contests.standings.points import format_points
 from judging.admin.dashboard import address_of
@@ -78,6 +79,7 @@ def _check_of(result: UUID | None, page: Context, *, counts: bool = False) -> di
         "is_upheld": first not in check.suspects,
         "is_near_limit": evidence.is_near_limit,
         "counts": counts,
+        "advice": advice_on_ties([result]) if check.finding == Finding.TIED else "",
         "runs": [(*outcome, count) for outcome, count in runs.items()],
         "buttons": buttons,
     }

@@ -15,6 +15,7 @@ from judging.rules.states import Priority
 
 CONTEST = "round__activity__"
 PART = "round__"
+CAN_WAIT = Q(round__activity__options__kind=ContestKind.CLASS) | Q(lane__priority__gt=Priority.CONTEST)
 LONGEST_OVERTIME = timedelta(days=90)
 """Of contests that ended before, extra time and late work are not looked up every few seconds."""
 
@@ -36,16 +37,21 @@ def expected_work(within: timedelta) -> list[ExpectedWork]:
         "lane",
         f"{CONTEST}options__languages",
         "lane__pools",
+        f"{CONTEST}demo",
     )
     return [
-        ExpectedWork(contest, title, running, letter, lane, tuple(languages or ()), tuple(pools))
-        for contest, title, running, letter, lane, languages, pools in rows
+        ExpectedWork(contest, title, running, letter, lane, tuple(languages or ()), tuple(pools), is_trial)
+        for contest, title, running, letter, lane, languages, pools, is_trial in rows
     ]
 
 
+def coming_contests() -> list[tuple[str, list[str]]]:
+    coming = Assignment.objects.filter(~started_now(CONTEST) | ~started_now(PART), ~ended_now(CONTEST))
+    return list(coming.order_by(f"{CONTEST}opens_at").values_list(f"{CONTEST}title", "lane__pools").distinct())
+
+
 def patient_lanes(lanes: set[UUID]) -> list[UUID]:
-    can_wait = Q(round__activity__options__kind=ContestKind.CLASS) | Q(lane__priority__gt=Priority.CONTEST)
-    return list(Assignment.objects.filter(can_wait, lane__in=lanes).values_list("lane", flat=True))
+    return list(Assignment.objects.filter(CAN_WAIT, lane__in=lanes).values_list("lane", flat=True))
 
 
 def reserved_pools() -> list[str]:

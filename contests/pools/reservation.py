@@ -15,8 +15,9 @@ from contests.pools.routing import retag_activity
 from contests.pools.usage import use
 from judging import queue
 from judging.errors import MalformedRequest, NotFound, TagsCount
+from judging.queue.loans import return_loans
 from judging.transactions import one_transaction
-from runners.models import Pool, Runner, RunnerState, pools_of
+from runners.models import Loan, Pool, Runner, RunnerState, pools_of
 from runners.registration import clean_tags
 
 
@@ -54,6 +55,7 @@ def give_back(activity: UUID) -> str:
         _serve_both(each, pool)
     if reservation.activity.pools == [pool]:
         retag_activity(activity, pools=reservation.pools_before)
+    return_loans(pool)
     before = {each.runner: each.tags_before for each in kept}
     for runner, tags in _current(before):
         left = [tag for tag in tags if tag != pool]
@@ -89,6 +91,10 @@ def _note(reservation: Reservation, runners: Sequence[UUID]) -> None:
     if len(found) != len(set(runners)):
         raise RoomTaken("One of the runners is not approved, or is a member of a fleet.")
     there = set(reservation.runners.values_list("runner", flat=True))
+    # A reservation ends a runner's loans, so it must not bring those pools back.
+    loans = Loan.objects.filter(runner__in=runners)
+    lent = set(loans.values_list("runner", "pool"))
+    found = [(id_, [tag for tag in tags if (id_, tag) not in lent]) for id_, tags in found]
     ReservedRunner.objects.bulk_create(
         ReservedRunner(reservation=reservation, runner=id_, tags_before=tags) for id_, tags in found if id_ not in there
     )

@@ -16,7 +16,7 @@ from contests.pools.routing import retag_activity, retag_round
 from judging import queue
 from judging.errors import MalformedRequest
 from judging.transactions import one_transaction
-from runners.models import DEFAULT_POOL, Pool, Runner, RunnerState
+from runners.models import DEFAULT_POOL, Loan, Pool, Runner, RunnerState
 from runners.registration import clean_tags
 
 _USE = f"""
@@ -66,7 +66,13 @@ def rename(pool: str, *, to: str) -> Use:
     _must_stay_apart(pool, new)
     machines = Runner.objects.filter(tags__contains=[pool], fleet=None).exclude(state=RunnerState.REVOKED)
     moved = list(machines.values_list("id", "tags"))
+    lent = set(Loan.objects.filter(pool=pool).values_list("runner", flat=True))
     for id_, tags in moved:
+        # A runner stays borrowed unless one of the two pools is its own.
+        if id_ not in lent:
+            Loan.objects.filter(runner=id_, pool=new).delete()
+        elif new not in tags:
+            Loan.objects.get_or_create(runner_id=id_, pool=new)
         queue.retag(id_, tags=[*tags, new])
     activities = list(Activity.objects.filter(pools__contains=[pool]).values_list("id", "pools"))
     rounds = list(Round.objects.filter(pools__contains=[pool]).values_list("id", "pools"))

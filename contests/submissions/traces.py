@@ -15,7 +15,7 @@ from django.db.models import Model, Q, QuerySet
 
 from contests.models import Participant
 from contests.models.external_ids import GroupProfile
-from judging.models import Audit, Job, Rejudging, Submission
+from judging.models import AlertPeriod, Audit, Job, Rejudging, Submission
 
 ERASED_TEAM = "an erased team"
 SHORTEST_NAME = 3
@@ -84,6 +84,9 @@ def remove_traces(teams: Collection[Participant]) -> None:
     replace(history, ("object_repr", "change_message"))
     replace(rejudgings, ("chosen", "reason"))
     replace(Audit.objects.filter(diverged__gt=0), ("words",))
+    # The other alerts name only runners, pools and problems, which can be a team's namesakes.
+    of_contests = Q(concerns__overlap=[str(team.activity_id) for team in teams])
+    replace(AlertPeriod.objects.filter(of_contests | Q(concerns=[])), ("headline",))
     blank_history_of(teams)
     _remove_affiliations(teams)
 

@@ -1,7 +1,7 @@
 """Health: whether judging is in order, at a glance. Its two live parts are fetched again by HTMX."""
 
 from collections import defaultdict
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from datetime import timedelta
 from functools import partial
 from typing import Any, TypeVar
@@ -17,6 +17,7 @@ from django.urls import path, reverse
 from config.shared.admin.side_bar import Mark
 from config.shared.database import database_now
 from judging.admin import reaper
+from judging.admin.banners import folded
 from judging.admin.charts import SECONDS, chart
 from judging.admin.pool_rows import MOST_ROWS, pool_rows, with_tiles
 from judging.health import incidents, receivers
@@ -42,19 +43,27 @@ def callback(request: HttpRequest, context: dict[str, Any]) -> dict[str, Any]:
     """Return the facts of the dashboard, for accounts that may see jobs."""
     if not _may_see(request):
         return context | {"dashboard": False}
-    # Whoever has just approved or retagged a runner must see the effect.
-    if messages.get_messages(request):
-        _LIVE.expire()
     page = {"dashboard": True, "receivers": _unless_failing(receivers.with_rows), "periods": PERIODS}
     charts = _unless_failing(partial(_charts, ALL_POOLS, "1", is_polled=False))
-    return context | page | _LIVE.get(is_polled=False) | (charts or {})
+    return context | page | _opened(request) | (charts or {})
+
+
+def _opened(request: Any) -> dict[str, Any]:
+    """Return the live part for a whole page, whose bars count the same list."""
+    if not hasattr(request, "_health"):
+        # Whoever has just approved or retagged a runner must see the effect.
+        if messages.get_messages(request):
+            _LIVE.expire()
+        request._health = _LIVE.get(is_polled=False)
+    return request._health
 
 
 def live(request: HttpRequest) -> HttpResponse:
     """The part that is fetched every two seconds."""
     if not _may_see(request):
         raise PermissionDenied
-    return TemplateResponse(request, "operators/queue/live.html", dict(_LIVE.get(is_polled=True)))
+    facts = _LIVE.get(is_polled=True)
+    return TemplateResponse(request, "operators/queue/live.html", facts | {"mark": _mark(facts["red"])})
 
 
 def tempo(request: HttpRequest) -> HttpResponse:
@@ -71,9 +80,16 @@ def health_mark(request: HttpRequest) -> Mark:
     """Return the number of red alerts, for the side bar and the title of every page. Asked once."""
     asked: Any = request
     if not hasattr(asked, "_health_mark"):
-        count = incidents.red_count() if _may_see(request) else 0
-        asked._health_mark = Mark(many(count, "alert") if count else "", "bad")
+        count = 0
+        if _may_see(request):
+            is_health = request.path in {reverse("health"), reverse("admin:index")}
+            count = _opened(request)["red"] if is_health else incidents.red_count()
+        asked._health_mark = _mark(count)
     return asked._health_mark
+
+
+def _mark(count: int) -> Mark:
+    return Mark(many(count, "alert") if count else "", "bad")
 
 
 def _may_see(request: HttpRequest) -> bool:
@@ -111,12 +127,22 @@ def _live() -> dict[str, Any]:
     return {
         # The pages that share this answer share its rendering too.
         "answer": uuid4(),
-        "alerts": [(alert, address_of(alert), more) for alert, more in first_of_each_kind(alerts, MOST_OF_A_KIND)],
+        "alerts": list(_banners(folded(alerts, rows or ()))),
+        "red": sum(alert.red for alert in alerts),
+        "has_notes": bool(alerts),
         "rows": rows and rows[:MOST_ROWS],
         "pool_names": [row.name for row in rows or ()],
         "has_runners": any(row.state.approved for row in rows or ()),
         "now": survey.now,
     }
+
+
+def _banners(causes: list[list[Alert]]) -> Iterator[tuple[Alert, str, list[tuple[Alert, str]], int]]:
+    """Yield each cause's first alert and some others with their addresses, and the number of the rest."""
+    others = {first.key: rest for first, *rest in causes}
+    for alert, more in first_of_each_kind([alike[0] for alike in causes], MOST_OF_A_KIND):
+        named = [(other, address_of(other)) for other in others[alert.key][: MOST_OF_A_KIND - 1]]
+        yield alert, address_of(alert), named, more + len(others[alert.key]) - len(named)
 
 
 def address_of(alert: Alert) -> str:

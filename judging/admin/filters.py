@@ -1,15 +1,20 @@
-"""Filter by the runner that holds or has held the work."""
+"""Filter by the runner that holds or has held the work, and by how long it waited."""
 
+from datetime import timedelta
 from typing import Any
 from uuid import UUID
 
+from django.contrib import admin
 from django.db.models import Exists, OuterRef, QuerySet
+from django.db.models.functions import Coalesce
 from django.http import HttpRequest
 
 from config.shared.admin.filters import SeenSelectFilter
 from config.shared.admin.search import FEW
 from judging.admin.actors import is_uuid, with_members
+from judging.health.backlogs import BEARABLE, LONG_WAIT
 from judging.models import Delivery
+from judging.text import roughly
 
 
 class JudgedBy(SeenSelectFilter):
@@ -40,3 +45,17 @@ class HeldBy(JudgedBy):
     """Jobs that a runner holds or has held."""
 
     path = "job"
+
+
+class WaitFilter(admin.SimpleListFilter):
+    title = "wait"
+    parameter_name = "waited"
+
+    def lookups(self, request: HttpRequest, model_admin: Any) -> list[tuple[str, str]]:
+        return [(str(seconds), f"over {roughly(seconds)}") for seconds in (BEARABLE, LONG_WAIT)]
+
+    def queryset(self, request: HttpRequest, queryset: QuerySet[Any]) -> QuerySet[Any]:
+        seconds = self.value() or ""
+        if seconds not in dict(self.lookup_choices):
+            return queryset
+        return queryset.filter(created_at__lt=Coalesce("finished_at", "now") - timedelta(seconds=int(seconds)))

@@ -19,7 +19,7 @@ from config.shared.admin.search import SearchByIdMixin
 from config.shared.database import Clock
 from config.shared.signing import actor
 from judging import queue
-from judging.admin.filters import HeldBy
+from judging.admin.filters import HeldBy, WaitFilter
 from judging.admin.given_up import GivenUpActionMixin
 from judging.admin.priorities import PriorityActionsMixin, is_open
 from judging.admin.run_output import shown_output
@@ -67,12 +67,13 @@ class JobAdmin(PriorityActionsMixin, GivenUpActionMixin, SearchByIdMixin, ReadOn
 
     change_form_template = "operators/queue/job.html"
     change_list_template = "operators/shared/live_list.html"
-    list_display: Any = ["name", "now", "holder", "pools", "leases", "since"]
+    list_display: Any = ["name", "now", "holder", "pools", "leases", "since", "wait"]
     list_filter: Any = [
         ("state", ChoicesCheckboxFilter),
         ("priority", ChoicesCheckboxFilter),
         ("runner", HeldBy),
         ("created_at", MomentFilter),
+        WaitFilter,
     ]
     search_help_text = "A submission such as s12, or an id"
     submission_path = "submission"
@@ -114,6 +115,7 @@ class JobAdmin(PriorityActionsMixin, GivenUpActionMixin, SearchByIdMixin, ReadOn
     pools = column("Pools", lambda job: html.pools(job.pools))
     leases = column("Leases", lambda job: f"{job.deliveries} of {job.cap}")
     since = column("Created", lambda job: html.moment(job.created_at))
+    wait = column("Wait", lambda job: html.span(job.created_at, job.finished_at or job.now))
 
     def get_object_context(self, request: HttpRequest, obj: Any) -> dict[str, Any]:
         """One job: why it waits or who holds it, its deliveries, its history, its result."""

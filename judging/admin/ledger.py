@@ -19,7 +19,7 @@ from judging.models import Delivery, Job, LedgerRecord, Submission
 from judging.models.submissions import is_private
 from judging.rules.states import OF_SUBMISSIONS
 
-STILL_HELD = "held"
+STILL_HELD, LOST = "held", "lost"
 ENDINGS = ("reported", "released", "expired", "requeued", "failed", "cancelled")
 
 
@@ -30,11 +30,13 @@ class OutcomeFilter(admin.SimpleListFilter):
     parameter_name = "ended"
 
     def lookups(self, request: HttpRequest, model_admin: Any) -> list[tuple[str, str]]:
-        return [(STILL_HELD, "still held"), *((word, word) for word in ENDINGS)]
+        return [(STILL_HELD, "still held"), *((word, word) for word in (*ENDINGS, LOST))]
 
     def queryset(self, request: HttpRequest, queryset: QuerySet[Delivery]) -> QuerySet[Delivery]:
         if self.value() == STILL_HELD:
             return queryset.filter(ended_at__isnull=True)
+        if self.value() == LOST:
+            return queryset.exclude(failure="")
         return queryset.filter(ending=self.value()) if self.value() else queryset
 
 

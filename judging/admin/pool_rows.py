@@ -6,6 +6,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from judging.health.alerts import Alert
+from judging.health.coverage import COMING_CONTESTS
 from judging.health.pool_alerts import BEHIND
 from judging.health.pools import PoolState, pool_states
 from judging.health.queries import with_contact
@@ -39,6 +40,10 @@ def pool_rows(survey: Survey, alerts: Sequence[Alert]) -> list[PoolRow]:
     for work in survey.expected:
         for pool in work.pools:
             contests[pool].append(work.title)
+    coming = defaultdict(list)
+    for title, pools in (contest for find in COMING_CONTESTS for contest in find()):
+        for pool in pools:
+            coming[pool].append(f"{title} (not begun)")
     blocked = {pool: heap for heap in reversed(survey.heaps) if heap.wait.lasting for pool in heap.wait.need.pools}
     alarming = {lane for alert in alerts if alert.red and alert.waiting for lane in alert.concerns}
     stalled = {pool for heap in survey.heaps if heap.lane in alarming for pool in heap.wait.need.pools}
@@ -54,7 +59,8 @@ def pool_rows(survey: Survey, alerts: Sequence[Alert]) -> list[PoolRow]:
             tone = "bad" if name in stalled else _tone_of(name, state, alerts, is_needed=name in contests)
             if cause and tone != "bad":
                 tone = "warn"
-            rows.append(PoolRow(name, pages.get(name), state, listed(contests[name], most=2), cause, tone))
+            titles = listed(contests[name] or coming[name], most=2)
+            rows.append(PoolRow(name, pages.get(name), state, titles, cause, tone))
     # By whole minutes, so that rows do not swap places under the pointer.
     rows.sort(key=lambda row: (TONES.index(row.tone), -((row.state.wait or 0) // 60)))
     return rows

@@ -1,4 +1,4 @@
-"""The reaper's page: when it ran, what it did, and the line for cron."""
+"""The reaper's page: when it ran, what it did, and the lines for cron."""
 
 import shlex
 import sys
@@ -20,6 +20,7 @@ from judging.rules.failures import LEASE_RAN_OUT
 from judging.rules.states import JobState
 
 MOST_EXPIRED = 10
+SCHEDULES = {"reap": "* * * * *", "audit --since-mark": "*/5 * * * *", "prune": "30 4 * * *"}
 PACES = {
     Every.SWEEP: "Every few seconds",
     Every.WATCH: "Every ten seconds",
@@ -49,19 +50,19 @@ def page(request: HttpRequest) -> HttpResponse:
         "expired": list(expired.order_by("-ended_at")[:MOST_EXPIRED]),
         "paces": {words: stored_steps(steps_of(every)) for every, words in PACES.items()},
         "failing": failing_steps(),
-        "cron_line": cron_line(),
+        "cron_lines": "\n".join(map(cron_line, SCHEDULES)),
         "has_own_database": settings.EMBEDDED,
     }
     return TemplateResponse(request, "operators/queue/reaper.html", context)
 
 
-def cron_line() -> str:
-    """Return the line of a crontab that runs this site's reaper. Its paths are absolute, since cron has a short PATH."""
+def cron_line(arguments: str = "reap") -> str:
+    """Return the line of a crontab that runs a command for this site. Its paths are absolute, since cron has a short PATH."""
     if settings.COMMAND == "manage.py":
         program = [sys.executable, str(settings.BASE_DIR / "manage.py")]
     else:
         program = [str(Path(sys.executable).with_name("assize"))]
-    command = shlex.join([*program, "reap", "--data", str(settings.DATA_DIR)])
+    command = shlex.join([*program, *arguments.split(), "--data", str(settings.DATA_DIR)])
     # cron reads a bare % as the end of the command, and mails the command's output.
     escaped = command.replace("%", "\\%")
-    return f"* * * * * {escaped} > /dev/null"
+    return f"{SCHEDULES[arguments]} {escaped} > /dev/null"

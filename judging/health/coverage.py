@@ -29,6 +29,12 @@ SELECT w.lane, w.needs, judge_obstacles(w.lane, w.needs, %(silent)s, %(connected
     EXISTS (SELECT FROM judge_kinds_for(w.lane, w.needs) u WHERE u.fits IN ('yes', 'unread', 'unwell'))
 FROM unnest(%(lanes)s::uuid[], %(needs)s::text[]) w (lane, needs)
 """
+# A lacking time limit or lacking tests are not the runner's fault.
+_ABLE = """
+SELECT w.lane, w.needs, ARRAY(SELECT kind FROM judge_kinds_for(w.lane, w.needs, p_any_pool => true)
+    WHERE NOT paused AND fits IN ('yes', 'unread', 'no limit', 'no tests'))
+FROM unnest(%s::uuid[], %s::text[]) w (lane, needs)
+"""
 
 
 @dataclass(frozen=True, slots=True)
@@ -42,10 +48,13 @@ class ExpectedWork:
     lane: UUID
     languages: tuple[str, ...] = ()
     pools: tuple[str, ...] = ()
+    is_trial: bool = False
 
 
 EXPECTED_WORK = StartupHook[Callable[[timedelta], Iterable[ExpectedWork]]]()
 """Each returns the work of the contests that run, or begin within that time."""
+COMING_CONTESTS = StartupHook[Callable[[], Iterable[tuple[str, list[str]]]]]()
+"""Each returns the titles and pools of the contests that begin later, the next first."""
 PATIENT_LANES = StartupHook[Callable[[set[UUID]], Iterable[UUID]]]()
 """Each returns those of some lanes that have homework or practice. If they are only slow, that wakes nobody."""
 
@@ -108,6 +117,23 @@ def ask(works: Iterable[Work]) -> dict[Work, Cover]:
         work = Work(lane, needs)
         covers[work] = Cover(work, tuple(map(Obstacle, causes)), is_offered)
     return covers
+
+
+def able_kinds(expected: Collection[ExpectedWork]) -> dict[ExpectedWork, set[UUID]]:
+    """Return the kinds of runners, of any pool, that could judge each in one of its languages."""
+    if not expected:
+        return {}
+    samples = _samples({work.lane for work in expected})
+    asked = {}
+    for work in expected:
+        if sample := samples.get(work.lane):
+            names = work.languages if sample.has_languages else ()
+            asked[work] = [Work(sample.work.lane, sample.work.needs + name) for name in names or [""]]
+    distinct = {work for works in asked.values() for work in works}
+    with connection.cursor() as cursor:
+        cursor.execute(_ABLE, [[work.lane for work in distinct], [work.needs for work in distinct]])
+        kinds = {Work(lane, needs): found for lane, needs, found in cursor.fetchall()}
+    return {one: {kind for work in works for kind in kinds[work]} for one, works in asked.items()}
 
 
 class _Sample(NamedTuple):

@@ -6,7 +6,7 @@ from dataclasses import replace
 import structlog
 
 from config.db_backend import call
-from judging.health import late_jobs, queue_alerts, runner_alerts, server_alerts, unequal_judges, work_alerts
+from judging.health import late_jobs, queue_alerts, runner_alerts, sandboxes, server_alerts, stalled_jobs, unequal_judges, work_alerts
 from judging.health.alerts import ALERTS, Alert, Kind, Mend, Source, kind_of, known_alerts, measured_again
 from judging.health.recent import Recent
 from judging.health.survey import Survey
@@ -21,7 +21,9 @@ SOURCES = (
     work_alerts.of_work,
     runner_alerts.of_runners,
     unequal_judges.of_judges,
+    sandboxes.of_sandboxes,
     late_jobs.of_late_jobs,
+    stalled_jobs.of_stalled_jobs,
     queue_alerts.of_the_ledger,
     queue_alerts.of_the_reaper,
     queue_alerts.of_failures,

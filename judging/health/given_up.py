@@ -32,6 +32,8 @@ class GivenUp(NamedTuple):
     lanes: frozenset[UUID] = frozenset()
     out_of_room: int = 0
     """For so many of the jobs, the runners had too little memory."""
+    reason: str = ""
+    """That of one of the jobs."""
 
 
 def unsettled(jobs: QuerySet[Job]) -> QuerySet[Job]:
@@ -64,10 +66,10 @@ def given_up(condition: Q) -> tuple[GivenUp, ...]:
         last_at=Max("finished_at"),
         lanes=ArrayAgg("lane", distinct=True),
         out_of_room=Count("id", filter=Q(Exists(last_lease.exclude(needs_mib=None)))),
+        a_reason=Max("reason", default=""),
     )
     return tuple(
-        GivenUp(slug, jobs, first_at, last_at, frozenset(lanes), out_of_room)
-        for slug, jobs, first_at, last_at, lanes, out_of_room in counted
+        GivenUp(slug, jobs, first_at, last_at, frozenset(lanes), *causes) for slug, jobs, first_at, last_at, lanes, *causes in counted
     )
 
 

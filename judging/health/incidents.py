@@ -7,8 +7,10 @@ from typing import NamedTuple
 
 import structlog
 from django.db import transaction
+from django.db.models.functions import Coalesce
 
 from config.shared.database import Clock, database_now
+from judging.health.alert_periods import note_gap, note_periods
 from judging.health.alerts import NO_PROOF, SWEEP_LATE, Alert, subject_of
 from judging.health.current_alerts import kind_for
 from judging.health.server_alerts import NO_SERVER, this_host
@@ -62,8 +64,10 @@ class News:
 def record(alerts: Sequence[Alert]) -> None:
     """Make the table of incidents equal to these alerts. Other servers keep those about their machines."""
     with one_transaction():
+        note_gap()
         # The update also makes two watches take turns.
-        while not Installation.objects.update(last_watch_at=Clock()):
+        kept_since = Coalesce("alerts_kept_since", Clock())
+        while not Installation.objects.update(last_watch_at=Clock(), alerts_kept_since=kept_since):
             Installation.objects.get_or_create(id=1)
         known = Incident.objects.in_bulk()
         if not known and not alerts:
@@ -80,6 +84,8 @@ def record(alerts: Sequence[Alert]) -> None:
         of_others = Incident.objects.exclude(host__in=own_hosts)
         of_others.filter(seen_at__lt=now - HOST_GONE).delete()
         of_others.filter(seen_at__lt=now - HOST_SILENT, red=True).update(red=False, stops_contest=False)
+        if any(alert.red for alert in alerts) or any(one.red for one in known.values()):
+            note_periods(found, now)
 
 
 def _differs(alert: Alert, known: Incident | None) -> bool:

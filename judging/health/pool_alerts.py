@@ -1,29 +1,23 @@
 """The alert about a pool that falls behind, with the runners that could help it."""
 
 import math
-from collections import Counter, defaultdict
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Iterator
 from dataclasses import replace
 from typing import Any
+from uuid import UUID
 
 from django.conf import settings
 from django.db import connection
-from django.urls import reverse_lazy
 
-from config.shared.hooks import StartupHook
 from judging.health.alerts import Alert, Kind, Mend
 from judging.health.backlogs import ARRIVALS_WITHIN, LONG_WAIT, TOO_LONG, Backlog, Estimate
 from judging.health.pools import pool_states
+from judging.health.queries import RunnerGroup
 from judging.health.runner_states import by_name, status_of
+from judging.health.spare_runners import offer_for
 from judging.health.survey import Survey
 from judging.queue.pause_failing import held_back_runners
 from judging.text import listed, many, roughly
-from runners.models import Pool
-
-RESERVED_POOLS = StartupHook[Callable[[], Iterable[str]]]()
-"""Each returns the pools whose runners must not be proposed for other work."""
-MOST_PROPOSED = 50
-"""Their ids must fit into an address."""
 
 # The kinds of runners that a claim would give four in five of the next jobs, but for their pools, and the memory that this takes.
 _ABLE = """
@@ -81,7 +75,10 @@ def _with_remedy(alert: Alert, pool: str, estimate: Estimate, survey: Survey) ->
     def saying(remedy: str, **changes: Any) -> Alert:
         return replace(alert, remedy=f"{alert.remedy} {remedy}", **changes)
 
-    able = _able_idle_runners(estimate, survey)
+    groups = idle_for_waiting(estimate.lanes, survey)
+    able = by_name(groups)
+    for held_back in held_back_runners():
+        able.pop(str(held_back), None)
     fleets = [runner for runner in able.values() if runner.is_fleet and pool in runner.pools]
     if fleet := _growing_fleet(fleets, estimate, survey):
         return saying(f"The fleet {fleet} is still growing.", red=False)
@@ -90,8 +87,7 @@ def _with_remedy(alert: Alert, pool: str, estimate: Estimate, survey: Survey) ->
         return saying(f"It catches up in about {roughly(alone)}.")
 
     # Runners that were retagged a moment ago have claimed nothing yet, so the estimate lacks them.
-    idle = {key: runner for key, runner in able.items() if not runner.is_fleet}
-    own = [runner for runner in idle.values() if pool in runner.pools]
+    own = [runner for runner in able.values() if pool in runner.pools and not runner.is_fleet]
     busy = pool_states(survey)[pool].counts["busy"]
     soon = replace(estimate, runners=busy + sum(runner.workers for runner in own))
     if own and soon.catch_up() and soon.wait <= TOO_LONG:
@@ -100,29 +96,15 @@ def _with_remedy(alert: Alert, pool: str, estimate: Estimate, survey: Survey) ->
     # Enough for what arrives, and to work off the backlog in ten minutes.
     wanted = estimate.load + estimate.ahead * estimate.took / LONG_WAIT
     lacking = max(math.ceil(wanted - estimate.runners), 1)
-    donor, workers = _spare_runners(pool, idle, lacking, survey)
-    row = Pool.objects.filter(name=pool).first()
-    if not workers or row is None:
+    offer = offer_for(pool, groups, survey, lanes=estimate.lanes, lacking=lacking)
+    if offer is None:
         return saying(f"No other runner is free for this work. It needs {many(lacking, 'more runner')}.")
 
-    helped = estimate.catch_up(workers.total())
-    outcome = f"still need {lacking - workers.total()} more"
+    helped = estimate.catch_up(offer.workers.total())
+    outcome = f"still need {lacking - offer.workers.total()} more"
     if helped is not None:
         outcome = f"catch up in about {roughly(helped)}"
-    all_fleets = by_name(group for group in survey.groups if group.sample.is_fleet)
-    whole = [f"the fleet {runner.name}" for key, runner in all_fleets.items() if key in workers]
-
-    def named(noun: str) -> str:
-        singles = len(workers) - len(whole)
-        return listed([many(singles, noun), *whole] if singles else whole)
-
-    chosen = {"add": sorted(workers)}
-    return saying(
-        f"With {named('idle runner')} of {donor}, it would {outcome}.",
-        button=f"Add {named('runner')} to {pool}",
-        permission="runners.retag_runner",
-        dialog=reverse_lazy("admin:runners_pool_retag_runners", args=[row.pk], query=chosen),
-    )
+    return offer.added_to(alert, f"With {offer.named('idle runner')} of {offer.donor}, it would {outcome}.")
 
 
 def _growing_fleet(fleets: list[Any], estimate: Estimate, survey: Survey) -> str:
@@ -136,34 +118,10 @@ def _growing_fleet(fleets: list[Any], estimate: Estimate, survey: Survey) -> str
     return ""
 
 
-def _able_idle_runners(estimate: Estimate, survey: Survey) -> dict[str, Any]:
-    """Return their ids by name, each with its group's sample."""
+def idle_for_waiting(lanes: list[UUID], survey: Survey) -> list[RunnerGroup]:
+    """Return the idle runners and fleets of any pool that could take what waits in these lanes."""
     with connection.cursor() as cursor:
-        cursor.execute(_ABLE, {"lanes": estimate.lanes})
+        cursor.execute(_ABLE, {"lanes": lanes})
         rooms = dict(cursor.fetchall())
     idle = [group for group in survey.groups if status_of(group.sample) == "idle" and group.sample.kind in rooms]
-    able = by_name(group.with_room(rooms[group.sample.kind]) for group in idle)
-    for held_back in held_back_runners():
-        able.pop(str(held_back), None)
-    return able
-
-
-def _spare_runners(pool: str, idle: dict[str, Any], lacking: int, survey: Survey) -> tuple[str, Counter[str]]:
-    """Return the pool that can best spare runners, and their workers by the runner or fleet to retag."""
-    barred = {pool}.union(*(find() for find in RESERVED_POOLS))
-    free = {key: runner for key, runner in idle.items() if barred.isdisjoint(runner.pools)}
-    in_use = {name for work in survey.expected for name in work.pools}
-    offers: dict[str, Counter[str]] = defaultdict(Counter)
-    for key, runner in free.items():
-        for donor in sorted(runner.pools):
-            # A pool with a contest of its own gives no more than is lacking.
-            is_enough = donor in in_use and offers[donor].total() >= lacking
-            if not is_enough and len(offers[donor]) < MOST_PROPOSED:
-                offers[donor][str(runner.fleet_id or key)] += runner.workers
-
-    def merit(donor: str) -> tuple[bool, bool, int]:
-        workers = offers[donor].total()
-        return workers > 0, donor not in in_use, workers
-
-    best = max(offers, key=merit, default="")
-    return best, offers[best]
+    return [group.with_room(rooms[group.sample.kind]) for group in idle]

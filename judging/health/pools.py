@@ -5,7 +5,7 @@ from dataclasses import dataclass, field
 
 from judging.health.backlogs import Backlog
 from judging.health.queries import RunnerGroup
-from judging.health.runner_states import STATUSES, present, status_of
+from judging.health.runner_states import STATUSES, present, status_of, still_judges
 from judging.health.survey import Survey
 
 NOTICEABLE = 60
@@ -30,8 +30,10 @@ class PoolState:
 
     @property
     def summary(self) -> str:
-        counted = [f"{count} {status}" for status, count in self.counts.items() if count]
-        return ", ".join(counted) or ("at zero" if self.working else "no runner")
+        counted = {status: f"{count} {status}" for status, count in self.counts.items() if count}
+        if judging := sum(len(group) for group in self.having("paused") if still_judges(group.sample)):
+            counted["paused"] += f", {judging} still judging"
+        return ", ".join(counted.values()) or ("at zero" if self.working else "no runner")
 
     @property
     def approved(self) -> int:

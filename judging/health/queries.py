@@ -42,7 +42,8 @@ WHERE state = 'failed'
 # One statement: a sample that was paused between two would speak wrongly for all the others.
 _GROUPS = """
 SELECT u.id, u.kind, u.name, u.state, u.paused_at, u.tags, u.problem_types, u.external, u.features, u.fault, u.broken_languages,
-    u.fleet_id, u.max_members, u.member_due_at, u.joined_at, u.registered_at, judge_now() AS now, g.*
+    u.fleet_id, u.max_members, u.member_due_at, u.joined_at, u.registered_at, judge_now() AS now, g.*,
+    u.max_members IS NULL AND judge_json_member(u.machine, 'isolated') = 'false' AS lacks_sandbox
 FROM (
     SELECT workers, is_heard, has_successor, members_answering, max(granted) AS granted,
         array_agg(id::text) AS ids, array_agg(name) AS names, array_agg(room_mib) AS rooms
@@ -66,6 +67,10 @@ class RunnerGroup:
 
     def __len__(self) -> int:
         return len(self.ids)
+
+    @property
+    def workers(self) -> int:
+        return len(self) * self.sample.workers
 
     def with_room(self, least_mib: int) -> "RunnerGroup":
         """Leave out the runners that have declared less memory."""

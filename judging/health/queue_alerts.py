@@ -6,6 +6,7 @@ from datetime import timedelta
 
 from django.conf import settings
 from django.db.models import F, Min, Q
+from django.utils.text import capfirst
 
 from config.shared.registry import Every
 from judging.health.alerts import AUDIT_LATE, FRESH, SWEEP_LATE, Alert, Kind, Mend, as_sentence, measured_again, shortened, source
@@ -19,7 +20,8 @@ from judging.queue.pause_failing import held_back_runners
 from judging.queue.periodic import steps_of
 from judging.queue.step_runs import failing_steps
 from judging.rules.failures import MORE_MEMORY
-from judging.text import many
+from judging.rules.wording import reworded
+from judging.text import listed, many
 from runners.models import Runner, RunnerState
 
 KEEPS_FAILING = timedelta(seconds=50)
@@ -112,13 +114,18 @@ def of_failures(survey: Survey) -> Iterator[Alert]:
             concerns=frozenset([problem.id]),
         )
     for failed in given_up_lately((work.lane for work in survey.expected), survey.now):
-        cause, remedy = "", "Remove the cause"
+        cause, remedy = as_sentence(capfirst(reworded(failed.reason))), "Remove the cause"
         if failed.out_of_room:
             cause = f"The runners had too little memory for {many(failed.out_of_room, 'job')}."
             remedy = MORE_MEMORY
+        works = [work for work in survey.expected if work.lane in failed.lanes]
+        place = listed(f"{work.problem} of {work.title}" for work in works)
+        if place and len(failed.lanes) > 1:
+            # Each contest reads the headline, and must not learn of the others.
+            place, cause = "", f"That concerns {place}. {cause}"
         yield Alert(
             GIVEN_UP,
-            f"{many(failed.jobs, 'job')} given up at {failed.problem}.",
+            f"{many(failed.jobs, 'job')} given up at {place or failed.problem}.",
             f"{remedy}, then choose Judge given-up jobs again.",
             subject=failed.problem,
             cause=cause,

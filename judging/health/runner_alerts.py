@@ -27,7 +27,7 @@ from judging.models import ProblemVersion
 from judging.text import identifier, listed, many
 from runners.abilities import machine_document
 from runners.agent.rules.languages import LIBRARIES
-from runners.models import IS_FLEET, Runner, RunnerState, pools_of
+from runners.models import IS_FLEET, Runner, RunnerState, pools_of, serves
 
 LATELY = timedelta(minutes=30)
 """A runner that has been silent for longer was probably switched off on purpose."""
@@ -41,6 +41,8 @@ class Machine(NamedTuple):
     name: str
     versions: dict[str, str]
     speed_ms: float | None
+    pools: Sequence[str] = ()
+    judges: object = None
 
 
 def why_not_at_work(runner_id: str, _survey: Survey) -> str:
@@ -87,8 +89,10 @@ UNEQUAL = Kind("unequal", Mend.POOLS, "verdicts-are-wrong-or-vary")
 def of_runners(survey: Survey) -> Iterator[Alert]:
     now = survey.now
     if not is_without_server(survey):
-        yield from [*_broken(now), *_silent(now), *_late_fleets(now), *_paused()]
-        yield from [*_short(survey.covers, now), *_lost_packages(now), *_shared_keys(now)]
+        has_trouble = ~Q(fault="", broken_languages={}, shortages=[])
+        troubled = list(_present(now).filter(has_trouble).order_by("-fault", "name", "id"))
+        yield from [*_broken(troubled), *_silent(now), *_late_fleets(now), *_paused()]
+        yield from [*_short(survey.covers, troubled), *_lost_packages(now), *_shared_keys(now)]
         yield from unequal_pools(now).values()
     if pending := queries.pending_runners():
         headline = f"{many(pending, 'runner')} waiting for approval."
@@ -109,9 +113,8 @@ def _present(now: datetime) -> QuerySet[Runner]:
     return _working().filter(last_seen_at__gt=now - settings.LIMITS.connected_within)
 
 
-def _broken(now: datetime) -> Iterator[Alert]:
-    is_broken = ~Q(fault="") | ~Q(broken_languages={})
-    for runner in _present(now).filter(is_broken).order_by("-fault", "name", "id"):
+def _broken(troubled: Sequence[Runner]) -> Iterator[Alert]:
+    for runner in (one for one in troubled if one.fault or one.broken_languages):
         if runner.fault:
             # A fault without a full stop ends with a command to copy, so nothing may follow it.
             remedy = "After the repair it goes on by itself." if runner.fault.endswith(".") else ""
@@ -124,9 +127,9 @@ def _broken(now: datetime) -> Iterator[Alert]:
         yield _about(runner, COMPILER, f"{runner.name} cannot judge {titles}:", remedy, cause=reason, red=False)
 
 
-def _short(covers: Covers, now: datetime) -> Iterator[Alert]:
+def _short(covers: Covers, troubled: Sequence[Runner]) -> Iterator[Alert]:
     stopped = {cover.work.needs.strip() for (work, _), cover in covers.items() if work.is_running and Obstacle.UNWELL in cover.obstacles}
-    for runner in _present(now).exclude(shortages=[]):
+    for runner in (one for one in troubled if one.shortages):
         headline = f"{runner.name} cannot do all of its work."
         is_needed = not stopped.isdisjoint(runner.withdrawn)
         yield _about(runner, SHORTAGE, headline, "", cause=" ".join(runner.shortages), red=is_needed)
@@ -218,10 +221,8 @@ def with_given_up_jobs(alert: Alert, runner: UUID) -> Alert:
     )
 
 
-def unequal_pools(now: datetime) -> dict[str, Alert]:
-    """Return, by the pool's name, how its runners differ in architecture, compilers or speed."""
-    declared = _present(now).exclude(versions={}, speed_ms=None)
-    pools: dict[str, list[Machine]] = defaultdict(list)
+def _machines(runners: QuerySet[Runner]) -> Iterator[Machine]:
+    declared = runners.exclude(versions={}, speed_ms=None)
     # Of a kind, a sentence can name only the first, the fastest and the slowest.
     is_named = Q()
     for order in (["name"], ["speed_ms", "name"], [F("speed_ms").desc(nulls_last=True), "-name"]):
@@ -232,12 +233,34 @@ def unequal_pools(now: datetime) -> dict[str, Alert]:
         if arch and isinstance(arch, str) and arch.isprintable():
             # It is compared like a compiler's version.
             versions["arch"] = f"the architecture {arch:.32}"
-        for pool in pools_of(tags):
-            pools[pool].append(Machine(name, versions, speed_ms))
+        yield Machine(name, versions, speed_ms, pools_of(tags), machine_document(machine).get("judges"))
+
+
+def _differences(machines: Sequence[Machine]) -> list[str]:
+    return [*_unequal_versions(machines), *_unequal_libraries(machines), *_unequal_speeds(machines)]
+
+
+def unequal_with(pool: str, joining: Sequence[UUID | str], now: datetime) -> str:
+    """Return a warning if these runners or fleets differ from those that the pool has lately had."""
+    lately = _working().filter(last_seen_at__gt=now - LATELY)
+    own = list(_machines(lately.filter(serves(pool))))
+    machines = [*own, *_machines(lately.filter(Q(id__in=joining) | Q(fleet__in=joining)))]
+    known = _differences(own)
+    new = [sentence for sentence in _differences(machines) if sentence not in known]
+    if len({repr(machine.judges) for machine in machines if machine.judges}) > 1:
+        new.append("Their judges differ.")
+    return f"With the added runners, the pool would be unequal: {new[0]}" if new else ""
+
+
+def unequal_pools(now: datetime) -> dict[str, Alert]:
+    """Return, by the pool's name, how its runners differ in architecture, compilers or speed."""
+    pools: dict[str, list[Machine]] = defaultdict(list)
+    for machine in _machines(_present(now)):
+        for pool in machine.pools:
+            pools[pool].append(machine)
     found = {}
     for pool, machines in sorted(pools.items()):
-        differences = [*_unequal_versions(machines), *_unequal_libraries(machines), *_unequal_speeds(machines)]
-        if differences:
+        if differences := _differences(machines):
             found[pool] = Alert(
                 UNEQUAL,
                 f"The runners of the pool {pool} differ.",

@@ -31,12 +31,17 @@ def state_of(runner: Any) -> State:
     if runner.state == RunnerState.REVOKED:
         return State("revoked", "off")
     if runner.paused_at is not None:
-        return State("paused", "warn", runner.paused_reason)
+        words = "paused, still judging" if still_judges(runner) else "paused"
+        return State(words, "warn", runner.paused_reason)
     if runner.is_fleet:
         return _of_fleet(runner)
     if not answers(runner):
         return _of_silent(runner)
     return _of_answering(runner)
+
+
+def still_judges(runner: Any) -> bool:
+    return runner.granted is not None and answers(runner)
 
 
 def _of_fleet(fleet: Any) -> State:
@@ -82,6 +87,12 @@ def status_of(runner: Any) -> str:
 def present(groups: Iterable[RunnerGroup]) -> list[RunnerGroup]:
     """Leave out the runners that were replaced."""
     return [group for group in groups if not has_gone(group.sample)]
+
+
+def working(groups: Iterable[RunnerGroup]) -> list[RunnerGroup]:
+    """Keep the runners that take jobs. A fleet's members do so for it."""
+    machines = [group for group in groups if not group.sample.is_fleet]
+    return [group for group in machines if status_of(group.sample) in {"busy", "idle"}]
 
 
 def by_name(groups: Iterable[RunnerGroup]) -> dict[str, Any]:

@@ -9,11 +9,13 @@ from uuid import UUID
 
 from judging.health.alerts import FRESH, Alert, Kind, Mend, kind_of, measured_again, source
 from judging.health.backlogs import LONG_WAIT
-from judging.health.coverage import Cover, Covers, ExpectedWork
+from judging.health.coverage import Cover, Covers, ExpectedWork, able_kinds
 from judging.health.late_jobs import HOLDING, holding_alerts
-from judging.health.pool_alerts import BEHIND, behind_alerts
+from judging.health.pool_alerts import BEHIND, behind_alerts, idle_for_waiting
 from judging.health.runner_alerts import PAUSED
+from judging.health.runner_states import status_of
 from judging.health.server_alerts import is_without_server
+from judging.health.spare_runners import offer_for
 from judging.health.survey import Survey
 from judging.health.waits import Heap, Work, explain
 from judging.health.why_waiting import WAITS_FOR, Obstacle, WaitsFor, language_title, sentence
@@ -23,6 +25,8 @@ from judging.text import identifier, listed
 from runners.models import Runner, RunnerState
 
 MOST_CAUSES = 2
+MOST_OFFERS = 5
+"""Each costs a dozen queries, and one dead pool can stop hundreds of classes."""
 ABOUT_RUNNERS = frozenset(obstacle for obstacle, what in WAITS_FOR.items() if what in {WaitsFor.RUNNER, WaitsFor.LANGUAGE})
 REMEDIES = {
     Obstacle.NONE_CONNECTED: "Start a runner, or check its computer and network.",
@@ -104,6 +108,10 @@ class Gap:
             return NO_LIMIT
         return LANGUAGES if self.language else CONTEST
 
+    @property
+    def demand(self) -> ExpectedWork:
+        return replace(self.work, languages=(self.language,)) if self.language else self.work
+
     def holds_up(self, heap: Heap) -> bool:
         return self.language in {"", heap.wait.language}
 
@@ -136,7 +144,33 @@ def of_work(survey: Survey) -> list[Alert]:
             others.append(heap)
 
     problems = Counter(work.contest for work in expected)
-    return [*_of_gaps(gaps, waiting, problems, survey), *behind, *_of_heaps(others, problems, survey), *holding_alerts(heaps, now)]
+    alerts = [*_of_gaps(gaps, waiting, problems, survey), *behind, *_of_heaps(others, problems, survey)]
+    stopped = [alert for alert in alerts if alert.red and alert.obstacle in ABOUT_RUNNERS]
+    stopped.sort(key=lambda alert: (not alert.stops_contest, -alert.waiting))
+    offers = {alert.key: _with_offer(alert, gaps, survey) for alert in stopped[:MOST_OFFERS]}
+    return [*(offers.get(alert.key, alert) for alert in alerts), *holding_alerts(heaps, now)]
+
+
+def _with_offer(alert: Alert, gaps: Sequence[Gap], survey: Survey) -> Alert:
+    """Add the idle runners of another pool that could take the stopped work."""
+    own_gaps = [gap for gap in gaps if gap.kind.key(gap.work.contest) == alert.key]
+    pools = {gap.work.lane: sorted(gap.work.pools) for gap in own_gaps}
+    pools |= {heap.lane: sorted(heap.wait.need.pools) for heap in survey.heaps if heap.lane in alert.concerns}
+    pool = min(pools.values())[0]
+    lanes = [lane for lane in pools if pool in pools[lane]]
+    idle = [group for group in survey.groups if status_of(group.sample) == "idle"]
+    if all(pool in group.sample.pools for group in idle):
+        return alert
+
+    if not own_gaps:
+        idle = idle_for_waiting(lanes, survey)
+    for kinds in able_kinds([gap.demand for gap in own_gaps if gap.work.lane in lanes]).values():
+        idle = [group for group in idle if group.sample.kind in kinds]
+    lost = sum(group.workers for group in survey.groups if pool in group.sample.pools)
+    offer = offer_for(pool, idle, survey, lanes=lanes, lacking=max(lost, 1))
+    if offer is None:
+        return alert
+    return offer.added_to(alert, f"Or borrow {offer.named('idle runner')} of {offer.donor}.")
 
 
 def maintenance_alert(level: str, expected: Sequence[ExpectedWork]) -> Alert:

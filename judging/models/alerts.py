@@ -1,5 +1,6 @@
 """What the watch over the alerts remembers: since when each has lasted, and who was told."""
 
+from django.contrib.postgres.fields import ArrayField
 from django.db import models
 
 
@@ -26,6 +27,23 @@ class Incident(models.Model):
     @property
     def headline(self) -> str:
         return self.words.removesuffix(self.cause).rstrip()
+
+
+class AlertPeriod(models.Model):
+    """The time for which an alert was red, with its highest numbers. Only the newest are kept."""
+
+    key = models.TextField()
+    headline = models.TextField()
+    row = models.TextField(help_text="The id of the runner, job or problem that it led to.")
+    concerns = ArrayField(models.TextField(), help_text="Ids and pools. Empty for the whole site.")
+    began_at = models.DateTimeField()
+    ended_at = models.DateTimeField(null=True, db_index=True)
+
+    class Meta:
+        default_permissions = ()
+
+    def __str__(self) -> str:
+        return self.headline
 
 
 class Receiver(models.Model):

@@ -31,6 +31,7 @@ class Installation(models.Model):
     last_watch_at = models.DateTimeField(null=True, editable=False)
     last_server_at = models.DateTimeField(null=True, editable=False)
     last_ping_at = models.DateTimeField(null=True, editable=False)
+    alerts_kept_since = models.DateTimeField(null=True, editable=False)
 
     class Meta:
         verbose_name = "maintenance"

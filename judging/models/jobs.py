@@ -226,7 +226,7 @@ class Delivery(models.Model):
 
     `runner` has no constraint in the database: a forgotten runner's history stays. Nor has `job`: it would cost every
     claim a look, and the audit of everything compares each delivery with the ledger. judging/rules/failures.py decides `failure`.
-    `tests_done`, `tests` and `runs` follow from no record (judging/queue/tests_done.py).
+    `tests_done`, `tests`, `tested_at` and `runs` follow from no record (judging/queue/tests_done.py).
     """
 
     token = models.UUIDField(
@@ -275,6 +275,7 @@ class Delivery(models.Model):
         help_text="How many tests the runner has said to be done. Only pages use it.",
     )
     tests = models.IntegerField(null=True, help_text="How many tests the runner has said there are.")
+    tested_at = models.DateTimeField(null=True, help_text="When the runner last told of a newly finished test.")
     runs = models.JSONField(
         null=True,
         help_text="Results of tests that came before the report. Only pages use them.",

@@ -18,7 +18,7 @@ from judging.rules.states import Cause, JobState, RecordType
 from judging.text import storable
 from judging.transactions import one_read, one_transaction
 from runners import registration
-from runners.models import Runner, RunnerState
+from runners.models import Loan, Runner, RunnerState, pools_of
 from runners.registration import clean_tags, note_pools
 
 
@@ -117,6 +117,11 @@ def retag(runner: UUID, *, tags: Iterable[str]) -> list[str]:
         if Runner.objects.filter(id=runner, fleet__isnull=False).exists():
             raise FleetDecides
         Runner.objects.filter(id__in=concerned).update(tags=kept)
+        # A loan ends when the runner leaves that pool, or has no pool of its own to go back to.
+        loans = Loan.objects.filter(runner=runner)
+        if lent := set(loans.values_list("pool", flat=True)):
+            has_own_pool = not lent.issuperset(pools_of(kept))
+            loans.exclude(pool__in=kept if has_own_pool else []).delete()
         note_pools(kept)
         announce(*map(Concerns, concerned))
     return kept

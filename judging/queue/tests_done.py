@@ -1,4 +1,4 @@
-"""The number of tests that are done of a held job. Pages show it, and no decision depends on it: so the ledger does not know it.
+"""The number of tests that are done of a held job. Only pages and alerts use it, so the ledger does not know it.
 
 The number stands on the delivery. What a lost machine still says is therefore never taken for the progress of the next one.
 """
@@ -21,6 +21,8 @@ _NOTE = """
 UPDATE judging_delivery d SET
     tests_done = greatest(d.tests_done, %(done)s),
     tests = CASE WHEN d.tests_done >= %(done)s THEN d.tests ELSE %(tests)s END,
+    tested_at = CASE WHEN %(done)s > coalesce(d.tests_done, 0) OR told.runs || coalesce(d.runs, '{}') <> coalesce(d.runs, '{}')
+        THEN judge_now() ELSE d.tested_at END,
     runs = coalesce(told.runs || coalesce(d.runs, '{}'), d.runs)
 FROM judging_job j, (
     SELECT jsonb_object_agg(key, value || to_jsonb(moment)) AS runs FROM jsonb_each(%(runs)s::jsonb), judge_now() moment

@@ -6,7 +6,7 @@ DECLARE
     traits text := ROW(NEW.state, NEW.paused_at IS NULL, NEW.tags, NEW.fleet_id,
         CASE WHEN NEW.max_members IS NOT NULL THEN NEW.id END,
         NEW.product, NEW.problem_types, NEW.external, NEW.generation, NEW.features, NEW.languages, NEW.missing_languages,
-        NEW.fault = '', NEW.broken_languages = '{}', NEW.withdrawn, NEW.versions,
+        NEW.fault = '', NEW.broken_languages = '{}', NEW.withdrawn, NEW.versions, judge_json_member(NEW.machine, 'isolated'),
         judge_json_member(NEW.machine, 'languages'), judge_json_member(NEW.machine, 'arch'), judge_json_member(NEW.machine, 'judges'));
 BEGIN
     NEW.kind := left(encode(sha256(convert_to(traits, 'UTF8')), 'hex'), 32);

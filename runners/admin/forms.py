@@ -15,6 +15,7 @@ from judging import queue
 from judging.errors import Refusal
 from judging.files.images import IMAGE_TYPE
 from judging.health import waits
+from judging.health.sandboxes import sandbox_warning
 from judging.health.why_waiting import Need, Squad
 from judging.markup import pieces
 from judging.models import Job
@@ -57,6 +58,8 @@ class ApproveRunnerForm(RunnerNameMixin, ActionForm):
     def get_summary(self) -> Iterable[object]:
         for runner in self.objects:
             yield html.part("runners/name_cell", row=runner, whole_key=True)
+        if unsafe := [runner.name for runner in self.objects if runner.lacks_sandbox]:
+            yield format_html('<strong class="az-bad">{}</strong>', sandbox_warning(unsafe))
         waiting = waits.kinds()
         fitting = sum(_takes_any(self.objects, kind.need) for kind in waiting)
         if waiting:

@@ -1,5 +1,7 @@
 """Pools: which runners serve each, what is judged there, and giving one another name."""
 
+from collections import defaultdict
+from collections.abc import Iterable
 from typing import Any
 
 from django.contrib import admin
@@ -8,27 +10,35 @@ from django.template.response import TemplateResponse
 
 from config.shared.admin import html
 from config.shared.admin.decorators import column, dialog_action
+from config.shared.admin.forms import NoteForm
 from config.shared.admin.merging import MergingModelForm
 from config.shared.admin.options import BaseAdmin
 from judging import queue
 from judging.admin.pool_rows import pool_rows
+from judging.errors import Refusal
 from judging.health import queries, waits
 from judging.health.pool_alerts import BEHIND
 from judging.health.pools import PoolState
 from judging.health.runner_alerts import unequal_pools
+from judging.health.spare_runners import MOST_PROPOSED
 from judging.health.survey import Survey
 from judging.health.why_waiting import URGENT
 from judging.health.work_alerts import of_work
 from judging.models import Job
+from judging.queue.loans import return_loans
 from judging.rules.states import JobState
-from judging.text import many, roughly
+from judging.text import listed, many, roughly
 from runners.admin.performance import add_standing
 from runners.admin.pool_choice import pool_name
-from runners.admin.pool_members import PoolMembersForm
-from runners.models import BY_NAME, Pool, Runner, RunnerState, pools_of, serves
+from runners.admin.pool_members import PoolMembersForm, ReturnLoansForm
+from runners.models import BY_NAME, Loan, Pool, Runner, RunnerState, lent_to, pools_of, serves
 
 MOST_WAITING = 20
 HARDWARE = ["architecture", "cpu", "memory_mib", "disk_mib", "network"]
+
+
+def _names(runners: Iterable[Runner]) -> str:
+    return listed((runner.name for runner in runners), most=MOST_PROPOSED)
 
 
 class PoolForm(MergingModelForm):
@@ -57,7 +67,7 @@ class PoolAdmin(BaseAdmin):
         ),
     ]
     when_empty = "A pool is made when a runner, a part or a contest first names it."
-    actions_detail = ["retag_runners"]
+    actions_detail = ["retag_runners", "give_back"]
 
     def prepare_objects(self, request: HttpRequest, objects: list[Any]) -> None:
         survey = Survey()
@@ -104,6 +114,7 @@ class PoolAdmin(BaseAdmin):
             "title": f"Pool {pool.name}",
             "pool": pool,
             "runners": runners,
+            "lent": _names(lent_to(pool.name)),
             "waiting": jobs,
             "causes": dict.fromkeys(why[job.id][0] for job in jobs),
             "urgent": URGENT,
@@ -118,7 +129,36 @@ class PoolAdmin(BaseAdmin):
         icon="sell",
     )
     def retag_runners(self, request: HttpRequest, pool: Pool, form: PoolMembersForm) -> str:
+        is_loan = form.cleaned_data["is_loan"]
+        moves = defaultdict(list)
         for runner, tags in form.cleaned_data["changes"]:
-            queue.retag(runner.id, tags=tags)
-            self.log_change(request, runner, f"{runner.name} serves {', '.join(pools_of(tags))} now. {form.cleaned_data['reason']}".strip())
-        return f"{pool.name} has {many(len(form.cleaned_data['runners']), 'runner')} now."
+            move = "Left" if pool.name in runner.pools else "Joined"
+            runner.tags = queue.retag(runner.id, tags=tags)
+            if move == "Joined" and is_loan:
+                move = "Borrowed"
+                Loan.objects.get_or_create(runner=runner, pool=pool.name)
+            moves[move].append(runner)
+            self._log_pools(request, runner, form)
+        who = "".join(f" {move}: {_names(runners)}." for move, runners in moves.items())
+        return f"{pool.name} has {many(len(form.cleaned_data['runners']), 'runner')} now.{who}"
+
+    @dialog_action(
+        description="Give runners back",
+        permissions=["runners.retag_runner"],
+        help_text="The borrowed runners leave this pool. They finish what they judge.",
+        form_submit_text="Give them back",
+        form_class=ReturnLoansForm,
+        icon="undo",
+        is_available=lambda pool: lent_to(pool.name).exists(),
+    )
+    def give_back(self, request: HttpRequest, pool: Pool, form: ReturnLoansForm) -> str:
+        if refusal := form.get_refusal():
+            raise Refusal(refusal)
+        runners = return_loans(pool.name)
+        for runner in runners:
+            self._log_pools(request, runner, form)
+        return f"{pool.name} gave back {_names(runners)}."
+
+    def _log_pools(self, request: HttpRequest, runner: Runner, form: NoteForm) -> None:
+        entry = f"{runner.name} serves {', '.join(pools_of(runner.tags))} now."
+        self.log_change(request, runner, f"{entry} {form.cleaned_data['reason']}".strip())

@@ -61,6 +61,10 @@ def _can_be_resumed(runner: Runner) -> bool:
     return runner.state == RunnerState.APPROVED and runner.paused_at is not None and not is_fleet_paused
 
 
+def _if_revoked(runner: Runner) -> str:
+    return "revoked" if runner.state == RunnerState.REVOKED else ""
+
+
 @admin.register(Runner)
 class RunnerAdmin(FleetActionsMixin, ChannelActionsMixin, ReadOnlyAdmin):
     """Every key that ever introduced itself and was not forgotten."""
@@ -99,6 +103,7 @@ class RunnerAdmin(FleetActionsMixin, ChannelActionsMixin, ReadOnlyAdmin):
             help_text="From now on these keys can claim jobs, and so read submissions and tests.",
             form_submit_text="Approve these runners",
         ),
+        bulk_message="Approved {}.",
     )
     def approve(self, request: HttpRequest, runner: Runner, form: forms.ApproveRunnerForm) -> str:
         queue.approve(runner.id)
@@ -117,6 +122,8 @@ class RunnerAdmin(FleetActionsMixin, ChannelActionsMixin, ReadOnlyAdmin):
             help_text="They are given no new jobs until they are resumed. They finish what they hold.",
             form_submit_text="Pause these runners",
         ),
+        bulk_message="Paused {}.",
+        skips=_if_revoked,
     )
     def pause(self, request: HttpRequest, runner: Runner, form: forms.PauseRunnerForm) -> str:
         queue.pause_runner(runner.id, reason=form.cleaned_data["reason"], by=actor(request))
@@ -136,6 +143,8 @@ class RunnerAdmin(FleetActionsMixin, ChannelActionsMixin, ReadOnlyAdmin):
             help_text="They are given jobs again.",
             form_submit_text="Resume these runners",
         ),
+        bulk_message="Resumed {}.",
+        skips=_if_revoked,
     )
     def resume(self, request: HttpRequest, runner: Runner, form: forms.ResumeRunnerForm) -> str:
         queue.resume_runner(runner.id)
@@ -154,6 +163,8 @@ class RunnerAdmin(FleetActionsMixin, ChannelActionsMixin, ReadOnlyAdmin):
             help_text="From now on all of them are given jobs of exactly these pools. They finish what they judge.",
             form_submit_text="Retag these runners",
         ),
+        bulk_message="Retagged {}.",
+        skips=_if_revoked,
     )
     def retag(self, request: HttpRequest, runner: Runner, form: forms.RetagRunnerForm) -> str:
         kept = queue.retag(runner.id, tags=form.cleaned_data["tags"])

@@ -18,6 +18,7 @@ class ThreePools:
     def __init__(self, clock):
         self.clock = clock
         self.held, self.works, self.teams = {}, {}, {}
+        self.dead = set()
         now = database_now()
         for pool, size in SIZES.items():
             factories.PoolFactory(name=pool)
@@ -39,14 +40,17 @@ class ThreePools:
         team = team or next(self.teams[pool])
         return factories.submission(self.works[pool], source=self.source, author=team.id, rivals=10)
 
+    def cut_power(self, pool):
+        self.dead.update(Runner.objects.filter(tags__contains=[pool]).values_list("id", flat=True))
+
     def work(self):
         """Every runner calls, reports what is done, and claims if it is free."""
         now = database_now()
-        Runner.objects.update(last_seen_at=now)
+        Runner.objects.exclude(id__in=self.dead).update(last_seen_at=now)
         for runner, job in list(self.held.items()):
-            if now - job.row.claimed_at >= JOB:
+            if now - job.row.claimed_at >= JOB and runner not in self.dead:
                 report(self.held.pop(runner))
-        free = Runner.objects.filter(state=RunnerState.APPROVED, max_members=None).exclude(id__in=self.held)
+        free = Runner.objects.filter(state=RunnerState.APPROVED, max_members=None).exclude(id__in=[*self.held, *self.dead])
         for runner in free.exclude(tags=["spare"]).values_list("id", flat=True):
             if isinstance(job := queue.claim(runner), queue.ClaimedJob):
                 self.held[runner] = job

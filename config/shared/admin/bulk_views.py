@@ -1,5 +1,6 @@
 """The view of a `@dialog_action` on the selected rows, and the parts of views about all that a list shows."""
 
+from collections import Counter
 from typing import Any
 
 from django.contrib import messages
@@ -40,14 +41,23 @@ class BulkActionView(BaseActionView):
                 return self.render(request, form)
             # A refusal of one object does not stop the others.
             targets = [objects] if self.action.all_at_once else objects
+            skipped = Counter(filter(None, map(self.action.skips, targets)))
+            targets = [target for target in targets if not self.action.skips(target)]
             refusals = [self.try_to_perform(request, target, form) for target in targets]
+        left_out = "".join(f" ({count} skipped: {why})" for why, count in skipped.items())
         back = HttpResponseRedirect(request.get_full_path())
         # A program is refused only if nothing at all was done.
         if all(refusals):
-            return complain(request, refusals, then=back)
+            return complain(request, refusals or [f"Nothing was done{left_out}."], then=back)
+        if self.answers_once(form):
+            names = [obj.name for obj, refusal in zip(targets, refusals, strict=True) if not refusal]
+            messages.success(request, self.action.bulk_message.format(", ".join(names) + left_out))
         for refusal in filter(None, refusals):
             messages.error(request, refusal)
         return back
+
+    def answers_once(self, form: ActionForm) -> bool:
+        return bool(self.action.bulk_message) and len(form.objects) > 1
 
     def try_to_perform(self, request: HttpRequest, obj: Any, form: ActionForm) -> str:
         """Return the refusal under the object's name; empty if it was done."""
@@ -59,7 +69,8 @@ class BulkActionView(BaseActionView):
         # There is one for each object, so each must say which.
         if prefix and not message.startswith(getattr(obj, "name", str(obj))):
             message = prefix + message
-        messages.success(request, message)
+        if not self.answers_once(form):
+            messages.success(request, message)
         return ""
 
     def render(self, request: HttpRequest, form: ActionForm) -> HttpResponse:

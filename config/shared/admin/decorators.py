@@ -51,6 +51,10 @@ class dialog_action(DialogTexts):  # noqa: N801 - a decorator, as Django's `cach
     """Says if a row in this state shows the button. The method must still refuse what it cannot do."""
     bulk: DialogTexts | None = None
     """Other texts for a selection."""
+    bulk_message: str = ""
+    """One answer for several objects that have a `name`, with {} in place of the names."""
+    skips: Callable[[Any], str] = lambda obj: ""
+    """Says why an object of a selection is left out, if it is."""
     all_at_once: bool = False
     """For an action that is only in `actions`: call the method once, with the list of selected objects."""
     redirect_to: Literal["change", "changelist"] = "change"

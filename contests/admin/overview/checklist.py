@@ -37,8 +37,11 @@ def allowed(checks: Iterable[Check], user: Any) -> list[Check]:
     return [check if not check.permission or user.has_perm(check.permission) else replace(check, button="") for check in checks]
 
 
-def before_start(viewer: Viewer, rows: Sequence[Row]) -> list[Check]:
-    """Return everything that a contest needs before it starts."""
+def before_start(viewer: Viewer, rows: Sequence[Row], *, doubt: str = "") -> list[Check]:
+    """Return everything that a contest needs before it starts. A `doubt` takes the runners' tick away."""
+    machines = _machines(viewer.contest, rows)
+    if doubt and machines.state == DONE:
+        machines = Check(WARNING, doubt, "Show", "#judging")
     steps = reverse("jury_overview", args=[viewer.contest.slug])
     return [
         *_times(viewer.contest),
@@ -46,7 +49,7 @@ def before_start(viewer: Viewer, rows: Sequence[Row]) -> list[Check]:
         *_scoring(viewer.contest, rows),
         *_solutions(viewer.contest, rows),
         *_teams(viewer.contest, steps),
-        _machines(viewer.contest, rows),
+        machines,
         *_languages(viewer.contest),
     ]
 

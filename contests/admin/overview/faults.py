@@ -18,13 +18,13 @@ from judging.health.current_alerts import RECENT_ALERTS, UNCHECKED
 from judging.health.pool_alerts import BEHIND
 from judging.health.queue_alerts import GIVEN_UP
 from judging.health.runner_alerts import SILENT
+from judging.health.spare_runners import RETAG
 from judging.models import Job
 from judging.rules.states import JobState
 from judging.rules.wording import reworded
 from judging.text import many
 
 MOST_OF_A_KIND = 5
-RETAG = "runners.retag_runner"
 
 
 def fault_matters(contest: Activity, tasks: Sequence[Assignment], now: datetime, *, is_polled: bool) -> Iterator[Matter]:
@@ -67,10 +67,10 @@ def _matter(alert: Alert, contest: Activity, task: Assignment | None, now: datet
         names_runners=not is_about_work and not alert.kind.for_colleagues,
         detail=f"{alert.cause} {alert.remedy}".strip(),
     )
-    if task and alert.obstacle and (cures := cures_of(alert.obstacle, task.lane)):
+    if task and alert.obstacle and not alert.button and (cures := cures_of(alert.obstacle, task.lane)):
         return replace(matter, button=cures[0].words, address=cures[0].address)
     if task and alert.kind is GIVEN_UP:
-        return _with_its_submissions(matter, contest, task)
+        return _with_its_submissions(replace(matter, detail=alert.remedy), contest, task)
     if alert.kind is BEHIND:
         # A colleague must not learn of pools, and the cause can name another organization's contest.
         detail = f"{alert.headline} {alert.remedy}"

@@ -10,9 +10,10 @@ from django.http import HttpRequest, HttpResponse
 
 from config.shared.admin import html
 from contests.access import EVERYTHING, is_frozen
+from contests.admin.overview.account import account_panel
 from contests.admin.overview.attention import LATELY, lines, of_features, serves
 from contests.admin.overview.checklist import after_end, allowed, before_start
-from contests.admin.overview.faults import RETAG
+from contests.admin.overview.forecast import forecast_panel
 from contests.admin.overview.secrets import leak_matters
 from contests.admin.problems import list_view as problems
 from contests.admin.results.scoreboard import board_for, is_public
@@ -35,6 +36,7 @@ from contests.standings.timetable import Timetable
 from contests.visibility import submissions_in
 from judging.health import queries
 from judging.health.runner_states import state_of
+from judging.health.spare_runners import RETAG
 from judging.models import Job
 from judging.rules.states import JobState
 from runners.models import BY_NAME, Runner, RunnerState
@@ -55,6 +57,8 @@ def page(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     context = facts(viewer, public=is_public(request), is_polled="HX-Request" in request.headers)
     context["attention"] = _for_reader(request, viewer, context["attention"])
     context["machines"] = sight_of(request).of_the_site(context["machines"])
+    if is_to_finish and sight_of(request).sees_the_site:
+        context["account"] = account_panel(request, viewer.contest, viewer.now)
     if is_class(viewer.contest):
         context["progress"] = progress.first_rows(viewer, TOP)
     return shown(request, "operators/overview/overview.html", viewer, viewer.contest.title, checks=checks, **context)
@@ -100,7 +104,10 @@ def _steps(request: HttpRequest, viewer: Viewer) -> dict[str, Any]:
         todo = "teams"
     else:
         todo = ""
-    checks = allowed([*found["incoming"], *before_start(viewer, found["problems"])], request.user)
+    forecast = forecast_panel(request, viewer.contest) if sight_of(request).sees_the_site else {}
+    found["forecast"] = forecast
+    of_contest = before_start(viewer, found["problems"], doubt=forecast.get("doubt", ""))
+    checks = allowed([*found["incoming"], *of_contest], request.user)
     left = sum(check.state not in {DONE, WARNING} for check in checks)
     if viewer.phase == "before":
         # The checks say the rest.

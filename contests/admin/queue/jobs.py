@@ -13,7 +13,7 @@ from config.shared.admin.filters import SeenSelectFilter
 from contests.admin.shared.senders import ACTIVITY, sender
 from contests.admin.submissions.rejudge_dialogs import EACH_AGAIN, REJUDGE, RejudgeForm, RejudgeManyForm
 from contests.pools.history import PoolHistory
-from judging.models import Job, Lane
+from judging.models import Delivery, Job, Lane
 from judging.rules.states import JobState
 
 
@@ -66,6 +66,11 @@ class ContestJobExtension(AdminExtension):
     def rejudge(self, request: HttpRequest, job: Job, form: RejudgeForm) -> str:
         form.save(job.submission_id)
         return "A new attempt was opened."
+
+
+@register_extension(Delivery)
+class ContestLeaseExtension(AdminExtension):
+    list_filter = [(f"job__lane__{ACTIVITY}", SeenSelectFilter)]
 
 
 @register_extension(Lane)

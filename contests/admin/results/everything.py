@@ -17,7 +17,8 @@ from contests.admin.submissions.download_zip import MOST_SUBMISSIONS, Member, sa
 from contests.admin.submissions.downloads import READ_SOURCE
 from contests.admin.submissions.rows import Row, rows_of
 from contests.admin.teams.team_sheet import teams_of
-from contests.models import AFTER_THE_END, SubmissionKind, TeamProfile
+from contests.models import AFTER_THE_END, Activity, SubmissionKind, TeamProfile
+from contests.pools.verdict_times import first_jobs
 from contests.registry import EXPORTED
 from contests.scoreboard.board import Board, board_of
 from contests.site.viewer import Viewer
@@ -52,7 +53,7 @@ def members(contest_id: str) -> Iterable[Member]:
     folders = {row.submission.id: safe_name(f"{row.name}-{row.balloon.letter}-{row.team.removeprefix('#')}") for row in rows}
     texts: dict[str, str | bytes] = {
         "scoreboard.csv": _scoreboard(board),
-        "submissions.csv": _submissions(board, rows, folders),
+        "submissions.csv": _submissions(contest, rows, folders),
         "results.csv": results_csv(viewer),
         "teams.csv": _teams(viewer),
         **dict(_logos(viewer)),
@@ -73,7 +74,8 @@ def _scoreboard(board: Board) -> str:
     return csv_table(("place", "team", score, "minutes", *letters), rows)
 
 
-def _submissions(board: Board, rows: Iterable[Row], folders: Mapping[UUID, str]) -> str:
+def _submissions(contest: Activity, rows: Iterable[Row], folders: Mapping[UUID, str]) -> str:
+    waits = dict(first_jobs(contest).values_list("submission", "wait"))
     table = []
     for row in rows:
         why, manual = _why_not_counted(row), row.submission.manual_verdict
@@ -81,9 +83,11 @@ def _submissions(board: Board, rows: Iterable[Row], folders: Mapping[UUID, str])
         counts = "no" if why else "yes"
         by_hand = manual.reason if manual else ""
         outdated = "yes" if row.is_outdated else ""
-        table.append((*sent, counts, why, by_hand, outdated))
+        wait = waits.get(row.submission.id)
+        seconds = "" if wait is None else round(wait.total_seconds())
+        table.append((*sent, counts, why, by_hand, outdated, seconds))
     heading = ("folder", "contest time", "team", "problem", "language", "verdict", "counts", "why not", "set by hand because")
-    return csv_table((*heading, "from replaced tests"), table)
+    return csv_table((*heading, "from replaced tests", "wait in seconds"), table)
 
 
 def _why_not_counted(row: Row) -> str:

@@ -13,9 +13,11 @@ from config.shared.admin.extensions import AdminExtension, register_extension
 from config.shared.admin.forms import NoteForm
 from contests.models import Activity, Reservation, ReservedRunner, Round
 from contests.pools import usage
+from contests.pools.expected import expected_work
+from contests.pools.forecast import Forecast
 from judging.text import many
 from runners.admin.pool_choice import pool_name
-from runners.admin.pool_members import POOL_NOTES
+from runners.admin.pool_members import LOOK_AHEAD, POOL_NOTES, SHORT_OF_WORKERS
 from runners.models import DEFAULT_POOL, Pool, Runner
 
 MOST_LISTED = 100
@@ -56,6 +58,14 @@ def reservation_notes(pool: str) -> list[str]:
     if names := ", ".join(Runner.objects.filter(id__in=elsewhere).order_by("name").values_list("name", flat=True)):
         notes.append(f"Reserved for a contest in another pool: {names}.")
     return notes
+
+
+@SHORT_OF_WORKERS.add
+def contests_that_need_more(pool: str, workers: int) -> Iterable[str]:
+    near = {work.contest for work in expected_work(LOOK_AHEAD) if pool in work.pools}
+    for contest in Activity.objects.filter(id__in=near).select_related("options").order_by("title"):
+        if (Forecast(contest).workers_needed or 0) > workers:
+            yield f"{contest.title} would be left with too few runners."
 
 
 def _users_of(pool: Any) -> str:

@@ -9,7 +9,7 @@ from django.http import QueryDict
 from django.template import Context
 from django.utils.translation import gettext as _
 
-from contests.models import Assignment
+from contests.models import Assignment, options_of
 from contests.runs.limits import LIMITS
 from contests.runs.runnable import Runnable, runnable
 from contests.runs.site.offer import may_run, offer_for
@@ -65,6 +65,8 @@ class RunForm(SubmitForm):
 
     def _problem(self, given: dict[str, Any]) -> Runnable:
         assignment, language = given["task"], given["tool"]
+        if not options_of(self._viewer.contest).runs:
+            raise forms.ValidationError(_("Runs are switched off here. You can still submit."))
         if not may_run(self._viewer, assignment):
             raise forms.ValidationError(_("You cannot run programs for this problem now."))
         version = self.versions.get(assignment.id)

@@ -110,7 +110,7 @@ ACTS = {
         "fleet_token": "AC",
         "resize_fleet": "AC",
     },
-    "runners.Pool": {"rename": "AC", "retag_runners": "AC"},
+    "runners.Pool": {"rename": "AC", "retag_runners": "AC", "give_back": "AC"},
     "contests.Activity": {
         **dict.fromkeys(("add_teacher", "withdraw_invitation", "remove_teacher"), "AC"),
         "change_times": "AC",
@@ -189,6 +189,7 @@ NO_QUESTION = {
     "judging.Problem": {"image_key"},
     "judging.Installation": {"reopen", "external_on", "external_off", "sweep_now", "test_alerts"},
     "runners.Runner": {"pause", "resume", "retag", "channel_key", "fleet_token", "forget", "pause_many", "resume_many", "retag_many"},
+    "runners.Pool": {"give_back"},
     "contests.Activity": {"retag", "give_back", "make_public", "open_practice"},
     "contests.Assignment": {"set_limit", "hide_output"},
     "contests.Round": {"retag", "remove"},

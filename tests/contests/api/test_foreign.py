@@ -32,6 +32,7 @@ pytestmark = pytest.mark.django_db(transaction=True)
 DOORS = {
     "api/v1/activities/<slug:slug>": ["GET {slug}", "PATCH {slug}", "DELETE {slug}"],
     "api/v1/activities/<slug:slug>/end": ["POST {slug}/end"],
+    "api/v1/activities/<slug:slug>/judging": ["GET {slug}/judging"],
     "api/v1/activities/<slug:slug>/languages": ["GET {slug}/languages"],
     "api/v1/activities/<slug:slug>/ranking": ["GET {slug}/ranking"],
     "api/v1/activities/<slug:slug>/problems": ["GET {slug}/problems"],

@@ -8,7 +8,9 @@ from django.urls import reverse
 from contests.models import ContestSubmission, Opinion, VerdictCheck
 from contests.models.options import ContestKind, ContestOptions
 from contests.opinions.faults import take_back_opinions
+from contests.pools.routing import configure
 from contests.submissions.erase import erase_participant
+from contests.submissions.rulings import disqualify
 from judging import queue, rejudging, verification
 from judging.admin.dashboard import address_of
 from judging.health.current_alerts import current_alerts
@@ -300,3 +302,31 @@ def test_an_old_tie_is_decided_a_colleague_is_told_and_not_counting_ends_the_ale
     exclude(sent.id, by="user:1", reason="a test")
     assert alerts() == []
     assert "It counts until" not in words(page_of(jury, sent))
+
+
+def test_a_blamed_runner_is_not_lent_and_a_disqualification_ends_its_dispute(hall):
+    liar, sound = hall.runner("liar", accept_all), [hall.runner("hall-1"), hall.runner("hall-2")]
+    hall.judged(liar, "wrong")
+    hall.idle(*sound, liar)
+    factories.PoolFactory(name="default")
+    Runner.objects.update(tags=["repairs"])
+    assert [alert.button for alert in current_alerts() if alert.button] == ["Add 2 runners to default"]
+
+    queue.pause_runner(liar.id, reason="")
+    assert alerts()
+    disqualify(hall.lesson.ada.id, by="user:1", reason="copied")
+    assert not alerts()
+
+
+def test_a_tie_from_before_a_new_limit_advises_a_rejudge(hall, jury, clock):
+    liar, sound = hall.runner("liar", accept_all), hall.runner("hall-1")
+    sent = hall.judged(liar, "wrong")
+    hall.idle(sound, liar)
+    clock.forward(seconds=31)
+    configure(hall.lesson.problem, config='{"limits":{"timeMs":7000}}')
+
+    assert alerts()[0][1].endswith("A rejudge ends the dispute.")
+    assert "third runner" not in words(page_of(jury, sent))
+    queue.rejudge(sent.id, by="user:1", reason="disputed")
+    sound.judge()
+    assert not alerts()

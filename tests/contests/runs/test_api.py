@@ -8,6 +8,7 @@ from contests.models import ContestOptions
 from contests.runs.limits import LIMITS
 from contests.runs.site import result as results
 from judging.notify import Poll
+from tests import factories
 from tests.factories import UserFactory
 from tests.support.runs import ADD
 from tests.support.tokens import post, program_of
@@ -56,7 +57,10 @@ def test_the_pages_limits_hold(lesson):
     assert start(script, **longest).status_code == 201
     assert start(script).json()["code"] == "run.unfinished"
     ContestOptions.objects.update(runs=False)
-    assert start(program_of(lesson.bob.user)).json()["detail"] == "You cannot run programs for this problem now."
+    assert start(program_of(lesson.bob.user)).json()["detail"] == "Runs are switched off here. You can still submit."
+    operator = factories.logged_in(factories.UserFactory(superuser=True))
+    operator.patch("/api/v1/activities/school", {"runs": True}, content_type="application/json")
+    assert start(program_of(lesson.bob.user)).status_code == 201
 
 
 def test_a_run_is_read_only_by_its_team_or_in_its_name(lesson):

@@ -8,7 +8,7 @@ from judging import queue
 from judging.queue.blame import blamed_problems, blamed_runners, recent_leases
 from judging.rules.blame import EndedLease
 from tests import factories
-from tests.support.reading import words
+from tests.support.reading import attributes, words
 
 pytestmark = pytest.mark.django_db
 
@@ -105,7 +105,7 @@ def test_a_paused_runner_is_named_with_its_reason_and_the_way_to_resume_it(clien
     page = client.get("/admin/live/")
     own = client.get(f"/admin/runners/runner/{dusty.id}/change/")
 
-    assert "dusty is paused. It needs a new disk." in words(page)
+    assert "dusty: paused. It needs a new disk." in attributes(page, ".az-machines a", "title")
     assert "dusty brought" not in words(page)
     assert "It needs a new disk." in words(own)
     assert f"/admin/runners/runner/{dusty.id}/resume/" in own.content.decode()

@@ -97,7 +97,7 @@ def test_a_quiet_installation_needs_nobody(client, connected):
         (lambda: factories.submission(factories.work(problem_type="quantum@9")), "No approved runner can judge quantum@9.", "runners"),
         (lambda: factories.submission(factories.work(pools=("attic",))), "serves the pool attic.", "runners"),
         (lambda: queue.switch_maintenance(Maintenance.CLOSED, reason="x"), "closed for maintenance", "installation"),
-        (factories.pending_box, "1 runner waiting for approval.", "runners"),
+        (factories.pending_box, "Approve box", "runners"),
     ],
     ids=["no runner of the type", "no runner in the group", "closed", "pending"],
 )

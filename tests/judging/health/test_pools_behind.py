@@ -35,6 +35,8 @@ def site(transactional_db, clock):
 
 @pytest.fixture
 def starved(site):
+    # Without a measured job, Seniors would keep all its runners.
+    site.send("hall")
     site.play(25, sending=["lab"])
     return site
 

@@ -105,7 +105,7 @@ def test_runners_join_and_leave_a_pool_and_keep_their_others(client):
 
     client.post(address, {"seen": seen, "runners": [joining.id]})
 
-    assert told(client) == ["hall has 1 runner now."]
+    assert told(client) == [f"hall has 1 runner now. Left: {leaving.runner.name}. Joined: {joining.runner.name}."]
     assert (tags_of(leaving), tags_of(joining)) == (["gpu"], ["default", "hall"])
     assert "This changed since you saw it" in words(client.post(address, {"seen": seen}))
     client.post(address, {})
@@ -193,6 +193,8 @@ def test_the_reapers_page_keeps_what_it_did_and_tells_whether_cron_runs(client, 
     assert last_run.endswith("Nothing to do")
     assert last_work.endswith("1 lease expired, 1 job returned to the queue")
     assert by_cron == "Never"
+    assert [line.split()[0] for line in elements(page, "#cron pre")[0].text.splitlines()] == ["*", "*/5", "30"]
+    assert not elements(page, "#steps[open]")
     assert texts(page, "#live section:not(#steps) td:last-child") == ["queued"]
     call_command("reap", stdout=io.StringIO())
     assert "ago" in texts(client.get(REAPER), ".az-facts dd")[2]

@@ -30,7 +30,7 @@ def test_logging_in_shows_what_needs_a_person(visit, log_in, shoot, scene):
     log_in(page)
 
     assert page.get_by_text("No approved runner can judge interactive@1.").first.is_visible()
-    assert page.get_by_role("link", name=re.compile("1 runner waiting for approval")).is_visible()
+    assert page.get_by_role("button", name=re.compile("^Approve ")).first.is_visible()
     shoot(page, "dashboard")
 
 
@@ -41,7 +41,7 @@ def test_the_dashboard_is_live_without_reloading(visit, log_in, scene):
 
     Runner.objects.filter(id=scene.pending.id).update(state=RunnerState.APPROVED)
 
-    page.get_by_text("1 runner waiting for approval.").wait_for(state="detached")
+    page.get_by_role("button", name=re.compile("^Approve ")).first.wait_for(state="detached")
     assert page.evaluate("window.same")
 
 

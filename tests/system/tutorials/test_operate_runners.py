@@ -191,4 +191,4 @@ def test_a_new_operator_approves_retags_reaps_and_revokes(terminal, open_window,
 
     assert runner.process.wait(120) == EXIT_REVOKED
     # test_watch_a_hall.py takes this one.
-    assert reader.steps_left == [("picture", "hall")]
+    assert reader.steps_left == [("picture", name) for name in ("forecast", "hall", "account")]

@@ -1,11 +1,17 @@
 """The last step of docs/tutorials/operate-runners.md: a hall on Health, and lists that stay up to date."""
 
+from datetime import timedelta
+from statistics import median_low
+
 import pytest
 from playwright.sync_api import expect
 
+from config.shared.admin.html import spoken
+from contests.models import Activity
 from judging import queue
 from judging.health.backlogs import backlogs
 from judging.health.watch import watch
+from judging.models import LedgerRecord
 from runners.models import Runner
 from tests import factories
 from tests.support.browser import PHONE
@@ -21,8 +27,8 @@ def site(transactional_db, clock):
     return ThreePools(clock)
 
 
-def play(site, steps):
-    site.play(steps)
+def play(site, steps, **options):
+    site.play(steps, **options)
     queue.sweep()
     watch()
 
@@ -56,6 +62,86 @@ def test_two_clicks_mend_a_starved_pool(site, visit, log_in, pictures):
     play(site, 65)
     page.get_by_text("is behind").wait_for(state="detached")
     assert "lab" not in backlogs(site.clock.now())
+
+
+def press(page, button, confirm):
+    page.get_by_role("button", name=button).click()
+    with page.expect_navigation():
+        page.locator("#dialog").get_by_role("button", name=confirm).click()
+
+
+def look_at_the_panel(page, path):
+    page.set_viewport_size(PHONE)
+    page.emulate_media(color_scheme="dark")
+    page.reload()
+    assert page.evaluate("document.documentElement.scrollWidth") <= PHONE["width"]
+    page.emulate_media(color_scheme="light")
+    page.set_viewport_size(SCREEN | {"height": 1500})
+    page.reload()
+    save_picture(path, page.locator("#judging"))
+
+
+def test_a_contest_borrows_twice_and_gives_all_back(site, visit, log_in, pictures):
+    first_pools = dict(Runner.objects.values_list("name", "tags"))
+    site.send("lab")
+    site.play(7, sending=[])
+    queue.sweep()
+    watch()
+    factories.ParticipantFactory.create_batch(10, activity=site.juniors)
+    juniors, tomorrow = Activity.objects.filter(slug="juniors"), site.clock.now() + timedelta(days=1)
+    juniors.update(opens_at=tomorrow, closes_at=tomorrow + timedelta(hours=5))
+    page = visit(SCREEN)
+    log_in(page, "/admin/contest/juniors/")
+    look_at_the_panel(page, pictures / "forecast.png")
+    press(page, "Add 3 runners to lab", "Retag these runners")
+    expect(page.locator("#judging")).to_contain_text("enough runners")
+
+    page.goto("about:blank")
+    start = site.clock.now()
+    juniors.update(opens_at=start)
+    for _ in range(3):
+        play(site, 10, sending=["lab"])
+    site.cut_power("lab")
+    for _ in range(4):
+        site.clock.forward(minutes=2.5)
+        play(site, 1, sending=["lab"])
+    page.goto("/admin/health/")
+    press(page, "Add 3 runners to lab", "Retag these runners")
+    page.goto("about:blank")
+    for steps, sending in ((18, []), (8, ["lab"]), (14, [])):
+        play(site, steps, sending=sending)
+    juniors.update(closes_at=site.clock.now())
+
+    page.goto("/admin/contest/juniors/")
+    look_at_the_panel(page, pictures / "account.png")
+    records = LedgerRecord.objects.filter(at__gte=start)
+    sent, judged = (dict(records.filter(type=kind).values_list("job", "at")) for kind in ("submitted", "reported"))
+    waits = [(judged[job] - at).total_seconds() for job, at in sent.items()]
+    count, median, _, longest = page.locator("#judging .az-figure b").all_inner_texts()
+    assert (int(count), median, longest) == (len(waits), spoken(median_low(waits)), spoken(max(waits)))
+    expect(page.locator("#judging")).to_contain_text("Juniors cannot be judged.")
+    press(page, "Give runners back", "Give them back")
+    assert dict(Runner.objects.values_list("name", "tags")) == first_pools
+    page.get_by_role("link", name="Open leases").click()
+    expect(page.locator("tr.data-row")).to_have_count(records.filter(type="expired").count())
+    page.go_back()
+    page.get_by_role("link", name="Jobs of that time").first.click()
+    expect(page.locator("tr.data-row").first).to_contain_text("juniors / A")
+
+
+def test_the_first_pool_stays_in_sight_in_a_crisis(site, visit, log_in):
+    site.cut_power("lab")
+    site.dead.add(Runner.objects.get(name="spare-6").id)
+    site.clock.forward(minutes=10)
+    play(site, 3)
+    for runner in Runner.objects.filter(tags=["hall"]):
+        queue.pause_runner(runner.id, reason="closing", by="user:1")
+    page = visit(SCREEN)
+    log_in(page, "/admin/health/")
+
+    expect(page.locator(".az-pools tbody tr").first).to_be_in_viewport(ratio=0.99)
+    Runner.objects.filter(name__in=["spare-1", "spare-2"]).update(fault="No disk.")
+    expect(page.locator("#mark-health")).to_have_text("4 alerts", timeout=60_000)
 
 
 def test_a_list_stays_fresh_and_keeps_selection_focus_and_dialog(site, visit, log_in):

@@ -1,0 +1,132 @@
+"""Choose the runners that a pool can borrow, if it is behind, dead or too small."""
+
+from collections import Counter, defaultdict
+from collections.abc import Callable, Collection, Iterable, Mapping
+from dataclasses import dataclass, replace
+from typing import Any
+from uuid import UUID
+
+from django.conf import settings
+from django.urls import reverse_lazy
+
+from config.shared.hooks import StartupHook
+from judging.health.alerts import Alert
+from judging.health.queries import RunnerGroup
+from judging.health.runner_alerts import unequal_with
+from judging.health.runner_states import by_name, working
+from judging.health.survey import Survey
+from judging.queue.blame import blamed_runners, recent_leases
+from judging.queue.pause_failing import held_back_runners
+from judging.text import listed, many
+from runners.models import Pool
+
+NEEDED_WORKERS = StartupHook[Callable[[set[str], Collection[UUID]], Mapping[str, float]]]()
+"""Each gets pools and the lanes that would borrow from them. It returns what each pool must keep."""
+DISTRUSTED = StartupHook[Callable[[Survey], Iterable[UUID]]]()
+"""Each returns runners whose verdicts are in doubt."""
+RETAG = "runners.retag_runner"
+MOST_PROPOSED = 50
+"""Their ids must fit into an address."""
+
+
+@dataclass(frozen=True, slots=True)
+class Offer:
+    """`workers` is by the id of each runner or fleet to retag. `fleets` has the latter's names."""
+
+    pool: Pool
+    donor: str
+    workers: Counter[str]
+    fleets: list[str]
+    warning: str
+
+    def named(self, noun: str) -> str:
+        singles = len(self.workers) - len(self.fleets)
+        fleets = [f"the fleet {name}" for name in self.fleets]
+        return listed([many(singles, noun), *fleets] if singles else fleets)
+
+    @property
+    def button(self) -> str:
+        return f"Add {self.named('runner')} to {self.pool}"
+
+    @property
+    def dialog(self) -> Any:
+        chosen = {"add": sorted(self.workers)}
+        return reverse_lazy("admin:runners_pool_retag_runners", args=[self.pool.pk], query=chosen)
+
+    def added_to(self, alert: Alert, sentence: str) -> Alert:
+        remedy = f"{alert.remedy} {sentence} {self.warning}".strip()
+        return replace(alert, remedy=remedy, button=self.button, dialog=self.dialog, permission=RETAG)
+
+
+def offer_for(
+    pool: str,
+    able: Iterable[RunnerGroup],
+    survey: Survey,
+    *,
+    lanes: Collection[UUID],
+    lacking: float,
+    takes_all: bool = True,
+) -> Offer | None:
+    """Return some of the `able` runners, from the pool that can best spare them.
+
+    A pool with a contest gives no more workers than are `lacking`. Nor do others, without `takes_all`.
+    """
+    outside = by_name(group for group in working(able) if pool not in group.sample.pools)
+    row = Pool.objects.filter(name=pool).first() if outside else None
+    if row is None:
+        return None
+    barred = _barred(survey)
+    donors = {donor for runner in outside.values() for donor in runner.pools}
+    surplus = _surplus(pool, donors, lanes, survey)
+
+    offers: dict[str, Counter[str]] = defaultdict(Counter)
+    left = {donor: dict(surplus) for donor in donors}
+    for key, runner in outside.items():
+        unit, in_use = str(runner.fleet_id or key), runner.pools & surplus.keys()
+        # A fleet is lent whole, so it would leave its contest nothing.
+        if unit in barred or (runner.fleet_id and in_use):
+            continue
+        for donor in sorted(runner.pools):
+            is_enough = (in_use or not takes_all) and offers[donor].total() >= lacking
+            is_needed = any(left[donor][name] < runner.workers for name in in_use)
+            if is_enough or is_needed or len(offers[donor]) >= MOST_PROPOSED:
+                continue
+            offers[donor][unit] += runner.workers
+            for name in in_use:
+                left[donor][name] -= runner.workers
+
+    at_work = {name for work in survey.expected for name in work.pools}
+
+    def merit(donor: str) -> tuple[bool, bool, bool, int]:
+        workers = offers[donor].total()
+        return workers > 0, donor not in surplus, donor not in at_work, workers
+
+    best = max(offers, key=merit, default="")
+    if not (workers := offers[best]):
+        return None
+    fleets = by_name(group for group in survey.groups if group.sample.is_fleet)
+    names = [fleet.name for key, fleet in fleets.items() if key in workers]
+    return Offer(row, best, workers, names, unequal_with(pool, list(workers), survey.now))
+
+
+def _barred(survey: Survey) -> set[str]:
+    """Return the runners that are never offered. One such member bars its fleet."""
+    distrusted = [runner for find in DISTRUSTED for runner in find(survey)]
+    barred = set(map(str, [*distrusted, *held_back_runners(), *blamed_runners(recent_leases())]))
+    for group in survey.groups:
+        runner = group.sample
+        if runner.lacks_sandbox or len(runner.pools) >= settings.LIMITS.tags:
+            barred.update(group.ids)
+        if runner.fleet_id and not barred.isdisjoint(group.ids):
+            barred.add(str(runner.fleet_id))
+    return barred
+
+
+def _surplus(pool: str, donors: set[str], lanes: Collection[UUID], survey: Survey) -> dict[str, float]:
+    """Return the workers that each pool with a contest can spare, beyond those it shares already."""
+    surplus = {name: -need for find in NEEDED_WORKERS for name, need in find(donors, lanes).items()}
+    for group in working(survey.groups):
+        if pool not in group.sample.pools:
+            for name in group.sample.pools & surplus.keys():
+                surplus[name] += group.workers
+    return surplus

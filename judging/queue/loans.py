@@ -1,0 +1,14 @@
+"""return_loans: lent runners leave the pool that borrowed them. `retag` ends each loan."""
+
+from judging.queue.runners import retag
+from judging.transactions import joint_transaction
+from runners.models import Runner, lent_to
+
+
+def return_loans(pool: str) -> list[Runner]:
+    """Take this pool, and no other, from the runners that are lent to it. Return them."""
+    with joint_transaction():
+        runners = list(lent_to(pool).select_for_update(no_key=True, of=["self"]))
+        for runner in runners:
+            runner.tags = retag(runner.id, tags=[tag for tag in runner.tags if tag != pool])
+    return runners
