@@ -2,6 +2,7 @@
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
+from uuid import UUID
 
 from django.conf import settings
 
@@ -29,7 +30,7 @@ def of_sandboxes(survey: Survey) -> Iterator[Alert]:
         return
     groups = [group for group in working(survey.groups) if group.sample.lacks_sandbox]
     by_pools: dict[frozenset[str], list[RunnerGroup]] = defaultdict(list)
-    lanes = defaultdict(set)
+    lanes: dict[frozenset[str], set[UUID]] = defaultdict(set)
     able = able_kinds(running)
     for group in groups:
         pools, kind = group.sample.pools, group.sample.kind

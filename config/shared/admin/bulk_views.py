@@ -40,7 +40,7 @@ class BulkActionView(BaseActionView):
             if _count_gone(request, objects) or not form.is_valid():
                 return self.render(request, form)
             # A refusal of one object does not stop the others.
-            targets = [objects] if self.action.all_at_once else objects
+            targets: list[Any] = [objects] if self.action.all_at_once else objects
             skipped = Counter(filter(None, map(self.action.skips, targets)))
             targets = [target for target in targets if not self.action.skips(target)]
             refusals = [self.try_to_perform(request, target, form) for target in targets]

@@ -1,5 +1,6 @@
 """`manage.py reap`: the cron job that gives lost work back."""
 
+import logging
 from contextlib import suppress
 from datetime import datetime
 from typing import Any
@@ -30,6 +31,8 @@ class Command(BaseCommand):
 
     def handle(self, *_: Any, verbosity: int, **__: Any) -> None:
         """Run every step, and fail if any of them did."""
+        # A lost database is logged once. The pool would repeat that for each attempt.
+        logging.getLogger("psycopg.pool").setLevel(logging.ERROR)
         try:
             # A database without tables is then explained in a sentence, and not logged by each step.
             with suppress(StorageBusy), one_read():
