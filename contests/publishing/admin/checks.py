@@ -17,16 +17,16 @@ from contests.site.viewer import Viewer
 def final_checks(viewer: Viewer) -> Iterator[Check]:
     for offer in _ceremony(viewer):
         yield replace(offer, order=40)
-    yield replace(_published(viewer.contest, readiness(viewer.contest).sum), order=60)
+    yield replace(_published(viewer.contest), order=60)
 
 
-def _published(contest: Activity, results: str) -> Check:
+def _published(contest: Activity) -> Check:
     """Say whether the results, known by their digest, are the published ones."""
     publish = (reverse("admin:contests_activity_publish", args=[contest.id]), "dialog", "contests.publish_results")
     published = newest(contest)
     if published is None:
         return Check(TO_DO, "Final results are not published", "Publish final results", *publish)
-    if published.results_sha256 != results and superseded(published):
+    if published.results_sha256 != readiness(contest).sum and superseded(published):
         return Check(
             WRONG, f"The results have changed since they were published as number {published.number}", "Publish them anew", *publish
         )
