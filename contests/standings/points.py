@@ -194,7 +194,8 @@ def _highest_since_accepted(
         return report.version == present, report.version
 
     accepted = [one for one in reported if one.is_accepted_by_own_judge]
-    if with_maximum := [recency(one) for one in accepted if one.max_score]:
+    with_maximum = [recency(one) for one in accepted if one.max_score]
+    if with_maximum:
         first = max(with_maximum)
         reported = [one for one in reported if recency(one) >= first]
     highest = _highest_reported(reported, points)

@@ -81,7 +81,8 @@ def offer_for(
 
     offers: dict[str, Counter[str]] = defaultdict(Counter)
     left = {donor: dict(surplus) for donor in donors}
-    for key, runner in outside.items():
+    # One that serves several pools, as a lent one does, has less time to spare.
+    for key, runner in sorted(outside.items(), key=lambda item: len(item[1].pools)):
         unit, in_use = str(runner.fleet_id or key), runner.pools & surplus.keys()
         # A fleet is lent whole, so it would leave its contest nothing.
         if unit in barred or (runner.fleet_id and in_use):
@@ -95,11 +96,12 @@ def offer_for(
             for name in in_use:
                 left[donor][name] -= runner.workers
 
+    sizes = Counter(name for runner in outside.values() for name in runner.pools)
     at_work = {name for work in survey.expected for name in work.pools}
 
-    def merit(donor: str) -> tuple[bool, bool, bool, int]:
+    def merit(donor: str) -> tuple[bool, bool, bool, int, int]:
         workers = offers[donor].total()
-        return workers > 0, donor not in surplus, donor not in at_work, workers
+        return workers > 0, donor not in surplus, donor not in at_work, workers, sizes[donor]
 
     best = max(offers, key=merit, default="")
     if not (workers := offers[best]):

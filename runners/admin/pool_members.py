@@ -43,7 +43,7 @@ class PoolMembersForm(StrandingMixin, ConfirmSummaryMixin, NoteForm):
 
     runners = forms.TypedMultipleChoiceField(coerce=UUID, required=False, widget=UnfoldAdminCheckboxSelectMultipleWidget)
     is_loan = forms.BooleanField(
-        label="Only borrow those that join",
+        label="Record the added runners as borrowed",
         required=False,
         widget=UnfoldBooleanSwitchWidget,
         help_text="“Give runners back” then takes them out again.",
