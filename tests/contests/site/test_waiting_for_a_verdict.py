@@ -1,9 +1,9 @@
 """A client that waits for a verdict is not answered without it."""
 
 import pytest
-from django.db.models import QuerySet
 
 from contests.access import Role
+from contests.secrecy import OwnSubmissions
 from judging.notify import Poll
 
 
@@ -13,14 +13,14 @@ def test_a_report_between_reading_the_submission_and_its_jobs_does_not_end_the_w
     sent = cup.sent(cup.ravens)
     team = cup.browser(Role.TEAM)
     address = f"/api/v1/activities/cup/submissions/{sent.id}?waitSeconds=20"
-    read_jobs = QuerySet._prefetch_related_objects
+    read_jobs = OwnSubmissions._redacted
 
-    def judge_first(rows):
+    def judge_first(*arguments, **options):
         monkeypatch.undo()
         cup.judge("Accepted")
-        read_jobs(rows)
+        return read_jobs(*arguments, **options)
 
-    monkeypatch.setattr(QuerySet, "_prefetch_related_objects", judge_first)
+    monkeypatch.setattr(OwnSubmissions, "_redacted", judge_first)
     first, second = Poll(), Poll()
     too_early = team.get(address, **{"asgi.scope": {"assize.poll": first}}).json()
     again = team.get(address, **{"asgi.scope": {"assize.poll": second}}).json()

@@ -95,7 +95,7 @@ def test_a_person_who_waits_is_told_why(tmp_path):
     note_priority.defer(folder=str(tmp_path))
     assert why_tasks_wait() == ""
 
-    rows("UPDATE procrastinate_events SET at = at - interval '1 minute' RETURNING id")
+    rows("UPDATE procrastinate_events SET at = at - interval '61 seconds' RETURNING id")
     assert why_tasks_wait().startswith("No worker")
 
     Installation.objects.create(level=Maintenance.CLOSED)
