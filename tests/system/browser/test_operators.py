@@ -49,7 +49,7 @@ def test_a_red_line_leads_to_the_page_that_mends_it(visit, log_in, scene):
     page = visit()
     log_in(page)
 
-    page.get_by_role("link", name=re.compile("1 runner waiting for approval")).click()
+    page.get_by_role("link", name=re.compile("No approved runner can judge")).first.click()
 
     page.wait_for_url("**/admin/runners/runner/**")
 
@@ -60,7 +60,7 @@ WALK_TO_LINK = """(text) => {
 }"""
 
 
-@pytest.mark.parametrize(("address", "link"), [("/admin/health/", "waiting for approval"), ("/admin/judging/installation/", "job")])
+@pytest.mark.parametrize(("address", "link"), [("/admin/health/", "no approved runner"), ("/admin/judging/installation/", "job")])
 def test_a_part_that_keeps_itself_fresh_leaves_the_keyboard_where_it_is(visit, log_in, scene, address, link):
     page = visit()
     log_in(page)

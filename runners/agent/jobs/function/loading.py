@@ -4,7 +4,6 @@ import codecs
 import hashlib
 import importlib
 import sys
-import sysconfig
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from pathlib import Path
@@ -13,7 +12,7 @@ from types import ModuleType
 from runners.agent.jobs.function.interface import Job
 
 FILE_MODULE = "__judge__"
-STANDARD_LIBRARY = sysconfig.get_path("stdlib")
+STANDARD_LIBRARY = str(Path(hashlib.__file__).parent)
 
 
 @dataclass(frozen=True, slots=True)
