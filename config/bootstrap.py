@@ -29,6 +29,7 @@ MAKING = b"making"  # in the lock file while .venv is being made: found at a sta
 # The words that pip prints once for every pin; the wording after them differs between its versions.
 PACKAGE = re.compile(r"(?:(?:Collecting|Requirement already satisfied:) (?=\S+==)|Processing \S*/)(\S+)")
 AGAIN = "ASSIZE_STARTED_AGAIN"
+FROM_INSIDE = "inside"
 VERSION = re.compile(r"(\d+(?:\.\d+)*)\.?(dev|a|b|rc|post|)(\d*)")
 STAGES = ("dev", "a", "b", "rc", "", "post")
 TAIL_LINES = 15
@@ -74,6 +75,9 @@ class Workshop:
     @property
     def ready(self) -> bool:
         """Return whether .venv holds every pin that is needed now, and its interpreter still exists."""
+        if _inside(self) and not all(map(_is_installed, self.pins)):
+            # The stamp outlives them when the system's Python becomes another minor version.
+            return False
         stamp = self.venv / STAMP
         return os.access(self.python, os.X_OK) and stamp.is_file() and set(self.pins) <= set(stamp.read_text().split())
 
@@ -86,20 +90,23 @@ def enter(project: Path, *, testing: bool, long_tests: bool = False, demo: bool 
     """
     shop = Workshop(project, testing, long_tests, demo)
     started_again = os.environ.pop(AGAIN, None)  # not for programs that this one starts
-    if _inside(shop):
+    is_inside = _inside(shop)
+    if is_inside:
         if shop.ready:
             _keep_bytecode()
             return
     elif _can_stay(shop):
         return
-    if started_again:
+    # Only a start inside .venv sees that its packages are gone, so it can start once more.
+    if started_again == FROM_INSIDE or (started_again and not is_inside):
         sys.exit(f"{sys.executable} does not see the packages in {shop.venv}. Unset PYTHONHOME, or delete that folder.")
     try:
         prepare(shop)
     except (OSError, subprocess.CalledProcessError) as error:
         sys.exit(f"Could not make {shop.venv}: {error}")
     sys.stdout.flush()
-    os.execve(shop.python, [str(shop.python), *sys.orig_argv[1:]], {**os.environ, AGAIN: "1"})
+    environment = {**os.environ, AGAIN: FROM_INSIDE if is_inside else "1"}
+    os.execve(shop.python, [str(shop.python), *sys.orig_argv[1:]], environment)
 
 
 def prepare(shop: Workshop) -> None:
@@ -110,14 +117,35 @@ def prepare(shop: Workshop) -> None:
     with _lock(shop) as state:
         if shop.ready:
             return
-        _require_venv()
-        broken = state.read() == MAKING or not os.access(shop.python, os.X_OK)
-        _note(state, MAKING)
-        if broken:
-            _make_venv(shop)
-        _install(shop)
+        was_killed = state.read() == MAKING
+        folder = "" if was_killed else _find_packages_folder(shop)
+        if not folder or not all(_has_pin(folder, pin) for pin in shop.pins):
+            _require_venv()
+            _note(state, MAKING)
+            if not folder:
+                _make_venv(shop)
+            _install(shop)
         (shop.venv / STAMP).write_text("\n".join(shop.pins))
         _note(state, b"")
+
+
+def _find_packages_folder(shop: Workshop) -> str:
+    """Return the folder of .venv's packages. Return "" if its Python is gone or has no such folder."""
+    if not os.access(shop.python, os.X_OK):
+        return ""
+    command = [str(shop.python), "-I", "-c", "import sysconfig; print(sysconfig.get_path('purelib'))"]
+    folder = os.fsdecode(subprocess.check_output(command)).strip()
+    return folder if Path(folder).is_dir() else ""
+
+
+def _has_pin(folder: str, pin: str) -> bool:
+    name, pinned = pin.split("==")
+    return any(found.version == pinned for found in metadata.distributions(name=name, path=[folder]))
+
+
+def _is_installed(pin: str) -> bool:
+    """Return True for any version. Reading all versions would slow every command down."""
+    return any(metadata.distributions(name=pin.partition("==")[0]))
 
 
 def _inside(shop: Workshop) -> bool:

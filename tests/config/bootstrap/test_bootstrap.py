@@ -10,6 +10,7 @@ import shutil
 import signal
 import subprocess
 import sys
+import venv
 import zipfile
 from pathlib import Path
 
@@ -25,6 +26,7 @@ pytestmark = pytest.mark.quick
 UV = """#!/bin/sh
 echo "$UV_INDEX_URL $*" > asked-of-uv
 cd .venv/lib/python*/site-packages && echo 'VERSION = "from uv"' > tinything.py
+mkdir tinything-1.0.dist-info
 """
 START = """
 import sys
@@ -240,6 +242,47 @@ def test_pip_installs_where_uv_is_missing_or_fails(clone, own_index, uv, reason)
     assert f"uv {reason}" in said
     assert said.endswith("inside 1.0 []\n")
     assert (clone / ".venv" / "bin" / "pip").exists()
+
+
+def fill_venv(clone: Path) -> Path:
+    """Make a .venv as a user's own uv does, without pip or a stamp. Return its folder of packages."""
+    venv.create(clone / ".venv", symlinks=True)
+    (folder,) = clone.glob(".venv/lib/*/site-packages")
+    shutil.unpack_archive(clone / "wheels/tinything-1.0-py3-none-any.whl", folder, "zip")
+    return folder
+
+
+def test_a_filled_environment_needs_no_ensurepip(clone, monkeypatch):
+    fill_venv(clone)
+    monkeypatch.setitem(sys.modules, "ensurepip", None)
+    shop = bootstrap.Workshop(clone, testing=False)
+
+    bootstrap.prepare(shop)
+
+    assert shop.ready
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("stamp", ["tinything==1.0", "tinything==0.9"])
+def test_an_environment_of_another_minor_version_is_made_anew(clone, stamp):
+    fill_venv(clone).parent.rename(clone / ".venv/lib/python3.9")
+    (clone / ".venv/bin/pip3").touch()
+    (clone / ".venv" / bootstrap.STAMP).write_text(stamp)
+
+    assert run(clone).endswith("inside 1.0 []\n")
+    assert run(clone) == "inside 1.0 []\n"
+
+
+@pytest.mark.gate
+def test_an_installation_that_brings_no_package_is_not_repeated_for_ever(clone):
+    fill_venv(clone)
+    pin(clone, "absent==1.0")
+    idle = "bootstrap._install = bootstrap._require_venv = lambda *_: None\nbootstrap.enter"
+    (clone / "start.py").write_text(START.replace("bootstrap.enter", idle))
+
+    said, _ = begin(clone).communicate(timeout=90)
+
+    assert "does not see the packages" in said
 
 
 def test_an_environment_that_pip_made_for_an_earlier_release_stays_valid(tmp_path):
