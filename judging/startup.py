@@ -14,6 +14,7 @@ from judging.models.answers import forget_old_answers
 from judging.models.tokens import keep_tokens
 from judging.queue import close_if_drained, forget_gone, learn_abilities, verify, work_off
 from judging.queue.pause_failing import pause_failing
+from judging.queue.periodic import ENDING_LEASES, FINDING_ALERTS
 from judging.queue.process_outcome import process_left_over
 from judging.queue.reap import Swept, end_expired_leases, take_back_orphans
 from judging.queue.rest_lanes import rest_lanes
@@ -27,7 +28,8 @@ def _remove_uploads() -> str:
     return f"{many(removed, 'unused upload')} removed" if removed else ""
 
 
-PERIODIC.add(Periodic(Every.SWEEP, end_expired_leases, "ending expired leases"))
+# The steps of a pace run in this order, before those in the other apps' startup.py.
+PERIODIC.add(Periodic(Every.SWEEP, end_expired_leases, ENDING_LEASES))
 PERIODIC.add(Periodic(Every.SWEEP, take_back_orphans, "taking jobs from revoked runners"))
 PERIODIC.add(Periodic(Every.SWEEP, lambda: Swept(processed=process_left_over()), "reading results of the channel"))
 PERIODIC.add(Periodic(Every.SWEEP, lambda: Swept(repaired=rest_lanes()), "marking idle queues"))
@@ -39,7 +41,7 @@ PERIODIC.add(Periodic(Every.SWEEP, forget_gone, "forgetting gone members of flee
 PERIODIC.add(Periodic(Every.SWEEP, learn_abilities, "noting what fleets can judge"))
 PERIODIC.add(Periodic(Every.SWEEP, time_starts, "timing the starts of fleets"))
 PERIODIC.add(Periodic(Every.REAP, _remove_uploads, "removing unused uploads"))
-PERIODIC.add(Periodic(Every.WATCH, note_alerts, "finding alerts"))
+PERIODIC.add(Periodic(Every.WATCH, note_alerts, FINDING_ALERTS))
 PERIODIC.add(Periodic(Every.WATCH, tell_receivers, "sending alerts"))
 PERIODIC.add(Periodic(Every.WATCH, ping_if_due, "sending the ping"))
 PERIODIC.add(Periodic(Every.DAY, tidy_data_folder, "tidying the data folder"))

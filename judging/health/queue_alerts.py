@@ -17,7 +17,7 @@ from judging.ledger.audit import shown
 from judging.models import Job, Problem, ReaperStep
 from judging.queue.blame import blamed_problems, blamed_runners, recent_leases
 from judging.queue.pause_failing import held_back_runners
-from judging.queue.periodic import steps_of
+from judging.queue.periodic import ENDING_LEASES, steps_of
 from judging.queue.step_runs import failing_steps
 from judging.rules.failures import MORE_MEMORY
 from judging.rules.wording import reworded
@@ -78,7 +78,7 @@ def of_the_reaper(survey: Survey) -> Iterator[Alert]:
         remedy = f"Read the log, mend the cause, and run “{settings.COMMAND} {command}”."
         yield Alert(REAPER, headline, remedy, step.name, since=step.failing_since, cause=step.error)
 
-    runs_in_vain = failing_steps(steps_of(Every.SWEEP)[:1]).filter(failed_at__gt=survey.now - SWEEP_LATE)
+    runs_in_vain = failing_steps().filter(name=ENDING_LEASES, failed_at__gt=survey.now - SWEEP_LATE)
     if not _has_swept(survey) and not runs_in_vain:
         headline = "The reaper has not run lately, so jobs of lost runners do not return to the queue."
         yield Alert(REAPER, headline, f"Is “{settings.COMMAND} reap” in cron?", since=survey.installation.last_sweep_at)

@@ -17,7 +17,7 @@ from judging.health.messages import message_of
 from judging.health.receivers import Address, Reached
 from judging.health.server_alerts import note_server
 from judging.models import Receiver
-from judging.queue.periodic import run_periodic, take_turn
+from judging.queue.periodic import FINDING_ALERTS, run_periodic, take_turn
 from judging.transactions import one_read, one_transaction
 
 log = structlog.get_logger()
@@ -99,7 +99,8 @@ class Watcher:
 
     def look(self) -> None:
         is_overdue = time.monotonic() - self._looked_at >= LONGEST_REST.seconds
-        if is_overdue or take_turn(Every.WATCH, self._rest * 0.9):
-            listing, *_ = run_periodic(Every.WATCH)
+        if is_overdue or take_turn(FINDING_ALERTS, self._rest * 0.9):
+            runs = {run.step.name: run for run in run_periodic(Every.WATCH)}
+            listing = runs[FINDING_ALERTS]
             self._looked_at = time.monotonic()
             self._rest = min(max(EVERY, listing.took * REST), LONGEST_REST)

@@ -25,11 +25,17 @@ log = structlog.get_logger()
 PATIENCE_SECONDS = 30
 LAST_WAITS = 4
 HANGS = f"It has not ended within {PATIENCE_SECONDS} seconds."
+# The names of the two steps that other code asks about.
+ENDING_LEASES = "ending expired leases"
+FINDING_ALERTS = "finding alerts"
 _left_behind: dict[Periodic, threading.Thread] = {}
 
 
 def steps_of(every: Every) -> list[Periodic]:
-    """Return the steps of one pace. The queue's own come first, and so do expired leases."""
+    """Return the steps of one pace: those of `judging/startup.py` in its order, then the others.
+
+    Django loads the features first, but no expired lease may wait for a feature's slow step.
+    """
     steps = [step for step in PERIODIC if step.every is every]
     return sorted(steps, key=lambda step: not _is_of_queue(step))
 
@@ -118,15 +124,15 @@ def wait_for_slow_steps() -> None:
         run_periodic(Every.WATCH)
 
 
-def take_turn(every: Every, period: timedelta) -> bool:
-    """Return False if a process has begun or ended this pace within the period.
+def take_turn(step_name: str, period: timedelta) -> bool:
+    """Return False if a process has begun or ended this step within the period.
 
     This is a guarded update, because a transaction pooler would leak an advisory lock.
     """
-    first = ReaperStep.objects.filter(name=str(steps_of(every)[0]))
+    step = ReaperStep.objects.filter(name=step_name)
     with suppress(StorageBusy), one_read():
-        is_taken = first.filter(tried_at__lt=Clock() - period).update(tried_at=Clock())
-        return bool(is_taken) or not first.exists()
+        is_taken = step.filter(tried_at__lt=Clock() - period).update(tried_at=Clock())
+        return bool(is_taken) or not step.exists()
     return True
 
 
@@ -141,7 +147,7 @@ def sweep() -> Swept:
 
 def sweep_if_due(every: timedelta) -> Swept | None:
     """Sweep, unless some process did less than `every` ago."""
-    return swept_by(run_periodic(Every.SWEEP)) if take_turn(Every.SWEEP, every) else None
+    return swept_by(run_periodic(Every.SWEEP)) if take_turn(ENDING_LEASES, every) else None
 
 
 def swept_by(runs: Sequence[StepRun]) -> Swept:
@@ -156,7 +162,7 @@ def _note_sweep(runs: Sequence[StepRun]) -> None:
     """A sweep counts only if it has ended the expired leases."""
     swept = swept_by(runs)
     columns: dict[str, object] = {"last_sweep": swept.summary[:200]}
-    if not runs[0].error:
+    if any(run.step.name == ENDING_LEASES and not run.error for run in runs):
         columns["last_sweep_at"] = Clock()
     if str(swept):
         columns.update(last_work_at=Clock(), last_work=swept.summary[:200])

@@ -43,6 +43,7 @@ class Swept:
     orphaned: int = 0
     processed: int = 0
     repaired: int = 0
+    """Queues that were marked idle. The name stays, because releases have offered it."""
     rejudged: int = 0
     verified: int = 0
     paused: int = 0
@@ -93,7 +94,7 @@ ORDER BY lease_until
 """An earlier release stored deadlines before the end of the granted lease, so both times must have passed."""
 
 
-Act = Callable[[LockedThread, UUID], Ended | None]
+EndLease = Callable[[LockedThread, UUID], Ended | None]
 
 
 def expire_running(locked: LockedThread, *, actor: str) -> JobState | None:
@@ -146,15 +147,15 @@ def _gave_way(row: JobRow) -> bool:
 
 
 def end_expired_leases() -> Swept:
-    return _each(_lapsed(), _end_lapsed)
+    return _end_in_batches(_find_lapsed(), _end_lapsed)
 
 
 def take_back_orphans() -> Swept:
-    return _each(_orphans(), _take_back)
+    return _end_in_batches(_find_orphans(), _take_back)
 
 
 @one_read()
-def _lapsed() -> list[UUID]:
+def _find_lapsed() -> list[UUID]:
     """Jobs past their deadline or their hard limit, longest wait first: a reaper that dies halfway must not starve the oldest."""
     with connection.cursor() as cursor:
         cursor.execute(_LAPSED, [settings.LIMITS.hard_limit(0)])
@@ -162,13 +163,13 @@ def _lapsed() -> list[UUID]:
 
 
 @one_read()
-def _orphans() -> list[UUID]:
+def _find_orphans() -> list[UUID]:
     """Jobs whose runner is revoked or gone: what a revocation that died halfway left behind."""
     approved = Runner.objects.filter(state=RunnerState.APPROVED).values("id")
     return list(Job.objects.filter(state=JobState.RUNNING).exclude(runner__in=approved).values_list("id", flat=True))
 
 
-def _each(jobs: Sequence[UUID], act: Act) -> Swept:
+def _end_in_batches(jobs: Sequence[UUID], end_lease: EndLease) -> Swept:
     """So many at a time, in one transaction; of a batch that fails each alone, so that a bad row keeps no other back.
 
     Raises StorageUnavailable when the database is gone: the next sweep goes on from what is left.
@@ -177,11 +178,11 @@ def _each(jobs: Sequence[UUID], act: Act) -> Swept:
     for batch in batches(jobs):
         began = time.perf_counter()
         try:
-            ended = _together(batch, act)
+            ended = _end_batch(batch, end_lease)
         except Exception:  # each item is tried by itself below, and logs its own failure
             require_database()
             for job in batch:
-                _alone(swept, job, act)
+                _retry_alone(swept, job, end_lease)
         else:
             swept.count(ended)
         time.sleep((time.perf_counter() - began) * REST)
@@ -193,19 +194,19 @@ def batches(jobs: Sequence[UUID]) -> Iterator[Sequence[UUID]]:
     return (jobs[place : place + TOGETHER] for place in range(0, len(jobs), TOGETHER))
 
 
-def _together(jobs: Sequence[UUID], act: Act) -> list[Ended]:
+def _end_batch(jobs: Sequence[UUID], end_lease: EndLease) -> list[Ended]:
     """Expire the overdue leases among these, all of them or none."""
     with one_transaction():
         locked = lock_free_jobs(jobs)
-        ended = [end for job, thread in locked if (end := act(thread, job)) is not None]
+        ended = [end for job, thread in locked if (end := end_lease(thread, job)) is not None]
         write_all([thread for _, thread in locked])
     return ended
 
 
-def _alone(swept: Swept, job: UUID, act: Act) -> None:
+def _retry_alone(swept: Swept, job: UUID, end_lease: EndLease) -> None:
     """A bad row is logged and left."""
     try:
-        swept.count(_together([job], act))
+        swept.count(_end_batch([job], end_lease))
     except Exception as error:
         swept.bad += 1
         log.exception("sweep_failed", job=str(job))
