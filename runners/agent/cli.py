@@ -23,12 +23,12 @@ from runners.agent.engines import verify
 from runners.agent.errors import EXIT_REFUSED, Interrupted, Unavailable
 from runners.agent.jobs.function.kind import JUDGE_S
 from runners.agent.jobs.function.local import try_function
-from runners.agent.machine_size import require_cores
+from runners.agent.machine_size import require_cores, warn_of_shared_cores
 from runners.agent.problem_types import IMAGE_TYPE, PROBLEM_TYPES
 from runners.agent.programs.cache import CAPACITY
 from runners.agent.rules.sizes import max_package_bytes
 from runners.agent.sandbox import UNPRIVILEGED_UID, BoxSettings, Cancelled, remedies
-from runners.agent.updating.install import require_safe_way
+from runners.agent.updating.install import require_safe_way, warn_without_pip
 from runners.agent.updating.start import TRIAL_OPTION
 from runners.agent.worker import agent
 from runners.agent.worker.init import stopping_signals
@@ -116,6 +116,7 @@ def parser() -> argparse.ArgumentParser:
 def _run(asked: argparse.Namespace) -> int:
     max_package_bytes()  # A mistyped limit is refused now, not at the first job.
     require_cores(workers=asked.workers, parallel_tests=asked.parallel_tests)
+    warn_of_shared_cores(workers=asked.workers, parallel_tests=asked.parallel_tests)
     if not _is_url(asked.server):
         raise Unavailable(f"--server {asked.server!r} is no URL", "write it like https://judge.example.org")
     if asked.exit_when_idle is not None and asked.exit_when_idle < 1:
@@ -158,6 +159,7 @@ def _check_channel_options(asked: argparse.Namespace) -> None:
             raise Unavailable(f"{option} works only on the channel", "add --transport channel")
     if asked.self_update:
         require_safe_way(asked.server)
+        warn_without_pip()
 
 
 def _judges(options: Sequence[str]) -> dict[str, str]:

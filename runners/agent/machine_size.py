@@ -1,12 +1,14 @@
 """The cores and the memory that this process can use. In a container, the machine has more."""
 
 import contextlib
+import logging
 import os
 from collections.abc import Iterator
 from pathlib import Path
 
 from runners.agent.errors import Unavailable
 
+log = logging.getLogger(__name__)
 MOUNTS = Path("/sys/fs/cgroup")
 OWN_GROUPS = Path("/proc/self/cgroup")
 
@@ -52,6 +54,14 @@ def require_cores(*, workers: int, parallel_tests: int) -> None:
         raise Unavailable(reason, _up_to(most))
     if not 1 <= parallel_tests <= cores:
         raise Unavailable(f"--parallel-tests {parallel_tests} on {cores} cores", _up_to(cores))
+
+
+def warn_of_shared_cores(*, workers: int, parallel_tests: int) -> None:
+    """Warn if this process may use too few of the machine's cores. A refusal would stop existing runners."""
+    cores = usable_cores()
+    for option, count in (("--workers", workers), ("--parallel-tests", parallel_tests)):
+        if count > cores:
+            log.warning("%s %d needs as many cores, but this runner may use only %d", option, count, cores)
 
 
 def _up_to(most: int) -> str:

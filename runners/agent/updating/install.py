@@ -2,6 +2,7 @@
 
 import contextlib
 import importlib.metadata
+import importlib.util
 import ipaddress
 import logging
 import os
@@ -44,6 +45,15 @@ def require_safe_way(server: str) -> None:
     has_proxy = route_to(server).proxy or route_to(server.replace("http", "ws", 1)).proxy
     if not is_loopback or has_proxy:
         raise Unavailable("--self-update needs HTTPS, or loopback without a proxy", "give --server an https:// address")
+
+
+def warn_without_pip() -> None:
+    """Warn but go on, because a release with the same libraries needs no pip."""
+    if importlib.util.find_spec("pip") is None:
+        log.warning(
+            "--self-update needs pip for a release with other libraries. Install pip for %s",
+            sys.executable,
+        )
 
 
 def install(offer: Mapping[str, Any], releases: Path, *, server: str, cancelled: Cancelled) -> bool:
