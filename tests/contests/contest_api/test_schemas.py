@@ -2,6 +2,7 @@
 
 import io
 import json
+import os
 from decimal import Decimal
 from functools import cache
 from pathlib import Path
@@ -17,15 +18,16 @@ from tests import factories
 from tests.support.contest_api import DETAILS, Tool
 from tests.support.site import judged_with, pdf
 
-SCHEMAS = Path(__file__).resolve().parents[4] / "shared/cases/contest-api-schemas"
+SCHEMAS = os.environ.get("ASSIZE_CONTEST_API_SCHEMAS", "")
 
-pytestmark = pytest.mark.skipif(not SCHEMAS.is_dir(), reason=f"copy json-schema/ of icpc/ccs-specs to {SCHEMAS}")
+pytestmark = pytest.mark.skipif(not SCHEMAS, reason="set ASSIZE_CONTEST_API_SCHEMAS to json-schema/ of icpc/ccs-specs")
 
 
 @pytest.fixture(scope="module")
 def validate():
     # As a binary fraction, 0.057 is no multiple of 0.001.
-    schemas = {path.stem: json.loads(path.read_text(), parse_float=Decimal) for path in SCHEMAS.glob("*.json")}
+    schemas = {path.stem: json.loads(path.read_text(), parse_float=Decimal) for path in Path(SCHEMAS).glob("*.json")}
+    assert schemas, f"{SCHEMAS} has no schemas"
     registry = Registry().with_resources((schema["$id"], Resource.from_contents(schema)) for schema in schemas.values()).crawl()
 
     @cache
