@@ -58,6 +58,7 @@ class Architecture(models.TextChoices):
 
 
 MOST_MIB = 2**31 - 1
+"""The largest value of an integer column."""
 MOST_CPUS = 256
 """Clients on the channel refuse a job whose pool has more processors, or none, or no memory or disk."""
 

@@ -16,6 +16,7 @@ from judging.rules.states import Priority
 TOO_LONG, BEARABLE, LONG_WAIT = 300, 180, 600
 """Seconds. A pool is behind from an expected wait that is too long, until it is bearable again."""
 SHORT_BURST = 40
+"""Seconds. A queue that is younger raises no alert, however long it is."""
 FEWEST_VERDICTS = 3
 ARRIVALS_WITHIN = timedelta(minutes=3)
 MOST_OF_A_BURST = 3

@@ -20,6 +20,7 @@ from judging.text import listed, many
 
 QUIET = timedelta(minutes=10)
 TIMES_THE_LONGEST = 3
+"""A team's quiet job is red once it has taken this many times its problem's longest job."""
 STALLED = Kind("stalled", Mend.JOBS, "jobs-fail")
 
 
