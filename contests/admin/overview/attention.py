@@ -1,6 +1,7 @@
 """List the matters that need a person: the cause, the effect on a team, and the one button that leads to the cure."""
 
 from collections.abc import Iterator
+from contextlib import suppress
 from datetime import datetime, timedelta
 from uuid import UUID
 
@@ -49,7 +50,7 @@ def lines(contest: Activity, board: Board, *, now: datetime, is_polled: bool = F
     versions = _versions(tasks)
     found = list(fault_matters(contest, tasks, now, is_polled=is_polled))
     found += [*_doubted(contest, board, versions), *_packages(contest, versions)]
-    found += _negative_scores(contest, tasks) if board.has_points else ()
+    found += _negative_scores(contest, tasks, versions) if board.has_points else ()
     found += timetable_matters(contest, now)
     found += of_features(contest, now)
     if not has_ended(contest, at=now):  # after the end, the list of what is left to do names rejudgings
@@ -106,13 +107,19 @@ def _unsolvable(contest: Activity, versions: Versions) -> Iterator[Matter]:
             yield Matter(f"unsolvable {row.task.id}", bold, rest, "Open problems", address)
 
 
-def _negative_scores(contest: Activity, tasks: list[Assignment]) -> Iterator[Matter]:
-    """Yield a line about own judges that seem to take a lower score for a better one."""
-    own = [task.lane_id for task in tasks if is_own_type(task.lane.problem_type)]
-    if not own:
+def _negative_scores(contest: Activity, tasks: list[Assignment], versions: Versions) -> Iterator[Matter]:
+    """Yield a line about judges that seem to take a lower score for a better one."""
+    lanes = [task.lane_id for task in tasks if is_own_type(task.lane.problem_type)]
+    with suppress(StorageUnavailable), storage():
+        # The legacy ICPC format lets a validator give any score.
+        for task, version in versions.items():
+            statement = statement_of(version)
+            if statement.has_own_points and statement.own_program:
+                lanes.append(task.lane_id)
+    if not lanes:
         return
     # The verdict that counts is computed only for these, since this page is polled.
-    reported = Result.objects.filter(submission__lane__in=own, score__lt=0).values("submission")
+    reported = Result.objects.filter(submission__lane__in=lanes, score__lt=0).values("submission")
     negative = contest.submissions.among(reported).counting().filter(score__lt=0)
     for letter in sorted(set(negative.values_list("assignment__slug", flat=True))):
         bold = f"The judge of {letter} gives negative scores."
