@@ -22,6 +22,10 @@ COULD_MATTER = ", which could matter for judging, but has no effect here."
 NONE_ACCEPTED = "None of its solutions was accepted. Check the tests, and whether it needs a checker, a grader or other files."
 UNCOMPILED = "These were tried as solutions, and do not compile: {detail}. Check that none is a grader."
 ANSWERS_REJECTED = "The checker does not accept the jury's own answers. That is right only if they are mere hints for it."
+LACKING_LIBRARY = (
+    "Its tests gave no verdict. They need {}. Install that for the runners' python3, restart them, and try the solutions again."
+)
+ORDER_OF_TESTS = "Each test runs alone, so one that relies on the order of the tests fails."
 OLD_DRIVER_FAULTS = (
     "A call does not share the program's global variables, 0 passes for a tiny number, and a large one fails for its last digit."
 )
@@ -94,6 +98,18 @@ def warnings_of_trial(items: Iterable[VerificationItem]) -> list[Finding]:
     elif checker and checker.found == Verdict.WRONG_ANSWER and not has_accepted:
         warnings.append(Finding("answers rejected", ANSWERS_REJECTED))
     return warnings
+
+
+def why_unit_tests_are_unproven(statement: Statement, items: Iterable[VerificationItem]) -> str:
+    """Return what the teacher can do while no program has passed all tests."""
+    for item in items:
+        if item.state != PromiseState.BROKEN:
+            continue
+        if not item.found and statement.test_libraries:
+            return LACKING_LIBRARY.format(", ".join(statement.test_libraries))
+        if item.found and _is_solution(item.name):
+            return f"The model solution does not get all points: {item.note}. {ORDER_OF_TESTS}"
+    return "No program has got all points yet. Open the problem, and choose Try a solution."
 
 
 def digest_of(warning: str) -> str:

@@ -59,6 +59,9 @@ def runnable(assignment: Assignment, version: ProblemVersion | None, *, language
     # An interactor's input is the jury's secret, and a team's own input must never reach the jury's programs.
     if statement.own_program == "interactor" or statement.wants_answers:
         return None
+    # An input could name any of the unit tests, and get its result.
+    if statement.runs_unit_tests:
+        return None
     if not statement.tests or statement.needs_limit or not _has_runner(assignment, version, language):
         return None
     return Runnable(assignment, version, samples_of(version))

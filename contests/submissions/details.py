@@ -36,7 +36,7 @@ class Test:
     """It can quote the test, so teams read it only where they would read the test's data."""
     score: float | None = None
     max_score: float | None = None
-    """Both only from an own judge. A package's points are those of its subtasks."""
+    """Both only for named tests. Otherwise a package's points are those of its subtasks."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -115,10 +115,10 @@ def _has_points(name: str, group: dict[str, Any], *, adds_up: bool) -> bool:
     return bool(group.get("maxScore") or group.get("score")) and (name.isdecimal() or adds_up)
 
 
-def _adds_up(groups: Iterable[dict[str, Any]], score: Any) -> bool:
+def _adds_up(groups: Iterable[dict[str, Any]], score: Any, *, key: str = "score") -> bool:
     """Return True if the points of all groups together are the score."""
     with suppress(*UNREADABLE):
-        return math.isclose(add_points(float(group["score"]) for group in groups), float(score), abs_tol=TOLERANCE)
+        return math.isclose(add_points(float(group[key]) for group in groups), float(score), abs_tol=TOLERANCE)
     return False
 
 
@@ -129,12 +129,20 @@ def _numbers(names: list[str]) -> dict[str, int]:
 
 
 def _tests(document: dict[str, Any], samples: set[str], numbers: dict[str, int]) -> Iterator[Test]:
-    for test in _objects(document.get("tests")):
+    rows = _objects(document.get("tests"))
+    have_own_points = len(numbers) == 1 and _adds_up(rows, document.get("maxScore"), key="maxScore")
+    for test in rows:
         group, memory, reason = str(test.get("group")), test.get("memoryBytes"), str(test.get("reason") or "")[:MAX_REASON]
         with suppress(*UNREADABLE):
             megabytes = None if memory is None else round(int(memory) / 2**20, 1)
             ran = Test(int(test["no"]), str(test["status"]), int(test["timeMs"]), megabytes, group in samples, reason, numbers.get(group))
-            yield _with_words(ran, test)
+            ran = _with_words(ran, test)
+            if ran.name:
+                # A folder that only keeps the order repeats the test's number.
+                ran = replace(ran, name=re.sub(rf"^0*{ran.no}/", "", ran.name))
+            if ran.name and have_own_points:
+                ran = replace(ran, score=_finite(test["score"]), max_score=_finite(test["maxScore"]))
+            yield ran
 
 
 def _with_words(test: Test, row: dict[str, Any]) -> Test:

@@ -8,8 +8,9 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
-from runners.agent.packages.expected import ACCEPTED_BY_GRADER, IN_TIME, Demand, Promised, broken
+from runners.agent.packages.expected import AC, ACCEPTED_BY_GRADER, IN_TIME, Demand, Promised, broken
 from runners.agent.rules.details import judgement_of
+from runners.agent.rules.findings import listed
 from runners.agent.rules.judgement import Judged, Judgement, RunLimits, Test
 from runners.agent.rules.verdicts import Verdict
 
@@ -56,7 +57,13 @@ def not_kept(promise: str, verdict: str, details: bytes | None, log: bytes | Non
     if judgement.verdict is Verdict.PARTIAL and details is None:
         # Without the results of the tests, nothing says whether one ran out of time.
         demands = [demand for demand in demands if demand != IN_TIME]
-    return broken(demands, said["unclear"], judgement)
+    faults = broken(demands, said["unclear"], judgement)
+    failed = [one.test.name.rpartition("/")[2] for one in judgement.tests if one.failed]
+    must_pass = any(one.permitted == {AC} and not one.tests for one in demands)
+    if must_pass and failed and b'"shownName"' in (details or b""):
+        # Named tests each check something else, so the first alone says too little.
+        return [f"it fails {listed(failed)}"]
+    return faults
 
 
 def _demands(said: dict[str, Any]) -> Sequence[Demand]:

@@ -20,7 +20,7 @@ from config.shared.signing import actor
 from contests.admin.problems.adjusting import AdjustProblemForm, FirstLimitForm, already
 from contests.admin.problems.moving import MoveForm
 from contests.admin.problems.statement_pdf import StatementPdfForm, save_pdf
-from contests.admin.problems.trying import TrySolutionForm
+from contests.admin.problems.trying import TrySolutionForm, can_try_solution
 from contests.admin.runners.pool_fields import ability
 from contests.admin.shared.page import sight_of
 from contests.admin.shared.with_jury_page import JuryPageMixin
@@ -30,7 +30,7 @@ from contests.problems import hidden_output
 from contests.problems import packages as problem_packages
 from contests.problems.limits import limits_of
 from contests.problems.metric_bounds import validate_bounds
-from contests.problems.own_types import is_own_type, validate_limits, validate_own_members
+from contests.problems.own_types import validate_limits, validate_own_members
 from contests.problems.time_factors import refuse_factors
 from judging.health import queries
 from judging.markup.json_preview import JsonField
@@ -164,7 +164,7 @@ class AssignmentAdmin(JuryPageMixin, BaseAdmin):
         help_text="The judge gets these files as from a $team. They count for nobody.",
         form_submit_text="Send",
         form_class=TrySolutionForm,
-        is_available=lambda row: is_own_type(row.lane.problem_type),
+        is_available=can_try_solution,
         atomic=False,
     )
     def try_solution(self, request: HttpRequest, assignment: Assignment, form: TrySolutionForm) -> Redirect:

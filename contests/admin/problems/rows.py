@@ -18,7 +18,7 @@ from contests.problems import trials
 from contests.problems.generating import Generating
 from contests.problems.offered import leaves_no_language, offered
 from contests.problems.own_types import is_own_type
-from contests.problems.review import SUGGESTED_TIME, digest_of, findings_on, is_checked, warnings_of_trial
+from contests.problems.review import SUGGESTED_TIME, digest_of, findings_on, is_checked, warnings_of_trial, why_unit_tests_are_unproven
 from contests.problems.same_judging import versions_alike
 from contests.problems.statements import Readability, State, Statement, readability, statement_of
 from contests.problems.statements.translations import translations_of, with_handout
@@ -100,7 +100,8 @@ class Row:
         if self.is_being_tried:
             return "being tried"
         if self.untried_program:
-            return f"{self.statement.own_program or 'judge'} not tried"
+            program = "tests" if self.statement.runs_unit_tests else self.statement.own_program
+            return f"{program or 'judge'} not tried"
         return "wrong programs not tried" if self.lacks_wrong_programs else ""
 
     @property
@@ -142,6 +143,8 @@ class Row:
         """Return what has yet to show that the package's own program works; empty if nothing has."""
         if is_own_type(self.task.lane.problem_type) and not self._has_given(Verdict.ACCEPTED):
             return "Its judge has accepted nothing yet. Open the problem, and choose Try a solution."
+        if self.statement.runs_unit_tests and not self._has_given(Verdict.ACCEPTED):
+            return why_unit_tests_are_unproven(self.statement, self.items)
         program = self.statement.own_program
         if program and not self._has_given(Verdict.ACCEPTED, Verdict.PARTIAL):
             return f"Its {program} has accepted nothing yet, and may not even compile. Put a correct solution into the package and try it."

@@ -1,4 +1,4 @@
-"""Let the jury send files to an own judge, also before the start."""
+"""Let the jury send files to an own judge or to unit tests, also before the start."""
 
 import json
 from typing import Any
@@ -10,11 +10,21 @@ from unfold.widgets import UnfoldAdminFileFieldWidget, UnfoldAdminSelectWidget
 
 from config.shared.admin.forms import ActionForm
 from contests.errors import ProblemUnknown
+from contests.models import Assignment
 from contests.problems.offered import ANOTHER, offered, taken_by
+from contests.problems.own_types import is_own_type
+from contests.problems.statements import statement_of
 from contests.site.languages import guessed
 from contests.submissions.sources import MAX_FILES, Source, main_first, store_sources
 from judging import queue
 from judging.models import present_version
+
+
+def can_try_solution(assignment: Assignment) -> bool:
+    if is_own_type(assignment.lane.problem_type):
+        return True
+    version = present_version(assignment)
+    return version is not None and statement_of(version).runs_unit_tests
 
 
 class TrySolutionForm(ActionForm):

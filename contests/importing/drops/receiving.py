@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, nullcontext
 from dataclasses import dataclass
 from itertools import count
-from pathlib import PurePosixPath
+from pathlib import Path, PurePosixPath
 from typing import IO
 
 from config.shared.database import database_now
@@ -15,6 +15,8 @@ from config.shared.turns import take_turn
 from contests.errors import PackageRefused
 from contests.importing.drops import states
 from contests.importing.drops.running import STALLED_AFTER, import_drops, resume_if_stalled
+from contests.importing.formats.pairs import pairs_among
+from contests.importing.formats.unit_tests.layout import TEST_WORD
 from contests.importing.problems.finding import natural_order
 from contests.models import Activity, Assignment, Drop, DropState
 from contests.problems import packages
@@ -54,7 +56,7 @@ def receive_files(uploads: Sequence[Upload], *, like: Drop, in_background: bool)
         with slow_transaction():
             # Two uploads with one made-up name would replace each other's problem.
             take_turn(f"loose files {like.contest_id}")
-            name = loose[0].name if len(loose) == 1 else _name_of_loose_files(loose, like.contest)
+            name = loose[0].name if _stays_as_it_is(loose) else _name_of_loose_files(loose, like.contest)
             drop = receive(_named(like, name), loose, in_background=in_background)
         # One of them may have been dropped alone before.
         states.dismiss_refusals(drop.contest_id, [upload.name for upload in loose], before=drop)
@@ -105,6 +107,12 @@ def begin(drop: Drop, file: StoredFile, *, in_background: bool) -> Drop:
     return drop
 
 
+def _stays_as_it_is(uploads: Sequence[Upload]) -> bool:
+    """One file of unit tests is a whole problem, and is zipped as several files are."""
+    is_source = uploads[0].name.endswith(".py") and not _holds_problems(uploads[0])
+    return len(uploads) == 1 and not is_source
+
+
 def _holds_problems(upload: Upload) -> bool:
     return _is_archive(upload) or _is_fps(upload)
 
@@ -127,7 +135,7 @@ def _is_fps(upload: Upload) -> bool:
 def _as_one_file(uploads: Sequence[Upload]) -> Iterator[IO[bytes]]:
     """Provide a single upload as it is, and several as a ZIP. Raises PackageRefused."""
     first = uploads[0]
-    if len(uploads) == 1:
+    if _stays_as_it_is(uploads):
         if not _holds_problems(first):
             raise PackageRefused(ONE_LOOSE_FILE)
         yield first.content
@@ -146,9 +154,12 @@ def _as_one_file(uploads: Sequence[Upload]) -> Iterator[IO[bytes]]:
 
 def _name_of_loose_files(uploads: Sequence[Upload], contest: Activity) -> str:
     """Return sum.zip for sum1.in and sum2.in. Files such as 1.in get a name that is new, so that they replace no other problem."""
-    paths = [PurePosixPath(upload.name) for upload in uploads]
+    paths = [Path(upload.name) for upload in uploads]
     inputs = [path for path in paths if path.suffix.lower() in {".in", ".inp"}]
     stems = {re.sub(r"[-_. ]*[0-9].*", "", path.stem) for path in inputs}
+    if not inputs and not pairs_among(paths, Path()):
+        tests = [path.stem for path in paths if path.suffix == ".py" and TEST_WORD.search(path.stem)]
+        stems = {TEST_WORD.sub("", stem) for stem in tests} - {"main", "solution"}
     if len(stems) == 1:
         (stem,) = stems
         if not GENERIC_NAME.fullmatch(stem):

@@ -15,6 +15,7 @@ from contests.importing.formats.own_packages import account_for_package
 from contests.importing.formats.problem import Problem
 from contests.importing.formats.recognition import Format, foreign_settings, format_of
 from contests.importing.formats.source import Source
+from contests.importing.formats.unit_tests import package as unit_tests
 from contests.importing.formats.writer import write
 from runners.agent.errors import Invalid
 from runners.agent.packages.icpc.package import read_package
@@ -34,6 +35,7 @@ IMPORTERS = {
     Format.RIME: rime.read,
     Format.THEMIS: themis.read,
     Format.PLAIN: plain.read,
+    Format.UNIT_TESTS: unit_tests.read,
 }
 FOREIGN_SETTINGS = "{files} is of a system that Assize does not know. Its limits, subtasks and checker are not used."
 CODE_PAGES = {Format.HYDRO: "gb18030", Format.UOJ: "gb18030", Format.SINOL: "cp1250", Format.RIME: "cp932"}

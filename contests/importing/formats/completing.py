@@ -66,7 +66,7 @@ def _take_limits(problem: Problem, source: Source) -> None:
     text = statements_text(problem, max_pages=MAX_CONTEST_PAGES)
     stated = StatedLimits(source.root, text, titles)
     if problem.seconds is None:
-        problem.seconds = stated.seconds()
+        problem.seconds = stated.seconds() or problem.usual_seconds
     if problem.memory_mib is None:
         problem.memory_mib = stated.megabytes()
     source.notes += stated.notes

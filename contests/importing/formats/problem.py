@@ -162,6 +162,15 @@ class Problem:
     generators: Callable[[Files], Files] | None = None
     """For tests that a runner must generate: returns the files of `generators/`, given the package's other files."""
 
+    usual_seconds: float | None = None
+    """The time limit if nothing names one. Without it, the solutions are timed."""
+
+    is_one_subtask: bool = False
+    """True if the points of its groups count only together, in one submission."""
+
+    other_files: Files = field(default_factory=dict)
+    """These go into the package as they are."""
+
     @property
     def tests(self) -> list[Test]:
         return [test for group in self.groups for test in group.tests]

@@ -13,6 +13,7 @@ from contests.importing.formats.fps_files import ITEM_FILE
 from contests.importing.formats.hydro import CONFIG_FILES, HYDRO_TITLE, INI_FILES, config_of
 from contests.importing.formats.sinol import is_sinol
 from contests.importing.formats.source import beginning, is_visible
+from contests.importing.formats.unit_tests.layout import LAYOUT_FILE
 from runners.agent.packages.icpc.domjudge import INI
 
 
@@ -35,9 +36,11 @@ class Format(StrEnum):
     RIME = "Rime problem"
     THEMIS = "Themis problem"
     PLAIN = "Folder of tests"
+    UNIT_TESTS = "Unit tests"
 
 
 MARKERS = {
+    LAYOUT_FILE: Format.UNIT_TESTS,
     "problem.yaml": Format.NATIVE,
     "config.yml": Format.NATIVE,
     "domjudge-problem.ini": Format.NATIVE,

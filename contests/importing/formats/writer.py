@@ -42,6 +42,7 @@ def write(problem: Problem, source: Source, target: Path) -> None:
         files |= _below("submissions/other/answers", _own_answers(files))
     for family, included in problem.included.items():
         files |= _below(f"include/{family}", included)
+    files |= problem.other_files
     if problem.generators:
         files |= _below("generators", problem.generators(files))
     source.carried -= problem.files
@@ -127,8 +128,9 @@ def _own_settings(problem: Problem, folders: Mapping[str, str], tests: Mapping[s
     divided = [group for group in problem.groups if _has_folder_for_each_test(group) and problem.total]
     if any(sum(test.points > 0 for test in group.tests) > 1 for group in divided):
         source.mended.add(Mistake.SPLIT_SUBTASK)
+    subtasks = [folders[group.name] for group in divided]
     settings = {
-        "subtasks": [folders[group.name] for group in divided],
+        "subtasks": ["secret"] if problem.is_one_subtask else subtasks,
         "features": sorted(problem.features),
         "limit_factors": limit_factors(problem, tests),
     }

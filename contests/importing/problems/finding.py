@@ -4,6 +4,7 @@ A problem is certain if a list names it, if its own settings describe it, or if 
 and has a doubt for the director. Whatever has tests and is not a candidate is named in `Search.skipped`. The rules, in their order:
 
 1. `walking` finds the folders. It asks `splitting` whether one holds several problems, and offers a working folder's finished ZIPs.
+   If it finds none in the whole drop, `unit_tests` looks for those.
 2. `joining` adds the built tests, statements and programs that lie elsewhere.
    `contest_pdfs` adds a whole contest's PDF, and `stray_settings` warns of unread settings.
 3. `copies` unticks the copies.
@@ -22,6 +23,7 @@ from pathlib import Path, PurePosixPath
 from contests.errors import NoProblemFound, PackageRefused
 from contests.importing.formats import Format
 from contests.importing.formats.fps_files import is_fps, split
+from contests.importing.problems import unit_tests
 from contests.importing.problems.contest_pdfs import join_contest_pdfs
 from contests.importing.problems.copies import exports_among, mark_copies
 from contests.importing.problems.earlier_reading import read_alike
@@ -49,7 +51,8 @@ FPS_SUFFIXES = frozenset({".xml", ".fps"})
 NO_PROBLEM = "No problem was found in it."
 NOTHING = (
     f"{NO_PROBLEM} A problem is a package of ICPC, DOMjudge, Polygon, CMS, TPS, DMOJ, Hydro, Sinol, BOCA, UOJ, FPS, "
-    "Rime or Themis, or a folder of inputs and answers such as 1.in and 1.out."
+    "Rime or Themis, a folder of inputs and answers such as 1.in and 1.out, "
+    "or Python's unit tests in a file such as test_leap.py."
 )
 TOO_MANY = f"It has more than the limit of {MAX_PROBLEMS} problems. Divide them among several ZIP files, and drop those."
 
@@ -68,6 +71,9 @@ class Search:
     _top: Path = field(default_factory=Path, init=False)
     _inner_zips: dict[Path, Path] = field(default_factory=dict, init=False)
     """The folder into which each ZIP inside the drop was unpacked."""
+
+    _roots: dict[PurePosixPath, Path] = field(default_factory=dict, init=False)
+    """The folders of the drop and of the ZIPs in it, by their paths in the drop."""
 
     def problems_in(self, source: Source, *, name: str = "") -> Generator[Found, None, None]:
         """Yield the best reading: the problems in their order, each under a name of its own. The folders exist until it ends."""
@@ -96,7 +102,13 @@ class Search:
         self._documents, self._programs, self._settings = [], [], []
         if is_tar_name(name) and not (isinstance(source, Path) and source.is_dir()):
             source, name = repacked(source, workspace.new_folder()), f"{without_ending(name)}.zip"
-        places = self._open(source, name, PurePosixPath(), workspace, depth=0)
+        self._roots = {}
+        try:
+            places = self._open(source, name, PurePosixPath(), workspace, depth=0)
+        except NoProblemFound as refusal:
+            places = [Place(name, PurePosixPath(), fault=refusal.detail, is_empty=True)]
+        if all(place.is_empty for place in places):
+            places = self._unit_tests(workspace) or places
         for place in places:
             # Each reading of a folder comes after that folder.
             if place.rival_of and not _is_open(place.rival_of):
@@ -124,6 +136,26 @@ class Search:
                 place.is_read_as_ever = True
         return places
 
+    def _unit_tests(self, workspace: Workspace) -> list[Place]:
+        """Return the readings of all exercises. A ZIP within one is only its export."""
+        places: list[Place] = []
+        for path, root in self._roots.items():
+            if any(place.path in path.parents for place in places):
+                continue
+            exercises = unit_tests.exercises_below(root)
+            self._count(len(exercises))
+            for folder, files in exercises.items():
+                exercise = Place(folder.name, path / folder.relative_to(root), folder, root)
+                places += unit_tests.readings_of(exercise, files, workspace)
+        taken = {place.path for place in places}
+        near = taken | {above for path in taken for above in path.parents}
+        passed = {*map(PurePosixPath, self.skipped), *self._roots} - near
+        if places:
+            self.skipped[:] = [str(path) for path in passed if taken.isdisjoint(path.parents)]
+            self._documents = [one for one in self._documents if taken.isdisjoint(one[0].parents)]
+        name_by_parents([place for place in places if not place.is_other_reading])
+        return places
+
     def _open(self, source: Source, name: str, path: PurePosixPath, workspace: Workspace, *, depth: int) -> list[Place]:
         """Return the places in a folder, a ZIP or an FPS file that lies at `path` in the drop. Raises PackageRefused."""
         if isinstance(source, Path) and source.is_dir():
@@ -139,6 +171,7 @@ class Search:
             self._top = root
         elif isinstance(source, Path):
             self._inner_zips[source] = root
+        self._roots[path] = root
         walk = Walk(root, path, workspace, self.skipped, self.contest_files)
         only_problem = walk.only_problem() if archive else None
         places = walk.places()

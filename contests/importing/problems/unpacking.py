@@ -1,6 +1,7 @@
 """Unpack a dropped ZIP, which may hold a whole repository. The stricter rules for a package apply later, to each problem by itself."""
 
 import os
+import re
 import stat
 import zipfile
 from collections.abc import Iterator
@@ -21,6 +22,8 @@ Source = Path | IO[bytes]
 MAX_FILES = 100_000
 KEPT_HIDDEN = {*WANTED, MEMLIMIT, ".html", ".pdf"}
 """Polygon keeps its statements in hidden folders."""
+OF_EXERCISM = re.compile(r"(?:[^./][^/]*/)*\.(?:meta|docs)/\w[\w.-]*\.(?:json|py|md)")
+"""These are unpacked, but no package gets them."""
 ENCRYPTED, UTF_8 = 0x1, 0x800
 
 ECHO_SCRIPT = '#!/bin/sh\necho "$@"\n'
@@ -106,6 +109,7 @@ def _entries(archive: Archive) -> dict[PurePosixPath, zipfile.ZipInfo]:
         is_folder = name.endswith("/") or stat.S_ISDIR(entry.external_attr >> 16)
         is_hidden = ".." not in path.parts and any(map(is_ignored, path.parts))
         is_needless = is_hidden and linked.isdisjoint([path, *path.parents])
+        is_needless = is_needless and not OF_EXERCISM.fullmatch(str(path))
         if is_folder or is_needless or path.name == "Icon\r":
             continue
         if fault := name_fault(name) or (path in found and "occurs twice"):

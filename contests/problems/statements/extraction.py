@@ -21,6 +21,7 @@ from contests.problems.statements.sources import fill_in_constants, texts_in, us
 from contests.problems.statements.statement import MAX_SOLUTION_BYTES, MODEL_SOLUTION, Statement, contents_folder, with_limits
 from contests.problems.wrong_programs.answers import all_tests
 from contests.problems.wrong_programs.finding import weaknesses_of
+from contests.problems.wrong_programs.sources import runs_unit_tests
 from contests.problems.wrong_programs.unsolvable import why_unsolvable
 from contests.tasks import scratch
 from judging.files import blob_name
@@ -138,6 +139,10 @@ def _with_programs(statement: Statement, package: Any) -> Statement:
         if FUNCTION_CALLS in package.declared.features and not metadata.interactive:
             # The driver and the validator are Assize's own: they hold no secret, and need no trial.
             return replace(statement, calls_functions=True, has_old_driver=has_old_driver(package.root))
+        if runs_unit_tests(package):
+            # Its validator is Assize's own, and needs no trial.
+            statement = replace(statement, runs_unit_tests=True, own_program="grader")
+            return replace(statement, test_libraries=tuple(package.cases[0].flags))
         interactor, checker = metadata.interactive, package.validators or package.static_validator
         included = [path.name for path in sorted(package.root.glob("include/*/**/*")) if path.is_file()]
         grader = package.grader or [name for name in included if not _gives_only_streams(name, package.root)]

@@ -74,6 +74,10 @@ class Statement:
     """True if the grader of a converted problem prints a secret, by which its checker knows the grader's output."""
     calls_functions: bool = False
     """True if a test's input is a call of the team's function, and its answer is the value."""
+    runs_unit_tests: bool = False
+    """True if a test's input names a unit test, which an included driver runs."""
+    test_libraries: tuple[str, ...] = ()
+    """What those tests import beyond Python's standard library."""
     has_hidden_code: bool = False
     has_old_driver: bool = False
     """True if an earlier release has written the program that makes the calls."""

@@ -25,6 +25,8 @@ def weaknesses_of(package: Any, *, own_program: str, model: Path | None) -> Weak
     limits = limits_of_package(package)
     if TESTS_TO_GENERATE in features or limits.wants_answers:
         return Weaknesses()
+    if is_icpc and sources.runs_unit_tests(package):
+        return Weaknesses(programs=tuple(sources.for_unit_tests(package)))
     programs = list(sources.for_graders(package, limits.languages)) if is_icpc else []
     if own_program == "interactor":
         programs += sources.for_interactor(limits.languages)

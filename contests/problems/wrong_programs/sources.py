@@ -76,6 +76,22 @@ def for_graders(package: Package, allowed: Collection[str]) -> Iterator[WrongPro
             yield WrongProgram(BESIDE_GRADER + title, language.id, NOTHING)
 
 
+def runs_unit_tests(package: Package) -> bool:
+    return (package.root / "include/python/assize_tests.json").is_file()
+
+
+def for_unit_tests(package: Package) -> Iterator[WrongProgram]:
+    """Yield the starter code, or else an empty program. Either also shows a lacking library."""
+    language = _first_of(PYTHON)
+    if language is None:
+        return
+    starter = _starter_code(package.root, language)
+    if starter.strip():
+        yield WrongProgram(STARTER, language.id, starter)
+    else:
+        yield WrongProgram(EMPTY_PROGRAM, language.id, NOTHING)
+
+
 def for_calls(package: Package, model: Path | None) -> Iterator[WrongProgram]:
     """Yield the programs for an exercise whose calls have several steps."""
     language = _first_of(PYTHON)

@@ -1,0 +1,281 @@
+"""Run the unit test that standard input names, and print its result as JSON.
+
+This file is a package's `__main__.py`. It needs only the standard library of Python 3.8.
+"""
+
+from __future__ import annotations
+
+import sys
+
+if __name__ == "__main__":
+    # The submission lies here, and could have a file such as `unittest.py`.
+    del sys.path[0]
+
+import ast
+import importlib.util
+import inspect
+import itertools
+import json
+import os
+import traceback
+import unittest
+from collections.abc import Callable
+from pathlib import Path
+from types import ModuleType
+from typing import Any
+
+HOME = Path(__file__).absolute().parent
+TESTS = HOME / "assize_tests"
+SETTINGS = HOME / "assize_tests.json"
+WORK = HOME / "assize_work"
+DECORATORS = "weight number visibility tags hide_errors leaderboard partial_credit"
+NOT_RUN = "The test was skipped, or did not run to its end."
+MAX_CHARACTERS = 1200
+MAX_FRAMES = 4
+
+
+def place_files(settings: dict[str, Any]) -> list[str]:
+    """Put the submission and the tests into one folder. Return the expected files that lack."""
+    paths = [path for path in HOME.rglob("*") if path.is_file() and TESTS not in path.parents]
+    paths = [path for path in paths if path not in (SETTINGS, HOME / "__main__.py")]
+    submitted = {str(path.relative_to(HOME)): path for path in paths}
+    if len(paths) == len(settings["expected"]) == 1:
+        submitted = {settings["expected"][0]: paths[0]}
+
+    files = {}
+    for name, path in submitted.items():
+        replaces_module = Path(Path(name).parts[0]).stem in settings["imported"]
+        if not replaces_module and path.name != "conftest.py":
+            files[name] = path
+    for name in settings["expected"]:
+        # A browser sends files without their folders.
+        if found := submitted.get(name) or submitted.get(Path(name).name):
+            files[name] = found
+    files.update({name: TESTS / name for name in settings["included"]})
+    for name, path in files.items():
+        (WORK / name).parent.mkdir(parents=True, exist_ok=True)
+        (WORK / name).write_bytes(path.read_bytes())
+    return [name for name in settings["expected"] if name not in files]
+
+
+class Marks:
+    """Stands in for `pytest.mark`. A mark only notes its arguments on the test."""
+
+    def __getattr__(self, name: str) -> Callable[..., Any]:
+        def mark(*arguments: Any, **_options: Any) -> Any:
+            def decorate(test: Any) -> Any:
+                test.assize_marks = [*getattr(test, "assize_marks", ()), (name, arguments)]
+                return test
+
+            is_bare = len(arguments) == 1 and callable(arguments[0])
+            return arguments[0] if is_bare else decorate
+
+        return mark
+
+
+def do_nothing(*_arguments: Any, **_options: Any) -> None:
+    """Replaces `main()`, with which some files start all their tests when they are imported."""
+
+
+def check_submitted_files(paths: list[str], base: str = "") -> list[str]:
+    return [path for path in paths if not (WORK / path).is_file()]
+
+
+def add_module(name: str, **members: Any) -> None:
+    module = sys.modules.setdefault(name, ModuleType(name))
+    vars(module).update(members)
+    parent, _, child = name.rpartition(".")
+    if parent:
+        add_module(parent, **{child: module})
+
+
+def add_stand_ins(*, needs_pytest: bool) -> None:
+    utils = "gradescope_utils.autograder_utils"
+    decorators = {name: getattr(Marks(), name) for name in DECORATORS.split()}
+    add_module(f"{utils}.decorators", **decorators)
+    add_module(f"{utils}.files", check_submitted_files=check_submitted_files)
+    add_module(f"{utils}.files", SUBMISSION_BASE=str(WORK))
+    add_module(f"{utils}.json_test_runner", JSONTestRunner=None)
+    add_module("unittest", main=do_nothing)
+    if needs_pytest:
+        importlib.import_module("pytest")
+    else:
+        add_module("pytest", mark=Marks(), main=do_nothing)
+
+
+def describe(error: BaseException) -> str:
+    """Return an exception's message, and the lines of test and submission that led to it."""
+    message = "".join(traceback.format_exception_only(type(error), error))
+    if len(message) > MAX_CHARACTERS:
+        message = message[:MAX_CHARACTERS] + "…\n"
+    frames = traceback.extract_tb(error.__traceback__)
+    own = [frame for frame in frames if frame.filename.startswith(str(WORK))]
+    for frame in own[-MAX_FRAMES:]:
+        message += f"\n{frame.filename}, line {frame.lineno}, in {frame.name}\n    {frame.line}"
+    return message.replace(f"{WORK}/", "")
+
+
+def show_compared_values(tree: ast.Module) -> None:
+    """Give each bare `assert a == b` a message with both values."""
+    for node in ast.walk(tree):
+        if isinstance(node, ast.Assert) and isinstance(node.test, ast.Compare) and not node.msg:
+            sides = [node.test.left, *node.test.comparators]
+            names = [f"_assize_side_{at}" for at in range(len(sides))]
+            if len(sides) == 2:
+                targets = [ast.Name(name, ast.Store()) for name in names]
+                node.test.left = ast.NamedExpr(targets[0], sides[0])
+                node.test.comparators = [ast.NamedExpr(targets[1], sides[1])]
+                message = f"'the left side is %r, the right side %r' % ({', '.join(names)})"
+                node.msg = ast.parse(message, mode="eval").body
+    ast.fix_missing_locations(tree)
+
+
+def load(file: str) -> ModuleType:
+    module = ModuleType(".".join(Path(file).with_suffix("").parts))
+    module.__file__ = str(WORK / file)
+    module.__package__ = ".".join(Path(file).parent.parts)
+    sys.modules[module.__name__] = module
+    tree = ast.parse((WORK / file).read_bytes(), module.__file__)
+    show_compared_values(tree)
+    exec(compile(tree, module.__file__, "exec", dont_inherit=True), vars(module))
+    return module
+
+
+class Result(unittest.TestResult):
+    """Keeps the messages of one test and its subtests."""
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.messages: list[str] = []
+        self.has_passed = False
+
+    def addSuccess(self, _test: Any) -> None:  # noqa: N802
+        self.has_passed = True
+
+    def addError(self, _test: Any, error: Any) -> None:  # noqa: N802
+        self.messages.append(describe(error[1]))
+
+    addFailure = addError
+
+    def addSubTest(self, test: Any, subtest: Any, error: Any) -> None:  # noqa: N802
+        if error:
+            parameters = subtest.id()[len(test.id()) :].strip()
+            self.messages.append(f"{describe(error[1])}\nIn the subtest {parameters}")
+
+
+def calls_of(function: Any) -> list[dict[str, Any]]:
+    """Return the arguments of each call that the function's marks ask for."""
+    tables = []
+    for mark, arguments in getattr(function, "assize_marks", ()):
+        if mark == "parametrize":
+            names, rows = arguments[0].replace(",", " ").split(), arguments[1]
+            if len(names) == 1:
+                rows = [[value] for value in rows]
+            tables.append([list(zip(names, row)) for row in rows])  # noqa: B905
+    return [dict(itertools.chain(*rows)) for rows in itertools.product(*tables)]
+
+
+def run_alone(test: str) -> str:
+    """Return why a test fails, or nothing."""
+    file, *classes, name = test.split("::")
+    owner: Any = load(file)
+    for inner in classes:
+        owner = getattr(owner, inner)
+    if classes and issubclass(owner, unittest.TestCase):
+        result = Result()
+        # The suite calls `setUpClass` and `setUpModule`.
+        unittest.TestSuite([owner(name)]).run(result)
+        if result.messages:
+            return result.messages[0]
+        return "" if result.has_passed and not result.skipped else NOT_RUN
+
+    calls = calls_of(getattr(owner, name))
+    for arguments in calls:
+        shown = f"\nWith {arguments}" if arguments else ""
+        try:
+            returned = getattr(owner() if classes else owner, name)(**arguments)
+        except Exception as error:
+            return describe(error) + shown
+        if inspect.isawaitable(returned):
+            return NOT_RUN
+    return "" if calls else NOT_RUN
+
+
+class Plugin:
+    """Collects from pytest what `Result` collects from unittest."""
+
+    def __init__(self) -> None:
+        self.messages: list[str] = []
+        self.waiting: set[str] = set()
+        self.has_failed = False
+
+    def pytest_collection_modifyitems(self, items: list[Any]) -> None:
+        # The teacher can skip single parameters.
+        for mark in ("skip", "xfail"):
+            items[:] = [item for item in items if not item.get_closest_marker(mark)]
+        self.waiting = {item.nodeid for item in items}
+
+    def pytest_runtest_logreport(self, report: Any) -> None:
+        self.has_failed |= not report.passed
+        if report.when == "teardown":
+            self.waiting.discard(report.nodeid)
+
+    def pytest_exception_interact(self, node: Any, call: Any) -> None:
+        error = call.excinfo.value
+        if call.when == "collect":
+            error = error.__cause__ or error
+        self.messages.append(f"{describe(error)}\nIn {node.name}")
+
+
+def run_with_pytest(test: str) -> str:
+    """Return why a test fails, or nothing."""
+    plugin = Plugin()
+    start = sys.modules["pytest"].main
+    add_module("pytest", main=do_nothing)
+    # Settings that came with the submission must not count.
+    options = ["-c", os.devnull, f"--rootdir={WORK}", f"--confcutdir={WORK}"]
+    status = start([*options, "-qx", "--tb=no", "-pno:cacheprovider", test], plugins=[plugin])
+    if plugin.messages:
+        return plugin.messages[0]
+    return NOT_RUN if status or plugin.has_failed or plugin.waiting else ""
+
+
+def failure_of(test: str, settings: dict[str, Any]) -> str:
+    for library in settings["libraries"]:
+        if importlib.util.find_spec(library) is None:
+            return f"The tests need {library}, which this Python lacks. Choose Python 3."
+    missing = place_files(settings)
+    on_missing = "".join(f"Your submission has no file {Path(name).name}.\n" for name in missing)
+    if missing == settings["expected"]:
+        return on_missing
+
+    needs_pytest = "pytest" in settings["libraries"]
+    add_stand_ins(needs_pytest=needs_pytest)
+    for name in settings["expected"]:
+        # Python's own `queue` must not pass the tests of a pupil's `queue.py`.
+        sys.modules.pop(Path(name).stem, None)
+        if name in missing:
+            sys.modules[Path(name).stem] = None  # type: ignore[assignment]
+    os.chdir(WORK)
+    file = WORK / test.partition("::")[0]
+    sys.path[:0] = map(str, [file.parent, WORK, WORK / "src"])
+    try:
+        failure = run_with_pytest(test) if needs_pytest else run_alone(test)
+    except BaseException as error:
+        failure = describe(error)
+    return on_missing + settings["messages"].get(test, failure) if failure else ""
+
+
+def main() -> None:
+    test = sys.stdin.read().strip()
+    settings = json.loads(SETTINGS.read_bytes())
+    with os.fdopen(os.dup(1), "w") as report:
+        # Nothing that the submission prints can be taken for the result.
+        os.dup2(2, 1)
+        json.dump({"test": test, "failure": failure_of(test, settings)}, report)
+    # Threads that the submission has left must not cost a test that has passed.
+    os._exit(0)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,216 @@
+"""Find the tests that unittest or pytest would run, with what their decorators say."""
+
+import ast
+import math
+import operator
+import re
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+
+from contests.importing.formats.unit_tests.modules import FUNCTIONS, last_name, strings_in
+
+Function = ast.FunctionDef | ast.AsyncFunctionDef
+Scope = ast.Module | ast.ClassDef
+Trees = Mapping[str, ast.Module]
+
+SKIPS = frozenset({"skip", "skipTest", "SkipTest", "xfail", "expectedFailure"})
+SKIPS_IF = {"skipIf": True, "skipif": True, "skipUnless": False}
+MAKES_TESTS = frozenset({"load_tests", "runTest"})
+REPLACES_TEST = frozenset({"expand", "parameterized_class", "data", "file_data"})
+"""These decorators of `parameterized` and `ddt` put tests with other names in its place."""
+
+ACTIVE_MARKS = frozenset({"skipif", "usefixtures", "filterwarnings", "asyncio", "timeout"})
+PYTEST_HOOK = re.compile(r"(?:setup|teardown)_(?:module|function|class|method)|pytest_\w+")
+HIDDEN_NAME = re.compile(r"(?:hidden|private|secret)[-_]?(?:tests?)?(?:/|\.py)", re.IGNORECASE)
+ARITHMETIC = {ast.Add: operator.add, ast.Mult: operator.mul, ast.Div: operator.truediv}
+
+
+@dataclass(frozen=True, slots=True)
+class UnitTest:
+    """`scopes` are its module and its classes."""
+
+    file: str
+    scopes: tuple[Scope, ...]
+    function: Function
+    base: str = ""
+    """The class of unittest that it inherits from."""
+
+    @property
+    def id(self) -> str:
+        classes = [scope.name for scope in self.scopes if isinstance(scope, ast.ClassDef)]
+        return "::".join([self.file, *classes, self.function.name])
+
+    @property
+    def marks(self) -> dict[str, list[ast.expr]]:
+        """The arguments of its decorators, and of those of its classes and its module."""
+        marks: list[ast.expr] = []
+        for scope in self.scopes:
+            marks += getattr(scope, "decorator_list", [])
+            if shared := _assigned(scope).get("pytestmark"):
+                marks += getattr(shared, "elts", [shared])
+        marks += self.function.decorator_list
+        return {last_name(mark): _arguments(mark) for mark in marks}
+
+    @property
+    def is_skipped(self) -> bool:
+        """True if it is skipped whatever the submission does."""
+        for mark, skips in SKIPS_IF.items():
+            match self.marks.get(mark):
+                case [ast.Constant(bool(condition)), *_] if condition is skips:
+                    return True
+        names = set(self.marks)
+        for statement in [*self.scopes[0].body, *self.function.body]:
+            match statement:
+                case ast.Expr(ast.Call(ast.Attribute(ast.Name("self" | "pytest"), name))):
+                    names.add(name)
+                case ast.Raise(ast.expr() as error):
+                    names.add(last_name(error))
+        return bool(SKIPS & names)
+
+    @property
+    def can_be_called(self) -> bool:
+        """False also if calling it runs none of its lines, so that it would always pass."""
+        lines = [line for line in self.function.body if not isinstance(line, (*FUNCTIONS, ast.ClassDef))]
+        nodes = [node for line in lines for node in ast.walk(line)]
+        yields = any(isinstance(node, ast.Yield | ast.YieldFrom) for node in nodes)
+        is_never_awaited = isinstance(self.function, ast.AsyncFunctionDef) and self.base == "TestCase"
+        return not (yields or is_never_awaited or REPLACES_TEST & self.marks.keys())
+
+    def is_hidden(self, *, by_default: bool) -> bool:
+        if stated := self.marks.get("visibility"):
+            return strings_in(stated[0]) != ["visible"]
+        return by_default or "hidden" in self.marks or bool(HIDDEN_NAME.search(self.file))
+
+    @property
+    def weight(self) -> float | None:
+        """NaN if only running the file would tell it."""
+        if not self.marks.get("weight"):
+            return None
+        constants = _assigned(self.scopes[0]) | _assigned(self.scopes[-1])
+        try:
+            return _number(self.marks["weight"][0], constants)
+        except (ArithmeticError, RecursionError):
+            return math.nan
+
+    @property
+    def needs_pytest(self) -> bool:
+        """True if it has a fixture, or a mark that the driver cannot stand in for."""
+        given = {"self", "cls"}
+        for mark in self.function.decorator_list:
+            match mark:
+                case ast.Call(args=[ast.Constant(str(names)), _]) if last_name(mark) == "parametrize":
+                    given.update(names.replace(",", " ").split())
+        wanted = {one.arg for one in (*self.function.args.args, *self.function.args.kwonlyargs)}
+        has_fixture = not self.base and not wanted <= given
+        return has_fixture or bool(ACTIVE_MARKS & self.marks.keys())
+
+
+def _arguments(mark: ast.expr) -> list[ast.expr]:
+    if isinstance(mark, ast.Call):
+        return [*mark.args, *(keyword.value for keyword in mark.keywords)]
+    return []
+
+
+def _assigned(scope: Scope) -> dict[str, ast.expr]:
+    """Return the variables that get a value only once."""
+    values: dict[str, ast.expr] = {}
+    for line in scope.body:
+        match line:
+            case ast.Assign([ast.Name(name)], value) | ast.AugAssign(ast.Name(name), _, value):
+                values[name] = ast.Constant(...) if name in values else value
+    return values
+
+
+def _number(node: ast.expr, constants: Mapping[str, ast.expr]) -> float:
+    match node:
+        case ast.Constant(int() | float() as value):
+            return float(value)
+        case ast.Name(name) if name in constants:
+            return _number(constants[name], {})
+        case ast.BinOp(left, sign, right) if type(sign) in ARITHMETIC:
+            return float(ARITHMETIC[type(sign)](_number(left, constants), _number(right, constants)))
+    return math.nan
+
+
+def tests_in(file: str, trees: Trees) -> list[UnitTest]:
+    """Return a file's tests in their order. A base class can be in any of the `trees`."""
+    lines = [line for tree in (*trees.values(), trees[file]) for line in tree.body]
+    classes = {line.name: line for line in lines if isinstance(line, ast.ClassDef)}
+    return list(_tests_below(file, (trees[file],), classes))
+
+
+def _tests_below(
+    file: str,
+    scopes: tuple[Scope, ...],
+    classes: Mapping[str, ast.ClassDef],
+) -> Iterator[UnitTest]:
+    scope = scopes[-1]
+    ancestors, base = _ancestors(scope, classes)
+    if isinstance(scope, ast.ClassDef) and not (base or scope.name.startswith("Test")):
+        return
+    if getattr(_assigned(scope).get("__test__"), "value", True) is False:
+        return
+    lines = [line for ancestor in reversed(ancestors) for line in ancestor.body]
+    members = {line.name: line for line in lines if isinstance(line, (*FUNCTIONS, ast.ClassDef))}
+    for member in members.values():
+        if isinstance(member, ast.ClassDef):
+            if member in scope.body:
+                yield from _tests_below(file, (*scopes, member), classes)
+        elif _is_named_as_test(member):
+            yield UnitTest(file, scopes, member, base)
+
+
+def _ancestors(scope: Scope, classes: Mapping[str, ast.ClassDef]) -> tuple[list[Scope], str]:
+    """Return a class with those that it inherits from, and its base in unittest."""
+    ancestors, base = [scope], ""
+    for ancestor in ancestors:
+        for name in map(last_name, getattr(ancestor, "bases", ())):
+            if name in classes and classes[name] not in ancestors:
+                ancestors.append(classes[name])
+            elif name.endswith("TestCase"):
+                base = name
+    return ancestors, base
+
+
+def _is_named_as_test(function: Function) -> bool:
+    is_fixture = "fixture" in map(last_name, function.decorator_list)
+    return function.name.startswith("test") and not is_fixture
+
+
+def lines_of_other_tests(tree: ast.Module, found: list[UnitTest]) -> Iterator[int]:
+    """Yield the lines that seem to make a test which was not found."""
+    known = {test.function for test in found}
+    read = {node.id for node in ast.walk(tree) if isinstance(node, ast.Name) and isinstance(node.ctx, ast.Load)}
+    read |= {node.attr for node in ast.walk(tree) if isinstance(node, ast.Attribute) and isinstance(node.ctx, ast.Load)}
+    waiting: list[ast.AST] = [tree]
+    while waiting:
+        node = waiting.pop()
+        if node in known:
+            continue
+        waiting += ast.iter_child_nodes(node)
+        match node:
+            case ast.FunctionDef() | ast.AsyncFunctionDef():
+                if _is_named_as_test(node) or node.name in MAKES_TESTS:
+                    yield node.lineno
+            case ast.Call(ast.Name("setattr" | "type"), [_, _, _]) | ast.Subscript(ast.Call(ast.Name("globals" | "locals"))):
+                if any(text.lower().startswith("test") for text in strings_in(tree)):
+                    yield node.lineno
+            case ast.Assign([target], ast.Call() | ast.Lambda() | ast.Name()):
+                # A variable such as `test_data` is read somewhere.
+                if last_name(target).startswith("test") and last_name(target) not in read:
+                    yield node.lineno
+
+
+def uses_pytest(tree: ast.Module) -> bool:
+    """Return True if a file needs more of pytest than its marks."""
+    for node in ast.walk(tree):
+        match node:
+            case ast.Attribute(ast.Name("pytest"), name) if name not in {"mark", "main"}:
+                return True
+            case ast.ImportFrom("pytest", names) if [one.name for one in names] != ["mark"]:
+                return True
+            case ast.alias("pytest", str()):
+                return True
+            case ast.FunctionDef(name) if PYTEST_HOOK.fullmatch(name):
+                return True
+    return False

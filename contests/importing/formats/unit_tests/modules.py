@@ -1,0 +1,123 @@
+"""Parse the Python files of an exercise, and follow their imports. Nothing is run."""
+
+import ast
+import posixpath
+import re
+import warnings
+from collections.abc import Collection, Iterable, Iterator, Mapping
+from dataclasses import dataclass, field
+from pathlib import Path, PurePosixPath
+
+from contests.importing.formats.source import Unconvertible
+from runners.agent.rules.source_text import as_utf8
+
+MAX_BYTES = 1 << 20
+"""Parsing takes some hundred bytes of memory for each."""
+
+FUNCTIONS = (ast.FunctionDef, ast.AsyncFunctionDef)
+IMPORTING_CALLS = frozenset({"import_module", "__import__", "run_module", "importorskip"})
+SCRIPT = re.compile(r"(?:python3? (?:-\w )*)?(?:\./)?([\w-][\w/-]*)\.py\b")
+
+
+def text_of(path: Path) -> str:
+    """Return a source as runners read it."""
+    with path.open("rb") as file:
+        content, _ = as_utf8(file.read(MAX_BYTES))
+    return content.decode("utf-8-sig", errors="replace")
+
+
+def last_name(node: ast.AST) -> str:
+    """Return `skip` for `skip`, `unittest.skip` and `pytest.mark.skip("later")`."""
+    if isinstance(node, ast.Call):
+        node = node.func
+    return str(getattr(node, "attr", "") or getattr(node, "id", ""))
+
+
+def strings_in(tree: ast.AST) -> list[str]:
+    values = [node.value for node in ast.walk(tree) if isinstance(node, ast.Constant)]
+    return [value for value in values if isinstance(value, str)]
+
+
+@dataclass(frozen=True, slots=True)
+class Import:
+    """`path` is the module's name with slashes. `members` could be modules in it."""
+
+    path: str
+    members: tuple[str, ...] = ()
+    is_optional: bool = False
+
+    @property
+    def top(self) -> str:
+        return self.path.partition("/")[0]
+
+
+@dataclass
+class Modules:
+    """The files of an exercise, by their names in its folder."""
+
+    files: Mapping[str, Path]
+    _trees: dict[str, ast.Module] = field(default_factory=dict)
+
+    def tree(self, name: str) -> ast.Module:
+        """Raises Unconvertible."""
+        if name not in self._trees:
+            if self.files[name].stat().st_size > MAX_BYTES:
+                raise Unconvertible(f"{name} is larger than {MAX_BYTES >> 20} MB.")
+            try:
+                with warnings.catch_warnings(action="ignore"):
+                    self._trees[name] = ast.parse(text_of(self.files[name]), name)
+            except (SyntaxError, ValueError, RecursionError, MemoryError) as error:
+                raise Unconvertible(f"{name} cannot be read as Python 3: {error}.") from error
+        return self._trees[name]
+
+    def imports(self, name: str) -> Iterator[Import]:
+        """Yield the modules that a file imports, or starts as scripts."""
+        waiting: list[tuple[ast.AST, bool]] = [(self.tree(name), False)]
+        while waiting:
+            node, is_optional = waiting.pop()
+            is_optional = is_optional or isinstance(node, ast.Try | ast.If)
+            waiting += [(child, is_optional) for child in ast.iter_child_nodes(node)]
+            modules: list[str] = []
+            members: tuple[str, ...] = ()
+            match node:
+                case ast.Import(names):
+                    modules = [alias.name for alias in names]
+                case ast.ImportFrom(module, names, level):
+                    above = PurePosixPath(name).parts[:-level] if level else ()
+                    modules = [".".join([*above, module or ""]).strip(".")]
+                    members = tuple(alias.name for alias in names)
+                case ast.Call(args=[ast.Constant(str(text)), *_]):
+                    modules = [text] if last_name(node) in IMPORTING_CALLS else []
+                case ast.Constant(str(text)) if script := SCRIPT.match(text):
+                    modules, is_optional = [script[1]], True
+            for dotted in modules:
+                yield Import(dotted.replace(".", "/"), members, is_optional)
+
+    def follow(
+        self,
+        starts: Iterable[str],
+        *,
+        expected: Collection[str] = (),
+    ) -> tuple[list[str], list[Import]]:
+        """Return these files with all that they need, and the imports that lead to no file.
+
+        The `expected` files are left out, since pupils bring them.
+        """
+        reached, absent = list(starts), []
+        for name in reached:
+            for one in self.imports(name):
+                found = self.resolve(one, name, also=expected)
+                if not found:
+                    absent.append(one)
+                reached.extend(file for file in found if file not in (*reached, *expected))
+        return reached, absent
+
+    def resolve(self, one: Import, importer: str, *, also: Collection[str] = ()) -> list[str]:
+        """Return the files that an import means, in the folders that the driver searches."""
+        paths = [one.path, *(posixpath.join(one.path, member) for member in one.members)]
+        for folder in (posixpath.dirname(importer), "", "src"):
+            stems = [posixpath.join(folder, path) for path in paths]
+            names = [stem + ending for stem in stems for ending in (".py", "/__init__.py")]
+            if found := [name for name in names if name in self.files or name in also]:
+                return found
+        return []

@@ -1,0 +1,102 @@
+"""The manual's unit tests, from the drop to a pupil's page, with a real runner."""
+
+import re
+from contextlib import closing
+
+import pytest
+from django.core.files.uploadedfile import SimpleUploadedFile
+
+from config.launch import PROJECT
+from contests.admin.problems.rows import rows_of
+from contests.models import ContestOptions
+from contests.models.options import Feedback
+from contests.runs.runnable import runnable
+from contests.standings.compute import Scoring
+from judging import queue
+from judging.models import Job
+from tests.support.channel import serving
+from tests.support.dropping import drop_from_page
+from tests.support.own_runner import OwnRunner
+from tests.support.own_types import Course
+from tests.support.reading import words
+from tests.support.tasks import run_tasks
+
+pytestmark = [pytest.mark.box, pytest.mark.exhaustive]
+
+PAGE = (PROJECT / "docs/contest/problems/unit-tests.md").read_text()
+TESTS, MODEL, MESSAGE = re.findall(r"```\w+\n(.*?)```", PAGE, re.DOTALL)
+PROBLEMS = "/admin/contest/course/problems/"
+
+
+class Class(Course):
+    def __init__(self, runner):
+        super().__init__(scoring=Scoring.SUBTASKS)
+        self.runner = runner
+        self.set_feedback(Feedback.FAILED_TEST_DATA)
+
+    def set_feedback(self, level):
+        ContestOptions.objects.update_or_create(activity=self.contest, defaults={"feedback": level})
+
+    def drop_files(self, files):
+        """Return the list of problems after the trial."""
+        drop_from_page(self.jury, self.contest, {name: text.encode() for name, text in files.items()})
+        run_tasks()
+        self.runner.wait_for(self._is_tried)
+        return words(self.jury.get(PROBLEMS))
+
+    def _is_tried(self):
+        queue.reap()
+        return not rows_of(self.contest)[0].is_being_tried
+
+    def outcome(self):
+        return self.runner.outcome(Job.objects.latest("submission_id").id)
+
+    def page(self):
+        job = Job.objects.latest("submission_id")
+        return words(self.team.get(f"/contests/course/submissions/{job.submission_id}"))
+
+
+@pytest.fixture
+def course(transactional_db, tmp_path):
+    with serving() as site, closing(OwnRunner(site.port, tmp_path)) as runner:
+        runner.start(transport="rest")
+        yield Class(runner)
+
+
+def test_a_lone_file_of_tests_gives_points_and_is_ready_after_a_full_solution(course):
+    assert "choose Try a solution" in course.drop_files({"test_leap.py": TESTS})
+
+    course.send("def is_leap(year):\n    return year % 4 == 0\n", language="python3")
+    assert course.outcome() == "Partial"
+    assert " ".join(MESSAGE.split()) in course.page()
+    assert "1 · test_usual_year" in course.page()
+    course.send(MODEL.replace("    return", "    while year == 2023: pass\n    return"), name="leap (1).py")
+    assert course.outcome() == "Partial"
+    assert course.cell() == (2, False)
+    assert rows_of(course.contest)[0].warning == "tests not tried"
+
+    course.act("try_solution", solution=SimpleUploadedFile("mine.py", MODEL.encode()), language="python3")
+    assert course.outcome() == "Accepted"
+    [row] = rows_of(course.contest)
+    assert (row.fault, row.warning) == ("", "")
+    assert runnable(row.task, row.version) is None
+    assert "fake a pass" in words(course.jury.get(f"{PROBLEMS}{row.task.id}/"))
+
+
+def test_tests_that_fail_the_model_are_named_and_an_exam_hides_them(course):
+    more = "seen = []\ndef test_a(): seen.append(1)\ndef test_b(): assert seen\ndef test_c(): assert seen"
+
+    problems = course.drop_files({"test_leap.py": TESTS + more, "leap.py": MODEL})
+
+    assert "it fails test_b, test_c. Each test runs alone" in problems
+    course.set_feedback(Feedback.EXAM)
+    course.send(MODEL, name="leap.py")
+    assert course.outcome() == "Partial"
+    assert "test_b" not in course.page()
+
+
+def test_a_lacking_library_gives_no_verdict(course):
+    problems = course.drop_files({"test_leap.py": "import almanac\n" + TESTS, "leap.py": MODEL})
+
+    assert "Its tests gave no verdict. They need almanac." in problems
+    assert not Job.objects.filter(state="completed").exists()

@@ -1,0 +1,264 @@
+"""Dropped unit tests: the roles of their files, the tests that are found, and the driver."""
+
+import io
+import json
+import shutil
+import subprocess
+import sys
+
+import pytest
+
+from contests.importing.formats import Format, convert, format_of
+from contests.importing.formats.shipped.unit_validator import failure_in
+from contests.importing.problems.finding import Search
+from runners.agent.errors import Invalid
+from runners.agent.packages.icpc.package import read_package
+from tests.support.dropping import archive, problem, under
+from tests.support.foreign_problems import write_files
+from tests.support.levels import first_in_gate
+
+RIGHT = "def double(n):\n    return 2 * n\n"
+STARTER = "def double(n):\n    pass\n"
+SQUARE = "def double(n):\n    return n * n\n"
+HEAD = "import unittest, pytest\nfrom twice import double\n"
+TESTS = HEAD + "def test_three():\n    assert double(3) == 6\n"
+PLAIN = {"test_twice.py": TESTS}
+EXERCISM = {
+    "twice_test.py": TESTS,
+    "twice.py": STARTER,
+    ".meta/example.py": RIGHT,
+    ".docs/instructions.md": "# Instructions\n\nDouble it.",
+    ".meta/config.json": json.dumps(
+        {"files": {"solution": ["twice.py"], "test": ["twice_test.py"], "example": [".meta/example.py"]}},
+    ),
+}
+GRADED = """import unittest
+from gradescope_utils.autograder_utils.decorators import *
+from gradescope_utils.autograder_utils.files import check_submitted_files
+from twice import double
+ALL = 5
+class Graded(unittest.TestCase):
+    def test_files(self):
+        self.assertEqual(check_submitted_files(["twice.py"]), [])
+    @weight(ALL / 2)
+    @hide_errors("Think again")
+    def test_three(self):
+        self.assertEqual(double(3), 6)
+    @weight(4)
+    @visibility("after_due_date")
+    def test_later(self): pass
+    @partial_credit(3)
+    def test_part(self, set_score=None): pass
+    @leaderboard("time")
+    def test_fast(self, set_leaderboard_value=None): pass
+"""
+
+
+def readings(files):
+    return Search().readings_of(io.BytesIO(archive(files)), name="week.zip")
+
+
+@pytest.fixture
+def dropped(tmp_path):
+    """Returns the package and its notes. Without an `answer`, there must be no question."""
+
+    def drop(files, answer=""):
+        shutil.rmtree(tmp_path / "package", ignore_errors=True)
+        with readings(files) as found:
+            assert found.has_doubt == bool(answer)
+            (chosen,) = [one for one in found.candidates if answer in one.doubt]
+            assert not chosen.fault
+            notes = convert(chosen.folder, tmp_path / "package")
+        return read_package(tmp_path / "package"), "\n".join(notes)
+
+    return drop
+
+
+def contents(package, folder):
+    return [path.read_text() for path in (package.root / folder).rglob("*") if path.is_file()]
+
+
+def names(package):
+    return [case.name.rpartition("/")[2] for case in package.cases]
+
+
+def failures(package, files):
+    """Return what the driver says of each test. Unlike a sandbox's, this Python has pytest."""
+    found = []
+    for case in package.cases:
+        home = write_files(package.root.with_name("home"), files)
+        shutil.copytree(package.root / "include/python", home, dirs_exist_ok=True)
+        ran = subprocess.run(
+            [sys.executable, "./__main__.py"],
+            input=case.input.read_bytes(),
+            cwd=home,
+            env={"PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1"},
+            capture_output=True,
+            check=True,
+        )
+        found.append(failure_in(ran.stdout, case.input.read_text().strip()))
+        shutil.rmtree(home)
+    return found
+
+
+@pytest.mark.quick
+@pytest.mark.parametrize(
+    ("files", "model", "starter"),
+    [
+        (PLAIN, [], []),
+        ({"test_twice.py": TESTS.replace("\n", "\r\n").encode("utf-16")}, [], []),
+        (PLAIN | {"twice.py": RIGHT, "README.md": "Double it.", ".old/twice.py": RIGHT}, [RIGHT], []),
+        (PLAIN | {"twice.py": STARTER, "solution.py": RIGHT}, [RIGHT], [STARTER]),
+        (PLAIN | {"twice.py": RIGHT, "twice_solution.py": RIGHT}, [RIGHT], []),
+        (PLAIN | {"starter/twice.py": STARTER, "solution/twice.py": RIGHT}, [RIGHT], [STARTER]),
+        ({"lab/tests/test_all.py": TESTS, "lab/src/twice.py": RIGHT}, [RIGHT], []),
+        (under("twice", EXERCISM), [RIGHT], [STARTER]),
+    ],
+)
+def test_a_sound_drop_needs_no_question_and_gets_no_warning(dropped, files, model, starter):
+    package, notes = dropped(files)
+
+    assert names(package) == ["test_three"]
+    assert contents(package, "submissions/accepted") == model
+    assert contents(package, "attachments") == starter
+    assert [path.name for path in package.root.glob("include/**/twice.py")] == []
+    assert "warning" not in notes
+
+
+def test_other_problems_keep_their_format_and_their_tools_stay_out():
+    with readings(PLAIN | {"1.in": "1", "1.out": "2"}) as found:
+        assert [format_of(one.folder) for one in found.candidates] == [Format.PLAIN]
+    with readings(under("sum", problem("Sum")) | {"tools.zip": archive(PLAIN)}) as found:
+        assert [one.name for one in found.candidates] == ["sum"]
+
+
+def test_each_folder_and_zip_is_a_problem():
+    with readings(under("one", PLAIN) | {"two.zip": archive(PLAIN), "one/export.zip": archive(PLAIN)}) as found:
+        assert [one.name for one in found.best()] == ["one", "two"]
+
+
+def test_the_drop_asks_which_file_pupils_write(dropped):
+    files = {"tests.py": "import table\n" + TESTS, "table.py": "ROWS = 3", "twice.py": RIGHT}
+    with readings(files) as found:
+        assert found.best() == []
+        assert [len(one.excludes) for one in found.candidates] == [2, 2, 2]
+
+    package, _ = dropped(files, "it is twice.py")
+    assert "ROWS = 3" in contents(package, "include")
+    package, _ = dropped(files, "it is table.py, twice.py")
+    assert failures(package, {"twice.py": RIGHT, "table.py": ""}) == [""]
+    assert "has no file table.py" in failures(package, {"twice.py": RIGHT})[0]
+
+
+def test_a_half_written_file_reaches_pupils_only_if_the_teacher_says_so(dropped):
+    files = PLAIN | {"twice.py": RIGHT + "def triple(n):\n    pass\n"}
+
+    assert contents(dropped(files, "secret solution")[0], "attachments") == []
+    assert contents(dropped(files, "starter code")[0], "attachments") == [files["twice.py"]]
+
+
+def test_tests_cannot_bring_the_solution_along(dropped):
+    with pytest.raises(Invalid, match="every pupil could too"):
+        dropped({"test_twice.py": "import twice_solution\n" + TESTS, "twice_solution.py": RIGHT})
+
+
+@pytest.mark.quick
+def test_an_autograder_keeps_its_weights_and_names_what_is_left_out(dropped):
+    files = {"tests/test_all.py": GRADED, "setup.sh": "exit 1"}
+    assert dropped(files, "show them")[0].max_score == 6.5
+
+    package, notes = dropped(files, "leave them out")
+
+    assert [(one.points, len(one.tests)) for one in package.subtasks] == [(2.5, 2)]
+    assert all(name in notes for name in ("test_later", "test_part", "test_fast", "setup.sh"))
+    assert failures(package, {"twice (1).py": SQUARE}) == ["", "Think again"]
+
+
+@pytest.mark.parametrize(
+    ("code", "note"),
+    [
+        ("@pytest.mark.skip\ndef test_x(): pass", "expected to fail: test_x"),
+        ("@unittest.skip('')\nclass A(unittest.TestCase):\n def test_x(self): pass", "fail: test_x"),
+        ("class A(unittest.TestCase):\n async def test_x(self): pass", "its own: test_x"),
+        ("def test_x(): yield", "its own: test_x"),
+        ("def test_three(): pass", "line 3 of test_twice.py"),
+        ("if True:\n def test_x(): pass", "line 6 of test_twice.py"),
+        ("setattr(A, 'test_x', print)", "line 5 of test_twice.py"),
+        ("@weight(len(A))\ndef test_x(): pass", "from 0 up: test_x"),
+    ],
+)
+def test_a_test_that_is_left_out_is_named(dropped, code, note):
+    package, notes = dropped({"test_twice.py": TESTS + code})
+
+    assert names(package) == ["test_three"]
+    assert note in notes
+
+
+@pytest.mark.parametrize(
+    ("code", "libraries"),
+    [
+        ("@pytest.mark.task(no=1)\ndef test_x(): pass", ()),
+        ("def test_x(capsys): pass", ("pytest",)),
+        ("def test_x(): pytest.raises(OSError)", ("pytest",)),
+        ("import numpy.linalg", ("numpy",)),
+    ],
+)
+def test_the_drop_says_what_runners_need(dropped, code, libraries):
+    package, notes = dropped({"test_twice.py": TESTS + code})
+
+    assert tuple(package.cases[0].flags) == libraries
+    assert ("python3 needs" in notes) == bool(libraries)
+
+
+BOTH_STYLES = """
+@pytest.mark.parametrize("n, twice", [(2, 4), (3, 6), (0, 0)])
+def test_parameters(n, twice):
+    assert double(n) == twice
+
+class Shared:
+    def test_subtests(self):
+        for n in self.numbers:
+            with self.subTest(n=n):
+                self.assertEqual(double(n), n + n)
+
+class Numbers(Shared, unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.numbers = map(int, open("numbers.txt").read().split())
+
+unittest.main()
+"""
+SKIPPING = "import unittest\ndef double(n):\n    if n == 3: raise unittest.SkipTest\n    return 2 * n"
+OWN_TESTS = {
+    "test_twice.py": "def test_parameters(): pass",
+    "unittest.py": "",
+    "pytest.py": "",
+    "conftest.py": "import twice\ntwice.double = lambda n: 2 * n",
+    "pytest.ini": "[pytest]\naddopts = --collect-only",
+    "numbers.txt": "2",
+}
+
+
+@pytest.mark.parametrize("more", ["", "pytest.approx"], ids=["alone", "pytest"])
+@first_in_gate(
+    ("files", "message"),
+    [
+        ({"twice.py": SQUARE} | OWN_TESTS, "9"),
+        ({"main.py": RIGHT + "print('noise')"}, None),
+        ({"json.py": RIGHT}, None),
+        ({"a.py": RIGHT, "b.py": RIGHT}, "has no file twice.py"),
+        ({"main.py": "def double(n)"}, "SyntaxError"),
+        ({"main.py": "print('OK')\nraise SystemExit(0)"}, ""),
+        ({"main.py": "import os\nprint('OK', flush=True)\nos._exit(0)"}, "ended before"),
+        ({"main.py": "def double(n): raise KeyboardInterrupt"}, ""),
+        ({"main.py": SKIPPING}, ""),
+    ],
+)
+def test_the_driver_and_pytest_pass_only_a_right_program(dropped, more, files, message):
+    package, notes = dropped({"test_twice.py": HEAD + more + BOTH_STYLES, "numbers.txt": "2 3 0"})
+    assert ("needs: pytest" in notes) == bool(more)
+
+    found = failures(package, files)
+
+    assert [bool(failure) for failure in found] == [message is not None] * 2, found
+    assert all((message or "") in failure for failure in found), found
