@@ -23,7 +23,8 @@ NONE_ACCEPTED = "None of its solutions was accepted. Check the tests, and whethe
 UNCOMPILED = "These were tried as solutions, and do not compile: {detail}. Check that none is a grader."
 ANSWERS_REJECTED = "The checker does not accept the jury's own answers. That is right only if they are mere hints for it."
 LACKING_LIBRARY = (
-    "Its tests gave no verdict. They need {}. Install that for the runners' python3, restart them, and try the solutions again."
+    "Its tests need {}, and have given no verdict yet. If the runners' python3 lacks that, "
+    "install it, restart the runners, and try the solutions again."
 )
 ORDER_OF_TESTS = "Each test runs alone, so one that relies on the order of the tests fails."
 OLD_DRIVER_FAULTS = (
@@ -102,12 +103,11 @@ def warnings_of_trial(items: Iterable[VerificationItem]) -> list[Finding]:
 
 def why_unit_tests_are_unproven(statement: Statement, items: Iterable[VerificationItem]) -> str:
     """Return what the teacher can do while no program has passed all tests."""
-    for item in items:
-        if item.state != PromiseState.BROKEN:
-            continue
-        if not item.found and statement.test_libraries:
-            return LACKING_LIBRARY.format(", ".join(statement.test_libraries))
-        if item.found and _is_solution(item.name):
+    judged = [item for item in items if item.found]
+    if statement.test_libraries and not judged:
+        return LACKING_LIBRARY.format(", ".join(statement.test_libraries))
+    for item in judged:
+        if item.state == PromiseState.BROKEN and _is_solution(item.name):
             return f"The model solution does not get all points: {item.note}. {ORDER_OF_TESTS}"
     return "No program has got all points yet. Open the problem, and choose Try a solution."
 

@@ -159,6 +159,9 @@ class Row:
     @property
     def needs_submission(self) -> bool:
         """Return True if its own program is untried, and no jury solution is left to change that."""
+        if self.statement.test_libraries and not any(item.found for item in self.items):
+            # Without a library, the trial is repeated for minutes before it is given up.
+            return bool(self.untried_program)
         has_solutions_left = self.tally.open if self.tally else self.statement.solutions
         return not has_solutions_left and not self.is_being_tried and bool(self.untried_program)
 

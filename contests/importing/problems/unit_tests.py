@@ -1,5 +1,6 @@
 """Find exercises with Python's unit tests, and offer each way to read them."""
 
+import filecmp
 import re
 from collections import defaultdict
 from collections.abc import Iterator
@@ -11,6 +12,7 @@ import msgspec
 
 from contests.importing.formats import Format
 from contests.importing.formats.source import Unconvertible, files_below, listed, natural
+from contests.importing.formats.unit_tests.choosing import hidden_tests
 from contests.importing.formats.unit_tests.layout import (
     LAYOUT_FILE,
     Layout,
@@ -18,14 +20,15 @@ from contests.importing.formats.unit_tests.layout import (
     is_role_folder,
     is_test_file,
     layouts_for,
+    lies_apart,
 )
 from contests.importing.formats.unit_tests.modules import Modules, text_of
-from contests.importing.formats.unit_tests.package import hidden_tests
 from contests.importing.problems.places import Place, Workspace, by_name
 from contests.importing.problems.unpacking import target_within
 from judging.json_documents import read_object
 
-TEST_FOLDER = re.compile(r"(?i)(?:(?:unit|hidden|private|secret|public|visible)[-_]?)?tests?")
+KIND_OF_TESTS = "unit|hidden|private|secret|public|visible"
+TEST_FOLDER = re.compile(rf"(?i)(?:(?:{KIND_OF_TESTS})[-_]?)?tests?(?:[-_](?:{KIND_OF_TESTS}))?")
 SAYS_NOTHING = re.compile(r"(?i)autograder|archive|src|source|python|tests?")
 EXERCISM_TEXTS = ("introduction", "introduction.append", "instructions", "instructions.append")
 
@@ -41,12 +44,30 @@ def exercises_below(root: Path) -> dict[Path, dict[str, Path]]:
         tests = [folder for folder in above if TEST_FOLDER.fullmatch(folder.name)]
         folders.add(root / tests[0].parent if tests else test.parent)
     # The starter code and the solution often have a copy of the tests.
-    folders -= {one for one in folders if is_role_folder(one.name) and one.parent in folders}
+    for folder in [one for one in folders - {root} if is_role_folder(one.name)]:
+        siblings = [one for one in folder.parent.glob("*/") if is_role_folder(one.name)]
+        if len(siblings) > 1 or folder.parent in folders:
+            folders = folders - {folder} | {folder.parent}
     owned: defaultdict[Path, list[Path]] = defaultdict(list)
     for path in sorted(files, key=lambda path: natural(str(path))):
         if folder := next((above for above in path.parents if above in folders), None):
             owned[folder].append(path)
-    return {folder: by_name(paths, folder) for folder, paths in owned.items()}
+    return {folder: _with_shared(by_name(paths, folder)) for folder, paths in owned.items()}
+
+
+def _with_shared(files: dict[str, Path]) -> dict[str, Path]:
+    """Add at the top the tests of `solution/` and `starter/`, and the files that both have alike."""
+    copies: defaultdict[str, list[Path]] = defaultdict(list)
+    for name, path in files.items():
+        folder, _, inside = name.partition("/")
+        if inside and is_role_folder(folder):
+            copies[inside].append(path)
+    shared = {}
+    for name, (first, *others) in copies.items():
+        is_alike = others and all(filecmp.cmp(first, other, shallow=False) for other in others)
+        if is_alike or is_test_file(first):
+            shared[name] = first
+    return shared | files
 
 
 def readings_of(exercise: Place, files: dict[str, Path], workspace: Workspace) -> list[Place]:
@@ -75,7 +96,7 @@ def readings_of(exercise: Place, files: dict[str, Path], workspace: Workspace) -
 def _layouts(modules: Modules) -> Iterator[tuple[Layout, str]]:
     """Yield each reading, with the words that tell it from the others."""
     tests = [name for name, path in modules.files.items() if is_test_file(path)]
-    tests = [name for name in tests if not any(map(is_role_folder, Path(name).parts[:-1]))]
+    tests = [name for name in tests if not lies_apart(name)]
     choices = choices_of_files(modules, tests)
     for expected in choices:
         names = listed(expected)

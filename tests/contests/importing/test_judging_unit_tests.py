@@ -2,18 +2,19 @@
 
 import re
 from contextlib import closing
+from uuid import uuid4
 
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 
 from config.launch import PROJECT
+from contests.access import Feedback
 from contests.admin.problems.rows import rows_of
 from contests.models import ContestOptions
-from contests.models.options import Feedback
 from contests.runs.runnable import runnable
 from contests.standings.compute import Scoring
-from judging import queue
 from judging.models import Job
+from judging.queue.periodic import sweep
 from tests.support.channel import serving
 from tests.support.dropping import drop_from_page
 from tests.support.own_runner import OwnRunner
@@ -32,7 +33,7 @@ class Class(Course):
     def __init__(self, runner):
         super().__init__(scoring=Scoring.SUBTASKS)
         self.runner = runner
-        self.set_feedback(Feedback.FAILED_TEST_DATA)
+        self.set_feedback(Feedback.FAILED_TEST)
 
     def set_feedback(self, level):
         ContestOptions.objects.update_or_create(activity=self.contest, defaults={"feedback": level})
@@ -45,8 +46,12 @@ class Class(Course):
         return words(self.jury.get(PROBLEMS))
 
     def _is_tried(self):
-        queue.reap()
+        sweep()
         return not rows_of(self.contest)[0].is_being_tried
+
+    def send(self, text, **fields):
+        answer = super().send(text, key=uuid4().hex, **fields)
+        assert answer.status_code == 302, words(answer)
 
     def outcome(self):
         return self.runner.outcome(Job.objects.latest("submission_id").id)
@@ -73,14 +78,14 @@ def test_a_lone_file_of_tests_gives_points_and_is_ready_after_a_full_solution(co
     course.send(MODEL.replace("    return", "    while year == 2023: pass\n    return"), name="leap (1).py")
     assert course.outcome() == "Partial"
     assert course.cell() == (2, False)
-    assert rows_of(course.contest)[0].warning == "tests not tried"
+    assert rows_of(course.contest)[0].untried_program
 
     course.act("try_solution", solution=SimpleUploadedFile("mine.py", MODEL.encode()), language="python3")
     assert course.outcome() == "Accepted"
     [row] = rows_of(course.contest)
-    assert (row.fault, row.warning) == ("", "")
+    assert (row.fault, row.urgent_notes, row.untried_program) == ("", [], "")
     assert runnable(row.task, row.version) is None
-    assert "fake a pass" in words(course.jury.get(f"{PROBLEMS}{row.task.id}/"))
+    assert "fake a pass" in words(course.jury.get(f"{PROBLEMS}A/"))
 
 
 def test_tests_that_fail_the_model_are_named_and_an_exam_hides_them(course):
@@ -96,7 +101,11 @@ def test_tests_that_fail_the_model_are_named_and_an_exam_hides_them(course):
 
 
 def test_a_lacking_library_gives_no_verdict(course):
-    problems = course.drop_files({"test_leap.py": "import almanac\n" + TESTS, "leap.py": MODEL})
+    files = {"test_leap.py": f"import almanac\n{TESTS}".encode(), "leap.py": MODEL.encode()}
+    drop_from_page(course.jury, course.contest, files)
+    run_tasks()
+    sweep()
 
-    assert "Its tests gave no verdict. They need almanac." in problems
+    course.runner.wait_for(lambda: "The tests need almanac" in course.runner.log)
+    assert "Its tests need almanac" in words(course.jury.get(PROBLEMS))
     assert not Job.objects.filter(state="completed").exists()

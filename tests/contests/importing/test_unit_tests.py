@@ -112,6 +112,7 @@ def failures(package, files):
         (PLAIN | {"twice.py": RIGHT, "twice_solution.py": RIGHT}, [RIGHT], []),
         (PLAIN | {"starter/twice.py": STARTER, "solution/twice.py": RIGHT}, [RIGHT], [STARTER]),
         ({"lab/tests/test_all.py": TESTS, "lab/src/twice.py": RIGHT}, [RIGHT], []),
+        (under("starter", PLAIN | {"twice.py": STARTER}) | under("solution", PLAIN | {"twice.py": RIGHT}), [RIGHT], [STARTER]),
         (under("twice", EXERCISM), [RIGHT], [STARTER]),
     ],
 )
@@ -150,6 +151,14 @@ def test_the_drop_asks_which_file_pupils_write(dropped):
     assert "has no file table.py" in failures(package, {"twice.py": RIGHT})[0]
 
 
+def test_a_helper_of_starter_code_and_solution_comes_with_the_tests(dropped):
+    starter, model = ({"twice.py": "import given\n" + code, "given.py": "X = 1"} for code in (STARTER, RIGHT))
+
+    package, _ = dropped(PLAIN | under("starter", starter) | under("solution", model))
+
+    assert failures(package, {"main.py": model["twice.py"]}) == [""]
+
+
 def test_a_half_written_file_reaches_pupils_only_if_the_teacher_says_so(dropped):
     files = PLAIN | {"twice.py": RIGHT + "def triple(n):\n    pass\n"}
 
@@ -157,9 +166,41 @@ def test_a_half_written_file_reaches_pupils_only_if_the_teacher_says_so(dropped)
     assert contents(dropped(files, "starter code")[0], "attachments") == [files["twice.py"]]
 
 
-def test_tests_cannot_bring_the_solution_along(dropped):
+@pytest.mark.parametrize(
+    "files",
+    [
+        {"test_twice.py": "import more\n" + TESTS, "twice.py": RIGHT, "more.py": "def f(n): return n"},
+        PLAIN | {"twice.py": RIGHT + "# TODO", "solution/twice.py": RIGHT},
+        PLAIN | {"twice.py": "def double(n): return 0"},
+        PLAIN | {"tests_hidden/test_more.py": TESTS},
+    ],
+)
+def test_an_unclear_role_is_not_guessed(files):
+    with readings(files) as found:
+        assert found.has_doubt
+        assert found.best() == []
+
+
+@pytest.mark.parametrize(
+    "tests",
+    [
+        TESTS.replace("from twice", "from .twice"),
+        TESTS + "def test_other(): assert not double(1)\ntest_other()",
+        HEAD + "from unittest.mock import patch\n@patch('os.getpid')\ndef test_a(mock): assert double(1)",
+    ],
+    ids=["relative import", "calls itself", "mock"],
+)
+def test_a_right_program_passes_tests_as_teachers_write_them(dropped, tests):
+    package, notes = dropped({"test_twice.py": tests})
+
+    assert "needs" not in notes
+    assert failures(package, {"main.py": RIGHT})[0] == ""
+
+
+@pytest.mark.parametrize("name", ["twice_solution", "test_oracle"])
+def test_tests_cannot_bring_the_solution_along(dropped, name):
     with pytest.raises(Invalid, match="every pupil could too"):
-        dropped({"test_twice.py": "import twice_solution\n" + TESTS, "twice_solution.py": RIGHT})
+        dropped({"test_twice.py": f"import {name}\n{TESTS}", f"{name}.py": RIGHT})
 
 
 @pytest.mark.quick

@@ -29,6 +29,7 @@ TESTS = HOME / "assize_tests"
 SETTINGS = HOME / "assize_tests.json"
 WORK = HOME / "assize_work"
 DECORATORS = "weight number visibility tags hide_errors leaderboard partial_credit"
+SOURCE_FOLDERS = ("src", "lib")
 NOT_RUN = "The test was skipped, or did not run to its end."
 MAX_CHARACTERS = 1200
 MAX_FRAMES = 4
@@ -55,6 +56,7 @@ def place_files(settings: dict[str, Any]) -> list[str]:
     for name, path in files.items():
         (WORK / name).parent.mkdir(parents=True, exist_ok=True)
         (WORK / name).write_bytes(path.read_bytes())
+        (WORK / name).chmod(0o755)
     return [name for name in settings["expected"] if name not in files]
 
 
@@ -130,12 +132,24 @@ def show_compared_values(tree: ast.Module) -> None:
     ast.fix_missing_locations(tree)
 
 
+def calls_test(line: ast.stmt, tree: ast.Module) -> bool:
+    """Return True for a line such as `test_sum()`. If it failed, all other tests would too."""
+    if not isinstance(line, ast.Expr) or not isinstance(line.value, ast.Call):
+        return False
+    name = getattr(line.value.func, "id", "")
+    return name.startswith("test") and any(getattr(one, "name", "") == name for one in tree.body)
+
+
 def load(file: str) -> ModuleType:
-    module = ModuleType(".".join(Path(file).with_suffix("").parts))
+    parts = Path(file).with_suffix("").parts
+    module = ModuleType(".".join(parts))
     module.__file__ = str(WORK / file)
-    module.__package__ = ".".join(Path(file).parent.parts)
+    # A relative import can lead up to the exercise's own folder.
+    add_module(WORK.name, __path__=[str(WORK)])
+    module.__package__ = ".".join([WORK.name, *parts[:-1]])
     sys.modules[module.__name__] = module
     tree = ast.parse((WORK / file).read_bytes(), module.__file__)
+    tree.body = [line for line in tree.body if not calls_test(line, tree)]
     show_compared_values(tree)
     exec(compile(tree, module.__file__, "exec", dont_inherit=True), vars(module))
     return module
@@ -169,7 +183,7 @@ def calls_of(function: Any) -> list[dict[str, Any]]:
     for mark, arguments in getattr(function, "assize_marks", ()):
         if mark == "parametrize":
             names, rows = arguments[0].replace(",", " ").split(), arguments[1]
-            if len(names) == 1:
+            if "," not in arguments[0]:
                 rows = [[value] for value in rows]
             tables.append([list(zip(names, row)) for row in rows])  # noqa: B905
     return [dict(itertools.chain(*rows)) for rows in itertools.product(*tables)]
@@ -210,7 +224,7 @@ class Plugin:
         self.has_failed = False
 
     def pytest_collection_modifyitems(self, items: list[Any]) -> None:
-        # The teacher can skip single parameters.
+        # The teacher can skip single parameters. A `skipif` could depend on the submission.
         for mark in ("skip", "xfail"):
             items[:] = [item for item in items if not item.get_closest_marker(mark)]
         self.waiting = {item.nodeid for item in items}
@@ -258,7 +272,7 @@ def failure_of(test: str, settings: dict[str, Any]) -> str:
             sys.modules[Path(name).stem] = None  # type: ignore[assignment]
     os.chdir(WORK)
     file = WORK / test.partition("::")[0]
-    sys.path[:0] = map(str, [file.parent, WORK, WORK / "src"])
+    sys.path[:0] = map(str, [file.parent, WORK, *(WORK / name for name in SOURCE_FOLDERS)])
     try:
         failure = run_with_pytest(test) if needs_pytest else run_alone(test)
     except BaseException as error:

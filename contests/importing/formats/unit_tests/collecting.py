@@ -4,10 +4,12 @@ import ast
 import math
 import operator
 import re
+from collections import Counter
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
+from functools import cached_property
 
-from contests.importing.formats.unit_tests.modules import FUNCTIONS, last_name, strings_in
+from contests.importing.formats.unit_tests.modules import DEFINITIONS, is_placeholder, last_name, strings_in
 
 Function = ast.FunctionDef | ast.AsyncFunctionDef
 Scope = ast.Module | ast.ClassDef
@@ -21,11 +23,11 @@ REPLACES_TEST = frozenset({"expand", "parameterized_class", "data", "file_data"}
 
 ACTIVE_MARKS = frozenset({"skipif", "usefixtures", "filterwarnings", "asyncio", "timeout"})
 PYTEST_HOOK = re.compile(r"(?:setup|teardown)_(?:module|function|class|method)|pytest_\w+")
-HIDDEN_NAME = re.compile(r"(?:hidden|private|secret)[-_]?(?:tests?)?(?:/|\.py)", re.IGNORECASE)
+HIDDEN_NAME = re.compile(r"(?i)hidden|(?:private|secret)[-_]?(?:tests?)?(?:/|\.py)")
 ARITHMETIC = {ast.Add: operator.add, ast.Mult: operator.mul, ast.Div: operator.truediv}
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class UnitTest:
     """`scopes` are its module and its classes."""
 
@@ -40,7 +42,7 @@ class UnitTest:
         classes = [scope.name for scope in self.scopes if isinstance(scope, ast.ClassDef)]
         return "::".join([self.file, *classes, self.function.name])
 
-    @property
+    @cached_property
     def marks(self) -> dict[str, list[ast.expr]]:
         """The arguments of its decorators, and of those of its classes and its module."""
         marks: list[ast.expr] = []
@@ -48,7 +50,11 @@ class UnitTest:
             marks += getattr(scope, "decorator_list", [])
             if shared := _assigned(scope).get("pytestmark"):
                 marks += getattr(shared, "elts", [shared])
+        # Gradescope reads no weight of a class.
+        marks = [mark for mark in marks if last_name(mark) != "weight"]
         marks += self.function.decorator_list
+        aliases = _assigned(self.scopes[0])
+        marks = [aliases.get(getattr(mark, "id", ""), mark) for mark in marks]
         return {last_name(mark): _arguments(mark) for mark in marks}
 
     @property
@@ -70,16 +76,25 @@ class UnitTest:
     @property
     def can_be_called(self) -> bool:
         """False also if calling it runs none of its lines, so that it would always pass."""
-        lines = [line for line in self.function.body if not isinstance(line, (*FUNCTIONS, ast.ClassDef))]
+        if isinstance(self.function, ast.AsyncFunctionDef) and self.base == "TestCase":
+            return False
+        lines = [line for line in self.function.body if not isinstance(line, DEFINITIONS)]
         nodes = [node for line in lines for node in ast.walk(line)]
         yields = any(isinstance(node, ast.Yield | ast.YieldFrom) for node in nodes)
-        is_never_awaited = isinstance(self.function, ast.AsyncFunctionDef) and self.base == "TestCase"
-        return not (yields or is_never_awaited or REPLACES_TEST & self.marks.keys())
+        return not (yields or REPLACES_TEST & self.marks.keys())
+
+    @property
+    def checks_nothing(self) -> bool:
+        """True if it is empty, or returns the comparison that it should assert."""
+        last = self.function.body[-1]
+        if isinstance(last, ast.Return) and isinstance(last.value, ast.Compare):
+            return True
+        return all(map(is_placeholder, self.function.body))
 
     def is_hidden(self, *, by_default: bool) -> bool:
         if stated := self.marks.get("visibility"):
             return strings_in(stated[0]) != ["visible"]
-        return by_default or "hidden" in self.marks or bool(HIDDEN_NAME.search(self.file))
+        return by_default or "hidden" in self.marks or bool(HIDDEN_NAME.search(self.id))
 
     @property
     def weight(self) -> float | None:
@@ -101,8 +116,15 @@ class UnitTest:
                 case ast.Call(args=[ast.Constant(str(names)), _]) if last_name(mark) == "parametrize":
                     given.update(names.replace(",", " ").split())
         wanted = {one.arg for one in (*self.function.args.args, *self.function.args.kwonlyargs)}
-        has_fixture = not self.base and not wanted <= given
+        patches = [mark for mark in self.function.decorator_list if _gives_mock(mark)]
+        has_fixture = not self.base and len(wanted - given) > len(patches)
         return has_fixture or bool(ACTIVE_MARKS & self.marks.keys())
+
+
+def _gives_mock(mark: ast.expr) -> bool:
+    if not isinstance(mark, ast.Call) or any(one.arg == "new" for one in mark.keywords):
+        return False
+    return last_name(mark) == "patch" and len(mark.args) == 1
 
 
 def _arguments(mark: ast.expr) -> list[ast.expr]:
@@ -151,7 +173,7 @@ def _tests_below(
     if getattr(_assigned(scope).get("__test__"), "value", True) is False:
         return
     lines = [line for ancestor in reversed(ancestors) for line in ancestor.body]
-    members = {line.name: line for line in lines if isinstance(line, (*FUNCTIONS, ast.ClassDef))}
+    members = {line.name: line for line in lines if isinstance(line, DEFINITIONS)}
     for member in members.values():
         if isinstance(member, ast.ClassDef):
             if member in scope.body:
@@ -180,8 +202,7 @@ def _is_named_as_test(function: Function) -> bool:
 def lines_of_other_tests(tree: ast.Module, found: list[UnitTest]) -> Iterator[int]:
     """Yield the lines that seem to make a test which was not found."""
     known = {test.function for test in found}
-    read = {node.id for node in ast.walk(tree) if isinstance(node, ast.Name) and isinstance(node.ctx, ast.Load)}
-    read |= {node.attr for node in ast.walk(tree) if isinstance(node, ast.Attribute) and isinstance(node.ctx, ast.Load)}
+    uses = Counter(map(last_name, ast.walk(tree)))
     waiting: list[ast.AST] = [tree]
     while waiting:
         node = waiting.pop()
@@ -195,9 +216,9 @@ def lines_of_other_tests(tree: ast.Module, found: list[UnitTest]) -> Iterator[in
             case ast.Call(ast.Name("setattr" | "type"), [_, _, _]) | ast.Subscript(ast.Call(ast.Name("globals" | "locals"))):
                 if any(text.lower().startswith("test") for text in strings_in(tree)):
                     yield node.lineno
-            case ast.Assign([target], ast.Call() | ast.Lambda() | ast.Name()):
+            case ast.Assign([target], ast.Call(ast.Name()) | ast.Lambda() | ast.Name()):
                 # A variable such as `test_data` is read somewhere.
-                if last_name(target).startswith("test") and last_name(target) not in read:
+                if last_name(target).startswith("test") and uses[last_name(target)] == 1:
                     yield node.lineno
 
 

@@ -3,15 +3,17 @@
 import ast
 import re
 import sys
+from collections import Counter
 from collections.abc import Iterator
-from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from contests.importing.formats.source import Unconvertible
 from contests.importing.formats.unit_tests.modules import (
+    DEFINITIONS,
     FUNCTIONS,
     Modules,
+    is_placeholder,
     last_name,
     strings_in,
     text_of,
@@ -22,11 +24,13 @@ TEST_WORD = re.compile(r"^(?i:(?:unit)?tests?)[-_]?|(?:[-_](?:unit)?t|[-_]?T)est
 SOLUTION_WORD = re.compile(r"(?i)solutions?|soln?|model|reference|ref|answers?|solved|\w*l(?:ö|oe)sung")
 STARTER_WORD = re.compile(r"(?i)starters?|skeleton|template|stubs?|handout|scaffold|framework")
 FILLERS = frozenset({"", "code", "file", "files", "src", "sample", "example", "my", "teacher"})
+HELPER_WORD = re.compile(r"(?i)helper|util|common|support|fixture|test")
 TO_DO = re.compile(r"TODO|FIXME|(?i:your code)")
 STAND_INS = frozenset({"pytest", "gradescope_utils"})
 USUAL_LIBRARIES = "numpy pandas scipy matplotlib sklearn sympy networkx PIL yaml hypothesis mock"
 """Nobody needs to be asked whether pupils write these."""
 
+UNCLEAR = [True, False]
 MAX_CANDIDATES = 6
 NO_FILE = (
     "Its tests import no file that pupils could write. Keep the solution in a file of its own, "
@@ -54,24 +58,31 @@ def is_test_file(path: Path) -> bool:
     if path.suffix != ".py" or path.name == "conftest.py":
         return False
     text = text_of(path)
-    if re.search(r"TestCase\s*\)", text):
-        return True
-    is_named_so = TEST_WORD.search(path.stem) or TEST_WORD.fullmatch(path.parent.name)
-    return bool(is_named_so and re.search(r"\bdef\s+test|\bclass\s+Test", text))
+    is_named_so = TEST_WORD.search(path.stem) or "test" in _words(path.name)
+    if is_named_so or TEST_WORD.fullmatch(path.parent.name):
+        return bool(re.search(r"\bdef\s+test|\bclass\s+Test|TestCase", text))
+    # A solution can test itself.
+    is_tested = path.with_stem(f"test_{path.stem}").exists()
+    return bool(re.search(r"TestCase\s*[,)]", text)) and not is_tested
 
 
 def has_role(name: str, role: re.Pattern[str], *, of: str = "") -> bool:
     """Return True for names such as `solution/leap.py`, `leap_solution.py` and `solution.py`."""
-    words = _words(name) - _words(of) - FILLERS
+    words = (Counter(_words(name)) - Counter(_words(of))).keys() - FILLERS
     return bool(words) and all(map(role.fullmatch, words))
+
+
+def lies_apart(name: str) -> bool:
+    """Return True for a file in the folder of the solution or of the starter code."""
+    return any(map(is_role_folder, Path(name).parts[:-1]))
 
 
 def is_role_folder(name: str) -> bool:
     return has_role(name, SOLUTION_WORD) or has_role(name, STARTER_WORD)
 
 
-def _words(name: str) -> set[str]:
-    return set(re.split(r"[\W_]+", name.lower().removesuffix(".py")))
+def _words(name: str) -> list[str]:
+    return re.split(r"[\W_]+", name.lower().removesuffix(".py"))
 
 
 def choices_of_files(modules: Modules, tests: list[str]) -> list[list[str]]:
@@ -90,6 +101,10 @@ def choices_of_files(modules: Modules, tests: list[str]) -> list[list[str]]:
     absent = [name for name in candidates if name not in modules.files and name not in rewritten]
     # Beside the teacher's own version, a module that is nowhere is a library.
     may_be_more = set(likely) < set(absent)
+    for name in set(candidates).difference(likely, absent):
+        # A solution that lies apart would have each file that pupils write.
+        is_helper = rewritten or HELPER_WORD.search(name) or "def " not in text_of(modules.files[name])
+        may_be_more = may_be_more or not is_helper or all(_gaps(modules, name))
     if likely and not may_be_more:
         return [likely]
     choices = [[name] for name in candidates[:MAX_CANDIDATES]] + [likely, absent, candidates]
@@ -108,13 +123,15 @@ def _imported_by(modules: Modules, tests: list[str]) -> list[str]:
                 files = [f"{one.path}.py"]
             # Of `from shop import cart`, only `cart.py` counts.
             found.update([file for file in files if not file.endswith("__init__.py")] or files)
-    return sorted(found.difference(of_tests))
+    # A path that is joined of `app` and `main.py` means no second file.
+    inner = {Path(name).name for name in found if "/" in name} - modules.files.keys()
+    return sorted(found.difference(of_tests, inner))
 
 
 def _is_for_testing(name: str, tests: list[str]) -> bool:
     path = Path(name)
     is_named_so = path.stem == "conftest" or path.stem.startswith("test_")
-    return name in tests or (path.suffix == ".py" and is_named_so and not is_role_folder(path.parent.name))
+    return name in tests or (path.suffix == ".py" and is_named_so and not lies_apart(name))
 
 
 def _stated_files(modules: Modules, tests: list[str]) -> list[str]:
@@ -141,7 +158,7 @@ def _has_other_version(modules: Modules, name: str) -> bool:
 
 def _versions(modules: Modules, name: str, role: re.Pattern[str], *, is_only: bool = False) -> list[str]:
     sources = [one for one in modules.files if one.endswith(".py") and has_role(one, role, of=name)]
-    namesakes = [one for one in sources if _words(Path(name).name) <= _words(one)]
+    namesakes = [one for one in sources if set(_words(Path(name).name)) <= set(_words(one))]
     if namesakes or not is_only:
         return namesakes
     # A `model.py` that another file imports is a helper.
@@ -164,7 +181,7 @@ def layouts_for(modules: Modules, tests: list[str], expected: list[str]) -> Iter
     is_unfinished = any(gaps) or any(map(TO_DO.search, texts))
 
     is_solution = bool(texts & solutions) or not (is_unfinished or layout.model)
-    is_starter = not is_solution and (all(gaps) or bool(is_unfinished and layout.model))
+    is_starter = not is_solution and (all(gaps) or _has_more_gaps(modules, gaps, layout))
     if not beside or (layout.starter and layout.model):
         yield layout
         return
@@ -174,21 +191,24 @@ def layouts_for(modules: Modules, tests: list[str], expected: list[str]) -> Iter
         yield replace(layout, starter=beside | layout.starter)
 
 
+def _has_more_gaps(modules: Modules, gaps: list[bool], layout: Layout) -> bool:
+    of_model = [gap for name in layout.model.values() for gap in _gaps(modules, name)]
+    return bool(of_model) and sum(gaps) > sum(of_model)
+
+
 def _gaps(modules: Modules, name: str) -> list[bool]:
-    """Return for each function of a file whether its body has yet to be written."""
-    with suppress(Unconvertible):
+    """Return for each part of a file whether it has yet to be written."""
+    try:
         tree = modules.tree(name)
-        functions = [node for node in ast.walk(tree) if isinstance(node, FUNCTIONS)]
-        bodies = [function.body for function in functions] or [tree.body]
-        return [all(map(_is_placeholder, body)) for body in bodies]
-    # Starter code can have blanks that are no Python, and a solution can have a mistake.
-    return [True, False]
-
-
-def _is_placeholder(line: ast.stmt) -> bool:
-    match line:
-        case ast.Pass() | ast.Expr(ast.Constant()) | ast.Return(None | ast.Constant(None)):
-            return True
-        case ast.Raise(ast.expr() as error):
-            return last_name(error) == "NotImplementedError"
-    return False
+    except Unconvertible:
+        # Starter code can have blanks that are no Python, and a solution can have a mistake.
+        return UNCLEAR
+    bodies = [node.body for node in ast.walk(tree) if isinstance(node, FUNCTIONS)]
+    work = [line for body in bodies for line in body if not is_placeholder(line)]
+    if work and all(isinstance(getattr(line, "value", None), ast.Constant) for line in work):
+        return UNCLEAR
+    script = [line for line in tree.body if not isinstance(line, DEFINITIONS)]
+    names = {last_name(node) for line in script for node in ast.walk(line)}
+    if not bodies or names & {"input", "print", "stdin"}:
+        bodies.append(tree.body)
+    return [all(map(is_placeholder, body)) for body in bodies]

@@ -15,8 +15,10 @@ MAX_BYTES = 1 << 20
 """Parsing takes some hundred bytes of memory for each."""
 
 FUNCTIONS = (ast.FunctionDef, ast.AsyncFunctionDef)
+DEFINITIONS = (*FUNCTIONS, ast.ClassDef)
 IMPORTING_CALLS = frozenset({"import_module", "__import__", "run_module", "importorskip"})
-SCRIPT = re.compile(r"(?:python3? (?:-\w )*)?(?:\./)?([\w-][\w/-]*)\.py\b")
+SCRIPT = re.compile(r"(python3? (?:-\w )*)?(?:\./)?(?P<name>[\w-][\w/-]*)\.py(?(1)\b|$)")
+"""A source's name alone, or a command that starts it."""
 
 
 def text_of(path: Path) -> str:
@@ -36,6 +38,21 @@ def last_name(node: ast.AST) -> str:
 def strings_in(tree: ast.AST) -> list[str]:
     values = [node.value for node in ast.walk(tree) if isinstance(node, ast.Constant)]
     return [value for value in values if isinstance(value, str)]
+
+
+def is_placeholder(line: ast.stmt) -> bool:
+    match line:
+        case ast.Pass() | ast.Expr(ast.Constant()) | ast.Return(None | ast.Constant(None)):
+            return True
+        case ast.Raise(ast.expr() as error):
+            return last_name(error) == "NotImplementedError"
+    return False
+
+
+def _has_other_way(node: ast.AST) -> bool:
+    if isinstance(node, ast.Try):
+        return any(not isinstance(handler.body[-1], ast.Raise) for handler in node.handlers)
+    return isinstance(node, ast.If)
 
 
 @dataclass(frozen=True, slots=True)
@@ -75,7 +92,7 @@ class Modules:
         waiting: list[tuple[ast.AST, bool]] = [(self.tree(name), False)]
         while waiting:
             node, is_optional = waiting.pop()
-            is_optional = is_optional or isinstance(node, ast.Try | ast.If)
+            is_optional = is_optional or _has_other_way(node)
             waiting += [(child, is_optional) for child in ast.iter_child_nodes(node)]
             modules: list[str] = []
             members: tuple[str, ...] = ()
@@ -89,8 +106,8 @@ class Modules:
                 case ast.Call(args=[ast.Constant(str(text)), *_]):
                     modules = [text] if last_name(node) in IMPORTING_CALLS else []
                 case ast.Constant(str(text)) if script := SCRIPT.match(text):
-                    modules, is_optional = [script[1]], True
-            for dotted in modules:
+                    modules, is_optional = [script["name"]], True
+            for dotted in filter(str.isprintable, modules):
                 yield Import(dotted.replace(".", "/"), members, is_optional)
 
     def follow(
@@ -115,7 +132,7 @@ class Modules:
     def resolve(self, one: Import, importer: str, *, also: Collection[str] = ()) -> list[str]:
         """Return the files that an import means, in the folders that the driver searches."""
         paths = [one.path, *(posixpath.join(one.path, member) for member in one.members)]
-        for folder in (posixpath.dirname(importer), "", "src"):
+        for folder in (posixpath.dirname(importer), "", "src", "lib"):
             stems = [posixpath.join(folder, path) for path in paths]
             names = [stem + ending for stem in stems for ending in (".py", "/__init__.py")]
             if found := [name for name in names if name in self.files or name in also]:

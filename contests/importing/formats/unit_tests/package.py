@@ -3,8 +3,9 @@
 import json
 import re
 import sys
-from collections import Counter, defaultdict
+from collections import Counter
 from contextlib import suppress
+from dataclasses import replace
 from pathlib import Path
 
 import msgspec
@@ -14,10 +15,9 @@ from contests.importing.formats.problem import Files, Group, Problem, Test
 from contests.importing.formats.programs import shipped
 from contests.importing.formats.source import Source, Unconvertible, beginning, listed
 from contests.importing.formats.statements import SECRET_HEADING, named_statements, statement
+from contests.importing.formats.unit_tests.choosing import chosen_tests, code_of_tests, is_solution
 from contests.importing.formats.unit_tests.collecting import (
     UnitTest,
-    lines_of_other_tests,
-    tests_in,
     uses_pytest,
 )
 from contests.importing.formats.unit_tests.layout import (
@@ -26,40 +26,30 @@ from contests.importing.formats.unit_tests.layout import (
     STAND_INS,
     Layout,
     has_role,
-    is_role_folder,
+    lies_apart,
 )
-from contests.importing.formats.unit_tests.modules import Import, Modules, strings_in, text_of
+from contests.importing.formats.unit_tests.modules import Modules, strings_in, text_of
 from runners.agent.packages.features import TEST_NAMES
 
 USUAL_SECONDS = 5
 MAX_INCLUDED = 200
 """Each test's sandbox gets them all."""
-MAX_WEIGHT = 1e9
-MAX_NAMED = 100
 NO_DATA = re.compile(r".*\.(?:py|ipynb|zip|sh|toml|cfg|ini|lock)|[^.]*|.*solution.*", re.IGNORECASE)
 INSTRUCTIONS = re.compile(r"(?:readme|instructions?|assignment|exercise)\.(?:md|pdf)", re.IGNORECASE)
-HIDES_ALL = re.compile(r"""\bvisibility\s*=\s*["'](?:hidden|after_)""")
-
-SKIPPED = "These tests are left out, since they are skipped or expected to fail"
-HIDDEN = "These hidden tests are left out"
-LEADERBOARD = "These tests are left out, since they are for a leaderboard"
-PARTIAL = "These tests are left out, since they give partial credit"
-UNKNOWN_WEIGHT = "These tests are left out, since their weight is not a plain number from 0 up"
-NOT_FOUND = "These tests are left out. Write each as a plain function with a name of its own"
-LOST_POINTS = {PARTIAL: "partial credit", UNKNOWN_WEIGHT: "weight", NOT_FOUND: "tests not found"}
-"""The kinds of the warnings. The other tests give no points at home either."""
 
 
 def read(source: Source) -> Problem:
     layout = _layout(source)
     modules = Modules(source.tree("."))
+    tests = chosen_tests(modules, layout, source)
+    layout = replace(layout, tests=sorted({test.file for test in tests}))
     code, absent = code_of_tests(modules, layout)
-    tests = _chosen_tests(modules, layout, source)
     for_starter = _helpers_of(modules, layout.starter, layout)
     for_model = _helpers_of(modules, layout.model, layout)
-    shared = [name for name in for_model if not _lies_apart(name)]
+    shared = [name for name in for_model if not lies_apart(name)]
+    shared = [name for name in shared if not is_solution(name, modules, layout)]
     downloads = [*layout.downloads, *for_starter]
-    included = [*code, *shared, *(name for name in downloads if not _lies_apart(name))]
+    included = [*code, *shared, *(name for name in downloads if not lies_apart(name))]
     included = sorted({*included, *_data_files(modules, [*included, *layout.model.values()])})
     if len(included) > MAX_INCLUDED:
         raise Unconvertible(f"Its tests come with more than the limit of {MAX_INCLUDED} files.")
@@ -114,77 +104,12 @@ def _layout(source: Source) -> Layout:
     return layout
 
 
-def code_of_tests(modules: Modules, layout: Layout) -> tuple[list[str], list[Import]]:
-    """Return the sources that the tests need, and their other imports. Raises Unconvertible."""
-    folders = {above for name in (*layout.tests, *layout.expected) for above in Path(name).parents}
-    unasked = {str(folder / name) for folder in folders for name in ("conftest.py", "__init__.py")}
-    present = unasked.intersection(modules.files).difference(layout.expected)
-    code, absent = modules.follow([*layout.tests, *sorted(present)], expected=layout.expected)
-    for name in code:
-        is_named_so = "solution" in name.lower() and has_role(name, SOLUTION_WORD)
-        if is_named_so or name in (*layout.model.values(), *layout.starter.values()):
-            advice = "Write the expected values into the tests."
-            raise Unconvertible(f"Its tests import {name}, so every pupil could too. {advice}")
-    return code, absent
-
-
-def all_tests(modules: Modules, layout: Layout) -> list[UnitTest]:
-    trees = {name: modules.tree(name) for name in code_of_tests(modules, layout)[0]}
-    return [test for file in layout.tests for test in tests_in(file, trees)]
-
-
-def hidden_tests(modules: Modules, layout: Layout) -> list[UnitTest]:
-    script = modules.files.get("run_tests.py")
-    by_default = bool(script and HIDES_ALL.search(text_of(script)))
-    tests = [test for test in all_tests(modules, layout) if not _why_left_out(test)]
-    return [test for test in tests if test.is_hidden(by_default=by_default)]
-
-
-def _why_left_out(test: UnitTest) -> str:
-    if test.is_skipped:
-        return SKIPPED
-    if "partial_credit" in test.marks or ("leaderboard" in test.marks and test.weight):
-        return PARTIAL
-    if "leaderboard" in test.marks:
-        return LEADERBOARD
-    if not 0 <= (test.weight or 0) < MAX_WEIGHT:
-        return UNKNOWN_WEIGHT
-    return "" if test.can_be_called else NOT_FOUND
-
-
-def _chosen_tests(modules: Modules, layout: Layout, source: Source) -> list[UnitTest]:
-    """Return the tests that are judged, and name the others."""
-    found = all_tests(modules, layout)
-    hidden = set() if layout.takes_hidden else set(hidden_tests(modules, layout))
-    chosen = []
-    left_out: defaultdict[str, list[str]] = defaultdict(list)
-    for test in found:
-        if reason := HIDDEN if test in hidden else _why_left_out(test):
-            left_out[reason].append(test.function.name)
-        else:
-            chosen.append(test)
-    for file in layout.tests:
-        for line in sorted(set(lines_of_other_tests(modules.tree(file), found))):
-            left_out[NOT_FOUND].append(f"line {line} of {file}")
-    for reason, names in left_out.items():
-        if reason in LOST_POINTS:
-            source.warn(LOST_POINTS[reason], reason, detail=listed(names, MAX_NAMED))
-        else:
-            source.notes.append(f"{reason}: {listed(names, MAX_NAMED)}.")
-    if not chosen:
-        reasons = [f"{reason}: {listed(names)}." for reason, names in left_out.items()]
-        raise Unconvertible(" ".join(["It has no test to judge.", *reasons]))
-    source.count_tests(len(chosen))
-    return chosen
-
-
 def _groups(tests: list[UnitTest], source: Source) -> list[Group]:
     has_weights = any(test.weight for test in tests)
+    if not has_weights:
+        source.notes.append("Each test gives one point.")
     if has_weights and (free := [test.function.name for test in tests if test.weight is None]):
         source.notes.append(f"These tests have no weight, and give no points: {listed(free)}.")
-    if unread := [test.function.name for test in tests if {"points", "score"} & test.marks.keys()]:
-        text = "Only @weight gives points. Those of these tests are not read"
-        source.warn("unread points", text, detail=listed(unread))
     counts = Counter(test.function.name for test in tests)
     groups = []
     for at, test in enumerate(tests, start=1):
@@ -203,17 +128,16 @@ def _own_message(test: UnitTest) -> str:
     return " ".join(texts) or "The test failed."
 
 
-def _lies_apart(name: str) -> bool:
-    return any(map(is_role_folder, Path(name).parts[:-1]))
-
-
 def _helpers_of(modules: Modules, versions: dict[str, str], layout: Layout) -> list[str]:
     """Return the further files that the starter code or the solution imports."""
     never = {*layout.expected, *layout.model.values(), *layout.starter.values(), *layout.tests}
     # Starter code can have blanks, and the solution's trial shows its mistakes.
     with suppress(Unconvertible):
         reached, _ = modules.follow(versions.values(), expected=never)
-        return [name for name in reached if name not in never]
+        # A file that the starter code and the solution have alike lies at the top too.
+        at_top = {name: name.partition("/")[2] for name in reached if lies_apart(name)}
+        helpers = [name for name in reached if name not in never]
+        return [at_top[name] if at_top.get(name) in modules.files else name for name in helpers]
     return []
 
 
@@ -225,7 +149,8 @@ def _data_files(modules: Modules, code: list[str]) -> list[str]:
     for name, path in modules.files.items():
         is_named = not named.isdisjoint([path.name, Path(name).parent.name])
         is_data = not (NO_DATA.fullmatch(name) or HARMLESS_NAME.fullmatch(path.name))
-        is_barred = path.suffix == ".py" or name == LAYOUT_FILE or _lies_apart(name)
+        is_data = is_data and not has_role(path.stem, SOLUTION_WORD)
+        is_barred = path.suffix == ".py" or name == LAYOUT_FILE or lies_apart(name)
         if (is_named or is_data) and not is_barred:
             data.append(name)
     return data

@@ -1,0 +1,143 @@
+"""Choose the tests that are judged and the code that they need, and name what is left out."""
+
+import ast
+import re
+from collections import defaultdict
+from collections.abc import Iterator
+from pathlib import Path
+
+from contests.importing.formats.source import Source, Unconvertible, listed
+from contests.importing.formats.unit_tests.collecting import (
+    SKIPS_IF,
+    UnitTest,
+    lines_of_other_tests,
+    tests_in,
+)
+from contests.importing.formats.unit_tests.layout import (
+    Layout,
+    is_test_file,
+    lies_apart,
+)
+from contests.importing.formats.unit_tests.modules import Import, Modules, last_name, text_of
+
+MAX_WEIGHT = 1e9
+MAX_NAMED = 100
+HIDES_ALL = re.compile(r"""\bvisibility\s*=\s*["'](?:hidden|after_)""")
+
+SKIPPED = "These tests are left out, since they are skipped or expected to fail"
+HIDDEN = "These hidden tests are left out"
+LEADERBOARD = "These tests are left out, since they are for a leaderboard"
+PARTIAL = "These tests are left out, since they give partial credit"
+UNKNOWN_WEIGHT = "These tests are left out, since their weight is not a plain number from 0 up"
+NOT_FOUND = "These tests are left out. Each must be a function among the others, with a name of its own"
+UNREAD_POINTS = "Only @weight gives points. Those of these tests are not read"
+NO_ASSERTION = "These tests assert nothing, so wrong programs pass them"
+ABSOLUTE_PATH = "There is no folder /autograder here. Name the files without it in"
+LOST_POINTS = {PARTIAL: "partial credit", UNKNOWN_WEIGHT: "weight", NOT_FOUND: "tests not found"}
+"""The kinds of the warnings. The other tests give no points at home either."""
+
+
+def code_of_tests(modules: Modules, layout: Layout) -> tuple[list[str], list[Import]]:
+    """Return the sources that the tests need, and their other imports. Raises Unconvertible."""
+    folders = {above for name in (*layout.tests, *layout.expected) for above in Path(name).parents}
+    unasked = {str(folder / name) for folder in folders for name in ("conftest.py", "__init__.py")}
+    present = unasked.intersection(modules.files).difference(layout.expected)
+    code, absent = modules.follow([*layout.tests, *sorted(present)], expected=layout.expected)
+    for name in code:
+        if is_solution(name, modules, layout):
+            advice = "Write the expected values into the tests."
+            raise Unconvertible(f"Its tests import the solution {name}, so every pupil could too. {advice}")
+    return code, absent
+
+
+def is_solution(name: str, modules: Modules, layout: Layout) -> bool:
+    """Return True also for any module that defines all that the tests take from pupils' files."""
+    if name in layout.tests:
+        return False
+    stems = {Path(file).stem for file in layout.expected}
+    wanted: set[str] = set()
+    for node in (node for test in layout.tests for node in ast.walk(modules.tree(test))):
+        if isinstance(node, ast.ImportFrom) and node.module in stems:
+            wanted.update(alias.name for alias in node.names)
+        elif isinstance(node, ast.Attribute) and last_name(node.value) in stems:
+            wanted.add(node.attr)
+    defined = {getattr(line, "name", "") for line in modules.tree(name).body}
+    return name in layout.model.values() or bool(wanted - {"main"} and wanted <= defined)
+
+
+def all_tests(modules: Modules, layout: Layout) -> list[UnitTest]:
+    trees = {name: modules.tree(name) for name in code_of_tests(modules, layout)[0]}
+    return [test for file in layout.tests for test in tests_in(file, trees)]
+
+
+def hidden_tests(modules: Modules, layout: Layout) -> list[UnitTest]:
+    script = modules.files.get("run_tests.py")
+    by_default = bool(script and HIDES_ALL.search(text_of(script)))
+    tests = [test for test in all_tests(modules, layout) if not _why_left_out(test)]
+    return [test for test in tests if test.is_hidden(by_default=by_default)]
+
+
+def _why_left_out(test: UnitTest) -> str:
+    if test.is_skipped:
+        return SKIPPED
+    if "partial_credit" in test.marks or ("leaderboard" in test.marks and test.weight):
+        return PARTIAL
+    if "leaderboard" in test.marks:
+        return LEADERBOARD
+    if not 0 <= (test.weight or 0) < MAX_WEIGHT:
+        return UNKNOWN_WEIGHT
+    return "" if test.can_be_called else NOT_FOUND
+
+
+def chosen_tests(modules: Modules, layout: Layout, source: Source) -> list[UnitTest]:
+    """Return the tests that are judged, and name the others."""
+    found = all_tests(modules, layout)
+    hidden = set() if layout.takes_hidden else set(hidden_tests(modules, layout))
+    chosen = []
+    left_out: defaultdict[str, list[str]] = defaultdict(list)
+    for test in found:
+        if reason := HIDDEN if test in hidden else _why_left_out(test):
+            left_out[reason].append(test.function.name)
+        else:
+            chosen.append(test)
+    for name in _tests_not_found(modules, layout, found):
+        left_out[NOT_FOUND].append(name)
+    for reason, names in left_out.items():
+        if reason in LOST_POINTS:
+            source.warn(LOST_POINTS[reason], reason, detail=listed(names, MAX_NAMED))
+        else:
+            source.notes.append(f"{reason}: {listed(names, MAX_NAMED)}.")
+    if not chosen:
+        reasons = [f"{reason}: {listed(names)}." for reason, names in left_out.items()]
+        raise Unconvertible(" ".join(["It has no test to judge.", *reasons]))
+    source.count_tests(len(chosen))
+    _warn_of_doubtful_tests(chosen, source)
+    return chosen
+
+
+def _tests_not_found(modules: Modules, layout: Layout, found: list[UnitTest]) -> Iterator[str]:
+    # A file of tests can import further tests.
+    for file in code_of_tests(modules, layout)[0]:
+        for line in sorted(set(lines_of_other_tests(modules.tree(file), found))):
+            yield f"line {line} of {file}"
+    known = {test.function.name for test in found}
+    for file, path in modules.files.items():
+        if lies_apart(file) and is_test_file(path):
+            names = re.findall(r"def (test\w*)", text_of(path))
+            yield from (f"{name} in {file}" for name in names if name not in known)
+
+
+def _warn_of_doubtful_tests(tests: list[UnitTest], source: Source) -> None:
+    doubts: defaultdict[tuple[str, str], list[str]] = defaultdict(list)
+    for test in tests:
+        if {"points", "score"} & test.marks.keys():
+            doubts["unread points", UNREAD_POINTS].append(test.function.name)
+        if test.checks_nothing:
+            doubts["no assertion", NO_ASSERTION].append(test.function.name)
+    for (kind, text), names in doubts.items():
+        source.warn(kind, text, detail=listed(names))
+    if names := [test.function.name for test in tests if SKIPS_IF.keys() & test.marks.keys()]:
+        source.notes.append(f"These tests fail whenever they are skipped: {listed(names)}.")
+    for file in sorted({test.file for test in tests}):
+        if re.search("/autograder/(?:submission|source)", text_of(source.file(file))):
+            source.warn("absolute path", ABSOLUTE_PATH, [file])
