@@ -24,7 +24,7 @@ UNCOMPILED = "These were tried as solutions, and do not compile: {detail}. Check
 ANSWERS_REJECTED = "The checker does not accept the jury's own answers. That is right only if they are mere hints for it."
 LACKING_LIBRARY = (
     "Its tests need {}, and have given no verdict yet. If the runners' python3 lacks that, "
-    "install it, restart the runners, and try the solutions again."
+    "install it on their machines and restart them. Then try the solutions again, and rejudge."
 )
 ORDER_OF_TESTS = "Each test runs alone, so one that relies on the order of the tests fails."
 OLD_DRIVER_FAULTS = (
@@ -109,7 +109,7 @@ def why_unit_tests_are_unproven(statement: Statement, items: Iterable[Verificati
     for item in judged:
         if item.state == PromiseState.BROKEN and _is_solution(item.name):
             return f"The model solution does not get all points: {item.note}. {ORDER_OF_TESTS}"
-    return "No program has got all points yet. Open the problem, and choose Try a solution."
+    return "No program has got all points yet. On the problem's page, choose Try a solution."
 
 
 def digest_of(warning: str) -> str:

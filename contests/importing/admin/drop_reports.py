@@ -128,6 +128,8 @@ class DropReport:
         for candidate in imported:
             paths = [path for path in candidate.passed_over if path not in imported_keys]
             named.update(paths)
+            # The other answers to its question are the same problem.
+            named.update(one.key for one in self.candidates if one.name == candidate.name)
             if paths and candidate.assignment:
                 lines.append(f"{candidate.assignment.slug} is from {candidate.key}. Passed over: {', '.join(paths)}.")
         left_out = [place_of(candidate) for candidate in self._in_state(CandidateState.LEFT_OUT) if candidate.key not in named]
@@ -146,7 +148,7 @@ class DropReport:
 
 
 def place_of(candidate: DropCandidate) -> str:
-    return candidate.name if candidate.key == "." else candidate.key
+    return candidate.name if candidate.key.partition(" (")[0] == "." else candidate.key
 
 
 def progress_of(drop: Drop) -> str:

@@ -42,6 +42,9 @@ def complete(problem: Problem, source: Source) -> None:
         problem.statements = plain.guessed_statements(_documents(problem, source), source)
     if not problem.statements:
         _warn_of_unread_statement(source)
+    if not problem.statements and problem.usual_statement:
+        problem.statements = {"problem.en.md": problem.usual_statement}
+        source.notes.append("No statement was found, so it only says what to write. Edit it.")
     _take_title(problem, source)
     _take_limits(problem, source)
     _warn_of_lost_subtasks(problem, source)

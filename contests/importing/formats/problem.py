@@ -165,6 +165,9 @@ class Problem:
     usual_seconds: float | None = None
     """The time limit if nothing names one. Without it, the solutions are timed."""
 
+    usual_statement: str = ""
+    """The Markdown that teams read if no statement is found."""
+
     is_one_subtask: bool = False
     """True if the points of its groups count only together, in one submission."""
 

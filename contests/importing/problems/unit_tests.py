@@ -128,7 +128,11 @@ def _with_and_without_hidden(
     yield replace(layout, takes_hidden=False), f"{question} Tick this to leave them out."
 
 
-def _take_from_exercism(exercise: Place, files: dict[str, Path], workspace: Workspace) -> Layout | None:
+def _take_from_exercism(
+    exercise: Place,
+    files: dict[str, Path],
+    workspace: Workspace,
+) -> Layout | None:
     """Add the solution and the statement from Exercism's hidden folders to `files`."""
     paths = [*exercise.folder.glob(".meta/*"), *exercise.folder.glob(".docs/*")]
     paths = [path for path in paths if path.is_file() and target_within(path, exercise.root)]

@@ -77,7 +77,7 @@ class Statement:
     runs_unit_tests: bool = False
     """True if a test's input names a unit test, which an included driver runs."""
     test_libraries: tuple[str, ...] = ()
-    """What those tests import beyond Python's standard library."""
+    """The modules that those tests import beyond Python's standard library."""
     has_hidden_code: bool = False
     has_old_driver: bool = False
     """True if an earlier release has written the program that makes the calls."""

@@ -70,6 +70,7 @@ def course(transactional_db, tmp_path):
 
 def test_a_lone_file_of_tests_gives_points_and_is_ready_after_a_full_solution(course):
     assert "choose Try a solution" in course.drop_files({"test_leap.py": TESTS})
+    assert "The tests use is_leap" in words(course.team.get("/contests/course/problems/A"))
 
     course.send("def is_leap(year):\n    return year % 4 == 0\n", language="python3")
     assert course.outcome() == "Partial"
@@ -78,12 +79,12 @@ def test_a_lone_file_of_tests_gives_points_and_is_ready_after_a_full_solution(co
     course.send(MODEL.replace("    return", "    while year == 2023: pass\n    return"), name="leap (1).py")
     assert course.outcome() == "Partial"
     assert course.cell() == (2, False)
-    assert rows_of(course.contest)[0].untried_program
+    assert rows_of(course.contest)[0].warning == "tests not tried"
 
     course.act("try_solution", solution=SimpleUploadedFile("mine.py", MODEL.encode()), language="python3")
     assert course.outcome() == "Accepted"
     [row] = rows_of(course.contest)
-    assert (row.fault, row.urgent_notes, row.untried_program) == ("", [], "")
+    assert (row.fault, row.warning) == ("", "")
     assert runnable(row.task, row.version) is None
     assert "fake a pass" in words(course.jury.get(f"{PROBLEMS}A/"))
 

@@ -87,7 +87,7 @@ def with_subtasks(title):
 
 def add_problem(page, title, part, *, package=problem):
     if part.startswith("Week"):
-        page.get_by_text("Add problems from ZIPs").click()
+        page.get_by_text("Add problems from files").click()
     page.locator("[name=package]").set_input_files(
         {"name": f"{title}.zip", "mimeType": "application/zip", "buffer": archive(package(title))}
     )

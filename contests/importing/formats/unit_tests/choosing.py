@@ -50,17 +50,23 @@ def code_of_tests(modules: Modules, layout: Layout) -> tuple[list[str], list[Imp
     return code, absent
 
 
+def tested_names(modules: Modules, layout: Layout) -> set[str]:
+    """Return the names that the tests take from pupils' files."""
+    stems = {Path(file).stem for file in layout.expected}
+    wanted: set[str] = set()
+    for node in (node for test in layout.tests for node in ast.walk(modules.tree(test))):
+        if isinstance(node, ast.ImportFrom) and (node.module or "").split(".")[-1] in stems:
+            wanted.update(alias.name for alias in node.names)
+        elif isinstance(node, ast.Attribute) and last_name(node.value) in stems:
+            wanted.add(node.attr)
+    return {name for name in wanted if name.isidentifier() and not name.startswith("__")}
+
+
 def is_solution(name: str, modules: Modules, layout: Layout) -> bool:
     """Return True also for any module that defines all that the tests take from pupils' files."""
     if name in layout.tests:
         return False
-    stems = {Path(file).stem for file in layout.expected}
-    wanted: set[str] = set()
-    for node in (node for test in layout.tests for node in ast.walk(modules.tree(test))):
-        if isinstance(node, ast.ImportFrom) and node.module in stems:
-            wanted.update(alias.name for alias in node.names)
-        elif isinstance(node, ast.Attribute) and last_name(node.value) in stems:
-            wanted.add(node.attr)
+    wanted = tested_names(modules, layout)
     defined = {getattr(line, "name", "") for line in modules.tree(name).body}
     return name in layout.model.values() or bool(wanted - {"main"} and wanted <= defined)
 

@@ -59,7 +59,7 @@ class UnitTest:
 
     @property
     def is_skipped(self) -> bool:
-        """True if it is skipped whatever the submission does."""
+        """True if the teacher skips it for every submission."""
         for mark, skips in SKIPS_IF.items():
             match self.marks.get(mark):
                 case [ast.Constant(bool(condition)), *_] if condition is skips:

@@ -103,7 +103,8 @@ def choices_of_files(modules: Modules, tests: list[str]) -> list[list[str]]:
     may_be_more = set(likely) < set(absent)
     for name in set(candidates).difference(likely, absent):
         # A solution that lies apart would have each file that pupils write.
-        is_helper = rewritten or HELPER_WORD.search(name) or "def " not in text_of(modules.files[name])
+        has_only_data = "def " not in text_of(modules.files[name])
+        is_helper = rewritten or HELPER_WORD.search(name) or has_only_data
         may_be_more = may_be_more or not is_helper or all(_gaps(modules, name))
     if likely and not may_be_more:
         return [likely]
@@ -156,7 +157,13 @@ def _has_other_version(modules: Modules, name: str) -> bool:
     return len(versions) == 1 or len(texts) > 1
 
 
-def _versions(modules: Modules, name: str, role: re.Pattern[str], *, is_only: bool = False) -> list[str]:
+def _versions(
+    modules: Modules,
+    name: str,
+    role: re.Pattern[str],
+    *,
+    is_only: bool = False,
+) -> list[str]:
     sources = [one for one in modules.files if one.endswith(".py") and has_role(one, role, of=name)]
     namesakes = [one for one in sources if set(_words(Path(name).name)) <= set(_words(one))]
     if namesakes or not is_only:

@@ -15,7 +15,7 @@ from contests.importing.formats.problem import Files, Group, Problem, Test
 from contests.importing.formats.programs import shipped
 from contests.importing.formats.source import Source, Unconvertible, beginning, listed
 from contests.importing.formats.statements import SECRET_HEADING, named_statements, statement
-from contests.importing.formats.unit_tests.choosing import chosen_tests, code_of_tests, is_solution
+from contests.importing.formats.unit_tests.choosing import chosen_tests, code_of_tests, is_solution, tested_names
 from contests.importing.formats.unit_tests.collecting import (
     UnitTest,
     uses_pytest,
@@ -28,7 +28,8 @@ from contests.importing.formats.unit_tests.layout import (
     has_role,
     lies_apart,
 )
-from contests.importing.formats.unit_tests.modules import Modules, strings_in, text_of
+from contests.importing.formats.unit_tests.modules import Import, Modules, strings_in, text_of
+from contests.problems.naming_tests import safe_name
 from runners.agent.packages.features import TEST_NAMES
 
 USUAL_SECONDS = 5
@@ -54,17 +55,12 @@ def read(source: Source) -> Problem:
     if len(included) > MAX_INCLUDED:
         raise Unconvertible(f"Its tests come with more than the limit of {MAX_INCLUDED} files.")
 
-    libraries = {one.top for one in absent if one.path and not one.is_optional}
-    libraries -= sys.stdlib_module_names | STAND_INS | {"__main__"}
-    has_conftest = any(name.endswith("conftest.py") and modules.tree(name).body for name in code)
-    uses_more = any(uses_pytest(modules.tree(name)) for name in code)
-    if has_conftest or uses_more or any(test.needs_pytest for test in tests):
-        libraries.add("pytest")
+    libraries = _libraries(modules, code, absent, tests)
     settings = {
         "expected": layout.expected,
         "included": included,
         "imported": sorted({one.top for one in absent}),
-        "libraries": sorted(libraries),
+        "libraries": libraries,
         "messages": {test.id: _own_message(test) for test in tests if "hide_errors" in test.marks},
     }
     driver: Files = {f"assize_tests/{name}": modules.files[name] for name in included}
@@ -75,21 +71,25 @@ def read(source: Source) -> Problem:
         source.root.name,
         _groups(tests, source),
         usual_seconds=USUAL_SECONDS,
+        usual_statement=_short_statement(modules, layout),
         states_subtasks=True,
         # Otherwise `return True` and `return False` could earn all points between them.
         is_one_subtask=True,
         features={TEST_NAMES},
-        comparison=tuple(sorted(libraries)),
+        comparison=tuple(libraries),
         included={"python": driver},
         statements=_statements(source),
         attachments={name: modules.files[name] for name in downloads},
         other_files=_model(modules, layout, [name for name in for_model if name not in shared]),
     )
-    problem.other_files["output_validator/validator.py"] = shipped("unit_validator.py")
+    # Alerts have a failing validator's name, but not its words.
+    validator = safe_name("-".join(["that-needs", *libraries])) if libraries else "unit-tests"
+    problem.other_files[f"output_validator/{validator}.py"] = shipped("unit_validator.py")
     for name, version in layout.starter.items():
         source.used.add(modules.files[version])
-        problem.other_files[f"attachments/templates/python3/{Path(name).name}"] = text_of(modules.files[version])
-    _add_notes(source, layout, included, sorted(libraries))
+        template = f"attachments/templates/python3/{Path(name).name}"
+        problem.other_files[template] = text_of(modules.files[version])
+    _add_notes(source, layout, included, libraries)
     return problem
 
 
@@ -102,6 +102,21 @@ def _layout(source: Source) -> Layout:
     if lacking := sorted(named - source.tree(".").keys()):
         raise Unconvertible(f"These files are missing: {listed(lacking)}.")
     return layout
+
+
+def _libraries(
+    modules: Modules,
+    code: list[str],
+    absent: list[Import],
+    tests: list[UnitTest],
+) -> list[str]:
+    libraries = {one.top for one in absent if one.path and not one.is_optional}
+    libraries -= sys.stdlib_module_names | STAND_INS | {"__main__"}
+    has_conftest = any(name.endswith("conftest.py") and modules.tree(name).body for name in code)
+    uses_more = any(uses_pytest(modules.tree(name)) for name in code)
+    if has_conftest or uses_more or any(test.needs_pytest for test in tests):
+        libraries.add("pytest")
+    return sorted(libraries)
 
 
 def _groups(tests: list[UnitTest], source: Source) -> list[Group]:
@@ -182,12 +197,19 @@ def _statements(source: Source) -> Files:
     return statement(document, "en", source)
 
 
+def _short_statement(modules: Modules, layout: Layout) -> str:
+    files = [f"`{Path(name).name}`" for name in layout.expected]
+    names = [f"`{name}`" for name in sorted(tested_names(modules, layout))]
+    text = f"Write {', '.join(files)}."
+    return f"{text} The tests use {', '.join(names)}." if names else text
+
+
 def _add_notes(source: Source, layout: Layout, included: list[str], libraries: list[str]) -> None:
     lists = {
         "Pupils write": layout.expected,
         "The model solution is": list(layout.model.values()),
         "Pupils get as starter code": list(layout.starter.values()),
-        "These files are added to each submission, and replace its own": included,
+        "Each submission is tested with your own": included,
         "The runners' python3 needs": libraries,
         "Not run": [name for name in ("setup.sh", "run_autograder") if source.find(name)],
     }
