@@ -33,7 +33,7 @@ def test_several_ticked_runners_get_other_pools_at_once(visit, log_in, shoot, sc
     shoot(page, "retag-many")
     answer(page, "Retag these runners", reason="new signs")
 
-    told(page, re.compile("judge-1.*serves hall-b now."))
+    told(page, re.compile("Retagged .*judge-1"))
     assert [Runner.objects.get(id=box.id).tags for box in scene.boxes] == [["hall-b"], ["hall-b"], ["hall-a"]]
 
 
