@@ -44,14 +44,16 @@ def exercises_below(root: Path) -> dict[Path, dict[str, Path]]:
         tests = [folder for folder in above if TEST_FOLDER.fullmatch(folder.name)]
         folders.add(root / tests[0].parent if tests else test.parent)
     # The starter code and the solution often have a copy of the tests.
-    for folder in [one for one in folders - {root} if is_role_folder(one.name)]:
+    of_roles = [one for one in folders - {root} if is_role_folder(one.name)]
+    for folder in of_roles:
         siblings = [one for one in folder.parent.glob("*/") if is_role_folder(one.name)]
         if len(siblings) > 1 or folder.parent in folders:
             folders = folders - {folder} | {folder.parent}
     owned: defaultdict[Path, list[Path]] = defaultdict(list)
     for path in sorted(files, key=lambda path: natural(str(path))):
-        if folder := next((above for above in path.parents if above in folders), None):
-            owned[folder].append(path)
+        owners = [folder for folder in path.parents if folder in folders]
+        if owners:
+            owned[owners[0]].append(path)
     return {folder: _with_shared(by_name(paths, folder)) for folder, paths in owned.items()}
 
 

@@ -205,7 +205,7 @@ def test_tests_cannot_bring_the_solution_along(dropped, name):
 
 @pytest.mark.quick
 def test_an_autograder_keeps_its_weights_and_names_what_is_left_out(dropped):
-    files = {"tests/test_all.py": GRADED, "setup.sh": "exit 1"}
+    files = {"test/test_all.py": GRADED, "setup.sh": "exit 1"}
     assert dropped(files, "show them")[0].max_score == 6.5
 
     package, notes = dropped(files, "leave them out")

@@ -4,6 +4,7 @@ import ast
 import re
 from collections import defaultdict
 from collections.abc import Iterator
+from itertools import chain
 from pathlib import Path
 
 from contests.importing.formats.source import Source, Unconvertible, listed
@@ -54,7 +55,8 @@ def tested_names(modules: Modules, layout: Layout) -> set[str]:
     """Return the names that the tests take from pupils' files."""
     stems = {Path(file).stem for file in layout.expected}
     wanted: set[str] = set()
-    for node in (node for test in layout.tests for node in ast.walk(modules.tree(test))):
+    trees = map(modules.tree, layout.tests)
+    for node in chain.from_iterable(map(ast.walk, trees)):
         if isinstance(node, ast.ImportFrom) and (node.module or "").split(".")[-1] in stems:
             wanted.update(alias.name for alias in node.names)
         elif isinstance(node, ast.Attribute) and last_name(node.value) in stems:
@@ -102,7 +104,8 @@ def chosen_tests(modules: Modules, layout: Layout, source: Source) -> list[UnitT
     chosen = []
     left_out: defaultdict[str, list[str]] = defaultdict(list)
     for test in found:
-        if reason := HIDDEN if test in hidden else _why_left_out(test):
+        reason = HIDDEN if test in hidden else _why_left_out(test)
+        if reason:
             left_out[reason].append(test.function.name)
         else:
             chosen.append(test)
@@ -142,7 +145,8 @@ def _warn_of_doubtful_tests(tests: list[UnitTest], source: Source) -> None:
             doubts["no assertion", NO_ASSERTION].append(test.function.name)
     for (kind, text), names in doubts.items():
         source.warn(kind, text, detail=listed(names))
-    if names := [test.function.name for test in tests if SKIPS_IF.keys() & test.marks.keys()]:
+    names = [test.function.name for test in tests if SKIPS_IF.keys() & test.marks.keys()]
+    if names:
         source.notes.append(f"These tests fail whenever they are skipped: {listed(names)}.")
     for file in sorted({test.file for test in tests}):
         if re.search("/autograder/(?:submission|source)", text_of(source.file(file))):

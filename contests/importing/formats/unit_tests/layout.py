@@ -212,7 +212,8 @@ def _gaps(modules: Modules, name: str) -> list[bool]:
         return UNCLEAR
     bodies = [node.body for node in ast.walk(tree) if isinstance(node, FUNCTIONS)]
     work = [line for body in bodies for line in body if not is_placeholder(line)]
-    if work and all(isinstance(getattr(line, "value", None), ast.Constant) for line in work):
+    are_constant = [isinstance(getattr(line, "value", None), ast.Constant) for line in work]
+    if work and all(are_constant):
         return UNCLEAR
     script = [line for line in tree.body if not isinstance(line, DEFINITIONS)]
     names = {last_name(node) for line in script for node in ast.walk(line)}

@@ -135,6 +135,7 @@ class Modules:
         for folder in (posixpath.dirname(importer), "", "src", "lib"):
             stems = [posixpath.join(folder, path) for path in paths]
             names = [stem + ending for stem in stems for ending in (".py", "/__init__.py")]
-            if found := [name for name in names if name in self.files or name in also]:
+            found = [name for name in names if name in self.files or name in also]
+            if found:
                 return found
         return []

@@ -123,7 +123,8 @@ def _groups(tests: list[UnitTest], source: Source) -> list[Group]:
     has_weights = any(test.weight for test in tests)
     if not has_weights:
         source.notes.append("Each test gives one point.")
-    if has_weights and (free := [test.function.name for test in tests if test.weight is None]):
+    free = [test.function.name for test in tests if test.weight is None]
+    if has_weights and free:
         source.notes.append(f"These tests have no weight, and give no points: {listed(free)}.")
     counts = Counter(test.function.name for test in tests)
     groups = []
