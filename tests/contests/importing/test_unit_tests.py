@@ -113,6 +113,7 @@ def failures(package, files):
         (PLAIN | {"starter/twice.py": STARTER, "solution/twice.py": RIGHT}, [RIGHT], [STARTER]),
         ({"lab/tests/test_all.py": TESTS, "lab/src/twice.py": RIGHT}, [RIGHT], []),
         (under("starter", PLAIN | {"twice.py": STARTER}) | under("solution", PLAIN | {"twice.py": RIGHT}), [RIGHT], [STARTER]),
+        (PLAIN | {"twice/__init__.py": "from .twice import double", "twice/twice.py": RIGHT}, [RIGHT], []),
         (under("twice", EXERCISM), [RIGHT], [STARTER]),
     ],
 )

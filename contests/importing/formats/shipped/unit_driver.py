@@ -169,7 +169,8 @@ class Result(unittest.TestResult):
     def addError(self, _test: Any, error: Any) -> None:  # noqa: N802
         self.messages.append(describe(error[1]))
 
-    addFailure = addError
+    def addFailure(self, test: Any, error: Any) -> None:  # noqa: N802
+        self.addError(test, error)
 
     def addSubTest(self, test: Any, subtest: Any, error: Any) -> None:  # noqa: N802
         if error:

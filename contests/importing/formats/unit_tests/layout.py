@@ -122,11 +122,20 @@ def _imported_by(modules: Modules, tests: list[str]) -> list[str]:
             files = modules.resolve(one, name)
             if not files and one.path and one.top not in libraries:
                 files = [f"{one.path}.py"]
+            if len(files) == 1 and _only_passes_on(modules, files[0]):
+                files, _ = modules.follow(files)
             # Of `from shop import cart`, only `cart.py` counts.
             found.update([file for file in files if not file.endswith("__init__.py")] or files)
     # A path that is joined of `app` and `main.py` means no second file.
     inner = {Path(name).name for name in found if "/" in name} - modules.files.keys()
     return sorted(found.difference(of_tests, inner))
+
+
+def _only_passes_on(modules: Modules, name: str) -> bool:
+    """Return True for an `__init__.py` that defines nothing itself."""
+    if not name.endswith("__init__.py") or name not in modules.files:
+        return False
+    return not any(isinstance(line, DEFINITIONS) for line in modules.tree(name).body)
 
 
 def _is_for_testing(name: str, tests: list[str]) -> bool:
