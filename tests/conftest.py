@@ -3,6 +3,7 @@
 import gc
 import logging
 import os
+import signal
 from datetime import UTC, datetime, timedelta
 
 import django
@@ -86,6 +87,8 @@ def pytest_configure(config: pytest.Config) -> None:
     """Show progress where pytest does not, and try fewer random values unless the long tests were asked for."""
     if config.getoption("numprocesses", None) and config.option.verbose <= 0:
         config.pluginmanager.register(Progress(config.pluginmanager.getplugin("terminalreporter")))
+    # A run that a script starts with & ignores Ctrl-C, and so would the programs that tests interrupt.
+    signal.signal(signal.SIGINT, signal.default_int_handler)
     # Nothing is said of speed: the machine may be busy.
     slow = [hypothesis.HealthCheck.too_slow]
     examples = 20 if is_quick_run(config) else 100

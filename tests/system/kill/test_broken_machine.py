@@ -186,12 +186,16 @@ def test_an_idle_member_ends_by_itself_but_not_during_a_job(lesson, machine):
 
 
 @pytest.mark.timeout(600)
+@pytest.mark.box
 def test_two_servers_send_one_message_for_a_killed_runner_and_none_for_a_restart(lesson):
     Runner.objects.all().delete()
     with ExitStack() as stack:
         receiver = stack.enter_context(receiving())
         settings = {"ASSIZE_TICKER_SECONDS": "5", "ASSIZE_ALERT_URLS": receiver.url}
-        hall = Machine(stack, stack.enter_context(serving(**settings)), "hall-1").start()
+        hall = Machine(stack, stack.enter_context(serving(**settings)), "hall-1")
+        # A runner without a sandbox would be an alert of its own.
+        hall.options = []
+        hall.start()
         stack.enter_context(serving(**settings))
         hall.stop()
         hall.start()

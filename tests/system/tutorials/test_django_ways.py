@@ -221,7 +221,7 @@ def test_the_guide_leads_from_the_readmes_lines_to_a_verdict(checkout, open_wind
     page.locator("#id_username").fill("ada")
     page.locator("#id_password").fill(PASSWORD)
     page.keyboard.press("Enter")
-    page.get_by_text("Nothing can be judged").wait_for()
+    page.locator("#first-verdict").wait_for()
 
     checkout.start(*readme_lines(".venv/bin/python -m runners.agent"))
     page.locator("#first-verdict").get_by_role("button", name="Approve").click()
