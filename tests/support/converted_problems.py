@@ -44,7 +44,9 @@ class Runner:
             stack.callback(self.box.discard_prepared)
             blobs = {name: stack.enter_context(contextlib.closing(Blob.of(text.encode()))) for name, text in files.items()}
             first = next(iter(blobs))
-            return ENGINES[icpc.TYPE](self.executor).judge(package, config, Submission(blobs.pop(first), first, language, blobs))
+            engine = ENGINES[icpc.TYPE](self.executor)
+            self.evidence = engine.evidence
+            return engine.judge(package, config, Submission(blobs.pop(first), first, language, blobs))
 
 
 def generate(runner, folder, files):

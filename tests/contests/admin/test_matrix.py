@@ -151,7 +151,7 @@ ACTS = {
         "hide_output": "AC",
         "show_output": "AC",
         "set_limit": "AC",
-        "try_solution": "AC",
+        "try_solution": "ACJ",
         "upload_pdf": "AC",
         "remove": "AC",
     },

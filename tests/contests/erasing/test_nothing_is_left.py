@@ -282,7 +282,14 @@ def test_an_expired_run_leaves_only_its_records(lesson, clock, data, command):
 
     assert marks.found(OF_RUN, marks.in_database(), marks.in_folder(data)) == {}
     filled = {place.partition(".")[0] for place, _ in marks.in_database()}
-    assert filled - before <= {"judging_thread", "contests_runlane", "judging_installation", "judging_incident", "judging_reaperstep"}
+    assert filled - before <= {
+        "judging_thread",
+        "contests_runlane",
+        "judging_installation",
+        "judging_incident",
+        "judging_alertperiod",
+        "judging_reaperstep",
+    }
     assert StoredFile.objects.count() == 1
     connected()
     lesson.start(by=logged_in(lesson.ada.user))

@@ -85,9 +85,8 @@ def twice(tmp_path_factory):
 
 def judged(sandbox, package, code, name):
     """Return the judgement, and the texts of the last test that ran."""
-    sandbox.executor.evidence.forget()
     judgement = sandbox.judge(package, code, name)
-    last = (sandbox.executor.evidence.tests or [{}])[-1]
+    last = (sandbox.evidence.tests or [{}])[-1]
     return judgement, {key: Excerpt(last[key]["text"]) for key in ("expected", "output", "error") if key in last}
 
 
@@ -397,7 +396,7 @@ def report_judged(sandbox, package, code):
     judgement, _ = judged(sandbox, package, code, "main.py")
     runner = our_runner()
     job = factories.claimed(runner).row
-    attached = {"details": json.dumps(details(judgement)).encode(), **sandbox.executor.evidence.attachments()}
+    attached = {"details": json.dumps(details(judgement)).encode(), **sandbox.evidence.attachments()}
     stored = tuple((role, factories.stored_file(data, name=role, uploaded_by=runner.id).id) for role, data in attached.items())
     queue.report(job.id, Report(verdict=str(judgement.verdict), files=stored), token=job.token, runner=runner.id)
     return f"/contests/cup/submissions/{job.submission}"

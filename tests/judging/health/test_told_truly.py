@@ -156,14 +156,14 @@ def check_when_quiet(hall, listeners, operator):
     assert faults_in(finding.msg for finding in check_judging() if finding.level >= 30) == red
 
     health, overview = operator.get("/admin/live/"), operator.get("/admin/contest/school/")
-    assert_shown(red, texts(health, ".az-red"), texts(health, ".az-alarms > p"))
+    assert_shown(red, texts(health, ".az-red"))
     lines = texts(overview, ".az-task:has(> .az-bad)")
-    assert_shown(red, lines, lines)
+    assert_shown(red, lines)
 
 
-def assert_shown(red, lines, counts):
+def assert_shown(red, lines):
     shown = faults_in(lines)
-    more = [int(number) for line in counts for number in re.findall(r"And (\d+) more", line)]
+    more = [int(number) for line in lines for number in re.findall(r"And (\d+) more", line)]
     assert shown <= red
     assert shown == red or len(red - shown) in more
 
