@@ -261,7 +261,9 @@ def test_a_dispute_ends_with_the_opinions_of_its_only_dissenter(hall, repeat, fi
 
     take_back_opinions(liar.id)
 
-    assert VerdictCheck.objects.values_list("finding", "suspects").get() == (finding, [])
+    # A runner whose own repeats contradict its verdict stays a suspect.
+    suspects = [sound.id] if finding == "unsteady" else []
+    assert VerdictCheck.objects.values_list("finding", "suspects").get() == (finding, suspects)
 
 
 @pytest.mark.parametrize("found_by", ["opinions", "the jury"])

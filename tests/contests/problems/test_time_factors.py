@@ -128,7 +128,8 @@ def test_the_server_knows_a_packages_own_time(lesson, files):
 def test_the_jury_confirms_the_limits_that_teams_then_read(lesson):
     lesson.add(OWN_FACTOR)
     assign(lesson.problem.round, ProblemFactory(problem_type="riddle@1"), slug="C")
-    send(lesson.problem)
+    form = {"key": "first", "problem": "A", "language": "python3", "code": ADD}
+    assert lesson.browser.post("/contests/school/submit", form).status_code == 302
     jury = logged_in(UserFactory(superuser=True))
     form = OpenForm(jury, SETTINGS)
 

@@ -163,7 +163,11 @@ def test_a_token_gets_from_every_address_at_most_what_its_account_gets(cup, role
 
         assert told["full"] == told["read-only"] == own, phase
         assert {status for kind in ("revoked", "expired") for status, _ in told[kind].values()} == {401}
-        assert [told["this contest"][address][0] for address in of_cup] == [own[address][0] for address in of_cup]
+        differing = {address for address in of_cup if told["this contest"][address][0] != own[address][0]}
+        # The forecast tells of the site's runners.
+        forecast = "/api/v1/activities/cup/judging"
+        assert differing <= {forecast}
+        assert told["this contest"][forecast][0] in {403, 404}
         assert {told["another contest"][address][0] for address in of_cup} <= {403, 404}
         assert {told[kind][address][0] for kind in ("this contest", "another contest") for address in of_site} == {403}
         assert "Spring cup" not in str(told["another contest"])
