@@ -74,10 +74,6 @@ class Statement:
     """True if the grader of a converted problem prints a secret, by which its checker knows the grader's output."""
     calls_functions: bool = False
     """True if a test's input is a call of the team's function, and its answer is the value."""
-    runs_unit_tests: bool = False
-    """True if a test's input names a unit test, which an included driver runs."""
-    test_libraries: tuple[str, ...] = ()
-    """The modules that those tests import beyond Python's standard library."""
     has_hidden_code: bool = False
     has_old_driver: bool = False
     """True if an earlier release has written the program that makes the calls."""
@@ -95,6 +91,11 @@ class Statement:
     override_limits: dict[str, dict[str, int]] = field(default_factory=dict)
     own_factors: dict[str, float] = field(default_factory=dict)
     """The package's own limits by language, and its factors for time by family."""
+
+    runs_unit_tests: bool = False
+    """True if a test's input names a unit test, which an included driver runs."""
+    test_libraries: tuple[str, ...] = ()
+    """The modules that those tests import beyond Python's standard library."""
 
     @property
     def limits(self) -> Limits:
