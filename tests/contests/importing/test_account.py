@@ -8,6 +8,7 @@ import pytest
 
 from contests.importing.formats import IMPORTERS, Format, convert, format_of
 from contests.importing.formats.own_packages import account_for_package
+from contests.importing.formats.unit_tests.layout import LAYOUT_FILE
 from contests.problems.review import _rated
 from runners.agent.errors import Invalid
 from runners.agent.packages.formats import KINDS, type_of
@@ -20,6 +21,11 @@ THEMIS = '<ExamInformation Name="sum" UseStdIn="true" UseStdOut="true" TimeLimit
 ICPC = {"problem.yaml": "name: Sum\nlimits: {time_limit: 1}\n"} | pairs("data/secret/{}.in", "data/secret/{}.ans")
 OWN = {"config.yml": "limits: {timeMs: 1000, memoryBytes: 268435456}\ngroups: [{group: 1, points: 1}]\n"}
 OWN |= {"tests/1a.in": "1 2\n", "tests/1a.out": "3\n"}
+UNIT_TESTS = {
+    LAYOUT_FILE: json.dumps({"tests": ["test_sum.py"], "expected": ["adding.py"]}),
+    "test_sum.py": "import adding\ndef test_sum(): assert adding.add(1, 2) == int(open('sum.txt').read())",
+    "sum.txt": "3\n",
+}
 
 
 def yaml_key(text, key):
@@ -56,6 +62,7 @@ PROBLEMS = {
         lambda text, key: text.replace("/>", f' {key}="7"/>'),
     ),
     Format.PLAIN: (pairs("{}.in", "{}.out"), "2.out", "settings.cfg", yaml_key),
+    Format.UNIT_TESTS: (UNIT_TESTS, "sum.txt", "conftest.py", lambda _, key: f"{key} = 7\n"),
 }
 FOLDERS = ["", "", "managers/", "lib/", "sol/", "solutions/", "gen/", "files/", "prog/", "src/", "tests/", "check/", "data/", "extra/deep/"]
 GRADERS = ["grader", "Grader", "sum_grader", "stub", "implementer", "manager"]

@@ -127,6 +127,15 @@ def test_a_sound_drop_needs_no_question_and_gets_no_warning(dropped, files, mode
     assert "warning" not in notes
 
 
+def test_only_a_grader_that_no_test_imports_gets_a_warning(dropped):
+    usual = dict.fromkeys(["run_autograder", "make_autograder.sh", "run_tests.py"], "# Gradescope")
+
+    _, notes = dropped(PLAIN | usual | {"grader.py": "print('Score: 7')"})
+
+    (warning,) = [note for note in notes.splitlines() if note.startswith("warning: ")]
+    assert warning.endswith("does not use them: grader.py.")
+
+
 def test_other_problems_keep_their_format_and_their_tools_stay_out():
     with readings(PLAIN | {"1.in": "1", "1.out": "2"}) as found:
         assert [format_of(one.folder) for one in found.candidates] == [Format.PLAIN]

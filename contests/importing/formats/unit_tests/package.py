@@ -35,6 +35,7 @@ from runners.agent.packages.features import TEST_NAMES
 USUAL_SECONDS = 5
 MAX_INCLUDED = 200
 """Each test's sandbox gets them all."""
+GRADESCOPE_SCRIPTS = ("run_autograder", "make_autograder")
 NO_DATA = re.compile(r".*\.(?:py|ipynb|zip|sh|toml|cfg|ini|lock)|[^.]*|.*solution.*", re.IGNORECASE)
 INSTRUCTIONS = re.compile(r"(?:readme|instructions?|assignment|exercise)\.(?:md|pdf)", re.IGNORECASE)
 
@@ -42,6 +43,7 @@ INSTRUCTIONS = re.compile(r"(?:readme|instructions?|assignment|exercise)\.(?:md|
 def read(source: Source) -> Problem:
     layout = _layout(source)
     modules = Modules(source.tree("."))
+    _mark_harmless(modules, layout, source)
     tests = chosen_tests(modules, layout, source)
     layout = replace(layout, tests=sorted({test.file for test in tests}))
     code, absent = code_of_tests(modules, layout)
@@ -102,6 +104,15 @@ def _layout(source: Source) -> Layout:
     if lacking := sorted(named - source.tree(".").keys()):
         raise Unconvertible(f"These files are missing: {listed(lacking)}.")
     return layout
+
+
+def _mark_harmless(modules: Modules, layout: Layout, source: Source) -> None:
+    """The tests import the code that they need. Of the rest, only a grader gets a warning."""
+    source.spare.update(modules.files.values())
+    known = {*layout.tests, *layout.expected}
+    for name, path in modules.files.items():
+        if name in known or path.name.startswith(GRADESCOPE_SCRIPTS):
+            source.explained.add(path)
 
 
 def _libraries(
@@ -215,4 +226,3 @@ def _add_notes(source: Source, layout: Layout, included: list[str], libraries: l
         "Not run": [name for name in ("setup.sh", "run_autograder") if source.find(name)],
     }
     source.notes += [f"{words}: {listed(names)}." for words, names in lists.items() if names]
-    source.explained.update(source.tree(".").values())
