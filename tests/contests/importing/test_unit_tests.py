@@ -182,6 +182,7 @@ def test_a_half_written_file_reaches_pupils_only_if_the_teacher_says_so(dropped)
         {"test_twice.py": "import more\n" + TESTS, "twice.py": RIGHT, "more.py": "def f(n): return n"},
         PLAIN | {"twice.py": RIGHT + "# TODO", "solution/twice.py": RIGHT},
         PLAIN | {"twice.py": "def double(n): return 0"},
+        PLAIN | {"twice.py": "double = lambda n: 2 * n\ndef main(): pass"},
         PLAIN | {"tests_hidden/test_more.py": TESTS},
     ],
 )

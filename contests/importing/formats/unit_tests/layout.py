@@ -224,6 +224,8 @@ def _gaps(modules: Modules, name: str) -> list[bool]:
     are_constant = [isinstance(getattr(line, "value", None), ast.Constant) for line in work]
     if work and all(are_constant):
         return UNCLEAR
+    if bodies and not work and any(isinstance(node, ast.Lambda) for node in ast.walk(tree)):
+        return UNCLEAR
     script = [line for line in tree.body if not isinstance(line, DEFINITIONS)]
     names = {last_name(node) for line in script for node in ast.walk(line)}
     if not bodies or names & {"input", "print", "stdin"}:
