@@ -129,8 +129,10 @@ def test_a_sound_drop_needs_no_question_and_gets_no_warning(dropped, files, mode
 
 def test_only_a_grader_that_no_test_imports_gets_a_warning(dropped):
     usual = dict.fromkeys(["run_autograder", "make_autograder.sh", "run_tests.py"], "# Gradescope")
+    usual |= {"task_manager/cli.py": "print()", "old_checker.py": SQUARE}
+    tests = {"test_checker.py": TESTS.replace("twice", "checker")}
 
-    _, notes = dropped(PLAIN | usual | {"grader.py": "print('Score: 7')"})
+    _, notes = dropped(tests | usual | {"grader.py": "print('Score: 7')"})
 
     (warning,) = [note for note in notes.splitlines() if note.startswith("warning: ")]
     assert warning.endswith("does not use them: grader.py.")
@@ -169,6 +171,53 @@ def test_a_helper_of_starter_code_and_solution_comes_with_the_tests(dropped):
     assert failures(package, {"main.py": model["twice.py"]}) == [""]
 
 
+MAIN = "import maths\ndef double(n):\n    return maths.double(n)\n"
+SOLVED = {"twice.py": MAIN, "maths.py": RIGHT}
+UNSOLVED = {"twice.py": "import maths\n" + STARTER, "maths.py": STARTER}
+INIT = {"twice/__init__.py": "from .maths import double\ndef main(): print(double(1))"}
+
+
+@pytest.mark.parametrize(("starter", "solution"), [("starter/", ""), ("", "solution/"), ("starter/", "solution/")])
+@pytest.mark.parametrize(
+    ("unsolved", "solved"),
+    [(UNSOLVED, SOLVED), (INIT | {"twice/maths.py": STARTER}, INIT | {"twice/maths.py": RIGHT})],
+    ids=["module", "package"],
+)
+def test_pupils_write_a_file_that_the_tests_reach_through_another(dropped, starter, solution, unsolved, solved):
+    files = {starter + name: text for name, text in unsolved.items()}
+    files |= {solution + name: text for name, text in solved.items()}
+
+    package, notes = dropped(PLAIN | files)
+
+    assert RIGHT not in contents(package, "attachments") + contents(package, "include")
+    assert contents(package, "submissions/other") == []
+    assert "warning" not in notes
+    assert failures(package, SOLVED) == [""]
+    assert "9" in failures(package, SOLVED | {"maths.py": SQUARE})[0]
+
+
+@pytest.mark.parametrize(("folder", "warns"), [("solution", True), ("starter", False)])
+def test_the_solutions_other_version_of_a_test_is_named(dropped, folder, warns):
+    _, notes = dropped(PLAIN | {f"{folder}/test_twice.py": TESTS + "    assert double(0) == 0"})
+
+    assert (f"test_three in {folder}/test_twice.py" in notes) == warns
+
+
+@pytest.mark.parametrize(
+    ("body", "warns"),
+    [
+        ("double(2) == 4", True),
+        ("print('ok' if double(2) == 4 else 'FAIL')", True),
+        ("print('two'); assert double(2) == 4", False),
+        ("print('two'); expect(double(2) == 4)", False),
+    ],
+)
+def test_a_comparison_that_is_not_asserted_gets_a_warning(dropped, body, warns):
+    _, notes = dropped({"test_twice.py": f"{HEAD}def test_two(): {body}"})
+
+    assert ("assert nothing" in notes) == warns
+
+
 def test_a_half_written_file_reaches_pupils_only_if_the_teacher_says_so(dropped):
     files = PLAIN | {"twice.py": RIGHT + "def triple(n):\n    pass\n"}
 
@@ -183,6 +232,8 @@ def test_a_half_written_file_reaches_pupils_only_if_the_teacher_says_so(dropped)
         PLAIN | {"twice.py": RIGHT + "# TODO", "solution/twice.py": RIGHT},
         PLAIN | {"twice.py": "def double(n): return 0"},
         PLAIN | {"twice.py": "double = lambda n: 2 * n\ndef main(): pass"},
+        PLAIN | {"twice.py": RIGHT, "test_more.py": TESTS.replace("twice", "utils"), "utils.py": RIGHT},
+        PLAIN | {"twice.py": MAIN, "maths.py": STARTER, "solution/maths.py": RIGHT},
         PLAIN | {"tests_hidden/test_more.py": TESTS},
     ],
 )

@@ -4,6 +4,7 @@ import ast
 import re
 from collections import defaultdict
 from collections.abc import Iterator
+from contextlib import suppress
 from itertools import chain
 from pathlib import Path
 
@@ -15,7 +16,9 @@ from contests.importing.formats.unit_tests.collecting import (
     tests_in,
 )
 from contests.importing.formats.unit_tests.layout import (
+    SOLUTION_WORD,
     Layout,
+    has_role,
     is_test_file,
     lies_apart,
 )
@@ -132,8 +135,19 @@ def _tests_not_found(modules: Modules, layout: Layout, found: list[UnitTest]) ->
     known = {test.function.name for test in found}
     for file, path in modules.files.items():
         if lies_apart(file) and is_test_file(path):
-            names = re.findall(r"def (test\w*)", text_of(path))
-            yield from (f"{name} in {file}" for name in names if name not in known)
+            names = set(re.findall(r"def (test\w*)", text_of(path))) - known
+            names.update(_differing_tests(modules, file, found))
+            yield from (f"{name} in {file}" for name in sorted(names))
+
+
+def _differing_tests(modules: Modules, file: str, found: list[UnitTest]) -> list[str]:
+    """The copy of a test beside the solution can be stricter than the pupils'."""
+    if has_role(Path(file).parts[0], SOLUTION_WORD):
+        with suppress(Unconvertible, RecursionError):
+            known = {ast.dump(test.function) for test in found}
+            copies = [test.function for test in tests_in(file, {file: modules.tree(file)})]
+            return [copy.name for copy in copies if ast.dump(copy) not in known]
+    return []
 
 
 def _warn_of_doubtful_tests(tests: list[UnitTest], source: Source) -> None:

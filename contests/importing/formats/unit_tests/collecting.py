@@ -85,10 +85,16 @@ class UnitTest:
 
     @property
     def checks_nothing(self) -> bool:
-        """True if it is empty, or returns the comparison that it should assert."""
+        """True if it is empty, or returns, drops or prints the comparison that it should assert."""
         last = self.function.body[-1]
-        if isinstance(last, ast.Return) and isinstance(last.value, ast.Compare):
+        if isinstance(last, ast.Return | ast.Expr) and isinstance(last.value, ast.Compare):
             return True
+        nodes = list(ast.walk(self.function))
+        values = [node.value for node in nodes if isinstance(node, ast.Expr)]
+        calls = {last_name(value) for value in values if not isinstance(value, ast.Constant)}
+        kinds = set(map(type, nodes))
+        if calls == {"print"} and ast.Compare in kinds:
+            return kinds.isdisjoint([ast.Assert, ast.Raise, ast.With])
         return all(map(is_placeholder, self.function.body))
 
     def is_hidden(self, *, by_default: bool) -> bool:

@@ -5,6 +5,7 @@ import re
 import sys
 from collections import Counter
 from collections.abc import Iterator
+from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
@@ -87,7 +88,14 @@ def _words(name: str) -> list[str]:
 
 def choices_of_files(modules: Modules, tests: list[str]) -> list[list[str]]:
     """Return each set of files that pupils could be meant to write. Raises Unconvertible."""
-    candidates = _imported_by(modules, tests)
+    solved = _with_solution_in_place(modules, tests)
+    imported = _imported_by(solved, tests)
+    candidates = sorted(set().union(*imported.values()))
+    # Pupils also write a file that only their other files import. Starter code can have blanks.
+    with suppress(Unconvertible):
+        reached, _ = solved.follow(solved.files.keys() & candidates)
+        differing = [name for name in reached if len(set(_texts_of_versions(modules, name))) > 1]
+        candidates = sorted({*candidates, *differing})
     if stated := _stated_files(modules, tests):
         by_name = {Path(name).name: name for name in candidates}
         return [[by_name.get(name, name) for name in stated]]
@@ -101,41 +109,59 @@ def choices_of_files(modules: Modules, tests: list[str]) -> list[list[str]]:
     absent = [name for name in candidates if name not in modules.files and name not in rewritten]
     # Beside the teacher's own version, a module that is nowhere is a library.
     may_be_more = set(likely) < set(absent)
+    # Tests of only the teacher's modules would pass for everybody.
+    of_others = [imported[test] for test in tests if imported[test].isdisjoint(likely)]
+    may_be_more = may_be_more or any(names & modules.files.keys() for names in of_others)
+    may_be_fewer = bool(rewritten) and likely != rewritten
     for name in set(candidates).difference(likely, absent):
         # A solution that lies apart would have each file that pupils write.
         has_only_data = "def " not in text_of(modules.files[name])
         is_helper = rewritten or HELPER_WORD.search(name) or has_only_data
         may_be_more = may_be_more or not is_helper or all(_gaps(modules, name))
-    if likely and not may_be_more:
+    if likely and not (may_be_more or may_be_fewer):
         return [likely]
-    choices = [[name] for name in candidates[:MAX_CANDIDATES]] + [likely, absent, candidates]
+    choices = [[name] for name in candidates[:MAX_CANDIDATES]]
+    choices += [rewritten, likely, absent, candidates]
     return [list(choice) for choice in dict.fromkeys(map(tuple, choices)) if choice]
 
 
-def _imported_by(modules: Modules, tests: list[str]) -> list[str]:
+def _with_solution_in_place(modules: Modules, tests: list[str]) -> Modules:
+    files = dict(modules.files)
+    for name, path in modules.files.items():
+        folder, _, inside = name.partition("/")
+        is_own = inside and is_role_folder(folder) and not _is_for_testing(inside, tests)
+        if is_own and (has_role(folder, SOLUTION_WORD) or inside not in files):
+            files[inside] = path
+    return Modules(files)
+
+
+def _imported_by(modules: Modules, tests: list[str]) -> dict[str, set[str]]:
+    """Return for each file of tests the modules that pupils could write."""
     subjects = {TEST_WORD.sub("", Path(test).stem) for test in tests}
     libraries = (sys.stdlib_module_names - subjects) | STAND_INS | set(USUAL_LIBRARIES.split())
     of_tests = [name for name in modules.files if _is_for_testing(name, tests)]
-    found = set()
+    found: dict[str, set[str]] = {name: set() for name in of_tests}
     for name in of_tests:
         for one in modules.imports(name):
             files = modules.resolve(one, name)
             if not files and one.path and one.top not in libraries:
                 files = [f"{one.path}.py"]
-            if len(files) == 1 and _only_passes_on(modules, files[0]):
+            if len(files) == 1 and _only_passes_on(modules, files[0], one.members):
                 files, _ = modules.follow(files)
             # Of `from shop import cart`, only `cart.py` counts.
-            found.update([file for file in files if not file.endswith("__init__.py")] or files)
+            found[name].update([file for file in files if not file.endswith("__init__.py")] or files)
     # A path that is joined of `app` and `main.py` means no second file.
-    inner = {Path(name).name for name in found if "/" in name} - modules.files.keys()
-    return sorted(found.difference(of_tests, inner))
+    inner = {Path(name).name for names in found.values() for name in names if "/" in name}
+    inner -= modules.files.keys()
+    return {test: names.difference(of_tests, inner) for test, names in found.items()}
 
 
-def _only_passes_on(modules: Modules, name: str) -> bool:
-    """Return True for an `__init__.py` that defines nothing itself."""
+def _only_passes_on(modules: Modules, name: str, members: tuple[str, ...]) -> bool:
+    """Return True for an `__init__.py` that defines nothing of what is imported from it."""
     if not name.endswith("__init__.py") or name not in modules.files:
         return False
-    return not any(isinstance(line, DEFINITIONS) for line in modules.tree(name).body)
+    defined = {line.name for line in modules.tree(name).body if isinstance(line, DEFINITIONS)}
+    return defined.isdisjoint(set(members) - {"*"} or defined)
 
 
 def _is_for_testing(name: str, tests: list[str]) -> bool:
@@ -159,11 +185,15 @@ def _stated_files(modules: Modules, tests: list[str]) -> list[str]:
 
 def _has_other_version(modules: Modules, name: str) -> bool:
     """A helper's copies beside the starter code and the solution are equal."""
+    texts = _texts_of_versions(modules, name)
+    return len(texts) == 1 or len(set(texts)) > 1
+
+
+def _texts_of_versions(modules: Modules, name: str) -> list[str]:
     versions = [*_versions(modules, name, SOLUTION_WORD), *_versions(modules, name, STARTER_WORD)]
     if versions and name in modules.files:
         versions.append(name)
-    texts = {text_of(modules.files[version]) for version in versions}
-    return len(versions) == 1 or len(texts) > 1
+    return [text_of(modules.files[version]) for version in versions]
 
 
 def _versions(

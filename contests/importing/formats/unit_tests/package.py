@@ -10,7 +10,12 @@ from pathlib import Path
 
 import msgspec
 
-from contests.importing.formats.account import HARMLESS_NAME
+from contests.importing.formats.account import (
+    HARMLESS_NAME,
+    JURY_WORD,
+    has_judging_code,
+    is_like_jury_program,
+)
 from contests.importing.formats.problem import Files, Group, Problem, Test
 from contests.importing.formats.programs import shipped
 from contests.importing.formats.source import Source, Unconvertible, beginning, listed
@@ -108,10 +113,12 @@ def _layout(source: Source) -> Layout:
 
 def _mark_harmless(modules: Modules, layout: Layout, source: Source) -> None:
     """The tests import the code that they need. Of the rest, only a grader gets a warning."""
-    source.spare.update(modules.files.values())
-    known = {*layout.tests, *layout.expected}
-    for name, path in modules.files.items():
-        if name in known or path.name.startswith(GRADESCOPE_SCRIPTS):
+    # An exercise can be about a `password_checker`.
+    known = (*GRADESCOPE_SCRIPTS, *(Path(name).stem for name in (*layout.tests, *layout.expected)))
+    for path in modules.files.values():
+        may_judge = is_like_jury_program(Path(path.name)) or has_judging_code(path)
+        is_known = any(JURY_WORD.search(stem) and stem in path.name for stem in known)
+        if is_known or not may_judge:
             source.explained.add(path)
 
 
@@ -161,11 +168,16 @@ def _helpers_of(modules: Modules, versions: dict[str, str], layout: Layout) -> l
     # Starter code can have blanks, and the solution's trial shows its mistakes.
     with suppress(Unconvertible):
         reached, _ = modules.follow(versions.values(), expected=never)
-        # A file that the starter code and the solution have alike lies at the top too.
-        at_top = {name: name.partition("/")[2] for name in reached if lies_apart(name)}
-        helpers = [name for name in reached if name not in never]
-        return [at_top[name] if at_top.get(name) in modules.files else name for name in helpers]
+        return [_copy_at_top(modules, name) or name for name in reached if name not in never]
     return []
+
+
+def _copy_at_top(modules: Modules, name: str) -> str | None:
+    """A file that the starter code and the solution have alike lies at the top too."""
+    at_top = name.partition("/")[2]
+    if not lies_apart(name) or at_top not in modules.files:
+        return None
+    return at_top if text_of(modules.files[at_top]) == text_of(modules.files[name]) else None
 
 
 def _data_files(modules: Modules, code: list[str]) -> list[str]:
