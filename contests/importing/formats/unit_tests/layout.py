@@ -151,7 +151,8 @@ def _imported_by(modules: Modules, tests: list[str]) -> dict[str, set[str]]:
             # Of `from shop import cart`, only `cart.py` counts.
             found[name].update([file for file in files if not file.endswith("__init__.py")] or files)
     # A path that is joined of `app` and `main.py` means no second file.
-    inner = {Path(name).name for names in found.values() for name in names if "/" in name}
+    all_names = set().union(*found.values())
+    inner = {Path(name).name for name in all_names if "/" in name}
     inner -= modules.files.keys()
     return {test: names.difference(of_tests, inner) for test, names in found.items()}
 
