@@ -89,10 +89,20 @@ def readings_of(exercise: Place, files: dict[str, Path], workspace: Workspace) -
             file.write(msgspec.json.encode(layout))
         place = Place(name, exercise.path, folder, folder, Format.UNIT_TESTS, doubt=question)
         place.ticked = not question
+        place.notes += _notes_on_outer_fixtures(exercise)
         if places:
             place.rival_of, place.is_other_reading = places[-1], True
         places.append(place)
     return places
+
+
+def _notes_on_outer_fixtures(exercise: Place) -> Iterator[str]:
+    """pytest would also read the `conftest.py` of each folder above the exercise."""
+    for folder in exercise.folder.relative_to(exercise.root).parents:
+        name = folder / "conftest.py"
+        if (exercise.root / name).is_file():
+            advice = "If the tests need it, copy it into their folder."
+            yield f"{name} is left out, since it lies above the exercise. {advice}"
 
 
 def _layouts(modules: Modules) -> Iterator[tuple[Layout, str]]:

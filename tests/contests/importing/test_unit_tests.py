@@ -150,6 +150,17 @@ def test_each_folder_and_zip_is_a_problem():
         assert [one.name for one in found.best()] == ["one", "two"]
 
 
+def test_fixtures_above_an_exercise_are_named():
+    fixtures = {"conftest.py": "import pytest"}
+    files = under("autumn", fixtures | under("one", PLAIN)) | under("two", fixtures | PLAIN)
+
+    with readings(files) as found:
+        notes = {one.name: " ".join(one.notes) for one in found.best()}
+
+    assert "autumn/conftest.py is left out" in notes["one"]
+    assert notes["two"] == ""
+
+
 def test_the_drop_asks_which_file_pupils_write(dropped):
     files = {"tests.py": "import table\n" + TESTS, "table.py": "ROWS = 3", "twice.py": RIGHT}
     with readings(files) as found:
@@ -216,6 +227,29 @@ def test_a_comparison_that_is_not_asserted_gets_a_warning(dropped, body, warns):
     _, notes = dropped({"test_twice.py": f"{HEAD}def test_two(): {body}"})
 
     assert ("assert nothing" in notes) == warns
+
+
+@pytest.mark.parametrize(
+    ("lines", "warns"),
+    [
+        (["try: assert double(3) == 6", "except AssertionError: print('FAIL')"], True),
+        (["try: self.assertEqual(double(3), 6)", "except: pass", "else: print('ok')"], True),
+        (["try: double(-1); self.fail()", "except (OSError, Exception): pass"], True),
+        (["try: double(-1); self.fail()", "except ValueError: pass"], False),
+        (["try: double(-1); pytest.fail()", "except Exception: pass"], False),
+        (["try: assert double(3) == 6", "except AssertionError: raise", "except: pass"], False),
+        (["try: assert double(3) == 6", "except Exception: self.fail('Think again')"], False),
+        (["try: assert double(3) == 9", "except: pass", "else: self.fail()"], False),
+        (["try: assert double(3) == 6; return", "except: pass", "self.fail()"], False),
+    ],
+)
+def test_a_caught_assertion_gets_a_warning_if_a_wrong_program_passes(dropped, lines, warns):
+    tests = "\n  ".join([HEAD + "class A(unittest.TestCase):\n def test_a(self):", *lines])
+
+    package, notes = dropped({"test_twice.py": tests})
+
+    assert ("catch their own" in notes) == warns
+    assert (failures(package, {"twice.py": SQUARE}) == [""]) == warns
 
 
 def test_a_half_written_file_reaches_pupils_only_if_the_teacher_says_so(dropped):

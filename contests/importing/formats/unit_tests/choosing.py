@@ -36,6 +36,7 @@ UNKNOWN_WEIGHT = "These tests are left out, since their weight is not a plain nu
 NOT_FOUND = "These tests are left out. Each must be a function among the others, with a name of its own"
 UNREAD_POINTS = "Only @weight gives points. Those of these tests are not read"
 NO_ASSERTION = "These tests assert nothing, so wrong programs pass them"
+CAUGHT_ASSERTION = "These tests catch their own failed assertion, so wrong programs can pass them"
 ABSOLUTE_PATH = "There is no folder /autograder here. Name the files without it in"
 LOST_POINTS = {PARTIAL: "partial credit", UNKNOWN_WEIGHT: "weight", NOT_FOUND: "tests not found"}
 """The kinds of the warnings. The other tests give no points at home either."""
@@ -157,6 +158,8 @@ def _warn_of_doubtful_tests(tests: list[UnitTest], source: Source) -> None:
             doubts["unread points", UNREAD_POINTS].append(test.function.name)
         if test.checks_nothing:
             doubts["no assertion", NO_ASSERTION].append(test.function.name)
+        elif test.catches_own_failure:
+            doubts["caught assertion", CAUGHT_ASSERTION].append(test.function.name)
     for (kind, text), names in doubts.items():
         source.warn(kind, text, detail=listed(names))
     names = [test.function.name for test in tests if SKIPS_IF.keys() & test.marks.keys()]

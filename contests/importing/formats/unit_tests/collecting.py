@@ -24,6 +24,7 @@ REPLACES_TEST = frozenset({"expand", "parameterized_class", "data", "file_data"}
 ACTIVE_MARKS = frozenset({"skipif", "usefixtures", "filterwarnings", "asyncio", "timeout"})
 PYTEST_HOOK = re.compile(r"(?:setup|teardown)_(?:module|function|class|method)|pytest_\w+")
 HIDDEN_NAME = re.compile(r"(?i)hidden|(?:private|secret)[-_]?(?:tests?)?(?:/|\.py)")
+CATCHES_ASSERTION = frozenset({"AssertionError", "Exception", "BaseException"})
 ARITHMETIC = {ast.Add: operator.add, ast.Mult: operator.mul, ast.Div: operator.truediv}
 
 
@@ -97,6 +98,19 @@ class UnitTest:
             return kinds.isdisjoint([ast.Assert, ast.Raise, ast.With])
         return all(map(is_placeholder, self.function.body))
 
+    @property
+    def catches_own_failure(self) -> bool:
+        """True if it goes on as if nothing had happened when an assertion fails."""
+        for node in ast.walk(self.function):
+            if isinstance(node, ast.Try) and any(map(_asserts, node.body)):
+                handler = next(filter(_catches_assertion, node.handlers), None)
+                # A `return` or an `else` shows that the test wants it to fail, or has a second try.
+                tells_apart = isinstance(node.body[-1], ast.Return | ast.Break)
+                tells_apart = tells_apart or not all(map(_has_no_effect, node.orelse))
+                if handler and all(map(_has_no_effect, handler.body)) and not tells_apart:
+                    return True
+        return False
+
     def is_hidden(self, *, by_default: bool) -> bool:
         if stated := self.marks.get("visibility"):
             return strings_in(stated[0]) != ["visible"]
@@ -125,6 +139,30 @@ class UnitTest:
         patches = [mark for mark in self.function.decorator_list if _gives_mock(mark)]
         has_fixture = not self.base and len(wanted - given) > len(patches)
         return has_fixture or bool(ACTIVE_MARKS & self.marks.keys())
+
+
+def _asserts(line: ast.stmt) -> bool:
+    """`pytest.fail` does not count: it passes through `except Exception`."""
+    for node in ast.walk(line):
+        match node:
+            case ast.Assert():
+                return True
+            case ast.Attribute(ast.Name("self"), name) if name == "fail" or name.startswith("assert"):
+                return True
+    return False
+
+
+def _catches_assertion(handler: ast.ExceptHandler) -> bool:
+    if handler.type is None:
+        return True
+    return not CATCHES_ASSERTION.isdisjoint(map(last_name, ast.walk(handler.type)))
+
+
+def _has_no_effect(line: ast.stmt) -> bool:
+    match line:
+        case ast.Pass() | ast.Expr(ast.Constant() | ast.Call(ast.Name("print"))):
+            return True
+    return False
 
 
 def _gives_mock(mark: ast.expr) -> bool:
