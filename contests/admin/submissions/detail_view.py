@@ -271,7 +271,7 @@ def _tests(job: Job | None, request: HttpRequest) -> dict[str, Any]:
         "is_interactive": test is not None and job is not None and statement_of(job.version).own_program == "interactor",
         "tests": [(test, test.no in known) for test in tests],
         "own_details": details,
-        "named_tests": [one for one in tests if details or one.message],
+        "named_tests": [one for one in tests if details or one.name or one.message],
         "passed": sum(test.status == ACCEPTED for test in tests),
         "skipped": sum(test.status == SKIPPED for test in tests),
         "test": test,

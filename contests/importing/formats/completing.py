@@ -44,7 +44,7 @@ def complete(problem: Problem, source: Source) -> None:
         _warn_of_unread_statement(source)
     if not problem.statements and problem.usual_statement:
         problem.statements = {"problem.en.md": problem.usual_statement}
-        source.notes.append("No statement was found, so it only says what to write. Edit it.")
+        source.notes.append("No statement was found, so it got a short one that you can edit.")
     _take_title(problem, source)
     _take_limits(problem, source)
     _warn_of_lost_subtasks(problem, source)

@@ -16,7 +16,7 @@ from contests.standings.compute import Scoring
 from judging.models import Job
 from judging.queue.periodic import sweep
 from tests.support.channel import serving
-from tests.support.dropping import drop_from_page
+from tests.support.dropping import archive, drop_from_page
 from tests.support.own_runner import OwnRunner
 from tests.support.own_types import Course
 from tests.support.reading import words
@@ -60,6 +60,10 @@ class Class(Course):
         job = Job.objects.latest("submission_id")
         return words(self.team.get(f"/contests/course/submissions/{job.submission_id}"))
 
+    def page_of_jury(self):
+        job = Job.objects.latest("submission_id")
+        return words(self.jury.get(f"/admin/contest/course/submissions/{job.submission_id}/"))
+
 
 @pytest.fixture
 def course(transactional_db, tmp_path):
@@ -76,6 +80,7 @@ def test_a_lone_file_of_tests_gives_points_and_is_ready_after_a_full_solution(co
     assert course.outcome() == "Partial"
     assert " ".join(MESSAGE.split()) in course.page()
     assert "1 · test_usual_year" in course.page()
+    assert "test_usual_year · Accepted" in course.page_of_jury()
     course.send(MODEL.replace("    return", "    while year == 2023: pass\n    return"), name="leap (1).py")
     assert course.outcome() == "Partial"
     assert course.cell() == (2, False)
@@ -99,6 +104,15 @@ def test_tests_that_fail_the_model_are_named_and_an_exam_hides_them(course):
     course.send(MODEL, name="leap.py")
     assert course.outcome() == "Partial"
     assert "test_b" not in course.page()
+
+
+def test_a_zip_with_corrected_tests_replaces_the_problem(course):
+    course.drop_files({"test_leap.py": TESTS.replace("2024", "2025")})
+
+    course.act("replace", package=SimpleUploadedFile("leap.zip", archive({"test_leap.py": TESTS})))
+
+    course.send(MODEL, name="leap.py")
+    assert course.outcome() == "Accepted"
 
 
 def test_a_lacking_library_gives_no_verdict(course):
