@@ -100,9 +100,9 @@ def _notes_on_outer_fixtures(exercise: Place) -> Iterator[str]:
     """pytest would also read the `conftest.py` of each folder above the exercise."""
     for folder in exercise.folder.relative_to(exercise.root).parents:
         name = folder / "conftest.py"
-        if (exercise.root / name).is_file():
-            advice = "If the tests need it, copy it into their folder."
-            yield f"{name} is left out, since it lies above the exercise. {advice}"
+        path = exercise.root / name
+        if path.is_file() and path.stat().st_size:
+            yield f"{name} is left out: only fixtures in the exercise's own folder are used."
 
 
 def _layouts(modules: Modules) -> Iterator[tuple[Layout, str]]:

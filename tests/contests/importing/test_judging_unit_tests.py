@@ -109,8 +109,10 @@ def test_tests_that_fail_the_model_are_named_and_an_exam_hides_them(course):
 def test_a_zip_with_corrected_tests_replaces_the_problem(course):
     course.drop_files({"test_leap.py": TESTS.replace("2024", "2025")})
 
-    course.act("replace", package=SimpleUploadedFile("leap.zip", archive({"test_leap.py": TESTS})))
+    corrected = SimpleUploadedFile("leap.zip", archive({"test_leap.py": TESTS}))
+    answer = course.act("replace", package=corrected, reason="A wrong year")
 
+    assert answer.status_code == 302, words(answer)
     course.send(MODEL, name="leap.py")
     assert course.outcome() == "Accepted"
 

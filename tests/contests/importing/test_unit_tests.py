@@ -161,6 +161,15 @@ def test_fixtures_above_an_exercise_are_named():
     assert notes["two"] == ""
 
 
+def test_tests_that_are_added_to_a_downloaded_original_are_named(dropped):
+    with readings(PLAIN) as found:
+        original = {path.name: path.read_text() for path in found.best()[0].folder.iterdir()}
+
+    _, notes = dropped(original | {"test_more.py": TESTS})
+
+    assert "does not list them: test_more.py" in notes
+
+
 def test_the_drop_asks_which_file_pupils_write(dropped):
     files = {"tests.py": "import table\n" + TESTS, "table.py": "ROWS = 3", "twice.py": RIGHT}
     with readings(files) as found:
@@ -235,6 +244,8 @@ def test_a_comparison_that_is_not_asserted_gets_a_warning(dropped, body, warns):
         (["try: assert double(3) == 6", "except AssertionError: print('FAIL')"], True),
         (["try: self.assertEqual(double(3), 6)", "except: pass", "else: print('ok')"], True),
         (["try: double(-1); self.fail()", "except (OSError, Exception): pass"], True),
+        (["try: assert double(3) == 6; return True", "except: return False"], True),
+        (["n = 0", "try: assert double(3) == 6; n += 1", "except: pass", "assert n"], False),
         (["try: double(-1); self.fail()", "except ValueError: pass"], False),
         (["try: double(-1); pytest.fail()", "except Exception: pass"], False),
         (["try: assert double(3) == 6", "except AssertionError: raise", "except: pass"], False),

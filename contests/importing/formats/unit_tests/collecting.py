@@ -8,6 +8,7 @@ from collections import Counter
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from functools import cached_property
+from itertools import takewhile
 
 from contests.importing.formats.unit_tests.modules import DEFINITIONS, is_placeholder, last_name, strings_in
 
@@ -104,11 +105,19 @@ class UnitTest:
         for node in ast.walk(self.function):
             if isinstance(node, ast.Try) and any(map(_asserts, node.body)):
                 handler = next(filter(_catches_assertion, node.handlers), None)
-                # A `return` or an `else` shows that the test wants it to fail, or has a second try.
-                tells_apart = isinstance(node.body[-1], ast.Return | ast.Break)
-                tells_apart = tells_apart or not all(map(_has_no_effect, node.orelse))
-                if handler and all(map(_has_no_effect, handler.body)) and not tells_apart:
+                # The test could note its success there, and check that later.
+                rest = takewhile(lambda line: not _asserts(line), reversed(node.body))
+                if handler and all(map(self._has_no_effect, [*handler.body, *node.orelse, *rest])):
                     return True
+        return False
+
+    def _has_no_effect(self, line: ast.stmt) -> bool:
+        match line:
+            case ast.Pass() | ast.Expr(ast.Constant() | ast.Call(ast.Name("print"))):
+                return True
+            case ast.Return():
+                # Nobody reads a test's value, but an early return can pass over a failure.
+                return line in ast.walk(self.function.body[-1])
         return False
 
     def is_hidden(self, *, by_default: bool) -> bool:
@@ -156,13 +165,6 @@ def _catches_assertion(handler: ast.ExceptHandler) -> bool:
     if handler.type is None:
         return True
     return not CATCHES_ASSERTION.isdisjoint(map(last_name, ast.walk(handler.type)))
-
-
-def _has_no_effect(line: ast.stmt) -> bool:
-    match line:
-        case ast.Pass() | ast.Expr(ast.Constant() | ast.Call(ast.Name("print"))):
-            return True
-    return False
 
 
 def _gives_mock(mark: ast.expr) -> bool:
