@@ -116,7 +116,7 @@ def ask(team: Participant, question: str, *, about: Assignment | None, category:
     """Keep a team's question. Raises NothingSaid, TooManyQuestions."""
     text = _said(question)
     with one_transaction():
-        Participant.objects.select_for_update().get(id=team.id)
+        Participant.objects.select_for_update(no_key=True).get(id=team.id)
         if Clarification.objects.filter(team=team, answered_at=None).count() >= MOST_OPEN:
             raise TooManyQuestions(_("Your earlier questions have no answer yet. Ask again when they have."))
         more = {"about": about, "category": category, "number": _next_number(team.activity_id)}

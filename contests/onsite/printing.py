@@ -23,7 +23,7 @@ def send(team: Participant, content: bytes, *, name: str) -> Printout:
     """Keep a team's text to be printed. Raises NotFound where teams cannot print, NotPrintable, TooManyPrintouts."""
     text = _readable(content)
     with one_transaction():
-        Participant.objects.select_for_update().get(id=team.id)
+        Participant.objects.select_for_update(no_key=True).get(id=team.id)
         if not Activity.objects.filter(id=team.activity_id, printing=True).exists():
             raise NotFound
         if Printout.objects.filter(team=team, delivered_at=None).count() >= MOST_OPEN:

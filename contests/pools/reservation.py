@@ -69,7 +69,7 @@ def give_back(activity: UUID) -> str:
 
 def _reservation(activity: UUID, pool: str) -> Reservation:
     """The activity's reservation under this name, made if there is none."""
-    row = Activity.objects.select_for_update().filter(id=activity).first()
+    row = Activity.objects.select_for_update(no_key=True).filter(id=activity).first()
     if row is None:
         raise NotFound
     there = Reservation.objects.filter(activity=activity).first()

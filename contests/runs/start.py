@@ -13,11 +13,12 @@ from django.utils.translation import gettext as _
 from config.shared.database import Clock
 from config.shared.prepared import Parameter, prepared
 from config.shared.signing import signer
-from contests.errors import NotEnrolled, ProblemUnknown
+from contests.errors import ProblemUnknown
 from contests.models import Assignment, Participant
 from contests.models.runs import Run, RunLane
 from contests.runs.limits import LIMITS
 from contests.runs.runnable import Runnable
+from contests.submissions.locks import hold_place
 from judging.errors import RateLimited, Refusal
 from judging.models import Lane
 from judging.queue import NewSubmission, SourceFile
@@ -26,11 +27,6 @@ from judging.queue.submit import submit_within
 from judging.rules.states import Priority
 from judging.transactions import one_transaction
 from runners.agent.running import RUN_TYPE, sample_digest
-
-# Erasing a team and resetting a trial run lock these rows, so they wait for a run that is being started.
-_HOLD_PLACE = """
-SELECT FROM contests_participant p JOIN contests_activity a ON a.id = p.activity_id WHERE p.id = %s FOR KEY SHARE
-"""
 
 # For each limit, the seconds until the oldest run that fills it leaves its period. NULL if there is room.
 _USED = """
@@ -76,7 +72,7 @@ def start_run(team: Participant, problem: Runnable, *, files: Sequence[SourceFil
         "samples": [{"number": number, "sha256": sample_digest(sample.input)} for number, sample in problem.samples.items()],
     }
     with one_transaction():
-        _hold_place(team)
+        hold_place(team)
         one_at_a_time(team.id)
         require_allowance(team)
         lane = _lane_for(problem.assignment)
@@ -96,13 +92,6 @@ def start_run(team: Participant, problem: Runnable, *, files: Sequence[SourceFil
 def thread_prefix(team: UUID) -> str:
     """Return how the keys of a team's threads of runs begin. It has one thread for each problem."""
     return f"runs:{team}:"
-
-
-def _hold_place(team: Participant) -> None:
-    with connection.cursor() as cursor:
-        cursor.execute(_HOLD_PLACE, [team.id])
-        if not cursor.rowcount:
-            raise NotEnrolled
 
 
 @prepared

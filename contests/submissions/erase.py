@@ -1,6 +1,6 @@
 """Erase what was sent: by one participant, or in a whole rehearsal. Nothing that is accepted meanwhile survives.
 
-Both lock a row that every submission locks too (contests.submissions.submit): the last step waits for those under way and keeps new ones
+Both lock a row that every submission locks too (contests.submissions.locks): the last step waits for those under way and keeps new ones
 out until it is done.
 """
 
@@ -20,6 +20,7 @@ from contests.models.practice import is_practice_for
 from contests.registry import ERASING
 from contests.submissions import traces
 from contests.submissions.export_files import remove_exports
+from contests.submissions.locks import lock_out_senders
 from contests.submissions.remains import proving_jobs
 from judging import queue
 from judging.errors import NotFound, StorageBusy, StorageUnavailable
@@ -49,6 +50,8 @@ def erase_participant(participant: UUID, *, by: str, reason: str, with_account: 
     logos = list(TeamProfile.objects.filter(team__in=authors, logo__isnull=False).values_list("logo", flat=True))
 
     def remove() -> None:
+        for author in sorted(authors):
+            lock_out_senders(author)
         account = User.objects.select_for_update().filter(id=place.user_id).first()
         # Asked first: a colleague owns an account by its place in her class.
         takes_account = with_account and account and not why_account_stays(account, with_practice(place), only=only)
@@ -126,6 +129,7 @@ def reset_rehearsal(activity: UUID, *, by: str, reason: str) -> int:
     lanes = list(Lane.objects.filter(assignment__round__activity=activity).values_list("id", flat=True))
 
     def reset_windows() -> None:
+        lock_out_senders(activity)
         found.select_for_update().get().personal_times.update(started_at=None)
         for feature in ERASING:
             feature.with_reset(activity)

@@ -10,7 +10,6 @@ from datetime import datetime, timedelta
 from typing import Any
 from uuid import UUID
 
-from django.db import connection
 from django.db.models import QuerySet
 
 from config.shared.database import database_now
@@ -21,6 +20,7 @@ from contests.models import Activity, Assignment, Grain, Participant, disqualifi
 from contests.problems.languages import refused_language
 from contests.problems.offered import require_allowed
 from contests.situations.terms import Terms, most_submissions, terms_of
+from contests.submissions.locks import hold_place
 from judging import queue
 from judging.errors import NotFound, RateLimited, SubmissionLimit
 from judging.models import present_version
@@ -33,12 +33,6 @@ waits for a few more of somebody who sends hundreds; with a larger number, who s
 LONGEST_UPLOAD = timedelta(seconds=30)
 """How long before its last byte a submission can have arrived. Without a limit, a team could begin an upload before the end
 and decide after it what to send."""
-
-
-_PLACE = """
-SELECT EXISTS (SELECT FROM contests_shadow s WHERE s.activity_id = a.id AND s.is_active)
-FROM contests_participant p JOIN contests_activity a ON a.id = p.activity_id WHERE p.id = %s FOR KEY SHARE
-"""
 
 
 def arrival(environ: Mapping[str, Any]) -> datetime:
@@ -143,16 +137,9 @@ def submit(
 
 
 def _hold_place(participant: Participant) -> None:
-    """Lock the participant and the activity against `contests.submissions.erase`, which waits for the submissions that hold this lock.
-
-    Raises NotEnrolled when the participant was erased meanwhile, ActivityClosed while the contest shadows another system.
-    """
-    with connection.cursor() as cursor:
-        cursor.execute(_PLACE, [participant.id])
-        found = cursor.fetchone()
-    if found is None:
-        raise NotEnrolled
-    if found[0]:
+    """Raises NotEnrolled, and ActivityClosed while the contest shadows another system."""
+    is_shadow = hold_place(participant)
+    if is_shadow:
         raise ActivityClosed
 
 

@@ -1,6 +1,7 @@
 """Erasing a participant, or a whole rehearsal: nothing that is accepted meanwhile survives it."""
 
 import threading
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from django.db import connections
@@ -8,15 +9,18 @@ from django.db import connections
 from contests.errors import NotEnrolled
 from contests.models import Activity, Clarification, Participant
 from contests.submissions.erase import erase_participant, reset_rehearsal
+from contests.submissions.locks import hold_place
 from contests.submissions.submit import submit
 from judging import queue
 from judging.errors import LeaseStale, NotFound
 from judging.ledger.audit import audit
 from judging.models import AuditResult, Submission
 from judging.queue import Report, SourceFile, delete
+from judging.transactions import joint_transaction
 from runners.keys import new_id
 from tests import factories
 from tests.support.contests import program, send
+from tests.support.locks import until_waiting
 from tests.support.reading import told, words
 
 pytestmark = pytest.mark.django_db(transaction=True)
@@ -61,6 +65,32 @@ def test_nothing_that_a_participant_sends_meanwhile_survives_the_erasure(contest
     assert (live(), withdrawn) == (0, len(accepted))
     assert not Participant.objects.exists()
     assert audit().result == AuditResult.EQUAL
+
+
+def in_own_session(work, *arguments, **options):
+    try:
+        return work(*arguments, **options)
+    finally:
+        connections.close_all()
+
+
+@pytest.mark.parametrize("erases_team", [True, False], ids=["team", "rehearsal"])
+def test_a_new_submission_cannot_overtake_a_waiting_erasure(contest, student, erases_team):
+    Activity.objects.update(demo=True)
+    person, stored = place_of(student, contest), factories.stored_file()
+    files = (SourceFile("source", "main.py", stored.id, stored.sha256),)
+    erasure = (erase_participant, person.id) if erases_team else (reset_rehearsal, person.activity_id)
+
+    with ThreadPoolExecutor() as pool, joint_transaction():
+        hold_place(person)
+        erasing = pool.submit(in_own_session, *erasure, by=BY, reason="a test")
+        until_waiting(1)
+        sending = pool.submit(in_own_session, submit, person, contest.assignment, files=files, props="", key=None)
+        until_waiting(2)
+
+    assert erasing.result() == 0
+    assert isinstance(sending.exception(), NotEnrolled) == erases_team
+    assert live() == (0 if erases_team else 1)
 
 
 @pytest.mark.exhaustive
