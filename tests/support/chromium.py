@@ -23,8 +23,10 @@ FLAGS = [
 @pytest.fixture(scope="module")
 def chromium():
     """The browser. Its event loop runs in this thread, where Django would otherwise refuse to reach the database."""
-    from playwright.sync_api import sync_playwright
+    from playwright.sync_api import expect, sync_playwright
 
+    # `expect` ignores a page's timeout, and a busy server shares some answers for 20 seconds.
+    expect.set_options(timeout=60_000)
     before = os.environ.get("DJANGO_ALLOW_ASYNC_UNSAFE")
     os.environ["DJANGO_ALLOW_ASYNC_UNSAFE"] = "1"
     with sync_playwright() as playwright:

@@ -29,8 +29,6 @@ def pictures(tmp_path):
 @pytest.fixture
 def open_window(chromium, terminal):
     """Opens a private window. An error in one of its scripts fails the test."""
-    from playwright.sync_api import expect
-
     pages, errors = [], []
 
     def opened(*, on_phone=False):
@@ -41,10 +39,7 @@ def open_window(chromium, terminal):
         pages.append(page)
         return page
 
-    # `expect` ignores a page's timeout, and a busy server shares Health's answer for 20 seconds.
-    expect.set_options(timeout=PATIENCE_MS)
     yield opened
-    expect.set_options(timeout=None)
     for page in pages:
         page.close()
     assert errors == []
