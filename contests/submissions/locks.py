@@ -14,16 +14,15 @@ from contests.models import Participant
 
 # The row locks come last, after the whole of FROM.
 _HOLD = """
-SELECT EXISTS (SELECT FROM contests_shadow s WHERE s.activity_id = a.id AND s.is_active)
-FROM contests_participant p JOIN contests_activity a ON a.id = p.activity_id,
+SELECT p.id FROM contests_participant p JOIN contests_activity a ON a.id = p.activity_id,
     pg_advisory_xact_lock_shared(hashtextextended(%s, 0)) AS turn_in_team,
     pg_advisory_xact_lock_shared(hashtextextended(%s, 0)) AS turn_in_contest
 WHERE p.id = %s FOR KEY SHARE OF p, a
 """
 
 
-def hold_place(team: Participant) -> bool:
-    """Keep a team and its contest from being erased. Return True if the contest is a shadow.
+def hold_place(team: Participant) -> None:
+    """Keep a team and its contest from being erased, and the contest from becoming a shadow.
 
     Raises NotEnrolled if the team was erased meanwhile.
     """
@@ -32,7 +31,6 @@ def hold_place(team: Participant) -> bool:
         found = cursor.fetchone()
     if found is None:
         raise NotEnrolled
-    return bool(found[0])
 
 
 def lock_out_senders(team_or_contest: UUID) -> None:

@@ -16,7 +16,7 @@ from config.shared.database import database_now
 from config.shared.prepared import Parameter, prepared
 from contests.access import Phase, Role, access_to, window_of
 from contests.errors import ActivityClosed, Disqualified, LanguageRefused, NotEnrolled, ProblemUnknown
-from contests.models import Activity, Assignment, Grain, Participant, disqualification_of, options_of
+from contests.models import Activity, Assignment, Grain, Participant, Shadow, disqualification_of, options_of
 from contests.problems.languages import refused_language
 from contests.problems.offered import require_allowed
 from contests.situations.terms import Terms, most_submissions, terms_of
@@ -138,8 +138,9 @@ def submit(
 
 def _hold_place(participant: Participant) -> None:
     """Raises NotEnrolled, and ActivityClosed while the contest shadows another system."""
-    is_shadow = hold_place(participant)
-    if is_shadow:
+    hold_place(participant)
+    # A query of its own: one that waits for a lock does not see what was committed meanwhile.
+    if Shadow.objects.filter(activity=participant.activity_id, is_active=True).exists():
         raise ActivityClosed
 
 

@@ -1,6 +1,6 @@
 """Find sessions that wait for a lock: then a test knows that another session has reached that point."""
 
-from django.db import connection
+from django.db import connection, connections
 
 from tests.support.patience import until
 
@@ -9,6 +9,13 @@ _WAITING = """
 SELECT count(DISTINCT l.pid) FROM pg_locks l JOIN pg_stat_activity a USING (pid)
 WHERE NOT l.granted AND a.datname = current_database()
 """
+
+
+def in_own_session(work, *arguments, **options):
+    try:
+        return work(*arguments, **options)
+    finally:
+        connections.close_all()
 
 
 def until_waiting(sessions: int) -> None:

@@ -20,7 +20,7 @@ from judging.transactions import joint_transaction
 from runners.keys import new_id
 from tests import factories
 from tests.support.contests import program, send
-from tests.support.locks import until_waiting
+from tests.support.locks import in_own_session, until_waiting
 from tests.support.reading import told, words
 
 pytestmark = pytest.mark.django_db(transaction=True)
@@ -65,13 +65,6 @@ def test_nothing_that_a_participant_sends_meanwhile_survives_the_erasure(contest
     assert (live(), withdrawn) == (0, len(accepted))
     assert not Participant.objects.exists()
     assert audit().result == AuditResult.EQUAL
-
-
-def in_own_session(work, *arguments, **options):
-    try:
-        return work(*arguments, **options)
-    finally:
-        connections.close_all()
 
 
 @pytest.mark.parametrize("erases_team", [True, False], ids=["team", "rehearsal"])
