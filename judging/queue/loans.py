@@ -8,7 +8,9 @@ from runners.models import Runner, lent_to
 def return_loans(pool: str) -> list[Runner]:
     """Take this pool, and no other, from the runners that are lent to it. Return them."""
     with joint_transaction():
-        runners = list(lent_to(pool).select_for_update(no_key=True, of=["self"]))
+        locked = lent_to(pool).select_for_update(no_key=True, of=["self"])
+        # Read again, because a loan may have ended while this waited for its runner.
+        runners = list(lent_to(pool).filter(id__in=[runner.id for runner in locked]))
         for runner in runners:
             runner.tags = retag(runner.id, tags=[tag for tag in runner.tags if tag != pool])
     return runners

@@ -53,20 +53,27 @@ FROM runners_runner f JOIN runners_fleettoken t ON t.fleet_id = f.id
 WHERE t.digest = %s AND coalesce(t.expires_at > judge_now(), true)
 """
 _NOTE_JOINING = "UPDATE runners_runner SET joined_at = judge_now(), member_due_at = NULL WHERE id = %s"
+# Members are chosen FOR UPDATE, so that a pause or a call that commits meanwhile still counts.
 _FORGET_SILENT = """
 SELECT judge_forget_members(%(fleet)s, ARRAY(SELECT m.id FROM runners_runner m
     WHERE m.fleet_id = %(fleet)s AND NOT m.paused_alone
-        AND NOT judge_answers(m.id, m.product, m.last_seen_at, %(silent)s, %(connected)s)))
+        AND NOT judge_answers(m.id, m.product, m.last_seen_at, %(silent)s, %(connected)s)
+    ORDER BY m.id FOR UPDATE))
 """
 # The members for which the demand asks another take no place.
 _PLACES_TAKEN = """
 SELECT count(*) - least(count(*) FILTER (WHERE fault <> '' OR withdrawn <> '{}'), %s)
 FROM runners_runner WHERE fleet_id = %s AND state = 'approved' AND NOT paused_alone
 """
+# Always before its members, or two transactions could wait for each other.
+_LOCK_FLEET_OF = """
+SELECT FROM runners_runner f JOIN runners_runner m ON m.fleet_id = f.id
+WHERE m.id = ANY (%s::uuid[]) FOR NO KEY UPDATE OF f
+"""
 _FORGET = "SELECT judge_forget_members(%s, %s::uuid[])"
 _FORGET_ONE = """
 SELECT m.fleet_id, CASE WHEN m.paused_alone THEN 0 ELSE judge_forget_members(m.fleet_id, ARRAY[m.id]) END
-FROM runners_runner m WHERE m.id = %s
+FROM (SELECT id, fleet_id, paused_alone FROM runners_runner WHERE id = %s FOR UPDATE) m
 """
 
 
@@ -177,6 +184,7 @@ def leave(member: UUID) -> None:
     """
     for _ in range(_LEAVING_TRIES):
         with one_transaction():
+            _ask(_LOCK_FLEET_OF, [[member]])
             found = _ask(_FORGET_ONE, [member])
             if found is None:
                 return
@@ -223,7 +231,10 @@ def forget_gone() -> int:
     forgotten = 0
     for fleet_id, its_members in by_fleet.items():
         with one_transaction():
-            forgotten += _ask(_FORGET, [fleet_id, its_members])[0]
+            _ask(_LOCK_FLEET_OF, [its_members])
+            locked = gone.filter(id__in=its_members).order_by("id").select_for_update()
+            still_gone = list(locked.values_list("id", flat=True))
+            forgotten += _ask(_FORGET, [fleet_id, still_gone])[0]
     return forgotten
 
 
