@@ -42,13 +42,14 @@ DECLARE
     after bytea;
     chained bytea;
 BEGIN
-    -- FOR KEY SHARE orders this claim against a revocation, which takes FOR UPDATE. It is a statement of its own because it
-    -- may have to wait: each later statement then sees everything that was committed meanwhile.
+    -- This orders the claim against a revocation, a pause and a retag. A shared lock would not: PostgreSQL lets it pass those
+    -- who wait. The statement reads nothing, because only later ones see all that was committed during the wait.
+    PERFORM FROM runners_runner u WHERE u.id = p_runner FOR NO KEY UPDATE;
     SELECT u.state, u.paused_at, u.external, u.problem_types, CASE WHEN u.tags = '{}' THEN '{default}' ELSE u.tags END AS tags,
             u.generation, u.features, u.languages, u.missing_languages, u.fault, u.withdrawn, u.room_mib,
             EXISTS (SELECT 1 FROM judging_delivery d
                 WHERE d.runner_id = p_runner AND d.failure <> '' AND d.ended_at > now() - interval '10 minutes') AS has_failed INTO who
-        FROM runners_runner u WHERE u.id = p_runner FOR KEY SHARE;
+        FROM runners_runner u WHERE u.id = p_runner;
     IF who.state IS DISTINCT FROM 'approved' THEN
         answer := 'unapproved';
         RETURN NEXT;
