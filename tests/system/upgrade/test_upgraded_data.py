@@ -137,7 +137,9 @@ def test_the_pages_show_old_data(release):
     director, team = (logged_in(User.objects.get(username=name)) for name in ("director", "red"))
     of_teams = ["/", "/contests/final", "/contests/final/scoreboard", f"/contests/final/submissions/{release.rejudged}"]
     of_jury = ["/admin/", f"/admin/contests/publication/{final_results().id}/"]
-    of_jury += [f"/admin/judging/job/{job.id}/" for job in Job.objects.all()]
+    # The studio repeats the workshop's jobs.
+    jobs = Job.objects.exclude(submission__lane__assignment__round__activity__slug="studio")
+    of_jury += [f"/admin/judging/job/{job.id}/" for job in jobs]
 
     assert [page for page in of_teams if team.get(page, follow=True).status_code != 200] == []
     assert [page for page in of_jury if director.get(page, follow=True).status_code != 200] == []

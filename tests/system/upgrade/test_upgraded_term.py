@@ -45,7 +45,7 @@ def test_the_schema_the_files_the_ledger_and_the_results_are_whole(release, fres
             assert hashlib.sha256(content.read()).hexdigest() == stored.sha256
     with (release.folder / "anchor.jsonl").open(encoding="utf-8") as anchor:
         assert audit(anchors=read_anchors(anchor)).result == AuditResult.EQUAL
-    published = Publication.objects.exclude(activity__slug="puzzles")
+    published = Publication.objects.exclude(activity__slug__in=["puzzles", "workshop"])
     assert [publishing.superseded(one) for one in published] == [""] * 4
 
     call_command("audit", activity="term", export=tmp_path / "ledger")

@@ -10,7 +10,7 @@ from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from types import SimpleNamespace
 from unittest import mock
-from uuid import UUID
+from uuid import UUID, uuid4
 
 import django
 
@@ -55,25 +55,27 @@ from contests.webhooks.news import note_news
 from contests.webhooks.sending import send_due
 from judging import queue, rejudging
 from judging.api.tokens import add_token
-from judging.health.receivers import Address
+from judging.health.receivers import Address, Reached
 from judging.health.watch import watch
-from judging.models import Lane, Problem, ProblemVersion
+from judging.models import AlertPeriod, Job, Lane, Problem, ProblemVersion
 from judging.models.tokens import revoke_tokens
 from judging.queue.exclude import exclude
 from judging.transactions import one_transaction
 from runners.agent.rules.details import EVIDENCE_ROLE
 from runners.agent.running import OUTPUT_ROLE, RAN
-from runners.models import Pool, Runner
+from runners.models import Loan, Pool, Runner
 from tests import factories
 from tests.support import contests as people
 from tests.support import dropping, foreign_problems, machines, other_systems, runs, webhooks
 from tests.support import queue as verbs
 from tests.support.contest_api import Tool
 from tests.support.fleets import Fleet
+from tests.support.open_forms import OpenForm
 from tests.support.opinions import Hall
 from tests.support.own_types import GOLF
+from tests.support.rankings import grades_of, ranking_of
 from tests.support.tasks import run_tasks
-from tests.support.tokens import post, showing
+from tests.support.tokens import post, program_of, showing
 from tests.support.writing import Form
 
 BY = {"by": "user:1", "reason": "the jury's decision"}
@@ -209,6 +211,90 @@ def called_with_key(path, **body):
     answer = script.post(path, body, content_type="application/json", headers=key)
     assert answer.status_code == 201, answer.content
     return {"path": path, "body": body, "answer": answer.json()}
+
+
+def own_problem(activity, title, **config):
+    upload = SimpleUploadedFile(f"{title}.json", json.dumps([title]).encode())
+    fields = {"problem_type": GOLF, "title": title, "package": upload, "config": json.dumps(config)}
+    teachers_browser.post(reverse("admin:contests_activity_add_own_type", args=[activity.id]), fields)
+    run_tasks()
+    return Assignment.objects.filter(round__activity=activity).latest("slug")
+
+
+def own_result(team, problem, verdict, score=None, most=None):
+    """Send an answer, and let the own judge report these numbers. Return the submission's id."""
+    form = {"key": uuid4().hex, "problem": problem.slug, "code": f"{team.name}+"}
+    sent = factories.logged_in(team.user).post(f"/contests/{team.activity.slug}/submit", form)
+    assert sent.status_code == 302, sent.content
+    judge = Client(headers=golfer.bearer)
+    job = post(judge, "runner/jobs/claim").json()
+    numbers = {name: value for name, value in {"score": score, "maxScore": most}.items() if value is not None}
+    answer = post(judge, f"runner/jobs/{job['jobId']}/report", leaseToken=job["leaseToken"], verdict=verdict, **numbers)
+    assert answer.status_code == 200, answer.content
+    return job["submissionId"]
+
+
+def grade_on_page(team, problem, points):
+    address = reverse("jury_grade", args=[team.activity.slug, team.id, problem.lane_id])
+    OpenForm(teachers_browser, address).save(points=points)
+
+
+def overrule_on_page(submission, verdict, points=""):
+    address = reverse("admin:judging_submission_set_verdict", args=[submission])
+    OpenForm(teachers_browser, address).save(verdict=verdict, points=points)
+
+
+def class_of_own_problems(slug, **fields):
+    """Return a class with each kind of result that an own judge gives, and the ids of some."""
+    activity = new_class(slug, public=True, opens_at=march(18), **fields)
+    Round.objects.create(activity=activity, title="Exercises")
+    kim, lars, mona, nils, olga, piet = (
+        pupil(activity, f"{name.lower()}-{slug}", name) for name in ("Kim", "Lars", "Mona", "Nils", "Olga", "Piet")
+    )
+
+    # Not scaled. The highest maximum is that of a pupil who is disqualified.
+    maxima = own_problem(activity, "Maxima")
+    own_result(kim, maxima, "Accepted", 70, 70)
+    own_result(lars, maxima, "Wrong answer", 50, 70)
+    own_result(mona, maxima, "Accepted", 20, 20)
+    own_result(nils, maxima, "Accepted")
+    highest = own_result(piet, maxima, "Wrong answer", 0, 80)
+    grade_on_page(olga, maxima, "35")
+
+    scaled = own_problem(activity, "Scaled", scaleToPoints=True)
+    own_result(kim, scaled, "Accepted", most=10)
+    own_result(lars, scaled, "Wrong answer", 1, 4)
+    own_result(mona, scaled, "Wrong answer", 42)
+    own_result(nils, scaled, "Accepted")
+    overrule_on_page(own_result(olga, scaled, "Wrong answer", 0, 10), "Partial", "60")
+
+    shares = own_problem(activity, "Shares")
+    own_result(kim, shares, "Accepted", 1, 1)
+    own_result(lars, shares, "Wrong answer", 0.5, 1)
+    own_result(mona, shares, "Wrong answer", 1, 1)
+
+    unbounded = own_problem(activity, "Unbounded")
+    own_result(kim, unbounded, "Accepted", 250)
+    own_result(lars, unbounded, "Wrong answer", 12.5)
+    own_result(mona, unbounded, "Accepted")
+
+    # The grade and the verdict by hand come first, so their forms show another maximum than the last.
+    late = own_problem(activity, "Late")
+    bare = own_result(kim, late, "Accepted")
+    grade_on_page(lars, late, "30")
+    overrule_on_page(own_result(mona, late, "Wrong answer"), "Accepted")
+    own_result(nils, late, "Wrong answer", 3, 20)
+
+    replaced = own_problem(activity, "Replaced")
+    own_result(kim, replaced, "Wrong answer", 9, 10)
+    fewer = {"package": SimpleUploadedFile("fewer.json", b"[]"), "replaces": replaced.slug}
+    assert program_of(teacher).post(f"/api/v1/activities/{slug}/drops", fewer).status_code == 202
+    run_tasks()
+    own_result(lars, replaced, "Accepted", 8, 8)
+
+    grade_on_page(nils, own_problem(activity, "Unjudged"), "3")
+    rulings.disqualify(piet.id, **BY)
+    return activity, {"highest_maximum": highest, "without_numbers": bare}
 
 
 call_command("migrate", verbosity=0)
@@ -405,7 +491,8 @@ run_tasks()
 ines = pupil(puzzles, "ines", "Ines")
 in_python = json.dumps({"type": "icpc@1", "language": "python3"})
 with_factor = people.send(factories.logged_in(ines.user), timed, props=in_python)["id"]
-finish(machines.reference_runner("hall-1"), {}, verdict="Accepted", score=100, maxScore=100)
+hall_1 = machines.reference_runner("hall-1")
+finish(hall_1, {}, verdict="Accepted", score=100, maxScore=100)
 factories.logged_in(ines.user).post("/contests/puzzles/submit", {"key": "a", "problem": "B", "code": "a+"})
 golfer = factories.box(problem_types=[GOLF])
 measured = post(Client(headers=golfer.bearer), "runner/jobs/claim").json()
@@ -423,6 +510,32 @@ assert reported.status_code == 200, reported.content
 set_clock(19, minutes=6)
 call_command("audit")
 puzzles_results = publishing.publish(puzzles.id, **BY)
+
+# Two classes have the same results of own judges. One is published, and the other has not ended.
+workshop, _ = class_of_own_problems("workshop", closes_at=march(19) + timedelta(minutes=20))
+studio, studio_submissions = class_of_own_problems("studio", closes_at=exam.closes_at)
+set_clock(19, minutes=21)
+call_command("audit")
+workshop_results = publishing.publish(workshop.id, **BY)
+
+# A class has dropped unit tests. A second drop asks which file the pupils write.
+units = new_class("units", opens_at=march(18), closes_at=exam.closes_at)
+Round.objects.create(activity=units, title="Units")
+unit_tests = "from twice import double\ndef test_three():\n    assert double(3) == 6\n"
+double = "def double(n):\n    return 2 * n\n"
+clear = {"test_twice.py": unit_tests, "twice.py": "def double(n):\n    pass\n", "solution.py": double}
+dropping.drop_from_page(teachers_browser, units, {"twice.zip": dropping.archive(clear)})
+run_tasks()
+while Job.objects.filter(lane__problem=Assignment.objects.get(round__activity=units).problem, state="queued").exists():
+    finish(hall_1, {}, verdict="Accepted", score=100, maxScore=100)
+unclear = {"tests.py": f"import table\n{unit_tests}", "table.py": "ROWS = 3", "twice.py": double}
+dropping.drop_from_page(teachers_browser, units, {"table.zip": dropping.archive(unclear)})
+run_tasks()
+assert Assignment.objects.filter(round__activity=units).count() == 1
+rosa = pupil(units, "rosa", "Rosa")
+doubled = {"key": "a", "problem": "A", "language": "python3", "code": double}
+assert factories.logged_in(rosa.user).post("/contests/units/submit", doubled).status_code == 302
+finish(hall_1, {}, verdict="Accepted", score=100, maxScore=100)
 
 # A drop that waits for the worker.
 spring = new_class("spring", opens_at=exam.closes_at, closes_at=None)
@@ -470,11 +583,22 @@ kept_calls = [
     called_with_key("/api/v1/activities/scripted/teams", teams=[{"name": "Martens"}]),
 ]
 
+# A runner is lent to a second pool. Its disk was full for a minute, and that alert is kept.
+spare = machines.reference_runner("spare", tags=["annex"])
+queue.retag(spare.box.id, tags=["annex", "default"])
+Loan.objects.create(runner_id=spare.box.id, pool="default")
+for seconds, fault in ((0, machines.FULL), (40, machines.FULL), (60, ""), (100, "")):
+    set_clock(19, minutes=25, seconds=seconds)
+    machines.describe(spare, fault=fault)
+    Runner.objects.filter(id=spare.box.id).update(last_seen_at=database_now())
+    watch()
+assert AlertPeriod.objects.exclude(ended_at=None).filter(headline__contains="spare is unwell").exists()
+
 # A runner's disk is full. The second watch tells the receiver of the alerts.
 unwell = machines.reference_runner("hall-2")
 settings.ALERT_URLS = ["json://alerts.invalid/secret-path"]
-with mock.patch.object(Address, "send", return_value=True) as send:
-    for minutes in (10, 11):
+with mock.patch.object(Address, "send", return_value=Reached.ALL) as send:
+    for minutes in (28, 29):
         set_clock(19, minutes=minutes)
         machines.describe(unwell, fault=machines.FULL)
         Runner.objects.filter(id=unwell.box.id).update(last_seen_at=database_now())
@@ -482,6 +606,9 @@ with mock.patch.object(Address, "send", return_value=True) as send:
 assert "hall-2 is unwell" in send.call_args.args[0].body
 
 operators = {account.username: factories.logged_in(account).cookies["sessionid"].value for account in (director, colleague)}
+
+rankings = {one.slug: ranking_of(one) for one in (puzzles, workshop, studio)}
+grades = {one.slug: grades_of(one, teachers_browser) for one in (puzzles, workshop, studio)}
 
 folder = settings.DATA_DIR
 call_command("audit", export=folder / "ledger.jsonl", write_anchor=folder / "anchor.jsonl")
@@ -494,6 +621,7 @@ dump = subprocess.check_output(["pg_dump", "--no-owner", "--rows-per-insert=1000
 (folder / "course.json").write_text(marked.document)
 (folder / "term.json").write_text(term_results.document)
 (folder / "puzzles.json").write_text(puzzles_results.document)
+(folder / "workshop.json").write_text(workshop_results.document)
 call_command("backup", folder / "backup.zip")
 facts = {
     "password": people.PASSWORD,
@@ -536,6 +664,9 @@ facts = {
     "with_factor": with_factor,
     "measured": measured["submissionId"],
     "golfers_bearer": golfer.token,
+    "rankings": rankings,
+    "grades": grades,
+    **studio_submissions,
 }
 (folder / "facts.json").write_text(json.dumps(facts, default=str, indent=2))
 shutil.make_archive(str(Path(__file__).with_name(sys.argv[1])), "zip", folder)

@@ -1,0 +1,102 @@
+"""The data of 0.8.0 and later goes on working: own judges' points, unit tests, a loan and alerts."""
+
+import json
+
+import pytest
+from django.contrib.auth.models import User
+from django.core.management import call_command
+from django.test import Client
+from django.urls import reverse
+
+from contests import publishing
+from contests.models import Activity, Assignment, Publication
+from contests.standings import __main__ as standings
+from judging.models import AlertPeriod
+from judging.queue.loans import return_loans
+from runners.models import Runner
+from tests.factories import logged_in
+from tests.support.machines import reference_runner
+from tests.support.rankings import grades_of, ranking_of
+from tests.support.reading import attributes, words
+from tests.support.releases import NINTH, since
+from tests.support.tasks import run_tasks
+from tests.support.tokens import post
+
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.usefixtures("upgraded_site"), since(NINTH)]
+
+
+def browser_of(login):
+    return logged_in(User.objects.get(username=login))
+
+
+def test_own_judges_results_give_the_rankings_and_grades_of_the_release(release):
+    teacher = browser_of("teacher")
+
+    for contest in Activity.objects.filter(slug__in=release.rankings):
+        assert ranking_of(contest) == release.rankings[contest.slug]
+        assert grades_of(contest, teacher) == release.grades[contest.slug]
+
+    assert release.rankings["studio"]["Kim"]["total"] == 547.2
+
+
+def test_one_more_result_leaves_the_others_their_points(release):
+    form = {"key": "again", "problem": "A", "code": "b+"}
+    assert browser_of("lars-studio").post("/contests/studio/submit", form).status_code == 302
+    judge = Client(headers={"Authorization": f"Bearer {release.golfers_bearer}"})
+    job = post(judge, "runner/jobs/claim").json()
+
+    report = {"leaseToken": job["leaseToken"], "verdict": "Wrong answer", "score": 55, "maxScore": 70}
+    assert post(judge, f"runner/jobs/{job['jobId']}/report", **report).status_code == 200
+
+    now, before = ranking_of(Activity.objects.get(slug="studio")), dict(release.rankings["studio"])
+    assert now.pop("Lars")["total"] == before.pop("Lars")["total"] + 5
+    assert now == before
+
+
+def test_published_results_of_version_9_are_checked_and_still_count(release, tmp_path):
+    published = release.folder / "workshop.json"
+    call_command("audit", activity="workshop", export=tmp_path / "ledger")
+
+    assert json.loads(published.read_text())["version"] == 9
+    assert standings.main([str(published), str(tmp_path / "ledger")]) == 0
+    assert publishing.superseded(Publication.objects.get(activity__slug="workshop")) == ""
+
+
+def test_dropped_unit_tests_keep_their_points_and_take_a_further_program():
+    rosa = browser_of("rosa")
+    form = {"key": "again", "problem": "A", "language": "python3", "code": "def double(n):\n    return n\n"}
+
+    assert ranking_of(Activity.objects.get(slug="units"))["Rosa"]["cells"] == {"A": [1, True]}
+    assert "The tests use double" in words(rosa.get("/contests/units/problems/A"))
+    assert rosa.post("/contests/units/submit", form).status_code == 302
+    assert reference_runner("hall-3").claim()["props"]["language"] == "python3"
+
+
+def test_a_drop_that_asked_takes_its_answer():
+    teacher, problems = browser_of("teacher"), "/admin/contest/units/problems/"
+    page = teacher.get(problems)
+    assert "Which file do pupils write?" in words(page)
+    [address] = attributes(page, "[data-guesses]", "action")
+    readings = attributes(page, "[data-guesses] [name=candidate]", "value")
+
+    teacher.post(address, {"candidate": readings[0]})
+    run_tasks()
+
+    assert Assignment.objects.filter(round__activity__slug="units").count() == 2
+    assert "Which file do pupils write?" not in words(teacher.get(problems))
+
+
+def test_the_lent_runner_goes_back_to_its_own_pool():
+    assert [runner.name for runner in return_loans("default")] == ["spare"]
+    assert Runner.objects.get(name="spare").tags == ["annex"]
+
+
+def test_the_account_of_a_contest_that_ends_has_the_kept_alerts(release):
+    period = AlertPeriod.objects.get(headline__startswith="spare is unwell")
+    Activity.objects.filter(slug="units").update(closes_at=release.stopped_at)
+
+    account = words(browser_of("teacher").get(reverse("jury_overview", args=["units"])))
+
+    assert round((period.ended_at - period.began_at).total_seconds()) == 60
+    assert "is unwell, and claims nothing. And 1 more of this kind." in account
+    assert "Units cannot be judged in" in account
