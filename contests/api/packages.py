@@ -5,14 +5,14 @@ teams read the problem, and any submission would bring the runner the package. B
 the jury's own submissions, gets one.
 """
 
-from django.db.models import Exists, F, Q, QuerySet
+from django.db.models import BooleanField, Exists, Func, OuterRef, QuerySet
 from django.http import HttpResponseBase
 from drf_spectacular.utils import extend_schema, extend_schema_serializer
 from rest_framework import serializers
 from rest_framework.request import Request
 from rest_framework.response import Response
 
-from config.shared.prepared import InArray, Parameter, prepared
+from config.shared.prepared import Parameter, prepared
 from contests.access import ended_now, started_now
 from contests.models import Assignment
 from judging.api.base import ProtocolViewSet, path_id
@@ -71,16 +71,17 @@ def versions_for(runner: Runner) -> list[ProblemVersion]:
     """Return the versions in open contests that have a package, and whose submissions this runner may judge now."""
     if runner.external:
         return []
-    assignments = _open_assignments(runner.id, runner.problem_types, list(runner.pools), most=MOST)
+    assignments = _open_assignments(runner.id, most=MOST)
     versions = {version.id: version for version in present_versions(assignments).values()}
     usable = [version for version in versions.values() if not lacks_tests(version)]
     return [version for version in usable if version.package]
 
 
 @prepared
-def _open_assignments(runner: Parameter, types: Parameter, pools: Parameter, *, most: int) -> QuerySet[Assignment]:
-    is_working = Exists(Runner.objects.filter(id=runner, paused_at=None))
-    mine = Q(InArray(F("lane__problem_type"), types), lane__pools__overlap=pools, lane__external=False, lane__paused_at=None)
+def _open_assignments(runner: Parameter, *, most: int) -> QuerySet[Assignment]:
+    of_lane = (OuterRef(f"lane__{name}") for name in ("problem_type", "external", "pools"))
+    matches = Func(*of_lane, "problem_types", "external", "tags", function="judge_matches", output_field=BooleanField())
+    is_mine = Exists(Runner.objects.filter(matches, id=runner, paused_at=None))
     is_open = (started_now(path) & ~ended_now(path) for path in ("round__", "round__activity__"))
-    assignments = Assignment.objects.filter(is_working, mine, *is_open).only("problem", "version")
+    assignments = Assignment.objects.filter(is_mine, *is_open, lane__paused_at=None).only("problem", "version")
     return assignments.order_by("-round__activity__created_at", "round__position", "position")[:most]

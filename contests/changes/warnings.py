@@ -18,6 +18,7 @@ from judging.models import Verification, present_versions
 from judging.text import listed, many
 from runners.agent.packages.features import TIME_FACTORS
 from runners.agent.rules.limits import FACTORS
+from runners.matching import matches
 from runners.models import Runner, RunnerState
 
 
@@ -38,7 +39,7 @@ def warnings_of(before: Setup, after: Setup, *, now: datetime) -> Iterator[Effec
 
 def _new_time_limits(before: Setup, after: Setup) -> Iterator[Effect]:
     versions = present_versions(list(after.problems.values()))
-    runners = Runner.objects.filter(state=RunnerState.APPROVED, external=False)
+    runners = Runner.objects.filter(state=RunnerState.APPROVED)
     unable = runners.exclude(features__contains=[TIME_FACTORS])
     configs = {problem.id: problem.lane.config for problem in before.problems.values()}
     for problem in after.problems.values():
@@ -54,7 +55,7 @@ def _new_time_limits(before: Setup, after: Setup) -> Iterator[Effect]:
         if lane.config != configs.get(problem.id) and statement.time_ms and trials.exists():
             text = f"Try the solutions of {PROBLEMS} again. Their results and warnings are no longer shown."
             yield Effect(text, problem.slug)
-        if FACTORS in lane.config and any(lane.problem_type in one.problem_types and one.pools & set(lane.pools) for one in unable):
+        if FACTORS in lane.config and any(matches(one, lane) for one in unable):
             text = f"Some runners cannot apply factors. Submissions to {PROBLEMS} then wait for one that can, in every language."
             yield Effect(text, problem.slug)
     if after.contest.submissions.exclude(team=None).exists():

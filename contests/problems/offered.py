@@ -13,7 +13,6 @@ from contests.problems.languages import TYPES
 from contests.problems.limits import limits_of
 from contests.problems.own_types import is_own_type
 from judging.health.queries import need_of
-from judging.health.why_waiting import Squad
 from judging.json_documents import read_object
 from judging.models import Lane, ProblemVersion, present_versions
 from judging.text import storable
@@ -24,6 +23,7 @@ from runners.agent.packages.output_only import LANGUAGE
 from runners.agent.packages.output_only import TYPE as OUTPUT_ONLY
 from runners.agent.rules.language_table import find_language, languages
 from runners.agent.rules.languages import Language
+from runners.matching import matches
 from runners.models import ONE_OF_EACH_KIND, Runner
 
 ENDING_LENGTH = 20
@@ -49,7 +49,7 @@ def offered(contest: Activity) -> list[Language]:
         runner
         # A fleet stands for its members, however many there are.
         for runner in Runner.objects.filter(ONE_OF_EACH_KIND, fleet=None)
-        if any(Squad(frozenset(runner.problem_types), runner.external, runner.pools).takes(need) for need in needs)
+        if any(matches(runner, need) for need in needs)
     ]
     machines = [_languages_of(runner.machine) if runner.product == PRODUCT else None for runner in runners]
 

@@ -28,8 +28,8 @@ MEMORY_TRUSTED = timedelta(minutes=15)
 Then a fleet at zero starts one member for work that nobody can judge: its image may have changed.
 """
 
-# The conditions are those of claim.sql. Only the next job of a thread can be claimed, so its siblings start no more members.
-# BETWEEN makes the planner take the right index.
+# Only the next job of a thread can be claimed, so its siblings start no more members.
+# BETWEEN makes the planner take the right index. judge_matches spares it the needs of other runners' lanes.
 _LOADS = """
 SELECT f.id, f.name, f.tags, s.gets_work,
     (SELECT coalesce(sum(h.depth), 0)::int FROM judging_lane l, judge_waiting_needs(l.id) w, LATERAL (
@@ -37,10 +37,8 @@ SELECT f.id, f.name, f.tags, s.gets_work,
             SELECT FROM judging_thread t WHERE t.lane_id = l.id AND t.claimable AND t.head_needs BETWEEN w.needs AND w.needs
             ORDER BY t.head_needs, t.head_priority, t.head_place, t.head LIMIT %(most)s) o) h
         WHERE s.gets_work AND l.active AND l.paused_at IS NULL
-            AND l.problem_type = ANY (f.problem_types) AND l.external = f.external
-            AND l.pools && CASE WHEN f.tags = '{}' THEN '{default}' ELSE f.tags END
-            AND (f.room_mib < judge_least_room(l.id, w.needs)) IS NOT TRUE
-            AND judge_fits(w.needs, l.config, f.generation, f.features, f.languages, f.missing_languages) IN ('yes', 'unread')),
+            AND judge_matches(l.problem_type, l.external, l.pools, f.problem_types, f.external, f.tags)
+            AND (SELECT u.fits FROM judge_runners_for(l.id, w.needs) u WHERE u.id = f.id) IN ('yes', 'unread')),
     (SELECT count(*) FROM judging_job j JOIN runners_runner m ON m.id = j.runner_id WHERE j.state = 'running' AND m.fleet_id = f.id),
     s.members,
     (SELECT coalesce(sum(m.workers), 0)::int FROM runners_runner m
@@ -51,13 +49,13 @@ SELECT f.id, f.name, f.tags, s.gets_work,
         WHERE s.is_open AND m.fleet_id = f.id AND m.state = 'approved' AND m.paused_at IS NULL
             AND (m.fault <> '' OR m.withdrawn <> '{}' AND EXISTS (
                 SELECT FROM judging_lane l, judge_waiting_needs(l.id) w
-                WHERE l.active AND l.pools && CASE WHEN f.tags = '{}' THEN '{default}' ELSE f.tags END
+                WHERE l.active AND judge_matches(l.problem_type, l.external, l.pools, m.problem_types, m.external, m.tags)
                     AND judge_withdrawn(w.needs, m.withdrawn)))
             AND judge_answers(m.id, m.product, m.last_seen_at, %(silent)s, %(connected)s)
         LIMIT %(replaced)s) u),
     CASE WHEN s.is_open AND s.members = 0 AND coalesce(f.joined_at, f.approved_at) < judge_now() - %(trusted)s::interval THEN EXISTS (
         SELECT FROM judging_lane l, judge_waiting_needs(l.id) w, judge_obstacles(l.id, w.needs, %(silent)s, %(connected)s) o (causes)
-        WHERE l.active AND l.paused_at IS NULL AND l.pools && CASE WHEN f.tags = '{}' THEN '{default}' ELSE f.tags END
+        WHERE l.active AND l.paused_at IS NULL AND judge_shares_pool(l.pools, f.tags)
             -- No new member would remove these.
             AND o.causes <> '{}' AND NOT o.causes && '{external off,no tests,no limit,no time limit}') ELSE false END,
     f.member_due_at IS NOT NULL, coalesce(f.member_due_at <= judge_now(), false)

@@ -9,6 +9,7 @@ from judging.text import listed, many
 from runners.agent.errors import Unavailable
 from runners.agent.packages.features import TIME_FACTORS
 from runners.agent.rules.language_table import find_language
+from runners.matching import matches
 
 MOST_NAMES = 5
 NO_TESTS_YET = "The problem's tests are not generated yet. The contest's list of problems says why."
@@ -120,10 +121,6 @@ class Squad:
     at_zero: int = 0
     unwell: int = 0
 
-    def takes(self, need: Need) -> bool:
-        """Return whether these runners may be given this work."""
-        return need.problem_type in self.problem_types and need.external == self.external and bool(need.pools & self.pools)
-
 
 @dataclass(frozen=True, slots=True)
 class Strength:
@@ -199,7 +196,7 @@ class Wait:
 
 def strength(need: Need, squads: Iterable[Squad]) -> Strength:
     """The runners that may take this work, added up over squads."""
-    match = [squad for squad in squads if squad.takes(need)]
+    match = [squad for squad in squads if matches(squad, need)]
     return Strength(
         approved=sum(squad.approved for squad in match),
         connected=sum(squad.connected for squad in match),

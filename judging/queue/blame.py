@@ -18,7 +18,7 @@ SELECT d.runner_id, l.problem_id, j.version_id, s.id, s.author, d.ended_at, d.fa
     d.ending IN ('requeued', 'reported') AND d.failure <> %s
 FROM judging_delivery d JOIN judging_job j ON j.id = d.job_id JOIN judging_lane l ON l.id = j.lane_id
     JOIN judging_submission s ON s.id = j.submission_id LEFT JOIN runners_runner u ON u.id = d.runner_id
-WHERE d.failure <> '' AND d.ended_at > (SELECT judge_now()) - interval '1 hour' AND (d.ended_at < u.resumed_at) IS NOT TRUE
+WHERE judge_is_fault(d.failure) AND d.ended_at > (SELECT judge_now()) - interval '1 hour' AND (d.ended_at < u.resumed_at) IS NOT TRUE
 ORDER BY d.ended_at DESC LIMIT 5000
 """
 # Bounded by number, so that a busy hour costs no more.

@@ -21,6 +21,7 @@ from judging.queue.lock import LockedThread
 from judging.queue.public_reasons import public_reason
 from judging.queue.refusals import lock_by_lease
 from judging.queue.renew import hear
+from judging.rules.failures import FOR_ANOTHER_VERSION
 from judging.rules.job import JobRow, Scalar
 from judging.rules.states import OPEN, Cause, JobState, RecordType
 from judging.text import cut, storable
@@ -279,14 +280,12 @@ def judge(locked: LockedThread, row: JobRow, said: Report) -> Reported:
     return Reported(result.id, after.state, duplicate=False)
 
 
-# A runner's version stands for what it knows, such as its languages. The other conditions are those of others_first.sql.
+# A runner's version stands for what it knows, such as its languages. others_first.sql then leaves the job to that runner.
 _OTHER_VERSION = """
-SELECT EXISTS (SELECT FROM runners_runner u, judging_lane l
-    WHERE l.id = %s AND u.state = 'approved' AND u.paused_at IS NULL AND u.last_seen_at > judge_now() - interval '2 minutes'
-        AND l.problem_type = ANY (u.problem_types) AND l.external = u.external
-        AND l.pools && CASE WHEN u.tags = '{}' THEN '{default}' ELSE u.tags END
+SELECT EXISTS (SELECT FROM judge_runners_for(%(lane)s, judge_needs(%(job)s)) m JOIN runners_runner u ON u.id = m.id
+    WHERE m.approved AND NOT m.paused AND m.fits IN ('yes', 'unread') AND m.seen_at > judge_now() - %(seen)s::interval
         AND NOT EXISTS (SELECT FROM judging_delivery d JOIN runners_runner h ON h.id = d.runner_id
-            WHERE d.job_id = %s AND h.version = u.version))
+            WHERE d.job_id = %(job)s AND h.version = u.version))
 """
 
 
@@ -297,7 +296,7 @@ def _is_final(row: JobRow, said: Report) -> bool:
     if not said.unjudgeable:
         return False
     with connection.cursor() as cursor:
-        cursor.execute(_OTHER_VERSION, [row.lane, row.id])
+        cursor.execute(_OTHER_VERSION, {"lane": row.lane, "job": row.id, "seen": str(settings.LIMITS.connected_within)})
         return not cursor.fetchone()[0]
 
 
@@ -315,6 +314,8 @@ def _fail(locked: LockedThread, row: JobRow, said: Report) -> Reported:
         said = replace(said, unjudgeable=True, failure_reason=reason)
     reason = said.public_reason or reason
     if not is_final:
+        if said.unjudgeable and said.room_mib is None:
+            reason = cut(FOR_ANOTHER_VERSION + reason, settings.LIMITS.reason_bytes)
         cause = Cause.INFRASTRUCTURE
         locked.move(row.id, RecordType.REQUEUED, actor=actor, cause=cause, token=str(row.token), reason=reason)
         return Reported(None, locked.returned(row.id, actor=actor).state, duplicate=False)

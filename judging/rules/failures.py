@@ -9,6 +9,8 @@ from judging.rules.states import Cause, JobState, RecordType
 OUT_OF_TIME = "it gave way to other jobs, and so ran out of time"
 OVER_LIMIT = "the run exceeded its limit"
 LEASE_RAN_OUT = "the lease ran out"
+FOR_ANOTHER_VERSION = "left to a runner of another version: "
+"""Begins a reason that judging/sql/is_fault.sql holds against nobody."""
 NEVER_FINISHED = "the run never finished: its time ran out, or its machine did not start"
 MORE_MEMORY = "Give a runner more memory, or lower the memory limit in the problem's package"
 LONGEST = 500

@@ -12,6 +12,9 @@
 --   held back   no work is waiting for this runner but what it leaves to others (held_back.sql)
 --   nothing     no work is waiting for this runner
 --
+-- matches.sql has the protocol's conditions. runners_for.sql asks the same functions for all runners and one lane.
+-- This asks them for one runner and many lanes, with the runner's row read once.
+--
 -- With p_granted NULL nothing is leased: the answer says what a claim would find, and `ready` names the thread.
 -- p_seen is how recently a runner must have been seen for others_first.sql to leave a job to it.
 -- A runner that gives way gets nothing of a class after p_last_class, and none of the jobs in p_passed_over.
@@ -45,7 +48,7 @@ BEGIN
     -- This orders the claim against a revocation, a pause and a retag. A shared lock would not: PostgreSQL lets it pass those
     -- who wait. The statement reads nothing, because only later ones see all that was committed during the wait.
     PERFORM FROM runners_runner u WHERE u.id = p_runner FOR NO KEY UPDATE;
-    SELECT u.state, u.paused_at, u.external, u.problem_types, CASE WHEN u.tags = '{}' THEN '{default}' ELSE u.tags END AS tags,
+    SELECT u.state, u.paused_at, u.external, u.problem_types, u.tags,
             u.generation, u.features, u.languages, u.missing_languages, u.fault, u.withdrawn, u.room_mib,
             EXISTS (SELECT 1 FROM judging_delivery d
                 WHERE d.runner_id = p_runner AND d.failure <> '' AND d.ended_at > now() - interval '10 minutes') AS has_failed INTO who
@@ -73,8 +76,8 @@ BEGIN
                     FROM judging_installation i WHERE i.id = 1), NOT who.external)
                 ORDER BY o.head_priority, o.head_place, o.head LIMIT 16) c,
             LATERAL (SELECT n.id, n.problem_type, n.config FROM judging_lane n
-                WHERE n.id = c.lane_id AND n.problem_type = ANY (who.problem_types) AND n.external = who.external
-                    AND n.pools && who.tags AND n.paused_at IS NULL OFFSET 0) l,
+                WHERE n.id = c.lane_id AND judge_matches(n.problem_type, n.external, n.pools, who.problem_types, who.external, who.tags)
+                    AND n.paused_at IS NULL OFFSET 0) l,
             LATERAL (SELECT f.id, f.n, f.tail, f.last_at, f.head, f.head_priority, f.head_needs FROM judging_thread f
                 WHERE judge_fits(f.head_needs, l.config, who.generation, who.features, who.languages, who.missing_languages)
                         IN ('yes', 'unread') AND NOT judge_withdrawn(f.head_needs, who.withdrawn)
@@ -102,8 +105,8 @@ BEGIN
                         WHERE o.lane_id = l.id AND o.head_needs > firsts.head_needs AND o.claimable AND o.head <> ALL (others_first)
                         ORDER BY o.head_needs, o.head_priority, o.head_place, o.head LIMIT 1) following)
                 SELECT * FROM firsts) h
-            WHERE l.active AND l.problem_type = ANY (who.problem_types) AND l.external = who.external
-              AND l.pools && who.tags AND l.paused_at IS NULL
+            WHERE l.active AND l.paused_at IS NULL
+              AND judge_matches(l.problem_type, l.external, l.pools, who.problem_types, who.external, who.tags)
               AND NOT judge_withdrawn(h.head_needs, who.withdrawn)
               AND (who.room_mib < judge_least_room(l.id, h.head_needs)) IS NOT TRUE
               AND judge_fits(h.head_needs, l.config, who.generation, who.features, who.languages, who.missing_languages) IN ('yes', 'unread')
@@ -142,7 +145,9 @@ BEGIN
         RETURN;
     END IF;
     thread := held.id;
-    IF judge_fits(held.head_needs, held.config, who.generation, who.features, who.languages, who.missing_languages) = 'unread' THEN
+    -- The generation only saves the call.
+    IF who.generation < 3
+        AND judge_fits(held.head_needs, held.config, who.generation, who.features, who.languages, who.missing_languages) = 'unread' THEN
         answer := 'unread';
         RETURN NEXT;
         RETURN;

@@ -16,7 +16,7 @@ BEGIN
                 unnest(ARRAY['all', j.version_id::text]) scope),
         failing AS (
             SELECT array_agg(version_id::text) AS versions FROM leases
-            WHERE failure <> '' AND (ended_at <= judged_at) IS NOT TRUE GROUP BY scope
+            WHERE judge_is_fault(failure) AND (ended_at <= judged_at) IS NOT TRUE GROUP BY scope
             HAVING count(DISTINCT team) >= 3 AND max(claimed_at) >= min(ended_at) AND max(ended_at) > moment - interval '5 minutes')
         SELECT array_agg(DISTINCT version) FROM failing, unnest(versions) version), '{}');
 END

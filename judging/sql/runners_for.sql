@@ -1,4 +1,4 @@
--- The runners that match a lane as a claim asks it (claim.sql), approved or not yet, and whether each has these needs (fits.sql).
+-- The runners that match a lane (matches.sql), approved or not yet, and whether each has these needs (fits.sql).
 -- Those with too little memory (least_room.sql) are left out. With p_any_pool, those that a retag would make match count too.
 --
 -- `fits` is 'unwell' for a runner that will fit again when its machine or its compiler is mended.
@@ -15,7 +15,6 @@ SELECT u.id, u.state = 'approved', u.paused_at IS NOT NULL, u.product::text, u.l
         ELSE judge_fits(p_needs, l.config, u.generation, u.features, u.languages, u.missing_languages) END,
     u.max_members IS NOT NULL AND coalesce(u.member_due_at > (SELECT judge_now()), true)
 FROM judging_lane l JOIN runners_runner u ON u.state <> 'revoked'
-    AND l.problem_type = ANY (u.problem_types) AND l.external = u.external
-    AND (p_any_pool OR l.pools && CASE WHEN u.tags = '{}' THEN '{default}' ELSE u.tags END)
+    AND judge_matches(l.problem_type, l.external, l.pools, u.problem_types, u.external, u.tags, p_any_pool)
 WHERE l.id = p_lane AND (u.room_mib < (SELECT judge_least_room(p_lane, p_needs))) IS NOT TRUE
 $$;

@@ -5,15 +5,15 @@ from collections.abc import Iterable
 from django.conf import settings
 
 from config.shared.database import database_now
-from judging.models import Problem
+from judging.models import Lane, Problem
+from runners.matching import matches
 from runners.models import Runner, RunnerState, pools_of
 
 
 def runners_for(problem: Problem, pools: Iterable[str]) -> list[Runner]:
     """Return the approved runners of these pools that take the problem's type."""
-    wanted = set(pools_of(pools))
-    able = Runner.objects.filter(state=RunnerState.APPROVED, problem_types__contains=[problem.problem_type], external=problem.external)
-    return [runner for runner in able if wanted & runner.pools]
+    lane = Lane(problem_type=problem.problem_type, external=problem.external, pools=pools_of(pools))
+    return [runner for runner in Runner.objects.filter(state=RunnerState.APPROVED) if matches(runner, lane)]
 
 
 def declared_languages(runners: Iterable[Runner]) -> set[str]:

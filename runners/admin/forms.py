@@ -16,7 +16,7 @@ from judging.errors import Refusal
 from judging.files.images import IMAGE_TYPE
 from judging.health import waits
 from judging.health.sandboxes import sandbox_warning
-from judging.health.why_waiting import Need, Squad
+from judging.health.why_waiting import Need
 from judging.markup import pieces
 from judging.models import Job
 from judging.queue.runners import end_key
@@ -24,6 +24,7 @@ from judging.rules.states import JobState
 from judging.text import many
 from runners.admin.pool_choice import PoolChoiceMixin, RetagMixin
 from runners.admin.stranding import StrandingMixin
+from runners.matching import matches
 from runners.models import ChannelKey, Runner
 
 MOST_NAMED = 8
@@ -36,7 +37,7 @@ def held_by(runners: Iterable[Runner]) -> QuerySet[Job]:
 
 
 def _takes_any(runners: Iterable[Runner], need: Need) -> bool:
-    return any(Squad(frozenset(runner.problem_types), runner.external, runner.pools).takes(need) for runner in runners)
+    return any(matches(runner, need) for runner in runners)
 
 
 class RunnerNameMixin(ActionForm):

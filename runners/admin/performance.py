@@ -17,7 +17,8 @@ RECENT = 200
 
 # Bounded by the index on (runner, claimed_at): a machine that judged a million jobs is read no further back.
 _RECORDS = f"""
-SELECT r.id, count(d.job_id), count(*) FILTER (WHERE d.failure <> ''), count(*) FILTER (WHERE d.failure <> '' AND d.ending = 'expired'),
+SELECT r.id, count(d.job_id), count(*) FILTER (WHERE judge_is_fault(d.failure)),
+    count(*) FILTER (WHERE d.failure <> '' AND d.ending = 'expired'),
     avg(extract(epoch FROM d.ended_at - d.claimed_at)::float) FILTER (WHERE d.ending = 'reported' AND d.failure = '')
 FROM unnest(%s::uuid[]) r (id) LEFT JOIN LATERAL (
     SELECT o.job_id, o.failure, o.ending, o.ended_at, o.claimed_at FROM judging_delivery o

@@ -5,6 +5,7 @@ from dataclasses import dataclass
 from datetime import datetime
 
 from django.contrib.humanize.templatetags.humanize import ordinal
+from django.db.models.expressions import RawSQL
 from django.urls import reverse
 from django.utils.html import format_html
 from django.utils.safestring import SafeString
@@ -16,7 +17,7 @@ from judging.health import queries
 from judging.health.place_in_queue import waiting
 from judging.health.queries import need_of
 from judging.health.waits import in_thread, waits_of
-from judging.health.why_waiting import STEPPED_OVER, WAITS_FOR, Need, Obstacle, WaitsFor, strength
+from judging.health.why_waiting import STEPPED_OVER, WAITS_FOR, Obstacle, WaitsFor, strength
 from judging.health.work_alerts import ABOUT_RUNNERS
 from judging.models import Delivery, Job, Lane, Submission
 from judging.models.carried import was_carried_over
@@ -161,20 +162,21 @@ def cures_of(obstacle: Obstacle, lane: Lane) -> tuple[Cure, ...]:
         return (Cure("Open problems", problems, "contests.view_assignment"),)
     if obstacle not in CURES:
         return ()
-    if CURES[obstacle][1] == RUNNERS and obstacle not in STEPPED_OVER and (helpful := _helpful(obstacle, need_of(lane))):
+    if CURES[obstacle][1] == RUNNERS and obstacle not in STEPPED_OVER and (helpful := _helpful(obstacle, lane)):
         return (helpful,)
     words, route, permission = CURES[obstacle]
     return (Cure(words, reverse(route), permission),)
 
 
-def _helpful(obstacle: Obstacle, need: Need) -> Cure | None:
+def _helpful(obstacle: Obstacle, lane: Lane) -> Cure | None:
     """Return the button to a machine that could judge this once it is resumed or allowed, or to all that are paused."""
-    able = Runner.objects.filter(problem_types__contains=[need.problem_type], external=need.external).order_by("-last_seen_at", "name")
+    matching = RawSQL("SELECT id FROM judge_runners_for(%s, '')", [lane.id])
+    able = Runner.objects.filter(id__in=matching).order_by("-last_seen_at", "name")
     if obstacle is Obstacle.ALL_PAUSED:
         word, permission, found = "Resume", "runners.pause_runner", able.filter(state=RunnerState.APPROVED).exclude(paused_at=None)
     else:
         word, permission, found = "Approve", "runners.approve_runner", able.filter(state=RunnerState.PENDING)
-    fitting = [runner for runner in found[:100] if need.pools & runner.pools]
+    fitting = list(found[:2])
     if obstacle is Obstacle.ALL_PAUSED and len(fitting) > 1:
         return Cure("Open the paused runners", reverse(RUNNERS) + "?paused=yes", permission)
     return Cure(f"{word} {fitting[0].name}", html.page_of(fitting[0]), permission) if fitting else None
