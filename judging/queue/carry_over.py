@@ -17,7 +17,7 @@ from judging.queue.batches import each_safely
 from judging.queue.lock import LockedThread, lock_job
 from judging.queue.submit import open_job
 from judging.rules.job import JobRow
-from judging.rules.limits import superseded_by_new
+from judging.rules.limits import head_of, superseded_by_new
 from judging.rules.states import JobState, Priority
 from judging.transactions import one_read, one_transaction
 from runners.keys import new_id
@@ -82,9 +82,11 @@ def _replace(job: UUID, *, reason: str) -> bool:
         locked = lock_job(job)
         row = locked.jobs[job]
         waiting = superseded_by_new(locked.jobs.values(), submission=row.submission)
-        # Another sweep or an operator may have ended it before the lock.
-        # The heir replaces every attempt at the submission that waits. An earlier one goes first, or is carried over itself.
-        if waiting[:1] != [row]:
+        # The heir replaces every attempt at the submission that waits. So leave an earlier one that
+        # has its turn first: it is judged, or carried over itself. One behind this job would wait for ever.
+        up_to_it = [attempt for attempt in waiting if attempt.place <= row.place]
+        # Another sweep or an operator may also have ended the job before the lock.
+        if head_of(up_to_it).job != job:
             return False
         replace_waiting(locked, waiting, reason=reason)
         locked.write()

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from queue_contract.cases.base import claimed, progress, refused, release, report, states
+from queue_contract.cases.base import claimed, lost, progress, refused, release, report, states
 from queue_contract.cases.needing import NeedsCase, assert_both_read, judge_all
 from queue_contract.interface import CONTEST, JURY, PRACTICE, REJUDGE, Delivery, Id
 from queue_contract.needs import GENERATED, LONGEST_PAUSE, NeedsClient
@@ -184,6 +184,19 @@ class CarryingOver(NeedsCase):
         queue.sweep()
 
         assert queue.version(newest_job(queue, second.submission)) == mended
+
+    @each_lack
+    def test_an_urgent_attempt_does_not_wait_for_an_earlier_one_behind_it(self, store, queue, lane, box, lack):
+        submission = queue.submit(lane).submission
+        unheard = claimed(queue, box)
+        queue.publish(lane, **lack)
+        queue.rejudge(submission, urgent=True)
+        lost(store, queue, unheard)
+        mended = queue.publish(lane)
+        queue.sweep()
+
+        assert judge_all(queue, box) == [submission]
+        assert queue.version(newest_job(queue, submission)) == mended
 
     @each_lack
     def test_cancelling_the_new_attempt_ends_it(self, queue, lane, box, lack):

@@ -72,7 +72,7 @@ class Channel(Holders):
                 return "heartbeat_timeout"
             silent = row.lease is not None and row.lease.until - self.store.clock <= CHANNEL_LEASE - HEARTBEAT
             if row.in_hand(token) and self.store.is_over_limit(row):
-                row.end("cancelled", OVER_LIMIT)
+                self.store.stop_at_limit(row)
             elif row.in_hand(token) and silent:
                 self.store.lose_contact(row)
             exceeded = row.state == "cancelled" and row.cause == OVER_LIMIT and row.hands[-1][1] == token

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from operator import attrgetter
 
 from queue_contract.interface import CONTEST, JURY, PRACTICE, REJUDGE, Delivery, Id, Receipt, Swept
 from queue_contract.model.causes import cause_of, place_of
@@ -165,8 +164,10 @@ class ClientWithNeeds(Channel, Operators):
         waiting = [job for job in self._queued() if not job.admitted and not is_generating(job)]
         for job in [*filter(_has_tests_now, waiting), *filter(_has_limit_now, waiting)]:
             attempts = [other for other in waiting if other.submission == job.submission and other.state == "queued"]
-            if job is min(attempts, key=attrgetter("place"), default=None):
-                self.store.open(job.submission, urgent=job.urgent, priority=job.priority, instead_of=job)
+            earlier = [other for other in attempts if other.place < job.place]
+            if job in attempts and not any(other.turn_in_thread < job.turn_in_thread for other in earlier):
+                first = attempts[0]
+                self.store.open(job.submission, urgent=first.urgent, priority=first.priority, instead_of=first)
 
     def _lend_to_generating(self) -> None:
         for version, generating in self.store.generatings.items():

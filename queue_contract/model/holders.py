@@ -90,6 +90,7 @@ class Holders:
         token = self.store.new("token")
         lease = Lease(token, runner, granted, now, now + granted, latest, claimed=number, moved=number, channel=channel)
         job.hands.append((runner, token))
+        job.last_claims[runner] = number
         job.state, job.lease, job.cause = "running", lease, ""
         job.fence += 1
         job.deliveries += 1

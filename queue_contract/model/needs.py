@@ -78,6 +78,18 @@ class StoreWithNeeds(Store):
         self._lend_in_thread(job)
         return job.id
 
+    def stop_at_limit(self, job: Entry) -> None:
+        """Return long work to the queue if its runner has taken another job during its first lease."""
+        lease = job.lease
+        assert lease is not None
+        is_long = job.priority == JURY or is_generating(job)
+        last_claim = max(other.last_claims.get(lease.runner, 0) for other in self.jobs.values())
+        if is_long and job.deliveries == 1 and last_claim > lease.claimed:
+            job.come_back("it gave way, and so ran out of time")
+            self.give_way(job)
+        else:
+            super().stop_at_limit(job)
+
     def _next_place(self, job: Entry) -> int:
         """The next number, unless an earlier submission of the author waits. Never before an open job of the thread."""
         sent = self.submissions[job.submission]

@@ -172,8 +172,11 @@ class Store(Timed):
         if job.lease.until <= job.lease.began + job.thread.lane.timeout + GRACE:
             self.lose_contact(job)
         else:
-            job.end("cancelled", OVER_LIMIT)
+            self.stop_at_limit(job)
         return True
+
+    def stop_at_limit(self, job: Entry) -> None:
+        job.end("cancelled", OVER_LIMIT)
 
     def end_lapsed(self, most: int | None = None, *, over_limit: bool = False) -> list[Entry]:
         """Every lease whose deadline has come, or so many, longest lapsed first; the jobs that were held under them.

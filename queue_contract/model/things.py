@@ -133,6 +133,8 @@ class Entry:
     marked: bool = False
     finished_at: float | None = None
     hands: list[tuple[Id, Id]] = field(default_factory=list)
+    last_claims: dict[Id, int] = field(default_factory=dict)
+    """When each runner last got it, as a number."""
     failures: list[tuple[Id, float]] = field(default_factory=list)
     """The runners that held it without bringing a verdict, and when each ended; without free returns and ends by operators."""
     lost_by: set[Id] = field(default_factory=set)

@@ -8,6 +8,7 @@ from hypothesis import HealthCheck, seed, settings
 from hypothesis.internal.conjecture.engine import ConjectureRunner
 from hypothesis.stateful import run_state_machine_as_test
 
+from queue_contract.interface import JURY
 from tests.judging.machine.needs_rules import NeedsMachine
 from tests.judging.machine.progress import judge
 from tests.judging.machine.rules import QueueMachine
@@ -98,6 +99,24 @@ def test_both_cancel_a_run_past_its_limit_whoever_speaks_under_its_token(still_c
 
     twins.compare()
     assert twins.do("job", held.job).state == "cancelled"
+
+
+@pytest.mark.parametrize(("gives_way", "state"), [(True, "queued"), (False, "cancelled")])
+@pytest.mark.parametrize("verb", ["beat", "lose"])
+def test_both_return_a_run_past_its_limit_if_it_gave_way(still_clock, verb, gives_way, state):
+    twins = Twins(still_clock)
+    twins.do("submit", twins.make("lane", timeout=10, priority=JURY))
+    held = twins.do("claim_on_channel", twins.make("runner"))
+    twins.do("start", held.job, held.token)
+    if gives_way:
+        twins.do("submit", twins.make("lane"))
+        assert twins.do("give_way", held.job, held.token, held.runner)
+    twins.forward(90)
+
+    twins.do(verb, held.job, held.token)
+
+    twins.compare()
+    assert twins.do("job", held.job).state == state
 
 
 @pytest.mark.exhaustive

@@ -152,6 +152,30 @@ def test_a_rejudging_goes_on_at_the_version_that_brings_a_limit_and_stays_on_hol
     equal()
 
 
+@pytest.mark.parametrize("lack", ["tests", "limit"])
+def test_a_rejudging_on_hold_ends_although_an_urgent_attempt_passed_the_first(hall, runner, lack):
+    other = hall.submit()
+    report(claimed(runner))
+    sent = hall.submit()
+    unheard = claimed(runner)
+    next_version(hall, **{lack: False})
+    queue.rejudge(sent.submission, by=OPERATOR, reason="A doubt", urgent=True)
+    begin(other.submission, aside=True, urgent=True)
+    queue.undo_delivery(unheard.row.id, token=unheard.row.token)
+    queue.sweep()
+    version = next_version(hall)
+
+    queue.sweep()
+
+    jobs = [claimed(runner), claimed(runner)]
+    for job in jobs:
+        report(job, WRONG)
+    assert {job.row.version for job in jobs} == {version}
+    assert queue.claim(runner) is Nothing.WANT_OF_WORK
+    assert [counting_attempt(one.submission).verdict for one in (other, sent)] == ["Accepted", "Wrong answer"]
+    equal()
+
+
 def test_the_lowest_class_gives_way_to_every_other_and_keeps_its_lease(hall, runner):
     jury = other_problem(hall, priority=Priority.JURY)
     for _ in range(2):
