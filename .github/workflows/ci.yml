@@ -1,4 +1,4 @@
-# Runs the gate for each change, and everything each night. .ci/run defines the checks.
+# Runs the gate and `wide` for each change, and everything each night. .ci/run defines the checks.
 name: CI
 
 on:
@@ -20,7 +20,7 @@ jobs:
   checks:
     runs-on: ubuntu-24.04
     # The whole run must also fit on a slow machine.
-    timeout-minutes: ${{ github.event_name == 'schedule' && 330 || 120 }}
+    timeout-minutes: ${{ github.event_name == 'schedule' && 330 || 180 }}
     # The script installs Debian's packages. The sandbox needs namespaces and control groups, and tests leave orphans to an init.
     container:
       image: debian:12
@@ -51,7 +51,7 @@ jobs:
           echo "+cpu +memory +pids" >/sys/fs/cgroup/cgroup.subtree_control
           # Ubuntu restricts ordinary users' namespaces, also in a privileged container.
           echo 0 >/proc/sys/kernel/apparmor_restrict_unprivileged_userns
-      - run: bash .ci/run
+      - run: bash .ci/run gate wide
         if: github.event_name != 'schedule'
       - run: bash .ci/run all
         if: github.event_name == 'schedule'

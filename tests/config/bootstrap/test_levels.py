@@ -22,6 +22,26 @@ def test_gate(): pass
 @pytest.mark.parametrize("case", [pytest.param(1, marks=pytest.mark.exhaustive)])
 def test_long(case): pass
 """
+SWEEPS = """
+import pytest
+from tests.support.levels import first_in_gate
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("case", ["z", "a"])
+def test_outside(case): pass
+@first_in_gate("case", ["z", "a"])
+def test_inside(case): pass
+"""
+REPEATED = """
+import os, hypothesis, hypothesis.strategies, pytest
+pytestmark = pytest.mark.quick
+class TestOnce:
+    @pytest.mark.parametrize("case", ["a.py::b/c"])
+    def test_once(self, case): pass
+@pytest.mark.skipif(not os.path.exists("report.xml"), reason="needs a program")
+def test_skipped(): pass
+@hypothesis.given(hypothesis.strategies.booleans())
+def test_values(value): pass
+"""
 COSTLY = """
 import pytest
 from tests.support.budget import METER, MOST_STATEMENTS
@@ -62,6 +82,29 @@ def test_the_nearest_mark_decides_and_a_named_file_runs_whole(tmp_path, argument
     (tmp_path / "test_plain.py").write_text("def test_unmarked(): pass")
 
     assert passed(run(tmp_path, *arguments)) == expected
+
+
+def test_wide_has_the_first_case_of_what_the_gate_lacks_and_long_has_the_rest(tmp_path):
+    for folder in ("tests/judging", "tests/system/kill"):
+        (tmp_path / folder).mkdir(parents=True)
+        (tmp_path / folder / f"test_{folder[-4:]}.py").write_text(SWEEPS)
+
+    def cases(level):
+        return set(re.findall(r"PASSED \S+/(\w+)/\S+::test_(\S+)", run(tmp_path, f"--level={level}")))
+
+    journeys = {("kill", "outside[z]"), ("kill", "outside[a]"), ("kill", "inside[a]")}
+    assert cases("wide") == {("judging", "outside[z]")}
+    assert cases("long") == {("judging", "outside[a]"), ("judging", "inside[a]"), *journeys}
+
+
+def test_a_quick_test_is_repeated_if_it_was_skipped_or_tries_more_values(tmp_path):
+    (tmp_path / "test_repeated.py").write_text(REPEATED)
+    assert "2 passed, 1 skipped" in run(tmp_path, "--junitxml=report.xml")
+
+    output = run(tmp_path, "--level=quick", "--repeat-after=report.xml")
+
+    assert passed(output) == {"skipped", "values"}
+    assert "2 passed, 1 deselected" in output
 
 
 def test_a_test_over_the_budget_fails_unless_it_is_exhaustive(tmp_path):

@@ -65,12 +65,12 @@ def test_tests_that_pages_name_exist():
     assert {name for page in PAGES for name in re.findall(r"`(test_\w+)`", page.read_text()) if f"def {name}(" not in tests} == set()
 
 
-def test_the_workflow_runs_the_gate_for_changes_and_everything_on_a_schedule():
+def test_the_workflow_runs_the_gate_and_wide_for_changes_and_everything_on_a_schedule():
     workflow = yaml.load((ROOT / ".github/workflows/ci.yml").read_text(), yaml.BaseLoader)
     conditions = {step.get("run"): step.get("if") for step in workflow["jobs"]["checks"]["steps"]}
 
     assert {"push", "pull_request", "schedule"} <= workflow["on"].keys()
-    assert conditions["bash .ci/run"] == "github.event_name != 'schedule'"
+    assert conditions["bash .ci/run gate wide"] == "github.event_name != 'schedule'"
     assert conditions["bash .ci/run all"] == "github.event_name == 'schedule'"
 
 
