@@ -15,7 +15,7 @@ import structlog
 from django.db import connections
 
 from config.db_backend import call
-from config.db_backend.call import Unanswered
+from config.db_backend.call import ReadOnly, Unanswered
 
 log = structlog.get_logger()
 
@@ -38,19 +38,26 @@ class Trouble(NamedTuple):
 
 SILENT = Trouble("The database does not answer.", reading=False)
 UNCONFIRMED = Trouble("The database confirms no write: its disk, or the standby that must have each write, does not answer.", reading=True)
+READ_ONLY = Trouble("The database takes no writes: it is a standby, or read-only, as some are when their disk is full.", reading=True)
+_OF_ERROR: dict[type[Exception], Trouble] = {Unanswered: UNCONFIRMED, ReadOnly: READ_ONLY}
+
+# A logical message is allowed in a read-only transaction, so it proves too little.
+_IS_READ_ONLY = """
+SELECT current_setting('transaction_read_only')::boolean OR NOT has_table_privilege(to_regclass('judging_ledgerrecord'), 'INSERT')
+"""
 
 
 class _Known:
     """The last known state of the database in this process.
 
-    `proving` until a write is proven. `connecting` is when a connection was wanted that is not there yet, and `unconfirmed`
-    says that the last write was not confirmed. `answered` is when the server last answered anybody.
+    `proving` until a write is proven. `connecting` is when a connection was wanted that is not there yet, and `of_writes`
+    says why the last write failed. `answered` is when the server last answered anybody.
     """
 
     changed = threading.Condition()
     proving = False
     connecting: float | None = None
-    unconfirmed = False
+    of_writes: Trouble | None = None
     answered = 0.0
     returns = 0
     backends: frozenset[int] = frozenset()
@@ -59,8 +66,8 @@ class _Known:
 def _forget() -> None:
     """Begin anew in a forked process, which lacks the thread that would end a suspicion."""
     _Known.changed = threading.Condition()
-    _Known.proving = _Known.unconfirmed = False
-    _Known.connecting = None
+    _Known.proving = False
+    _Known.connecting = _Known.of_writes = None
 
 
 os.register_at_fork(after_in_child=_forget)
@@ -76,7 +83,7 @@ def trouble() -> Trouble | None:
     connecting = _Known.connecting
     if connecting is not None and monotonic() - max(connecting, _Known.answered) > SILENCE_SECONDS:
         return SILENT
-    return UNCONFIRMED if _Known.unconfirmed else None
+    return _Known.of_writes
 
 
 def returns() -> int:
@@ -108,7 +115,8 @@ def ask(*, within: float) -> Trouble | None:
 def must_answer() -> None:
     """Refuse a call at once while the database is known to be away. Raises OperationalError."""
     wrong = trouble()
-    if wrong is not None and not (wrong.reading and call.current().reads):
+    # A read-only database refuses a write at once by itself, and a backup must still read it.
+    if wrong is not None and wrong is not READ_ONLY and not (wrong.reading and call.current().reads):
         raise psycopg.OperationalError(wrong.sentence)
 
 
@@ -122,23 +130,23 @@ def _prove_until_it_holds() -> None:
             if str(error) != logged:
                 logged = str(error)
                 log.warning("database_unavailable", error=logged.strip())
-            _note(proving=True, unconfirmed=isinstance(error, Unanswered))
+            _note(proving=True, of_writes=_OF_ERROR.get(type(error)))
             sleep(PAUSE_SECONDS)
         else:
-            _note(proving=False, unconfirmed=False)
+            _note(proving=False, of_writes=None)
             return
 
 
-def _note(*, proving: bool, unconfirmed: bool) -> None:
+def _note(*, proving: bool, of_writes: Trouble | None) -> None:
     with _Known.changed:
-        _Known.proving, _Known.unconfirmed = proving, unconfirmed
+        _Known.proving, _Known.of_writes = proving, of_writes
         _Known.changed.notify_all()
 
 
 def _prove() -> None:
     """Connect anew and write a word into the database's log, which a standby must confirm as it must any other.
 
-    Raises Unanswered when it was written and not confirmed, and what connecting raises.
+    Raises Unanswered when it was written and not confirmed, ReadOnly, and what connecting raises.
     """
     _Known.connecting = _Known.connecting or monotonic()
     with closing(connections["default"].connect_beside_pool()) as connection, call.limited(CONFIRMATION_SECONDS):  # type: ignore[attr-defined]
@@ -146,6 +154,8 @@ def _prove() -> None:
             _note_return(connection)
         _Known.connecting = None
         connection.harmless = True
+        if connection.execute(_IS_READ_ONLY).fetchone()[0]:
+            raise ReadOnly("the database takes no writes")
         connection.execute("SELECT pg_logical_emit_message(true, 'assize', 'available')")
 
 

@@ -64,7 +64,7 @@ class DatabaseWrapper(base.DatabaseWrapper):
         self.pool.open()
         while True:
             connection = self._lent(until - monotonic())
-            if lives(connection):
+            if lives(connection) and not connection.is_outdated:
                 return connection
             # The pool replaces one that comes back closed.
             connection.close()

@@ -12,6 +12,8 @@ from dataclasses import dataclass
 import psycopg
 from django.conf import settings
 
+from config.db_backend.sqlstate import READ_ONLY
+
 
 class NotInTime(psycopg.OperationalError):
     """The database took too long. The transaction was not committed, so nothing was changed."""
@@ -29,6 +31,12 @@ class Unanswered(psycopg.OperationalError):
 
     def __init__(self) -> None:
         super().__init__("the database did not answer in time")
+
+
+class ReadOnly(psycopg.OperationalError):
+    """The database refused a write because it takes none now. Nothing was changed."""
+
+    sqlstate = READ_ONLY
 
 
 @dataclass(slots=True)

@@ -10,17 +10,20 @@ from time import monotonic
 from typing import Any, ClassVar, Self
 
 import psycopg
-from psycopg.errors import ReadOnlySqlTransaction
+from psycopg.errors import InsufficientPrivilege, ReadOnlySqlTransaction
 from psycopg.pq import TransactionStatus
 
 from config.db_backend import availability, call
-from config.db_backend.call import NotInTime, Unanswered
+from config.db_backend.call import NotInTime, ReadOnly, Unanswered
 
 SUSPICIOUS_SECONDS = 1.0
 """An answer that takes longer is reason to ask, beside it, whether the database answers at all."""
 
 CLOSING_SECONDS = 0.5
 """When the call's time is used up, a ROLLBACK or the request to cancel a statement may still take this long."""
+
+READ_ONLY_SECONDS = 5.0
+"""The pool lends a read-only connection only while it is this young."""
 
 
 class Connection(psycopg.Connection[Any]):
@@ -29,6 +32,7 @@ class Connection(psycopg.Connection[Any]):
     harmless = False
     """True when a statement of this connection may be cancelled even while it is committed."""
 
+    _made_at = 0.0
     _committing = False
     _setting_autocommit = False
     _answered_last: ClassVar[tuple[str, int] | None] = None
@@ -37,6 +41,7 @@ class Connection(psycopg.Connection[Any]):
     def connect(cls, conninfo: str = "", **parameters: Any) -> Self:
         """As psycopg's. Of several servers the one that answered last is asked first: after a failover the other is silent."""
         made = super().connect(conninfo, **in_order(parameters, first=cls._answered_last))
+        made._made_at = monotonic()
         Connection._answered_last = (made.info.host, made.info.port)
         return made
 
@@ -74,7 +79,13 @@ class Connection(psycopg.Connection[Any]):
         try:
             answer = super().wait(_with_checks(gen, self._deadline_checks(began, now.left)), interval)
         except ReadOnlySqlTransaction as error:
-            raise self._demoted(error) from error
+            availability.suspect()
+            raise self._refused(error) from error
+        except InsufficientPrivilege as error:
+            # Some hosts stop writes by taking the role's rights. The proof's own connection must not wait for the proof.
+            if self.harmless or availability.ask(within=SUSPICIOUS_SECONDS) is not availability.READ_ONLY:
+                raise
+            raise self._refused(error) from error
         finally:
             ended = monotonic()
             now.spend(ended - began)
@@ -120,12 +131,16 @@ class Connection(psycopg.Connection[Any]):
         self.close()
         return Unanswered() if self._may_commit else NotInTime()
 
-    def _demoted(self, error: psycopg.Error) -> psycopg.Error:
-        """Return the error that a refused write means. Close the connection if the server has become a standby."""
-        if self.pgconn.parameter_status(b"in_hot_standby") != b"on":
-            return error
+    def _refused(self, error: psycopg.Error) -> ReadOnly:
+        """Close the connection: a new one may reach another server, or get other settings."""
         self.close()
-        return psycopg.OperationalError(f"this server is a standby now: {error}")
+        return ReadOnly(f"the database takes no writes: {error}")
+
+    @property
+    def is_outdated(self) -> bool:
+        """Return True if it is read-only and not new. A session keeps the settings that its database and role had at its start."""
+        is_read_only = self.pgconn.parameter_status(b"default_transaction_read_only") == b"on"
+        return is_read_only and monotonic() - self._made_at > READ_ONLY_SECONDS
 
 
 def _with_checks(operation: Generator[Any, int, Any], checks: Iterator[None]) -> Generator[Any, int | None, Any]:

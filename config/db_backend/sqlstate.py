@@ -4,6 +4,7 @@ UNDEFINED = {"42P01", "42703", "42883"}
 """A table, a column or a function is missing."""
 DUPLICATE = "23505"
 FOREIGN_KEY = "23503"
+READ_ONLY = "25006"
 GUARDED = {"AZ002", "AZ003", "55000"}
 """One of the ledger's triggers refused a write, or the view of submissions did."""
 BUSY = {
@@ -34,4 +35,6 @@ def cause_of(error: Exception) -> str:
         return "The database does not answer, or has no free connection"
     if sqlstate_of(error) == FOREIGN_KEY:
         return "Something that this refers to was deleted, or is still in use"
+    if sqlstate_of(error) == READ_ONLY:
+        return "The database takes no writes now"
     return BUSY.get(sqlstate_of(error), f"The database reports the error {type(error.__cause__).__name__}")
