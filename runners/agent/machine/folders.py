@@ -6,11 +6,7 @@ from collections.abc import Iterable
 from pathlib import Path
 
 from runners.agent.programs.cache import Cache
-
-MIB = 1 << 20
-ENOUGH_BYTES = 100 * MIB
-ENOUGH_SHARE = 0.1
-"""A disk that is smaller than a gigabyte needs only this share free."""
+from runners.agent.programs.disk import MIB, is_full
 
 
 def fault_of_folders(cache: Cache, others: Iterable[Path]) -> str:
@@ -18,9 +14,9 @@ def fault_of_folders(cache: Cache, others: Iterable[Path]) -> str:
     for folder in (*cache.folders, *others):
         try:
             folder.mkdir(parents=True, exist_ok=True, mode=0o700)
-            if _is_full(folder) and folder.stat().st_dev == cache.root.stat().st_dev:
+            if is_full(folder) and folder.stat().st_dev == cache.root.stat().st_dev:
                 cache.remove_unused()
-            if _is_full(folder):
+            if is_full(folder):
                 free = shutil.disk_usage(folder).free // MIB
                 return f"The disk of {folder} is full: {free} MB are free. Make room there."
             _write_in(folder)
@@ -28,11 +24,6 @@ def fault_of_folders(cache: Cache, others: Iterable[Path]) -> str:
             remedy = "Repair the folder or its disk."
             return f"The folder {folder} cannot be written: {error.strerror}. {remedy}"
     return ""
-
-
-def _is_full(folder: Path) -> bool:
-    usage = shutil.disk_usage(folder)
-    return usage.free < min(ENOUGH_BYTES, usage.total * ENOUGH_SHARE)
 
 
 def _write_in(folder: Path) -> None:

@@ -18,12 +18,16 @@ from pathlib import Path
 from typing import Self
 
 from runners.agent.errors import Interrupted
+from runners.agent.programs.disk import is_full
 from runners.agent.programs.manifest import Damaged, Manifest, write_manifest
+from runners.agent.programs.program_cache import ProgramCache
 from runners.agent.sandbox.sweep import remove_tree
 from runners.agent.watchdog import waiting
 
 log = logging.getLogger(__name__)
 CAPACITY = 8 << 30
+PROGRAMS_SHARE = 7
+"""Compiled submissions get one byte for so many of the cache's capacity."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -35,14 +39,25 @@ class Cache:
 
     def open(self) -> Self:
         """Make the directory and remove what killed agents were making."""
+        self._make_folders()
+        self._remove_left_overs()
+        return self
+
+    def _make_folders(self) -> None:
+        """Anybody may delete them at any time."""
         for folder in self.folders:
             folder.mkdir(parents=True, exist_ok=True, mode=0o700)
+
+    def _remove_left_overs(self) -> None:
         for left in self._making.iterdir():
             # Another agent may be at the same, or be just done with it.
             with contextlib.suppress(OSError), _held(left, fcntl.LOCK_EX | fcntl.LOCK_NB) as mine:
                 if mine:
                     remove_tree(left)
-        return self
+
+    @property
+    def programs(self) -> ProgramCache:
+        return ProgramCache(self.root / "submissions", self.capacity // PROGRAMS_SHARE)
 
     @property
     def folders(self) -> tuple[Path, ...]:
@@ -55,8 +70,11 @@ class Cache:
                 self._remove(name)
 
     def remove_unused(self) -> None:
-        """Make room on a full disk."""
-        self._evict(keep="", capacity=0)
+        """Make room on a full disk. Compiled submissions go first, because only a rejudge needs them."""
+        self.programs.empty()
+        self._remove_left_overs()
+        if is_full(self.root):
+            self._evict(keep="", capacity=0)
 
     @property
     def _entries(self) -> Path:
@@ -74,12 +92,15 @@ class Cache:
     def entry(self, name: str, make: Callable[[Path], None]) -> Iterator[Path]:
         """Hold the entry's folder, checked whole. `make` fills an empty folder if none is sound.
 
-        When `make` raises, no entry is left.
+        When `make` raises, no entry is left. Raises Damaged if a part of the entry was deleted while the block used it.
         """
         with self._using(name) as folder:
             if _damage_of(folder):
                 self._make(name, make)
-            yield folder
+            manifest = Manifest(folder)
+            with _checked_after_failure(manifest.check_present):
+                yield folder
+            manifest.check_present()
 
     @contextlib.contextmanager
     def large_entry(self, name: str, make: Callable[[Path], None]) -> Iterator[Manifest]:
@@ -91,7 +112,8 @@ class Cache:
             if not folder.is_dir():
                 self._make(name, make)
             try:
-                with _checked_after_failure(Manifest(folder)) as manifest:
+                manifest = Manifest(folder)
+                with _checked_after_failure(manifest.check):
                     yield manifest
             except Damaged:
                 self._make(name, make)
@@ -99,9 +121,22 @@ class Cache:
 
     @contextlib.contextmanager
     def _using(self, name: str) -> Iterator[Path]:
-        with _locked(self._locks / name, fcntl.LOCK_SH):
-            os.utime(self._locks / name)
+        with contextlib.ExitStack() as stack:
+            with self._own_folders():
+                stack.enter_context(_locked(self._locks / name, fcntl.LOCK_SH))
+                os.utime(self._locks / name)
             yield self._entries / name
+
+    @contextlib.contextmanager
+    def _own_folders(self) -> Iterator[None]:
+        """Provide the cache's folders. Raises Damaged if the block misses something in them, so that its job begins anew."""
+        try:
+            self._make_folders()
+            yield
+        except FileNotFoundError as error:
+            if not str(error.filename).startswith(str(self.root)):
+                raise
+            raise Damaged(error.filename, "was deleted") from error
 
     def peek(self, name: str) -> Path:
         """Note a use of the entry and return its folder, without waiting or holding it: it may be missing. Raises FileNotFoundError."""
@@ -111,7 +146,7 @@ class Cache:
     def _make(self, name: str, make: Callable[[Path], None]) -> None:
         # The entry's own lock would wait for its users, and a job that gave way to this one can be one.
         lock = self._locks / f"{name}.making"
-        with _locked(lock, fcntl.LOCK_EX), contextlib.ExitStack() as stack:
+        with self._own_folders(), _locked(lock, fcntl.LOCK_EX), contextlib.ExitStack() as stack:
             stack.callback(lock.unlink, missing_ok=True)
             damage = _damage_of(self._entries / name)
             if not damage:
@@ -124,16 +159,20 @@ class Cache:
             except OSError as error:
                 if error.errno not in {errno.ENOSPC, errno.EDQUOT}:
                     raise
-                # The disk is smaller than the cache's limit: remove the unused entries, once.
+                # The disk is smaller than the cache's limit: remove all that is unused, once.
+                self.programs.empty()
                 self._evict(keep=name, capacity=0)
                 self._fill(name, make)
-        self._evict(keep=name, capacity=self.capacity)
+        with contextlib.suppress(FileNotFoundError):
+            self._evict(keep=name, capacity=self.capacity)
 
     def _fill(self, name: str, make: Callable[[Path], None]) -> None:
         folder = self._making / f"{name}.{secrets.token_hex(4)}"
         try:
-            with _made(folder):
-                make(folder)
+            with _made(folder) as require_same:
+                with _checked_after_failure(require_same):
+                    make(folder)
+                require_same()
                 (self._locks / name).write_text(str(_size(folder)))
                 write_manifest(folder)
                 folder.rename(self._entries / name)
@@ -176,23 +215,28 @@ def _damage_of(folder: Path) -> Damaged | None:
 
 
 @contextlib.contextmanager
-def _checked_after_failure(manifest: Manifest) -> Iterator[Manifest]:
+def _checked_after_failure(check: Callable[[], None]) -> Iterator[None]:
     """A damaged file can cause any error, even one that blames the package."""
     try:
-        yield manifest
+        yield
     except (Interrupted, Damaged):
         raise
     except Exception:
-        manifest.check()
+        check()
         raise
 
 
 @contextlib.contextmanager
-def _made(folder: Path) -> Iterator[None]:
-    """A new folder, held while it is filled."""
+def _made(folder: Path) -> Iterator[Callable[[], None]]:
+    """Hold a new folder while it is filled. Yield a check that it was not deleted: unpacking would make it again, with a part."""
     fd = _begun(folder)
+
+    def require_same() -> None:
+        if not _same(fd, folder):
+            raise Damaged(folder, "was deleted")
+
     try:
-        yield
+        yield require_same
     finally:
         os.close(fd)
 

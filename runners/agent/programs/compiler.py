@@ -16,16 +16,13 @@ from runners.agent.errors import InfrastructureFailure, OutOfRoom
 from runners.agent.machine_size import usable_memory
 from runners.agent.programs.cache import Cache
 from runners.agent.programs.compilation import Built, Source, build, compiler_command, run_compiler
+from runners.agent.programs.disk import is_full
 from runners.agent.programs.manifest import Damaged
 from runners.agent.programs.precompiled import NAME, Precompiler, precompilers_for
-from runners.agent.programs.program_cache import ProgramCache
 from runners.agent.programs.sealed_files import SealedFiles
 from runners.agent.rules.languages import Language, Recipe, Toolchains
 from runners.agent.sandbox import Box, Cancelled, room
 from runners.agent.sandbox.memfd import Blob, holding
-
-PROGRAMS_SHARE = 7
-"""Compiled submissions get one byte for so many of the cache's capacity."""
 
 INSTALLED = (
     "/etc/ld.so.cache",
@@ -64,7 +61,7 @@ class Compiler:
         """Compile a submission, unless the very same was compiled before. The caller closes the program."""
         if language.keep is None or any(CLOCK_MACROS.search(blob.read()) for blob in source.files.values()):
             return self._build_submission(language, source, cancelled)
-        programs = ProgramCache(self.cache.root / "submissions", self.cache.capacity // PROGRAMS_SHARE)
+        programs = self.cache.programs
         files = [(name, hashlib.sha256(blob.read()).digest()) for name, blob in source.files.items()]
         key = self._key(language, source.name, source.others, source.limits, source.flags, files)
         if not anew and (kept := programs.get(key, language)):
@@ -147,6 +144,8 @@ class Compiler:
         with contextlib.closing(built.program), (folder / NAME).open("wb") as file:
             if built.program.files[NAME].size > self.cache.capacity // 4:
                 raise InfrastructureFailure("it would take more than a quarter of the cache")
+            if is_full(folder, after=built.program.files[NAME].size):
+                raise InfrastructureFailure("it would fill the disk")
             file.writelines(built.program.files[NAME].pieces())
 
     def _precompiled(self, language: Language, precompiler: Precompiler) -> Blob | None:

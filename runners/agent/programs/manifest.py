@@ -59,6 +59,12 @@ class Manifest:
         files = {name for name, digest in self._digests.items() if digest != FOLDER}
         self._check_contents(files.difference(map(self._name_of, unread)))
 
+    def check_present(self) -> None:
+        """Check only that no file is missing."""
+        for name in self._digests:
+            if not os.path.lexists(f"{self.folder}/{name}"):
+                raise Damaged(self.folder / name, "is missing")
+
     def check_files(self, paths: Iterable[Path]) -> None:
         """Check the content of these files. Those outside the folder are passed over."""
         self._check_contents(name for name in map(self._name_of, paths) if name in self._digests)

@@ -15,6 +15,7 @@ from pathlib import Path
 
 from runners.agent.errors import OutOfRoom
 from runners.agent.programs.compilation import Built, Program
+from runners.agent.programs.disk import is_full
 from runners.agent.rules.languages import Language
 from runners.agent.sandbox.memfd import Blob
 
@@ -45,13 +46,16 @@ class ProgramCache:
 
     def put(self, key: str, program: Program, compiler_log: str) -> None:
         """Keep the program if it fits, in place of those that were not used for longest."""
-        if sum(blob.size for blob in program.files.values()) > self.capacity // FOLDERS:
+        size = sum(blob.size for blob in program.files.values())
+        if size > self.capacity // FOLDERS:
             return
         path = self._path(key)
         draft = path.with_suffix(f".{secrets.token_hex(4)}")
         try:
             for folder in (self.root, path.parent):
                 folder.mkdir(mode=0o700, exist_ok=True)
+            if is_full(self.root, after=size):
+                return
             _write(draft, program, compiler_log)
             draft.rename(path)
             self._evict(path.parent)
@@ -59,6 +63,12 @@ class ProgramCache:
             log.warning("a compiled program was not kept: %s", error)
             with contextlib.suppress(OSError):
                 draft.unlink()
+
+    def empty(self) -> None:
+        """Remove all programs. A job that reads one has it open already."""
+        for path in self.root.glob("*/*"):
+            with contextlib.suppress(OSError):
+                path.unlink()
 
     def _path(self, key: str) -> Path:
         return self.root / str(int(key, 16) % FOLDERS) / key

@@ -34,8 +34,7 @@ from runners.agent.machine.checkup import Checkup
 from runners.agent.machine.declaration import Declaration
 from runners.agent.packages.features import FEATURES
 from runners.agent.problem_types import IMAGE_TYPE
-from runners.agent.programs.cache import CAPACITY, Cache
-from runners.agent.programs.compiler import PROGRAMS_SHARE
+from runners.agent.programs.cache import CAPACITY, PROGRAMS_SHARE, Cache
 from runners.agent.programs.places import Places
 from runners.agent.programs.tools import Tools
 from runners.agent.rules.judgement import Progress

@@ -3,15 +3,22 @@
 import errno
 import fcntl
 import os
+import shutil
 import signal
 import subprocess
 import sys
 import threading
 import time
+from types import SimpleNamespace
 
 import pytest
 
+from runners.agent.machine.folders import fault_of_folders
 from runners.agent.programs.cache import Cache
+from runners.agent.programs.compilation import Program
+from runners.agent.programs.manifest import Damaged
+from runners.agent.rules.language_table import find_language
+from runners.agent.sandbox.memfd import Blob
 
 pytestmark = pytest.mark.quick
 
@@ -193,3 +200,79 @@ def test_an_agent_that_starts_while_another_begins_to_make_an_entry_takes_nothin
         assert (folder / "file").stat().st_size == 7
     assert started
     assert list((tmp_path / "making").iterdir()) == []
+
+
+@pytest.mark.parametrize("deleted", ["", "entries", "locks", "making", "entries/a", "entries/a/data", "locks/a"])
+def test_any_part_may_be_deleted_between_two_jobs(tmp_path, deleted):
+    cache = Cache(tmp_path / "cache").open()
+    with cache.entry("a", write_data):
+        pass
+    subprocess.run(["rm", "-r", cache.root / deleted], check=True)
+
+    with cache.entry("a", write_data) as first, cache.large_entry("b", write_data) as second:
+        assert (first / "data").read_text() == (second.folder / "data").read_text() == "whole"
+    assert cache.root.stat().st_mode & 0o777 == 0o700
+
+
+def write_data(folder):
+    (folder / "data").write_text("whole")
+
+
+@pytest.mark.parametrize("then", ["goes on", "makes its folder again", "blames the package"])
+def test_an_entry_that_is_deleted_while_it_is_made_begins_the_job_anew(tmp_path, then):
+    cache = Cache(tmp_path / "cache").open()
+
+    def make(folder):
+        shutil.rmtree(cache.root)
+        if then == "blames the package":
+            raise ValueError("a test is missing")
+        if then == "makes its folder again":
+            cache.open()
+            folder.mkdir()
+        write_data(folder)
+
+    with pytest.raises(Damaged), cache.large_entry("a", make):
+        pass
+    with cache.large_entry("a", write_data) as manifest:
+        manifest.check()
+
+
+def test_an_entry_that_is_deleted_while_it_is_used_begins_the_job_anew(tmp_path):
+    cache = Cache(tmp_path).open()
+
+    with pytest.raises(Damaged), cache.entry("a", write_data) as folder:
+        (folder / "data").unlink()
+
+
+@pytest.fixture
+def small_disk(tmp_path, monkeypatch):
+    """A disk of 100,000 bytes with a cache on it."""
+
+    def disk_usage(_folder):
+        used = sum(path.stat().st_size for path in tmp_path.rglob("*") if path.is_file())
+        return SimpleNamespace(total=100_000, free=100_000 - used)
+
+    monkeypatch.setattr(shutil, "disk_usage", disk_usage)
+    return Cache(tmp_path / "cache").open()
+
+
+def keep_programs(cache, count):
+    for number in range(count):
+        program = Program(find_language("c"), {"main": Blob.of(bytes(10_000))}, "main", "")
+        cache.programs.put(f"{number:x}", program, "")
+        program.close()
+
+
+def test_compiled_submissions_never_fill_the_disk(small_disk):
+    keep_programs(small_disk, 15)
+
+    assert len(list(small_disk.programs.root.glob("*/*"))) == 8
+
+
+def test_compiled_submissions_go_first_before_the_disk_is_called_full(small_disk, tmp_path):
+    with small_disk.entry("a", write_data):
+        keep_programs(small_disk, 8)
+    (tmp_path / "other").write_bytes(bytes(15_000))
+
+    assert fault_of_folders(small_disk, []) == ""
+    assert entries(small_disk.root) == ["a"]

@@ -12,7 +12,7 @@ from pathlib import Path
 
 from runners.agent.errors import Interrupted, OutOfRoom, Shortage, Unjudgeable
 from runners.agent.jobs.image.podman import OUTPUT_BYTES, PATIENCE_S, Called, Podman, PodmanFailed
-from runners.agent.machine.folders import ENOUGH_BYTES
+from runners.agent.programs.disk import ENOUGH_BYTES
 from runners.agent.sandbox import Cancelled, cgroup
 from runners.agent.sandbox.limits import OPEN_FILES, inherited
 from runners.agent.sandbox.room import SPARE_BYTES, room_in

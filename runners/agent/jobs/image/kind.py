@@ -20,7 +20,7 @@ from runners.agent.jobs.image import selftest
 from runners.agent.jobs.image.container import NO_NETWORK, TOO_MUCH_OUTPUT, Allowance, Container, NotStarted
 from runners.agent.jobs.image.podman import OUTPUT_BYTES, Called, Podman, PodmanFailed
 from runners.agent.jobs.kind import HeldJob, JobKind
-from runners.agent.machine.folders import ENOUGH_BYTES
+from runners.agent.programs.disk import ENOUGH_BYTES
 from runners.agent.programs.executor import Executor
 from runners.agent.sandbox import BoxSettings, Cancelled
 from runners.agent.sandbox.hierarchy import open_hierarchy
