@@ -10,12 +10,12 @@ from uuid import UUID
 
 from django.db import connection
 
-from judging.rules.blame import SEVERAL, EndedLease, is_at_fault, lone_failures
+from judging.rules.blame import SEVERAL, EndedLease, count_programs, is_at_fault, lone_failures
 from judging.rules.failures import LEASE_RAN_OUT
 
 _FAILED = """
 SELECT d.runner_id, l.problem_id, j.version_id, s.id, s.author, d.ended_at, d.failure,
-    d.ending IN ('requeued', 'reported') AND d.failure <> %s
+    d.ending IN ('requeued', 'reported') AND d.failure <> %s, d.claimed_at
 FROM judging_delivery d JOIN judging_job j ON j.id = d.job_id JOIN judging_lane l ON l.id = j.lane_id
     JOIN judging_submission s ON s.id = j.submission_id LEFT JOIN runners_runner u ON u.id = d.runner_id
 WHERE judge_is_fault(d.failure) AND d.ended_at > (SELECT judge_now()) - interval '1 hour' AND (d.ended_at < u.resumed_at) IS NOT TRUE
@@ -48,7 +48,7 @@ def recent_leases() -> list[EndedLease]:
     with connection.cursor() as cursor:
         cursor.execute(_FAILED, [LEASE_RAN_OUT])
         failed = [EndedLease(*row) for row in cursor.fetchall()]
-        if _programs(failed) < SEVERAL:
+        if count_programs(failed) < SEVERAL:
             return []
         cursor.execute(_JUDGED)
         return failed + [EndedLease(*row) for row in cursor.fetchall()]
@@ -66,10 +66,10 @@ def blamed_runners(leases: Sequence[EndedLease]) -> dict[UUID, Blamed]:
         row = [lease for lease in _since_last_verdict(own) if lease.problem in unshared]
         if found:
             blamed[runner] = max(found, key=lambda blame: blame.is_broken)
-        elif _programs(row) >= SEVERAL and len(_by("problem", row)) > 1:
+        elif count_programs(row) >= SEVERAL and len(_by("problem", row)) > 1:
             # No other runner shows that these can be judged, but problems rarely break together.
             is_broken = len(_by("team", row)) >= SEVERAL
-            blamed[runner] = Blamed(_programs(row), row[0].failure, is_broken, others_do_better=False)
+            blamed[runner] = Blamed(count_programs(row), row[0].failure, is_broken, others_do_better=False)
     return blamed
 
 
@@ -80,8 +80,8 @@ def _blame(own: Sequence[EndedLease], lone: set[EndedLease]) -> Blamed | None:
     is_broken = len(teams) >= SEVERAL
     # Earlier verdicts do not speak for a machine that has just broken.
     compared = alone if is_broken else alone + judged
-    if is_at_fault(alone=_programs(alone), of=_programs(compared)):
-        return Blamed(_programs(alone), alone[0].failure, is_broken)
+    if is_at_fault(alone=count_programs(alone), of=count_programs(compared)):
+        return Blamed(count_programs(alone), alone[0].failure, is_broken)
     return None
 
 
@@ -98,17 +98,13 @@ def blamed_problems(leases: Sequence[EndedLease]) -> dict[UUID, Blamed]:
     for problem, own in _by("problem", sound).items():
         judged = {lease.program for lease in own if not lease.failure}
         failed = [lease for lease in own if lease.program not in judged]
-        if not is_at_fault(alone=_programs(failed), of=_programs(own)):
+        if not is_at_fault(alone=count_programs(failed), of=count_programs(own)):
             continue
         judges = {lease.runner for lease in sound if not lease.failure and lease.ended_at > failed[-1].ended_at}
         failers = _by("runner", failed).keys()
         if len(failers) > 1 or _by("runner", own).keys() == failers & judges:
-            blamed[problem] = Blamed(_programs(failed), failed[0].failure)
+            blamed[problem] = Blamed(count_programs(failed), failed[0].failure)
     return blamed
-
-
-def _programs(leases: Iterable[EndedLease]) -> int:
-    return len({lease.program for lease in leases})
 
 
 def _by(member: str, leases: Iterable[EndedLease]) -> dict[UUID, list[EndedLease]]:

@@ -1,10 +1,12 @@
 """PURE: the one rule that says a machine is at fault, and the leases at which a runner stands alone."""
 
 from collections import Counter, defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from datetime import datetime
 from typing import NamedTuple
 from uuid import UUID
+
+from judging.rules.failures import LEASE_RAN_OUT
 
 SEVERAL = 3
 """judging/sql/held_back.sql repeats this number."""
@@ -46,6 +48,26 @@ class EndedLease(NamedTuple):
     failure: str
     was_reported: bool = False
     """Its runner reported the failure in a way that lets another runner try the program."""
+    claimed_at: datetime | None = None
+    """Known only for a failure."""
+
+
+def count_programs(leases: Iterable[EndedLease]) -> int:
+    """Return how many programs the leases were for. Expired ones that were held at the same time, as in a power cut, count as one."""
+    expired, others = [], set()
+    for lease in leases:
+        if lease.failure == LEASE_RAN_OUT and lease.claimed_at:
+            expired.append((lease.ended_at, lease.claimed_at, lease.program))
+        else:
+            others.add(lease.program)
+
+    in_turn, free_at = 0, None
+    for ended_at, claimed_at, _ in sorted(expired):
+        if free_at is None or claimed_at >= free_at:
+            in_turn += 1
+            free_at = ended_at
+    only_expired = {program for _, _, program in expired} - others
+    return len(others) + min(in_turn, len(only_expired))
 
 
 def lone_failures(leases: Sequence[EndedLease]) -> Iterator[EndedLease]:
