@@ -60,7 +60,7 @@ def parser() -> argparse.ArgumentParser:
     run.add_argument("--server", required=True, metavar="URL")
     run.add_argument("--state", required=True, type=Path, metavar="DIR", help="this runner's key, spool and cache; one agent each")
     run.add_argument("--name", default=socket.gethostname()[:128])
-    run.add_argument("--tags", default="", metavar="A,B", help="pools, read by the server at the first registration only")
+    run.add_argument("--tags", action="append", default=[], metavar="A,B", help="pools, for the first registration only; can be repeated")
     run.add_argument("--fleet-token", type=Path, metavar="FILE", help="join the fleet whose token is in this file, without approval")
     run.add_argument(
         "--drain-seconds",
@@ -128,7 +128,7 @@ def _run(asked: argparse.Namespace) -> int:
         server=asked.server,
         state=asked.state,
         name=asked.name,
-        tags=tuple(tag.strip() for tag in asked.tags.split(",") if tag.strip()),
+        tags=tuple(tag.strip() for tag in ",".join(asked.tags).split(",") if tag.strip()),
         workers=asked.workers,
         parallel_tests=asked.parallel_tests,
         channel_key=_channel_key(asked),

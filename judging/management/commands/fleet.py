@@ -20,7 +20,7 @@ class Command(BaseCommand):
     def add_arguments(self, parser: CommandParser) -> None:
         parser.add_argument("action", choices=["add", "token"], help="add a fleet, or give one a new token")
         parser.add_argument("name", metavar="NAME", help="lowercase letters, digits and hyphens")
-        parser.add_argument("--pools", metavar="A,B", help="with add: the pools that it serves (default: default)")
+        parser.add_argument("--pools", action="append", metavar="A,B", help="with add: its pools; may be repeated (default: default)")
         parser.add_argument("--max-size", type=int, metavar="N", help=f"with add: the most members (default: {USUAL_SIZE})")
         parser.add_argument("--now", action="store_true", help="with token: the old token stops working now, not in 24 hours")
 
@@ -38,7 +38,10 @@ class Command(BaseCommand):
         if options["now"]:
             raise CommandError("--now belongs to `fleet token`.")
         size = USUAL_SIZE if options["max_size"] is None else options["max_size"]
-        _, token = queue.add_fleet(options["name"], tags=(options["pools"] or "").split(","), max_members=size)
+        pools = options["pools"] or ""
+        # `call_command` passes its argument on as it is.
+        listed = pools if isinstance(pools, str) else ",".join(pools)
+        _, token = queue.add_fleet(options["name"], tags=listed.split(","), max_members=size)
         return token
 
     def _replace_token(self, options: dict[str, Any]) -> str:
