@@ -18,6 +18,7 @@ from judging.queue.periodic import ENDING_LEASES, FINDING_ALERTS
 from judging.queue.process_outcome import process_left_over
 from judging.queue.reap import Swept, end_expired_leases, take_back_orphans
 from judging.queue.rest_lanes import rest_lanes
+from judging.queue.unapproved_keys import forget_unapproved
 from judging.text import many
 from runners.authentication import drop_expired
 
@@ -46,6 +47,7 @@ PERIODIC.add(Periodic(Every.WATCH, tell_receivers, "sending alerts"))
 PERIODIC.add(Periodic(Every.WATCH, ping_if_due, "sending the ping"))
 PERIODIC.add(Periodic(Every.DAY, tidy_data_folder, "tidying the data folder"))
 PERIODIC.add(Periodic(Every.DAY, forget_old_answers, "forgetting kept answers of the API"))
+PERIODIC.add(Periodic(Every.DAY, forget_unapproved, "forgetting unapproved keys"))
 PERIODIC.add(Periodic(Every.DAY, drop_expired, "removing expired secrets"))
 PERIODIC.add(Periodic(Every.DAY, lambda: call_command("clearsessions"), "removing expired sessions"))
 HASH_RENEWED.add(keep_tokens)

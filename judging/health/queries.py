@@ -42,7 +42,7 @@ WHERE state = 'failed'
 # One statement: a sample that was paused between two would speak wrongly for all the others.
 _GROUPS = """
 SELECT u.id, u.kind, u.name, u.state, u.paused_at, u.tags, u.problem_types, u.external, u.features, u.fault, u.broken_languages,
-    u.fleet_id, u.max_members, u.member_due_at, u.joined_at, u.registered_at, judge_now() AS now, g.*,
+    u.fleet_id, u.max_members, u.member_due_at, u.joined_at, u.registered_at, u.last_seen_at, judge_now() AS now, g.*,
     u.max_members IS NULL AND judge_json_member(u.machine, 'isolated') = 'false' AS lacks_sandbox
 FROM (
     SELECT workers, is_heard, has_successor, members_answering, max(granted) AS granted,
@@ -98,13 +98,19 @@ def with_contact(runners: QuerySet[Runner]) -> QuerySet[Any]:
 
     A fleet gets the number of its members that answer.
     """
-    limits = Value(settings.LIMITS.silent_after), Value(settings.LIMITS.connected_within)
-    members = Func("id", *limits, function="judge_members", output_field=IntegerField())
+    members = Func("id", *_silence_limits(), function="judge_members", output_field=IntegerField())
     runners = runners.annotate(members_answering=Case(When(IS_FLEET, then=members), default=0))
-    is_heard = Func("id", "product", "last_seen_at", *limits, function="judge_answers", output_field=BooleanField())
-    runners = runners.annotate(is_heard=is_heard).annotate(has_successor=_has_successor())
+    runners = runners.annotate(is_heard=_is_heard()).annotate(has_successor=_has_successor())
     held = Job.objects.filter(runner=OuterRef("id"), state=JobState.RUNNING).order_by("-granted")
     return runners.annotate(now=Clock(), granted=Subquery(held.values("granted")[:1]))
+
+
+def _silence_limits() -> tuple[Value, Value]:
+    return Value(settings.LIMITS.silent_after), Value(settings.LIMITS.connected_within)
+
+
+def _is_heard() -> Func:
+    return Func("id", "product", "last_seen_at", *_silence_limits(), function="judge_answers", output_field=BooleanField())
 
 
 def _has_successor() -> Case:
@@ -159,7 +165,7 @@ def counted_as(runner: Any) -> Iterator[str]:
     """Yield the numbers of its squad in which a runner counts. A fleet counts only while no member does so for it."""
     if runner.is_fleet:
         yield from _fleet_counted_as(runner)
-    elif has_gone(runner):
+    elif has_gone(runner) or has_stopped_asking(runner):
         return
     elif runner.state == RunnerState.PENDING:
         yield "pending"
@@ -195,8 +201,19 @@ def has_gone(runner: Any) -> bool:
     return is_replaced and runner.granted is None and not answers(runner)
 
 
+def has_stopped_asking(runner: Any) -> bool:
+    """Return True for a pending key, read `with_contact`, whose approval would bring no runner."""
+    return runner.state == RunnerState.PENDING and runner.last_seen_at is not None and not runner.is_heard
+
+
+def asking_for_approval() -> QuerySet[Runner]:
+    """Return the pending keys but those of `has_stopped_asking`."""
+    pending = Runner.objects.filter(state=RunnerState.PENDING)
+    return pending.alias(is_heard=_is_heard()).filter(Q(last_seen_at=None) | Q(is_heard=True))
+
+
 def pending_runners() -> int:
-    return Runner.objects.filter(state=RunnerState.PENDING).count()
+    return asking_for_approval().count()
 
 
 def given_up(runner: UUID | None = None) -> QuerySet[Job]:

@@ -4,7 +4,7 @@ import re
 from collections.abc import Iterable, Sequence
 from typing import Any, NamedTuple
 
-from judging.health.queries import RunnerGroup, answers, has_gone
+from judging.health.queries import RunnerGroup, answers, has_gone, has_stopped_asking
 from judging.health.why_waiting import language_title
 from judging.models import Job
 from judging.models.submissions import PRIVATE_WORK
@@ -85,8 +85,8 @@ def status_of(runner: Any) -> str:
 
 
 def present(groups: Iterable[RunnerGroup]) -> list[RunnerGroup]:
-    """Leave out the runners that were replaced."""
-    return [group for group in groups if not has_gone(group.sample)]
+    """Leave out the runners that were replaced, and the pending keys that no longer call."""
+    return [group for group in groups if not has_gone(group.sample) and not has_stopped_asking(group.sample)]
 
 
 def working(groups: Iterable[RunnerGroup]) -> list[RunnerGroup]:

@@ -10,7 +10,7 @@ from uuid import UUID
 from django.conf import settings
 from django.db import connection
 
-from judging.health.queries import DEPTH_CAP, RunnerGroup, counted_as, runner_groups
+from judging.health.queries import DEPTH_CAP, RunnerGroup, counted_as, has_stopped_asking, runner_groups
 from judging.health.why_waiting import NO_TESTS_YET, Candidate, Need, Obstacle, Strength, Wait, Why
 from judging.models import ItemState, Job, Rejudging, RejudgingState
 from judging.models.present import lanes_without_tests
@@ -152,7 +152,7 @@ def _candidates(answer: _Answer, groups: Sequence[RunnerGroup]) -> Iterator[Cand
     for group in groups:
         runner = group.sample
         fits = answer.fits.get(str(runner.kind))
-        if fits and (large := group.with_room(answer.least_room)):
+        if fits and not has_stopped_asking(runner) and (large := group.with_room(answer.least_room)):
             yield Candidate(
                 ids=large.ids,
                 names=large.names,

@@ -4,15 +4,15 @@ from django.http import HttpRequest
 from django.utils import timezone
 
 from config.shared.admin.side_bar import MENU, Group, Mark, MenuEntry
-from judging.health.queries import silent_machines
-from runners.models import Pool, Runner, RunnerState
+from judging.health.queries import pending_runners, silent_machines
+from runners.models import Pool, Runner
 
 
 def _mark(request: HttpRequest) -> Mark:
     """Return how many runners are silent, else how many wait for approval."""
     if silent := silent_machines(timezone.now()):
         return Mark(f"{silent} away", "bad")
-    new = Runner.objects.filter(state=RunnerState.PENDING).count()
+    new = pending_runners()
     return Mark(f"{new} new" if new else "", "warn")
 
 

@@ -175,7 +175,7 @@ def _helpful(obstacle: Obstacle, lane: Lane) -> Cure | None:
     if obstacle is Obstacle.ALL_PAUSED:
         word, permission, found = "Resume", "runners.pause_runner", able.filter(state=RunnerState.APPROVED).exclude(paused_at=None)
     else:
-        word, permission, found = "Approve", "runners.approve_runner", able.filter(state=RunnerState.PENDING)
+        word, permission, found = "Approve", "runners.approve_runner", able.filter(id__in=queries.asking_for_approval())
     fitting = list(found[:2])
     if obstacle is Obstacle.ALL_PAUSED and len(fitting) > 1:
         return Cure("Open the paused runners", reverse(RUNNERS) + "?paused=yes", permission)

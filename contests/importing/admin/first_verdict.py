@@ -22,6 +22,7 @@ from contests.models import Activity, Assignment, Drop, DropPurpose
 from contests.problems import trials
 from contests.schedule import prepare
 from contests.schedule.contest_changes import SetTimes
+from judging.health.queries import asking_for_approval
 from judging.models import Job, Verification
 from judging.transactions import joint_transaction
 from runners.models import Runner, RunnerState
@@ -38,7 +39,7 @@ def guide(context: Context) -> dict[str, Any]:
         return {}
     return {
         "is_empty": True,
-        "pending": Runner.objects.filter(state=RunnerState.PENDING).first(),
+        "pending": asking_for_approval().first(),
         "approved": Runner.objects.filter(state=RunnerState.APPROVED).exists(),
     }
 

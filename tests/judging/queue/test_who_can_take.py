@@ -51,7 +51,7 @@ DIFFERENCES = {
     "only an approved runner has a token to ask for packages": ("packages", {"approval"}),
     "a pool's numbers are about no single job": ("pool's numbers", OF_ONE_JOB),
 }
-"""Who counts the runner on purpose, although it would not get the job."""
+"""These askers count the runner on purpose, although it would not get the job."""
 
 
 @dataclass
