@@ -22,7 +22,7 @@ SEND_SECONDS = 15
 """For all addresses together. Apprise's own limits are for each step of a connection."""
 ROOM_FOR_MARKUP = 0.9
 """Apprise adds escapes, and a service's limit counts them."""
-MOST_BYTES = 4000
+NTFY_BYTES = 4000
 """Apprise allows ntfy more, but ntfy makes an attachment of a longer message, or refuses it."""
 
 
@@ -84,9 +84,12 @@ class Address:
         service.mark_delivered = mark_delivered
 
         title = message.title if service.body_maxlen > 4 * len(message.title) else ""
-        # Pieces are measured in characters, so count each as the widest one.
-        widest = len(max(title + message.body).encode())
-        room = int(min(service.body_maxlen, MOST_BYTES / widest) * ROOM_FOR_MARKUP) - len(title)
+        longest = service.body_maxlen
+        if service.service_name == "ntfy":
+            # Pieces are measured in characters, so count each as the widest one.
+            widest = len(max(title + message.body).encode())
+            longest = min(longest, NTFY_BYTES / widest)
+        room = int(longest * ROOM_FOR_MARKUP) - len(title)
         kind, reached = apprise.NotifyType(message.kind), Reached.ALL
         for piece in _pieces(message.body, room):
             takers.clear()

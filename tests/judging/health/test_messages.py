@@ -81,14 +81,15 @@ class MailServer(socketserver.StreamRequestHandler):
 
 
 @pytest.mark.parametrize(("recipients", "reached"), [("me", Reached.ALL), ("me,left", Reached.SOME), ("left", Reached.NONE)])
-def test_one_dead_mailbox_is_told_from_a_dead_address(recipients, reached):
+def test_each_live_mailbox_gets_one_mail_and_a_dead_one_is_told_from_a_dead_address(recipients, reached):
     with socketserver.ThreadingTCPServer(("127.0.0.1", 0), MailServer) as server:
         server.mails = []
         threading.Thread(target=server.serve_forever, args=[0.02], daemon=True).start()
         to = ",".join(f"{name}@example.org" for name in recipients.split(","))
         url = f"mailto://example.org:{server.server_address[1]}?smtp=127.0.0.1&from=jury@example.org&to={to}"
+        long_text = "\n".join(["語" * 150] * 30)
 
-        assert Address(1, url).send(Message("Assize", "Text")) is reached
+        assert Address(1, url).send(Message("Assize", long_text)) is reached
         server.shutdown()
 
     assert len(server.mails) == recipients.count("me")
@@ -96,9 +97,10 @@ def test_one_dead_mailbox_is_told_from_a_dead_address(recipients, reached):
 
 @pytest.mark.gate
 @pytest.mark.parametrize("letter", ["a", "語"])
-def test_no_piece_has_over_4000_bytes(letter):
+def test_no_piece_for_ntfy_has_over_4000_bytes(letter):
     with receiving() as receiver:
-        Address(1, receiver.url).send(Message("Assize", "\n".join([letter * 150] * 30)))
+        url = f"ntfy://127.0.0.1:{receiver.server.server_port}/topic?mode=private"
+        Address(1, url).send(Message("Assize", "\n".join([letter * 150] * 30)))
 
     assert max(len(piece.encode()) for piece in receiver.messages) <= 4000
     assert "".join(receiver.messages).count(letter) == 4500
