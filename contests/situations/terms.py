@@ -11,13 +11,19 @@ from django.db.models.functions import Greatest, Least
 from contests.models import Activity, Assignment, ContestSubmission, SubmissionKind, options_of
 from contests.standings.timetable import Part, Phase, Timetable
 from judging.models import Job
+from judging.rules.failures import GIVEN_UP_FOR_LOST_FILE
 from judging.rules.states import OPEN, JobState
 
 USING_A_TRY = (SubmissionKind.COUNTING, SubmissionKind.NOT_COUNTED)
 """The kinds that `judging.queue.require_allowance` counts."""
 _FAILED_JOBS = Job.objects.filter(submission=OuterRef("id"), state=JobState.FAILED)
-_SPARED = Least(Count("id", filter=Q(Exists(_FAILED_JOBS), verdict=None)), 1)
-"""One given-up submission uses no try while it has no verdict. With more, a team could probe the judge."""
+_IS_GIVEN_UP = Q(Exists(_FAILED_JOBS), verdict=None)
+_HAS_LOST_FILE = Q(Exists(_FAILED_JOBS.filter(reason=GIVEN_UP_FOR_LOST_FILE)))
+_SPARED = Least(Count("id", filter=_IS_GIVEN_UP & ~_HAS_LOST_FILE), 1) + Count("id", filter=_IS_GIVEN_UP & _HAS_LOST_FILE)
+"""One given-up submission uses no try while it has no verdict. With more, a team could probe the judge.
+
+No team can make the server lose a file, so all of those are spared.
+"""
 
 
 class Deadline(NamedTuple):

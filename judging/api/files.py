@@ -1,7 +1,8 @@
 """Files: download while a held job needs them, upload, and attach."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import ExitStack
+from functools import partial
 from http import HTTPStatus
 from typing import IO
 
@@ -22,8 +23,10 @@ from judging.api.serializers import FileBatchSerializer, RunnerAttachmentSeriali
 from judging.errors import NotFound, Refusal
 from judging.files import clean_name
 from judging.files.blobs import local_path
-from judging.files.uploads import BLOCK, FOLDER, OCTETS, keep_all
+from judging.files.presence import FOLDER
+from judging.files.uploads import BLOCK, OCTETS, keep_all
 from judging.models import StoredFile
+from judging.queue.lost_files import open_sent_file
 from judging.transactions import let_go
 
 SHOWN_INLINE = frozenset({"text/plain", "image/png", "image/jpeg"})
@@ -31,6 +34,8 @@ SHOWN_INLINE = frozenset({"text/plain", "image/png", "image/jpeg"})
 
 DOWNLOAD = {(200, OCTETS): OpenApiTypes.BINARY, (206, OCTETS): OpenApiTypes.BINARY, 304: None, 416: None}
 """What `sent` answers, for the schema."""
+
+Opener = Callable[[StoredFile], IO[bytes]]
 
 
 class RangeNotSatisfiable(Refusal, code="range_not_satisfiable", status=HTTPStatus.REQUESTED_RANGE_NOT_SATISFIABLE):
@@ -46,7 +51,11 @@ class FileViewSet(ProtocolViewSet):
     @extend_schema(operation_id="downloadFile", responses=DOWNLOAD)
     def retrieve(self, request: Request, file: str) -> HttpResponseBase:
         """Send a file that a job of this runner needs. Other runners get 404."""
-        return sent(request, files.readable_by(self.caller.runner.id, path_id(file)))
+        runner = self.caller.runner.id
+        stored = files.readable_by(runner, path_id(file))
+        if job := getattr(stored, "sent_for", None):
+            return sent(request, stored, opener=partial(open_sent_file, job=job, runner=runner))
+        return sent(request, stored)
 
     @extend_schema(
         operation_id="uploadFile",
@@ -96,7 +105,7 @@ class FileViewSet(ProtocolViewSet):
         return Response(status=HTTPStatus.NO_CONTENT)
 
 
-def sent(request: Request, stored: StoredFile | None) -> HttpResponseBase:
+def sent(request: Request, stored: StoredFile | None, *, opener: Opener = files.open_file) -> HttpResponseBase:
     """Answer with a file that the caller may read, or the part of it that it asks for. Raises NotFound for None."""
     if stored is None:
         raise NotFound
@@ -105,7 +114,7 @@ def sent(request: Request, stored: StoredFile | None) -> HttpResponseBase:
         response: HttpResponseBase = HttpResponse(status=HTTPStatus.NOT_MODIFIED)
         del response["Content-Type"]
     else:
-        response = _content(stored, request.headers, tag)
+        response = _content(stored, request.headers, tag, opener)
     if response.status_code >= HTTPStatus.BAD_REQUEST:
         return response
     response["ETag"] = tag
@@ -115,7 +124,7 @@ def sent(request: Request, stored: StoredFile | None) -> HttpResponseBase:
     return response
 
 
-def _content(stored: StoredFile, headers: Mapping[str, str], tag: str) -> HttpResponseBase:
+def _content(stored: StoredFile, headers: Mapping[str, str], tag: str, opener: Opener) -> HttpResponseBase:
     """The whole file, or the one part that is asked for."""
     asked = headers.get("Range", "") if headers.get("If-Range", tag) == tag else ""
     try:
@@ -126,7 +135,7 @@ def _content(stored: StoredFile, headers: Mapping[str, str], tag: str) -> HttpRe
         return response
     whole = span or Span(0, stored.size_bytes)
     let_go()
-    streamed = StreamingHttpResponse(Part(files.open_file(stored), whole), content_type=OCTETS)
+    streamed = StreamingHttpResponse(Part(opener(stored), whole), content_type=OCTETS)
     inline = stored.mime_type in SHOWN_INLINE
     if inline:
         streamed["Content-Type"] = stored.mime_type

@@ -8,10 +8,12 @@ from judging.api.parsers import Renderer
 from judging.api.serializers import ClaimedJobSerializer, reused
 from judging.channel import messages, tokens
 from judging.channel.oci_image import package_manifest
+from judging.errors import StorageBusy, StorageUnavailable
 from judging.files.images.job_image import image_for
 from judging.files.images.manifest import digest_of
-from judging.models import Lane, ProblemVersion
+from judging.models import Lane, ProblemVersion, StoredFile, SubmissionFile
 from judging.queue import ClaimedJob
+from judging.queue.lost_files import open_sent_file
 from judging.text import instant
 from runners.channel_keys import slug_of
 from runners.models import Pool, Runner
@@ -29,6 +31,10 @@ def job_frame(job: ClaimedJob, *, registry: str) -> messages.Job:
     assert row.runner is not None
     seconds = min(row.timeout, MOST_SECONDS)
     version = ProblemVersion.objects.select_related("package", "problem").get(id=row.version)
+    if version.image_id:
+        # The image's digests are made from what the storage has now, so no client could notice a damaged file.
+        for sent in SubmissionFile.objects.filter(submission=row.submission).select_related("file"):
+            _require_whole(sent.file, job=row.id, runner=row.runner)
     image = image_for(row.id) if version.image_id else None
     config = messages.Config(
         registry=registry,
@@ -47,6 +53,14 @@ def job_frame(job: ClaimedJob, *, registry: str) -> messages.Job:
         oci_token=tokens.mint(row, problem=version.problem_id),
         claim=msgspec.Raw(Renderer().render(reused(ClaimedJobSerializer).to_representation(job))),
     )
+
+
+def _require_whole(file: StoredFile, *, job: UUID, runner: UUID) -> None:
+    """Raises NotFound after giving the job up, and StorageUnavailable, for which the caller spares the job's leases."""
+    try:
+        open_sent_file(file, job=job, runner=runner).close()
+    except StorageBusy as away:
+        raise StorageUnavailable(away.detail) from away
 
 
 def _matched(lane: UUID, runner: UUID) -> Pool:

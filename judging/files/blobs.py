@@ -12,7 +12,7 @@ from uuid import UUID
 import structlog
 from django.core.files.storage import FileSystemStorage, default_storage
 from django.db import connection
-from django.db.models import Exists, F, OuterRef, Q, QuerySet
+from django.db.models import Exists, F, OuterRef, Q, QuerySet, Subquery
 
 from config.shared.database import Clock
 from config.shared.prepared import Parameter, prepared
@@ -86,6 +86,7 @@ def readable_by(runner: UUID, file: UUID) -> StoredFile | None:
     """The file, if this runner holds a job with a live lease that needs it; else None.
 
     That is the version's package, the submission's files, and what the current delivery has attached itself.
+    A file of a submission has that job's id as `sent_for`.
     """
     return next(iter(_readable(runner, file)), None)
 
@@ -96,7 +97,6 @@ def _readable(runner: Parameter, file: Parameter) -> QuerySet[StoredFile]:
     live = Q(lease_until__gt=Clock()) | Q(claimed_at__gt=Clock() - F("granted") * timedelta(seconds=1))
     held = Job.objects.filter(live, runner=runner, state=JobState.RUNNING)
     own = Attachment.objects.filter(delivery__job__in=held, delivery=F("delivery__job__token"), file=OuterRef("pk"))
-    needed = (
-        Exists(held.filter(version__package=OuterRef("pk"))) | Exists(held.filter(submission__files__file=OuterRef("pk"))) | Exists(own)
-    )
-    return StoredFile.objects.filter(needed, id=file)
+    sent_for = held.filter(submission__files__file=OuterRef("pk"))
+    needed = Exists(held.filter(version__package=OuterRef("pk"))) | Exists(sent_for) | Exists(own)
+    return StoredFile.objects.filter(needed, id=file).annotate(sent_for=Subquery(sent_for.values("id")[:1]))

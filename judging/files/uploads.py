@@ -19,6 +19,7 @@ from django.core.files.storage import default_storage
 from config.shared.database import Clock
 from judging.errors import ChecksumMismatch, FileRequired, PayloadTooLarge, Refusal, StorageUnavailable
 from judging.files.blobs import blob_name, local_path, lock, remove_unless_referred_to, storage, sync_folder
+from judging.files.presence import AWAY, FOLDER, is_folder_away, note_use
 from judging.models import StoredFile
 from judging.text import storable
 from judging.transactions import one_transaction
@@ -26,11 +27,13 @@ from judging.transactions import one_transaction
 BLOCK = 64 * 1024
 OCTETS = "application/octet-stream"
 NAME_LENGTH = 255
-FOLDER = "incoming"
-"""The folder of drafts in the storage."""
 
 _MEDIA_TYPE = re.compile(r"[a-z0-9][a-z0-9.+-]*/[a-z0-9][a-z0-9.+-]*", re.IGNORECASE | re.ASCII)
 _MEDIA_TYPE_LENGTH = 127
+
+
+class FolderAway(StorageUnavailable):
+    """The file storage is away; nothing was kept, try again."""
 
 
 class Readable(Protocol):
@@ -177,6 +180,8 @@ def storage_trouble(*, within: float) -> str | None:
     except TimeoutError:
         tried.cancel()
         return f"The file storage is slow: it did not answer within {within:g} seconds."
+    except FolderAway:
+        return AWAY
     except StorageUnavailable:
         if local_path(FOLDER) is None:
             return "The file storage takes no file: check its address, bucket and keys, and this server's disk."
@@ -219,9 +224,12 @@ def _chunks(content: Readable | Iterable[bytes]) -> Iterator[bytes]:
 
 
 def draft_file() -> IO[bytes]:
-    """Open a file to be renamed into the storage. After a kill, `collect_unattached` removes it."""
+    """Open a file to be renamed into the storage. After a kill, `collect_unattached` removes it. Raises FolderAway."""
+    if is_folder_away():
+        raise FolderAway
     folder = drafts_folder()
     folder.mkdir(parents=True, exist_ok=True)
+    note_use()
     return tempfile.NamedTemporaryFile(dir=folder, delete=False)
 
 

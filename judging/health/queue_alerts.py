@@ -10,8 +10,8 @@ from django.utils.text import capfirst
 
 from config.shared.registry import Every
 from judging.health.alerts import AUDIT_LATE, FRESH, SWEEP_LATE, Alert, Kind, Mend, as_sentence, measured_again, shortened, source
-from judging.health.given_up import given_up, given_up_lately
-from judging.health.runner_alerts import with_given_up_jobs
+from judging.health.given_up import given_up, given_up_lately, lost_files
+from judging.health.runner_alerts import offering_to_judge_again, with_given_up_jobs
 from judging.health.survey import Survey
 from judging.ledger.audit import shown
 from judging.models import Job, Problem, ReaperStep
@@ -118,12 +118,16 @@ def of_failures(survey: Survey) -> Iterator[Alert]:
         if failed.out_of_room:
             cause = f"The runners had too little memory for {many(failed.out_of_room, 'job')}."
             remedy = MORE_MEMORY
+        if failed.with_lost_file:
+            lost = listed(lost_files(failed.lanes))
+            cause = f"For {many(failed.with_lost_file, 'job')}, a submitted file is missing or damaged in the file storage: {lost}."
+            remedy = "Copy that from files/ of a backup"
         works = [work for work in survey.expected if work.lane in failed.lanes]
         place = listed(f"{work.problem} of {work.title}" for work in works)
         if place and len(failed.lanes) > 1:
             # Each contest reads the headline, and must not learn of the others.
             place, cause = "", f"That concerns {place}. {cause}"
-        yield Alert(
+        alert = Alert(
             GIVEN_UP,
             f"{many(failed.jobs, 'job')} given up at {place or failed.problem}.",
             f"{remedy}, then choose Judge given-up jobs again.",
@@ -134,3 +138,4 @@ def of_failures(survey: Survey) -> Iterator[Alert]:
             filter="state__exact=failed",
             concerns=failed.lanes,
         )
+        yield offering_to_judge_again(alert) if failed.with_lost_file else alert

@@ -212,13 +212,12 @@ def with_given_up_jobs(alert: Alert, runner: UUID) -> Alert:
     """If this runner has cost submissions their verdicts, make the alert red and offer their rejudging."""
     if not queries.given_up(runner).exists():
         return alert
-    return replace(
-        alert,
-        red=True,
-        button="Judge its jobs again",
-        dialog=reverse_lazy("admin:judging_job_judge_given_up", query={"runner": str(runner)}),
-        permission="judging.rejudge_submission",
-    )
+    return offering_to_judge_again(replace(alert, red=True), "Judge its jobs again", runner=str(runner))
+
+
+def offering_to_judge_again(alert: Alert, button: str = "Judge given-up jobs again", **query: str) -> Alert:
+    dialog = reverse_lazy("admin:judging_job_judge_given_up", query=query)
+    return replace(alert, button=button, dialog=dialog, permission="judging.rejudge_submission")
 
 
 def _machines(runners: QuerySet[Runner]) -> Iterator[Machine]:

@@ -8,6 +8,7 @@ from django.conf import settings
 
 from config.disk import MIB, NEARLY_FULL_BYTES, least_room
 from config.shared.database import Clock
+from judging.files.presence import is_folder_away
 from judging.files.uploads import drafts_folder, storage_trouble
 from judging.health import receivers
 from judging.health.alerts import Alert, Kind, Mend, known_alerts, measured_again, source
@@ -54,7 +55,7 @@ def of_servers(survey: Survey) -> Iterator[Alert]:
 
     host = this_host()
     yield from disk_alerts(is_known=DISK.key(host) in survey.incidents)
-    is_worth_trying = STORAGE.key(host) in survey.incidents or _was_storage_used()
+    is_worth_trying = STORAGE.key(host) in survey.incidents or _was_storage_used() or is_folder_away()
     if is_worth_trying and (trouble := storage_trouble(within=STORAGE_SECONDS)):
         headline = f"Teams cannot submit to the server {host}."
         remedy = "Make room there, or repair it. The site goes on by itself."

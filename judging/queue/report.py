@@ -319,6 +319,11 @@ def _fail(locked: LockedThread, row: JobRow, said: Report) -> Reported:
         cause = Cause.INFRASTRUCTURE
         locked.move(row.id, RecordType.REQUEUED, actor=actor, cause=cause, token=str(row.token), reason=reason)
         return Reported(None, locked.returned(row.id, actor=actor).state, duplicate=False)
+    return give_up(locked, row, said, reason=reason)
+
+
+def give_up(locked: LockedThread, row: JobRow, said: Report, *, reason: str) -> Reported:
+    """End a held job with a result that has neither verdict nor score."""
     result = result_of(locked, row, said, verdict="")
     after = _finish(locked, row, result, said, judged=False, reason=reason)
     store(locked, result)

@@ -10,8 +10,11 @@ OUT_OF_TIME = "it gave way to other jobs, and so ran out of time"
 OVER_LIMIT = "the run exceeded its limit"
 LEASE_RAN_OUT = "the lease ran out"
 FOR_ANOTHER_VERSION = "left to a runner of another version: "
-"""Begins a reason that judging/sql/is_fault.sql holds against nobody."""
+"""A reason that begins so blames no runner and no problem (judging/sql/is_fault.sql)."""
 NEVER_FINISHED = "the run never finished: its time ran out, or its machine did not start"
+LOST_FILE = "The server has lost a file of this submission. The jury is told, and you can send it again."
+GIVEN_UP_FOR_LOST_FILE = f"Cannot be judged: {LOST_FILE}"
+"""The job's reason."""
 MORE_MEMORY = "Give a runner more memory, or lower the memory limit in the problem's package"
 LONGEST = 500
 _LOST = {Cause.INFRASTRUCTURE, Cause.SILENT, Cause.UNDONE}

@@ -7,19 +7,22 @@ import os
 import subprocess
 import tarfile
 from pathlib import Path
+from uuid import uuid4
 
 import httpx
 import pytest
 from django.contrib.auth.models import Permission
+from django.core.files.storage import default_storage
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.test import Client
 
 from config.launch import PROJECT
 from judging.channel import tokens
-from judging.files import collect_unattached
+from judging.files import blob_name, collect_unattached
 from judging.files.images import IMAGE_TYPE, job_image
 from judging.files.images.manifest import digest_of
 from judging.models import ImageBlob, JudgeImage, ProblemVersion, StoredFile
+from judging.rules.failures import GIVEN_UP_FOR_LOST_FILE
 from tests import factories
 from tests.judging.channel.pushing import a_manifest, ask, package, push_blob, put
 from tests.support import needs
@@ -389,3 +392,16 @@ def test_a_name_that_no_file_system_takes_keeps_its_end():
     kept = ["é" * 47 + ".py", "a" * 50, "b" * 255]
 
     assert job_image._paths(names) == [f"judge/submission/{name}" for name in kept]
+
+
+def test_a_damaged_submission_never_enters_an_image(hall, key, problem):
+    assert put(hall, key, problem, a_manifest(hall, key, problem)).status_code == 201
+    work = factories.Work(problem, ProblemVersion.objects.filter(problem=problem)[0], hall.work.lane)
+    source = factories.stored_file(f"echo {uuid4()}".encode())
+    damaged, behind = factories.submission(work, source=source).job, factories.submission(work).job
+    Path(default_storage.path(blob_name(source.sha256))).write_text("echo damaged")
+
+    told = hall.connect(hall.runner(problem_types=(IMAGE_TYPE,))).ask("ready")
+
+    assert told["uuid"] == str(behind)
+    assert stored(damaged).reason == GIVEN_UP_FOR_LOST_FILE
