@@ -399,7 +399,6 @@ OWN_TESTS = {
         ({"main.py": "print('OK')\nraise SystemExit(0)"}, ""),
         ({"main.py": "import os\nprint('OK', flush=True)\nos._exit(0)"}, "ended before"),
         ({"main.py": "def double(n): raise KeyboardInterrupt"}, ""),
-        ({"main.py": SKIPPING}, ""),
     ],
 )
 def test_the_driver_and_pytest_pass_only_a_right_program(dropped, more, files, message):
@@ -410,3 +409,12 @@ def test_the_driver_and_pytest_pass_only_a_right_program(dropped, more, files, m
 
     assert [bool(failure) for failure in found] == [message is not None] * 2, found
     assert all((message or "") in failure for failure in found), found
+
+
+@pytest.mark.parametrize("more", ["", "pytest.approx"], ids=["alone", "pytest"])
+def test_a_program_that_skips_its_test_fails(dropped, more):
+    package, _ = dropped({"test_twice.py": HEAD + more + BOTH_STYLES, "numbers.txt": "2 3 0"})
+
+    found = failures(package, {"main.py": SKIPPING})
+
+    assert [bool(failure) for failure in found] == [True, True], found

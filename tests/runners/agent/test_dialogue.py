@@ -1,6 +1,7 @@
 """The jury gets the beginning and the end of a failed interactive test's dialogue. A test that passes is played only once."""
 
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 
@@ -11,6 +12,7 @@ from runners.agent.programs.dialogue import FROM_INTERACTOR, FROM_PROGRAM, KEPT_
 from runners.agent.programs.executor import Executor
 from runners.agent.programs.tools import Tools
 from runners.agent.rules.judgement import Submission
+from runners.agent.sandbox import Ended, Outcome
 from runners.agent.sandbox.memfd import Blob, holding
 from tests.runners.agent.icpc import legacy, written
 from tests.support.judging import never
@@ -29,6 +31,22 @@ for number in range({rounds}):
 sys.exit(42)
 """
 ANSWERS = "for _ in range({rounds}): print(2 * int(input()), flush=True)\n"
+
+
+@pytest.mark.gate
+def test_only_the_first_crash_in_a_submissions_dialogues_is_repeated():
+    def ended(status, *, at):
+        return Outcome(Ended.EXITED, status, 1, 1, 0, stdout=Mock(), stderr=b"", kept={}, ended_at=at)
+
+    tools = Mock()
+    tools.sandbox.converse.return_value = ended(1, at=1), ended(43, at=2)
+    executor, dialogues = Executor(tools, never), []
+
+    for _test in range(3):
+        executor.converse(Mock(), Mock())
+        dialogues.append(tools.sandbox.converse.call_count)
+
+    assert dialogues == [2, 3, 4]
 
 
 @pytest.mark.quick

@@ -22,6 +22,7 @@ from runners.agent.rules.verdicts import Verdict
 from runners.agent.sandbox.memfd import Blob, holding
 from tests.runners.agent.icpc import legacy, new, scoring, written
 from tests.support.judging import never
+from tests.support.levels import first_in_gate
 from tests.support.patience import until
 
 pytestmark = pytest.mark.exhaustive
@@ -158,8 +159,9 @@ def test_programs_that_wait_are_over_sooner(package, judged, box):
     assert together.most_at_once() == 4
 
 
+@pytest.mark.gate
 @pytest.mark.box
-@pytest.mark.parametrize("name", ["too slow in the middle", "needs most of its time"])
+@first_in_gate("name", ["too slow in the middle", "needs most of its time"])
 def test_what_met_a_limit_ran_alone_and_with_its_whole_time(package, judged, box, name):
     noted = Noted(box)
     judgement, _ = judged(package(GROUPS, TESTS), PROGRAMS[name], 4, noted)

@@ -26,6 +26,7 @@ from runners.agent.worker import agent  # noqa: F401 - it loads every kind of jo
 from tests.runners.agent import ways
 from tests.runners.agent import ways_programs as does
 from tests.support import needs
+from tests.support.levels import first_in_gate
 
 PROGRAMS = {
     "right": (does.RIGHT, "Accepted"),
@@ -177,14 +178,13 @@ def judge(job):
 """
 
 
-@pytest.mark.exhaustive
-@pytest.mark.parametrize(
+@first_in_gate(
     ("language", "command", "number", "result"),
     [
+        ("java", "/usr/bin/java -cp . Main", does.DEEP, "42"),
         ("python3", "python3 Main.py", does.RIGHT, "42"),
         ("python3", "sh -c 'python3 Main.py'", does.RIGHT, "42"),
         ("java", "java Main", does.RIGHT, "42"),
-        ("java", "/usr/bin/java -cp . Main", does.DEEP, "42"),
         ("java", "java -Xmx200m -XX:+UseG1GC Main", does.DEEP, "42"),
         ("java", "java -Xms16m Main", does.RIGHT, "42"),
         ("java", "java -Xms300m Main", does.DEEP, "42"),
