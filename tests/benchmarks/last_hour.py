@@ -161,7 +161,8 @@ def _figures(name: str, crowd: Crowd, judged: Judged, usual: Judged) -> Iterator
         yield Figure(name, f"99 % of {len(waits):,} {kind}", "s", Spread.of(waits), None, percentile(waits, 99))
     yield _single(name, "the slowest page", "s", max(map(max, crowd.waits.values()), default=0))
     sides = Spread.of(judged.claims), Spread.of(usual.claims)
-    yield Figure(name, "a claim, against one without readers", "ms", *sides, ratio(*sides), most=1.2)
+    # No target: the ratio mostly tells whether a core was free.
+    yield Figure(name, "a claim, against one without readers", "ms", *sides, ratio(*sides))
     yield _single(name, "wrong answers and lost streams", "", crowd.wrong, most=0)
     yield _single(name, "verdicts that an open scoreboard lacks", "", delays.count(float("inf")), most=0)
 

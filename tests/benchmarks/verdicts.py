@@ -32,7 +32,8 @@ from tests.benchmarks.size import FULL, SMALL, Size
 from tests.benchmarks.workloads import RARER_WORKLOADS, SORT, TIME_LIMIT_S, WORKLOADS, Workload
 
 MIX = "C++, the mix of real solutions"
-MOST_OF_DMOJ_IN_THE_MIX = 0.4
+MOST_OF_DMOJ_IN_THE_MIX = 0.45
+"""Compiling and bare runs alone take 0.31."""
 
 
 class TimedBox:

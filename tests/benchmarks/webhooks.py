@@ -58,7 +58,8 @@ def webhooks(address: str, size: Size) -> Iterator[Figure]:
     case = "from a verdict to its webhook, against an open scoreboard"
     yield Figure("webhooks", case, "ms", to_webhook, to_board, ratio(to_webhook, to_board), most=2.0)
     beside, alone = (Spread.of([one.claim for one in rounds[has_webhook]]) for has_webhook in (True, False))
-    yield Figure("webhooks", "a claim meanwhile, against one without a webhook", "ms", beside, alone, ratio(beside, alone), most=1.2)
+    # No target: the ratio mostly tells whether a core was free.
+    yield Figure("webhooks", "a claim meanwhile, against one without a webhook", "ms", beside, alone, ratio(beside, alone))
 
 
 async def _play(

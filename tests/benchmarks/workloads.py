@@ -127,7 +127,7 @@ WORKLOADS = (
     Workload("C++, a pragma first", "cpp", SORT_AFTER_PRAGMA, _sorting, most=1.05, share=3, dmoj_checker="standard"),
     Workload("C++, iostream, vector, algorithm", "cpp", SORT_WITH_IOSTREAM, _sorting, most=0.8, share=39, dmoj_checker="standard"),
     Workload("C++, cstdio, algorithm, vector", "cpp", SORT_WITH_STDIO, _sorting, share=35, dmoj_checker="standard"),
-    Workload("Python", "python3", SORT["python"], _sorting, dmoj_checker="standard"),
+    Workload("Python", "python3", SORT["python"], _sorting, most=1.3, dmoj_checker="standard"),
     Workload("C++, 2,000,000 floats", "cpp", ROOTS, _roots, "validator_flags: float_tolerance 1e-6", most=0.9, dmoj_checker="floats"),
     Workload("C++, 200 MB of tests", "cpp", SUM, _many_large, dmoj_checker="standard"),
 )
