@@ -50,8 +50,14 @@ FROM auth_permission p LEFT JOIN auth_group_permissions x ON x.permission_id = p
 """
 
 
+def every_release_and_backup():
+    """The gate restores the newest backup, and those up to 0.4.0, which have tests of their own."""
+    in_between = BACKUPS[BACKUPS.index(SIXTH_BACKUP) : -1]
+    return [pytest.param(one, marks=[pytest.mark.exhaustive] * (one in in_between)) for one in (*RELEASES, *BACKUPS)]
+
+
 def oldest_and_newest_in_gate(*releases):
-    """Run a test on these releases. Of those in between, the gate checks the schema and the audit."""
+    """Run a test on these releases. Of the databases in between, the gate checks the schema and the audit."""
     ends = (RELEASES[0], RELEASES[-1], BACKUPS[-1])
     cases = [pytest.param(one, marks=() if one in ends else pytest.mark.exhaustive) for one in releases]
     return pytest.mark.parametrize("release", cases, indirect=True)

@@ -8,8 +8,6 @@ import pytest
 
 from tests.support.patience import SOON, until
 
-pytestmark = pytest.mark.exhaustive
-
 
 @pytest.fixture
 def submission(site):

@@ -21,7 +21,6 @@ from tests.factories import Box, UserFactory
 from tests.support.live_server import CountingServer, Waiting
 from tests.support.patience import SOON, until
 
-pytestmark = pytest.mark.exhaustive
 JSON = {"Content-Type": "application/json"}
 
 
@@ -85,6 +84,7 @@ def _in_seconds(seconds: float):
         return cursor.fetchone()[0]
 
 
+@pytest.mark.exhaustive
 def test_one_broken_runner_of_four_fails_nobodys_submission_and_is_paused(server, box):
     into, work_left = factories.work(), threading.Event()
     work_left.set()

@@ -14,8 +14,6 @@ from tests import factories
 from tests.support.channel import ACCEPTED, OPERATOR, stored
 from tests.support.patience import until
 
-pytestmark = pytest.mark.exhaustive
-
 
 def refusal(hall, runner, **how):
     with pytest.raises(InvalidStatus) as refused:

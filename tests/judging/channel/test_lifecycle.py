@@ -11,8 +11,6 @@ from tests import factories
 from tests.support.channel import ACCEPTED, OPERATOR, outcome_of, stored
 from tests.support.patience import until
 
-pytestmark = pytest.mark.exhaustive
-
 LAPSED = 101
 """Seconds after which the lease of a job on the channel has run out."""
 FAILED = {"results": [{"exit_code": 3}], "error": "out of paper"}

@@ -13,7 +13,6 @@ from tests import factories
 from tests.support.channel import ACCEPTED, OPERATOR, stored
 from tests.support.patience import until
 
-pytestmark = pytest.mark.exhaustive
 BAD = [
     "no json",
     "[]",

@@ -21,7 +21,6 @@ from tests.support.ledger import equal
 from tests.support.locks import until_waiting
 from tests.support.patience import until
 
-pytestmark = pytest.mark.exhaustive
 LAPSED = 101
 OVER_LIMIT = 3661
 EXCEEDED = ("cancelled", "the run exceeded its limit of 3660 seconds")
@@ -436,6 +435,7 @@ def test_a_problem_that_never_tries_again_fails_at_the_first_loss(hall, runner, 
     assert stored(job).state == "failed"
 
 
+@pytest.mark.exhaustive
 def test_another_release_is_offered_once_a_connection_and_ends_nothing(movable_clock, clock):
     release = {"version": "2.0.0", "url": "https://judge.example/runner", "checksum": "ab" * 32}
     old = {"os": "linux", "arch": "x86_64", "version": "1.0.0"}

@@ -33,7 +33,7 @@ WHERE_TESTS_MOUNT = (
     "/run/netns",  # their networks
     "/var/tmp/assize-machine-",  # a runner's small disk
 )
-pytestmark = [pytest.mark.box, pytest.mark.exhaustive]
+pytestmark = pytest.mark.box
 
 
 def wanted(path):
@@ -160,6 +160,7 @@ for path in sorted(Path("adversaries").iterdir()):
 """
 
 
+@pytest.mark.exhaustive
 @needs_root
 def test_all_adversaries_get_their_verdicts_of_an_unprivileged_agent_too(package, anybody, readable):
     command, cgroup = anybody
@@ -187,6 +188,7 @@ def burners():
         burner.wait()
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(("part", "verdict"), [(0.8, "Accepted"), (1.2, "Time limit exceeded"), (99, "Time limit exceeded")])
 def test_beside_busy_neighbours_a_program_near_its_limit_gets_its_verdict_all_the_same(package, judge, burners, part, verdict):
     source = f"import time\nwhile time.process_time() < .3 * {part}: pass\nprint(sum(map(int, input().split())))"

@@ -22,7 +22,7 @@ from tests.support import needs
 from tests.support.judging import Ran, never, ran
 from tests.support.patience import until
 
-pytestmark = [pytest.mark.box, pytest.mark.exhaustive]
+pytestmark = pytest.mark.box
 GCC = ("/usr/bin/gcc", "-O1", "-o", "main", "./main.c")
 LONG_MS = 60_000
 """The CPU limit of runs that must end early. One that is not ended sleeps until its wall limit, for three minutes."""

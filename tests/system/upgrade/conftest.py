@@ -10,11 +10,11 @@ from django.core.management import call_command
 from django.test import override_settings
 
 from tests.support import own_site
-from tests.support.releases import BACKUPS, FOLDER, RELEASES, copy_database, new_database, restored, schema, using
+from tests.support.releases import FOLDER, copy_database, every_release_and_backup, new_database, restored, schema, using
 from tests.support.template_database import made_once, template
 
 
-@pytest.fixture(scope="module", params=[*RELEASES, *BACKUPS])
+@pytest.fixture(scope="module", params=every_release_and_backup())
 def release(request, tmp_path_factory):
     name, _, from_backup = request.param.partition("-")
     folder = tmp_path_factory.mktemp(name)
