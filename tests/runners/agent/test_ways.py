@@ -42,6 +42,7 @@ PROGRAMS = {
     "wrong at first": (does.RIGHT, "Wrong answer"),
 }
 FIRST_RUN = {"killed once": does.LOOP, "wrong at first": does.WRONG}
+ALIKE_IN_ALL_LANGUAGES = {"wrong", *FIRST_RUN}
 
 DIFFERENCES = {
     "a team's run gives no verdict, and has no time for a repeat": ("killed once", "run@1", "Runtime error"),
@@ -59,6 +60,8 @@ def rows():
     for language in ONE_OF_EACH_COMPILER:
         marks = () if language == "python3" else pytest.mark.exhaustive
         for name in PROGRAMS:
+            if name in ALIKE_IN_ALL_LANGUAGES and language != "python3":
+                continue
             if "thread" not in name or known_language(language).family in does.WITH_THREADS:
                 yield pytest.param(language, name, marks=marks)
 

@@ -25,7 +25,11 @@ def with_dependants(feature):
     return {feature}.union(*map(with_dependants, needing))
 
 
-@pytest.mark.parametrize("left_out", [*NAMES, "all"])
+NEEDED = [name for name in NAMES if with_dependants(name) != {name}]
+"""For the others, tests/system/sources/test_architecture.py proves that no file imports or names them."""
+
+
+@pytest.mark.parametrize("left_out", [*NEEDED, "all"])
 def test_a_contest_runs_without(project, left_out):
     for feature in NAMES if left_out == "all" else with_dependants(left_out):
         project.delete_feature(feature)
