@@ -57,7 +57,7 @@ SCENARIOS = {
     "runs": Scenario("from Run to the output, alone and for a whole class, against compiling and running bare", runs),
     "opinions": Scenario("a team's wait for its verdict, and claims with reports, with second opinions against without", opinions),
     "claims": Scenario("the claim as the queue grows, against a bare SKIP LOCKED claim", claims),
-    "verdicts": Scenario("a team's submission and all calls of our runner for it, against those of older runners", whole_verdicts),
+    "verdicts": Scenario("a team's submission, all calls of our runner for it, and the team's open page", whole_verdicts),
     "idle": Scenario("the server's share of a core with runners that have no work, against without them", idle),
     "pairs": Scenario("claims and reports over HTTP, against half the rate of a view that only authenticates", pairs),
     "waits": Scenario("waiting claims and work that trickles in, against a raw ASGI handler waiting the same way", waits),

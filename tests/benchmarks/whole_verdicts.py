@@ -37,9 +37,12 @@ from tests.benchmarks.pairs import Act
 from tests.benchmarks.scratch import direct
 from tests.benchmarks.server import Server, serving
 from tests.benchmarks.size import Size
+from tests.benchmarks.streams import Stream
 from tests.benchmarks.wire import Wire
 
 PREFIX = "/api/v1/runner/"
+PAGE = "/contests/class"
+LONGEST_WAIT_SECONDS = 120
 MACHINE = '{"languages":["python3"]}'
 CSRF = "x" * CSRF_SECRET_LENGTH
 TEAMS, TESTS = 200, 40
@@ -50,7 +53,7 @@ LONG_JOB_NOTES = 10
 
 
 def whole_verdicts(address: str, size: Size) -> Iterator[Figure]:
-    """Measure a short job, the same with an older runner's calls, and a long job. Then audit it all."""
+    """Measure a short job, also with its team's open page or an older runner's calls, and a long job. Then audit it all."""
     acts = (verdict, partial(verdict, one_by_one=True), partial(verdict, notes=LONG_JOB_NOTES))
     with contest_at_work(address, runners=size.runners) as (server, crew, sessions):
         teams = cycle(sessions)
@@ -58,10 +61,16 @@ def whole_verdicts(address: str, size: Size) -> Iterator[Figure]:
         def one_round(act: Act) -> float:
             return rate(server, crew, teams, act)
 
+        def round_with_pages() -> float:
+            return rate_with_pages(server, crew, teams)
+
         # The server's threads load their code and connect.
-        one_round(verdict)
-        short, older, long = in_turn(*(partial(one_round, act) for act in acts), rounds=size.rounds)
+        round_with_pages()
+        sides = [round_with_pages, *(partial(one_round, act) for act in acts)]
+        watched, short, older, long = in_turn(*sides, rounds=size.rounds)
         proof = f"afterwards the audit says: {prove()}"
+    case = "with the team's open page, against without"
+    yield Figure("verdicts", case, "verdicts/s", watched, short, ratio(watched, short))
     case = f"{size.runners} runners, against the calls of older ones"
     yield Figure("verdicts", case, "verdicts/s", short, older, ratio(short, older))
     case = "jobs of 20 seconds, against short ones"
@@ -114,11 +123,68 @@ def rate(server: Server, crew: Sequence[load.Machine], teams: Iterator[str], act
     return asyncio.run(together())
 
 
+def rate_with_pages(server: Server, crew: Sequence[load.Machine], teams: Iterator[str]) -> float:
+    """Return the verdicts a second that teams see on their open pages."""
+
+    async def work(machine: load.Machine, page: OpenPage) -> None:
+        wire = await Wire.open(server.port, machine.token)
+        for _ in range(JOBS_PER_RUNNER):
+            await send_form(wire, page.session)
+            is_waiting = await page.fetch_after_change()
+            await verdict(wire)
+            # Another runner may have this team's job.
+            while is_waiting:
+                is_waiting = await page.fetch_after_change()
+        wire.close()
+        page.stream.close()
+
+    async def together() -> float:
+        pages = [OpenPage(server.port, next(teams)) for _ in crew]
+        for page in pages:
+            await page.open()
+        began = time.perf_counter()
+        await asyncio.gather(*map(work, crew, pages))
+        return JOBS_PER_RUNNER * len(crew) / (time.perf_counter() - began)
+
+    return asyncio.run(together())
+
+
+class OpenPage:
+    """Fetches a team's page whenever its stream tells of a change, as contests/static/site/live.js does."""
+
+    def __init__(self, port: int, session: str) -> None:
+        self.session = session
+        self._port = port
+        self._cookie = f"{settings.SESSION_COOKIE_NAME}={session}"
+        self._own: str | None = None
+        self._has_changed = asyncio.Event()
+
+    async def open(self) -> None:
+        address = f"{PAGE}/events?kind=contest&language=en"
+        self.stream = await Stream.open(self._port, address, self._cookie, self._hear)
+        assert self.stream.status == 200, self.stream.status
+
+    def _hear(self, fingerprints: dict[str, str]) -> None:
+        before, self._own = self._own, fingerprints["own"]
+        if before not in (None, self._own):
+            self._has_changed.set()
+
+    async def fetch_after_change(self) -> bool:
+        """Return True if the page still waits for a verdict. Raises TimeoutError."""
+        await asyncio.wait_for(self._has_changed.wait(), LONGEST_WAIT_SECONDS)
+        self._has_changed.clear()
+        wire = await Wire.open(self._port)
+        answer = await wire.get(PAGE, Cookie=self._cookie, X_Requested_With="poll")
+        wire.close()
+        assert answer.status == 200, answer
+        return b"data-waiting" in answer.body
+
+
 async def send_form(wire: Wire, session: str) -> None:
     """Submit a new program, as the script of a team's page does."""
     form = urlencode({"key": "bench", "problem": "A", "language": "python3", "code": runs.fresh_program("python3")})
     head = [
-        "POST /contests/class/submit HTTP/1.1",
+        f"POST {PAGE}/submit HTTP/1.1",
         "Host: bench",
         f"Cookie: {settings.SESSION_COOKIE_NAME}={session}; {settings.CSRF_COOKIE_NAME}={CSRF}",
         f"X-CSRFToken: {CSRF}",
