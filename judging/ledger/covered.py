@@ -12,6 +12,8 @@ from uuid import UUID
 
 from django.db import connection
 
+from config.shared.database import prepared_cursor
+
 INSTANT = """to_char({} AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US"Z"')"""
 DIGEST = "encode(sha256(convert_to({}, 'UTF8')), 'hex')"
 
@@ -39,7 +41,7 @@ class Covered:
 
     def read(self, key: UUID) -> dict[str, Any] | None:
         """Return the form of one row, None when there is none."""
-        with connection.cursor() as cursor:
+        with prepared_cursor() as cursor:
             cursor.execute(f"SELECT {self.form} FROM {self.rows} WHERE {self.key} = %s", [key])
             found = cursor.fetchone()
         return json.loads(found[0]) if found else None

@@ -2,8 +2,7 @@
 
 from uuid import UUID
 
-from django.db import connection
-
+from config.shared.database import prepared_cursor
 from judging.errors import RateLimited, SubmissionLimit
 from judging.models import Submission
 
@@ -21,12 +20,13 @@ def require_allowance(author: UUID | None, lane: UUID, *, at_most: int | None, p
 
     Withdrawn submissions, and late ones that do not count, leave room in the lane, but not in the minute.
     """
-    tries = Submission.objects.filter(author=author, lane=lane, deleted_at=None).exclude(late=True, excluded_at__isnull=False)
-    if at_most is not None and tries.count() >= at_most:
-        raise SubmissionLimit
+    if at_most is not None:
+        sent = Submission.objects.filter(author=author, lane=lane, deleted_at=None)
+        if sent.exclude(late=True, excluded_at__isnull=False).count() >= at_most:
+            raise SubmissionLimit
     if per_minute is None:
         return
-    with connection.cursor() as cursor:
+    with prepared_cursor() as cursor:
         cursor.execute(_WAIT, [author, per_minute - 1])
         found = cursor.fetchone()
     if found is not None:
@@ -36,5 +36,5 @@ def require_allowance(author: UUID | None, lane: UUID, *, at_most: int | None, p
 
 def one_at_a_time(author: UUID | None) -> None:
     """Let an author's other submissions wait until this transaction ends: sent together, all would see room for one more."""
-    with connection.cursor() as cursor:
+    with prepared_cursor() as cursor:
         cursor.execute("SELECT pg_advisory_xact_lock(hashtextextended(%s, 0))", [str(author)])

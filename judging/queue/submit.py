@@ -7,9 +7,10 @@ from datetime import datetime
 from typing import Any
 from uuid import UUID
 
-from django.db import IntegrityError, connection
+from django.db import IntegrityError
 from django.db.models import QuerySet
 
+from config.shared.database import prepared_cursor
 from config.shared.prepared import Parameter, prepared
 from judging.errors import KeyReused, SubmissionBusy
 from judging.ledger.covered import SUBMISSION, TICKET
@@ -46,11 +47,11 @@ def open_job(
     `reason` is the operator's, None for a first judging; `priority` the class an operator chose, None: by the rule.
     `rivals` is the new submission's own. `place` is that of a job that is carried over, None: a new one.
     """
-    Submission.objects.filter(id=submission.id).update(attempts=attempt)
-    lane = Lane.objects.only("priority", "version_id", "problem_id").get(id=submission.lane_id)
+    if attempt > submission.attempts:
+        Submission.objects.filter(id=submission.id).update(attempts=attempt)
+    [lane] = _lane(submission.lane_id)
     version = submission.version_id if attempt == 1 else _version_of_now(lane)
-    problem = ProblemVersion.objects.values_list("problem__max_deliveries", "problem__timeout_seconds")
-    cap, timeout = problem.get(id=version)
+    [(cap, timeout)] = _cap_and_timeout(version)
     replaced = superseded_by_new(locked.jobs.values(), submission=submission.id)
     for row in replaced:
         locked.move(row.id, RecordType.SUPERSEDED, actor=actor, by=str(job))
@@ -65,10 +66,21 @@ def open_job(
         locked.move(row.id, RecordType.PRIORITISED, actor="system", priority=new.priority, reason=WAITED_FOR)
 
 
+@prepared
+def _lane(lane: Parameter) -> QuerySet[Lane]:
+    return Lane.objects.filter(id=lane).only("priority", "version_id", "problem_id").order_by()
+
+
+@prepared
+def _cap_and_timeout(version: Parameter) -> QuerySet[ProblemVersion, tuple[int, int]]:
+    found = ProblemVersion.objects.filter(id=version).order_by()
+    return found.values_list("problem__max_deliveries", "problem__timeout_seconds")
+
+
 def _next_place(locked: LockedThread, submission: Submission, *, rivals: int) -> int:
     """Return the number in the queue that a new job of a held thread gets."""
     behind = max((row.place for row in locked.jobs.values() if row.state in OPEN), default=None)
-    with connection.cursor() as cursor:
+    with prepared_cursor() as cursor:
         cursor.execute("SELECT judge_place(%s, %s, %s)", [behind, submission.author, rivals])
         place: int = cursor.fetchone()[0]
     return place
@@ -201,14 +213,21 @@ def _sent_with(organization: Parameter, scope: Parameter, key: Parameter, *, has
     return ticket.values_list("submission__lane", "submission__version")
 
 
+@prepared
+def _locked_ticket(organization: Parameter, scope: Parameter, key: Parameter, *, has_organization: bool) -> QuerySet[Ticket]:
+    ticket = Ticket.objects.filter(organization=organization if has_organization else None, scope=scope, key=key)
+    # Locked, which is a write: so this answer too waits until a standby has what it repeats.
+    return ticket.select_for_update(no_key=True)
+
+
 def _known(new: NewSubmission) -> Receipt | None:
     """The receipt of an earlier request under this key, if any."""
     if new.key is None:
         return None
-    # Locked, which is a write: so this answer too waits until a standby has what it repeats.
-    ticket = Ticket.objects.select_for_update(no_key=True).filter(organization=new.organization, scope=new.scope, key=new.key).first()
-    if ticket is None:
+    found = _locked_ticket(new.organization, new.scope, new.key, has_organization=new.organization is not None)
+    if not found:
         return None
+    [ticket] = found
     if ticket.content != new.content():
         raise KeyReused
     return Receipt(ticket.submission_id, ticket.job, existing=True)
@@ -252,6 +271,7 @@ def _store(locked: LockedThread, new: NewSubmission) -> Submission:
         author=new.author,
         props=new.props,
         salt=new_salt(),
+        attempts=1,
         created_at=min(new.arrived_at or locked.at, locked.at),
         late=new.late,
         excluded_at=locked.at if new.late else None,

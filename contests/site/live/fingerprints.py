@@ -27,6 +27,7 @@ STORED = "assize.stored"
 """The key of a request's META under which `fingerprinted` leaves what it has read."""
 
 # This decides no access: it only finds out whether rows have changed. After a restart of the database, they can have gone back.
+# The subquery hides the number of accounts from PostgreSQL. Otherwise it plans each call anew, which costs most of the time.
 _STORED = f"""
 WITH contest AS MATERIALIZED (
     SELECT a.id,
@@ -42,7 +43,7 @@ WITH contest AS MATERIALIZED (
     FROM contests_activity a WHERE a.slug = %(slug)s)
 SELECT contest.setup, team.user_id, concat_ws('/', ''{{of_features}}), sent.* FROM contest
     LEFT JOIN contests_participant team
-        ON team.activity_id = contest.id AND team.user_id = ANY (string_to_array(%(accounts)s, ',')::integer[])
+        ON team.activity_id = contest.id AND team.user_id = ANY ((SELECT string_to_array(%(accounts)s, ','))::integer[])
     LEFT JOIN LATERAL (
         SELECT s.part_id::text,
             CASE WHEN s.kind = ANY (%(after_the_end)s) THEN s.lane_id END AS late_lane,

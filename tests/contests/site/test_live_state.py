@@ -18,6 +18,7 @@ from contests.models.comments import LineComment
 from contests.schedule.parts import give_extra_time
 from contests.site import board_pages
 from contests.site.live import rows, watch
+from contests.site.live.fingerprints import read_stored
 from contests.site.live.subscription import PageKind, Reader, Subscription
 from contests.standings.compute import Scoring
 from judging import queue
@@ -324,3 +325,29 @@ def test_without_the_asgi_server_there_is_no_stream_and_a_public_problem_wants_n
 
     assert visitor.get("/contests/cup/events?kind=scoreboard").status_code == 204
     assert not elements(visitor.get("/contests/cup/problems/A"), "#stream")
+
+
+def test_the_fingerprints_statement_keeps_its_plan(cup):
+    """To plan it costs several times as much as to run it."""
+
+    def first_row(statement):
+        with connection.cursor() as cursor:
+            cursor.execute(statement)
+            return cursor.fetchone()
+
+    def estimate(accounts):
+        with CaptureQueriesContext(connection) as sent:
+            read_stored("cup", accounts)
+        return first_row(f"EXPLAIN {sent[0]['sql']}")
+
+    def plans_after_six_calls():
+        for accounts in [[], [cup.ravens.user_id]] * 3:
+            read_stored("cup", accounts)
+        counts = "SELECT sum(custom_plans), sum(generic_plans) FROM pg_prepared_statements"
+        return first_row(f"{counts} WHERE statement LIKE '%AS setup%'")
+
+    # In a large contest, a lower estimate for few accounts would make PostgreSQL plan each call.
+    assert estimate([]) == estimate([1]) == estimate(range(250))
+    # It decides after five calls.
+    planned, reused = plans_after_six_calls()
+    assert plans_after_six_calls() == (planned, reused + 6)

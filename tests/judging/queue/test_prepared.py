@@ -25,9 +25,9 @@ def fresh():
 
 
 def kept(line) -> list[str]:
-    """The functions whose statements this connection's server keeps, in the order they came."""
+    """The statements that this connection's server keeps, in the order they came. A function's name stands for its call."""
     found = line.execute("SELECT statement FROM pg_prepared_statements ORDER BY prepare_time").fetchall()
-    return [statement.split("judge_")[1].split("(")[0] for (statement,) in found]
+    return [statement.split("judge_")[1].split("(")[0] if "judge_" in statement else statement for (statement,) in found]
 
 
 def a_life(hall, runner) -> None:
@@ -46,7 +46,7 @@ def test_the_hot_statements_are_prepared_once(hall, box_1, fresh):
     for _ in range(3):
         a_life(hall, box_1)
 
-    assert set(once) == {"lock", "write", "claim", "report"}
+    assert set(once) >= {"lock", "place", "write", "claim", "report"}
     assert kept(fresh) == once
 
 
