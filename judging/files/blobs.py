@@ -11,10 +11,9 @@ from uuid import UUID
 
 import structlog
 from django.core.files.storage import FileSystemStorage, default_storage
-from django.db import connection
 from django.db.models import Exists, F, OuterRef, Q, QuerySet, Subquery
 
-from config.shared.database import Clock
+from config.shared.database import Clock, prepared_cursor
 from config.shared.prepared import Parameter, prepared
 from judging.errors import Refusal, StorageUnavailable
 from judging.models import Attachment, Job, StoredFile
@@ -47,7 +46,7 @@ def remove_unless_referred_to(sha256: str) -> None:
 def lock(sha256: str) -> None:
     """Lock this content until the transaction ends, so that no other process stores or removes it."""
     key = int.from_bytes(bytes.fromhex(sha256)[:8], signed=True)
-    with connection.cursor() as cursor:
+    with prepared_cursor() as cursor:
         cursor.execute("SELECT pg_advisory_xact_lock(%s)", [key])
 
 

@@ -207,15 +207,19 @@ def sent_before(organization: UUID | None, scope: str, key: str) -> tuple[UUID, 
     return next(iter(_sent_with(organization, scope, key, has_organization=organization is not None)), None)
 
 
+def _ticket(organization: Parameter | None, scope: Parameter, key: Parameter) -> QuerySet[Ticket]:
+    return Ticket.objects.filter(organization=organization, scope=scope, key=key)
+
+
 @prepared
 def _sent_with(organization: Parameter, scope: Parameter, key: Parameter, *, has_organization: bool) -> QuerySet[Ticket, tuple[UUID, UUID]]:
-    ticket = Ticket.objects.filter(organization=organization if has_organization else None, scope=scope, key=key)
+    ticket = _ticket(organization if has_organization else None, scope, key)
     return ticket.values_list("submission__lane", "submission__version")
 
 
 @prepared
 def _locked_ticket(organization: Parameter, scope: Parameter, key: Parameter, *, has_organization: bool) -> QuerySet[Ticket]:
-    ticket = Ticket.objects.filter(organization=organization if has_organization else None, scope=scope, key=key)
+    ticket = _ticket(organization if has_organization else None, scope, key)
     # Locked, which is a write: so this answer too waits until a standby has what it repeats.
     return ticket.select_for_update(no_key=True)
 
