@@ -252,7 +252,7 @@ def class_of_own_problems(slug, **fields):
         pupil(activity, f"{name.lower()}-{slug}", name) for name in ("Kim", "Lars", "Mona", "Nils", "Olga", "Piet")
     )
 
-    # Not scaled. The highest maximum is that of a pupil who is disqualified.
+    # This one does not scale. Piet has its highest maximum, and the jury disqualifies him.
     maxima = own_problem(activity, "Maxima")
     own_result(kim, maxima, "Accepted", 70, 70)
     own_result(lars, maxima, "Wrong answer", 50, 70)
