@@ -1,13 +1,16 @@
 """Django's registration of the contests app."""
 
+from collections.abc import Sequence
 from functools import partial
 from pathlib import Path
 
+from django.db.migrations import Migration
 from django.db.models.signals import post_migrate
 
 from config.shared.apps import OurConfig
 
 SQL = Path(__file__).parent / "sql"
+EARLIER_WORTH = "contests.0055_earlier_worth"
 
 
 class ContestsConfig(OurConfig):
@@ -23,11 +26,12 @@ class ContestsConfig(OurConfig):
 
         sql.FOLDERS.append(SQL)
         post_migrate.connect(partial(sql.follow_tables, SQL, table="contests_activity"), sender=self, weak=False)
-        post_migrate.connect(_mark_own_judges, sender=self)
+        post_migrate.connect(_record_worth, sender=self)
 
 
-def _mark_own_judges(**_: object) -> None:
-    """No migration can do this, because the ledger's triggers are installed after the last one."""
-    from contests.pools.routing import mark_stored_problems  # noqa: PLC0415 - it needs the models
+def _record_worth(plan: Sequence[tuple[Migration, bool]] = (), **_: object) -> None:
+    """Do it once, in the transaction that adds the table. No migration can, because the ledger's triggers come after the last one."""
+    if any(str(migration) == EARLIER_WORTH and not is_backwards for migration, is_backwards in plan):
+        from contests.scoreboard.earlier_worth import record_worth  # noqa: PLC0415 - it needs the models
 
-    mark_stored_problems()
+        record_worth()

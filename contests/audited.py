@@ -21,6 +21,7 @@ TABLES = (
     Covered("window_length", "contests_windowlength r", thread="r.activity_id", key="r.id", form=WHOLE),
     Covered("late_period", "contests_lateperiod r", thread="r.activity_id", key="r.id", form=WHOLE),
     Covered("own_judge", "contests_ownjudge r", thread="r.activity_id", key="r.id", form=WHOLE),
+    Covered("earlier_worth", "contests_earlierworth r", thread="r.activity_id", key="r.id", form=WHOLE),
     Covered("personal_time", "contests_personaltime r", thread="r.activity_id", key="r.id", form=WHOLE),
     # The scoreboard has no problem without its row in the library, so neither has this.
     Covered(

@@ -134,6 +134,7 @@ def _remove_result(sent: ContestSubmission) -> None:
     sent.job = sent.result = sent.manual_verdict = None
     sent.attempt = sent.verdict = sent.score = sent.max_score = None
     sent.subtasks = []
+    sent.measure = ""
     sent.by_hand = sent.by_own_judge = sent.voided = False
 
 

@@ -207,7 +207,7 @@ class SubmissionDocument(Judged):
     def get_maxPoints(self, sent: ContestSubmission) -> float | None:
         """Beside `points`: what the problem gives. Absent if it has no highest score."""
         problem = self._problem(sent)
-        return None if problem is None else problem.worth
+        return None if problem is None else sent.worth(problem)
 
     def _problem(self, sent: ContestSubmission) -> Problem | None:
         problem: Problem | None = self.context.get("problems", {}).get(sent.lane_id)

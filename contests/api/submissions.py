@@ -11,7 +11,8 @@ from drf_spectacular.utils import OpenApiParameter, extend_schema
 from rest_framework.request import Request
 from rest_framework.response import Response
 
-from contests.access import EVERYTHING, Phase, Role, clock_start, feedback_for
+from config.shared.database import database_now
+from contests.access import EVERYTHING, Phase, Role, access_to, clock_start, feedback_for
 from contests.api.base import ForTeamViewSet, asked_wait, is_operator, only_of
 from contests.api.new_submission import ProgramSerializer, form_of
 from contests.api.submission_responses import SubmissionDocument, SubmissionList, overrulings
@@ -21,9 +22,9 @@ from contests.operator_sight import OperatorSight
 from contests.problems.same_judging import outdated_among
 from contests.scoreboard.outside_time import outside_time
 from contests.scoreboard.stored import rules_of
-from contests.scoreboard.worth import problems_of
+from contests.scoreboard.worth import as_shown, problems_of
 from contests.secrecy import OwnSubmissions, Secrecy, keep_only_states
-from contests.standings.compute import POINTS
+from contests.standings.compute import ACCEPTED, POINTS
 from contests.standings.late import Lateness
 from contests.standings.points import Problem
 from contests.submissions import submit
@@ -197,12 +198,17 @@ def _context(activity: Activity, rows: list[ContestSubmission], *, evidence: boo
     """Return which members the reader's documents have, and what the problems are worth where points decide."""
     allowed = feedback_for(options_of(activity).feedback, Role.JURY if evidence else Role.TEAM)
     has_points, times = activity.scoring in POINTS, activity.timetable()
-    scored = {sent.assignment for sent in rows if sent.score is not None or sent.by_own_judge}
+    scored = {sent.assignment for sent in rows if sent.score is not None or sent.verdict == ACCEPTED}
+    problems = problems_of(scored) if has_points and scored else {}
+    if evidence:
+        problems = as_shown(problems, activity, EVERYTHING)
+    elif not all(problem.has_facts for problem in problems.values()):
+        problems = as_shown(problems, activity, access_to(activity, Role.TEAM, at=database_now()), rows[0].team_id)
     return {
         "evidence": evidence,
         "simpler_verdicts": SIMPLIFIED if not evidence and options_of(activity).simplified_verdicts else {},
         "scores": allowed.subtasks or has_points,
-        "problems": problems_of(scored) if has_points and scored else {},
+        "problems": problems,
         "lateness": _lateness_of(activity, rows) if times.takes_late_work else {},
         "overrulings": overrulings(activity, rows) if evidence else {},
         "outdated": outdated_among(rows) if evidence else set(),

@@ -10,7 +10,7 @@ from uuid import UUID
 from config.shared.contests import contests
 from contests.access import EVERYTHING
 from contests.models import Activity, ManualGrade
-from contests.scoreboard.board import board_of, problems_with
+from contests.scoreboard.board import board_of
 from contests.scoreboard.changes import Changes
 from contests.scoreboard.stored import StoredTeam, read_teams, rules_of
 from contests.situations.scores import Score, score_of
@@ -130,14 +130,10 @@ def rankings(before: Setup, after: Setup, work: ChangedWork, *, now: datetime) -
         teams |= read_teams(before.contest, list(teams), after.reading)
     teams |= work.teams
 
-    ranked = filter(None, teams.values())
-    submissions = [sent for team in ranked for sent in team.submissions]
-    problems = problems_with(after.problems, after.versions, submissions)
+    problems = [after.versions[lane].problem(one) for lane, one in after.problems.items()]
     rules = work.rules or board.rules
-    # A problem without facts is worth what the reports say, so one team's verdict can change the points of all.
-    concerns_all = work.rules is not None or any(board.problems.get(one.id, one) != one for one in problems)
 
-    for team in teams if concerns_all else work.teams:
+    for team in teams if work.rules else work.teams:
         stored, old = teams[team], entries.get(team)
         old_scores, new_scores = {}, {}
         if old:
@@ -164,6 +160,9 @@ def _scores(row: Row, problems: Iterable[Problem], rules: Rules) -> dict[str, Sc
         cell = row.cells.get(problem.id, EMPTY)
         if cell.score or cell.solved or cell.is_excused:
             score = score_of(cell, problem, rules)
+            if rules.scoring in POINTS and not problem.has_facts:
+                # The maximum that is shown decides nothing, so no team gains or loses by it.
+                score = score._replace(possible=None)
             shown = round(score.points, rules.digits)
             scores[problem.id] = score if shown == score.points else score._replace(points=shown)
     return scores
@@ -181,7 +180,7 @@ def work_of(team: StoredTeam | None) -> list[object]:
     """Return what a team's points follow from. It leaves out when a grade was given, which differs in each trial of a change."""
     if team is None:
         return []
-    return [*team.submissions, *((one.problem, one.points, one.max_score) for one in team.grades)]
+    return [*team.submissions, *((one.problem, one.points, one.max_score, one.measure) for one in team.grades)]
 
 
 def team_changes(found: Iterable[Difference], ranking: Rankings, after: Setup) -> list[TeamChange]:

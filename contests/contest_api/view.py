@@ -11,7 +11,7 @@ from contests.contest_api.formats import Document, digest
 from contests.contest_api.setup import ProblemEntry, Setup, current_setup
 from contests.models import Activity
 from contests.scoreboard.board import Board, board_of
-from contests.scoreboard.worth import problems_of
+from contests.scoreboard.worth import as_shown, problems_of
 from contests.secrecy import Secrecy
 from contests.standings.points import Problem
 from contests.standings.timetable import Timetable
@@ -116,13 +116,8 @@ class View:
 
     @cached_property
     def shown_worth(self) -> dict[UUID, Problem]:
-        """Return the same as the audience's scoreboard has it.
-
-        Only reports tell the highest score of a package without facts, and those of the freeze or of an exam must not show.
-        """
-        if self.setup.is_pass_fail or not self.access.hides_results:
-            return self.worth
-        return {lane: self.board.problems.get(str(lane), problem) for lane, problem in self.worth.items()}
+        """Return the same with the maxima that the audience's scoreboard has."""
+        return as_shown(self.worth, self.contest, self.access)
 
     def problem(self, code: str) -> ProblemEntry:
         """Return the visible problem that a request names. Raises MalformedRequest."""

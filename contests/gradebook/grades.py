@@ -11,8 +11,10 @@ from judging.text import storable
 from judging.transactions import one_transaction
 
 
-def give_grade(team: UUID, assignment: UUID, *, points: float | None, max_score: float | None, note: str, by: str) -> None:
-    """Let these points count for a team's problem, or excuse it with None. `max_score` is what the problem is worth now.
+def give_grade(
+    team: UUID, assignment: UUID, *, points: float | None, max_score: float | None, note: str, by: str, measure: str = ""
+) -> None:
+    """Let these points count for a team's problem, or excuse it with None. `max_score` is the maximum that the teacher saw.
 
     Raises NotFound.
     """
@@ -22,9 +24,9 @@ def give_grade(team: UUID, assignment: UUID, *, points: float | None, max_score:
             raise NotFound
         stored = ManualGrade.objects.filter(team=team, assignment=assignment)
         # A new note alone keeps the grade's time, which published results and a freeze rest on.
-        if stored.filter(points=points, max_score=max_score).update(note=storable(note), by=by):
+        if stored.filter(points=points, max_score=max_score, measure=measure).update(note=storable(note), by=by):
             return
-        values = {"points": points, "max_score": max_score, "note": storable(note), "by": by, "at": Clock()}
+        values = {"points": points, "max_score": max_score, "measure": measure, "note": storable(note), "by": by, "at": Clock()}
         ManualGrade.objects.update_or_create(team_id=team, assignment_id=assignment, defaults=values)
 
 

@@ -78,9 +78,9 @@ class GeneratorRun(models.Model):
 
 
 class OwnJudge(models.Model):
-    """The mark of a problem of an own type. The ledger has it, since the rule for points asks.
+    """The mark that release 0.8.0 gave a problem of an own type. No new ones are made.
 
-    Results from before `since` keep the points that releases up to 0.7.0 gave them.
+    Of the results that count against an `EarlierWorth`, those from before `since` count by their scores alone.
     """
 
     id = models.UUIDField(primary_key=True, default=new_id, editable=False)
@@ -93,6 +93,29 @@ class OwnJudge(models.Model):
 
     def __str__(self) -> str:
         return f"own judge of {self.lane}"
+
+
+class EarlierWorth(models.Model):
+    """The worth of a problem without facts at the upgrade from 0.8.0 or earlier. Results from before `since` count against that."""
+
+    id = models.UUIDField(primary_key=True, default=new_id, editable=False)
+    activity = models.ForeignKey(Activity, on_delete=models.CASCADE, related_name="+")
+    lane = models.OneToOneField(Lane, on_delete=models.CASCADE, related_name="earlier_worth")
+    since = models.DateTimeField()
+    max_score = models.FloatField(null=True)
+    """The highest score before any scaling. It is 1 if the problem gave its points, and None if it had no highest score."""
+    points = models.FloatField()
+    """The problem's points at that moment."""
+    ignores_scaling = models.BooleanField()
+    """True if its configuration asked for scaling, and the earlier release did not follow that."""
+    is_for_accepted = models.BooleanField(default=True)
+    """A new Accepted without numbers gives this worth too, until an operator sets the points (contests/sql/points_set.sql)."""
+
+    class Meta:
+        default_permissions = ()
+
+    def __str__(self) -> str:
+        return f"earlier worth of {self.lane}"
 
 
 class HiddenOutput(models.Model):
@@ -124,6 +147,8 @@ class CheckedWarnings(models.Model):
 
     assignment = models.OneToOneField(Assignment, on_delete=models.CASCADE, primary_key=True, related_name="checked_warnings")
     digests = ArrayField(models.CharField(max_length=64), default=list)
+    left_points = ArrayField(models.FloatField(null=True), default=list, db_default=[])
+    """The full points that do not fit together, and that a director has left so. None stands for a score without a maximum."""
 
     class Meta:
         default_permissions = ()

@@ -31,7 +31,7 @@ class ManualVerdict(models.Model):
     """A verdict that counts in place of whatever runners report for a submission. Another verdict is a new row with a new id.
 
     `subtasks` are the points of each subtask, if the jury gave them; `score` is then their sum. They are those of `version`, or
-    without one those of the submission's version. `max_score` is what the problem was worth then, if it had a highest score.
+    without one those of the submission's version. `max_score` is the maximum that its form showed, if any.
     """
 
     id = models.UUIDField(primary_key=True, default=new_id, editable=False)
@@ -40,6 +40,8 @@ class ManualVerdict(models.Model):
     verdict = models.CharField(max_length=64)
     score = models.FloatField()
     max_score = models.FloatField(null=True)
+    measure = models.CharField(max_length=16, blank=True, default="", db_default="")
+    """A `Measure` at a problem without facts. Empty if the points keep their share of the problem's worth."""
     subtasks = ArrayField(models.FloatField(), default=list)
     version = models.ForeignKey(ProblemVersion, on_delete=models.PROTECT, null=True, related_name="+")
     reason = models.TextField()
@@ -56,7 +58,7 @@ class ManualVerdict(models.Model):
 class ManualGrade(models.Model):
     """Points that count in place of all that a team sends for a problem. Without `points`, the team is excused from it.
 
-    `max_score` is what the problem was worth `at` that moment, if it had a highest score. The team reads the `note`.
+    `max_score` is the maximum that its form showed, if any. The team reads the `note`.
     """
 
     id = models.UUIDField(primary_key=True, default=new_id, editable=False)
@@ -64,6 +66,8 @@ class ManualGrade(models.Model):
     assignment = models.ForeignKey(Assignment, on_delete=models.PROTECT, related_name="grades")
     points = models.FloatField(null=True)
     max_score = models.FloatField(null=True)
+    measure = models.CharField(max_length=16, blank=True, default="", db_default="")
+    """As that of a `ManualVerdict`."""
     note = models.TextField(blank=True)
     by = models.CharField(max_length=100)
     at = models.DateTimeField()

@@ -13,7 +13,7 @@ from contests.models.rulings import ManualVerdict
 from contests.models.teams import Participant
 from contests.standings.compute import ACCEPTED, Rules
 from contests.standings.late import Lateness
-from contests.standings.points import Problem
+from contests.standings.points import Judged, Problem
 from judging.models import Job, Lane, ProblemVersion, Result, Submission
 
 
@@ -122,7 +122,9 @@ class ContestSubmission(models.Model):
     """The version of the problem whose subtasks these are."""
     subtasks = ArrayField(models.FloatField())
     by_own_judge = models.BooleanField()
-    """True if the rule for own judges gives its points."""
+    """True if it was judged while its problem had an `OwnJudge`."""
+    measure = models.TextField()
+    """A `Measure`, or empty."""
 
     # Set by contests/secrecy.py, which also empties what these hide.
     is_withheld = False
@@ -146,21 +148,25 @@ class ContestSubmission(models.Model):
         """Return the runners' attempts that the reader may see."""
         return list(self.submission.jobs.all())
 
+    @property
+    def judged(self) -> Judged:
+        """Return all that its points follow from."""
+        own_verdict = self.verdict if self.by_own_judge else None
+        return Judged(self.verdict, self.score, self.max_score, self.by_hand, str(self.version_id), own_verdict, self.measure)
+
     def points(self, problem: Problem) -> float | None:
         """Return what its verdict gives for its problem, which `contests.scoreboard.worth.problems_of` reads. None if it tells no points.
 
         Late work loses a share of them: see `lateness`.
         """
-        if self.by_own_judge and self.team_id is None:
-            # Only teams' results tell what such a problem is worth.
+        if self.team_id is None and self.by_own_judge and self.measure:
+            # The worth that the upgrade recorded says nothing of what the jury tried.
             return None
-        return problem.points_of_result(
-            self.score,
-            self.max_score,
-            own_verdict=self.verdict if self.by_own_judge else None,
-            by_hand=self.by_hand,
-            version=self.version_id,
-        )
+        return problem.points_of(self.judged)
+
+    def worth(self, problem: Problem) -> float | None:
+        """Return the maximum to show beside its points. The ranking may not have this result, but the reader sees it."""
+        return problem.seeing([self.judged]).worth
 
     def lateness(self, rules: Rules, start: datetime) -> Lateness | None:
         """Return what it loses if it counts as late work, by the rules of its contest, whose clock began at `start`."""

@@ -8,13 +8,12 @@ from collections.abc import Iterable
 from uuid import UUID
 
 from django.conf import settings
-from django.db import connection, transaction
+from django.db import transaction
 from django.db.models import Exists, OuterRef, Q, QuerySet
 
-from config.shared.database import Clock
 from contests.access import ended_now
 from contests.models import Activity, Assignment, ContestOptions, Round, options_of
-from contests.models.problems import LANES_OF_A_PART, HiddenOutput, OwnJudge
+from contests.models.problems import LANES_OF_A_PART, HiddenOutput
 from judging import queue
 from judging.errors import NotFound
 from judging.health.coverage import WITH_LANGUAGES
@@ -23,7 +22,6 @@ from judging.models import Lane, Problem, ProblemVersion, VerificationState
 from judging.notify import announce
 from judging.notify.events import Everyone
 from judging.transactions import one_transaction
-from runners.agent.problem_types import PROBLEM_TYPES
 from runners.agent.rules.limits import FACTORS
 from runners.models import pools_of
 from runners.registration import clean_tags, note_pools
@@ -62,19 +60,7 @@ def assign(
         # The secret is the problem's, so one more contest must not give it away.
         if HiddenOutput.objects.filter(assignment__problem=problem).exists():
             HiddenOutput.objects.create(assignment=made)
-        if problem.problem_type not in PROBLEM_TYPES:
-            OwnJudge.objects.create(activity_id=round_.activity_id, lane=lane, since=Clock())
         return made
-
-
-def mark_stored_problems() -> None:
-    """Let the rule for own judges hold from now on at the problems of earlier releases."""
-    if OwnJudge._meta.db_table not in connection.introspection.table_names():
-        return
-    unmarked = Assignment.objects.filter(lane__own_judge=None)
-    of_own_types = unmarked.exclude(lane__problem_type__in=PROBLEM_TYPES)
-    for contest, lane in of_own_types.values_list("round__activity", "lane"):
-        OwnJudge.objects.create(activity_id=contest, lane_id=lane, since=Clock())
 
 
 def _lane(round_: Round, problem: Problem, *, version: ProblemVersion | None, config: str) -> Lane:

@@ -429,10 +429,10 @@ def adjust(task: Assignment, said: Mapping[str, Any]) -> None:
         if (float(said["seconds"]) if said["seconds"] else None) != time_limit(task):
             set_time_limit(task, said["seconds"])
         if "is_scaled" in said:
-            _set_scaling(task, is_scaled=said["is_scaled"])
+            set_scaling(task, is_scaled=said["is_scaled"])
 
 
-def _set_scaling(task: Assignment, *, is_scaled: bool) -> None:
+def set_scaling(task: Assignment, *, is_scaled: bool) -> None:
     config = read_object(task.lane.config)
     if is_scaled != asks_to_scale(config):
         configure(task, config=json.dumps(config | {SCALED: is_scaled}, separators=(",", ":")))

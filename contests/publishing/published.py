@@ -18,9 +18,8 @@ from contests.models import Activity, Participant, Publication, PublicationWithd
 from contests.publishing.corrections import has_same_points
 from contests.publishing.ranking import medals_of, ranking_of
 from contests.publishing.results import results
-from contests.publishing.standings import as_version_1, as_version_2, basis_of, digest
-from contests.standings.points import add_in_order
-from contests.standings.published import WITH_EXACT_TOTALS, Document, table_of
+from contests.publishing.standings import as_version_1, as_version_2, as_version_9, basis_of, digest
+from contests.standings.published import WITH_INDEPENDENT_POINTS, Document, table_of
 from judging.errors import NotFound
 from judging.text import storable
 from judging.transactions import one_transaction
@@ -92,11 +91,13 @@ def superseded(publication: Publication) -> str:
 def _is_unchanged(publication: Publication) -> bool:
     rows, ranking = results(publication.activity), ranking_of(publication.id)
     if not ranking.is_published:
-        verdicts = [{name: value for name, value in row.items() if name not in {"late", "version"}} for row in rows]
+        verdicts = [{name: value for name, value in row.items() if name not in {"late", "version", "measure"}} for row in rows]
         return digest({"results": verdicts}) == publication.results_sha256
     basis = basis_of(publication.activity, rows)
     # Versions 3 and later have the same basis but for their number, unless a newer rule applies.
     if digest(basis | {"version": publication.document_version}) == publication.results_sha256:
+        return _has_same_totals(publication, basis)
+    if digest(as_version_9(basis) | {"version": publication.document_version}) == publication.results_sha256:
         return _has_same_totals(publication, basis)
     version_2 = as_version_2(basis)
     if ranking.medals is None:
@@ -111,13 +112,10 @@ def _is_unchanged(publication: Publication) -> bool:
 
 
 def _has_same_totals(publication: Publication, basis: Document) -> bool:
-    """Return False if Python 3.11 added up a published total differently from today's exact sum."""
-    if (publication.document_version or 0) >= WITH_EXACT_TOTALS:
+    """Return False if an older document has other totals than today's rule gives, or than an exact sum."""
+    if (publication.document_version or 0) >= WITH_INDEPENDENT_POINTS:
         return True
     table = table_of(basis)
-    if table == table_of(basis, add=add_in_order):
-        return True
-
     document = Publication.objects.values_list("document", flat=True).get(id=publication.id)
     published = {row["team"]: row["score"] for row in json.loads(document)["standings"]}
     return published == {row["team"]: row["score"] for row in table}

@@ -46,6 +46,8 @@ def _row(sent: Any, task: Assignment, names: dict[UUID, str]) -> dict[str, objec
     row["version"] = str(sent.version_id)
     if sent.by_own_judge:
         row["ownJudge"] = True
+    if sent.measure:
+        row["measure"] = sent.measure
     if sent.by_hand:
         return row | {"state": "completed", "attempt": None, "byHand": True, "subtasks": sent.subtasks_by_hand}
     return row | {"job": str(sent.job_id)}

@@ -12,7 +12,7 @@ from contests.publishing.results import Rows
 from contests.scoreboard.board import assignments_of
 from contests.scoreboard.facts import present_points, version_points
 from contests.standings.compute import Scoring
-from contests.standings.on_record import SHOWN_TEXTS, grade_member, version_member
+from contests.standings.on_record import SHOWN_TEXTS, grade_member, version_member, worth_member
 from contests.standings.personal import late_rule, personal_rule
 from contests.standings.points import as_configured
 from contests.standings.published import VERSION, problem_of, subtasks_in
@@ -49,8 +49,19 @@ def without_one_point(basis: Mapping[str, Any]) -> dict[str, Any]:
     return {**basis, "problems": problems}
 
 
+def as_version_9(basis: Mapping[str, Any]) -> dict[str, Any]:
+    """Return a basis without what the upgrade to version 10 has added. The measures of later grades stay, since those are changes."""
+    results = [result if result.get("byHand") else _without(result, "measure") for result in basis["results"]]
+    problems = []
+    for problem in basis["problems"]:
+        was_ignored = ["scaled"] if problem.get("earlierWorth", {}).get("ignoresScaling") else []
+        problems.append(_without(problem, "earlierWorth", *was_ignored))
+    return {**basis, "version": 9, "results": results, "problems": problems}
+
+
 def as_version_2(basis: Mapping[str, Any]) -> dict[str, Any]:
-    """Return a basis without the members that version 3 adds."""
+    """Return a basis without the members that versions 3 and 10 add."""
+    basis = as_version_9(basis)
     results = [_without(result, "version") for result in basis["results"]]
     problems = [_without(problem, "version", "versions") for problem in basis["problems"]]
     return {**basis, "version": 2, "results": results, "problems": problems}
@@ -110,6 +121,7 @@ def _problems(activity: Activity, rows: Rows) -> list[dict[str, object]]:
                 "version": present.id,
                 "versions": {version: version_member(points) for version, points in versions.items()},
                 **({"scaled": True} if present.is_scaled else {}),
+                **({"earlierWorth": worth_member(present.recorded)} if present.recorded else {}),
             }
         )
     return problems
@@ -119,7 +131,7 @@ def _teams(activity: Activity) -> list[dict[str, object]]:
     grades: dict[UUID, dict[str, object]] = defaultdict(dict)
     for grade in ManualGrade.objects.filter(team__activity=activity).select_related("assignment__round"):
         problem = f"{grade.assignment.round.position}/{grade.assignment.slug}"
-        grades[grade.team_id][problem] = grade_member(grade.points, grade.max_score, at=grade.at)
+        grades[grade.team_id][problem] = grade_member(grade.points, grade.max_score, grade.measure, at=grade.at)
     teams = Participant.objects.filter(activity=activity).select_related("disqualification").order_by("id")
     return [_team(team, grades[team.id]) for team in teams]
 

@@ -10,11 +10,11 @@ from uuid import UUID
 from contests.access import Access, clock_start
 from contests.models import Activity, Assignment, Participant
 from contests.models.options import ContestKind, kind_of
-from contests.scoreboard.facts import PresentVersion, present_points
+from contests.scoreboard.facts import present_points
 from contests.scoreboard.live import LiveContest, live_contest
 from contests.scoreboard.ranking import Ranking, View
 from contests.scoreboard.stored import assignments_of, read_teams, rules_of
-from contests.scoreboard.submissions import Reading, StoredSubmission, as_judged_by
+from contests.scoreboard.submissions import Reading, as_judged_by
 from contests.standings.compute import MINUTE, POINTS, Problem, Row, Rules, Scoring, Standings, standings
 
 __all__ = ["COLORS", "POINTS", "Balloon", "Board", "assignments_of", "balloon", "board_of", "rules_of", "standings_if"]
@@ -63,7 +63,7 @@ class Board:
     groups: tuple[str, ...]
     """Of all teams, whichever group this board shows."""
     problems: Mapping[str, Problem]
-    """What each problem is worth, by the id of its balloon."""
+    """The problems with the maxima that its readers are shown, by the ids of their balloons."""
     has_teams: bool = True
     """False for readers who may not see the scoreboard."""
 
@@ -109,6 +109,11 @@ class Board:
     def has_points(self) -> bool:
         """Return whether points decide and not problems solved."""
         return self.scoring in POINTS
+
+    @property
+    def lacks_facts(self) -> bool:
+        """Return whether only its judge knows the points of any problem."""
+        return not all(problem.has_facts for problem in self.problems.values())
 
     @cached_property
     def has_results(self) -> bool:
@@ -163,7 +168,7 @@ def _board(live: LiveContest, activity: Activity, access: Access, now: datetime,
     if withheld:
         balloons = tuple(replace(one, is_withheld=one.id in withheld) for one in balloons)
     shown = {one.id for one in balloons}
-    problems = {problem.id: problem for problem in live.problems(before=access.frozen_since, withheld=withheld) if problem.id in shown}
+    problems = {problem.id: problem for problem in live.problems_for(access) if problem.id in shown}
     if live.rules.scoring in POINTS:
         balloons = tuple(replace(one, points=problems[one.id].worth) for one in balloons)
         # The kind comes last, because it can cost a query.
@@ -171,7 +176,8 @@ def _board(live: LiveContest, activity: Activity, access: Access, now: datetime,
             days = (Day(task.round.position, task.round.title) for task in tasks)
             balloons = tuple(replace(one, day=day) for one, day in zip(balloons, days, strict=True))
     view = View(
-        problems=tuple(problems.values()),
+        # Without the maxima that are shown: a new one must not make every row stale.
+        problems=tuple(problem for problem in live.problems() if problem.id in shown),
         hidden_from=None if access.frozen_since is None else access.frozen_since - live.start,
         group=group,
         has_teams=access.scoreboard,
@@ -199,20 +205,9 @@ def standings_if(activity: Activity, instead: Mapping[UUID, UUID | None]) -> Sta
     teams = read_teams(activity, everybody, reading).values()
     stored = sorted((sent for team in teams for sent in team.submissions), key=lambda sent: (sent.created_at, sent.id))
     stored = as_judged_by(stored, {str(submission): job for submission, job in instead.items()}, reading)
-    problems = problems_with(tasks, versions, stored)
+    problems = [versions[lane].problem(task) for lane, task in tasks.items()]
     grades = [grade for team in teams for grade in team.timed_grades(start)]
     return standings(rules, problems, [one.team for one in teams], [sent.timed(rules, start) for sent in stored], grades=grades)
-
-
-def problems_with(
-    tasks: Mapping[str, Assignment], versions: Mapping[str, PresentVersion], sent: Sequence[StoredSubmission]
-) -> list[Problem]:
-    """Return what the problems of these lanes are worth. Without facts, the reports of these submissions tell it."""
-    problems = []
-    for lane, task in tasks.items():
-        reported = (one.reported for one in sent if one.problem == lane and one.reported)
-        problems.append(versions[lane].problem(task, reported))
-    return problems
 
 
 def balloon(task: Assignment, place: int) -> Balloon:

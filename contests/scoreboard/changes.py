@@ -12,7 +12,9 @@ from judging.ledger.restarts import SERVER_RUN
 
 MOST_RECORDS = 50_000
 """After so many new records it is no slower to read the contest again."""
-OF_THE_SETUP = frozenset({"activity", "interruption", "round", "assignment", "window_length", "late_period", "configuration", "own_judge"})
+OF_THE_SETUP = frozenset(
+    {"activity", "interruption", "round", "assignment", "window_length", "late_period", "configuration", "own_judge", "earlier_worth"}
+)
 WITHOUT_EFFECT = frozenset({"publication", "withdrawal"})
 
 # After a restart of the database, the last snapshot says nothing. A dump can be restored without a restart. It has lost the

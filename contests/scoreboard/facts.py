@@ -9,7 +9,9 @@ from uuid import UUID
 from django.db.models.expressions import RawSQL
 
 from contests.models import Assignment
-from contests.standings.points import Problem, ReportedScore, Subtask, VersionPoints, as_configured, asks_to_scale
+from contests.standings.earlier_rule import EarlierProblem
+from contests.standings.points import Problem, Subtask, VersionPoints, as_configured, asks_to_scale
+from contests.standings.without_facts import ProblemWithoutFacts, RecordedWorth
 from judging.json_documents import read_object
 from judging.models import Lane, ProblemVersion, VersionFacts, facts_of, present_versions
 
@@ -31,22 +33,22 @@ class PresentVersion(NamedTuple):
     config: Mapping[str, object]
     one_point_versions: frozenset[str] = frozenset()
     own_judge_since: datetime | None = None
+    recorded: RecordedWorth | None = None
 
     @property
     def is_scaled(self) -> bool:
-        return self.own_judge_since is not None and asks_to_scale(self.config)
+        return asks_to_scale(self.config)
 
-    def problem(self, assignment: Assignment, reported: Iterable[ReportedScore] = ()) -> Problem:
-        """Return the problem as the rule for points takes it. Without facts, what runners `reported` tells its highest score."""
-        problem = Problem.of(
-            str(assignment.lane_id),
-            assignment.points,
-            self.facts,
-            reported,
-            one_point_versions=self.one_point_versions,
-            version=self.id,
-            is_scaled=self.is_scaled,
-        )
+    def problem(self, assignment: Assignment) -> Problem:
+        """Return the problem as the rule for points takes it, for a reader who sees no result."""
+        lane, points, one_point = str(assignment.lane_id), assignment.points, self.one_point_versions
+        problem: Problem
+        if self.facts is None:
+            problem = ProblemWithoutFacts(lane, points, one_point_versions=one_point, is_scaled=self.is_scaled, recorded=self.recorded)
+        else:
+            # A package can have replaced an own judge, whose results must keep their points.
+            rule = EarlierProblem if self.own_judge_since else Problem
+            problem = rule.of(lane, points, self.facts, one_point_versions=one_point)
         return replace(problem, own_judge_since=self.own_judge_since)
 
 
@@ -60,19 +62,20 @@ def present_points(
         versions = present_versions(assignments)
     lanes = Lane.objects.filter(id__in=[assignment.lane_id for assignment in assignments])
     lanes = lanes.annotate(one_point=RawSQL(_ONE_POINT_VERSIONS, ()))
-    rows = lanes.values_list("id", "config", "one_point", "own_judge__since")
+    rows = lanes.values_list("id", "config", "one_point", "own_judge__since", *(f"earlier_worth__{name}" for name in RecordedWorth._fields))
     by_lane = {row[0]: row[1:] for row in rows}
     found = {}
     for assignment in assignments:
         version = versions.get(assignment.id)
         version_id = str(version.id) if version else None
-        config_text, one_point, since = by_lane.get(assignment.lane_id, ("", (), None))
+        config_text, one_point, since, *worth = by_lane.get(assignment.lane_id, ("", (), None, None))
+        recorded = RecordedWorth(*worth) if worth[0] else None
         config = read_object(config_text)
         points = None
         if facts := facts_of(version):
             own = _points(facts.max_score, facts.subtasks, is_one_point=version_id in one_point)
             points = as_configured(own, config, version=str(version_id))
-        found[str(assignment.lane_id)] = PresentVersion(version_id, points, config, frozenset(one_point), since)
+        found[str(assignment.lane_id)] = PresentVersion(version_id, points, config, frozenset(one_point), since, recorded)
     return found
 
 

@@ -1,26 +1,26 @@
 """A contest in the memory of one process. Each look reads again the teams that have changed since the last one."""
 
-from collections import Counter, defaultdict
-from collections.abc import Iterator
+from collections import Counter
 from dataclasses import dataclass, field, replace
-from datetime import datetime, timedelta
+from datetime import timedelta
 from itertools import islice
 from threading import Lock
 from uuid import UUID, uuid4
 
 import structlog
 
-from contests.access import clock_start
+from contests.access import Access, clock_start
 from contests.models import Activity, Assignment, Participant
 from contests.scoreboard.changes import Changes, Position, changes_since, sees_committed_state
 from contests.scoreboard.clocks import team_clocks
 from contests.scoreboard.facts import PresentVersion, present_points
 from contests.scoreboard.ranking import Ranking, View, entry_of
+from contests.scoreboard.seen_results import SeenResults
 from contests.scoreboard.spot_check import Sample, SpotChecks, entry_values, setup_values, team_values
 from contests.scoreboard.stored import StoredTeam, assignments_of, read_teams, rules_of
 from contests.scoreboard.submissions import Reading
 from contests.standings.compute import Rules
-from contests.standings.points import Problem, ReportedScore
+from contests.standings.points import Judged, Problem
 
 BATCH = 500
 """So many teams are read at once. A request that runs out of time leaves the rest to the next one."""
@@ -58,8 +58,7 @@ class LiveContest:
         self._unread: set[str] = set()
         self._views: dict[View, _Kept] = {}
         self._spot_checks = SpotChecks()
-        self._reported: dict[str, dict[ReportedScore, dict[str, datetime]]] = defaultdict(dict)
-        """For each problem and what runners reported of its highest score: the submissions, and when they were sent."""
+        self.results = SeenResults()
 
     @property
     def size(self) -> int:
@@ -143,34 +142,31 @@ class LiveContest:
     def _replace(self, team: str, new: StoredTeam | None) -> None:
         if old := self._teams.pop(team, None):
             self.groups.subtract(old.team.groups)
-            for sent in old.submissions:
-                if sent.reported:
-                    del self._reported[sent.problem][sent.reported][sent.id]
+            self.results.remove(old)
         if new:
             self._teams[team] = new
             self.groups.update(new.team.groups)
-            for sent in new.submissions:
-                if sent.reported:
-                    self._reported[sent.problem].setdefault(sent.reported, {})[sent.id] = sent.created_at
+            self.results.add(new)
         for kept in self._views.values():
             kept.stale.add(team)
 
-    def problems(self, *, before: datetime | None, withheld: frozenset[str] = frozenset()) -> list[Problem]:
-        """Return what each problem is worth. Without facts, the reports for submissions sent before this moment tell it.
+    def problems(self) -> list[Problem]:
+        """Return the problems as the rule for points takes them."""
+        return [self._versions[str(task.lane_id)].problem(task) for task in self.tasks]
 
-        No report is used for the `withheld` lanes of an exam.
-        """
+    def problems_for(self, access: Access, team: str | None = None) -> list[Problem]:
+        """Return the problems with the maxima that a reader is shown. A `team` sees its own results beside the scoreboard's."""
+        own = self._teams.get(team or "")
         problems = []
-        for task in self.tasks:
-            lane = str(task.lane_id)
-            reports = () if lane in withheld else self._reports(lane, before)
-            problems.append(self._versions[lane].problem(task, reports))
+        for task, problem in zip(self.tasks, self.problems(), strict=True):
+            seen: list[Judged] = []
+            if not problem.has_facts and access.shows_results(task.round_id):
+                if access.scoreboard:
+                    seen += self.results.at(problem.id, before=access.frozen_since)
+                if own:
+                    seen += [result for lane, _, result in own.results() if lane == problem.id]
+            problems.append(problem.seeing(seen))
         return problems
-
-    def _reports(self, lane: str, before: datetime | None) -> Iterator[ReportedScore]:
-        for report, sent in self._reported[lane].items():
-            if any(before is None or at < before for at in sent.values()):
-                yield report
 
     def ranking(self, view: View, *, earlier: timedelta) -> Ranking:
         """Return the ranking of a view. `earlier` is the moment that its arrows look back to."""

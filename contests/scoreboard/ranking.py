@@ -12,7 +12,19 @@ from rpds import HashTrieMap
 
 from contests.scoreboard.sorted_items import SortedItems
 from contests.scoreboard.stored import StoredTeam, folded
-from contests.standings.compute import POINTS, Problem, Row, Rules, can_be_first, counted, is_pending, merit, solutions, team_row
+from contests.standings.compute import (
+    POINTS,
+    Problem,
+    Row,
+    Rules,
+    can_be_first,
+    counted,
+    is_pending,
+    merit,
+    solutions,
+    team_row,
+    with_solved,
+)
 
 Merit = tuple[float, timedelta, timedelta]
 
@@ -82,7 +94,10 @@ def entry_of(stored: StoredTeam, view: View, rules: Rules, *, start: datetime, e
         if is_ranked and ((pending := is_pending(timed, view.hidden_from)) or timed in solving)
         if rules.is_in_time(timed) and can_be_first(timed, row)
     )
-    shown_row = _with_solved(row, view, {sent.problem for sent in solving}) if rules.scoring in POINTS else row
+    shown_row = row
+    if rules.scoring in POINTS:
+        judged = [one for one in tries if not is_pending(one, view.hidden_from)]
+        shown_row = with_solved(rules, view.problems, row, judged, solving=solving, grades=grades)
     holds = _gap_around([one.at for one in tries] + [one.at for one in grades], earlier)
     merit_now = merit(rules, row)
     earlier_merit = merit(rules, old_row)
@@ -95,14 +110,6 @@ def _gap_around(times: list[timedelta], moment: timedelta) -> tuple[timedelta, t
     """Return the last of these times up to a moment, and the first one after it."""
     before = max((at for at in times if at <= moment), default=timedelta.min)
     return before, min((at for at in times if at > moment), default=timedelta.max)
-
-
-def _with_solved(row: Row, view: View, with_solution: set[str]) -> Row:
-    """Return a team's row in which a problem with all its points is solved, unless its own judge rejected them."""
-    pairs = zip(view.problems, row.cells.values(), strict=True)
-    cells = [(one, cell) for one, cell in pairs if cell.is_graded or one.id in with_solution]
-    solved = {problem.id: replace(cell, solved=True) for problem, cell in cells if problem.is_solved_with(cell.score)}
-    return replace(row, cells={**row.cells, **solved}) if solved else row
 
 
 class Ranking(Sequence[Row]):

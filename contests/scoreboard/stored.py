@@ -1,7 +1,7 @@
 """Read what a ranking is computed from: a contest's problems, its rules, and teams with their submissions."""
 
 import unicodedata
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from typing import NamedTuple
@@ -13,11 +13,12 @@ from contests.models import Activity, Assignment
 from contests.scoreboard.clocks import late_work_by_lane, team_clocks
 from contests.scoreboard.submissions import Reading, StoredSubmission, read_submissions
 from contests.standings.compute import FREE, MINUTE, Grade, Rules, Scoring, Team
+from contests.standings.points import Judged
 from contests.standings.timetable import Timetable
 
 _TEAMS = """
 SELECT t.id::text, t.name, t.affiliation, t.groups, t.ranked, t.penalty_minutes, t.penalty_reason,
-    (SELECT json_agg(json_build_array(a.lane_id, g.points, g.max_score, g.at) ORDER BY a.lane_id)
+    (SELECT json_agg(json_build_array(a.lane_id, g.points, g.max_score, g.at, g.measure) ORDER BY a.lane_id)
         FROM contests_manualgrade g JOIN contests_assignment a ON a.id = g.assignment_id WHERE g.team_id = t.id)
 FROM contests_participant t
 WHERE t.id = ANY (string_to_array(%s, ',')::uuid[]) AND t.activity_id = %s
@@ -34,6 +35,7 @@ class StoredGrade(NamedTuple):
     points: float | None
     max_score: float | None
     given_at: datetime
+    measure: str = ""
 
 
 @dataclass(frozen=True, slots=True, eq=False)
@@ -48,7 +50,16 @@ class StoredTeam:
 
     def timed_grades(self, start: datetime) -> list[Grade]:
         """Return its grades on the contest's clock."""
-        return [Grade(self.team.id, one.problem, one.given_at - start, one.points, one.max_score) for one in self.grades]
+        return [Grade(self.team.id, one.problem, one.given_at - start, one.points, one.max_score, one.measure) for one in self.grades]
+
+    def results(self) -> Iterator[tuple[str, datetime, Judged]]:
+        """Yield its verdicts and grades, each with its lane and the moment by which a freeze hides it."""
+        for sent in self.submissions:
+            if sent.verdict is not None:
+                yield sent.problem, sent.created_at, sent.result
+        for grade in self.grades:
+            if grade.points is not None:
+                yield grade.problem, grade.given_at, Judged.of_grade(grade.points, grade.max_score, grade.measure)
 
 
 def assignments_of(activity: Activity) -> QuerySet[Assignment]:
@@ -81,7 +92,9 @@ def read_teams(activity: Activity, teams: list[str], reading: Reading) -> dict[s
     found = {}
     for id_, name, affiliation, groups, ranked, penalty, reason, graded in rows:
         team = Team(id_, name, frozenset(groups), ranked, penalty * MINUTE)
-        grades = tuple(StoredGrade(lane, points, most, datetime.fromisoformat(at)) for lane, points, most, at in graded or ())
+        grades = tuple(
+            StoredGrade(lane, points, most, datetime.fromisoformat(at), measure) for lane, points, most, at, measure in graded or ()
+        )
         found[id_] = StoredTeam(team, (folded(affiliation), folded(name), id_), reason, sent.get(id_, ()), grades)
     return found
 

@@ -12,7 +12,7 @@ from django.db.models import F
 from config.shared.database import prepared_cursor
 from contests.scoreboard.facts import PresentVersion, version_points
 from contests.standings.compute import Rules, Scoring, Submission
-from contests.standings.points import ReportedScore, VersionPoints, as_configured, identify_subtasks
+from contests.standings.points import Judged, Measure, VersionPoints, as_configured, identify_subtasks
 from contests.standings.published import subtasks_in
 from judging.json_documents import read_object
 from judging.models import Result
@@ -20,10 +20,10 @@ from judging.models import Result
 # OFFSET 0 makes PostgreSQL begin with the teams. Its statistics may say that a young contest's lanes are nearly empty.
 _SUBMISSIONS = """
 SELECT s.id::text, team::text, s.lane_id::text, s.created_at, s.late, s.verdict, s.score, s.max_score, s.by_hand, s.subtasks, s.version,
-    CASE WHEN s.by_own_judge THEN s.verdict END
+    CASE WHEN s.by_own_judge THEN s.verdict END, s.measure
 FROM unnest(string_to_array(%(teams)s, ',')::uuid[]) team,
     LATERAL (
-        SELECT id, lane_id, created_at, late, verdict, score, max_score, by_hand, by_own_judge, version_id::text AS version,
+        SELECT id, lane_id, created_at, late, verdict, score, max_score, by_hand, by_own_judge, measure, version_id::text AS version,
             CASE WHEN %(subtasks)s THEN subtasks END AS subtasks
         FROM contests_contestsubmission WHERE team_id = team AND kind = 'counting' OFFSET 0) s
 WHERE s.lane_id = ANY (string_to_array(%(lanes)s, ',')::uuid[])
@@ -47,13 +47,12 @@ class StoredSubmission(NamedTuple):
     subtask_ids: tuple[str, ...] = ()
     version: str = ""
     own_verdict: str | None = None
+    measure: str = ""
 
     @property
-    def reported(self) -> ReportedScore | None:
-        """Return what its runner's report tells about the problem's highest score."""
-        if self.by_hand:
-            return None
-        return ReportedScore.of(self.score, self.max_score, self.version, self.own_verdict)
+    def result(self) -> Judged:
+        """Return all that its points follow from."""
+        return Judged(self.verdict, self.score, self.max_score, self.by_hand, self.version, self.own_verdict, self.measure)
 
     def unjudged(self) -> "StoredSubmission":
         """Return it without its verdict and points."""
@@ -65,7 +64,7 @@ class StoredSubmission(NamedTuple):
         if self.late:
             at = rules.late_at(self.team, self.problem, at)
         points = self.score, self.subtasks, self.max_score, self.by_hand, self.subtask_ids, self.version
-        return Submission(self.team, self.problem, at, self.verdict, *points, self.own_verdict)
+        return Submission(self.team, self.problem, at, self.verdict, *points, self.own_verdict, self.measure)
 
     def with_subtasks(self, scores: Sequence[float], *, version: str, facts: VersionPoints | None) -> Self:
         """Return it with the points of the subtasks of the version that judged it."""
@@ -113,7 +112,7 @@ def read_submissions(teams: list[str], reading: Reading) -> dict[str, list[Store
     results = []
     with prepared_cursor() as cursor:
         cursor.execute(_SUBMISSIONS, values)
-        for id_, team, lane, at, late, verdict, score, max_score, by_hand, subtasks, version, own in cursor.fetchall():
+        for id_, team, lane, at, late, verdict, score, max_score, by_hand, subtasks, version, own, measure in cursor.fetchall():
             sent = StoredSubmission(
                 id_,
                 intern(team),
@@ -126,6 +125,7 @@ def read_submissions(teams: list[str], reading: Reading) -> dict[str, list[Store
                 by_hand=by_hand,
                 version=intern(version),
                 own_verdict=own,
+                measure=intern(measure),
             )
             results.append(ReportedSubtasks(sent, subtasks or (), version))
     found = defaultdict(list)
@@ -137,7 +137,7 @@ def read_submissions(teams: list[str], reading: Reading) -> dict[str, list[Store
 def as_judged_by(submissions: Sequence[StoredSubmission], jobs: Mapping[str, UUID | None], reading: Reading) -> list[StoredSubmission]:
     """Return submissions as if other attempts counted: `jobs` has the job of each, or None for no verdict. A verdict by hand stays."""
     results = Result.objects.filter(job__in=[job for job in jobs.values() if job]).annotate(version=F("job__version"))
-    results = results.annotate(own_since=F("submission__lane__own_judge__since"))
+    results = results.annotate(own_since=F("submission__lane__own_judge__since"), upgraded_at=F("submission__lane__earlier_worth__since"))
     by_job = {result.job_id: result for result in results}
     replaced = []
     for sent in submissions:
@@ -154,6 +154,8 @@ def as_judged_by(submissions: Sequence[StoredSubmission], jobs: Mapping[str, UUI
         )
         if result.own_since and result.created_at >= result.own_since:
             judged = judged._replace(own_verdict=judged.verdict)
+        if result.upgraded_at and result.created_at < result.upgraded_at:
+            judged = judged._replace(measure=Measure.EARLIER)
         replaced.append(ReportedSubtasks(judged, points_of(result.props), str(result.version)))
     by_id = {sent.id: sent for sent in reading.identified(replaced)}
     return [by_id.get(sent.id, sent) for sent in submissions]

@@ -3,29 +3,26 @@
 from collections.abc import Iterable
 from uuid import UUID
 
-from contests.models import Assignment
+from contests.access import Access
+from contests.models import Activity, Assignment
 from contests.scoreboard.facts import present_points
 from contests.scoreboard.live import live_contest
 from contests.standings.points import Problem
 
 
 def problems_of(assignments: Iterable[Assignment]) -> dict[UUID, Problem]:
-    """Return what each problem is worth now, by the id of its lane. Whoever has a Board finds the same in its `problems`."""
+    """Return each problem as the rule for points takes it, by the id of its lane. To show its worth, ask `as_shown` too."""
     assignments = list(assignments)
     versions = present_points(assignments)
-    found: dict[UUID, Problem] = {}
-    for assignment in assignments:
-        version = versions[str(assignment.lane_id)]
-        if version.facts is not None:
-            found[assignment.lane_id] = version.problem(assignment)
-        elif assignment.lane_id not in found:
-            found = _as_reported(assignment) | found
-    return found
+    return {one.lane_id: versions[str(one.lane_id)].problem(one) for one in assignments}
 
 
-def _as_reported(assignment: Assignment) -> dict[UUID, Problem]:
-    """Return all problems of the assignment's contest. Without facts, only the reports in its ranking tell a highest score."""
-    live = live_contest(assignment.round.activity)
+def as_shown(problems: dict[UUID, Problem], contest: Activity, access: Access, team: UUID | None = None) -> dict[UUID, Problem]:
+    """Return these problems with the maxima that a reader is shown. Only those without facts need the contest's results."""
+    if all(problem.has_facts for problem in problems.values()):
+        return problems
+    live = live_contest(contest)
     with live.lock:
         live.refresh()
-        return {UUID(problem.id): problem for problem in live.problems(before=None)}
+        shown = {problem.id: problem for problem in live.problems_for(access, str(team) if team else None)}
+    return {lane: shown.get(problem.id, problem) for lane, problem in problems.items()}

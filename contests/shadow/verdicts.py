@@ -90,7 +90,7 @@ def compare_verdicts(shadow: Shadow) -> list[Comparison]:
     times: dict[UUID | None, int | None] = {
         result.job_id: result.slowest_ms for result in Result.objects.filter(submission__in=shadow.mirror.values("submission"))
     }
-    of_result = ("verdict", "score", "max_score", "by_hand", "by_own_judge", "version")
+    of_result = ("verdict", "score", "max_score", "by_hand", "by_own_judge", "measure", "version")
     copies = contest.submissions.only("job", "contest", "team", *of_result).in_bulk()
     found = []
     for row, team, task, at in _submissions(shadow):

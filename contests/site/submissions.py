@@ -147,7 +147,8 @@ def _judged(contest: Activity, sent: ContestSubmission, start: dict[str, Any], b
     report = props_for_team(sent, result.props) if result else {}
     # The runner names the language that it used, where the team named only its family.
     language = name_of(str(report.get("language") or sent.language))
-    points = _points(sent, whole.problems[str(sent.lane_id)], start["lateness"]) if board.has_points else ()
+    problem = whole.problems[str(sent.lane_id)]
+    points = _points(sent, problem, start["lateness"]) if board.has_points else ()
     mark = "half" if points and sent.score else "cross"
     start |= {"mark": "check" if sent.verdict == ACCEPTED else mark, "title": verdict_in_words(contest, sent.verdict)}
     # A part of the points can be the one that completes a problem.
@@ -160,7 +161,7 @@ def _judged(contest: Activity, sent: ContestSubmission, start: dict[str, Any], b
         return Entry(**start, notes=_some(*points, language, *counts, before))
     needs_reason = not points or options_of(contest).feedback == Feedback.FIRST_FAILED
     reason = _reason(contest, sent.verdict, report) if needs_reason else ""
-    if points and sent.max_score and sent.score == sent.max_score and not sent.by_own_judge:
+    if points and sent.max_score and sent.score == sent.max_score and problem.has_facts:
         points += (_("not accepted, because a sample or another test without points fails"),)
     link = _("What the compiler said") if sent.verdict in FREE else _("Details")
     return Entry(**start, notes=_some(*points, reason, language, *counts, before), link=link)
@@ -233,9 +234,10 @@ def _points(sent: ContestSubmission, problem: Problem, lateness: Lateness | None
         return ()
     if lateness:
         points = lateness.deduct(points)
-    if problem.worth is None:
+    worth = sent.worth(problem)
+    if worth is None:
         return points_in_words(points), _("no highest score")
-    return (_("%(points)s of %(most)s points") % {"points": format_points(points), "most": format_points(problem.worth)},)
+    return (_("%(points)s of %(most)s points") % {"points": format_points(points), "most": format_points(worth)},)
 
 
 def _deduction(lateness: Lateness) -> str:

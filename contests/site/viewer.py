@@ -184,7 +184,17 @@ class Viewer:
 
 def own_board(viewer: Viewer, shown: Board) -> Board:
     """Return the scoreboard with the team's own results. `shown` is the one that the team may see of all teams."""
-    return shown if viewer.access.ranking else board_of(viewer.contest, viewer.access.to_own_results(), now=viewer.now)
+    if viewer.access.ranking:
+        return shown
+    whole = board_of(viewer.contest, viewer.access.to_own_results(), now=viewer.now)
+    # That board knows every team's results, and its maxima would tell of them.
+    entry = whole.rows.entries.get(str(viewer.team.id)) if viewer.team else None
+    own = list(entry.stored.results()) if entry else []
+    problems = dict(shown.problems)
+    for balloon in shown.balloons:
+        if not balloon.is_withheld:
+            problems[balloon.id] = problems[balloon.id].seeing(result for lane, _, result in own if lane == balloon.id)
+    return replace(whole, problems=problems, balloons=shown.balloons)
 
 
 def viewer_of(request: HttpRequest, slug: str) -> Viewer:

@@ -77,7 +77,8 @@ class Setup:
         part = self.timetable.part(problem.round_id)
         # The clocks of the teams that have started follow from these, and are not in the rules.
         window = (part.id, part.period, part.length) if part.length else None
-        return problem.points, self.versions[lane].facts, self.reading.groups[lane], window
+        version = self.versions[lane]
+        return version.problem(problem), version.facts, self.reading.groups[lane], window
 
 
 def read_setup(contest_id: UUID, *, with_twins: bool = True) -> Setup | None:

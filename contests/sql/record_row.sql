@@ -93,3 +93,8 @@ DO $$ BEGIN IF to_regclass('contests_ownjudge') IS NOT NULL THEN
     CREATE CONSTRAINT TRIGGER changes_are_recorded AFTER INSERT OR UPDATE OR DELETE ON contests_ownjudge
         DEFERRABLE INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION contest_record_row('own_judge', 'activity_id');
 END IF; END $$;
+DO $$ BEGIN IF to_regclass('contests_earlierworth') IS NOT NULL THEN
+    DROP TRIGGER IF EXISTS changes_are_recorded ON contests_earlierworth;
+    CREATE CONSTRAINT TRIGGER changes_are_recorded AFTER INSERT OR UPDATE OR DELETE ON contests_earlierworth
+        DEFERRABLE INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION contest_record_row('earlier_worth', 'activity_id');
+END IF; END $$;

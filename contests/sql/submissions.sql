@@ -23,7 +23,7 @@ RETURNS TABLE (
     job_id uuid, attempt integer, state text, voided boolean,
     by_hand boolean, manual_verdict_id uuid, result_id uuid,
     verdict text, score double precision, max_score double precision, version_id uuid, subtasks double precision[],
-    by_own_judge boolean
+    by_own_judge boolean, measure text
 ) LANGUAGE sql STABLE AS $$
 SELECT s.id, s.id, s.number, s.created_at,
     part.activity_id, a.round_id, a.id, s.lane_id, s.author,
@@ -57,7 +57,12 @@ SELECT s.id, s.id, s.number, s.created_at,
         ELSE '{}' END,
     coalesce(m.id IS NULL AND c.verdict <> '' AND (
         SELECT o.since <= (SELECT r.created_at FROM judging_result r WHERE r.job_id = c.job)
-        FROM contests_ownjudge o WHERE o.lane_id = s.lane_id), false)
+        FROM contests_ownjudge o WHERE o.lane_id = s.lane_id), false),
+    CASE WHEN m.id IS NOT NULL THEN m.measure::text
+        WHEN c.verdict <> '' AND (
+            SELECT w.since > (SELECT r.created_at FROM judging_result r WHERE r.job_id = c.job)
+            FROM contests_earlierworth w WHERE w.lane_id = s.lane_id) THEN 'earlier'
+        ELSE '' END
 FROM judging_submission s
     LEFT JOIN contests_assignment a ON a.lane_id = s.lane_id
     LEFT JOIN contests_round part ON part.id = a.round_id

@@ -8,12 +8,20 @@ from typing import Any
 
 from contests.standings import anchored, members, since
 from contests.standings.anchored import Published
-from contests.standings.on_record import Fact, facts_of_contest, facts_of_versions, own_judge_since, problem_of_lane, unproved_versions
+from contests.standings.on_record import (
+    Fact,
+    facts_of_contest,
+    facts_of_versions,
+    own_judge_since,
+    problem_of_lane,
+    recorded_worth,
+    unproved_versions,
+)
 from contests.standings.personal import recorded_timetable
-from contests.standings.points import Adding, add_in_order, add_points, format_points
+from contests.standings.points import Adding, Measure, add_in_order, add_points, format_points
 from contests.standings.possible import require_possible_points
 from contests.standings.proved import Difference, Ledger, Proved, Reports
-from contests.standings.published import WITH_EXACT_TOTALS, Document, awards_of, moment, problem_of, table_of
+from contests.standings.published import WITH_EXACT_TOTALS, WITH_INDEPENDENT_POINTS, Document, awards_of, moment, problem_of, table_of
 from contests.standings.reports import facts_of_subtasks, needed_reports
 from judging.rules.states import OPEN
 from judging.text import instant, many
@@ -57,14 +65,14 @@ def _reservations(document: Document, ledger: Ledger, published: Published, prov
         )
     if document["version"] >= anchored.WITH_FACTS:
         for problem in unproved_versions(document, proved.rows, proved.facts):
-            found.unproved.append(f"the ledger does not have the present version of problem {problem}, so runners told its highest score")
+            found.unproved.append(f"the ledger does not have the present version of problem {problem}, so it counts as one without facts")
     found.has_unproved_points = bool(found.unproved)
     if published.record is None:
         found.unproved.append("the ledger is older than these results, so it cannot prove that they were published; ask for a new export")
     if document["version"] == 1 and document["rules"]["scoring"] not in ("icpc", "points and time"):
         found.notes.append("these results have version 1, in which a solved pass-fail problem gives 1 point")
     if published.record:
-        found.notes += since.later_changes(ledger, published)
+        found.notes += since.later_changes(ledger, published, version=document["version"])
     return found
 
 
@@ -117,12 +125,22 @@ def _facts_of_verdict(document: Document, result: Document, proved: Proved) -> I
     own_since = own_judge_since(proved.rows, proved.sent[result["submission"]]["lane"])
     is_own = bool(true.job and own_since and proved.judgements[true.job].created_at >= own_since)
     yield "whether an own judge gave it", result.get("ownJudge", False), is_own
+    if document["version"] >= WITH_INDEPENDENT_POINTS:
+        yield "the measure of its points", result.get("measure", ""), _measure(result["submission"], true.job, proved)
     yield "the state", result["state"], true.state
     yield "the attempt", result["attempt"], true.attempt
     by_hand = json.loads(proved.manual[result["submission"]]["subtasks"]) if true.by_hand else None
     yield "the list of subtask points", result.get("subtasks"), by_hand
     if document["version"] >= anchored.WITH_FACTS:
         yield "the problem's version", result.get("version"), true.version
+
+
+def _measure(submission: str, job: str | None, proved: Proved) -> str:
+    if manual := proved.manual.get(submission):
+        return manual.get("measure", "")
+    recorded = recorded_worth(proved.rows, proved.sent[submission]["lane"])
+    is_earlier = job and recorded and proved.judgements[job].created_at < recorded.since
+    return Measure.EARLIER if is_earlier else ""
 
 
 def _require_complete(document: Document, proved: Proved) -> None:

@@ -12,7 +12,7 @@ from enum import StrEnum
 
 from contests.standings.late import Lateness, LateWork
 from contests.standings.points import ACCEPTED as ACCEPTED  # noqa: PLC0414 - offered here too
-from contests.standings.points import DIGITS, Adding, BestSubtasks, add_points, is_rejection
+from contests.standings.points import DIGITS, Adding, Judged, add_points, is_rejection
 from contests.standings.points import PASS_FAIL as PASS_FAIL  # noqa: PLC0414 - offered here too
 from contests.standings.points import Problem as Problem  # noqa: PLC0414 - offered here too
 
@@ -158,7 +158,12 @@ class Submission:
     version: str = ""
     """The id of the problem's version that judged it."""
     own_verdict: str | None = None
-    """The verdict again, if the rule for own judges holds for it."""
+    measure: str = ""
+
+    @property
+    def result(self) -> Judged:
+        """Return all that its points follow from."""
+        return Judged(self.verdict, self.score, self.max_score, self.by_hand, self.version, self.own_verdict, self.measure)
 
     @property
     def subtask_points(self) -> dict[str, float]:
@@ -171,7 +176,7 @@ class Submission:
 class Grade:
     """Points that a teacher gave for a whole cell, `at` a moment. They count in place of all its submissions, where points decide.
 
-    Without `points` the team is excused. `max_score` is what the problem was worth then.
+    Without `points` the team is excused. `max_score` is the maximum that its form showed.
     """
 
     team: str
@@ -179,6 +184,11 @@ class Grade:
     at: timedelta
     points: float | None
     max_score: float | None = None
+    measure: str = ""
+
+    @property
+    def result(self) -> Judged:
+        return Judged.of_grade(self.points or 0, self.max_score, self.measure)
 
 
 @dataclass(frozen=True, slots=True)
@@ -282,10 +292,10 @@ def team_row(
 
 
 def _graded(problem: Problem, earned: Cell, grade: Grade) -> Cell:
-    """Return a cell with a grade by hand. Nothing is deducted for late work, and the points keep their share of the problem's worth."""
+    """Return a cell with a grade by hand. Nothing is deducted for late work."""
     if grade.points is None:
         return Cell(is_graded=True, is_excused=True)
-    points = problem.points_for(grade.points, grade.max_score, by_hand=True)
+    points = problem.points_of(grade.result) or 0
     return Cell(earned.judged, earned.pending, score=points, is_graded=True)
 
 
@@ -329,8 +339,34 @@ def solutions(
     for problem in (problem for problem in problems if problem.id in tried):
         tries = [sent for sent in judged if sent.problem == problem.id]
         for sent, points in _points_after_each(rules, problem, tries):
-            if problem.is_solved_with(points):
+            if problem.is_solved_by(sent.result, points):
                 yield sent
+
+
+def with_solved(
+    rules: Rules,
+    problems: Sequence[Problem],
+    row: Row,
+    judged: Sequence[Submission],
+    *,
+    solving: set[Submission],
+    grades: Iterable[Grade],
+) -> Row:
+    """Return a team's row with its solved problems marked, where points decide. `solving` are the `solutions` among the `judged`."""
+    solved = {sent.problem for sent in solving}
+    if rules.scoring is Scoring.LAST:
+        last = {sent.problem: sent for sent in judged}
+        solved = {problem for problem in solved if last[problem] in solving}
+    grade_at = {grade.problem: grade for grade in grades}
+    marked = {}
+    for problem in problems:
+        cell = row.cells[problem.id]
+        is_solved = problem.id in solved
+        if cell.is_graded:
+            is_solved = problem.is_solved_by(grade_at[problem.id].result, cell.score)
+        if is_solved:
+            marked[problem.id] = replace(cell, solved=True)
+    return replace(row, cells={**row.cells, **marked}) if marked else row
 
 
 def _first(in_time: Iterable[Submission], solving: set[Submission], hidden_from: timedelta | None) -> dict[str, str]:
@@ -373,7 +409,7 @@ def _scoring(rules: Rules, problem: Problem, tries: Sequence[Submission], hidden
         if round(points, rules.digits) != round(score, rules.digits):
             score, at = points, rules.played_by(sent)
             lateness = rules.lateness(sent.team, sent.problem, sent.at)
-        elif at is None and lateness is None and (sent.score or sent.own_verdict == ACCEPTED):
+        elif at is None and lateness is None and (sent.score or problem.points_of(sent.result)):
             # All its points were deducted, so the score has never changed.
             lateness = rules.lateness(sent.team, sent.problem, sent.at)
     return Cell(len(judged), len(tries) - len(judged), at, score, lateness=lateness)
@@ -382,25 +418,16 @@ def _scoring(rules: Rules, problem: Problem, tries: Sequence[Submission], hidden
 def _points_after_each(rules: Rules, problem: Problem, judged: Iterable[Submission]) -> Iterator[tuple[Submission, float]]:
     """Yield each of a team's judged tries at a problem, with the points that the team had after it."""
     best = 0.0
-    subtasks = BestSubtasks(problem)
+    subtasks = problem.best_subtasks()
     for sent in judged:
-        whole = problem.points_of_result(
-            sent.score,
-            sent.max_score,
-            own_verdict=sent.own_verdict,
-            by_hand=sent.by_hand,
-            version=sent.version,
-        )
-        if whole is None:
-            whole = problem.points_for(0, sent.max_score, by_hand=sent.by_hand, version=sent.version)
-        own = rules.after_deduction(sent, whole)
+        result = sent.result
+        own = rules.after_deduction(sent, problem.points_of(result) or 0.0)
         best = max(best, own)
         # As a subtask, a rejection's 1 of 1 would give all points.
-        is_one_test = is_rejection(sent.own_verdict) and sent.score == sent.max_score == PASS_FAIL
-        if rules.scoring is Scoring.SUBTASKS and sent.subtasks and not is_one_test:
+        if rules.scoring is Scoring.SUBTASKS and sent.subtasks and not problem.is_one_test(result):
             # Each subtask by itself: those that were solved in time keep their points, and late work can add others.
             earned = {subtask: rules.after_deduction(sent, points) for subtask, points in sent.subtask_points.items()}
-            subtasks.add(earned, sent.max_score, sent.version)
+            subtasks.add(earned, result)
             best = max(best, subtasks.total)
         yield sent, own if rules.scoring is Scoring.LAST else best
 

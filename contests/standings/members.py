@@ -17,9 +17,9 @@ ADDED: dict[str, dict[int, tuple[str, ...]]] = {
         5: ("salts",),
     },
     "the rules": {1: ("scoring", "startsAt", "endsAt", "penaltyMinutes", "compileErrorsCost", "removed"), 2: ("personal",), 4: ("late",)},
-    "a problem": {1: ("id", "title", "points"), 3: ("version", "versions"), 9: ("scaled",)},
+    "a problem": {1: ("id", "title", "points"), 3: ("version", "versions"), 9: ("scaled",), 10: ("earlierWorth",)},
     "a team": {1: ("id", "name", "groups", "ranked", "penaltyMinutes"), 2: ("affiliation", "disqualified"), 7: ("grades",)},
-    "a result": {1: (*_OF_SENDING, *_OF_VERDICT), 2: ("byHand", "subtasks"), 3: ("version",), 9: ("ownJudge",)},
+    "a result": {1: (*_OF_SENDING, *_OF_VERDICT), 2: ("byHand", "subtasks"), 3: ("version",), 9: ("ownJudge",), 10: ("measure",)},
     "the medals": {2: ("gold", "silver", "bronze", "extraBronze")},
 }
 """By object, the members that each version added."""

@@ -10,7 +10,8 @@ from typing import Any
 
 from contests.standings.personal import late_rule, personal_rule, recorded_timetable
 from contests.standings.points import Subtask, VersionPoints, as_configured, asks_to_scale
-from contests.standings.published import Document, moment, problem_of
+from contests.standings.published import WITH_INDEPENDENT_POINTS, Document, moment, problem_of
+from contests.standings.without_facts import RecordedWorth
 from judging.text import instant
 
 Rows = Mapping[str, Mapping[str, Mapping[str, Any]]]
@@ -60,11 +61,15 @@ def facts_of_versions(document: Document, rows: Rows, facts: FactRows) -> Iterat
         if "version" in result:
             used[problem_of(result)].add(result["version"])
     assignments = _problems(rows)
-    scaled = scaled_lanes(rows)
+    scaled = scaled_lanes(rows, version=document["version"])
     for problem in document["problems"]:
         name, assignment = problem["id"], assignments[problem["id"]]
         is_scaled = assignment["lane_id"] in scaled
         yield f"whether problem {name} is scaled", problem.get("scaled", False), is_scaled
+        if document["version"] >= WITH_INDEPENDENT_POINTS:
+            recorded_at_upgrade = recorded_worth(rows, assignment["lane_id"])
+            member = recorded_at_upgrade and worth_member(recorded_at_upgrade)
+            yield f"the earlier worth of problem {name}", problem.get("earlierWorth"), member
         # A version without facts is not on record, so the ledger cannot contradict a document that names one.
         if assignment["version_id"] or problem["version"] in recorded:
             yield f"the version of problem {name}", problem["version"], _present_version(assignment, facts)
@@ -75,13 +80,39 @@ def facts_of_versions(document: Document, rows: Rows, facts: FactRows) -> Iterat
             yield f"version {recorded[version]['number']} of problem {name}", problem["versions"][version], version_member(points)
 
 
-def scaled_lanes(rows: Rows) -> set[str]:
-    own_judges = rows.get("own_judge", {}).values()
-    return {row["lane_id"] for row in own_judges if asks_to_scale(_config_of(row, rows))}
+def scaled_lanes(rows: Rows, *, version: int) -> set[str]:
+    """Return the lanes that a document of this version calls scaled. Older ones scale only for an own judge."""
+    table = "assignment" if version >= WITH_INDEPENDENT_POINTS else "own_judge"
+    return {row["lane_id"] for row in rows.get(table, {}).values() if asks_to_scale(_config_of(row, rows))}
+
+
+def recorded_worth(rows: Rows, lane: str) -> RecordedWorth | None:
+    """Return what the upgrade recorded of a problem, if anything."""
+    for row in rows.get("earlier_worth", {}).values():
+        if row["lane_id"] == lane:
+            return RecordedWorth(
+                since=moment(row["since"]),
+                max_score=None if row["max_score"] is None else float(row["max_score"]),
+                points=float(row["points"]),
+                ignores_scaling=row["ignores_scaling"] == "true",
+                is_for_accepted=row["is_for_accepted"] == "true",
+            )
+    return None
+
+
+def worth_member(recorded: RecordedWorth) -> dict[str, object]:
+    """Return a recorded worth as a document writes it."""
+    return {
+        "since": instant(recorded.since),
+        "maxScore": score_text(recorded.max_score),
+        "points": score_text(recorded.points),
+        "ignoresScaling": recorded.ignores_scaling,
+        "forAccepted": recorded.is_for_accepted,
+    }
 
 
 def own_judge_since(rows: Rows, lane: str) -> datetime | None:
-    """Return from when on a problem's results follow the rule for own judges, if they do."""
+    """Return from when on a problem's results have the mark of an own judge, if they do."""
     own_judges = rows.get("own_judge", {}).values()
     return next((moment(row["since"]) for row in own_judges if row["lane_id"] == lane), None)
 
@@ -157,13 +188,16 @@ def _grades(rows: Rows) -> dict[str, dict[str, object]]:
     found: dict[str, dict[str, object]] = defaultdict(dict)
     for row in rows.get("grade", {}).values():
         problem = assignments.get(row["assignment_id"], "an unknown problem")
-        found[row["team_id"]][problem] = grade_member(row["points"], row["max_score"], at=moment(row["at"]))
+        found[row["team_id"]][problem] = grade_member(row["points"], row["max_score"], row.get("measure", ""), at=moment(row["at"]))
     return found
 
 
-def grade_member(points: str | float | None, max_score: str | float | None, *, at: datetime) -> dict[str, object]:
+def grade_member(points: str | float | None, max_score: str | float | None, measure: str, *, at: datetime) -> dict[str, object]:
     """Return a grade as a document writes it. Its note is never published."""
-    return {"points": score_text(points), "maxScore": score_text(max_score), "at": instant(at)}
+    member: dict[str, object] = {"points": score_text(points), "maxScore": score_text(max_score), "at": instant(at)}
+    if measure:
+        member["measure"] = measure
+    return member
 
 
 def _facts_of_team(team: Mapping[str, Any], row: Mapping[str, Any], salts: Mapping[str, str], *, version: int) -> Iterator[Fact]:

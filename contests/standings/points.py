@@ -1,5 +1,6 @@
 """The rule for points: what a problem is worth, what a result gives of that, and which subtasks are the same.
 
+A problem without facts has its own rule, in `without_facts.py`.
 Standard library only: the site and the checker of results share it.
 """
 
@@ -7,6 +8,7 @@ import math
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime
+from enum import StrEnum
 from typing import NamedTuple, Self
 
 Adding = Callable[[Iterable[float]], float]
@@ -41,30 +43,33 @@ class VersionPoints(NamedTuple):
         return self.max_score == PASS_FAIL and not self.is_one_point
 
 
-class ReportedScore(NamedTuple):
-    """A score from a runner, and the highest score that it reported with it."""
+class Measure(StrEnum):
+    """The scale of a result's numbers at a problem without facts. A runner's new result needs none of these."""
 
-    score: float
+    POINTS = "points"
+    """The jury gave it out of the problem's points, so it keeps its share of them."""
+    OWN = "own"
+    """The jury gave it out of a judge's own maximum."""
+    EARLIER = "earlier"
+    """A runner gave it before the upgrade, so it counts against the worth that the upgrade recorded."""
+
+
+class Judged(NamedTuple):
+    """A runner's or the jury's result for one submission. `version` is the id of the problem's version that it is of."""
+
+    verdict: str | None
+    score: float | None
     max_score: float | None
+    by_hand: bool = False
     version: str = ""
-    is_accepted_by_own_judge: bool = False
+    own_verdict: str | None = None
+    """The verdict again, if the problem has the mark of an own judge. Only `earlier_rule.py` asks."""
+    measure: str = ""
 
     @classmethod
-    def of(
-        cls,
-        score: float | None,
-        max_score: float | None,
-        version: str,
-        own_verdict: str | None,
-    ) -> Self | None:
-        """Return what a runner's result tells about the problem's highest score, if anything."""
-        is_accepted = own_verdict == ACCEPTED
-        if max_score is not None and (score is not None or is_accepted):
-            # Beside a maximum the score tells nothing more. Leaving it out makes most reports equal.
-            return cls(0, max_score, version, is_accepted)
-        if score is None and not is_accepted:
-            return None
-        return cls(score or 0, None, version, is_accepted)
+    def of_grade(cls, points: float, max_score: float | None, measure: str) -> Self:
+        """Return a grade by hand. It has no verdict, so its points alone say whether it solves the problem."""
+        return cls(ACCEPTED if points else None, points, max_score, by_hand=True, measure=measure)
 
 
 @dataclass(frozen=True, slots=True)
@@ -82,28 +87,19 @@ class Problem:
     is_one_point: bool = False
     one_point_versions: frozenset[str] = frozenset()
     own_judge_since: datetime | None = None
-    """Results that were reported from then on follow the rule for own judges."""
+    """Results that were reported from then on have an `own_verdict`."""
 
     @classmethod
-    def of(
-        cls,
-        id_: str,
-        points: float,
-        present: VersionPoints | None,
-        reported: Iterable[ReportedScore] = (),
-        *,
-        one_point_versions: frozenset[str] = frozenset(),
-        version: str | None = None,
-        is_scaled: bool = False,
-    ) -> Self:
-        """Return a problem by the facts of its `present` version. Without any, what runners `reported` tells its highest score."""
-        if present is None:
-            highest = _highest_since_accepted(list(reported), version, points)
-            if is_scaled and highest is not None:
-                highest = PASS_FAIL
-            return cls(id_, points, highest, one_point_versions=one_point_versions)
+    def of(cls, id_: str, points: float, present: VersionPoints | None, *, one_point_versions: frozenset[str] = frozenset()) -> Self:
+        """Return a problem by the facts of its `present` version. Without any, it is pass-fail."""
+        present = present or VersionPoints(PASS_FAIL, ())
         subtask_ids = tuple(subtask.id for subtask in present.subtasks)
         return cls(id_, points, present.max_score, subtask_ids, present.is_one_point, one_point_versions)
+
+    @property
+    def has_facts(self) -> bool:
+        """Return False if its `worth` is only shown, and bounds nothing."""
+        return True
 
     @property
     def is_pass_fail(self) -> bool:
@@ -119,30 +115,40 @@ class Problem:
         """Return True if these are all of the problem's points."""
         return self.worth is not None and points > 0 and round(points, DIGITS) >= round(self.worth, DIGITS)
 
-    def own_verdict(self, verdict: str, reported_at: datetime) -> str | None:
-        """Return a runner's verdict if the rule for own judges holds for it."""
-        if self.own_judge_since is None or reported_at < self.own_judge_since:
-            return None
-        return verdict
+    def is_solved_by(self, result: Judged, points: float) -> bool:
+        """Return True if a team has solved it with this result, after which it has these points."""
+        if self.worth == 0:
+            return result.verdict == ACCEPTED
+        return self.is_solved_with(points)
 
-    def points_of_result(
-        self,
-        score: float | None,
-        max_score: float | None,
-        *,
-        own_verdict: str | None,
-        by_hand: bool = False,
-        version: object = None,
-    ) -> float | None:
-        """Return what a result gives; None if it tells no points. Only an own judge's verdict matters."""
-        if score is None:
-            if own_verdict != ACCEPTED:
-                return None
-            return self.points if self.worth is None else self.worth
-        if is_rejection(own_verdict) and max_score == PASS_FAIL and score >= max_score:
-            # It did not pass, so the judge has counted one test.
-            return self.points_for(max_score, None)
-        return self.points_for(score, max_score, by_hand=by_hand, version=version)
+    def reported(self, result: Judged, at: datetime) -> Judged:
+        """Return a runner's result with what follows from the time of its report."""
+        is_own = self.own_judge_since is not None and at >= self.own_judge_since
+        return result._replace(own_verdict=result.verdict if is_own else None)
+
+    def seeing(self, results: Iterable[Judged]) -> Self:
+        """Return it for a reader who sees these results too. That can change the `worth` that is shown, and nothing else."""
+        return self
+
+    def points_of(self, result: Judged) -> float | None:
+        """Return what a result gives; None if it tells no points."""
+        if result.score is None:
+            return None
+        return self.points_for(result.score, result.max_score, by_hand=result.by_hand, version=result.version)
+
+    def full_points_of(self, result: Judged) -> float | None:
+        """Return what all of a result's maximum would give; None if it has none."""
+        if not result.max_score:
+            return None
+        return self.points_for(result.max_score, result.max_score, by_hand=result.by_hand, version=result.version)
+
+    def is_one_test(self, result: Judged) -> bool:
+        """Return True if a result's 1 of 1 counts a test, and is not a share."""
+        return False
+
+    def best_subtasks(self) -> "BestSubtasks":
+        """Return an empty record of one team's subtasks."""
+        return BestSubtasks(self)
 
     def points_for(self, score: float, max_score: float | None, *, by_hand: bool = False, version: object = None) -> float:
         """Return what a result of `score` out of `max_score` gives here. That is never more than the problem is worth.
@@ -177,46 +183,6 @@ def is_rejection(own_verdict: str | None) -> bool:
 
 def asks_to_scale(config: object) -> bool:
     return isinstance(config, Mapping) and config.get(SCALED) is True
-
-
-def _highest_since_accepted(
-    reported: list[ReportedScore],
-    present: str | None,
-    points: float,
-) -> float | None:
-    """Leave out the versions before the latest one whose own judge has accepted something.
-
-    A rejection does not lower a problem's worth: its judge may have found only some of the tests.
-    """
-
-    def recency(report: ReportedScore) -> tuple[bool, str]:
-        # Ids sort by their time, but an earlier version can be pinned.
-        return report.version == present, report.version
-
-    accepted = [one for one in reported if one.is_accepted_by_own_judge]
-    with_maximum = [recency(one) for one in accepted if one.max_score]
-    if with_maximum:
-        first = max(with_maximum)
-        reported = [one for one in reported if recency(one) >= first]
-    highest = _highest_reported(reported, points)
-    if not accepted or highest is None:
-        return highest
-
-    # Later versions have only rejections, which may name the problem's first maximum.
-    last = max(map(recency, accepted))
-    before = _highest_reported([one for one in reported if recency(one) <= last], points)
-    if before == PASS_FAIL and highest != PASS_FAIL:
-        return max(highest, points)
-    return None if before is None else highest
-
-
-def _highest_reported(reported: Sequence[ReportedScore], points: float) -> float | None:
-    """Return the highest maximum. If runners name none, the contest's `points` are taken for it, until a score is above them."""
-    maxima = [report.max_score for report in reported if report.max_score and report.max_score != PASS_FAIL]
-    if maxima:
-        return max(maxima)
-    is_unbounded = any(report.max_score is None and report.score > points for report in reported)
-    return None if is_unbounded else PASS_FAIL
 
 
 def as_configured(facts: VersionPoints, config: object, *, version: str) -> VersionPoints:
@@ -264,11 +230,11 @@ class BestSubtasks:
         self._lists: set[tuple[tuple[str, ...], float | None, str]] = {(problem.subtask_ids, problem.max_score, "")}
         """The subtasks of the present version and of each that judged something, with their highest score and their version."""
 
-    def add(self, subtasks: Mapping[str, float], max_score: float | None, version: str = "") -> None:
+    def add(self, subtasks: Mapping[str, float], result: Judged) -> None:
         """Take in one result's points, by the identity of each subtask."""
         for subtask, points in subtasks.items():
             self._best[subtask] = max(self._best.get(subtask, 0.0), points)
-        self._lists.add((tuple(subtasks), max_score, version))
+        self._lists.add((tuple(subtasks), result.max_score, result.version))
 
     @property
     def total(self) -> float:

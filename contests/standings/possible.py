@@ -33,7 +33,7 @@ def _cells(standings: list[Any]) -> Iterator[tuple[Document, str, float]]:
 def _worth_of_problems(document: Document) -> dict[str, float | None]:
     """Return the most that each problem gives; None if it has no highest score."""
     if document["version"] >= 3:
-        return {problem.id: problem.worth for problem in problems_in(document)}
+        return {problem.id: problem.worth for problem in problems_in(document) if problem.has_facts}
     # Older documents have no facts. So the highest maximum that any result names decides, which never blames an honest cell.
     results = defaultdict(list)
     for result in document["results"]:

@@ -27,13 +27,15 @@ from contests.standings.compute import (
     Team,
     standings,
 )
+from contests.standings.earlier_rule import EarlierProblem, ReportedScore, as_scaled, highest_score
 from contests.standings.personal import published_clocks, published_late_work
-from contests.standings.points import PASS_FAIL, Adding, ReportedScore, Subtask, VersionPoints, add_points, identify_subtasks
+from contests.standings.points import PASS_FAIL, Adding, Subtask, VersionPoints, add_points, identify_subtasks
+from contests.standings.without_facts import ProblemWithoutFacts, RecordedWorth
 
 Document = Mapping[str, Any]
 Facts = Mapping[tuple[str, str], VersionPoints]
 """By the ids of a problem and of its version."""
-VERSION = 9
+VERSION = 10
 """Version 2 adds awards, affiliations, the jury's rulings and personal time, and gives a pass-fail problem its points.
 
 Version 3 adds the facts of the problems' versions, and follows `contests.standings.points`. Older documents keep their arithmetic.
@@ -49,7 +51,10 @@ Version 7 adds `grades` to a team that has grades by hand, and `grade` to their 
 Version 8 adds no member. Its totals are exact sums, which do not depend on the server's Python.
 
 Version 9 adds `ownJudge` to a result under the rule for own judges, and `scaled` to a problem.
+
+Version 10 adds `earlierWorth` to a problem, and `measure` to results and grades. Older documents follow `contests.standings.earlier_rule`.
 """
+WITH_INDEPENDENT_POINTS = 10
 WITH_EXACT_TOTALS = 8
 
 
@@ -90,13 +95,35 @@ def _standings(document: Document, add: Adding) -> Standings:
     if document["version"] >= 3:
         problems = problems_in(document)
     else:
-        problems = [Problem(problem["id"], problem["points"]) for problem in document["problems"]]
+        problems = [EarlierProblem(problem["id"], problem["points"]) for problem in document["problems"]]
     return standings(rules, problems, _teams(document), _submissions(document, rules, start), grades=_grades(document, start))
 
 
 def problems_in(document: Document) -> list[Problem]:
-    """Return a document's problems with their highest scores. Before version 3, only the runners' reports tell those."""
+    """Return a document's problems, each with the rule of the document's version."""
     facts = facts_in(document)
+    reported = _reported_scores(document)
+    with_own_judge = {problem_of(result) for result in document["results"] if result.get("ownJudge")}
+    is_older = document["version"] < WITH_INDEPENDENT_POINTS
+    problems: list[Problem] = []
+    for problem in document["problems"]:
+        id_, points, is_scaled = problem["id"], problem["points"], bool(problem.get("scaled"))
+        present = facts.get((id_, problem.get("version")))
+        one_point = frozenset(version for version in problem.get("versions", ()) if facts[id_, version].is_one_point)
+        if present is not None:
+            rule = EarlierProblem if is_older or id_ in with_own_judge else Problem
+            problems.append(rule.of(id_, points, present, one_point_versions=one_point))
+        elif is_older:
+            highest = highest_score(reported[id_], problem.get("version"), points)
+            problems.append(EarlierProblem(id_, points, as_scaled(highest) if is_scaled else highest, one_point_versions=one_point))
+        else:
+            recorded = _recorded_worth(problem.get("earlierWorth"))
+            problems.append(ProblemWithoutFacts(id_, points, one_point_versions=one_point, is_scaled=is_scaled, recorded=recorded))
+    return problems
+
+
+def _reported_scores(document: Document) -> dict[str, list[ReportedScore]]:
+    """Return by problem what the results of an older document tell of its worth."""
     taking_part = {team.id for team in _teams(document)}
     reported = defaultdict(list)
     for result in document["results"]:
@@ -105,21 +132,19 @@ def problems_in(document: Document) -> list[Problem]:
         scores = _number(result.get("score")), _number(result.get("maxScore"))
         if report := ReportedScore.of(*scores, result.get("version", ""), _own_verdict(result)):
             reported[problem_of(result)].append(report)
-    problems = []
-    for problem in document["problems"]:
-        present = facts.get((problem["id"], problem.get("version")))
-        one_point = frozenset(version for version in problem.get("versions", ()) if facts[problem["id"], version].is_one_point)
-        found = Problem.of(
-            problem["id"],
-            problem["points"],
-            present,
-            reported[problem["id"]],
-            one_point_versions=one_point,
-            version=problem.get("version"),
-            is_scaled=bool(problem.get("scaled")),
-        )
-        problems.append(found)
-    return problems
+    return reported
+
+
+def _recorded_worth(member: Document | None) -> RecordedWorth | None:
+    if member is None:
+        return None
+    return RecordedWorth(
+        since=moment(member["since"]),
+        max_score=_number(member["maxScore"]),
+        points=float(member["points"]),
+        ignores_scaling=member["ignoresScaling"],
+        is_for_accepted=member["forAccepted"],
+    )
 
 
 def _own_verdict(result: Document) -> str | None:
@@ -169,7 +194,8 @@ def _teams(document: Document) -> Iterator[Team]:
 def _grades(document: Document, start: datetime) -> Iterator[Grade]:
     for team in document["teams"]:
         for problem, grade in team.get("grades", {}).items():
-            yield Grade(team["id"], problem, moment(grade["at"]) - start, _number(grade["points"]), _number(grade["maxScore"]))
+            numbers = _number(grade["points"]), _number(grade["maxScore"])
+            yield Grade(team["id"], problem, moment(grade["at"]) - start, *numbers, grade.get("measure", ""))
 
 
 def _submissions(document: Document, rules: Rules, start: datetime) -> Iterator[Submission]:
@@ -212,6 +238,7 @@ def _submission(document: Document, result: Document, *, at: timedelta) -> Submi
         max_score=_number(result.get("maxScore")),
         by_hand=by_hand,
         own_verdict=_own_verdict(result),
+        measure=result.get("measure", ""),
     )
 
 

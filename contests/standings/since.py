@@ -59,8 +59,8 @@ def require_current(document: Document, ledger: Ledger, published: Published) ->
         )
 
 
-def later_changes(ledger: Ledger, published: Published) -> Iterator[str]:
-    """Yield in words what the export says that makes these results outdated."""
+def later_changes(ledger: Ledger, published: Published, *, version: int) -> Iterator[str]:
+    """Yield in words what the export says that makes these results outdated. `version` is their document's."""
     assert published.record is not None
     assert published.contest is not None
     before = ledger.proved(published.anchored)
@@ -75,8 +75,10 @@ def later_changes(ledger: Ledger, published: Published) -> Iterator[str]:
         yield f"for {judged} of the submissions another job counts since these results were published"
     if moved := len(listed.keys() ^ latest.keys()) + sum(listed[key].counts != latest[key].counts for key in kept):
         yield f"{many(moved, 'submission')} began or ceased to count since these results were published"
-    is_rescaled = scaled_lanes(before.rows) != scaled_lanes(after.rows)
-    if is_rescaled or any(before.rows[table] != after.rows[table] for table in RULING_TABLES):
+    is_rescaled = scaled_lanes(before.rows, version=version) != scaled_lanes(after.rows, version=version)
+    # That the upgrade records a worth changes no points.
+    has_other_worth = any(after.rows["earlier_worth"].get(key) != row for key, row in before.rows["earlier_worth"].items())
+    if is_rescaled or has_other_worth or any(before.rows[table] != after.rows[table] for table in RULING_TABLES):
         yield "the contest's settings, problems or teams have changed since these results were published"
     for record in changes(ledger.threads[published.contest], "withdrawal"):
         if added_row(record).get("publication_id") == str(published.record.job):

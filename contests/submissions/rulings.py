@@ -31,11 +31,19 @@ def reinstate(team: UUID, *, by: str) -> None:
 
 
 def set_verdict(
-    submission: UUID, *, verdict: str, points: Sequence[float], max_score: float | None, by: str, reason: str, version: UUID | None = None
+    submission: UUID,
+    *,
+    verdict: str,
+    points: Sequence[float],
+    max_score: float | None,
+    by: str,
+    reason: str,
+    version: UUID | None = None,
+    measure: str = "",
 ) -> None:
     """Overrule every past and future judging of a submission. `points` is the total, or one number for each subtask of `version`.
 
-    `max_score` is what the problem is worth now. The points keep their share of that when it changes.
+    `max_score` is the maximum that the jury saw. Without a `measure`, the points keep their share of the problem's worth.
     Raises NotFound for a submission that is unknown, deleted or in no contest.
     """
     with signed(by), one_transaction():
@@ -50,6 +58,7 @@ def set_verdict(
             verdict=verdict,
             score=math.fsum(points),
             max_score=max_score,
+            measure=measure,
             subtasks=list(points) if len(points) > 1 else [],
             version_id=version,
             reason=storable(reason),

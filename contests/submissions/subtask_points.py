@@ -17,7 +17,7 @@ def in_points(reported: Sequence[Subtask], sent: ContestSubmission, problem: Pro
     subtasks = _set_by_hand(reported, sent.subtasks) if sent.by_hand else reported
     factor = 1.0
     if sent.max_score:
-        factor = problem.points_for(sent.max_score, sent.max_score, by_hand=sent.by_hand, version=sent.version_id) / sent.max_score
+        factor = (problem.full_points_of(sent.judged) or 0) / sent.max_score
     if not math.isclose(add_points(subtask.score for subtask in subtasks), points / (factor or 1), abs_tol=TOLERANCE):
         return ()
     return tuple(_scaled(subtask, factor) for subtask in subtasks)

@@ -37,7 +37,7 @@ def note_scores(webhook: Webhook, contest: Activity, changes: Changes) -> None:
 
 
 def _lacks_facts(contest: Activity) -> bool:
-    """Return True if one team's report can change what a problem is worth for all."""
+    """Return True if one team's report can change the maximum that all teams' scores name."""
     if contest.scoring not in POINTS:
         return False
     versions = present_points(assignments_of(contest))

@@ -37,6 +37,7 @@ EXCEPTIONS = (
     "tests/contests/site/test_access.py",
     "tests/contests/site/test_access_in_a_class.py",
     "tests/contests/site/test_api_and_pages.py",
+    "tests/contests/standings/test_independence.py",
 )
 """How the names of the tests begin that may cost more."""
 

@@ -14,6 +14,7 @@ from contests.admin.overview.faults import fault_matters
 from contests.admin.overview.packages import Versions, failed_trials
 from contests.admin.overview.timetable import timetable_matters
 from contests.admin.problems.detail_view import failing_tests
+from contests.admin.problems.fitting import unfitting_matters
 from contests.admin.problems.rows import rows_of
 from contests.admin.rejudgings.outdated import count_outdated
 from contests.admin.shared.replaced import awaiting_rejudge
@@ -51,6 +52,7 @@ def lines(contest: Activity, board: Board, *, now: datetime, is_polled: bool = F
     found = list(fault_matters(contest, tasks, now, is_polled=is_polled))
     found += [*_doubted(contest, board, versions), *_packages(contest, versions)]
     found += _negative_scores(contest, tasks, versions) if board.has_points else ()
+    found += unfitting_matters(contest) if board.lacks_facts else ()
     found += timetable_matters(contest, now)
     found += of_features(contest, now)
     if not has_ended(contest, at=now):  # after the end, the list of what is left to do names rejudgings

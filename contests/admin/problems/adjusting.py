@@ -27,8 +27,9 @@ from contests.problems.statements import statement_of
 from contests.problems.trials import USUAL_SECONDS
 from contests.scoreboard.board import COLORS, POINTS, assignments_of
 from contests.scoreboard.facts import version_points
-from contests.standings.points import PASS_FAIL, asks_to_scale
-from judging.json_documents import read_object
+from contests.scoreboard.worth import problems_of
+from contests.standings.points import format_points
+from contests.standings.without_facts import ProblemWithoutFacts
 from judging.models import ProblemVersion, present_version
 from runners.agent.rules.harmless_settings import MAX_SECONDS
 
@@ -46,6 +47,13 @@ def _has_own_points(version: ProblemVersion | None) -> bool:
         return not facts.is_pass_fail
     # Its facts may be yet to come.
     return statement_of(version).has_own_points
+
+
+def _points_help(problem: ProblemWithoutFacts) -> str:
+    words = "For Accepted without a score, and for a score out of 1. Other scores count as the judge gives them, unless you scale."
+    if problem.worth_from_upgrade in (None, problem.points):
+        return words
+    return f"{words} Until you change this, Accepted gives {format_points(problem.worth_from_upgrade or 0)}, as before the upgrade."
 
 
 def _seconds_field(**options: Any) -> forms.DecimalField:
@@ -121,26 +129,16 @@ class AdjustProblemForm(ReasonForm):
         if not has_started(contest, at=database_now()):
             del self.fields["reason"]
 
-        is_own = is_own_type(row.lane.problem_type)
-        if is_own and contest.scoring in POINTS:
-            self.initial["is_scaled"] = asks_to_scale(read_object(row.lane.config))
+        problem = problems_of([row])[row.lane_id]
+        if isinstance(problem, ProblemWithoutFacts) and contest.scoring in POINTS:
+            self.initial["is_scaled"] = problem.is_scaled
+            self.fields["points"].help_text = _points_help(problem)
         else:
             del self.fields["is_scaled"]
-        if is_own:
+        if is_own_type(row.lane.problem_type):
             self.fields["seconds"].help_text = "The judge gets it as limits.timeMs, and must apply it."
             if not self.initial["seconds"]:
                 self.fields["seconds"].widget = forms.HiddenInput()
-
-    def clean(self) -> dict[str, Any]:
-        """Refuse new points that an own judge's numbers would leave without effect."""
-        cleaned_data: dict[str, Any] = super().clean() or {}
-        has_new_points = cleaned_data.get("points", self.obj.points) != self.obj.points
-        if has_new_points and cleaned_data.get("is_scaled") is False:
-            # What the jury has tried tells this too.
-            judged = self.obj.submissions.existing().filter(by_hand=False, max_score__gt=0)
-            if judged.exclude(max_score=PASS_FAIL).exists():
-                self.add_error("points", "The judge gives its own points. To use these, scale its scores.")
-        return cleaned_data
 
     def get_summary(self) -> Iterable[object]:
         """Return why the points cannot be set here, if they cannot."""

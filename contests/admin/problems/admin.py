@@ -18,6 +18,7 @@ from config.shared.admin.merging import MergingModelForm
 from config.shared.admin.options import BaseAdmin
 from config.shared.signing import actor
 from contests.admin.problems.adjusting import AdjustProblemForm, FirstLimitForm, already
+from contests.admin.problems.fitting import FitPointsForm
 from contests.admin.problems.moving import MoveForm
 from contests.admin.problems.statement_pdf import StatementPdfForm, save_pdf
 from contests.admin.problems.trying import TrySolutionForm, can_try_solution
@@ -96,6 +97,7 @@ class AssignmentAdmin(JuryPageMixin, BaseAdmin):
     fields: Any = [ROUND, PROBLEM, ("slug", "position"), ("version", "submission_limit"), "config"]
     when_empty = "Drop the problems' ZIP files on the contest's page Problems."
     actions_detail = [
+        "fit_points",
         "adjust",
         "set_limit",
         "try_solution",
@@ -144,6 +146,17 @@ class AssignmentAdmin(JuryPageMixin, BaseAdmin):
     def adjust(self, request: HttpRequest, assignment: Assignment, form: AdjustProblemForm) -> str:
         problem_packages.adjust(assignment, form.cleaned_data)
         return f"Problem {form.cleaned_data['letter']} was changed."
+
+    @dialog_action(
+        description="Decide how it counts",
+        permissions=["contests.change_assignment", "judging.view_submission"],
+        help_text="Your answer holds for earlier results too.",
+        form_submit_text="Save",
+        form_class=FitPointsForm,
+        is_available=lambda row: False,  # The question has the button.
+    )
+    def fit_points(self, request: HttpRequest, assignment: Assignment, form: FitPointsForm) -> str:
+        return form.save()
 
     @dialog_action(
         description="Set the limit",

@@ -5,6 +5,7 @@ from collections.abc import Iterable
 from django.http import HttpRequest, HttpResponse
 
 from contests.access import EVERYTHING, Role, access_to
+from contests.admin.problems.fitting import unfitting_matters
 from contests.admin.shared.page import contest_page, shown
 from contests.admin.shared.replaced import outdated_of
 from contests.scoreboard.board import Balloon, Board, board_of
@@ -28,6 +29,7 @@ def page(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     final = confirmed(viewer.contest, board) if viewer.phase == "ended" and not is_frozen else None
     facts["is_provisional"] = is_provisional(viewer, final)
     facts["outdated"] = _outdated(viewer, board, paging.positions)
+    facts["unfitting"] = list(unfitting_matters(viewer.contest)) if board.lacks_facts else []
     return shown(request, "operators/results/scoreboard.html", viewer, "Scoreboard", **facts)
 
 

@@ -163,7 +163,7 @@ def _points(sent: ContestSubmission, problem: Problem | None) -> dict[str, Any]:
         pairs = zip(reported, facts.subtasks, strict=True)
         reported = [subtask for subtask, known in pairs if known.points != 0 or subtask.score]
     subtasks = in_points(reported, sent, problem) if len(reported) > 1 else ()
-    return {"points": points_of(points, problem.worth), "subtasks": " + ".join(format_points(subtask.score) for subtask in subtasks)}
+    return {"points": points_of(points, sent.worth(problem)), "subtasks": " + ".join(format_points(subtask.score) for subtask in subtasks)}
 
 
 def _waiting(request: HttpRequest, sent: ContestSubmission, job: Job | None, now: datetime) -> dict[str, Any]:

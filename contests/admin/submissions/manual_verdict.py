@@ -14,6 +14,7 @@ from config.shared.admin import html
 from config.shared.admin.forms import ReasonForm
 from config.shared.database import database_now
 from contests.access import EVERYTHING
+from contests.admin.submissions.shown_maximum import FIELD, keep_maximum, out_of
 from contests.models import ContestSubmission
 from contests.registry import GRADEBOOK
 from contests.scoreboard.board import board_of
@@ -52,6 +53,7 @@ class SetVerdictForm(ReasonForm):
         board = board_of(self.obj.lane.assignment.round.activity, EVERYTHING, now=database_now())
         lane = str(self.obj.lane_id)
         self.problem = board.problems[lane]
+        self.maximum = keep_maximum(self, self.problem)
         self.version = present_points([self.obj.lane.assignment])[lane]
         self.subtasks = self._subtask_points() if board.scoring is Scoring.SUBTASKS else []
         self.fields["points"].help_text = self._help()
@@ -94,7 +96,9 @@ class SetVerdictForm(ReasonForm):
         return [points for points in self.subtasks if points != 0]
 
     def _help(self) -> str:
-        if self.problem.worth is None:
+        if self.maximum:
+            total = f"{out_of(self.maximum)} Empty: all for Accepted, none for a rejection."
+        elif self.problem.worth is None:
             total = "This problem has no highest score. Empty: none for a rejection."
         else:
             total = f"0 to {format_points(self.problem.worth)}. Empty: all for Accepted, none for a rejection."
@@ -129,7 +133,11 @@ class SetVerdictForm(ReasonForm):
         points = [float(part.replace(",", ".")) for part in parts]
         if len(points) > 1:
             points = self._within_subtasks(points)
-        total = _within(math.fsum(points), self.problem.worth, "This problem")
+        total = math.fsum(points)
+        if self.maximum is None:
+            total = _within(total, self.problem.worth, "This problem")
+        elif format_points(total) == format_points(self.maximum.points):
+            total = self.maximum.points
         return [total] if len(points) == 1 else points
 
     def _within_subtasks(self, points: list[float]) -> list[float]:
@@ -153,10 +161,14 @@ class SetVerdictForm(ReasonForm):
                 self.add_error("points", "Say how many points this partial solution gets.")
             elif is_accepted and self.problem.worth is None:
                 self.add_error("points", "This problem has no highest score. Say how many points the solution gets.")
-        # No share can be kept of nothing, so a problem of 0 points counts as pass-fail.
-        max_score = PASS_FAIL if self.problem.worth == 0 else self.problem.worth
+        cleaned_data.pop(FIELD, None)
+        max_score, measure = self.maximum or (self.problem.worth, "")
+        if max_score == 0 and not (self.maximum and any(cleaned_data.get("points") or ())):
+            # No share can be kept of nothing, so a problem of 0 points counts as pass-fail.
+            max_score = PASS_FAIL
         usual = max_score if is_accepted and max_score else 0.0
-        return cleaned_data | {"points": cleaned_data.get("points") or [usual], "max_score": max_score, "version": self._version_id}
+        points = cleaned_data.get("points") or [usual]
+        return cleaned_data | {"points": points, "max_score": max_score, "measure": measure, "version": self._version_id}
 
 
 def _within(points: float, bound: float | None, subject: str) -> float:

@@ -8,7 +8,7 @@ from django.utils.text import Truncator
 
 from contests.models import ContestSubmission, SubmissionKind
 from contests.standings.compute import ACCEPTED, FREE
-from contests.standings.points import Problem, format_points
+from contests.standings.points import Judged, Problem, format_points
 from contests.submissions.details import failed_test_in
 from contests.visibility import counting_job, counting_result
 from judging.json_documents import read_object
@@ -45,7 +45,8 @@ def state_of(sent: ContestSubmission, problem: Problem | None, *, now: datetime)
     if sent.verdict is None:
         return judged_state_of(sent, problem, now=now)
     result = counting_result(sent)
-    part = _part_of_points(sent, problem, sent.points(problem) if problem else None)
+    points = sent.points(problem) if problem else None
+    part = _part_of_points(sent.judged, problem, points)
     shown = _verdict(sent.verdict, part, result.props if result else "")
     if sent.by_hand:
         return replace(shown, icon="gavel", more=f"{part}, set by hand" if part else "set by hand")
@@ -73,13 +74,18 @@ def verdict(result: Result, problem: Problem | None = None) -> Shown:
     """Return what a runner said, with the points that it gives for a `problem`."""
     # The job may cost a query, and its version matters to few problems.
     version = result.job.version_id if problem and problem.one_point_versions else None
-    points = points_of_result(result, problem, version) if problem else None
-    return _verdict(result.verdict, _part_of_points(result, problem, points), result.props)
+    judged = _judged(result, problem, version)
+    points = problem.points_of(judged) if problem else None
+    return _verdict(result.verdict, _part_of_points(judged, problem, points), result.props)
 
 
 def points_of_result(result: Result, problem: Problem, version: object) -> float | None:
-    own = problem.own_verdict(result.verdict, result.created_at)
-    return problem.points_of_result(result.score, result.max_score, own_verdict=own, version=version)
+    return problem.points_of(_judged(result, problem, version))
+
+
+def _judged(result: Result, problem: Problem | None, version: object) -> Judged:
+    judged = Judged(result.verdict, result.score, result.max_score, version=str(version))
+    return problem.reported(judged, result.created_at) if problem else judged
 
 
 def _verdict(word: str, part_of_points: str, props: str) -> Shown:
@@ -96,14 +102,15 @@ def _verdict(word: str, part_of_points: str, props: str) -> Shown:
     return Shown(short, "bad", "close", f"test {test}" if test else "", failed_test=number)
 
 
-def _part_of_points(judged: ContestSubmission | Result, problem: Problem | None, points: float | None) -> str:
+def _part_of_points(judged: Judged, problem: Problem | None, points: float | None) -> str:
     """Return points in words, unless they are none or all. Without a problem they are the score as it was given."""
     score, max_score = judged.score, judged.max_score
     if not score:
         return ""
     if problem is None or points is None:
         return points_of(score, max_score) if max_score and score != max_score else ""
-    return "" if points == problem.worth else points_of(points, problem.worth)
+    worth = problem.seeing([judged]).worth
+    return "" if points == worth else points_of(points, worth)
 
 
 def points_of(points: float, most: float | None) -> str:

@@ -14,6 +14,7 @@ from django.urls import reverse
 
 from config.shared.database import database_now
 from contests.access import EVERYTHING
+from contests.admin.problems.fitting import unfitting_matters
 from contests.admin.shared.page import contest_page, shown
 from contests.admin.submissions.manual_verdict import PARTIAL
 from contests.models import Activity, ContestSubmission, Participant, SubmissionKind
@@ -188,6 +189,7 @@ def facts(request: HttpRequest, viewer: Viewer) -> dict[str, Any]:
         "rows": rows,
         "obstacles": obstacles_of(rows),
         "outdated": [balloon for place, balloon in enumerate(balloons) if any(row.cells[place].is_outdated for row in rows)],
+        "unfitting": list(unfitting_matters(contest)) if board.lacks_facts else [],
         "pupils": pupils,
         "parts": parts,
         "part": part,

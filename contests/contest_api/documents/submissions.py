@@ -10,7 +10,7 @@ from contests.contest_api.formats import SIMPLIFIED, Document, abstime, judgemen
 from contests.contest_api.view import Item, View
 from contests.models import ContestSubmission, SubmissionKind
 from contests.standings import compute
-from contests.standings.points import Problem
+from contests.standings.points import Judged, Problem
 from contests.submissions.attempts import Attempt, attempts_of
 from contests.submissions.simplified import team_verdict
 from runners.agent.rules.verdicts import SKIPPED
@@ -38,8 +38,7 @@ def submission_items(view: View, numbers: Sequence[int]) -> Iterator[tuple[int, 
 def _items(view: View, row: ContestSubmission, attempts: list[Attempt]) -> list[Item]:
     """A submission that does not count is left out. If it came too late, its own team sees that it arrived, and how practice went."""
     timed, own = _timed(view, row), Item("submissions", submission(view, row))
-    problem, shown_problem = view.worth[row.lane_id], view.shown_worth[row.lane_id]
-    results = list(_results(view, row, attempts, problem))
+    results = list(_results(view, row, attempts, view.worth[row.lane_id]))
     counts = row.kind == SubmissionKind.COUNTING and view.setup.rules.is_in_time(timed)
     if view.audience.is_jury:
         return [own, *results] if counts else []
@@ -53,8 +52,7 @@ def _items(view: View, row: ContestSubmission, attempts: list[Attempt]) -> list[
     # The schema requires `files`.
     shared = [Item("submissions", own.data | {"files": []}, row.team_id)]
     if view.hidden_from is None or view.setup.start + timed.at < view.hidden_from:
-        shown = results if shown_problem == problem else _results(view, row, attempts, shown_problem)
-        shared += [Item(item.type, item.data, row.team_id) for item in shown]
+        shared += [Item(item.type, item.data, row.team_id) for item in results]
     return [*private, *shared]
 
 
@@ -94,13 +92,10 @@ def _outcome(view: View, row: ContestSubmission, attempt: Attempt, problem: Prob
     if attempt.ended_at is None:
         return {}
     code = _type(view, attempt.verdict)
-    points = problem.points_of_result(
-        attempt.score,
-        attempt.max_score,
-        own_verdict=None if attempt.by_hand else problem.own_verdict(attempt.verdict, attempt.ended_at),
-        by_hand=attempt.by_hand,
-        version=attempt.version,
-    )
+    result = row.judged
+    if not attempt.by_hand:
+        result = problem.reported(Judged(attempt.verdict, attempt.score, attempt.max_score, version=str(attempt.version)), attempt.ended_at)
+    points = problem.points_of(result)
     lateness = row.lateness(view.setup.rules, view.setup.start)
     return without_nulls(
         judgement_type_id=code,

@@ -87,10 +87,11 @@ def _stamps(view: View, epoch: int) -> dict[str, str]:
     with connection.cursor() as cursor:
         cursor.execute(_CLARIFICATIONS, [view.contest.id])
         clarifications = cursor.fetchone()
-    setup, problems = view.setup, [(one.id, view.worth[lane], view.shown_worth[lane]) for lane, one in view.problems.items()]
+    setup, problems = view.setup, [(one.id, view.worth[lane]) for lane, one in view.problems.items()]
     clock = (setup.start, replace(setup.rules, personal={}))
     visible = digest(VERSION, epoch, view.contest.slug, clock, problems, view.hidden_from, view.access.scoreboard, view.secrecy.version)
-    shared = (visible, setup.stamp, sorted(view.access.sealed))
+    maxima = [problem.worth for problem in view.shown_worth.values()]
+    shared = (visible, setup.stamp, sorted(view.access.sealed), maxima)
     minute = view.now.strftime(MINUTE_FORMAT)  # for what has no stamp, such as the languages of machines
     return {
         "submissions": visible,

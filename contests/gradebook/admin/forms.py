@@ -15,11 +15,12 @@ from config.shared.admin import html
 from config.shared.admin.forms import ActionForm
 from config.shared.database import database_now
 from contests.access import is_frozen
+from contests.admin.submissions.shown_maximum import keep_maximum, out_of
 from contests.models import Activity, Assignment, ManualGrade, Participant
 from contests.models.options import is_class
 from contests.schedule.prepare import ONLY_PART
 from contests.scoreboard.board import assignments_of
-from contests.standings.points import DIGITS, Problem, format_points
+from contests.standings.points import DIGITS, Judged, Problem, format_points
 from judging.text import many
 
 MOST_CHARACTERS = 1000
@@ -101,13 +102,17 @@ class GradeForm(CellForm):
         if not (has_weeks and self.obj.others_without_grade()):
             del self.fields["whole_part"]
         problem, grade = self.obj.problem, self.grade
-        if problem.worth is not None:
+        self.maximum = keep_maximum(self, problem)
+        if self.maximum:
+            self.fields["points"].help_text = f"{out_of(self.maximum)} Nothing is deducted from them for late work."
+        elif problem.worth is not None:
             self.fields["points"].help_text = f"0 to {format_points(problem.worth)}. Nothing is deducted from them for late work."
         if grade is None:
             return
         self.initial.update(excused=grade.points is None, note=grade.note)
         if grade.points is not None:
-            self.initial["points"] = format_points(problem.points_for(grade.points, grade.max_score, by_hand=True))
+            given = Judged.of_grade(grade.points, grade.max_score, grade.measure)
+            self.initial["points"] = format_points(problem.points_of(given) or 0)
 
     def get_refusal(self) -> str:
         if self.obj.has_points:
@@ -139,7 +144,7 @@ class GradeForm(CellForm):
         if not _POINTS.fullmatch(text):
             raise forms.ValidationError("Give a number such as 80 or 7.5, with at most two decimals.")
         points = float(text.replace(",", "."))
-        if worth is not None and points > round(worth, DIGITS):
+        if self.maximum is None and worth is not None and points > round(worth, DIGITS):
             raise forms.ValidationError(f"This problem gives at most {format_points(worth)} points.")
         return points
 
@@ -156,12 +161,13 @@ class GradeForm(CellForm):
             self.add_error("points", "Give points, or switch on Excused.")
         return cleaned_data | {"grade": self._to_store(cleaned_data.get("points"))}
 
-    def _to_store(self, points: float | None) -> dict[str, float | None]:
+    def _to_store(self, points: float | None) -> dict[str, Any]:
         """Return points and highest score. Untouched points stay as stored, also if the problem's worth has changed since."""
         typed = None if points is None else format_points(points)
         if self.grade and typed == self.initial.get("points"):
-            return {"points": self.grade.points, "max_score": self.grade.max_score}
-        return {"points": points, "max_score": self.obj.problem.worth}
+            return {"points": self.grade.points, "max_score": self.grade.max_score, "measure": self.grade.measure}
+        max_score, measure = self.maximum or (self.obj.problem.worth, "")
+        return {"points": points, "max_score": max_score, "measure": measure}
 
 
 class TakeBackForm(CellForm):

@@ -15,6 +15,8 @@ from config.shared.admin import html
 from config.shared.admin.confirmation import ConfirmSummaryMixin, ConfirmWarningsMixin
 from config.shared.admin.forms import ReasonForm
 from contests import publishing
+from contests.admin.problems.fitting import unfitting_matters
+from contests.matters import Matter
 from contests.models import Activity
 from contests.models.options import is_class
 from contests.problems.earlier_code import unequal_code_warnings, what_changed
@@ -83,6 +85,10 @@ class PublishResultsForm(ConfirmWarningsMixin, ConfirmSummaryMixin, ReasonForm):
         """Return what they rest on, asked once."""
         return publishing.readiness(self.obj)
 
+    @cached_property
+    def unfitting(self) -> list[Matter]:
+        return list(unfitting_matters(self.obj))
+
     def is_routine(self) -> bool:
         """Results that are not final, or that correct earlier ones, need a reason."""
         return not self.ready.unfinished and not self.obj.publications.exists()
@@ -96,7 +102,8 @@ class PublishResultsForm(ConfirmWarningsMixin, ConfirmSummaryMixin, ReasonForm):
     def get_consequences(self) -> list[str]:
         """An own judge can change without any operator's decision, so this is the only question."""
         lanes = Lane.objects.filter(assignment__round__activity=self.obj)
-        return [*_replaced(self.obj, of_own_types=True), *unequal_code_warnings(lanes)]
+        unfitting = [f"{one.bold} {one.rest}" for one in self.unfitting]
+        return [*_replaced(self.obj, of_own_types=True), *unequal_code_warnings(lanes), *unfitting]
 
     def get_digest(self) -> str:
         """The sum of what would be published."""
@@ -110,6 +117,9 @@ class PublishResultsForm(ConfirmWarningsMixin, ConfirmSummaryMixin, ReasonForm):
         for one in publishing.held_rejudgings(self.obj):
             yield html.part("publishing/operators/on_hold.html", contest=self.obj, rejudging=one)
         yield from _replaced(self.obj, of_own_types=False)
+        for question in self.unfitting:
+            if self.request.user.has_perm(question.permission):
+                yield html.ask(question.button, question.address, "link")
         for lines_of in BEFORE_PUBLISHING:
             yield from lines_of(self.request, self.obj)
         yield from _audited(ready)

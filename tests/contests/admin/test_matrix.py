@@ -151,6 +151,7 @@ ACTS = {
         "hide_output": "AC",
         "show_output": "AC",
         "set_limit": "AC",
+        "fit_points": "AC",
         "try_solution": "ACJ",
         "upload_pdf": "AC",
         "remove": "AC",

@@ -94,7 +94,7 @@ def test_points_by_hand_combine_with_other_tries_only_by_subtask(cup, client, tm
     cup.judged(cup.ravens, "Partial", score=60, props={"groupScores": [0, 60]})
     unjudged = cup.sent(cup.ravens)
 
-    refusals = {"nan": "Write a number", "-1": "Write a number", "101": "at most 100", "1+2+3": "the 2 subtasks.", "": "Say how many"}
+    refusals = {"nan": "Write a number", "-1": "Write a number", "1+2+3": "the 2 subtasks.", "": "Say how many"}
     for points, refusal in refusals.items():
         assert refusal in words(set_verdict(client, unjudged, "Partial", points))
     assert not ManualVerdict.objects.exists()

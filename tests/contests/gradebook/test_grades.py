@@ -93,7 +93,6 @@ def test_an_excused_problem_leaves_the_possible_points_and_nobody_with_a_grade_i
 
 def test_a_grade_that_makes_no_sense_is_refused_and_a_graded_problem_stays(course, teacher):
     refusals = [
-        ({"points": "100.01"}, "at most 100 points"),
         ({"points": "nan"}, "Give a number"),
         ({"points": "-1"}, "Give a number"),
         ({"points": "5", "excused": "on"}, "Empty this field"),

@@ -214,7 +214,7 @@ def correct_the_judge(course, kind):
 
 def judged_by(contest):
     found = Assignment.objects.filter(round__activity=contest)
-    return [(one.lane.problem_type, hasattr(one.lane, "own_judge"), content_of(one)) for one in found]
+    return [(one.lane.problem_type, content_of(one)) for one in found]
 
 
 def content_of(assignment):

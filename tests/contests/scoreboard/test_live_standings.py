@@ -16,7 +16,8 @@ from contests.scoreboard.board import RECENTLY, assignments_of, board_of, rules_
 from contests.scoreboard.submissions import points_of
 from contests.standings import compute
 from contests.standings.compute import MINUTE, Scoring
-from contests.standings.points import ReportedScore, identify_subtasks
+from contests.standings.points import identify_subtasks
+from contests.standings.without_facts import ProblemWithoutFacts
 from judging.models import LedgerRecord, Problem, Result, Submission
 from judging.models.counting import Counting
 from tests.factories import ActivityFactory
@@ -41,21 +42,24 @@ def whole_contest(activity):
     return rules, list(assignments_of(activity)), teams, sent
 
 
-def with_problems(whole, hidden_from):
-    """Give each problem the highest score that the reports tell, as far as they are shown."""
+def with_problems(whole):
     rules, tasks, teams, sent = whole
-    ranked = {team.id for team in teams}
-    shown = [one for one in sent if one.team in ranked and one.score is not None and not one.by_hand]
-    shown = [one for one in shown if hidden_from is None or one.at < hidden_from]
-    maxima = {task: [ReportedScore(one.score, one.max_score) for one in shown if one.problem == str(task.lane_id)] for task in tasks}
-    problems = [compute.Problem.of(str(task.lane_id), task.points, None, maxima[task]) for task in tasks]
-    return rules, problems, teams, sent
+    return rules, [ProblemWithoutFacts(str(task.lane_id), task.points) for task in tasks], teams, sent
+
+
+def marked(row, whole, *, hidden_from, grades, **_):
+    """Return a row with its solved problems."""
+    rules, problems, _, sent = whole
+    tries = compute.counted(rules, sent, {row.team.id}, None)
+    judged = [one for one in tries if not compute.is_pending(one, hidden_from)]
+    solving = set(compute.solutions(rules, problems, tries, hidden_from))
+    return compute.with_solved(rules, problems, row, judged, solving=solving, grades=[one for one in grades if one.team == row.team.id])
 
 
 def check(activity, whole, *, now, frozen, group):
     board = board_of(activity, replace(EVERYTHING, frozen_since=frozen), now=now, group=group)
     view = {"hidden_from": frozen and frozen - activity.opens_at, "group": group}
-    whole = with_problems(whole, view["hidden_from"])
+    whole = with_problems(whole)
     graded = ManualGrade.objects.values_list("team", "assignment__lane", "at", "points", "max_score")
     view["grades"] = [compute.Grade(str(team), str(lane), at - activity.opens_at, *points) for team, lane, at, *points in graded]
     table = compute.standings(*whole, **view)
@@ -64,8 +68,7 @@ def check(activity, whole, *, now, frozen, group):
     schools = {str(team): name for team, name in Participant.objects.values_list("id", "affiliation")}
     rows = sorted(table.rows, key=lambda row: (compute.merit(whole[0], row), schools[row.team.id]))
     if board.has_points:
-        full = {one.id: one.points for one in board.balloons}
-        rows = [replace(row, cells={key: replace(one, solved=one.score >= full[key]) for key, one in row.cells.items()}) for row in rows]
+        rows = [marked(row, whole, **view) for row in rows]
 
     assert list(board.rows) == [board.row_of(row.team.id) for row in rows] == rows
     assert board.table.first == table.first

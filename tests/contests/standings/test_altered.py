@@ -88,7 +88,7 @@ def test_results_that_agree_with_their_own_earlier_date_and_anchor_are_outdated_
 def test_a_document_cannot_have_an_older_version_than_its_release_writes(olympiad, tmp_path, older):
     document = publish_altered(olympiad.activity, lambda it: it.update(older(it)))
 
-    assert "the release that published them writes version 9" in checked(document, tmp_path)
+    assert "the release that published them writes version 10" in checked(document, tmp_path)
 
 
 def without_the_recorded_version(line):
@@ -235,7 +235,7 @@ def test_the_facts_of_versions_are_compared(olympiad, tmp_path, subtests):
         "different: the list of versions of problem 1/A": lambda it: versions(it).pop(str(new.id)),
         "different: version 2 of problem 1/A": lambda it: versions(it)[str(new.id)].update(maxScore="100.0"),
         "different: version 1 of problem 1/A": lambda it: versions(it)[str(old.id)]["subtasks"][0].update(id="g0-20"),
-        "so runners told its highest score\npartly equal": to_unknown,
+        "so it counts as one without facts\npartly equal": to_unknown,
     }
     honest = publish(olympiad.activity)
     assert (honest["standings"][0]["score"], checked(honest, tmp_path)) == ("50.0", EQUAL)

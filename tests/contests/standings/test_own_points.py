@@ -1,29 +1,126 @@
-"""What the results of an own judge give, beside what release 0.7.0 gave for them."""
+"""The points of a problem without facts before and after the upgrade, and the question to the jury."""
+
+import csv
+import io
+from datetime import UTC, datetime, timedelta
 
 import pytest
+from django.urls import reverse
 
-from contests.models import Assignment
+from config.shared.database import database_now
+from contests.access import EVERYTHING
+from contests.models import Activity, Assignment, ManualGrade
 from contests.models.problems import OwnJudge
-from contests.pools.routing import mark_stored_problems
-from contests.standings.points import Problem, ReportedScore
+from contests.scoreboard.board import board_of
+from contests.scoreboard.earlier_worth import record_worth
+from contests.standings import Problem, Rules, Scoring, Submission, Team, standings
+from contests.standings.earlier_rule import EarlierProblem, ReportedScore, as_scaled, highest_score
+from contests.standings.points import SCALED as SCALE_KEY
+from contests.standings.points import Judged, Measure, asks_to_scale
+from contests.standings.without_facts import OUR_REJECTIONS, ProblemWithoutFacts, RecordedWorth
+from runners.agent.rules.verdicts import Verdict
+from tests import factories
 from tests.support.checker import checked, publish, publish_altered
+from tests.support.open_forms import form_with, values_in
 from tests.support.own_types import API, Course
 from tests.support.reading import elements, words
 from tests.support.tokens import post
 
 OK, WRONG = "Accepted", "Wrong answer"
-
-
-def points(results, *, is_new=True, **options):
-    """Each result has a verdict, a score, a maximum and a version."""
-    given = [(score, most, version, verdict if is_new else None) for verdict, score, most, version in results]
-    problem = Problem.of("A", 100, None, filter(None, (ReportedScore.of(*one) for one in given)), **options)
-    return [problem.points_of_result(score, most, own_verdict=own) or 0 for score, most, _, own in given]
+PLAIN, SCALED = ProblemWithoutFacts("A", 100), ProblemWithoutFacts("A", 100, is_scaled=True)
 
 
 @pytest.mark.quick
 @pytest.mark.parametrize(
-    ("results", "before", "now"),
+    ("result", "plain", "scaled", "solves"),
+    [
+        (Judged(OK, None, None), 100, 100, True),
+        (Judged(WRONG, None, None), None, None, False),
+        (Judged(WRONG, None, 20), None, None, False),
+        (Judged(OK, None, 20), 20, 100, True),
+        (Judged(OK, 70, 70), 70, 100, True),
+        (Judged(OK, 90, 70), 70, 100, True),
+        (Judged(OK, 35, 70), 35, 50, False),
+        (Judged(WRONG, 70, 70), 70, 100, False),
+        (Judged(WRONG, 0.5, 1), 50, 50, False),
+        (Judged(OK, 1, 1), 100, 100, True),
+        (Judged("OK", 1, 1), 100, 100, False),
+        (Judged(WRONG, 1, 1), 1, 1, False),
+        (Judged(OK, 7, None), 7, 7, True),
+        (Judged(OK, 500, None), 500, 500, True),
+        (Judged(WRONG, 0, 0), 0, 0, False),
+        (Judged(OK, 0, 0), 0, 100, True),
+        (Judged(WRONG, 3, 4, by_hand=True, measure=Measure.OWN), 3, 75, False),
+        (Judged(OK, 15, 4, by_hand=True, measure=Measure.OWN), 15, 100, True),
+        (Judged(OK, 5, 10, by_hand=True, measure=Measure.POINTS), 50, 50, False),
+        (Judged(OK, 120, 100, by_hand=True, measure=Measure.POINTS), 120, 120, True),
+    ],
+)
+def test_a_result_alone_tells_its_points(result, plain, scaled, solves):
+    assert (PLAIN.points_of(result), SCALED.points_of(result)) == (plain, scaled)
+    assert PLAIN.is_solved_by(result, plain or 0) is SCALED.is_solved_by(result, scaled or 0) is solves
+
+
+@pytest.mark.quick
+def test_an_unticked_box_does_not_scale():
+    assert [asks_to_scale(config) for config in ({SCALE_KEY: True}, {SCALE_KEY: False}, {})] == [True, False, False]
+
+
+@pytest.mark.quick
+def test_our_rejections_are_the_runners():
+    assert OUR_REJECTIONS == set(Verdict) - {Verdict.ACCEPTED}  # noqa: SIM300
+
+
+@pytest.mark.quick
+@pytest.mark.parametrize(
+    ("results", "shown"),
+    [
+        ([], (100, Measure.POINTS)),
+        ([(WRONG, 0, 3), (OK, 20, 20)], (20, Measure.OWN)),
+        ([(WRONG, 0, 3), (OK, None, None)], (100, Measure.POINTS)),
+        ([(WRONG, 0, 100), (OK, None, None)], (100, Measure.POINTS)),
+        ([(WRONG, 0, 0), (OK, 7, None)], (100, Measure.POINTS)),
+        ([(WRONG, 0, 20), (OK, 500, None)], (500, Measure.OWN)),
+    ],
+)
+def test_the_shown_maximum_is_the_highest_that_was_seen(results, shown):
+    assert PLAIN.seeing(Judged(*one) for one in results).shown == shown
+
+
+def table(problem, *results, scoring=Scoring.SUBTASKS):
+    """Each result has a verdict, a score, its subtasks and a maximum."""
+    sent = [Submission("otters", "A", timedelta(minutes=minute), *result) for minute, result in enumerate(results)]
+    return standings(Rules(scoring=scoring, first_by_points=True), [problem], [Team("otters")], sent)
+
+
+@pytest.mark.quick
+def test_subtasks_combine_as_points():
+    assert table(PLAIN, (WRONG, 40, (40, 0), 100), (WRONG, 60, (0, 60), 100)).rows[0].score == 100
+    assert table(SCALED, (WRONG, 1, (1, 0), 4), (WRONG, 10, (0, 10), 20)).rows[0].score == 75
+
+
+@pytest.mark.quick
+@pytest.mark.parametrize("problem", [Problem("A", 0, 1), Problem("A", 100, 0), ProblemWithoutFacts("A", 0)])
+def test_accepted_solves_a_problem_of_no_points(problem):
+    assert table(problem, (OK, 1, (), 1)).first == {"A": "otters"}
+    assert table(problem, (WRONG, 0, (), 1)).first == {}
+
+
+def earlier_points(results, *, is_own=True, is_scaled=False, version=None):
+    """Each result has a verdict, a score, a maximum and a version. They give the same before and after the upgrade."""
+    stored = [Judged(word, score, most, False, id_, word if is_own else None, Measure.EARLIER) for word, score, most, id_ in results]
+    reports = [ReportedScore.of(one.score, one.max_score, one.version, one.own_verdict) for one in stored]
+    highest = highest_score(list(filter(None, reports)), version, 100)
+    before = EarlierProblem("A", 100, as_scaled(highest) if is_scaled else highest)
+    recorded = RecordedWorth(datetime.now(UTC), highest, 100, ignores_scaling=False, is_for_accepted=True)
+    after = ProblemWithoutFacts("A", 100, is_scaled=is_scaled, recorded=recorded)
+    assert list(map(after.points_of, stored)) == list(map(before.points_of, stored))
+    return [before.points_of(one) or 0 for one in stored]
+
+
+@pytest.mark.quick
+@pytest.mark.parametrize(
+    ("results", "in_0_7", "in_0_8"),
     [
         ([(OK, 70, 70, "1"), (WRONG, 50, 70, "1")], [70, 50], None),
         ([(OK, 100, None, "1"), (WRONG, None, None, "1")], [100, 0], None),
@@ -40,21 +137,22 @@ def points(results, *, is_new=True, **options):
         ([(OK, 500, None, "1"), (WRONG, 3, 4, "2")], [4, 3], [500, 3]),
         ([(OK, 10, 10, "1"), (WRONG, 1, 1, "1")], [10, 10], [10, 1]),
         ([(WRONG, 9, 10, "1"), (OK, 8, 8, "2"), (WRONG, 1, 4, "3")], [9, 8, 1], [7.2, 8, 1]),
+        ([(OK, 10, 10, "1"), (OK, 8, 8, "2")], [10, 8], [8, 8]),
     ],
 )
-def test_only_the_guesses_give_other_points_than_before(results, before, now):
-    assert points(results, is_new=False) == before
-    assert points(results) == (now or before)
+def test_stored_results_keep_the_points_of_their_release(results, in_0_7, in_0_8):
+    assert earlier_points(results, is_own=False) == in_0_7
+    assert earlier_points(results) == (in_0_8 or in_0_7)
 
 
-def test_only_a_score_with_a_maximum_is_scaled():
+def test_of_stored_results_only_a_score_with_a_maximum_is_scaled():
     results = [(OK, 70, 70, "1"), (WRONG, 1, 4, "1"), (OK, 7, None, "1"), (WRONG, 1, 1, "1")]
-    assert points(results, is_scaled=True) == [100, 25, 7, 1]
-    assert points([(OK, 500, None, "1")], is_scaled=True) == [500]
+    assert earlier_points(results, is_scaled=True) == [100, 25, 7, 1]
+    assert earlier_points([(OK, 500, None, "1")], is_scaled=True) == [500]
 
 
-def test_a_pinned_version_tells_the_worth():
-    assert points([(OK, 10, 10, "1"), (OK, 8, 8, "2")], version="1") == [10, 8]
+def test_a_pinned_version_tells_the_earlier_worth():
+    assert earlier_points([(OK, 10, 10, "1"), (OK, 8, 8, "2")], version="1") == [10, 8]
 
 
 @pytest.fixture
@@ -65,28 +163,67 @@ def course(transactional_db):
     return course
 
 
+def overview(course):
+    return words(course.jury.get("/admin/contest/course/"))
+
+
+def rival_gets(course, verdict, **report):
+    rival = factories.logged_in(factories.ParticipantFactory(activity=course.contest).user)
+    rival.post("/contests/course/submit", {"key": "rival", "problem": "A", "code": "c+"})
+    course.judge(verdict, **report)
+
+
+def points(course):
+    board = board_of(Activity.objects.get(), EVERYTHING, now=database_now())
+    return board.row_of(course.contest.participants.get(user=course.member).id).score
+
+
+def opened(course, address):
+    """Return the fields of a dialog. Without its token, the change is not asked about."""
+    fields = values_in(form_with(course.jury.get(address).content.decode(), "form_token"))
+    return {name: value for name, value in fields.items() if name != "form_token"}
+
+
+def grade_address(course):
+    team = course.contest.participants.get(user=course.member)
+    return reverse("jury_grade", args=["course", team.id, Assignment.objects.get().lane_id])
+
+
 @pytest.mark.exhaustive
-def test_a_result_from_before_the_upgrade_keeps_its_points(course, tmp_path):
-    OwnJudge.objects.all().delete()
-    course.judge()
-    earlier = publish(course.contest)
+def test_results_from_before_the_upgrade_count_against_the_recorded_worth(course, tmp_path):
+    OwnJudge.objects.create(activity=course.contest, lane=Assignment.objects.get().lane, since=database_now())
+    first = course.judge()["submissionId"]
+    rival_gets(course, WRONG, score=5, maxScore=20)
 
-    mark_stored_problems()
+    record_worth()
 
-    assert course.cell() == (0, False)
-    assert checked(earlier, tmp_path).startswith("equal")
+    def points_of(sent):
+        return course.team.get(f"{API}/submissions/{sent}").json()["points"]
+
     course.send("b+")
-    sent = course.judge()["submissionId"]
-    assert course.cell() == (100, True)
-    assert course.team.get(f"{API}/submissions/{sent}").json()["points"] == 100
+    second = course.judge()["submissionId"]
+    assert (points_of(first), points_of(second)) == (20, 20)
+    assert "do not fit" not in overview(course)
+    published = publish(course.contest)
+    assert checked(published, tmp_path).startswith("equal")
+    altered = publish_altered(course.contest, lambda it: it["problems"][0]["earlierWorth"].update(maxScore="30.0"))
+    assert "the earlier worth" in checked(altered, tmp_path)
+
+    fields = {"letter": "A", "color": "#000000", "points": 50, "reason": "More"}
+    course.act("adjust", **fields)
+    assert (points_of(first), points_of(second)) == (20, 50)
+    course.act("adjust", is_scaled="on", **fields)
+    assert (points_of(first), points_of(second)) == (50, 50)
     assert checked(publish(course.contest), tmp_path).startswith("equal")
+    assert "have changed since" in checked(published, tmp_path)
 
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("change", "named"),
     [
-        (lambda it: it["results"][0].pop("ownJudge"), "whether an own judge gave it"),
+        (lambda it: it["results"][0].update(ownJudge=True), "whether an own judge gave it"),
+        (lambda it: it["results"][0].update(measure="earlier"), "the measure of its points"),
         (lambda it: it["problems"][0].update(scaled=True), "is scaled"),
     ],
 )
@@ -96,28 +233,85 @@ def test_the_ledger_proves_which_rule_holds(course, tmp_path, change, named):
 
 
 @pytest.mark.exhaustive
-def test_a_rejection_solves_nothing_and_an_accepted_result_lowers_the_worth(course, tmp_path):
+def test_a_rejection_solves_nothing_and_a_replaced_file_keeps_its_points(course, tmp_path):
     course.judge(verdict=WRONG, score=10, maxScore=10)
     assert course.cell() == (10, False)
     course.drop(b"fewer", replaces="A")
     course.send("b+")
     course.judge(score=8, maxScore=8)
 
-    assert course.cell() == (8, True)
+    assert course.cell() == (10, True)
     published = publish(course.contest)
-    assert published["standings"][0]["score"] == "8.0"
+    assert published["standings"][0]["score"] == "10.0"
     assert checked(published, tmp_path).startswith("equal")
 
 
 @pytest.mark.exhaustive
-def test_the_dialog_scales_or_says_that_the_judge_decides(course, tmp_path):
+def test_a_grade_keeps_the_maximum_that_its_form_showed(course, tmp_path):
+    course.judge(WRONG, score=0, maxScore=4)
+    fields = opened(course, grade_address(course))
+    rival_gets(course, OK, score=20, maxScore=20)
+
+    course.jury.post(grade_address(course), fields | {"points": "3"})
+
+    assert ManualGrade.objects.values_list("points", "max_score").get() == (3, 4)
+    assert points(course) == 3
+    heading = next(csv.reader(io.StringIO(course.jury.get("/admin/contest/course/grades.csv").getvalue().decode())))
+    assert "Golf (20)" in heading
+    course.act("adjust", letter="A", color="#000000", points=10, is_scaled="on", reason="Less")
+    assert points(course) == 7.5
+    assert checked(publish(course.contest), tmp_path).startswith("equal")
+
+
+@pytest.mark.exhaustive
+def test_a_verdict_out_of_the_points_keeps_its_share_and_has_no_limit(course, tmp_path):
+    sent = course.judge(WRONG)["submissionId"]
+    address = reverse("admin:judging_submission_set_verdict", args=[sent])
+    course.jury.post(address, opened(course, address) | {"verdict": OK, "points": "120", "reason": "A bonus"})
+    rival_gets(course, WRONG, score=0, maxScore=3)
+    assert points(course) == 120
+
+    course.act("adjust", letter="A", color="#000000", points=10, reason="Less")
+
+    assert points(course) == 12
+    assert checked(publish(course.contest), tmp_path).startswith("equal")
+
+
+@pytest.mark.exhaustive
+def test_a_judge_with_one_maximum_raises_no_question(course):
+    course.judge(score=70, maxScore=70)
+    rival_gets(course, WRONG, score=0, maxScore=70)
+
+    assert points(course) == 70
+    assert "do not fit" not in overview(course)
+    assert "leave nothing to decide" in words(course.act("fit_points", answer="leave"))
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize(("answer", "given", "result"), [("set", 20, 20), ("scale", 10, 10), ("leave", 100, 100)])
+def test_the_jury_is_asked_until_it_answers(course, answer, given, result):
+    course.judge()
+    rival_gets(course, WRONG, score=5, maxScore=20)
+    publishing = reverse("admin:contests_activity_publish", args=[course.contest.id])
+    pages = ("/admin/contest/course/", reverse("jury_progress", args=["course"]), reverse("jury_scoreboard", args=["course"]), publishing)
+    for page in pages:
+        shown = course.jury.get(page)
+        assert "Accepted gives 100, and other results count out of 20." in words(shown), page
+        assert "Decide how A counts" in words(shown), page
+
+    course.act("fit_points", answer=answer, points=given)
+
+    assert points(course) == result
+    assert "do not fit" not in overview(course)
+    rival_gets(course, WRONG, score=7, maxScore=None if answer == "scale" else 30)
+    assert "The points of A do not fit together." in overview(course)
+
+
+@pytest.mark.exhaustive
+def test_the_dialog_scales_earlier_results(course, tmp_path):
     course.judge(score=70, maxScore=70)
     fields = {"letter": "A", "color": "#000000", "points": 10, "reason": "Less"}
-
-    refused = course.act("adjust", **fields)
-    assert "The judge gives its own points" in words(refused)
-    assert elements(refused, "[name=seconds][type=hidden]")
-    assert Assignment.objects.get().points == 100
+    assert elements(course.act("adjust"), "[name=seconds][type=hidden]")
 
     course.act("adjust", is_scaled="on", **fields)
     assert course.cell() == (10, True)
@@ -126,6 +320,17 @@ def test_the_dialog_scales_or_says_that_the_judge_decides(course, tmp_path):
     course.act("adjust", **fields)
     assert course.cell() == (70, True)
     assert "have changed since" in checked(published, tmp_path)
+
+
+@pytest.mark.exhaustive
+def test_a_hidden_scoreboard_tells_no_other_teams_maximum(course):
+    Activity.objects.update(scoreboard_hidden=True)
+    sent = course.judge(WRONG, score=1, maxScore=4)["submissionId"]
+    rival_gets(course, OK, score=30, maxScore=30)
+
+    assert course.team.get(f"{API}/submissions/{sent}").json()["maxPoints"] == 4
+    assert "1 of 4 points" in words(course.team.get(reverse("submission_page", args=["course", sent])))
+    assert course.script.get(f"{API}/submissions/{sent}").json()["maxPoints"] == 30
 
 
 @pytest.mark.exhaustive

@@ -6,7 +6,8 @@ from random import Random
 import pytest
 
 from contests.standings import Problem, Rules, Scoring, Submission, Team, standings
-from contests.standings.points import PASS_FAIL, ReportedScore, Subtask, VersionPoints, as_configured, format_points, identify_subtasks
+from contests.standings.earlier_rule import ReportedScore, highest_score
+from contests.standings.points import PASS_FAIL, Subtask, VersionPoints, as_configured, format_points, identify_subtasks
 
 pytestmark = pytest.mark.quick
 
@@ -118,11 +119,10 @@ def test_points_by_hand_for_one_subtask_do_not_lift_other_results_to_a_higher_wo
     ("reported", "highest"),
     [([], PASS_FAIL), ([(1, 1)], PASS_FAIL), ([(1, 1), (5, 30), (5, 20)], 30), ([(100, None)], PASS_FAIL), ([(101, None)], None)],
 )
-def test_without_facts_the_reports_tell_the_highest_score(reported, highest):
+def test_by_the_earlier_rule_the_reports_tell_the_highest_score(reported, highest):
     reported = [ReportedScore(*report) for report in reported]
 
-    assert Problem.of("A", 100, None, reported).max_score == highest
-    assert Problem.of("A", 10, TWO, reported).max_score == 100
+    assert highest_score(reported, None, 100) == highest
 
 
 def test_first_to_solve_is_who_first_had_all_points():

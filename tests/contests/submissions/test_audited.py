@@ -17,7 +17,7 @@ from contests.errors import ResultsUnproved
 from contests.gradebook.grades import give_grade
 from contests.models import Activity, Assignment, Interruption, Participant, PersonalTime, WindowLength
 from contests.models.contests import LatePeriod
-from contests.models.problems import OwnJudge
+from contests.models.problems import EarlierWorth, OwnJudge
 from contests.pools.routing import configure
 from contests.publishing import Override
 from contests.standings import Scoring
@@ -118,6 +118,9 @@ def test_an_audit_names_any_column_that_results_are_computed_from(finished, stud
     VersionFacts.objects.create(version=ProblemVersion.objects.get(), tests=1, max_score=10, subtasks=subtasks)
     FactsSupplement.objects.create(facts=VersionFacts.objects.get(), is_one_point=True)
     OwnJudge.objects.create(activity=finished.activity, lane=Assignment.objects.get().lane, since=Now())
+    EarlierWorth.objects.create(
+        activity=finished.activity, lane=Assignment.objects.get().lane, since=Now(), points=10, ignores_scaling=False
+    )
     part = {"activity": finished.activity, "round": finished.activity.rounds.get()}
     WindowLength.objects.create(**part, minutes=300)
     LatePeriod.objects.create(**part, percent_per_day=10, days=3)

@@ -14,6 +14,7 @@ from config.shared.database import database_now
 from contests.access import EVERYTHING
 from contests.changes.compare import compare
 from contests.clarifications import questions as clarifications
+from contests.gradebook.grades import give_grade
 from contests.importing.problems import prepare_one
 from contests.models import (
     Activity,
@@ -35,6 +36,7 @@ from contests.problems import packages
 from contests.scoreboard.board import board_of
 from contests.situations.setup import read_setup
 from contests.situations.situation import State
+from contests.standings.points import Measure
 from judging import queue, rejudging
 from judging.models import Job, Problem, Rejudging, Verification, present_version
 from judging.queue import Report
@@ -128,7 +130,20 @@ def test_every_post_is_simulated_or_harmless(exam, rf):
     request = rf.get("/")
     request.user = jury.user
 
-    for work in (_rejudging, _queue, _runners, _talking, _teams, _accounts, _contests, _library, _problems, _webhooks, _installation):
+    for work in (
+        _rejudging,
+        _queue,
+        _runners,
+        _talking,
+        _teams,
+        _accounts,
+        _contests,
+        _library,
+        _problems,
+        _own_judge,
+        _webhooks,
+        _installation,
+    ):
         work(jury)
 
     assert jury.facts[0][0] == 100
@@ -284,6 +299,16 @@ def _library(jury: Operating) -> None:
     jury.send("judging_problem_change", first.problem, title="The echo")
     jury.send("contests_assignment_upload_pdf", first, pdf=SimpleUploadedFile("echo.pdf", pdf("Echo")))
     jury.send("contests_assignment_add", round=jury.cup.later.id, problem=Problem.objects.get(slug="sum").id, slug="S")
+
+
+def _own_judge(jury: Operating) -> None:
+    other = factories.ActivityFactory(scoring="best")
+    problem = assign(factories.RoundFactory(activity=other), factories.ProblemFactory(), slug="A")
+    for most in (4, 20):
+        team = factories.ParticipantFactory(activity=other)
+        give_grade(team.id, problem.id, points=3, max_score=most, measure=Measure.OWN, note="", by="user:1")
+    jury.send("contests_assignment_fit_points", problem, answer="leave")
+    assert problem.checked_warnings.left_points
 
 
 def _problems(jury: Operating) -> None:

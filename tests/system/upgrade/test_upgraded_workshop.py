@@ -10,11 +10,14 @@ from django.urls import reverse
 
 from contests import publishing
 from contests.models import Activity, Assignment, Publication
+from contests.models.problems import EarlierWorth
 from contests.standings import __main__ as standings
+from contests.submissions import rulings
 from judging.models import AlertPeriod
 from judging.queue.loans import return_loans
 from runners.models import Runner
 from tests.factories import logged_in
+from tests.support.checker import checked, publish
 from tests.support.machines import reference_runner
 from tests.support.rankings import grades_of, ranking_of
 from tests.support.reading import attributes, words
@@ -51,6 +54,26 @@ def test_one_more_result_leaves_the_others_their_points(release):
     now, before = ranking_of(Activity.objects.get(slug="studio")), dict(release.rankings["studio"])
     assert now.pop("Lars")["total"] == before.pop("Lars")["total"] + 5
     assert now == before
+
+
+def test_the_highest_maximum_can_return_without_changing_anybodys_points(release):
+    studio = Activity.objects.get(slug="studio")
+    rulings.reinstate(studio.participants.get(name="Piet").id, by="user:1")
+
+    now = ranking_of(studio)
+    del now["Piet"]
+    assert now == release.rankings["studio"]
+
+
+def test_the_worth_is_recorded_once_and_new_results_are_proved(release, tmp_path):
+    recorded = list(EarlierWorth.objects.order_by("id").values())
+    call_command("migrate", verbosity=0)
+
+    assert list(EarlierWorth.objects.order_by("id").values()) == recorded != []
+    published = publish(Activity.objects.get(slug="workshop"))
+    assert published["version"] == 10
+    assert published["standings"] == json.loads((release.folder / "workshop.json").read_text())["standings"]
+    assert checked(published, tmp_path).startswith("equal")
 
 
 def test_published_results_of_version_9_are_checked_and_still_count(release, tmp_path):

@@ -1,0 +1,80 @@
+"""Find the problems whose judges' numbers do not fit together. Only the jury can say what was meant."""
+
+from collections.abc import Iterable
+from typing import NamedTuple
+
+from contests.models import Activity, Assignment
+from contests.models.problems import CheckedWarnings
+from contests.scoreboard.live import live_contest
+from contests.standings.compute import POINTS
+from contests.standings.points import ACCEPTED, DIGITS, Judged, format_points
+from contests.standings.without_facts import ProblemWithoutFacts
+
+MOST_NAMED = 4
+
+
+class Unfitting(NamedTuple):
+    """`numbers` are the full points of a problem's results. None among them stands for a score without a maximum."""
+
+    assignment: Assignment
+    problem: ProblemWithoutFacts
+    numbers: frozenset[float | None]
+    sentence: str
+
+    @property
+    def heading(self) -> str:
+        return f"The points of {self.assignment.slug} do not fit together."
+
+
+def unfitting_in(contest: Activity) -> list[Unfitting]:
+    """Return the open questions. One that the jury has left alone comes back with a new number."""
+    if contest.scoring not in POINTS:
+        return []
+    live = live_contest(contest)
+    found = []
+    with live.lock:
+        live.refresh()
+        for assignment, problem in zip(live.tasks, live.problems(), strict=True):
+            if isinstance(problem, ProblemWithoutFacts) and (one := _unfitting(assignment, problem, live.results.at(problem.id))):
+                found.append(one)
+    if not found:
+        return []
+    checked = CheckedWarnings.objects.filter(assignment__in=[one.assignment for one in found])
+    left = dict(checked.values_list("assignment", "left_points"))
+    return [one for one in found if not one.numbers <= set(left.get(one.assignment.id, ()))]
+
+
+def _unfitting(assignment: Assignment, problem: ProblemWithoutFacts, results: Iterable[Judged]) -> Unfitting | None:
+    scored = [result for result in results if problem.points_of(result) is not None]
+    if problem.is_scaled:
+        if not any(result.score and result.max_score is None for result in scored):
+            return None
+        sentence = f"Results are scaled to {format_points(problem.points)}, but a score without a maximum counts as it is."
+        return Unfitting(assignment, problem, frozenset([None]), sentence)
+
+    of_accepted: set[float] = set()
+    of_others: set[float] = set()
+    for result in scored:
+        full = problem.full_points_of(result)
+        if full is not None:
+            has_no_numbers = result.verdict == ACCEPTED and result.score is None and result.max_score is None
+            (of_accepted if has_no_numbers else of_others).add(round(full, DIGITS))
+    numbers = of_accepted | of_others
+    if len(numbers) < 2:
+        return None
+    sentence = f"Its results count out of {_listed(numbers)}."
+    if of_accepted and of_others - of_accepted:
+        sentence = f"Accepted gives {_listed(of_accepted)}, and other results count out of {_listed(of_others - of_accepted)}."
+    return Unfitting(assignment, problem, frozenset(numbers), sentence)
+
+
+def _listed(numbers: set[float]) -> str:
+    *others, last = map(format_points, sorted(numbers))
+    if len(numbers) > MOST_NAMED:
+        return f"anything from {others[0]} to {last}"
+    return f"{', '.join(others)} or {last}" if others else last
+
+
+def leave_alone(found: Unfitting) -> None:
+    """Store that the jury means these numbers."""
+    CheckedWarnings.objects.update_or_create(assignment=found.assignment, defaults={"left_points": list(found.numbers)})

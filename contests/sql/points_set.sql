@@ -1,0 +1,13 @@
+-- Once a problem's points are changed, by whatever page or import, a new Accepted gives them and not the worth that the upgrade recorded.
+CREATE OR REPLACE FUNCTION contest_points_set() RETURNS trigger
+LANGUAGE plpgsql SET search_path FROM CURRENT AS $$
+BEGIN
+    UPDATE contests_earlierworth SET is_for_accepted = false WHERE lane_id = NEW.lane_id AND is_for_accepted;
+    RETURN NULL;
+END
+$$;
+-- The first migration runs this file too, before the later tables exist.
+DO $$ BEGIN IF to_regclass('contests_earlierworth') IS NOT NULL THEN
+    CREATE OR REPLACE TRIGGER points_are_set AFTER UPDATE ON contests_assignment
+        FOR EACH ROW WHEN (OLD.points <> NEW.points) EXECUTE FUNCTION contest_points_set();
+END IF; END $$;
