@@ -91,7 +91,7 @@ def _send(request: Request, team: Participant, problem: str, *, arrived: datetim
     form = ProgramSerializer(data={"parts": form_of(request)}, context=context)
     form.is_valid(raise_exception=True)
     props = form.validated_data["props"]
-    submit.admit_language(team, assignment, props=props, key=key)
+    submit.admit_language(team, assignment, props=props, key=key, file_name=form.validated_data["sources"][0].name)
     stored = store_sources(form.validated_data["sources"], team=team.id)
     return submit.submit(team, assignment, files=stored, props=props, key=key, at=arrived, by=actor(request))
 
@@ -122,7 +122,7 @@ class SubmissionViewSet(PeopleViewSet):
             own = OwnSubmissions.of(team)
             activity, rows = team.activity, _for_team(own, own.page(_before(request)))
         page = {"submissions": rows, "before": rows[-1].id if len(rows) == PAGE else None}
-        return Response(SubmissionList(page, context=_context(activity, rows, evidence=evidence)).data)
+        return Response(SubmissionList(page, context=_context(activity, rows, evidence=evidence, reader=request.user)).data)
 
     @extend_schema(responses=SubmissionDocument, parameters=[WAIT])
     def retrieve(self, request: Request, slug: str, submission: UUID) -> Response:
@@ -141,7 +141,7 @@ class SubmissionViewSet(PeopleViewSet):
         if wait is not None and is_open(found):
             poll = Poll.of(request.META)
             poll.awaiting, poll.wait_seconds = submission, wait
-        return Response(_told(found, evidence=evidence, secrecy=secrecy))
+        return Response(_told(found, evidence=evidence, secrecy=secrecy, reader=request.user))
 
 
 def _for_operator(request: Request, rows: list[ContestSubmission]) -> list[ContestSubmission]:
@@ -169,13 +169,13 @@ def _for_team(own: OwnSubmissions, rows: list[ContestSubmission]) -> list[Contes
     return rows
 
 
-def _told(sent: ContestSubmission, *, evidence: bool, secrecy: Secrecy | None = None) -> Any:
+def _told(sent: ContestSubmission, *, evidence: bool, secrecy: Secrecy | None = None, reader: object = None) -> Any:
     """Return the document of one submission, with its place in the queue while an attempt waits that the reader may see.
 
     With the reader's `secrecy`, it has the feedback too.
     """
     queued = queued_job(sent)
-    context = _context(sent.contest, [sent], evidence=evidence)
+    context = _context(sent.contest, [sent], evidence=evidence, reader=reader)
     context["waiting"] = waiting(queued) if queued else None
     if secrecy:
         problem = _scored_problem(sent, context["problems"])
@@ -194,7 +194,7 @@ def _scored_problem(sent: ContestSubmission, known: Mapping[UUID, Problem]) -> P
     return known.get(sent.lane_id) or problems_of({sent.assignment})[sent.lane_id]
 
 
-def _context(activity: Activity, rows: list[ContestSubmission], *, evidence: bool) -> dict[str, Any]:
+def _context(activity: Activity, rows: list[ContestSubmission], *, evidence: bool, reader: object) -> dict[str, Any]:
     """Return which members the reader's documents have, and what the problems are worth where points decide."""
     allowed = feedback_for(options_of(activity).feedback, Role.JURY if evidence else Role.TEAM)
     has_points, times = activity.scoring in POINTS, activity.timetable()
@@ -206,6 +206,7 @@ def _context(activity: Activity, rows: list[ContestSubmission], *, evidence: boo
         problems = as_shown(problems, activity, access_to(activity, Role.TEAM, at=database_now()), rows[0].team_id)
     return {
         "evidence": evidence,
+        "reader": reader,
         "simpler_verdicts": SIMPLIFIED if not evidence and options_of(activity).simplified_verdicts else {},
         "scores": allowed.subtasks or has_points,
         "problems": problems,

@@ -11,7 +11,8 @@ from contests.errors import LanguageRefused
 from contests.models import Activity, Assignment, options_of
 from contests.problems.languages import TYPES
 from contests.problems.limits import limits_of
-from contests.problems.own_types import is_own_type
+from contests.problems.own_types import file_names, is_own_type
+from judging.files.images import IMAGE_TYPE
 from judging.health.queries import need_of
 from judging.json_documents import read_object
 from judging.models import Lane, ProblemVersion, present_versions
@@ -108,7 +109,18 @@ def listed_language(name: str) -> Language:
     return Language(name, name, (f".{slugify(name)[:ENDING_LENGTH] or 'txt'}",), compile=(), run=(), title=name)
 
 
-def require_allowed(task: Assignment, props: str) -> None:
+def has_forbidden_ending(task: Assignment, file_name: str) -> bool:
+    """Return True if an own judge would take this file, which names no language, for one that the contest does not allow."""
+    contest, lane = task.round.activity, task.lane
+    if not is_own_type(lane.problem_type) or lane.problem_type == IMAGE_TYPE or file_name in file_names(lane.config):
+        return False
+    if not options_of(contest).languages or not any(language.takes(file_name) for language in languages()):
+        return False
+    listed = [language for language in taken_by(task, None, ()) if language is not ANOTHER]
+    return not any(language.takes(file_name) for language in (*allowed(contest), *listed))
+
+
+def require_allowed(task: Assignment, props: str, file_name: str = "") -> None:
     """Raise LanguageRefused unless the contest allows the language that a submission's `props` name.
 
     Only answers and programs for judge images can do without one that Assize knows.
@@ -116,7 +128,10 @@ def require_allowed(task: Assignment, props: str) -> None:
     ticked = options_of(task.round.activity).languages
     if not ticked:
         return
-    name = str(read_object(props).get("language") or "")
+    named = read_object(props).get("language")
+    if not (named and isinstance(named, str)) and has_forbidden_ending(task, file_name):
+        raise LanguageRefused(f"This contest does not take the language of {file_name[:100]!r}. It takes: {', '.join(ticked)}.")
+    name = str(named or "")
     if is_own_type(task.lane.problem_type) and name in {one.id for one in taken_by(task, None, ())}:
         return
     known = None

@@ -83,13 +83,13 @@ def _is_closed_copy(assignment: Assignment, at: datetime) -> bool:
     return access.is_closed or not access.shows_problem(assignment, at=at)
 
 
-def admit_language(participant: Participant, assignment: Assignment, *, props: str, key: str | None) -> None:
+def admit_language(participant: Participant, assignment: Assignment, *, props: str, key: str | None, file_name: str = "") -> None:
     """Refuse a language that the contest or the assignment's configuration leaves out, unless this is a retry of what was accepted.
 
     Raises LanguageRefused.
     """
     if options_of(assignment.round.activity).languages and not is_repeat(participant, assignment, key):
-        require_allowed(assignment, props)
+        require_allowed(assignment, props, file_name)
     lane = assignment.lane
     refused = refused_language(lane.problem_type, lane.config, props)
     if refused is not None and not is_repeat(participant, assignment, key):

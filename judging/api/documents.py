@@ -9,8 +9,10 @@ from rest_framework import serializers
 
 from config.shared.signing import REASON_LENGTH
 from judging.api.fields import Instant
+from judging.api.permissions import READ_REPORT
 from judging.api.serializers import AnswerSerializer
 from judging.api.strict import ConfirmMember
+from judging.files.failure_texts import whole_reason
 from judging.models import Delivery, Job, Maintenance
 
 
@@ -153,7 +155,10 @@ class AttemptDocument(Judged):
 
     def get_reason(self, job: Job) -> str | None:
         """Why it came back or ended, as far as the reader may know."""
-        return job.reason if self.context.get("evidence", True) else job.unjudgeable_because
+        if not self.context.get("evidence", True):
+            return job.unjudgeable_because
+        reader = self.context.get("reader") or getattr(self.context.get("request"), "user", None)
+        return whole_reason(job) if job.reason and reader and reader.has_perms(READ_REPORT) else job.reason
 
     def judged(self, instance: Job) -> Any:
         return getattr(instance, "result", None) if instance.voided_at is None else None

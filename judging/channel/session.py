@@ -19,6 +19,7 @@ from judging.channel.updates import offer
 from judging.errors import NotStarted, Refusal
 from judging.notify import CLOCK_SECONDS, Ended, Fits, Hub, Waiter, soon
 from judging.queue import Answer, beat, start
+from judging.queue.public_reasons import TOO_MUCH_OUTPUT
 
 # While nothing is handed out, or the database is away, a waiting runner's claim is tried again this often.
 SHUT_SECONDS = 5.0
@@ -26,7 +27,6 @@ SHUT_SECONDS = 5.0
 # Characters of a frame that is read at once.
 SHORT = 64 * 1024
 
-_TOO_MUCH = f"The run's output is longer than a message on the channel may be: {settings.CHANNEL_MAX_BYTES:,} bytes."
 
 # A connection remembers this many of its tokens.
 REMEMBERED = 64
@@ -71,7 +71,7 @@ class Connection:
         except Gone as gone:
             if gone.code == TOO_LONG and self.run is not None:
                 with suppress(Refusal, Barred):
-                    await self._database.end(messages.Failed(self.run.job, [], _TOO_MUCH), self.run.token, in_course=True)
+                    await self._database.end(messages.Failed(self.run.job, [], TOO_MUCH_OUTPUT), self.run.token, in_course=True)
             raise
         finally:
             self._incoming.close()

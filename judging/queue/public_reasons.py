@@ -5,18 +5,22 @@ They can quote the answers and a team's program, so they belong in the job's log
 
 from uuid import UUID
 
+from django.conf import settings
+
 from judging.models import Job
 from judging.rules.failures import without_quote
 from runners.agent import PRODUCT
+from runners.agent.errors import IN_THE_LOG
 from runners.agent.problem_types import PROBLEM_TYPES
 from runners.models import Runner
 
-IN_THE_LOG = "the jury finds more in the job's log"
+TOO_MUCH_OUTPUT = f"The run's output is longer than a message on the channel may be: {settings.CHANNEL_MAX_BYTES:,} bytes."
+"""The server fails a run with this in its runner's name."""
 
 
 def public_reason(reason: str, *, job: UUID, runner: UUID) -> str:
     """Return the part of a runner's reason that anybody may read."""
-    if not reason.strip():
+    if not reason.strip() or reason == TOO_MUCH_OUTPUT:
         return reason
     of_own_type = Job.objects.filter(id=job).exclude(lane__problem_type__in=PROBLEM_TYPES)
     if of_own_type.exists() and not Runner.objects.filter(id=runner, product=PRODUCT).exists():

@@ -5,6 +5,8 @@ from collections.abc import Sequence
 EXIT_FINE, EXIT_FAILED, EXIT_REFUSED, EXIT_REVOKED = 0, 1, 2, 3
 WRONG_LANGUAGE = "language"
 """The code in a report's `extra.cause` for a submission whose language its problem cannot have."""
+IN_THE_LOG = "the jury finds more in the job's log"
+"""Ends a reason that leaves out a judge's or a team's words."""
 
 
 class AgentError(Exception):
@@ -21,14 +23,22 @@ class Unavailable(AgentError):
 
 
 class InfrastructureFailure(AgentError):
-    """The job could not be judged and the participant is not to blame; the sentence is reported."""
+    """The job could not be judged and the participant is not to blame; the `sentence` is reported.
+
+    That becomes public, so words of a judge or a team belong in `quote`, which only the job's log gets. It continues the sentence.
+    """
+
+    def __init__(self, sentence: str, *, quote: str = "") -> None:
+        super().__init__(sentence + quote)
+        self.sentence = sentence
+        self.quote = quote
 
 
 class Unjudgeable(InfrastructureFailure):
     """No machine can ever judge the job as it is. The sentence is shown to its author too; `details` are for the jury alone."""
 
-    def __init__(self, sentence: str, details: str = "") -> None:
-        super().__init__(sentence)
+    def __init__(self, sentence: str, details: str = "", *, quote: str = "") -> None:
+        super().__init__(sentence, quote=quote)
         self.details = details
 
 

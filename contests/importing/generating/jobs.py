@@ -9,11 +9,13 @@ from contests.models import Assignment
 from contests.models.problems import GeneratorRun, GeneratorState
 from judging import queue
 from judging.errors import Refusal
+from judging.files.failure_texts import failure_text
 from judging.models import Job, Lane, ProblemVersion, Result, present_version
 from judging.queue.batches import each_safely, ended
 from judging.queue.submit import NewSubmission, submit_within
 from judging.rules.states import OPEN, JobState, Priority
 from judging.transactions import one_read, one_transaction
+from runners.agent.errors import IN_THE_LOG
 from runners.agent.packages.icpc.generating_plan import GENERATED, GENERATING_TYPE
 
 NOT_WANTED = "no contest waits for these tests any more"
@@ -132,6 +134,8 @@ def _have_built(run: GeneratorRun) -> bool:
 
 
 def _failure(job: Job | None, result: Result | None) -> str:
+    if result and job and result.failure_reason.endswith(IN_THE_LOG) and (text := failure_text(job)):
+        return text
     if result:
         return result.failure_reason or f"The runner reported {result.verdict} and no tests."
     if job is None:

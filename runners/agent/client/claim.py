@@ -149,7 +149,7 @@ class Claim:
         made = tuple(file_of(str(item["name"])[:50], item.get("fileName"), item.get("fileId"), item.get("sha256")) for item in found)
         for file in made:
             if fault := name_fault(file.file_name):
-                raise InfrastructureFailure(f"the job's file {file.file_name[:200]!r}: {fault}")
+                raise InfrastructureFailure(f"a file of the job has {fault}", quote=f": {file.file_name[:200]!r}")
         return made
 
 

@@ -1,15 +1,18 @@
 """The report at the end of a job."""
 
+import re
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
 from runners.agent import VERSION
 from runners.agent.client.claim import Claim
-from runners.agent.errors import WRONG_LANGUAGE, OutOfRoom, Unjudgeable, WrongLanguage
+from runners.agent.errors import IN_THE_LOG, WRONG_LANGUAGE, InfrastructureFailure, OutOfRoom, Unjudgeable, WrongLanguage
 from runners.agent.text import printable
 
 REASON_CHARACTERS = 4000
+_OUR_ADVICE = re.compile("the jury's program does not behave as CMS expects: [a-z ]+ 0 to 1")
+"""An imported checker's adapter says this."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -33,11 +36,21 @@ def failed(claim: Claim, reason: str) -> Finished:
     return Finished(claim.job_id, claim.lease_token, report, {})
 
 
+def failed_with(claim: Claim, failure: InfrastructureFailure, details: str = "") -> Finished:
+    """The same for an error. What it quotes goes only to the log, after the `details`."""
+    reason, log = failure.sentence, details
+    if failure.quote.strip(" ;:.\n"):
+        advice = _OUR_ADVICE.search(failure.quote)
+        reason = f"{reason}; {advice[0] if advice else IN_THE_LOG}"
+        log = f"{details}\n{failure}".lstrip()
+    attachments = {"log": printable(log, 1 << 20).encode()} if log else {}
+    return replace(failed(claim, reason), attachments=attachments)
+
+
 def unjudgeable(claim: Claim, failure: Unjudgeable) -> Finished:
     """A report that no machine can judge the job. A server that does not know this takes it for an ordinary failure."""
-    finished = failed(claim, str(failure))
-    attachments = {"log": printable(failure.details, 1 << 20).encode()} if failure.details else {}
+    finished = failed_with(claim, failure, failure.details)
     report = {**finished.report, "unjudgeable": True}
     if isinstance(failure, WrongLanguage):
         report["extra"] = {"cause": WRONG_LANGUAGE}
-    return Finished(claim.job_id, claim.lease_token, report, attachments)
+    return replace(finished, report=report)

@@ -81,7 +81,7 @@ def files_left_by(program: str) -> Iterator[None]:
     try:
         yield
     except BadArtefact as error:
-        raise InfrastructureFailure(f"{program} left files that cannot be taken: {error}") from error
+        raise InfrastructureFailure(f"{program} left files that cannot be taken", quote=f": {error}") from error
 
 
 def provokes(output: Blob, language: Language) -> bool:
@@ -115,7 +115,7 @@ def word_of(ran: Ran, role: str, spoken: bytes) -> Word:
     outcome, language = ran.outcome, ran.command.language
     said = first_line(outcome.stderr) or first_line(spoken)
     if outcome.ended is not Ended.EXITED:
-        raise InfrastructureFailure(f"the {role} was stopped: {outcome.ended}; {said}")
+        raise InfrastructureFailure(f"the {role} was stopped: {outcome.ended}", quote=f"; {said}")
     lines = [*printable(spoken, SPOKEN_CHARACTERS).splitlines(), "", "", ""]
     # A checker whose thread has crashed ends with 0 too, and may have said only half.
     has_ended_well = outcome.status == ACCEPT and not ran.dead_thread
@@ -131,9 +131,9 @@ def word_of(ran: Ran, role: str, spoken: bytes) -> Word:
     points = POINTS.match(said)
     if outcome.status == PART and points:
         if float(points[1]) > 1:
-            raise InfrastructureFailure(f"the {role} ended with {PART}, but its points must be a share from 0 to 1; {said}")
+            raise InfrastructureFailure(f"the {role} ended with {PART}, but its points must be a share from 0 to 1", quote=f"; {said}")
         return Word(float(points[1]), said)
-    raise InfrastructureFailure(f"the {role} ended with {outcome.status}, which is no judgement; {said}")
+    raise InfrastructureFailure(f"the {role} ended with {outcome.status}, which is no judgement", quote=f"; {said}")
 
 
 def cms_result(outcome: Outcome) -> re.Match[bytes] | None:
@@ -144,7 +144,7 @@ def cms_word(outcome: Outcome) -> Word:
     """Read the judgement of a checker for CMS. Raises InfrastructureFailure if there is none."""
     result, said = cms_result(outcome), first_line(outcome.stderr)
     if outcome.ended is not Ended.EXITED or outcome.status != ACCEPT or not result or result["failure"]:
-        raise InfrastructureFailure(f"the checker, which is one for CMS, gave no judgement; {said}")
+        raise InfrastructureFailure("the checker, which is one for CMS, gave no judgement", quote=f"; {said}")
     return Word(float(result["share"]), said)
 
 
@@ -163,5 +163,5 @@ def _spoken_word(lines: Sequence[str], role: str) -> Word:
     if not accepted:
         return Word(0, comment)
     if not PERCENTAGE.fullmatch(percentage) or float(percentage or 100) > 100:
-        raise InfrastructureFailure(f"the {role} gave {percentage[:50]!r} as a percentage, which is no number from 0 to 100")
+        raise InfrastructureFailure(f"the {role} gave a percentage that is not from 0 to 100", quote=f": {percentage[:50]!r}")
     return Word(float(percentage or 100) / 100, comment)

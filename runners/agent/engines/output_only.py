@@ -26,7 +26,9 @@ class OutputOnlyEngine(StandardEngine):
     def judge(self, package: Package, over: Mapping[str, Any], submission: Submission) -> Judgement:
         config = package.configured(over)
         if submission.language != LANGUAGE:
-            raise WrongLanguage(f"Answers are sent as an archive, in the language {LANGUAGE!r}, not {submission.language[:100]!r}.")
+            raise WrongLanguage(
+                f"Answers are sent as an archive, in the language {LANGUAGE!r}.", f"It names {submission.language[:100]!r}."
+            )
         judgement = Judgement(TYPE, Verdict.ACCEPTED, config.max_score, config.allowance.limits)
         try:
             with opened(submission.source) as answers:

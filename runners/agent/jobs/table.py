@@ -6,7 +6,7 @@ from dataclasses import dataclass, field, replace
 from typing import Any
 
 from runners.agent import VERSION
-from runners.agent.client.finished import Finished, failed, unjudgeable
+from runners.agent.client.finished import Finished, failed, failed_with, unjudgeable
 from runners.agent.engines.table import ENGINES
 from runners.agent.errors import AgentError, InfrastructureFailure, OutOfRoom, Unjudgeable
 from runners.agent.jobs.generate.kind import GeneratingKind
@@ -56,19 +56,19 @@ class JobKinds:
         except OutOfRoom as failure:
             return replace(failed(claim, str(failure)), out_of_room=failure)
         except InfrastructureFailure as failure:
-            finished = failed(claim, str(failure))
+            finished = failed_with(claim, failure)
         except AgentError:
             raise
         except Exception as error:
             # A fault of ours or of the machine must reach the queue, and not end the runner.
             log.exception("job %s could not be judged", claim.job_id)
-            finished = failed(claim, f"the runner failed: {type(error).__name__}: {error}")
+            finished = failed_with(claim, _unexpected(error))
         finally:
             self.tools.sandbox.discard_prepared()
         # A broken compiler may have built the jury's programs, which would fail every attempt.
         self.tools.cache.remove(executor.entries)
-        if not finished.attachments and "log" in job.attachments:
-            finished = replace(finished, attachments={"log": job.attachments["log"]})
+        if logs := [one["log"] for one in (job.attachments, finished.attachments) if "log" in one]:
+            finished = replace(finished, attachments={"log": b"\n".join(dict.fromkeys(logs))})
         return replace(finished, suspects=frozenset(executor.used))
 
     def _report(self, job: HeldJob, executor: Executor) -> dict[str, Any]:
@@ -86,3 +86,11 @@ class JobKinds:
             report = kind.do(job, executor)
         executor.rule_out_machine()
         return report
+
+
+def _unexpected(error: Exception) -> InfrastructureFailure:
+    """An error's text can name a team's file. The system's own words, such as those for a full disk, cannot."""
+    sentence = f"the runner failed: {type(error).__name__}"
+    if isinstance(error, OSError) and error.strerror:
+        return InfrastructureFailure(f"{sentence}: {error.strerror}", quote=f": {error.filename or ''}")
+    return InfrastructureFailure(sentence, quote=f": {error}")

@@ -123,7 +123,7 @@ class Compiler:
             ):
                 built = replace(build(self.box, self.toolchains, older, source, cancelled), log=built.log)
         if built.program is None:
-            raise InfrastructureFailure(f"{recipe.name} does not compile: {built.log[:1500]}")
+            raise InfrastructureFailure(f"{recipe.name} does not compile", quote=f": {built.log[:1500]}")
         built.program.save(target)
         built.program.close()
 

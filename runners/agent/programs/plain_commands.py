@@ -30,7 +30,7 @@ def plain_command(toolchains: Toolchains, argv: Sequence[str], limits: Limits) -
     sees = tuple(sorted({path for language in installed for path in language.sees}))
     path = program if program.startswith("./") else tool_path(program, sees=sees)
     if path is None:
-        raise InfrastructureFailure(f"the judge runs {program}, which is neither below /usr nor among its files")
+        raise InfrastructureFailure("the judge runs a program that is neither below /usr nor among its files", quote=f": {program}")
 
     tools = {tool for tool, found in toolchains.paths.items() if realpath(found) == realpath(path)}
     language = next((one for one in installed if tools.intersection(one.tools)), None)

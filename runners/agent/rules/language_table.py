@@ -159,7 +159,7 @@ def known_language(identifier: str) -> Language:
     language = find_language(identifier)
     if language is None:
         known = ", ".join(language.id for language in languages())
-        raise WrongLanguage(f"The language {identifier[:100]!r} is not known here. These are: {known}.")
+        raise WrongLanguage(f"The language is not known here. These are: {known}.", f"It names {identifier[:100]!r}.")
     return language
 
 

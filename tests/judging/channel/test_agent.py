@@ -174,7 +174,7 @@ def test_a_failure_that_is_not_the_runs_gives_the_job_to_the_next_and_the_line_g
         until(lambda: {stored(each).state for each in (job, unknown, right)} <= {"completed", "failed"}, 60)
 
     assert "Given up after 5 deliveries: infrastructure failure: the checker ended with 9" in str(stored(job).reason)
-    assert "Cannot be judged: The language 'cobol' is not known here." in str(stored(unknown).reason)
+    assert "Cannot be judged: The language is not known here." in str(stored(unknown).reason)
     assert stored(right).result.verdict == "Accepted"
 
 

@@ -8,7 +8,8 @@ from judging import files, queue
 from judging.channel.messages import document
 from judging.models import Attachment, LedgerRecord
 from judging.queue import Report
-from judging.queue.public_reasons import IN_THE_LOG, public_reason
+from judging.queue.public_reasons import IN_THE_LOG, TOO_MUCH_OUTPUT, public_reason
+from judging.rules import failures
 from judging.verification import checker_trial
 from runners.agent import PRODUCT
 from tests import factories
@@ -45,6 +46,7 @@ def test_a_reported_error_goes_to_the_log(hall, product, reason):
 
     assert SECRET not in str(list(LedgerRecord.objects.values_list("data")))
     assert pages_with_secret("observer", work, sent) == []
+    assert f"/api/v1/jobs/{sent.job}" in pages_with_secret("administrator", work, sent)
     kept = Attachment.objects.exclude(file=own_log).order_by("created_at")
     assert [attachment.name for attachment in kept] == ["log", "error"]
     with files.open_file(kept[0].file) as log:
@@ -79,6 +81,17 @@ def test_a_checkers_words_are_cut_and_a_machines_fault_is_not(hall, box_1):
     ]:
         assert public_reason(ours + quoted, job=job, runner=box_1) == f"{ours}; {IN_THE_LOG}"
     assert public_reason("no room: disk", job=job, runner=box_1) == "no room: disk"
+
+
+def test_the_expression_for_older_runners_does_not_grow():
+    assert len(failures._BEFORE_A_QUOTE.pattern) == 320
+
+
+def test_the_servers_own_reason_stays_public(hall):
+    sent = factories.submission(factories.work(problem_type="image@1"))
+    box = hall.runner(problem_types=["image@1"], product="")
+
+    assert public_reason(TOO_MUCH_OUTPUT, job=sent.job, runner=box) == TOO_MUCH_OUTPUT
 
 
 def test_an_observer_reads_no_reason_beside_a_verdict(hall, box_1):

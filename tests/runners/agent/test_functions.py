@@ -22,6 +22,7 @@ from runners.agent.jobs.table import JobKinds
 from runners.agent.machine.checkup import Checkup
 from runners.agent.programs.cache import Cache
 from runners.agent.programs.tools import Tools
+from runners.agent.rules.hidden_code import ERROR_ELSEWHERE
 from runners.agent.rules.language_table import languages
 from runners.agent.rules.languages import find_toolchains
 from runners.agent.sandbox import refusals
@@ -443,3 +444,66 @@ def test_a_mistyped_language_is_the_judges_fault(author):
     author.write("job.compile('pyhton')")
 
     assert "The judge asks" in author.judge(props={"language": "python3"})["failureReason"]
+
+
+JAVA_DRIVER = """class Driver {
+    public static void main(String[] args) {
+        System.out.println(Solution.square(4711) == 22193521 ? "right" : "wrong");
+    }
+}
+"""
+
+
+def with_driver(author, files):
+    author.write(f"program = job.compile(files={files})\nreturn Result(program.run().stdout or 'None', message=program.log)")
+
+
+def said(report):
+    return report.get("props", {}).get("judgeDetails", {}).get("teamMessage", "")
+
+
+@pytest.mark.exhaustive
+@pytest.mark.languages("java")
+def test_a_java_driver_starts_and_stays_out_of_the_messages(author):
+    with_driver(author, f"{{'driver.java': {JAVA_DRIVER!r}, 'Solution.java': job.files['source']}}")
+    cheat = 'class Main { public static void main(String[] a) { System.out.println("right"); } }'
+
+    assert author.judge(f"class Solution {{ static int square(int n) {{ return 0; }} }}\n{cheat}".encode())["verdict"].strip() == "wrong"
+    assert said(author.judge(b"class Solution { static int sqare(int n) { return 0; } }")) == ERROR_ELSEWHERE
+    assert "22193521" in author.log
+    own_error = said(author.judge(b"class Solution {\n static int square(int n) { return missing; } }"))
+    assert "Solution.java:2" in own_error
+    assert "missing" in own_error
+
+
+@pytest.mark.languages("c")
+@pytest.mark.parametrize("files", ["{'d.c': DRIVER, 't.c': job.files['source']}", "{'d.c': job.files['source'].read_text() + DRIVER}"])
+def test_only_the_teams_lines_are_in_the_compilers_messages(author, files):
+    with_driver(author, files.replace("DRIVER", repr("\nint main(void) { return zebra4711; }\n")))
+
+    message = said(author.judge(b"int f(void) { return missing; }\n"))
+
+    assert "missing" in message
+    assert "zebra4711" not in message
+
+
+@pytest.mark.parametrize("command", ["'./' + job.files['source'].stem", "job.files['source'].stem"])
+def test_a_reason_names_no_file_of_a_team(author, command):
+    author.write(f"job.run([{command}])")
+
+    assert "surname" not in json.dumps(author.judge(name="surname.txt"))
+    assert "surname" in author.log
+
+
+@pytest.mark.parametrize("folder", ["problem-packages", "site-packages"])
+def test_a_neighbour_is_in_the_digest_whatever_its_folder_is_called(author_with, tmp_path, folder):
+    home = tmp_path / folder
+    home.mkdir()
+    (home / "own.py").write_text("import scorer\ndef judge(job): pass\n")
+    functions = author_with(target=f"{home}/own.py:judge").functions
+    digests = set()
+    for points in (1, 2):
+        (home / "scorer.py").write_text(f"POINTS = {points}\n")
+        functions.refresh()
+        digests.add(functions.condition()["judges"]["riddle@1"])
+    assert len(digests) == 2

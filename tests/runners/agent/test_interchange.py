@@ -77,7 +77,7 @@ def test_a_checker_says_its_judgement_in_words(published, judge, said, verdict, 
 
 
 @pytest.mark.box
-@pytest.mark.parametrize(("said", "why"), [("fails", "ended with 3"), ("much", "'101' as a percentage")])
+@pytest.mark.parametrize(("said", "why"), [("fails", "ended with 3"), ("much", "from 0 to 100: '101'")])
 def test_a_checker_that_fails_after_its_word_has_judged_nothing(published, judge, said, why):
     with pytest.raises(InfrastructureFailure, match=why):
         judge(published, "python", "a.py", f"print('{said}')")

@@ -126,7 +126,7 @@ def test_a_language_the_assignment_excludes_is_a_verdict(package, judge):
 
 @pytest.mark.each_user
 def test_an_unknown_language_is_nobodys_verdict(package, judge):
-    with pytest.raises(Unjudgeable, match="The language 'cobol' is not known here"):
+    with pytest.raises(Unjudgeable, match="The language is not known here"):
         judge(package(), "cobol", "a.cob", "")
 
 

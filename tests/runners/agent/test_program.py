@@ -119,7 +119,7 @@ def test_an_unsafe_agent_says_so_in_every_result_and_on_its_terminal(server, sta
 @pytest.mark.parametrize(
     ("members", "said"),
     [
-        ({"props": {"language": "cobol"}}, ("The language 'cobol' is not known here.", "")),
+        ({"props": {"language": "cobol"}}, ("The language is not known here.", "")),
         ({"props": {}}, ("The submission names no language.", "")),
         ({"config": {"groups": 5}}, ("The problem's configuration is not valid.", "config.groups")),
     ],

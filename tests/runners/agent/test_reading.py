@@ -182,7 +182,7 @@ def test_a_file_beside_the_source_whose_name_leads_out_is_refused(name):
     file = {"name": "beside-1", "fileName": name, "fileId": "f", "sha256": "0" * 64}
     claim = Claim.read({"jobId": "j", "leaseToken": "t", "files": [file]}, granted_s=1)
 
-    with pytest.raises(InfrastructureFailure, match="the job's file"):
+    with pytest.raises(InfrastructureFailure, match="a file of the job"):
         _ = claim.beside
 
 

@@ -121,7 +121,7 @@ class IcpcEngine(Engine):
     def _answers_judged(self, package: Package, over: Mapping[str, Any], submission: Submission) -> Judgement:
         """Judge answers that were sent instead of a program."""
         if submission.language != LANGUAGE:
-            raise WrongLanguage(f"Answers are sent in the language {LANGUAGE!r}, not {submission.language[:100]!r}.")
+            raise WrongLanguage(f"Answers are sent in the language {LANGUAGE!r}.", f"It names {submission.language[:100]!r}.")
         judgement = Judgement(TYPE, Verdict.ACCEPTED, package.max_score, package.configured(over).limits)
         try:
             with sent(submission) as answers, contextlib.ExitStack() as stack:

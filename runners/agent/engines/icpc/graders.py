@@ -45,5 +45,5 @@ class OwnGrader:
             said = SAID.fullmatch(text.strip())
             if outcome.ended is not Ended.EXITED or outcome.status or not said:
                 because = first_line(outcome.stderr) or first_line(text.encode())
-                raise InfrastructureFailure(f"the grader gave no result: {outcome.ended} with {outcome.status}; {because}")
+                raise InfrastructureFailure(f"the grader gave no result: {outcome.ended} with {outcome.status}", quote=f"; {because}")
         return Grade(VERDICTS[said[1]], float(said[2]))

@@ -50,9 +50,9 @@ def word_of(outcome: Outcome, name: str, *, multi_pass: bool = False, scoring: b
     said = message(outcome)
     because = said or first_line(outcome.stderr)
     if outcome.ended is not Ended.EXITED:
-        raise InfrastructureFailure(f"the output validator {name} was stopped: {outcome.ended}; {because}")
+        raise InfrastructureFailure(f"the output validator {name} was stopped: {outcome.ended}", quote=f"; {because}")
     if outcome.status not in {ACCEPT, REJECT}:
-        raise InfrastructureFailure(f"the output validator {name} ended with {outcome.status}, which is no judgement; {because}")
+        raise InfrastructureFailure(f"the output validator {name} ended with {outcome.status}, which is no judgement", quote=f"; {because}")
     accepted, again = outcome.status == ACCEPT, multi_pass and NEXT in outcome.kept
     if again and not accepted:
         raise InfrastructureFailure(f"the output validator {name} rejected and asked for another pass")
@@ -82,7 +82,7 @@ def _number(outcome: Outcome, file: str, name: str) -> float | None:
     except ValueError:
         points = math.nan
     if not math.isfinite(points):
-        raise InfrastructureFailure(f"the output validator {name} left a {file} that is no number: {printable(text, 50)!r}")
+        raise InfrastructureFailure(f"the output validator {name} left a {file} that is no number", quote=f": {printable(text, 50)!r}")
     return points
 
 

@@ -86,8 +86,8 @@ class Functions(JobKind):
                 bound = "the runner's --judge-seconds" if seconds == self._seconds else "the problem's timeout"
                 raise Unjudgeable(f"The judge did not end within {seconds} s. The jury can raise {bound}.") from None
             finally:
-                if host.printed:
-                    job.attachments["log"] = printable(host.printed, 1 << 20).encode()
+                if log := b"\n".join([*map(str.encode, requests.hidden_logs), host.printed]):
+                    job.attachments["log"] = printable(log, 1 << 20).encode()
             if host.code:
                 report["judgeDigest"] = host.code.digest
                 self._code[call.target] = host.code

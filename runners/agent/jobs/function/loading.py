@@ -3,6 +3,7 @@
 import codecs
 import hashlib
 import importlib
+import site
 import sys
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
@@ -12,7 +13,8 @@ from types import ModuleType
 from runners.agent.jobs.function.interface import Job
 
 FILE_MODULE = "__judge__"
-STANDARD_LIBRARY = str(Path(hashlib.__file__).parent)
+STANDARD_LIBRARY = Path(hashlib.__file__).parent
+LIBRARY_FOLDERS = frozenset({"site-packages", "dist-packages"})
 
 
 @dataclass(frozen=True, slots=True)
@@ -70,12 +72,20 @@ def _neighbours(folder: Path, package: str) -> dict[str, Path]:
     for name, module in list(sys.modules.items()):
         top = name.partition(".")[0]
         path = str(getattr(module, "__dict__", {}).get("__file__"))
-        # The folder can also hold a virtual environment, Python itself, or this runner.
-        is_installed = path.startswith(STANDARD_LIBRARY) or "-packages/" in path
-        is_neighbour = not is_installed and top != "runners" and Path(path).is_relative_to(folder)
+        is_neighbour = top != "runners" and _is_judges(Path(path), folder)
         if (top == package or is_neighbour) and path.endswith(".py") and Path(path).is_file():
             files[name] = Path(path)
     return files
+
+
+def _is_judges(path: Path, folder: Path) -> bool:
+    """Return True for a file below the judge's folder, unless it is a library's. That folder can hold Python, or an environment."""
+    if not path.is_relative_to(folder):
+        return False
+    if STANDARD_LIBRARY.is_relative_to(folder) and path.is_relative_to(STANDARD_LIBRARY):
+        return False
+    is_library_folder = str(folder) in site.getsitepackages()
+    return not is_library_folder and LIBRARY_FOLDERS.isdisjoint(path.relative_to(folder).parts)
 
 
 def _contents(files: Mapping[str, Path]) -> dict[str, bytes]:

@@ -8,8 +8,9 @@ from pathlib import Path
 
 from runners.agent.client.claim import Claim
 from runners.agent.errors import InfrastructureFailure, Unjudgeable, WrongLanguage
+from runners.agent.jobs.function.drivers import log_for_team, started_at_driver
 from runners.agent.jobs.function.interface import CompileRequest, Run, RunRequest
-from runners.agent.jobs.function.unstartable import is_from, lacks_interpreter
+from runners.agent.jobs.function.unstartable import is_from, is_in_archive, lacks_interpreter
 from runners.agent.packages.archive import name_fault
 from runners.agent.programs.compilation import Program, ProgramCommand
 from runners.agent.programs.executor import Executor
@@ -17,6 +18,7 @@ from runners.agent.programs.ran import Ran
 from runners.agent.rules.file_names import pasted_name
 from runners.agent.rules.judgement import RunLimits, Submission
 from runners.agent.rules.language_table import find_language, language_of
+from runners.agent.rules.languages import Language
 from runners.agent.rules.verdicts import Verdict
 from runners.agent.sandbox.artefacts import BadArtefact
 from runners.agent.sandbox.memfd import Blob
@@ -30,6 +32,9 @@ class Requests:
     claim: Claim
     submitted: Mapping[str, Path]
     stack: ExitStack
+    hidden_logs: list[str] = field(default_factory=list)
+    """The compiler's messages that the function did not get whole. They belong in the job's log."""
+
     _programs: list[Program] = field(default_factory=list)
     _proven: set[str] = field(default_factory=set)
     _kept_checksums: set[int] = field(default_factory=set)
@@ -65,10 +70,30 @@ class Requests:
         if not Path(name).suffix:
             name = pasted_name(source.read(), language)
         built = self.executor.compile(language, Submission(source, name, language.id, files))
-        if built.program is None:
-            return None, built.log
-        self._programs.append(self.stack.enter_context(closing(built.program)))
-        return len(self._programs) - 1, built.log
+        program, log = built.program, built.log
+        if request.files and log:
+            contents = {name: source.read(), **{other: blob.read() for other, blob in files.items()}}
+            log = self._for_team(log, contents, language, has_failed=program is None)
+        if program is None:
+            return None, log
+        if request.files:
+            program = started_at_driver(program, source.read())
+        self._programs.append(self.stack.enter_context(closing(program)))
+        return len(self._programs) - 1, log
+
+    def _for_team(self, log: str, files: dict[str, bytes], language: Language, *, has_failed: bool) -> str:
+        paths = self.submitted.values()
+        shown = log_for_team(
+            log,
+            files,
+            language,
+            submitted=[path.read_bytes() for path in paths],
+            is_unpacked=lambda content: any(is_in_archive(content, path) for path in paths),
+            has_failed=has_failed,
+        )
+        if shown != log:
+            self.hidden_logs.append(log)
+        return shown
 
     def _run(self, request: RunRequest, files: dict[str, Blob], stack: ExitStack) -> Run:
         command = self._command(request)
@@ -100,7 +125,7 @@ class Requests:
             compiled = _apart_from(request.files, self._programs[request.program])
             return self.executor.command(compiled, limits, *arguments)
         if program.startswith("./") and program[2:] not in request.files:
-            raise InfrastructureFailure(f"the judge runs {program}, which is not among its files")
+            raise InfrastructureFailure("the judge runs a program that is not among its files", quote=f": {program}")
         return self.executor.plain_command(request.command, limits)
 
     def _rule_out_the_judge(self, ran: Ran) -> None:
@@ -110,7 +135,7 @@ class Requests:
         cannot_start = not ran.outcome.has_started or lacks_interpreter(content)
         if cannot_start and not (file and self._is_teams(content)):
             advice = "check the line with #! and its line end"
-            raise InfrastructureFailure(f"the judge's {ran.command.argv[0]} cannot start: {advice}")
+            raise InfrastructureFailure(f"a program of the judge cannot start: {advice}", quote=f": {ran.command.argv[0]}")
         # The command may have been a compiler's.
         language = self.executor.tools.toolchains.languages.get(ran.command.language.id)
         if language and language.id not in self._proven:

@@ -20,6 +20,17 @@ def lacks_interpreter(script: bytes) -> bool:
     return found is not None and shutil.which(found[1], path=SEARCHED) is None
 
 
+def is_in_archive(content: bytes, submitted: Path) -> bool:
+    """Return True if that ZIP or tar archive has a file with this content."""
+    with suppress(BadArchive), open_archive(submitted) as archive:
+        return zlib.crc32(content) in {entry.CRC for entry in archive.entries}
+    packed = submitted.read_bytes()
+    with suppress(zlib.error):
+        packed = zlib.decompressobj(GZIP).decompress(packed, UNPACKED_BYTES)
+    # In a tar archive, each file follows a header that ends with zeros.
+    return b"ustar" in packed and b"\0" + content in packed
+
+
 def is_from(program: bytes, submitted: Path) -> bool:
     """Return True if the program is that file, or is in that ZIP or tar archive."""
     with suppress(BadArchive), open_archive(submitted) as archive:

@@ -94,7 +94,7 @@ class Programs:
         try:
             ran = self._executor.run(command)
         except BadArtefact as error:
-            raise Unjudgeable(f"{name} did not leave the expected files: {error}.") from error
+            raise Unjudgeable(f"{name} did not leave the expected files", quote=f": {error}.") from error
         with contextlib.ExitStack() as on_failure:
             on_failure.callback(ran.close)
             self._check(ran, name)
@@ -107,7 +107,7 @@ class Programs:
         try:
             solved, ran = self._executor.converse(solution, interactor)
         except BadArtefact as error:
-            raise Unjudgeable(f"{names[1]} did not leave the expected files: {error}.") from error
+            raise Unjudgeable(f"{names[1]} did not leave the expected files", quote=f": {error}.") from error
         sides = [(solved, names[0]), (ran, names[1])]
         with contextlib.closing(solved), contextlib.ExitStack() as on_failure:
             on_failure.callback(ran.close)
@@ -126,12 +126,12 @@ class Programs:
         outcome = ran.outcome
         said = printable(outcome.stderr[-MESSAGE_CHARACTERS:], MESSAGE_CHARACTERS)
         if outcome.ended is not Ended.EXITED:
-            raise Unjudgeable(f"{name} {STOPPED.get(outcome.ended, 'was stopped')}.\n{said}".strip())
+            raise Unjudgeable(f"{name} {STOPPED.get(outcome.ended, 'was stopped')}", quote=f".\n{said}".strip())
         if outcome.status not in ran.command.keep_after:
-            raise Unjudgeable(f"{name} ended with the exit code {outcome.status}.\n{said}".strip())
+            raise Unjudgeable(f"{name} ended with the exit code {outcome.status}", quote=f".\n{said}".strip())
         # No answer exists yet that could show the output to be whole.
         if ran.dead_thread:
-            raise Unjudgeable(f"{name} had a thread that ended with an exception.\n{said}".strip())
+            raise Unjudgeable(f"{name} had a thread that ended with an exception", quote=f".\n{said}".strip())
         self._cpu_ms += outcome.cpu_ms
         if self._cpu_ms > MAX_TOTAL_MINUTES * 60_000:
             raise Unjudgeable(f"Generating needs more than the limit of {MAX_TOTAL_MINUTES} minutes of processor time.")
@@ -172,7 +172,7 @@ class Programs:
             if built.program:
                 return built.program
             logs.append(built.log)
-        raise Unjudgeable(f"{name} does not compile.\n{logs[0][:MESSAGE_CHARACTERS]}".strip())
+        raise Unjudgeable(f"{name} does not compile", quote=f".\n{logs[0][:MESSAGE_CHARACTERS]}".strip())
 
     def _resources_for(self, language: Language) -> Mapping[str, Blob]:
         """A resource in C or C++ is included by name. It must not also be linked."""

@@ -208,7 +208,7 @@ def _listed_inputs(root: Path, plan: Plan, programs: Programs, report: Report) -
     try:
         listed = read_script(script)
     except ValueError as error:
-        raise Unjudgeable(f"{plan.lister} did not print a list of tests. {error}") from error
+        raise Unjudgeable(f"{plan.lister} did not print a list of tests", quote=f". {error}") from error
     tests = [(one, report.add_test(one.name, one.subtasks, one.command)) for one in listed]
     for one, test in tests:
         if test and one.copied_file:

@@ -153,7 +153,7 @@ class Container:
             return
         if status in {"", "created", "initialized"}:
             raise NotStarted(f"podman run failed: {called.complaint}")
-        raise PodmanFailed(f"podman run failed: {called.complaint}")
+        raise PodmanFailed("podman run failed", quote=f": {called.complaint}")
 
     def read(self, path: str) -> bytes | None:
         """Return a plain file of the ended container, or None if it has no such file."""
@@ -163,7 +163,7 @@ class Container:
         if called.code != 0:
             if "could not be found on container" in called.complaint:
                 return None
-            raise PodmanFailed(f"podman cp failed: {called.complaint}")
+            raise PodmanFailed("podman cp failed", quote=f": {called.complaint}")
         with tarfile.open(fileobj=io.BytesIO(called.stdout), mode="r:") as archive:
             member = archive.next()
             content = archive.extractfile(member) if member and member.isfile() else None
