@@ -94,7 +94,7 @@ class ActivityViewSet(ContestViewSet):
             contest,
             describe,
             confirm=asked.get("confirm", ""),
-            factors=asked.get("timeFactors"),
+            factors=(asked["timeFactors"] or "") if "timeFactors" in asked else None,
             runs=asked.get("runs"),
         )
         self.note(contest, f"Title, times, time factors or runs changed. {asked['reason']}")

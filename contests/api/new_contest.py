@@ -86,7 +86,13 @@ class ActivityChangeSerializer(ActSerializer):
         max_value=MOST_MINUTES,
         help_text="With null, the scoreboard never freezes.",
     )
-    timeFactors = serializers.CharField(required=False, allow_blank=True, validators=[read_factors], help_text="Such as Python x 3.")  # type: ignore[list-item]
+    timeFactors = serializers.CharField(
+        required=False,
+        allow_blank=True,
+        allow_null=True,
+        validators=[read_factors],  # type: ignore[list-item]
+        help_text="Such as Python x 3. With null, there are none.",
+    )
     runs = serializers.BooleanField(required=False, help_text="Whether teams can run programs before they submit.")
 
 

@@ -168,6 +168,8 @@ def _add_own_type(problems: ContestProblems, entry: Entry, folder: Path) -> None
         title = cut(f"{entry.letter} {title}", packages.TITLE_LENGTH)
     try:
         problems.ready.append(_prepare_own_type(entry, path, title))
+        if entry.left_behind:
+            problems.notes.append(f"{name}: set these again in the Problem library. {entry.left_behind[:1000]}.")
     except ValidationError as error:
         problems.faults.append(f"{name}: {error.messages[0]}")
     except Refusal as refusal:

@@ -29,12 +29,12 @@ from contests.operator_sight import OperatorSight
 from contests.problems.same_judging import versions_alike
 from contests.problems.statements import statement_of
 from contests.registry import JURY_LINE_NOTES
-from contests.scoreboard.board import board_of
+from contests.scoreboard.board import Board, board_of
 from contests.scoreboard.facts import version_points
 from contests.site.viewer import Viewer
 from contests.site.wording import worded
+from contests.standings import compute
 from contests.standings.compute import ACCEPTED, FREE, POINTS, Scoring
-from contests.standings.late import Lateness
 from contests.standings.points import Problem, format_points
 from contests.submissions.details import Subtask, Test, own_details, tests_of
 from contests.submissions.evidence import FailedTest, failed_tests
@@ -46,7 +46,7 @@ from judging.json_documents import read_object
 from judging.models import Attachment, Job, ProblemVersion, RejudgingItem, RejudgingState, Submission, present_version
 from judging.models.carried import was_carried_over
 from judging.rules.states import JobState
-from runners.agent.rules.verdicts import SKIPPED
+from runners.agent.rules.verdicts import SKIPPED, Verdict
 
 MOST_TRIES = 20
 MOST_ATTACHMENTS = 100
@@ -78,7 +78,7 @@ def page(request: HttpRequest, viewer: Viewer, submission: UUID) -> HttpResponse
         "tries": with_test_names(rows_of(tries, board, now=viewer.now)),
         "next": _neighbour(narrowed(viewer, request), found, newer=False),
         "previous": _neighbour(narrowed(viewer, request), found, newer=True),
-        "worth": _worth(viewer, row, found.lateness(board.rules, board.start)),
+        "worth": _worth(viewer, row, board),
     }
     return shown(request, "operators/submissions/detail.html", viewer, f"{row.name}, {row.team}", **facts)
 
@@ -231,7 +231,7 @@ def _ended(job: Job) -> Shown:
     return Shown(str(job.get_state_display()).capitalize(), "off", "remove")
 
 
-def _worth(viewer: Viewer, row: Row, lateness: Lateness | None) -> str:
+def _worth(viewer: Viewer, row: Row, board: Board) -> str:
     """Return what a verdict means for the team's place."""
     sent, contest = row.submission, viewer.contest
     if row.is_disqualified:
@@ -240,19 +240,35 @@ def _worth(viewer: Viewer, row: Row, lateness: Lateness | None) -> str:
         return ""
     if contest.scoring in POINTS and ManualGrade.objects.filter(team=sent.team_id, assignment__lane=sent.lane_id).exists():
         return "Replaced by a grade"
-    return _how_it_counts(viewer, row, lateness)
+    return _how_it_counts(viewer, row, board)
 
 
-def _how_it_counts(viewer: Viewer, row: Row, lateness: Lateness | None) -> str:
+def _was_solved_before(sent: ContestSubmission, board: Board) -> bool:
+    team, lane = str(sent.team_id), str(sent.lane_id)
+    ranked = board.row_of(team)
+    cell = ranked.cells[lane] if ranked else compute.EMPTY
+    sent_at = board.rules.played_by(compute.Submission(team, lane, sent.created_at - board.start))
+    return cell.solved and cell.at is not None and cell.at < sent_at
+
+
+def _how_it_counts(viewer: Viewer, row: Row, board: Board) -> str:
     sent, contest = row.submission, viewer.contest
-    if lateness:
+    if lateness := sent.lateness(board.rules, board.start):
         days = "1 day" if lateness.days == 1 else f"{lateness.days} days"
         return f"Counts: {days} late, {lateness.percent}% of these points are deducted"
     if contest.scoring != Scoring.ICPC or sent.verdict == ACCEPTED:
         return "Counts"
+    if _was_solved_before(sent, board):
+        return f"No penalty: {row.balloon.letter} was solved before"
     if sent.verdict in FREE and not contest.compile_errors_cost:
         return "Counts: no penalty"
     return f"Counts: +{contest.penalty_minutes} min penalty if {row.balloon.letter} is solved"
+
+
+def _unknown_words(tests: Sequence[Test]) -> list[str]:
+    """Return an own judge's verdicts of tests if one of them may be its word for a pass."""
+    words = {test.status for test in tests}
+    return [] if ACCEPTED in words else sorted(words - {*Verdict, SKIPPED})
 
 
 def _tests(job: Job | None, request: HttpRequest) -> dict[str, Any]:
@@ -271,6 +287,7 @@ def _tests(job: Job | None, request: HttpRequest) -> dict[str, Any]:
         "is_interactive": test is not None and job is not None and statement_of(job.version).own_program == "interactor",
         "tests": [(test, test.no in known) for test in tests],
         "own_details": details,
+        "unknown_words": _unknown_words(tests) if details else [],
         "named_tests": [one for one in tests if details or one.name or one.message],
         "passed": sum(test.status == ACCEPTED for test in tests),
         "skipped": sum(test.status == SKIPPED for test in tests),

@@ -19,7 +19,15 @@ from contests.contest_api.formats import API_INFORMATION, Document, without_null
 from contests.contest_api.snapshot import snapshot_of
 from contests.contest_api.view import JURY, View, current_view
 from contests.importing.contest_rules import SCORING_KEY, SCORINGS
-from contests.importing.problems.listing import CONFIG_KEY, HANDOUT_FILE, HIDES_MESSAGES_KEY, HIDES_OUTPUT_KEY, OWN_TYPE_KEY, POINTS_KEY
+from contests.importing.problems.listing import (
+    CONFIG_KEY,
+    HANDOUT_FILE,
+    HIDES_MESSAGES_KEY,
+    HIDES_OUTPUT_KEY,
+    LEFT_BEHIND_KEY,
+    OWN_TYPE_KEY,
+    POINTS_KEY,
+)
 from contests.models import Assignment, options_of
 from contests.models.problems import HANDOUT
 from contests.problems.hidden_output import is_marked
@@ -27,9 +35,17 @@ from contests.problems.own_types import is_own_type
 from contests.site.viewer import Viewer
 from contests.visibility import submissions_in
 from judging.files import open_file
-from judging.models import StoredFile
+from judging.models import Problem, StoredFile
 
 PERMISSIONS = (READ_SOURCE, CHANGE_PACKAGES, "contests.view_participant", "contests.view_clarification")
+LIBRARY_SETTINGS = {
+    "external": "judged elsewhere",
+    "max_deliveries": "leases, at most",
+    "timeout_seconds": "longest run, in seconds",
+    "adapter": "verdict of a run on the channel",
+    "file_paths": "files to collect",
+}
+"""They concern the runners of one site, so an import only names them."""
 FEED_SETUP = ("judgement-types", "languages", "problems", "groups", "organizations", "teams")
 FEED_HISTORY = ("submissions", "judgements", "runs", "clarifications")
 
@@ -122,7 +138,19 @@ def _own_members(assignment: Assignment) -> Document:
     lane = assignment.lane
     if is_own_type(lane.problem_type):
         members |= {OWN_TYPE_KEY: lane.problem_type, CONFIG_KEY: lane.config, POINTS_KEY: assignment.points}
+        if changed := _changed_settings(assignment.problem):
+            members[LEFT_BEHIND_KEY] = "; ".join(changed)
     return members
+
+
+def _changed_settings(problem: Problem) -> list[str]:
+    """Return those of a problem's settings in the library that are not as an import makes them, in words."""
+    usual = Problem()
+    changed = []
+    for name, words in LIBRARY_SETTINGS.items():
+        if getattr(problem, name) != getattr(usual, name):
+            changed.append(f"{words}: {getattr(problem, name)}")
+    return changed
 
 
 def _events(documents: dict[str, Any]) -> Iterator[Document]:

@@ -23,6 +23,7 @@ MAX_BYTES = 2 * MB
 HIDES_OUTPUT_KEY = "assize_hides_output"
 HIDES_MESSAGES_KEY = "assize_hides_messages"
 OWN_TYPE_KEY, CONFIG_KEY, POINTS_KEY = "assize_problem_type", "assize_config", "assize_points"
+LEFT_BEHIND_KEY = "assize_left_behind"
 HANDOUT_FILE = "handout.assize.zip"
 LISTS = ("problems", "problemset", "tasks")
 """The keys under which a contest's settings list its problems."""
@@ -47,6 +48,8 @@ class Entry:
     hides_output: bool = False
     own_type: str = ""
     config: str = ""
+    left_behind: str = ""
+    """The names of an own type's settings in the library that the export does not have."""
     has_no_tests: bool = False
     """Release 0.7.0 exported an own type so, without naming it."""
     hides_messages: bool = False
@@ -106,6 +109,7 @@ def _entry(file: str, row: Mapping[str, Any]) -> Entry:
         max_score="".join(values(POINTS_KEY)) or amount("max_score"),
         own_type="".join(values(OWN_TYPE_KEY)),
         config="".join(values(CONFIG_KEY)),
+        left_behind="".join(values(LEFT_BEHIND_KEY)),
         has_no_tests=row.get("test_data_count") == "0" and "time_limit" not in row,
         hides_output=str(row.get(HIDES_OUTPUT_KEY)).casefold() == "true",
         hides_messages=str(row.get(HIDES_MESSAGES_KEY)).casefold() == "true",

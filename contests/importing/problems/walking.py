@@ -350,7 +350,14 @@ class Walk:
         first = []
         for entry in self._entries(folder)[: MAX_PROBLEMS + 1]:
             namesakes = next(filter(None, (named.get(identity(name)) for name in entry.names)), None)
-            if namesakes:
+            if entry.own_type:
+                # Only its judge can read its file, which may look like a package and hold secret tests.
+                homes = [self._path(folder) / "problems" / name for name in entry.names]
+                places = [one for one in places if not any(one.path.is_relative_to(home) for home in homes)]
+                name = entry.names[0][:200]
+                fault = f"It has the own type {entry.own_type[:200]}. Only “Import contest package” keeps that."
+                place = Place(name, self._path(folder) / entry.file / name.strip("/"), fault=fault, is_missing=True)
+            elif namesakes:
                 place = namesakes.popleft()
                 self._settle(place)
             else:

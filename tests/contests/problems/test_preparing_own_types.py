@@ -172,8 +172,9 @@ def test_limits_that_the_runner_would_refuse_are_refused(course):
     assert course.team.get(PAGE).status_code == 200
 
 
-def test_an_empty_text_removes_the_time_factors(course):
-    for factors in ("Python x 3", ""):
+@pytest.mark.parametrize("nothing", ["", None])
+def test_an_empty_text_removes_the_time_factors(course, nothing):
+    for factors in ("Python x 3", nothing):
         answer = course.script.patch(API, {"timeFactors": factors}, content_type="application/json")
         confirmed = {"timeFactors": factors, "confirm": answer.json()["confirm"]}
         answer = course.script.patch(API, confirmed, content_type="application/json")
