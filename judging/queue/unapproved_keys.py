@@ -1,4 +1,4 @@
-"""forget_unapproved: remove the keys that nobody approved and that no longer call. Each can register again."""
+"""forget_unapproved: remove the pending keys that no longer call. Each can register again."""
 
 from datetime import timedelta
 

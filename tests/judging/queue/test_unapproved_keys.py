@@ -1,4 +1,4 @@
-"""A key that nobody approved, and that no longer calls, is no remedy and is forgotten."""
+"""A pending key that no longer calls is not offered as a remedy, and is forgotten."""
 
 from datetime import timedelta
 from io import StringIO
