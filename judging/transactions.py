@@ -2,7 +2,6 @@
 
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
-from contextvars import ContextVar
 from typing import Any
 
 import structlog
@@ -12,6 +11,7 @@ from django.db.models import Model, ProtectedError, QuerySet
 
 from config.db_backend.call import Unanswered, limited
 from config.db_backend.sqlstate import BUSY, DUPLICATE, cause_of, sqlstate_of
+from config.shared.atomic import IS_JOINT, atomic, joint
 from config.shared.signing import sign, signer
 from judging.errors import StillUsed, StorageBusy, StorageUnavailable
 
@@ -25,16 +25,13 @@ UNANSWERED = (
 )
 
 
-_is_joint: ContextVar[bool] = ContextVar("is_joint", default=False)
-
-
 @contextmanager
 def one_transaction() -> Iterator[None]:
     """A durable transaction: it nests in no other but a `joint_transaction`, so what it answered is what is stored.
 
     Raises StorageBusy when a lock or statement timeout ended it, StorageUnavailable when the database is gone.
     """
-    with one_read(), transaction.atomic(durable=not _is_joint.get()):
+    with one_read(), atomic(durable=not IS_JOINT.get()):
         yield
         # The triggers that write records run after this, at the end of the transaction.
         if signer() and not connection.needs_rollback:
@@ -48,11 +45,8 @@ def joint_transaction() -> Iterator[None]:
         # A trial has the triggers write their records before the end.
         if signer():
             sign(signer())
-        token = _is_joint.set(True)
-        try:
+        with joint():
             yield
-        finally:
-            _is_joint.reset(token)
 
 
 @contextmanager
