@@ -140,6 +140,13 @@ def standing(who: Caller) -> Standing | None:
     return Standing(*row) if row else None
 
 
+def is_in_force(digest: bytes) -> bool:
+    """Return True unless this key was replaced. The answer holds while the caller has locked its runner."""
+    with prepared_cursor() as cursor:
+        cursor.execute("SELECT FROM runners_channelkey WHERE digest = %s", [digest])
+        return bool(cursor.rowcount)
+
+
 def take_line(who: Caller, *, line: UUID, token: UUID) -> None:
     """Note that this connection took up the job held under this token. Runs in the caller's transaction."""
     ChannelKey.objects.filter(digest=who.digest).update(line=line, line_token=token)

@@ -36,8 +36,8 @@ from judging.api.permissions import IsOperatorOfSite
 from judging.api.strict import ActSerializer
 from judging.errors import NotAllowed
 from judging.health.stranding import stranded_by
+from judging.queue.runner_locks import runners_lock
 from judging.text import many
-from runners.admin.stranding import runners_lock
 from runners.pool_names import new_pool_warnings
 from runners.registration import clean_tags
 

@@ -92,8 +92,10 @@ class RejudgeWorkForm(StrandingMixin, NoteForm):
         return list(its_own.order_by("created_at").values_list("id", flat=True)[: rejudging.MOST + 1])
 
     def save(self) -> ActionResult:
-        """Raises TooManyChosen, and has then changed nothing."""
+        """Raises TooManyChosen."""
         name, reason = self.object_name, self.cleaned_data["reason"] or REASON
+        # First, because that locks the runner: it can then claim nothing that the rejudging would miss.
+        state = "is paused" if self.pause(reason) else "judges no more"
         submissions = self.work_of(self.cleaned_data["days"])
         if len(submissions) > rejudging.MOST:
             raise TooManyChosen(f"That is over {rejudging.MOST:,} submissions. Choose a shorter time.")
@@ -101,8 +103,6 @@ class RejudgeWorkForm(StrandingMixin, NoteForm):
         begun = None
         if submissions:
             begun = rejudging.begin(submissions, by=actor(self.request), wanted=wanted)
-        # In the same transaction, so the runner cannot claim one of the new jobs.
-        state = "is paused" if self.pause(reason) else "judges no more"
         opinions = Opinion.objects.filter(runner_id__in=with_members(self.runner_id) if self.runner_id else [])
         for runner in opinions.values_list("runner_id", flat=True).distinct():
             take_back_opinions(runner, within=timedelta(days=self.cleaned_data["days"]))

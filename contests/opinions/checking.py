@@ -12,9 +12,10 @@ from contests.models.opinions import Finding, Opinion, VerdictCheck
 from contests.opinions.faults import is_distrusted, take_back_opinions
 from contests.opinions.rules import Evidence, agree
 from contests.submissions.details import tests_of
-from judging.errors import StorageUnavailable
+from judging.errors import RunnerNotApproved, StorageUnavailable
 from judging.json_documents import read_object
 from judging.models import PromiseState, Result, VerificationItem
+from judging.queue.runner_locks import is_approved
 from judging.transactions import one_transaction
 from judging.verification.expected import has_demands, not_kept
 from runners.agent.rules.near_limit import OVER_A_LIMIT, is_near_limit
@@ -99,13 +100,15 @@ def as_opinion(result: Result) -> Opinion:
 
 
 def add_opinion(opinion: Opinion, *, limits: Mapping[str, Any]) -> None:
-    """Store an opinion, and what follows for its check. `limits` are those of its run."""
+    """Store an opinion, and what follows for its check. `limits` are those of its run. Raises RunnerNotApproved."""
     result = opinion.result
     is_on_program = bool(opinion.verdict) and opinion.solution_id is None
     if is_on_program and not agree(opinion, as_opinion(result)):
         opinion.is_near_limit |= _was_near_limit(result, limits)
 
     with signed(f"runner:{opinion.runner_id}"), one_transaction():
+        if not is_approved(opinion.runner_id):
+            raise RunnerNotApproved
         check = result.verdict_check = VerdictCheck.objects.select_for_update().get(result=result)
         opinion.created_at = database_now()
         opinion.save(force_insert=True)

@@ -1,7 +1,6 @@
 """reserve, give_back: machines set apart for one activity, and put back where they were.
 
-What to put back is stored first, then each machine and the activity are changed by their own verbs; at no moment is
-there work that nobody serves. A crash in between is mended by saying it again.
+Each locks the activity, then the runners, then the lanes: a report holds its runner while it waits for its lane.
 """
 
 from collections.abc import Iterable, Sequence
@@ -13,10 +12,10 @@ from contests.errors import RoomTaken
 from contests.models import Activity, Reservation, ReservedRunner
 from contests.pools.routing import retag_activity
 from contests.pools.usage import use
-from judging import queue
-from judging.errors import MalformedRequest, NotFound, TagsCount
+from judging.errors import MalformedRequest, NotFound
 from judging.queue.loans import return_loans
-from judging.transactions import one_transaction
+from judging.queue.runner_locks import runners_lock
+from judging.queue.runners import retag_runners
 from runners.models import Loan, Pool, Runner, RunnerState, pools_of
 from runners.registration import clean_tags
 
@@ -24,21 +23,18 @@ from runners.registration import clean_tags
 def reserve(activity: UUID, *, runners: Sequence[UUID], pool: str) -> Reservation:
     """Let these machines judge this activity and nothing else, in a pool of this name.
 
-    Said again with the same pool it finishes what was begun, and adds machines. Raises NotFound, RoomTaken,
+    Said again with the same pool it adds machines. Raises NotFound, RoomTaken,
     MalformedRequest without a name or a machine, TagsCount, TagsLength.
     """
     names = clean_tags([pool], limits=settings.LIMITS)
     if not names or not runners:
         raise MalformedRequest("A reservation has a name and at least one runner.")
-    with one_transaction():
+    with runners_lock():
         reservation = _reservation(activity, names[0])
         _note(reservation, runners)
-    kept = list(reservation.runners.all())
-    for each in kept:
-        _serve_both(each, reservation.pool)
-    retag_activity(activity, pools=[reservation.pool])
-    for each in kept:
-        _retag(each.runner, [reservation.pool])
+        kept = _current(reservation.runners.values_list("runner", flat=True))
+        retag_runners(dict.fromkeys(kept, names))
+        retag_activity(activity, pools=names)
     return reservation
 
 
@@ -47,23 +43,24 @@ def give_back(activity: UUID) -> str:
 
     A machine that an operator retagged meanwhile only loses the room's name. Raises NotFound when nothing is reserved.
     """
-    reservation = Reservation.objects.filter(activity=activity).select_related("activity").first()
-    if reservation is None:
-        raise NotFound
-    kept, pool = list(reservation.runners.all()), reservation.pool
-    for each in _untouched(kept, pool):
-        _serve_both(each, pool)
-    if reservation.activity.pools == [pool]:
-        retag_activity(activity, pools=reservation.pools_before)
-    return_loans(pool)
-    before = {each.runner: each.tags_before for each in kept}
-    for runner, tags in _current(before):
-        left = [tag for tag in tags if tag != pool]
-        _retag(runner, left if set(left) - set(pools_of(before[runner])) else before[runner])
-    with one_transaction():
-        Reservation.objects.filter(id=reservation.id).delete()
-    if pool not in use():
-        Pool.objects.filter(name=pool).delete()
+    with runners_lock():
+        row = Activity.objects.select_for_update(no_key=True).filter(id=activity).first()
+        reservation = Reservation.objects.filter(activity=activity).first()
+        if row is None or reservation is None:
+            raise NotFound
+        pool = reservation.pool
+        return_loans(pool)
+        before = dict(reservation.runners.values_list("runner", "tags_before"))
+        after = {}
+        for runner, tags in _current(before).items():
+            left = [tag for tag in tags if tag != pool]
+            after[runner] = left if set(left) - set(pools_of(before[runner])) else before[runner]
+        retag_runners(after)
+        if row.pools == [pool]:
+            retag_activity(activity, pools=reservation.pools_before)
+        reservation.delete()
+        if pool not in use():
+            Pool.objects.filter(name=pool).delete()
     return pool
 
 
@@ -86,7 +83,7 @@ def _note(reservation: Reservation, runners: Sequence[UUID]) -> None:
     taken = ReservedRunner.objects.filter(runner__in=runners).exclude(reservation=reservation)
     if (first := taken.select_related("reservation").first()) is not None:
         raise RoomTaken(f"A runner is reserved already, as {first.reservation.pool}.")
-    approved = Runner.objects.select_for_update().filter(id__in=runners, state=RunnerState.APPROVED, fleet=None).order_by("id")
+    approved = Runner.objects.filter(id__in=runners, state=RunnerState.APPROVED, fleet=None).order_by("id")
     found = list(approved.values_list("id", "tags"))
     if len(found) != len(set(runners)):
         raise RoomTaken("One of the runners is not approved, or is a member of a fleet.")
@@ -100,27 +97,7 @@ def _note(reservation: Reservation, runners: Sequence[UUID]) -> None:
     )
 
 
-def _current(runners: Iterable[UUID]) -> list[tuple[UUID, list[str]]]:
+def _current(runners: Iterable[UUID]) -> dict[UUID, list[str]]:
     """The tags of those that are still here and not revoked."""
-    found = Runner.objects.filter(id__in=list(runners)).exclude(state=RunnerState.REVOKED).order_by("id")
-    return list(found.values_list("id", "tags"))
-
-
-def _untouched(kept: list[ReservedRunner], pool: str) -> list[ReservedRunner]:
-    alone = {id_ for id_, tags in _current(each.runner for each in kept) if tags == [pool]}
-    return [each for each in kept if each.runner in alone]
-
-
-def _serve_both(each: ReservedRunner, pool: str) -> None:
-    """The old pools beside the room, while work moves from one to the other."""
-    try:
-        _retag(each.runner, [*pools_of(each.tags_before), pool])
-    except TagsCount:
-        _retag(each.runner, [pool])
-
-
-def _retag(runner: UUID, tags: Sequence[str]) -> None:
-    try:
-        queue.retag(runner, tags=tags)
-    except NotFound:
-        return
+    found = Runner.objects.filter(id__in=list(runners)).exclude(state=RunnerState.REVOKED)
+    return dict(found.values_list("id", "tags"))

@@ -11,6 +11,7 @@ from django.conf import settings
 from django.db import transaction
 from django.db.models import Exists, OuterRef, Q, QuerySet
 
+from config.shared.atomic import atomic
 from contests.access import ended_now
 from contests.models import Activity, Assignment, ContestOptions, Round, options_of
 from contests.models.problems import LANES_OF_A_PART, HiddenOutput
@@ -21,7 +22,8 @@ from judging.json_documents import read_object
 from judging.models import Lane, Problem, ProblemVersion, VerificationState
 from judging.notify import announce
 from judging.notify.events import Everyone
-from judging.transactions import one_transaction
+from judging.queue.runner_locks import runners_lock
+from judging.senders import after_senders
 from runners.agent.rules.limits import FACTORS
 from runners.models import pools_of
 from runners.registration import clean_tags, note_pools
@@ -78,9 +80,11 @@ def _lane(round_: Round, problem: Problem, *, version: ProblemVersion | None, co
 
 def pin(assignment: UUID, version: ProblemVersion | None) -> None:
     """Judge an assignment's work by this version from now on, rejudges too; None follows the newest."""
-    with transaction.atomic():
+    with atomic():
         Assignment.objects.filter(id=assignment).update(version=version)
-        Lane.objects.filter(assignment=assignment).update(version=version)
+        lanes = Lane.objects.filter(assignment=assignment)
+        lanes.update(version=version)
+        after_senders(lanes)
 
 
 def configure(assignment: Assignment, *, config: str) -> None:
@@ -124,7 +128,7 @@ def with_factors(config: str, factors: dict[str, float]) -> str:
 def retag_activity(activity: UUID, *, pools: Iterable[str]) -> list[str]:
     """Give an activity and its practice contest other pools; rounds with their own keep them. Raises NotFound, TagsCount, TagsLength."""
     kept = clean_tags(pools, limits=settings.LIMITS)
-    with one_transaction():
+    with runners_lock():
         _lock(activity)
         both = Activity.objects.filter(Q(id=activity) | Q(practice_for=activity))
         both.update(pools=kept)
@@ -136,7 +140,7 @@ def retag_activity(activity: UUID, *, pools: Iterable[str]) -> list[str]:
 def retag_round(round_: UUID, *, pools: Iterable[str]) -> list[str]:
     """Give a round other pools; none means the activity's. Raises NotFound, TagsCount, TagsLength."""
     kept = clean_tags(pools, limits=settings.LIMITS)
-    with one_transaction():
+    with runners_lock():
         activity = Round.objects.filter(id=round_).values_list("activity", flat=True).first()
         if activity is None:
             raise NotFound
@@ -156,8 +160,16 @@ def _lock(activity: UUID) -> None:
         raise NotFound
 
 
+def _lock_lanes(rounds: QuerySet[Round]) -> None:
+    """Lock the lanes of these rounds in the order in which a sweep writes. An UPDATE alone would take them as they lie."""
+    problems, runs = (Lane.objects.filter(**{f"{path}__in": rounds}).values("id") for path in LANES_OF_A_PART)
+    lanes = Lane.objects.filter(id__in=problems.union(runs)).order_by("id")
+    list(lanes.select_for_update(no_key=True).values_list("id"))
+
+
 def align(rounds: QuerySet[Round]) -> None:
     """Write the effective pools of these rounds on their lanes, and tell who waits of the work in them."""
+    _lock_lanes(rounds)
     for round_ in rounds.select_related("activity"):
         _move_trials(round_)
         for path in LANES_OF_A_PART:

@@ -1,23 +1,21 @@
-"""Find who uses which pool, and rename one everywhere.
-
-Each machine, round and activity is changed by its own verb, so that a crash in between leaves every one of them whole;
-saying it again finishes it.
-"""
+"""Find who uses which pool, and rename one everywhere."""
 
 from dataclasses import dataclass
+from typing import Any
 
 from django.conf import settings
 from django.db import connection
-from django.db.models import Q
+from django.db.models import Case, Func, Q, QuerySet, Value, When
 
 from contests.errors import RoomTaken
 from contests.models import Activity, Reservation, ReservedRunner, Round
-from contests.pools.routing import retag_activity, retag_round
-from judging import queue
 from judging.errors import MalformedRequest
-from judging.transactions import one_transaction
+from judging.models import Lane
+from judging.notify import Everyone, announce
+from judging.queue.runner_locks import lock_with_members, runners_lock
+from judging.queue.runners import retag_runners
 from runners.models import DEFAULT_POOL, Loan, Pool, Runner, RunnerState
-from runners.registration import clean_tags
+from runners.registration import clean_tags, note_pools
 
 _USE = f"""
 SELECT u.pool, sum(u.runners)::int, sum(u.rounds)::int, sum(u.activities)::int FROM (
@@ -55,42 +53,59 @@ def judged_in(pool: str) -> Q:
 def rename(pool: str, *, to: str) -> Use:
     """Give a pool another name everywhere; where that name is used already the two become one. What was changed.
 
-    Machines get the new name beside the old one first, so that at every moment some machine serves the work. What
-    reservations keep to put back is renamed with it. Raises MalformedRequest when the name is none, TagsCount,
+    What reservations keep to put back is renamed with it. Raises MalformedRequest when the name is none,
     TagsLength, RoomTaken when a reserved room would become one with another pool.
     """
     names = clean_tags([to], limits=settings.LIMITS)
     if not names or names == [pool]:
         raise MalformedRequest("The new name must be another one.")
+    if pool == DEFAULT_POOL:
+        raise MalformedRequest(f"{DEFAULT_POOL} is the pool of all that names no other, so it keeps its name.")
     new = names[0]
-    _must_stay_apart(pool, new)
-    machines = Runner.objects.filter(tags__contains=[pool], fleet=None).exclude(state=RunnerState.REVOKED)
-    moved = list(machines.values_list("id", "tags"))
+    with runners_lock():
+        _must_stay_apart(pool, new)
+        # Contests, runners, lanes: a report holds its runner while it waits for its lane.
+        contests, parts, lanes = (model.objects.filter(pools__contains=[pool]) for model in (Activity, Round, Lane))
+        _lock(Activity.objects.filter(Q(id__in=contests) | Q(id__in=parts.values("activity"))))
+        runners = _rename_tags(pool, new)
+        _lock(lanes)
+        renamed = Case(
+            When(pools__contains=[new], then=Func("pools", Value(pool), function="array_remove")),
+            default=Func("pools", Value(pool), Value(new), function="array_replace"),
+            output_field=Lane._meta.get_field("pools"),
+        )
+        changed = Use(runners, parts.update(pools=renamed), contests.update(pools=renamed))
+        lanes.update(pools=renamed)
+        announce(Everyone())
+        _rename_reserved(pool, new)
+        note_pools([new])
+        Pool.objects.filter(name=pool).delete()
+    return changed
+
+
+def _lock(rows: QuerySet[Any]) -> None:
+    list(rows.select_for_update(no_key=True).order_by("id").values_list("id"))
+
+
+def _rename_tags(pool: str, new: str) -> int:
+    """Rename a pool on its runners and their loans, and return the number of runners."""
+    runners = Runner.objects.filter(tags__contains=[pool], fleet=None).exclude(state=RunnerState.REVOKED)
+    # Locked, because a key that waits for approval can join a fleet.
+    lock_with_members(list(runners.values_list("id", flat=True)))
+    tags = dict(runners.values_list("id", "tags"))
+    # A runner stays borrowed unless one of the two pools is its own.
     lent = set(Loan.objects.filter(pool=pool).values_list("runner", flat=True))
-    for id_, tags in moved:
-        # A runner stays borrowed unless one of the two pools is its own.
-        if id_ not in lent:
-            Loan.objects.filter(runner=id_, pool=new).delete()
-        elif new not in tags:
-            Loan.objects.get_or_create(runner_id=id_, pool=new)
-        queue.retag(id_, tags=[*tags, new])
-    activities = list(Activity.objects.filter(pools__contains=[pool]).values_list("id", "pools"))
-    rounds = list(Round.objects.filter(pools__contains=[pool]).values_list("id", "pools"))
-    for id_, pools in activities:
-        retag_activity(id_, pools=_renamed(pools, pool, new))
-    for id_, pools in rounds:
-        retag_round(id_, pools=_renamed(pools, pool, new))
-    for id_, tags in moved:
-        queue.retag(id_, tags=_renamed(tags, pool, new))
-    _rename_reserved(pool, new)
-    Pool.objects.filter(name=pool).delete()
-    return Use(len(moved), len(rounds), len(activities))
+    Loan.objects.filter(runner__in=tags.keys() - lent, pool=new).delete()
+    borrowed = [runner for runner in lent & tags.keys() if new not in tags[runner]]
+    Loan.objects.bulk_create([Loan(runner_id=runner, pool=new) for runner in borrowed], ignore_conflicts=True)
+    retag_runners({runner: _renamed(its_tags, pool, new) for runner, its_tags in tags.items()})
+    return len(tags)
 
 
 def _must_stay_apart(pool: str, new: str) -> None:
     """Refuse to merge another pool with a room that is reserved for one contest.
 
-    Its own machines and activity may carry the new name already: an interrupted rename left it there.
+    Its own machines and activity may carry the new name already: an earlier release could be interrupted there.
     """
     if Reservation.objects.filter(pool=new).exists():
         raise RoomTaken(f"{new} is reserved for {Reservation.objects.get(pool=new).activity}; give its runners back first.")
@@ -108,13 +123,14 @@ def _must_stay_apart(pool: str, new: str) -> None:
 
 
 def _rename_reserved(pool: str, new: str) -> None:
-    """The room's own name, and what activities and machines get back, last: a rename that was cut off says it again."""
-    with one_transaction():
-        for each in Reservation.objects.select_for_update().filter(pools_before__contains=[pool]):
-            Reservation.objects.filter(id=each.id).update(pools_before=_renamed(each.pools_before, pool, new))
-        for kept in ReservedRunner.objects.select_for_update().filter(tags_before__contains=[pool]):
-            ReservedRunner.objects.filter(id=kept.id).update(tags_before=_renamed(kept.tags_before, pool, new))
-        Reservation.objects.filter(pool=pool).update(pool=new)
+    """Rename the room itself, and what activities and machines get back."""
+    for each in Reservation.objects.filter(pools_before__contains=[pool]):
+        Reservation.objects.filter(id=each.id).update(pools_before=_renamed(each.pools_before, pool, new))
+    reserved = list(ReservedRunner.objects.filter(tags_before__contains=[pool]))
+    for kept in reserved:
+        kept.tags_before = _renamed(kept.tags_before, pool, new)
+    ReservedRunner.objects.bulk_update(reserved, ["tags_before"])
+    Reservation.objects.filter(pool=pool).update(pool=new)
 
 
 def _renamed(names: list[str], old: str, new: str) -> list[str]:

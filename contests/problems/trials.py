@@ -133,6 +133,7 @@ def _wanted(task: Assignment, version: ProblemVersion, reason: str, config: str)
         tries_checker=_has_checker(statement),
         # A measurement allows far more time, which an empty program may idle away.
         wrong_programs=() if reason == MEASURING else statement.wrong_programs,
+        judged_like=task.lane_id,
     )
 
 

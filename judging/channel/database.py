@@ -91,16 +91,19 @@ class Database:
     def _run(self, act: Callable[[Standing], T]) -> T:
         try:
             with limited(settings.DATABASE_CALL_SECONDS):
-                standing = channel_keys.standing(self.who)
-                if standing is None:
-                    raise Barred
-                return act(standing)
+                return act(self._standing())
         except RunnerNotApproved:
             raise Barred from None
         except (OperationalError, InterfaceError) as error:
             raise storage_refusal(error) from error
         finally:
             connections.close_all()
+
+    def _standing(self) -> Standing:
+        standing = channel_keys.standing(self.who)
+        if standing is None:
+            raise Barred
+        return standing
 
     def _claim(self, _: Standing) -> Handed | Wanted | None:
         answer = queue.claim_on_channel(self.who.runner)
@@ -111,6 +114,9 @@ class Database:
         assert answer.row.token is not None
         run = Run(answer.row.id, answer.row.token)
         try:
+            # The claim may have waited while this key was replaced.
+            if not channel_keys.is_in_force(self.who.digest):
+                raise Barred
             return Handed(run, messages.write(job_frame(answer, registry=self.registry)))
         except Exception as error:
             # While the storage is away, all runners together would soon use up the job's deliveries. Once an undone delivery
@@ -146,17 +152,21 @@ class Database:
         return await self.ask(lambda _: self._end(said, given, in_course=in_course))
 
     def _end(self, said: messages.Terminal, given: UUID | None, *, in_course: bool) -> UUID | None:
-        runner = self.who.runner
+        runner, key = self.who.runner, self.who.digest
+        outcome = None
         match said:
             case messages.Completed(job, results):
                 output = messages.document(results)
-                return queue.finish(job, runner=runner, token=given, output=output, in_course=in_course)
+                outcome = queue.finish(job, runner=runner, token=given, output=output, in_course=in_course, key=key)
             case messages.Failed(job, results, error):
                 output = messages.document(results, error)
-                queue.fail(job, runner=runner, token=given, output=output, error=error)
+                queue.fail(job, runner=runner, token=given, output=output, error=error, key=key)
             case messages.Canceled(job):
-                queue.abandon(job, runner=runner, token=given)
-        return None
+                queue.abandon(job, runner=runner, token=given, key=key)
+        if outcome is None:
+            # The message may have been dropped because its key has ended meanwhile.
+            self._standing()
+        return outcome
 
     async def process(self, outcome: UUID) -> None:
         """Turn a stored outcome into a result. What fails here is the sweep's to do again."""

@@ -14,6 +14,7 @@ from judging.files.images.manifest import digest_of
 from judging.models import Lane, ProblemVersion, StoredFile, SubmissionFile
 from judging.queue import ClaimedJob
 from judging.queue.lost_files import open_sent_file
+from judging.queue.runner_locks import runners_lock
 from judging.text import instant
 from runners.channel_keys import slug_of
 from runners.models import Pool, Runner
@@ -65,10 +66,17 @@ def _require_whole(file: StoredFile, *, job: UUID, runner: UUID) -> None:
 
 def _matched(lane: UUID, runner: UUID) -> Pool:
     """The pool in which a job met its runner: the first by name that both have."""
-    wanted = Lane.objects.values_list("pools", flat=True).get(id=lane)
+    if pool := Pool.objects.filter(name=_shared_name(lane, runner)).first():
+        return pool
+    # It may have been renamed at this moment, and must not be made again.
+    with runners_lock():
+        return Pool.objects.get_or_create(name=_shared_name(lane, runner))[0]
+
+
+def _shared_name(lane: UUID, runner: UUID) -> str:
+    wanted: list[str] = Lane.objects.values_list("pools", flat=True).get(id=lane)
     served = Runner.objects.get(id=runner).pools
-    name = min(set(wanted) & served, default=min(wanted))
-    return Pool.objects.get_or_create(name=name)[0]
+    return min(set(wanted) & served, default=min(wanted))
 
 
 def spec_of(pool: Pool) -> messages.Spec:

@@ -11,6 +11,7 @@ from judging.health.coverage import SOON, Cover, Covers, ExpectedWork, ask, cove
 from judging.health.waits import waiting_work
 from judging.health.why_waiting import Obstacle, language_title
 from judging.models import Lane
+from judging.queue.runner_locks import runners_lock
 from judging.text import listed
 from judging.transactions import joint_transaction
 
@@ -20,6 +21,7 @@ UNMATCHED = frozenset({Obstacle.NO_TYPE, Obstacle.NO_FLAG, Obstacle.NO_POOL, Obs
 UNFIT = frozenset({Obstacle.NO_LANGUAGE, Obstacle.TOO_OLD})
 
 
+@runners_lock()
 def stranded_by(
     change: Callable[[], object],
     *,

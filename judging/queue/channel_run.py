@@ -18,12 +18,14 @@ from judging.queue.process_outcome import is_live
 from judging.queue.public_reasons import public_reason
 from judging.queue.reap import cancel_over_limit, end_overdue
 from judging.queue.renew import hear
+from judging.queue.runner_locks import is_approved
 from judging.rules.job import JobRow, Scalar
 from judging.rules.limits import head_of, overdue
 from judging.rules.states import Cause, JobState, RecordType
 from judging.rules.transitions import over_limit
 from judging.text import cut, storable
 from judging.transactions import one_read, one_transaction
+from runners import channel_keys
 from runners.keys import new_id
 
 ENDED = frozenset({JobState.COMPLETED, JobState.FAILED})
@@ -157,15 +159,16 @@ def _take_again(word: Word) -> Word:
     return Word(word.locked, row, token, word.runner)
 
 
-def finish(job: UUID, *, runner: UUID, token: UUID | None, output: bytes, in_course: bool = False) -> UUID | None:
+def finish(job: UUID, *, runner: UUID, token: UUID | None, output: bytes, in_course: bool = False, key: bytes = b"") -> UUID | None:
     """Store the output of a complete run. Return the outcome to process now; None when it is dropped.
 
     A finished run counts although contact with its runner was lost, as long as no other runner was given the job.
 
     `token` is the delivery the sender's connection was given, None: the runner's last one of this job. `in_course` says
-    that the run goes on on this connection: then it must have begun. Raises NotStarted, StorageUnavailable.
+    that the run goes on on this connection: then it must have begun. `key` is the digest of that connection's key.
+    Raises NotStarted, StorageUnavailable.
     """
-    with _heard(job, runner, token) as said:
+    with _heard(job, runner, token, key) as said:
         if said is None:
             return None
         if said.in_hand and in_course and said.row.started_at is None:
@@ -179,12 +182,12 @@ def finish(job: UUID, *, runner: UUID, token: UUID | None, output: bytes, in_cou
         return outcome.id
 
 
-def fail(job: UUID, *, runner: UUID, token: UUID | None, output: bytes, error: str) -> None:
+def fail(job: UUID, *, runner: UUID, token: UUID | None, output: bytes, error: str, key: bytes = b"") -> None:
     """The run failed: the job does, with the runner's reason; no other runner tries.
 
     When contact had been lost its words are kept, and an outcome may still come. Raises StorageUnavailable.
     """
-    with _heard(job, runner, token) as word:
+    with _heard(job, runner, token, key) as word:
         if word is None:
             return
         if word.in_hand:
@@ -195,16 +198,16 @@ def fail(job: UUID, *, runner: UUID, token: UUID | None, output: bytes, error: s
             _keep(word, OutcomeKind.FAILED, output, error)
 
 
-def abandon(job: UUID, *, runner: UUID, token: UUID | None) -> None:
+def abandon(job: UUID, *, runner: UUID, token: UUID | None, key: bytes = b"") -> None:
     """The runner has stopped the run, told to or not: a job that it holds is cancelled."""
-    with _heard(job, runner, token) as word:
+    with _heard(job, runner, token, key) as word:
         if word is not None and word.in_hand:
             word.locked.move(job, RecordType.CANCELLED, actor=f"runner:{runner}", reason="cancelled by the runner")
 
 
 @contextmanager
-def _heard(job: UUID, runner: UUID, token: UUID | None) -> Iterator[Word | None]:
-    """One transaction for a terminal message; None when the job was never this runner's, or is gone.
+def _heard(job: UUID, runner: UUID, token: UUID | None, key: bytes) -> Iterator[Word | None]:
+    """One transaction for a terminal message; None when the job was never this runner's or is gone, or the key has ended.
 
     The hard limit comes first: a run that is over it is not the runner's to end.
     """
@@ -220,7 +223,9 @@ def _heard(job: UUID, runner: UUID, token: UUID | None) -> Iterator[Word | None]
             return
         if locked.jobs[job].token == token:
             end_overdue(locked, locked.jobs[job], actor="system")
-        yield Word(locked, locked.jobs[job], token, runner)
+        # A late result needs no lease, so taking the runner's jobs back does not stop it.
+        has_key = is_approved(runner) and (not key or channel_keys.is_in_force(key))
+        yield Word(locked, locked.jobs[job], token, runner) if has_key else None
         locked.write()
 
 

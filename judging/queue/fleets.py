@@ -14,7 +14,8 @@ from django.db import IntegrityError
 
 from config.shared.database import Clock
 from judging.errors import FleetNameUnusable, FleetRevoked, FleetSizeUnusable, NotFound
-from judging.transactions import one_transaction, other_cause
+from judging.queue.runner_locks import runners_lock
+from judging.transactions import other_cause
 from runners import keys
 from runners.agent.packages.features import FEATURES
 from runners.agent.problem_types import PROBLEM_TYPES
@@ -39,7 +40,7 @@ def add_fleet(name: str, *, tags: Iterable[str] = (), max_members: int = USUAL_S
     # Random bytes without a private half: no machine can log in as the fleet itself.
     unusable_key = secrets.token_bytes(keys.KEY_BYTES)
     try:
-        with one_transaction():
+        with runners_lock():
             note_pools(kept)
             fleet = Runner.objects.create(
                 fingerprint=keys.fingerprint(unusable_key),
@@ -63,7 +64,7 @@ def replace_fleet_token(fleet: UUID, *, old_lasts: timedelta = OLD_TOKEN_LASTS) 
 
     Raises NotFound, FleetRevoked.
     """
-    with one_transaction():
+    with runners_lock():
         row = _lock(fleet)
         row.fleet_tokens.filter(expires_at__lte=Clock()).delete()
         # One that was replaced before keeps its time: it may be the one that is deployed.
@@ -75,7 +76,7 @@ def replace_fleet_token(fleet: UUID, *, old_lasts: timedelta = OLD_TOKEN_LASTS) 
 def resize_fleet(fleet: UUID, *, max_members: int) -> None:
     """Set the largest size. Members beyond it stay. Raises NotFound, FleetRevoked, FleetSizeUnusable."""
     _check_size(max_members)
-    with one_transaction():
+    with runners_lock():
         _lock(fleet)
         Runner.objects.filter(id=fleet).update(max_members=max_members)
 

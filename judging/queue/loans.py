@@ -1,16 +1,15 @@
-"""return_loans: lent runners leave the pool that borrowed them. `retag` ends each loan."""
+"""return_loans: lent runners leave the pool that borrowed them. Retagging ends each loan."""
 
-from judging.queue.runners import retag
-from judging.transactions import joint_transaction
+from judging.queue.runner_locks import runners_lock
+from judging.queue.runners import retag_runners
 from runners.models import Runner, lent_to
 
 
 def return_loans(pool: str) -> list[Runner]:
     """Take this pool, and no other, from the runners that are lent to it. Return them."""
-    with joint_transaction():
-        locked = lent_to(pool).select_for_update(no_key=True, of=["self"])
-        # Read again, because a loan may have ended while this waited for its runner.
-        runners = list(lent_to(pool).filter(id__in=[runner.id for runner in locked]))
+    with runners_lock():
+        runners = list(lent_to(pool))
         for runner in runners:
-            runner.tags = retag(runner.id, tags=[tag for tag in runner.tags if tag != pool])
+            runner.tags = [tag for tag in runner.tags if tag != pool]
+        retag_runners({runner.id: runner.tags for runner in runners})
     return runners

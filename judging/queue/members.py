@@ -23,6 +23,7 @@ from judging.errors import (
     LeaseStale,
     NotAMember,
     NotFound,
+    RunnerNotApproved,
     RunnerRevoked,
     StorageBusy,
 )
@@ -72,8 +73,8 @@ WHERE m.id = ANY (%s::uuid[]) FOR NO KEY UPDATE OF f
 """
 _FORGET = "SELECT judge_forget_members(%s, %s::uuid[])"
 _FORGET_ONE = """
-SELECT m.fleet_id, CASE WHEN m.paused_alone THEN 0 ELSE judge_forget_members(m.fleet_id, ARRAY[m.id]) END
-FROM (SELECT id, fleet_id, paused_alone FROM runners_runner WHERE id = %s FOR UPDATE) m
+SELECT m.fleet_id, m.state, CASE WHEN m.paused_alone THEN 0 ELSE judge_forget_members(m.fleet_id, ARRAY[m.id]) END
+FROM (SELECT id, fleet_id, state, paused_alone FROM runners_runner WHERE id = %s FOR UPDATE) m
 """
 
 
@@ -180,7 +181,7 @@ def _make_room(fleet: _Fleet) -> None:
 def leave(member: UUID) -> None:
     """Forget a member that signs off, unless it is paused alone. A job that it holds goes back as after a release.
 
-    Raises NotAMember.
+    Raises NotAMember, RunnerNotApproved.
     """
     for _ in range(_LEAVING_TRIES):
         with one_transaction():
@@ -188,7 +189,9 @@ def leave(member: UUID) -> None:
             found = _ask(_FORGET_ONE, [member])
             if found is None:
                 return
-            fleet, forgotten = found
+            fleet, state, forgotten = found
+            if state != RunnerState.APPROVED:
+                raise RunnerNotApproved
             if fleet is None:
                 raise NotAMember
             if forgotten:

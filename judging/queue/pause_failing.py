@@ -1,13 +1,17 @@
 """pause_failing: pause a runner that is at fault and brings no verdict any more, if others can do its work."""
 
 import re
+from collections.abc import Iterator
+from contextlib import suppress
 from uuid import UUID
 
 import structlog
 from django.conf import settings
 from django.db import connection
 
+from judging.errors import NotFound
 from judging.queue.blame import blamed_runners, recent_leases
+from judging.queue.runner_locks import runners_lock
 from judging.queue.runners import pause_runner
 from judging.transactions import one_read
 
@@ -44,6 +48,24 @@ FROM runners_runner WHERE state = 'approved' AND last_seen_at > (SELECT judge_no
 @one_read()
 def pause_failing() -> int:
     """Return how many runners were paused."""
+    # Nearly every sweep ends here, and so never waits for an operator.
+    if not any(_can_be_spared(runner) for runner, _, _ in _at_fault()):
+        return 0
+    paused = []
+    with runners_lock():
+        for runner, name, reason in _at_fault():
+            if _can_be_spared(runner):
+                # A member may have left its fleet.
+                with suppress(NotFound):
+                    pause_runner(runner, reason=reason)
+                    paused.append({"runner": str(runner), "name": name, "reason": reason})
+    for about in paused:
+        log.warning("runner_paused", **about)
+    return len(paused)
+
+
+def _at_fault() -> Iterator[tuple[UUID, str, str]]:
+    """Yield each broken runner with its name, and the reason for its pause."""
     with connection.cursor() as cursor:
         cursor.execute(_HELD_BACK)
         names = dict(cursor.fetchall())
@@ -53,14 +75,10 @@ def pause_failing() -> int:
     compared = [lease for lease in leases if lease.program in judged or not lease.was_reported]
     proven = blamed_runners([lease for lease in compared if not _UP_TO_A_TEAM.match(lease.failure)])
     blamed = {runner: proven[runner] for runner in blamed_runners(leases) if runner in proven}
-    paused = 0
     for runner, blame in blamed.items():
-        if runner in names and blame.is_broken and blame.others_do_better and _can_be_spared(runner):
+        if runner in names and blame.is_broken and blame.others_do_better:
             words = f"It brought no verdict for {blame.failed} jobs, and others do better. The last reason it gave: {blame.reason}"
-            pause_runner(runner, reason=words)
-            log.warning("runner_paused", runner=str(runner), name=names[runner], reason=words)
-            paused += 1
-    return paused
+            yield runner, names[runner], words
 
 
 def held_back_runners() -> dict[UUID, str]:

@@ -276,7 +276,9 @@ def judge(locked: LockedThread, row: JobRow, said: Report) -> Reported:
     result = result_of(locked, row, said, verdict=verdict)
     after = _finish(locked, row, result, said, judged=True, reason=None)
     store(locked, result)
-    locked.also_run(COUNT, [row.runner])
+    # Now and not with the write, which locks the lane: the runner comes first, as in report.sql.
+    with prepared_cursor() as cursor:
+        cursor.execute(COUNT, [row.runner])
     return Reported(result.id, after.state, duplicate=False)
 
 

@@ -79,6 +79,9 @@ class Wanted:
     wrong_programs: tuple[WrongProgram, ...] = ()
     """These are judged too, and must not get full points. The package then needs no submissions either."""
 
+    judged_like: UUID | None = None
+    """A lane whose pools replace `pools`. They are read under its lock, so that no retag is missed."""
+
 
 @dataclass(frozen=True, slots=True)
 class Preview:
@@ -221,11 +224,12 @@ def _lane(version: ProblemVersion, wanted: Wanted) -> Lane:
     config: Any = json.loads(wanted.config or "{}")
     if wanted.all_tests:
         config = thoroughly(problem.problem_type, config)
+    like = Lane.objects.select_for_update(no_key=True).filter(id=wanted.judged_like).first() if wanted.judged_like else None
     return Lane.objects.create(
         problem=problem,
         problem_type=problem.problem_type,
         external=problem.external,
-        pools=pools_of(wanted.pools),
+        pools=like.pools if like else pools_of(wanted.pools),
         config=compact(config, most_bytes=settings.LIMITS.opaque_bytes),
         version=version,
         priority=Priority.JURY,

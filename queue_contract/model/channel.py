@@ -87,7 +87,7 @@ class Channel(Holders):
         # As a sweep would, any message under the current token applies the hard limit, also one from another runner.
         if row.in_hand(given[-1] if given else token):
             self.store.end_over_limit(row)
-        return (row, given[-1]) if given else None
+        return (row, given[-1]) if given and self.store.runners[runner].standing == "approved" else None
 
     def _waits_again(self, row: Entry, of: Id) -> bool:
         """Back in the queue because contact with this delivery was lost, next of its thread, and given to nobody since."""

@@ -16,12 +16,13 @@ from judging.queue.fleets import LARGEST_SIZE, OLD_TOKEN_LASTS, USUAL_SIZE
 from judging.text import many
 from runners.admin.forms import RunnerNameMixin
 from runners.admin.pool_choice import PoolChoiceMixin
+from runners.admin.stranding import RunnersLockMixin
 from runners.models import Runner, RunnerState
 
 HOW_TO_JOIN = "Save it in a file, and start each runner with --fleet-token FILE."
 
 
-class FleetSizeForm(NoteForm):
+class FleetSizeForm(RunnersLockMixin, NoteForm):
     """Ask for a fleet's largest size."""
 
     max_members = forms.IntegerField(

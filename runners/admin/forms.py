@@ -1,7 +1,6 @@
 """The forms of the actions on runners."""
 
 from collections.abc import Iterable
-from contextlib import AbstractContextManager, nullcontext
 
 from django import forms
 from django.db.models import Q, QuerySet
@@ -10,20 +9,19 @@ from unfold.widgets import UnfoldAdminTextInputWidget, UnfoldBooleanSwitchWidget
 
 from config.shared.admin import html
 from config.shared.admin.confirmation import ConfirmPasswordMixin
-from config.shared.admin.forms import ActionForm, NoteForm, ReasonForm
-from judging import queue
-from judging.errors import Refusal
+from config.shared.admin.forms import NoteForm, ReasonForm
+from judging.errors import FleetDecides
 from judging.files.images import IMAGE_TYPE
 from judging.health import waits
 from judging.health.sandboxes import sandbox_warning
 from judging.health.why_waiting import Need
 from judging.markup import pieces
 from judging.models import Job
-from judging.queue.runners import end_key
+from judging.queue.runners import FLEET_IS_PAUSED, end_keys, pause_runners, retag_runners
 from judging.rules.states import JobState
 from judging.text import many
 from runners.admin.pool_choice import PoolChoiceMixin, RetagMixin
-from runners.admin.stranding import StrandingMixin
+from runners.admin.stranding import RunnersLockMixin, StrandingMixin
 from runners.matching import matches
 from runners.models import ChannelKey, Runner
 
@@ -40,14 +38,14 @@ def _takes_any(runners: Iterable[Runner], need: Need) -> bool:
     return any(matches(runner, need) for runner in runners)
 
 
-class RunnerNameMixin(ActionForm):
+class RunnerNameMixin(RunnersLockMixin):
     @property
     def object_name(self) -> str:
         """Return the name of the one runner that it is about, for the heading."""
         return "" if isinstance(self.obj, list) else self.obj.name
 
 
-class ApproveRunnerForm(RunnerNameMixin, ActionForm):
+class ApproveRunnerForm(RunnerNameMixin):
     """Ask if the operator compared the fingerprints."""
 
     compared = forms.BooleanField(
@@ -85,11 +83,7 @@ class PauseRunnerForm(StrandingMixin, RunnerNameMixin, NoteForm):
             yield f"{many(held, 'job')} being judged now, to be finished first."
 
     def get_consequences(self) -> list[str]:
-        return self.get_stranded(self._pause)
-
-    def _pause(self) -> None:
-        for runner in self.objects:
-            queue.pause_runner(runner.id, reason="")
+        return self.get_stranded(lambda: pause_runners([runner.id for runner in self.objects], reason=""))
 
 
 class ResumeRunnerForm(RunnerNameMixin, NoteForm):
@@ -99,6 +93,10 @@ class ResumeRunnerForm(RunnerNameMixin, NoteForm):
         for runner in self.objects:
             if runner.paused_reason:
                 yield format_html("{} was paused: {}", runner.name, runner.paused_reason)
+
+    def get_refusal_of(self, obj: Runner) -> str:
+        is_held_by_fleet = obj.fleet is not None and obj.fleet.paused_at is not None and obj.fleet not in self.objects
+        return FLEET_IS_PAUSED if is_held_by_fleet else ""
 
 
 class RevokeRunnerForm(StrandingMixin, ConfirmPasswordMixin, RunnerNameMixin, ReasonForm):
@@ -121,17 +119,7 @@ class RevokeRunnerForm(StrandingMixin, ConfirmPasswordMixin, RunnerNameMixin, Re
             yield "… and more."
 
     def get_consequences(self) -> list[str]:
-        return self.get_stranded(lambda: end_key(self.obj.id))
-
-    @classmethod
-    def lock(cls) -> AbstractContextManager[object]:
-        """Leave it to `revoke_after`, which needs several transactions."""
-        return nullcontext()
-
-    def check_again(self) -> None:
-        self.check_consequences()
-        if self.errors:
-            raise Refusal("Nothing was saved.")
+        return self.get_stranded(lambda: end_keys([self.obj.id]))
 
 
 class ChannelKeyForm(RunnerNameMixin, NoteForm):
@@ -142,7 +130,7 @@ class ChannelKeyForm(RunnerNameMixin, NoteForm):
             yield "The key it has now no longer works: its connection is closed, and what it judges there goes back to the queue."
 
 
-class AddChannelRunnerForm(PoolChoiceMixin, NoteForm):
+class AddChannelRunnerForm(RunnersLockMixin, PoolChoiceMixin, NoteForm):
     """Ask for the name of a runner that only uses the channel, for its problem types and its pools."""
 
     name = forms.CharField(max_length=128, widget=UnfoldAdminTextInputWidget)
@@ -185,8 +173,8 @@ class RetagRunnerForm(RetagMixin, RunnerNameMixin, NoteForm):
     def get_pools_in_use(self) -> list[str]:
         return sorted({tag for runner in self.objects for tag in runner.pools})
 
+    def get_refusal_of(self, obj: Runner) -> str:
+        return FleetDecides().detail if obj.fleet_id else ""
+
     def retag(self, tags: list[str]) -> None:
-        for runner in self.objects:
-            # The action refuses a member of a fleet, and goes on with the others.
-            if runner.fleet_id is None:
-                queue.retag(runner.id, tags=tags)
+        retag_runners({runner.id: tags for runner in self.objects if not self.get_refusal_of(runner)})

@@ -15,7 +15,6 @@ from config.shared.admin.forms import NoteForm
 from config.shared.confirmation import digest_of
 from config.shared.database import database_now
 from config.shared.hooks import Hook
-from judging import queue
 from judging.health.backlogs import ARRIVALS_WITHIN
 from judging.health.job_times import with_lease
 from judging.health.queries import with_contact
@@ -24,6 +23,7 @@ from judging.health.runner_states import working
 from judging.health.survey import Survey
 from judging.models import Result
 from judging.queue.loans import return_loans
+from judging.queue.runners import retag_runners
 from judging.text import identifier
 from runners.admin.pool_choice import pool_names, runner_choices
 from runners.admin.stranding import StrandingMixin
@@ -92,11 +92,10 @@ class PoolMembersForm(StrandingMixin, ConfirmSummaryMixin, NoteForm):
         return cleaned_data | {"changes": changes}
 
     def get_consequences(self) -> list[str]:
-        return [] if self.errors else self.get_stranded(self._retag)
+        return [] if self.errors else self.get_stranded(self.retag)
 
-    def _retag(self) -> None:
-        for runner, tags in self.cleaned_data["changes"]:
-            queue.retag(runner.id, tags=tags)
+    def retag(self) -> None:
+        retag_runners({runner.id: tags for runner, tags in self.cleaned_data["changes"]})
 
     def _new_tags(self, runner: Runner) -> list[str]:
         """Return a runner's tags after it has joined or left the pool. Raises ValidationError."""

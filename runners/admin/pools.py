@@ -2,6 +2,8 @@
 
 from collections import defaultdict
 from collections.abc import Iterable
+from contextlib import AbstractContextManager
+from itertools import chain
 from typing import Any
 
 from django.contrib import admin
@@ -9,11 +11,11 @@ from django.http import HttpRequest, HttpResponse
 from django.template.response import TemplateResponse
 
 from config.shared.admin import html
+from config.shared.admin.action_views import log_changes
 from config.shared.admin.decorators import column, dialog_action
 from config.shared.admin.forms import NoteForm
 from config.shared.admin.merging import MergingModelForm
 from config.shared.admin.options import BaseAdmin
-from judging import queue
 from judging.admin.pool_rows import pool_rows
 from judging.errors import Refusal
 from judging.health import queries, waits
@@ -26,6 +28,7 @@ from judging.health.why_waiting import URGENT
 from judging.health.work_alerts import of_work
 from judging.models import Job
 from judging.queue.loans import return_loans
+from judging.queue.runner_locks import runners_lock
 from judging.rules.states import JobState
 from judging.text import listed, many, roughly
 from runners.admin.performance import add_standing
@@ -39,6 +42,11 @@ HARDWARE = ["architecture", "cpu", "memory_mib", "disk_mib", "network"]
 
 def _names(runners: Iterable[Runner]) -> str:
     return listed((runner.name for runner in runners), most=MOST_PROPOSED)
+
+
+def _log_pools(request: HttpRequest, runners: Iterable[Runner], form: NoteForm) -> None:
+    changes = {runner: f"{runner.name} serves {', '.join(pools_of(runner.tags))} now." for runner in runners}
+    log_changes(request, changes, form)
 
 
 class PoolForm(MergingModelForm):
@@ -92,6 +100,10 @@ class PoolAdmin(BaseAdmin):
     wait = column("A new job waits", lambda row: roughly(row.state.wait))
     oldest = column("Oldest wait", lambda row: row.oldest_wait or html.NOTHING)
 
+    def lock(self, request: HttpRequest) -> AbstractContextManager[object]:
+        """Take the turn of runners: retagging makes pools, and renaming removes them."""
+        return runners_lock()
+
     def change_view(self, request: HttpRequest, object_id: str, form_url: str = "", extra_context: Any = None) -> HttpResponse:
         """Show the pool's runners and work. Its form opens with `?edit`."""
         response = super().change_view(request, object_id, form_url, extra_context)
@@ -129,16 +141,15 @@ class PoolAdmin(BaseAdmin):
         icon="sell",
     )
     def retag_runners(self, request: HttpRequest, pool: Pool, form: PoolMembersForm) -> str:
-        is_loan = form.cleaned_data["is_loan"]
+        form.retag()
+        joining = "Borrowed" if form.cleaned_data["is_loan"] else "Joined"
         moves = defaultdict(list)
         for runner, tags in form.cleaned_data["changes"]:
-            move = "Left" if pool.name in runner.pools else "Joined"
-            runner.tags = queue.retag(runner.id, tags=tags)
-            if move == "Joined" and is_loan:
-                move = "Borrowed"
-                Loan.objects.get_or_create(runner=runner, pool=pool.name)
-            moves[move].append(runner)
-            self._log_pools(request, runner, form)
+            moves["Left" if pool.name in runner.pools else joining].append(runner)
+            runner.tags = tags
+        loans = [Loan(runner=runner, pool=pool.name) for runner in moves.get("Borrowed", ())]
+        Loan.objects.bulk_create(loans, ignore_conflicts=True)
+        _log_pools(request, chain(*moves.values()), form)
         who = "".join(f" {move}: {_names(runners)}." for move, runners in moves.items())
         return f"{pool.name} has {many(len(form.cleaned_data['runners']), 'runner')} now.{who}"
 
@@ -155,10 +166,5 @@ class PoolAdmin(BaseAdmin):
         if refusal := form.get_refusal():
             raise Refusal(refusal)
         runners = return_loans(pool.name)
-        for runner in runners:
-            self._log_pools(request, runner, form)
+        _log_pools(request, runners, form)
         return f"{pool.name} gave back {_names(runners)}."
-
-    def _log_pools(self, request: HttpRequest, runner: Runner, form: NoteForm) -> None:
-        entry = f"{runner.name} serves {', '.join(pools_of(runner.tags))} now."
-        self.log_change(request, runner, f"{entry} {form.cleaned_data['reason']}".strip())

@@ -4,11 +4,12 @@ from uuid import UUID
 
 from django.http import HttpRequest
 
-from config.shared.admin.action_views import Secret
+from config.shared.admin.action_views import Afterwards, Secret
 from config.shared.admin.decorators import dialog_action
 from config.shared.admin.options import BaseAdmin
 from config.shared.signing import actor
 from judging import queue
+from judging.queue.channel_key import take_back_from_channel
 from runners.admin.forms import AddChannelRunnerForm, ChannelKeyForm
 from runners.models import Runner, RunnerState
 
@@ -29,9 +30,15 @@ class ChannelActionsMixin(BaseAdmin):
         icon="vpn_key",
         is_available=lambda runner: runner.state == RunnerState.APPROVED and runner.fleet_id is None and not runner.is_fleet,
     )
-    def channel_key(self, request: HttpRequest, runner: Runner, form: ChannelKeyForm) -> Secret:
-        key = queue.replace_channel_key(runner.id, by=actor(request))
-        return Secret(f"A new channel key was made. {_address(request, runner.id)}", key)
+    def channel_key(self, request: HttpRequest, runner: Runner, form: ChannelKeyForm) -> Afterwards:
+        key = queue.renew_channel_key(runner.id)
+        message = f"A new channel key was made. {_address(request, runner.id)}"
+
+        def take_jobs_back() -> Secret:
+            take_back_from_channel(runner.id, by=actor(request))
+            return Secret(message, key)
+
+        return Afterwards(message, take_jobs_back)
 
     @dialog_action(
         description="Add a runner for the channel",

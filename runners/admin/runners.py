@@ -12,12 +12,14 @@ from unfold.contrib.filters.admin import BooleanRadioFilter, ChoicesCheckboxFilt
 from unfold.enums import ActionVariant
 
 from config.shared.admin import html
+from config.shared.admin.action_views import Afterwards
 from config.shared.admin.decorators import DialogTexts, column, dialog_action
 from config.shared.admin.options import ReadOnlyAdmin
 from config.shared.database import Clock
 from config.shared.signing import actor
 from judging import queue
 from judging.admin.actors import actors
+from judging.errors import Refusal
 from judging.files.file_responses import saved
 from judging.health import fleets
 from judging.health.pools import PoolState
@@ -26,6 +28,7 @@ from judging.health.runner_states import present
 from judging.markup.json_preview import document
 from judging.models import Delivery, Job, RunnerAttachment
 from judging.queue.blame import blamed_runners, recent_leases
+from judging.queue.runners import end_keys, pause_runners, resume_runners, retag_runners, take_back_revoked
 from judging.rules.states import JobState
 from judging.text import many
 from runners.admin import forms
@@ -34,7 +37,6 @@ from runners.admin.fleet_actions import FleetActionsMixin
 from runners.admin.performance import add_standing
 from runners.admin.runner_actions import ChannelActionsMixin
 from runners.admin.setup import setup_for
-from runners.admin.stranding import revoke_after
 from runners.agent.rules.language_table import languages
 from runners.models import BY_NAME, Runner, RunnerState, pools_of
 
@@ -124,10 +126,11 @@ class RunnerAdmin(FleetActionsMixin, ChannelActionsMixin, ReadOnlyAdmin):
         ),
         bulk_message="Paused {}.",
         skips=_if_revoked,
+        takes_list=True,
     )
-    def pause(self, request: HttpRequest, runner: Runner, form: forms.PauseRunnerForm) -> str:
-        queue.pause_runner(runner.id, reason=form.cleaned_data["reason"], by=actor(request))
-        return f"{runner.name} is paused."
+    def pause(self, request: HttpRequest, runners: list[Runner], form: forms.PauseRunnerForm) -> list[str]:
+        pause_runners([runner.id for runner in runners], reason=form.cleaned_data["reason"], by=actor(request))
+        return [f"{runner.name} is paused." for runner in runners]
 
     @dialog_action(
         description="Resume",
@@ -145,10 +148,11 @@ class RunnerAdmin(FleetActionsMixin, ChannelActionsMixin, ReadOnlyAdmin):
         ),
         bulk_message="Resumed {}.",
         skips=_if_revoked,
+        takes_list=True,
     )
-    def resume(self, request: HttpRequest, runner: Runner, form: forms.ResumeRunnerForm) -> str:
-        queue.resume_runner(runner.id)
-        return f"{runner.name} is given jobs again."
+    def resume(self, request: HttpRequest, runners: list[Runner], form: forms.ResumeRunnerForm) -> list[str]:
+        resume_runners([runner.id for runner in runners])
+        return [f"{runner.name} is given jobs again." for runner in runners]
 
     @dialog_action(
         description="Retag",
@@ -165,10 +169,12 @@ class RunnerAdmin(FleetActionsMixin, ChannelActionsMixin, ReadOnlyAdmin):
         ),
         bulk_message="Retagged {}.",
         skips=_if_revoked,
+        takes_list=True,
     )
-    def retag(self, request: HttpRequest, runner: Runner, form: forms.RetagRunnerForm) -> str:
-        kept = queue.retag(runner.id, tags=form.cleaned_data["tags"])
-        return f"{runner.name} serves {', '.join(pools_of(kept))} now."
+    def retag(self, request: HttpRequest, runners: list[Runner], form: forms.RetagRunnerForm) -> list[str]:
+        tags = form.cleaned_data["tags"]
+        retag_runners({runner.id: tags for runner in runners})
+        return [f"{runner.name} serves {', '.join(pools_of(tags))} now." for runner in runners]
 
     @dialog_action(
         description="Revoke",
@@ -180,9 +186,17 @@ class RunnerAdmin(FleetActionsMixin, ChannelActionsMixin, ReadOnlyAdmin):
         variant=ActionVariant.DANGER,
         is_available=lambda runner: runner.state != RunnerState.REVOKED,
     )
-    def revoke(self, request: HttpRequest, runner: Runner, form: forms.RevokeRunnerForm) -> str:
-        back = revoke_after(form.check_again, runner.id, by=actor(request), reason=form.cleaned_data["reason"])
-        return f"{runner.name} is revoked; {many(len(back), 'job')} went back to the queue."
+    def revoke(self, request: HttpRequest, runner: Runner, form: forms.RevokeRunnerForm) -> Afterwards:
+        revoked = end_keys([runner.id], reason=form.cleaned_data["reason"])
+
+        def take_jobs_back() -> str:
+            try:
+                back = take_back_revoked(revoked, by=actor(request))
+            except Refusal as refusal:
+                return refusal.detail
+            return f"{runner.name} is revoked; {many(len(back), 'job')} went back to the queue."
+
+        return Afterwards(f"{runner.name} is revoked.", take_jobs_back)
 
     @dialog_action(
         description="Forget",

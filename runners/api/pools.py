@@ -1,5 +1,6 @@
 """List pools, and choose the runners that serve one."""
 
+from functools import partial
 from typing import Any
 from uuid import UUID
 
@@ -12,7 +13,6 @@ from rest_framework.request import Request
 from rest_framework.response import Response
 
 from config.shared.confirmation import require_confirmed
-from judging import queue
 from judging.api.base import PeopleViewSet
 from judging.api.documents import Document
 from judging.api.fields import Instant
@@ -22,9 +22,10 @@ from judging.errors import MalformedRequest, NotFound
 from judging.health.pools import pool_states
 from judging.health.stranding import stranded_by
 from judging.health.survey import Survey
+from judging.queue.runner_locks import runners_lock
+from judging.queue.runners import retag_runners
 from runners.admin.pool_members import MOST_RUNNERS
-from runners.admin.stranding import runners_lock
-from runners.models import DEFAULT_POOL, Pool, Runner, RunnerState
+from runners.models import DEFAULT_POOL, Pool, Runner, RunnerState, pools_of
 
 
 class PoolDocument(Document):
@@ -81,38 +82,34 @@ class PoolViewSet(Paged, ListModelMixin, PeopleViewSet):
     @action(detail=True, methods=["post"], serializer_class=PoolMembersSerializer, required_permission="runners.retag_runner")
     def runners(self, request: Request, pool: UUID) -> Response:
         """Retag runners into this pool or out of it, all or none."""
-        row = Pool.objects.filter(uuid=pool).first()
-        if row is None:
-            raise NotFound
         validated_data = self.validated(request.data)
-
-        def change() -> None:
-            for runner, pools in _new_pools(row.name, validated_data):
-                queue.retag(runner, tags=sorted(pools))
-
         with runners_lock():
+            row = Pool.objects.filter(uuid=pool).first()
+            if row is None:
+                raise NotFound
+            change = partial(retag_runners, _new_pools(row.name, validated_data))
             require_confirmed(stranded_by(change), validated_data.get("confirm"))
             change()
-        self.note(row, f"Runners retagged: {len(validated_data['add'])} joined, {len(validated_data['remove'])} left.")
+            self.note(row, f"Runners retagged: {len(validated_data['add'])} joined, {len(validated_data['remove'])} left.")
         _with_usage([row])
         return Response(PoolDocument(row).data)
 
 
-def _new_pools(pool: str, validated_data: dict[str, Any]) -> list[tuple[UUID, frozenset[str]]]:
-    """Lock the named runners, and return the pools of each afterwards. Raises MalformedRequest."""
+def _new_pools(pool: str, validated_data: dict[str, Any]) -> dict[UUID, list[str]]:
+    """Return the pools that each of the named runners has afterwards. Raises MalformedRequest."""
     offered = Runner.objects.filter(fleet=None).exclude(state=RunnerState.REVOKED)
-    named = offered.filter(id__in=[*validated_data["add"], *validated_data["remove"]]).order_by("id")
-    runners = {runner.id: runner for runner in named.select_for_update(no_key=True)}
-    changes = []
+    named = offered.filter(id__in=[*validated_data["add"], *validated_data["remove"]])
+    tags = dict(named.values_list("id", "tags"))
+    changes = {}
     for member in ("add", "remove"):
         for id_ in validated_data[member]:
-            if id_ not in runners:
+            if id_ not in tags:
                 raise MalformedRequest(errors={member: [f"{id_} is unknown, revoked, or a member of a fleet."]})
-            present = frozenset(runners[id_].pools)
+            present = set(pools_of(tags[id_]))
             pools = present | {pool} if member == "add" else present - {pool}
             if not pools and pool == DEFAULT_POOL:
                 raise MalformedRequest(errors={member: [f"{id_} has no other pool. Give it another pool first."]})
-            changes.append((id_, pools))
+            changes[id_] = sorted(pools)
     return changes
 
 

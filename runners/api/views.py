@@ -21,9 +21,9 @@ from judging.api.strict import ActSerializer, FinalActSerializer, Paged
 from judging.errors import NotFound, Refusal
 from judging.health.queries import with_contact
 from judging.health.stranding import stranded_by
-from judging.queue.runners import end_key
+from judging.queue.runner_locks import runners_lock
+from judging.queue.runners import end_keys, take_back_revoked
 from runners import registration
-from runners.admin.stranding import revoke_after, runners_lock
 from runners.api.serializers import (
     NewTagsSerializer,
     RevocationSerializer,
@@ -73,51 +73,51 @@ class ActsViewSet(Paged, PeopleViewSet):
     @action(detail=True, methods=["post"], serializer_class=ActSerializer, required_permission="runners.pause_runner")
     def pause(self, request: Request, runner: UUID) -> Response:
         """Give it no new jobs. It finishes what it holds."""
-        self._require_approved(runner)
         validated_data = self.validated(request.data)
 
         def change() -> None:
             queue.pause_runner(runner, reason=validated_data["reason"], by=actor(request))
 
         with runners_lock():
+            self._require_approved(runner)
             require_confirmed(stranded_by(change), validated_data.get("confirm"))
             change()
-        return self._done(runner, f"Paused. {validated_data['reason']}")
+            return self._done(runner, f"Paused. {validated_data['reason']}")
 
     @extend_schema(request=None, responses=RunnerDocument)
     @action(detail=True, methods=["post"], required_permission="runners.pause_runner")
     def resume(self, request: Request, runner: UUID) -> Response:
         """Give it jobs again."""
-        self._require_approved(runner)
-        queue.resume_runner(runner)
-        return self._done(runner, "Resumed.")
+        with runners_lock():
+            self._require_approved(runner)
+            queue.resume_runner(runner)
+            return self._done(runner, "Resumed.")
 
     def _revoke(self, runner: UUID, *, always_asks: bool) -> Response:
         validated_data = self.validated(self.request.data)
-        row = self._one(runner)
-
-        def check() -> None:
+        with runners_lock():
+            self._one(runner)
             if always_asks or "confirm" in validated_data:
-                require_confirmed(stranded_by(lambda: end_key(runner)), validated_data.get("confirm"))
-
-        returned = revoke_after(check, row.id, by=actor(self.request), reason=validated_data["reason"])
-        row = self._one(runner)
-        self.note(row, f"Revoked. {validated_data['reason']}")
+                require_confirmed(stranded_by(lambda: end_keys([runner])), validated_data.get("confirm"))
+            revoked = end_keys([runner], reason=validated_data["reason"])
+            row = self._one(runner)
+            self.note(row, f"Revoked. {validated_data['reason']}")
+        returned = take_back_revoked(revoked, by=actor(self.request))
         return Response(RunnerRevoked({"runner": row, "returned": returned}).data)
 
     def _retag(self, runner: UUID, *, always_asks: bool) -> Response:
         validated_data = self.validated(self.request.data)
         tags = registration.clean_tags(validated_data["tags"], limits=settings.LIMITS)
-        row = self._one(runner)
 
         def change() -> list[str]:
             return queue.retag(runner, tags=tags)
 
         with runners_lock():
+            row = self._one(runner)
             if always_asks or "confirm" in validated_data:
                 require_confirmed([*new_pool_warnings(tags), *stranded_by(change)], validated_data.get("confirm"))
             kept = change()
-        self.note(row, f"{row.name} serves {', '.join(pools_of(kept))} now.")
+            self.note(row, f"{row.name} serves {', '.join(pools_of(kept))} now.")
         return Response({"tags": kept})
 
     def _done(self, runner: UUID, words: str) -> Response:
@@ -151,8 +151,9 @@ class RunnerViewSet(ActsViewSet):
     @action(detail=True, methods=["post"], required_permission="runners.approve_runner")
     def approve(self, request: Request, runner: UUID) -> Response:
         """Let a pending key judge."""
-        queue.approve(runner)
-        return self._done(runner, "Approved.")
+        with runners_lock():
+            queue.approve(runner)
+            return self._done(runner, "Approved.")
 
     @extend_schema(responses=RunnerRevoked)
     @action(detail=True, methods=["post"], serializer_class=RevocationSerializer, required_permission="runners.revoke_runner")

@@ -1,6 +1,6 @@
 """The view of a `@dialog_action` on one object or on none: GET shows its form, and a valid POST calls its method."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any
@@ -8,6 +8,8 @@ from urllib.parse import quote, urlsplit
 from uuid import UUID
 
 from django.contrib import messages
+from django.contrib.admin.models import CHANGE, LogEntry
+from django.contrib.admin.options import get_content_type_for_model
 from django.core.exceptions import PermissionDenied
 from django.db.models import Model
 from django.http import Http404, HttpRequest, HttpResponse, HttpResponseRedirect, QueryDict
@@ -16,6 +18,7 @@ from django.urls import reverse
 
 from config.shared.admin.decorators import dialog_action
 from config.shared.admin.forms import NO_REASON, ActionForm
+from config.shared.atomic import savepoint
 from config.shared.contests import contests
 from config.shared.errors import Refusal
 from config.shared.pages.not_done import FormResponse
@@ -53,7 +56,15 @@ class Redirect:
     url: str
 
 
-ActionResult = str | Secret | Redirect
+@dataclass(frozen=True, slots=True)
+class Afterwards:
+    """The result of an action with a second step, which must follow the commit. That returns what the operator is told."""
+
+    message: str
+    finish: Callable[[], str | Secret]
+
+
+ActionResult = str | Secret | Redirect | Afterwards
 
 
 class BaseActionView:
@@ -82,12 +93,39 @@ class BaseActionView:
 
     def perform(self, request: HttpRequest, obj: Any, form: ActionForm) -> ActionResult:
         """Call the method, and note it in the object's history. Raises the method's Refusal."""
-        with signed(actor(request)):
+        if self.action.takes_list:
+            return self.perform_on_all(request, [obj], form)[0]
+        with signed(actor(request)), savepoint():
             result: ActionResult = self.method(request, obj, form)
-        if isinstance(obj, Model):
-            entry = f"{message_of(result)} {form.cleaned_data.get('reason', '')}"
-            self.model_admin.log_change(request, obj, entry.strip())
+            if isinstance(obj, Model):
+                self.model_admin.log_change(request, obj, _entry(message_of(result), form))
         return result
+
+    def perform_on_all(self, request: HttpRequest, objects: list[Any], form: ActionForm) -> list[str]:
+        """Do the same for a method that `takes_list`."""
+        with signed(actor(request)), savepoint():
+            results: list[str] = self.method(request, objects, form)
+            log_changes(request, dict(zip(objects, results, strict=True)), form)
+        return results
+
+
+def log_changes(request: HttpRequest, changes: Mapping[Any, str], form: ActionForm) -> None:
+    """Note a message in the history of each of these objects, with one statement."""
+    LogEntry.objects.bulk_create(
+        LogEntry(
+            user_id=request.user.pk,
+            content_type=get_content_type_for_model(obj),
+            object_id=obj.pk,
+            object_repr=str(obj)[:200],
+            action_flag=CHANGE,
+            change_message=_entry(message, form),
+        )
+        for obj, message in changes.items()
+    )
+
+
+def _entry(message: str, form: ActionForm) -> str:
+    return f"{message} {form.cleaned_data.get('reason', '')}".strip()
 
 
 class ActionView(BaseActionView):
@@ -100,15 +138,11 @@ class ActionView(BaseActionView):
         is_opening_to_delete = request.method != "POST" and self.action.redirect_to == "changelist"
         changed = contests().changed_by(obj) if self.action.atomic and not is_opening_to_delete else []
 
-        def current_object() -> Model | None:
-            # A change reads it again, under the contest's lock.
-            return self.get_object(request, object_id) if changed else obj
-
         if request.method == "POST":
-            return contests().post_as_one_change(request, changed, lambda: self.post(request, current_object(), object_id))
+            return contests().post_as_one_change(request, changed, lambda: self.post(request, object_id))
         form = self.action.form_class(request=request, obj=obj)
         if changed:
-            self.preview(form, changed, current_object)
+            self.preview(form, changed, object_id)
         return self.render(request, form)
 
     def get_object(self, request: HttpRequest, object_id: str | None) -> Model | None:
@@ -122,16 +156,22 @@ class ActionView(BaseActionView):
             raise PermissionDenied
         return obj or self.model_admin.get_list_action_object(request)
 
-    def post(self, request: HttpRequest, obj: Model | None, object_id: str | None) -> HttpResponse:
+    def post(self, request: HttpRequest, object_id: str | None) -> HttpResponse:
         with self.action.form_class.lock():
+            # Read again, so that the form is compared with what the last operator has left.
+            obj = self.get_object(request, object_id)
             form = self.action.form_class(request.POST, request.FILES, request=request, obj=obj)
             if not form.is_valid():
                 return self.render(request, form)
             try:
                 result = self.perform(request, obj, form)
             except Refusal as refusal:
+                # Raises Http404 if the row has gone by itself, as a fleet's member can.
+                self.get_object(request, object_id)
                 form.add_error(None, refusal.detail)
                 return self.render(request, form)
+        if isinstance(result, Afterwards):
+            result = result.finish()
         url = result.url if isinstance(result, Redirect) else self.get_success_url(request, obj, object_id)
         if isinstance(result, Secret):
             return TemplateResponse(request, "operators/shared/secret.html", {"secret": result, "next": url})
@@ -142,7 +182,7 @@ class ActionView(BaseActionView):
         context = self.action.get_context(form, self.action.variant)
         return FormResponse(request, "operators/shared/dialog.html", context, is_done=form.is_preview())
 
-    def preview(self, form: ActionForm, changed: list[UUID], current_object: Callable[[], Model | None]) -> None:
+    def preview(self, form: ActionForm, changed: list[UUID], object_id: str | None) -> None:
         """Let a dialog that asks for nothing but a reason or password open with its effects, so that one click confirms them."""
         if {field.name for field in form.visible_fields()} - {"reason", "password"} or form.get_refusal():
             return
@@ -151,7 +191,7 @@ class ActionView(BaseActionView):
         untouched["reason"] = NO_REASON
 
         def send() -> None:
-            sent = type(form)(untouched, request=form.request, obj=current_object())
+            sent = type(form)(untouched, request=form.request, obj=self.get_object(form.request, object_id))
             # Nothing is saved, and the account has the permission.
             sent.fields.pop("password", None)
             if sent.is_valid():

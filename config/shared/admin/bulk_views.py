@@ -1,7 +1,7 @@
 """The view of a `@dialog_action` on the selected rows, and the parts of views about all that a list shows."""
 
 from collections import Counter
-from typing import Any
+from typing import Any, NamedTuple
 
 from django.contrib import messages
 from django.contrib.admin.helpers import ACTION_CHECKBOX_NAME
@@ -13,11 +13,20 @@ from django.urls import reverse
 from config.shared.admin.action_views import BaseActionView, message_of
 from config.shared.admin.decorators import DialogTexts
 from config.shared.admin.forms import ActionForm
+from config.shared.atomic import IS_JOINT, savepoint
 from config.shared.contests import contests
-from config.shared.errors import Refusal
+from config.shared.errors import Refusal, StorageBusy, StorageUnavailable
 from config.shared.pages.not_done import FormResponse, complain
 
 MOST_AT_ONCE = 200
+
+
+class Outcome(NamedTuple):
+    """What an action said of one object."""
+
+    obj: Any
+    message: str
+    is_done: bool
 
 
 class BulkActionView(BaseActionView):
@@ -35,43 +44,68 @@ class BulkActionView(BaseActionView):
 
     def post(self, request: HttpRequest, queryset: QuerySet[Any]) -> HttpResponse:
         with self.action.form_class.lock():
-            objects = list(queryset[:MOST_AT_ONCE])
-            form = self.action.form_class(request.POST, request=request, obj=objects)
-            if _count_gone(request, objects) or not form.is_valid():
+            form = self.posted_form(request, queryset)
+            if _count_gone(request, form.objects) or not form.is_valid():
                 return self.render(request, form)
-            # A refusal of one object does not stop the others.
-            targets: list[Any] = [objects] if self.action.all_at_once else objects
+            targets: list[Any] = [form.objects] if self.action.all_at_once else form.objects
             skipped = Counter(filter(None, map(self.action.skips, targets)))
             targets = [target for target in targets if not self.action.skips(target)]
-            refusals = [self.try_to_perform(request, target, form) for target in targets]
+            try:
+                with savepoint():
+                    outcomes = self.perform_on_each(request, targets, form)
+            except Refusal as refusal:
+                # A row may have gone by itself, as a fleet's member can.
+                form = self.posted_form(request, queryset)
+                form.add_error(None, refusal.detail)
+                return self.render(request, form)
         left_out = "".join(f" ({count} skipped: {why})" for why, count in skipped.items())
+        return self.answer(request, outcomes, form, left_out=left_out)
+
+    def posted_form(self, request: HttpRequest, queryset: QuerySet[Any]) -> ActionForm:
+        return self.action.form_class(request.POST, request=request, obj=list(queryset[:MOST_AT_ONCE]))
+
+    def perform_on_each(self, request: HttpRequest, targets: list[Any], form: ActionForm) -> list[Outcome]:
+        """Go on after the refusal of one object. Raises a Refusal that concerns all."""
+        if not self.action.takes_list:
+            return [self.try_to_perform(request, target, form) for target in targets]
+        refusals = {target: form.get_refusal_of(target) for target in targets}
+        accepted = [target for target in targets if not refusals[target]]
+        results = self.perform_on_all(request, accepted, form)
+        outcomes = [Outcome(*done, is_done=True) for done in zip(accepted, results, strict=True)]
+        return outcomes + [Outcome(target, why, is_done=False) for target, why in refusals.items() if why]
+
+    def try_to_perform(self, request: HttpRequest, obj: Any, form: ActionForm) -> Outcome:
+        try:
+            return Outcome(obj, message_of(self.perform(request, obj, form)), is_done=True)
+        except Refusal as refusal:
+            if IS_JOINT.get() and isinstance(refusal, StorageBusy | StorageUnavailable):
+                # It says that nothing was changed.
+                raise
+            return Outcome(obj, refusal.detail, is_done=False)
+
+    def answer(self, request: HttpRequest, outcomes: list[Outcome], form: ActionForm, *, left_out: str) -> HttpResponse:
         back = HttpResponseRedirect(request.get_full_path())
+        done = [outcome for outcome in outcomes if outcome.is_done]
+        refusals = [self.named(outcome) for outcome in outcomes if not outcome.is_done]
         # A program is refused only if nothing at all was done.
-        if all(refusals):
+        if not done:
             return complain(request, refusals or [f"Nothing was done{left_out}."], then=back)
-        if self.answers_once(form):
-            names = [obj.name for obj, refusal in zip(targets, refusals, strict=True) if not refusal]
-            messages.success(request, self.action.bulk_message.format(", ".join(names) + left_out))
-        for refusal in filter(None, refusals):
+        if self.action.bulk_message and len(form.objects) > 1:
+            names = ", ".join(outcome.obj.name for outcome in done)
+            messages.success(request, self.action.bulk_message.format(names + left_out))
+        else:
+            for outcome in done:
+                messages.success(request, self.named(outcome))
+        for refusal in refusals:
             messages.error(request, refusal)
         return back
 
-    def answers_once(self, form: ActionForm) -> bool:
-        return bool(self.action.bulk_message) and len(form.objects) > 1
-
-    def try_to_perform(self, request: HttpRequest, obj: Any, form: ActionForm) -> str:
-        """Return the refusal under the object's name; empty if it was done."""
-        prefix = "" if self.action.all_at_once else f"{obj}: "
-        try:
-            message = message_of(self.perform(request, obj, form))
-        except Refusal as refusal:
-            return prefix + refusal.detail
-        # There is one for each object, so each must say which.
-        if prefix and not message.startswith(getattr(obj, "name", str(obj))):
-            message = prefix + message
-        if not self.answers_once(form):
-            messages.success(request, message)
-        return ""
+    def named(self, outcome: Outcome) -> str:
+        """Return the message with its object's name: there is one for each object, so each must say which."""
+        obj, message = outcome.obj, outcome.message
+        if self.action.all_at_once or (outcome.is_done and message.startswith(getattr(obj, "name", str(obj)))):
+            return message
+        return f"{obj}: " + message
 
     def render(self, request: HttpRequest, form: ActionForm) -> HttpResponse:
         context = {

@@ -57,6 +57,8 @@ class dialog_action(DialogTexts):  # noqa: N801 - a decorator, as Django's `cach
     """Says why an object of a selection is left out, if it is."""
     all_at_once: bool = False
     """For an action that is only in `actions`: call the method once, with the list of selected objects."""
+    takes_list: bool = False
+    """Call the method with a list, also on a row's page. It changes all the objects together, and returns a message for each."""
     redirect_to: Literal["change", "changelist"] = "change"
     site_wide: bool = False
     """It tells of runners or pools, so it is closed to accounts that see one organization only."""

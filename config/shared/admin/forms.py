@@ -49,6 +49,10 @@ class ActionForm(MergingForm, forms.Form):
         """Return why the action cannot be done, if that is known before asking. The dialog then shows only this."""
         return ""
 
+    def get_refusal_of(self, obj: Any) -> str:
+        """Return why one object of a selection cannot be changed, for an action that `takes_list`. The others still are."""
+        return ""
+
     def is_preview(self) -> bool:
         """Return True if the request only asked what the action would do, as the first of two steps, and has no fault."""
         return not self.is_bound

@@ -1,6 +1,7 @@
 """The two base classes of every `ModelAdmin`. They do not edit fields that a verb owns, and they do not count large tables."""
 
 from collections.abc import Sequence
+from contextlib import AbstractContextManager, nullcontext
 from functools import partial
 from typing import Any
 from uuid import UUID
@@ -93,8 +94,19 @@ class BaseAdmin(ModelAdmin):
     def changeform_view(self, request: HttpRequest, object_id: str | None = None, *args: Any, **kwargs: Any) -> HttpResponse:
         """Django's own form for a row, saved as one change of the contests that the row belongs to."""
         view = partial(super().changeform_view, request, object_id, *args, **kwargs)
-        changed = self._contests_changed(request, object_id) if request.method == "POST" else []
-        return _with_warning(request, contests().post_as_one_change(request, changed, view))
+        if request.method != "POST":
+            return view()
+
+        def post() -> HttpResponse:
+            with self.lock(request):
+                return view()
+
+        changed = self._contests_changed(request, object_id)
+        return _with_warning(request, contests().post_as_one_change(request, changed, post))
+
+    def lock(self, request: HttpRequest) -> AbstractContextManager[object]:
+        """Return what is held from before the row of a posted form is read until it is saved."""
+        return nullcontext()
 
     def delete_view(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
         return _with_warning(request, super().delete_view(request, *args, **kwargs))

@@ -1,6 +1,7 @@
 """The part that contests and their parts share: which pools judge them, and what stays once queues were made."""
 
 from collections.abc import Iterable, Sequence
+from contextlib import AbstractContextManager
 from typing import Any
 
 from django.contrib.admin.utils import flatten
@@ -19,6 +20,7 @@ from contests.pools import routing
 from judging.health import queries
 from judging.health.why_waiting import Squad, strength
 from judging.models import Lane
+from judging.queue.runner_locks import runners_lock
 from judging.text import many
 from runners.admin.pool_choice import RetagMixin, pool_names
 from runners.models import pools_of
@@ -88,6 +90,9 @@ class PoolFieldsMixin(BaseAdmin):
 
     settled: tuple[str, ...] = ()
     readonly_fields: Any = ["runners"]
+
+    def lock(self, request: HttpRequest) -> AbstractContextManager[object]:
+        return runners_lock() if "pools" in request.POST else super().lock(request)
 
     def get_fields(self, request: HttpRequest, obj: Any = None) -> Any:
         """Leave out for a colleague what decides about the site's runners."""

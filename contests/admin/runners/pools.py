@@ -18,12 +18,13 @@ from contests.pools.forecast import Forecast
 from judging.text import many
 from runners.admin.pool_choice import pool_name
 from runners.admin.pool_members import LOOK_AHEAD, POOL_NOTES, SHORT_OF_WORKERS
+from runners.admin.stranding import RunnersLockMixin
 from runners.models import DEFAULT_POOL, Pool, Runner
 
 MOST_LISTED = 100
 
 
-class RenamePoolForm(NoteForm):
+class RenamePoolForm(RunnersLockMixin, NoteForm):
     """Another name, and what carries the old one."""
 
     name = forms.CharField(label="New name", max_length=64, widget=UnfoldAdminTextInputWidget)

@@ -14,7 +14,7 @@ from contests.models import Activity, Reservation, ReservedRunner
 from contests.pools import reservation
 from judging.health.queries import with_contact
 from runners.admin.pool_choice import pool_name, runner_choices
-from runners.admin.stranding import StrandingMixin
+from runners.admin.stranding import RunnersLockMixin, StrandingMixin
 from runners.models import BY_NAME, Runner, RunnerState, pools_of
 
 MOST_MACHINES = 500
@@ -66,7 +66,7 @@ class ReserveRunnersForm(StrandingMixin, NoteForm):
         return self.get_stranded(partial(reservation.reserve, self.obj.id, runners=runners, pool=pool), within=LASTS)
 
 
-class GiveRunnersBackForm(NoteForm):
+class GiveRunnersBackForm(RunnersLockMixin, NoteForm):
     """List the pools and tags that are put back."""
 
     def get_summary(self) -> Iterable[object]:

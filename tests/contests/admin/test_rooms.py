@@ -117,12 +117,12 @@ def test_a_room_in_which_the_activity_cannot_be_judged_is_told_first(client, fin
     assert "No runner would be left to judge Finals." in words(reserve(client, finals, [other]))
 
 
-def test_saying_it_again_after_a_crash_finishes_it(finals, boxes, monkeypatch):
+def test_a_crash_reserves_nothing_and_it_can_be_said_again(finals, boxes, monkeypatch):
     monkeypatch.setattr(reservation, "retag_activity", lambda *_, **__: (_ for _ in ()).throw(SystemExit))
     with pytest.raises(SystemExit):
         reservation.reserve(finals.id, runners=[boxes[0].id], pool="room-1")
     monkeypatch.undo()
-    assert tags(boxes[:1]) == [["hall-a", "room-1"]]
+    assert (tags(boxes[:1]), Reservation.objects.count()) == ([["hall-a"]], 0)
 
     reservation.reserve(finals.id, runners=[boxes[0].id], pool="room-1")
     reservation.give_back(finals.id)
