@@ -72,13 +72,15 @@ class RejudgingViewSet(ContestViewSet):
         self.check_rights()
         submissions = submissions_in(self.contest).order_by("created_at")
         asked = self.validated(request.data, NewRejudgingSerializer)
-        chosen = submissions.filter(lane=self.problem(asked["problem"]).lane_id)
+        lane = self.problem(asked["problem"]).lane_id
+        chosen = submissions.filter(lane=lane)
         ids = list(chosen.values_list("id", flat=True)[: rejudging.MOST + 1])
         wanted = rejudging.Wanted(
             asked["reason"] or NO_REASON,
             asked["problem"],
             aside=True,
             organization=organization_for(request),
+            whole_lanes=[lane],
         )
         made = rejudging.begin(ids, by=actor(request), wanted=wanted, whole=True)
         return Response(self._document(made), status=HTTPStatus.CREATED)

@@ -1,5 +1,6 @@
 """Many submissions judged again as one decision: what was chosen, how far it is, and whether its results count."""
 
+from django.contrib.postgres.fields import ArrayField
 from django.db import models
 from django.db.models import Q
 from django.db.models.functions import Now
@@ -38,7 +39,8 @@ class Rejudging(models.Model):
 
     `organization` is that of an operator who belongs to one, None for those who do not. `aside`: results do not count
     until it is applied. `priority` is the class of its attempts where they are not urgent, None: that of rejudges.
-    `repeats` is how many attempts each submission gets, one after the other.
+    `repeats` is how many attempts each submission gets, one after the other. `whole_lanes` are those of which it took every
+    submission, so that later ones concern it too.
     """
 
     id = models.UUIDField(primary_key=True, default=new_id, editable=False)
@@ -50,6 +52,7 @@ class Rejudging(models.Model):
     priority = models.PositiveSmallIntegerField(choices=PRIORITIES, null=True)
     aside = models.BooleanField(default=False)
     repeats = models.PositiveSmallIntegerField(default=1)
+    whole_lanes = ArrayField(models.UUIDField(), default=list, db_default=[], editable=False)
     state = models.CharField(max_length=10, choices=RejudgingState.choices, default=RejudgingState.WORKING)
     created_at = models.DateTimeField(db_default=Now())
     settled_at = models.DateTimeField(null=True)

@@ -6,10 +6,11 @@ from dataclasses import dataclass
 from uuid import UUID
 
 from django.db import connection
+from django.db.models import Exists, OuterRef
 from django.db.models.expressions import RawSQL
 
 from judging.errors import Refusal
-from judging.models import ItemState, Job, Rejudging, RejudgingItem, RejudgingState, Submission
+from judging.models import ItemState, Job, Lane, Rejudging, RejudgingItem, RejudgingState, Submission
 from judging.rules.states import OPEN, JobState, Priority
 from judging.text import storable
 from judging.transactions import one_transaction
@@ -35,7 +36,7 @@ class HeldElsewhere(Refusal, code="rejudging.held"):
 
 @dataclass(frozen=True, slots=True)
 class Wanted:
-    """How to judge again: see `judging.models.Rejudging`."""
+    """How to judge again: see `judging.models.Rejudging`. A lane is also whole if it has no submission but the chosen ones."""
 
     reason: str
     chosen: str = ""
@@ -44,6 +45,7 @@ class Wanted:
     aside: bool = False
     repeats: int = 1
     organization: UUID | None = None
+    whole_lanes: Sequence[UUID] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -94,10 +96,17 @@ def begin(submissions: Sequence[UUID], *, by: str, wanted: Wanted, whole: bool =
             priority=wanted.priority,
             aside=wanted.aside,
             repeats=wanted.repeats,
+            whole_lanes=sorted({*wanted.whole_lanes, *_lanes_without_others(submissions)}),
         )
         items = (_item(batch, each, run, elsewhere) for run in range(1, wanted.repeats + 1) for each in dict.fromkeys(submissions))
         RejudgingItem.objects.bulk_create(items, batch_size=CHUNK)
     return batch.id
+
+
+def _lanes_without_others(submissions: Sequence[UUID]) -> list[UUID]:
+    chosen = Submission.objects.filter(id__in=_among(submissions))
+    others = Submission.objects.filter(lane=OuterRef("id"), deleted_at=None).exclude(id__in=_among(submissions))
+    return list(Lane.objects.filter(~Exists(others), id__in=chosen.values("lane")).values_list("id", flat=True))
 
 
 def _item(

@@ -130,6 +130,7 @@ class RejudgingAdmin(JuryPageMixin, SearchByIdMixin, ReadOnlyAdmin):
         later = covered_by(obj).exclude(rejudged__rejudging=obj).order_by("created_at")
         submissions += later.values_list("id", flat=True)[: rejudging.MOST - len(submissions)]
         wanted = rejudging.Wanted(obj.reason, obj.chosen, aside=True, repeats=obj.repeats, organization=obj.organization)
+        wanted = replace(wanted, whole_lanes=obj.whole_lanes)
         rejudging.cancel(obj.id, by=actor(request))
         new = Rejudging.objects.get(id=rejudging.begin(submissions, by=actor(request), wanted=wanted))
         return format_html("This rejudging was discarded. {}", html.link(new, "Open the new one"))

@@ -45,8 +45,7 @@ def covered_by(batch: Rejudging) -> QuerySet[Submission]:
     """Return the submissions that it has dealt with, and later ones to problems that it took whole."""
     in_lanes = Submission.objects.filter(lane__in=batch.items.values("submission__lane"), deleted_at=None)
     is_chosen = Q(id__in=batch.items.values("submission"))
-    passed_over = in_lanes.filter(~is_chosen, created_at__lt=batch.created_at).order_by()
-    covered = in_lanes.filter(is_chosen | ~Q(lane__in=passed_over.values("lane").distinct()))
+    covered = in_lanes.filter(is_chosen | Q(lane__in=batch.whole_lanes))
     # An unopened item gets the present tests, and another rejudging has its own warning.
     taken = RejudgingItem.objects.filter(rejudging__state__in=ON_HOLD).exclude(state=ItemState.SKIPPED)
     is_opened = Q(id__in=batch.items.filter(state=ItemState.OPENED).values("submission"))

@@ -1,6 +1,6 @@
 """A contest's rejudgings: what each does to the ranking and to verdicts, before it is applied and afterwards."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
 from datetime import timedelta
 from typing import Any
@@ -98,7 +98,13 @@ def begin(request: HttpRequest, viewer: Viewer) -> HttpResponse:
         if problem and cleaned_data["reason"] == NO_REASON:
             # The reason is also its name in lists.
             cleaned_data["reason"] = f"Problem {problem.slug}"
-        wanted = rejudging.Wanted(cleaned_data["reason"], words, aside=cleaned_data["aside"], organization=organization)
+        wanted = rejudging.Wanted(
+            cleaned_data["reason"],
+            words,
+            aside=cleaned_data["aside"],
+            organization=organization,
+            whole_lanes=_whole_lanes(viewer.contest, chosen, problem),
+        )
         try:
             made = rejudging.begin(ids, by=actor(request), wanted=wanted)
             return redirect_from_dialog(request, reverse("jury_rejudging", args=[viewer.contest.slug, made]))
@@ -107,6 +113,15 @@ def begin(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     what = f"problem {chosen['problem']}" if set(chosen) == {"problem"} else chosen.get("q") or "these submissions"
     dialog = {"title": f"Rejudge {what}", "text": refused, "submit": "Judge them again" if len(ids) != 1 else "Judge it again"}
     return FormResponse(request, "operators/shared/dialog.html", {"dialog": dialog, "form": form, "dialog_address": address})
+
+
+def _whole_lanes(contest: Activity, chosen: Mapping[str, str], problem: Assignment | None) -> list[UUID]:
+    """Return the lanes of which these filters leave out no submission."""
+    if set(chosen) - {"problem"}:
+        return []
+    if problem:
+        return [problem.lane_id]
+    return list(Assignment.objects.filter(round__activity=contest).values_list("lane", flat=True))
 
 
 def rejudgings_of(contest: Activity) -> Any:

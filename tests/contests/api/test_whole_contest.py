@@ -24,6 +24,7 @@ from tests import factories
 from tests.factories import StaffFactory, UserFactory, logged_in
 from tests.support.contests import multipart
 from tests.support.dropping import archive, problem
+from tests.support.ledger import damage
 from tests.support.levels import first_in_gate
 from tests.support.meeting import in_threads
 from tests.support.reading import texts
@@ -184,6 +185,19 @@ def test_a_second_correction_outdates_what_a_rejudging_skipped_and_what_came_lat
     assert outdated(script) == [True, True]
     assert post(script, f"{COURSE}/rejudgings/{second}/apply").status_code == 200
     assert outdated(script) == [False, False]
+
+
+def test_a_rejudging_of_a_problem_answers_for_a_submission_that_arrived_before_it_and_was_stored_after(script):
+    submit(script)
+    judge(script, "Accepted")
+    batch = post(script, f"{COURSE}/rejudgings", problem="A").json()["id"]
+    slow = submit(script).json()["id"]
+    damage("UPDATE judging_submission SET created_at = created_at - interval '30 seconds' WHERE id = %s", slow)
+    judge(script, "Accepted")
+
+    upload(script, corrected(), replaces="A")
+
+    assert script.get(f"{ADDRESS}/rejudgings/{batch}").json()["outdated"] == 1
 
 
 def test_a_rejudging_of_some_submissions_does_not_answer_for_the_others(script):

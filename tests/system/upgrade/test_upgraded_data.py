@@ -3,7 +3,6 @@
 import base64
 import io
 import json
-from uuid import UUID
 
 import pytest
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
@@ -20,7 +19,7 @@ from judging.ledger.audit import audit
 from judging.ledger.audit.explain import history_of
 from judging.ledger.replay import Divergence, replay
 from judging.ledger.replay.export_file import read_anchors
-from judging.models import AuditResult, Job, Submission
+from judging.models import AuditResult, Job, Rejudging, Submission
 from runners import channel_keys
 from runners.agent.running import RUN_TYPE
 from runners.models import Pool
@@ -98,7 +97,9 @@ def test_the_running_contest_goes_on(release):
         job = post(runner, "runner/jobs/claim")
         assert runner.get(f"{API}/runner/files/{job['files'][0]['fileId']}").getvalue() == source
         post(runner, f"runner/jobs/{job['jobId']}/report", leaseToken=job["leaseToken"], verdict="Accepted")
-    rejudging.apply(UUID(release.on_hold), by="user:1")
+    on_hold = Rejudging.objects.get(id=release.on_hold)
+    assert on_hold.whole_lanes == [on_hold.items.get().submission.lane_id]
+    rejudging.apply(on_hold.id, by="user:1")
 
     assert [row["verdict"] for row in team.get(f"{API}/activities/running/submissions").json()["submissions"]] == ["Accepted"] * 4
     assert_anchored((release.folder / "anchor.jsonl").read_text())
