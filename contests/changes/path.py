@@ -22,8 +22,8 @@ from judging.errors import Refusal, StorageBusy
 from judging.transactions import joint_transaction, one_read
 
 T = TypeVar("T")
-MOST_ATTEMPTS = 4
-"""Each further one means that another request changed the contest while the effects were worked out."""
+MOST_ATTEMPTS = 5
+"""Each further one means that another request changed the contest, or a team sent something, meanwhile."""
 
 
 class EffectsUnconfirmed(Refusal, code="contest.effectsUnconfirmed"):
@@ -35,6 +35,10 @@ class EffectsUnconfirmed(Refusal, code="contest.effectsUnconfirmed"):
         self.mark = mark_of(effects)
 
 
+class SentMeanwhile(StorageBusy):
+    """A submission came in that this change did not know. Nothing was saved; try again."""
+
+
 @dataclass(slots=True)
 class Attempt:
     """One call of a change. A dialog with a preview of its own notes here what that has `said`, and if it `must_ask`."""
@@ -42,6 +46,8 @@ class Attempt:
     can_ask: bool
     said: set[Topic] = field(default_factory=set)
     must_ask: bool = False
+    wants_exact_numbers: bool = False
+    """True until one attempt was outdated by a submission. In a busy contest, every further one would be too."""
 
 
 _attempt: ContextVar[Attempt | None] = ContextVar("attempt", default=None)
@@ -60,18 +66,22 @@ def make_change(contests: Collection[UUID], change: Callable[[], T], *, confirme
     """
     if _attempt.get() is not None:
         return change()
-    if confirmed is None:
-        with _turn(contests, Attempt(can_ask=False)):
-            return change()
-
     checked: object = None
+    was_outdated = False
     for _ in range(MOST_ATTEMPTS):
-        attempt = Attempt(can_ask=True)
-        with _turn(contests, attempt):
-            result, trials = _try(contests, change, attempt)
-            basis = [trial.basis for trial in trials]
-            is_settled = not attempt.must_ask and (not trials or basis == checked)
-            transaction.set_rollback(not is_settled)
+        attempt = Attempt(can_ask=confirmed is not None, wants_exact_numbers=not was_outdated)
+        try:
+            with _turn(contests, attempt):
+                if not attempt.can_ask:
+                    return change()
+                result, trials = _try(contests, change, attempt)
+                basis = [trial.basis for trial in trials]
+                is_settled = not attempt.must_ask and (not trials or basis == checked)
+                transaction.set_rollback(not is_settled)
+        except SentMeanwhile:
+            # The next attempt knows that submission, and so asks or refuses in the change's own words.
+            was_outdated = True
+            continue
         if is_settled:
             return result
         effects = _effects_of(trials)

@@ -31,6 +31,7 @@ from contests.schedule.store import create_contest, lock_contest
 from judging.models import Lane
 from judging.queue.batches import each_safely
 from judging.rules.states import Priority
+from judging.senders import after_senders
 from judging.text import cut
 
 NAME_LENGTH = 200
@@ -76,7 +77,7 @@ def _follow(known: Activity) -> Activity | None:
     if original is None:
         return None
 
-    link = PracticeCopy.objects.filter(original=original).first() or _make(original)
+    link = PracticeCopy.objects.filter(original=original).first() or _make(lock_contest(original.id))
     copy = lock_contest(link.copy_id)
     _follow_options(original, copy)
     _follow_problems(original, copy)
@@ -139,6 +140,7 @@ def _follow_problem(assignment: Assignment, copy: Assignment) -> None:
         same = {"problem": assignment.problem_id, "version": assignment.version_id}
         Assignment.objects.filter(id=copy.id).update(**same)
         Lane.objects.filter(id=copy.lane_id).update(problem_type=assignment.lane.problem_type, **same)
+        after_senders(Lane.objects.filter(id=copy.lane_id))
     if copy.lane.config != assignment.lane.config:
         configure(copy, config=assignment.lane.config)
     if copy.points != assignment.points:

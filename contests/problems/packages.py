@@ -13,7 +13,7 @@ from typing import IO, Any
 from uuid import UUID
 
 from django.db import IntegrityError
-from django.db.models import F, ProtectedError, Q, Value
+from django.db.models import F, ProtectedError, Q, QuerySet, Value
 from django.db.models.functions import Concat
 
 from config.shared import scratch_folders
@@ -33,6 +33,7 @@ from judging.json_documents import read_object
 from judging.models import JudgeImage, Lane, Problem, ProblemVersion, StoredFile, Submission, present_version, present_versions
 from judging.notify.announce import announce
 from judging.notify.events import Everyone
+from judging.senders import after_senders
 from judging.text import cut, storable
 from judging.transactions import one_transaction, other_cause
 from runners.agent.errors import Invalid
@@ -392,6 +393,7 @@ def order(contest: Activity, tasks: Sequence[UUID]) -> None:
         mine.update(slug=Concat(Value("-"), F("slug")))
         for place, task in enumerate(tasks):
             mine.filter(id=task).update(slug=letter_at(place), position=place + 1)
+        after_senders(Lane.objects.filter(assignment__in=mine), lambda: _must_not_have_begun(contest))
 
 
 def time_limit(task: Assignment) -> float | None:
@@ -440,15 +442,30 @@ def set_scaling(task: Assignment, *, is_scaled: bool) -> None:
 
 def remove(task: Assignment) -> None:
     """Take a problem out of its contest. It stays in the library. Raises ProblemInUse."""
-    if Submission.objects.filter(lane=task.lane_id).exclude(author=None).exists():
-        raise ProblemInUse
-    if task.grades.exists():
-        raise ProblemInUse("This problem has grades by hand. Take them back on Progress first.")
+    lanes = Lane.objects.filter(id=task.lane_id)
+
+    def require_unused() -> None:
+        if Submission.objects.filter(lane=task.lane_id).exclude(author=None).exists():
+            raise ProblemInUse
+
+    def remove_lane() -> None:
+        require_unused()
+        # The ledger keeps what the jury has tried, and so its lane stays.
+        _delete(lanes.filter(submissions=None))
+
+    with one_transaction():
+        # This waits for a team's first run, which adds a row that must go with the problem.
+        list(Assignment.objects.select_for_update().filter(id=task.id))
+        require_unused()
+        if task.grades.exists():
+            raise ProblemInUse("This problem has grades by hand. Take them back on Progress first.")
+        _delete(task)
+        after_senders(lanes, remove_lane)
+
+
+def _delete(rows: Assignment | QuerySet[Lane]) -> None:
     try:
-        with one_transaction():
-            task.delete()
-            # The ledger keeps what the jury has tried, and so its lane stays.
-            Lane.objects.filter(id=task.lane_id, submissions=None).delete()
+        rows.delete()
     except ProtectedError as error:
         raise ProblemInUse from error
 

@@ -38,6 +38,8 @@ SELECT EXISTS (SELECT FROM (SELECT submission_id FROM recent ORDER BY age LIMIT 
     (SELECT 60 - age FROM recent WHERE age < 60 ORDER BY age OFFSET %(per_minute)s - 1 LIMIT 1),
     (SELECT 86400 - age FROM recent ORDER BY age OFFSET %(per_day)s - 1 LIMIT 1)
 """
+# Before its lane, as when the problem is removed.
+_KEEP_PROBLEM = "SELECT FROM contests_assignment WHERE id = %s FOR KEY SHARE"
 
 
 class RunUnfinished(Refusal, code="run.unfinished", status=HTTPStatus.TOO_MANY_REQUESTS):
@@ -104,10 +106,12 @@ def _lane_for(assignment: Assignment) -> UUID:
     for known in _with_both_lanes(assignment.id):
         if _is_set_up_as(known.lane, known.assignment.lane):
             return known.lane_id
+    with connection.cursor() as cursor:
+        cursor.execute(_KEEP_PROBLEM, [assignment.id])
+        if not cursor.rowcount:
+            raise ProblemUnknown
     # The lock orders this against a retag, and against another team's first run.
-    judged_in = Lane.objects.select_for_update(no_key=True).filter(id=assignment.lane_id).first()
-    if judged_in is None:
-        raise ProblemUnknown
+    judged_in = Lane.objects.select_for_update(no_key=True).get(id=assignment.lane_id)
     link = RunLane.objects.filter(assignment=assignment).first()
     if link:
         Lane.objects.filter(id=link.lane_id).update(**_setup_from(judged_in))

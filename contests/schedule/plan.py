@@ -57,6 +57,8 @@ class Plan:
     exam_results_hidden: int = 0
     hidden_with_their_problems: int = 0
     """The number of submissions that count, to the problems that are hidden again."""
+    known: frozenset[int] = frozenset()
+    """The numbers of the submissions that it was planned with."""
 
     @property
     def cancelled(self) -> list[PartChange]:
@@ -94,6 +96,14 @@ class Plan:
         if any(part.after.id in used_parts for part in self.cancelled) and not self.change.asks_to_cancel_parts:
             return True
         return self.ends_freeze and not self.change.asks_to_reveal
+
+    @property
+    def concerns_submissions(self) -> bool:
+        """Return True if any submission counts or shows differently afterwards."""
+        counting = (self.stop_counting, self.count_again, self.could_count, self.deductions_raised, self.deductions_lowered)
+        frozen = (self.results_revealed, self.results_hidden)
+        withheld = (self.exam_results_revealed, self.exam_results_hidden, self.hidden_with_their_problems)
+        return any((*counting, *frozen, *withheld))
 
     @property
     def warnings(self) -> dict[str, object]:
@@ -187,6 +197,7 @@ def plan_change(before: Schedule, change: Change, submissions: Sequence[SentSubm
         exam_results_revealed=len(was_withheld - is_withheld),
         exam_results_hidden=len(is_withheld - was_withheld),
         hidden_with_their_problems=sum(sent.problem in hidden_problems for sent in staying),
+        known=frozenset(sent.number for sent in submissions),
     )
 
 

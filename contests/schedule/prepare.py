@@ -9,6 +9,7 @@ from contests.models import Activity, Assignment, Round
 from contests.schedule.contest_changes import Reveal, SetTimes
 from contests.schedule.kinds import Kind
 from contests.schedule.store import change_times, create_contest, lock_contest
+from contests.submissions.locks import lock_out_senders
 from contests.visibility import retire_colleagues
 from judging.errors import StillUsed
 from judging.models import Lane, Submission
@@ -48,14 +49,21 @@ def remove(contest: UUID) -> None:
     Raises NotFound, StillUsed.
     """
     with joint_transaction():
+        # Asked twice, so that a refusal holds no sender. Deleting the teams' rows would hold them anyway.
+        _require_unused(contest)
+        lock_out_senders(contest)
         row = lock_contest(contest)
+        _require_unused(contest)
         tasks = Assignment.objects.filter(round__activity=row)
         lanes = list(tasks.values_list("lane", flat=True))
-        if Submission.objects.filter(lane__in=lanes).exclude(author=None).exists():
-            why = "teams sent submissions to it, and the audit log keeps those"
-            raise StillUsed(f"{row} stays: {why}. To hide it, switch off who sees it.")
         colleagues = list(row.colleagues.values_list("user", flat=True))
         unused_lanes = Lane.objects.filter(id__in=lanes, submissions=None)
         remove_unused(row, parts=[tasks, unused_lanes, row.rounds.all(), row.participants.all()])
         retire_colleagues(colleagues)
         blank_answers(contest)
+
+
+def _require_unused(contest: UUID) -> None:
+    if Submission.objects.filter(lane__assignment__round__activity=contest).exclude(author=None).exists():
+        why = "teams sent submissions to it, and the audit log keeps those"
+        raise StillUsed(f"{Activity.objects.get(id=contest)} stays: {why}. To hide it, switch off who sees it.")

@@ -1,24 +1,28 @@
 """Read a contest's times, and save a change to them. No other code writes times: tests/system/sources/test_one_writer.py checks that."""
 
-from collections.abc import Iterable
+from collections.abc import Callable, Collection, Iterable
 from contextlib import suppress
 from dataclasses import replace
 from datetime import datetime
+from functools import partial
 from typing import Any
 from uuid import UUID
 
-from django.db.models import F, Max, Q
+from django.contrib.postgres.aggregates import ArrayAgg
+from django.db import transaction
+from django.db.models import F, Max, Q, QuerySet
 
 from config.shared.database import database_now
 from config.shared.signing import signed, signer
 from contests.access import withheld_parts
-from contests.changes.path import make_change
+from contests.changes.path import SentMeanwhile, current_attempt, make_change
 from contests.errors import ExtraTimeRuns, WindowClosed
 from contests.models import (
     AFTER_THE_END,
     Activity,
     Assignment,
     CountdownPause,
+    Grain,
     Participant,
     PersonalTime,
     Round,
@@ -34,8 +38,10 @@ from contests.schedule.plan import Consent, Plan, plan_change
 from contests.schedule.values import Change, PartTimes, Pause, PlacedProblem, Schedule, SentSubmission, Stop, TeamInPart
 from contests.scoreboard.stored import assignments_of
 from judging.errors import NotFound, Refusal
+from judging.models import Lane, Submission
 from judging.queue.exclude import ExclusionUnchanged, include
 from judging.queue.submit import TOO_LATE
+from judging.senders import after_senders
 from judging.transactions import one_transaction
 
 CONTEST_COLUMNS = ("title", "opens_at", "closes_at", "freeze_at", "thaw_at")
@@ -80,12 +86,50 @@ def save_change(row: Activity, change: Change, consent: Consent = AS_REQUESTED) 
 
 
 def write_plan(row: Activity, plan: Plan) -> None:
-    """Write a confirmed plan. The contest must have been locked since before it was planned."""
-    _write_contest(row, plan.before, plan.after)
-    _write_parts(row, plan.before, plan.after)
-    _write_stops(row, plan.before, plan.after)
-    _write_personal_times(row, plan.before, plan.after)
-    _write_places(plan.before, plan.after)
+    """Write a confirmed plan. The contest must have been locked since before it was planned.
+
+    At the commit it raises SentMeanwhile, if the plan does not hold for the submissions that came in since.
+    """
+    _write_schedule(row, plan.before, plan.after)
+    if plan.after != replace(plan.before, title=plan.after.title):
+        after_senders(_lanes_of(plan), lambda: _follow_newer(row, plan))
+
+
+def _write_schedule(row: Activity, before: Schedule, after: Schedule) -> None:
+    _write_contest(row, before, after)
+    _write_parts(row, before, after)
+    _write_stops(row, before, after)
+    _write_personal_times(row, before, after)
+    _write_places(before, after)
+
+
+def _lanes_of(plan: Plan) -> QuerySet[Lane]:
+    return Lane.objects.filter(assignment__in=[problem.id for problem in plan.before.problems])
+
+
+def _plan_of_newer(contest: Activity, plan: Plan) -> Plan | None:
+    """Plan the same change now, with only the submissions that the plan did not know. None if there is no such submission."""
+    stored = Submission.objects.filter(lane__in=_lanes_of(plan)).aggregate(numbers=ArrayAgg("number", default=[]))
+    newer = submissions_of(contest, plan.before, numbers=set(stored["numbers"]) - plan.known)
+    return plan_change(plan.before, plan.change, newer, database_now()) if newer else None
+
+
+def _follow_newer(row: Activity, plan: Plan) -> None:
+    """Raise SentMeanwhile if the change would say something else with the newer submissions."""
+    try:
+        newer = _plan_of_newer(row, plan)
+    except Refusal as refusal:
+        raise SentMeanwhile from refusal
+    if newer is None:
+        return
+    has_new_warning = newer.stop_counting or not newer.warnings.items() <= plan.warnings.items()
+    if has_new_warning and not plan.change.is_dictated:
+        raise SentMeanwhile
+    if newer.concerns_submissions and current_attempt().wants_exact_numbers:
+        raise SentMeanwhile
+    if newer.after != plan.after:
+        # Such as End now: what was accepted as in time must lie before the end.
+        _write_schedule(row, plan.after, newer.after)
 
 
 def preview(contest: Activity, change: Change) -> Plan:
@@ -137,14 +181,31 @@ def require_no_overtime(team: Participant) -> None:
         )
 
 
-def count_late(submissions: Iterable[SentSubmission], *, by: str, reason: str) -> int:
-    """Let late submissions count, each in a transaction of its own, and return how many did not count before."""
-    counted = 0
-    for sent in submissions:
-        with suppress(ExclusionUnchanged, NotFound):
-            include(sent.id, by=by, reason=reason)
-            counted += 1
-    return counted
+def count_late(contest: Activity, plan: Plan, *, by: str, reason: str, tell_newer: Callable[[int], object]) -> int:
+    """Let the late submissions count that a written plan has in time, and return how many did not count before.
+
+    Those that came in since the plan follow at the commit. `tell_newer` then gets their number.
+    """
+
+    def count(submissions: Iterable[SentSubmission]) -> int:
+        counted = 0
+        for sent in submissions:
+            with suppress(ExclusionUnchanged, NotFound):
+                include(sent.id, by=by, reason=reason)
+                counted += 1
+        return counted
+
+    def count_newer() -> None:
+        newer = _plan_of_newer(contest, plan)
+        if newer and (counted := count(newer.could_count)):
+            transaction.on_commit(partial(tell_newer, counted))
+
+    if contest.grain == Grain.CONTESTANT:
+        # A team's next submission must wait at its team's row. Otherwise it would hold its lane, and wait for its thread.
+        teams = Participant.objects.filter(id__in={sent.team for sent in plan.could_count})
+        list(teams.select_for_update().order_by("id").values_list("id"))
+    after_senders(_lanes_of(plan), count_newer)
+    return count(plan.could_count)
 
 
 def schedule_of(contest: Activity) -> Schedule:
@@ -173,9 +234,17 @@ def schedule_of(contest: Activity) -> Schedule:
     )
 
 
-def submissions_of(contest: Activity, schedule: Schedule, *, only_late: bool = False) -> list[SentSubmission]:
-    """Read the teams' submissions that a change of times can concern."""
+def submissions_of(
+    contest: Activity,
+    schedule: Schedule,
+    *,
+    only_late: bool = False,
+    numbers: Collection[int] | None = None,
+) -> list[SentSubmission]:
+    """Read the teams' submissions that a change of times can concern: all, or those with these `numbers`."""
     wanted = LEFT_OUT_AS_LATE if only_late else LEFT_OUT_AS_LATE | Q(kind=SubmissionKind.COUNTING)
+    if numbers is not None:
+        wanted &= Q(number__in=numbers)
     # A reader without the lock may meet a problem that was added after the schedule was read.
     found = contest.submissions.filter(wanted, assignment__in=[problem.id for problem in schedule.problems])
     rows = found.values_list("id", "number", "team", "assignment", "created_at", "late", "kind")

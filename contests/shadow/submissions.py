@@ -18,10 +18,12 @@ from contests.shadow.errors import Unusable
 from contests.shadow.events import length_of, moment_of
 from contests.shadow.mirror import objects_of
 from contests.shadow.setup import problems_of
+from contests.submissions.locks import hold_problem
 from contests.submissions.sources import Source, main_first, store_sources
 from judging.models import present_version
 from judging.queue.exclude import exclude, include
 from judging.queue.submit import NewSubmission, submit_within
+from judging.senders import wake_lane
 from judging.transactions import one_transaction
 from runners.agent.packages.output_only import LANGUAGE
 from runners.agent.rules.language_table import find_language
@@ -109,23 +111,30 @@ class SubmissionFollower:
         return found.id if found else key
 
     def _submit(self, row: ShadowObject, target: Target, sources: list[Source]) -> None:
-        if (version := present_version(target.task)) is None:
-            raise Unusable(f"Problem {target.task.slug} has no package.")
         _wait_for(target.at)
-        new = NewSubmission(
-            lane=target.task.lane_id,
-            version=version.id,
-            files=store_sources(sources, team=target.team),
-            organization=self.shadow.activity.organization_id,
-            author=target.team,
-            props=json.dumps({"type": target.task.problem.problem_type, "language": target.language}, separators=(",", ":")),
-            arrived_at=target.at,
-        )
+        files = store_sources(sources, team=target.team)
+        wake_lane(target.task.lane_id)
         with one_transaction():
             # The lock keeps the team from being erased meanwhile. The guard keeps a second process from submitting it too.
             team = Participant.objects.select_for_update(no_key=True).filter(id=target.team).order_by("id").first()
+            new = NewSubmission(
+                lane=target.task.lane_id,
+                version=_version_of(hold_problem(target.task)),
+                files=files,
+                organization=self.shadow.activity.organization_id,
+                author=target.team,
+                props=json.dumps({"type": target.task.problem.problem_type, "language": target.language}, separators=(",", ":")),
+                arrived_at=target.at,
+            )
             if team and self.shadow.mirror.filter(id=row.id, submission=row.submission_id).update(submission=new.id):
                 submit_within(new, actor="system")
+
+
+def _version_of(problem: Assignment) -> UUID:
+    version = present_version(problem)
+    if version is None:
+        raise Unusable(f"Problem {problem.slug} has no package.")
+    return version.id
 
 
 def _wait_for(moment: datetime) -> None:

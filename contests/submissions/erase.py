@@ -23,10 +23,11 @@ from contests.submissions.export_files import remove_exports
 from contests.submissions.locks import lock_out_senders
 from contests.submissions.remains import proving_jobs
 from judging import queue
-from judging.errors import NotFound, StorageBusy, StorageUnavailable
+from judging.errors import NotFound, StillUsed, StorageBusy, StorageUnavailable
 from judging.files import remove_unattached
 from judging.models import Lane, StoredFile, Submission, SubmissionFile
 from judging.models.answers import blank_answers
+from judging.transactions import joint_transaction, remove_unused
 
 
 def with_practice(team: Participant) -> QuerySet[Participant]:
@@ -75,6 +76,16 @@ def erase_participant(participant: UUID, *, by: str, reason: str, with_account: 
         words = f"The team is gone, but the storage failed and still has some of its files. `{settings.COMMAND} prune` deletes them"
         raise StorageUnavailable(f"{words} once they are a day old.") from error
     return withdrawn
+
+
+def remove_team(team: Participant) -> None:
+    """Delete a team that has sent nothing. Raises StillUsed."""
+    with joint_transaction():
+        # Not as the last step: deleting its row would hold this team's requests anyway.
+        lock_out_senders(team.id)
+        if team.submissions.exists():
+            raise StillUsed(f"{team.name} stays, because it has sent submissions.")
+        remove_unused(team)
 
 
 def _withdraw(teams: list[UUID], *, by: str, reason: str) -> None:

@@ -1,4 +1,4 @@
-"""Keep sending and erasing apart, in the order of their arrival.
+"""What a sender holds. Sending and erasing go in the order of their arrival.
 
 PostgreSQL grants a row's shared lock even while another transaction waits for the exclusive one,
 so busy senders could keep an erasure out for ever. Both sides first queue for an advisory lock.
@@ -6,11 +6,14 @@ so busy senders could keep an erasure out for ever. Both sides first queue for a
 
 from uuid import UUID
 
-from django.db import connection
+from django.db.models import QuerySet
 
+from config.shared.database import prepared_cursor
+from config.shared.prepared import Parameter, prepared
 from config.shared.turns import take_turn
-from contests.errors import NotEnrolled
-from contests.models import Participant
+from contests.errors import NotEnrolled, ProblemUnknown
+from contests.models import Assignment, Participant
+from judging.senders import hold_lane
 
 # The row locks come last, after the whole of FROM.
 _HOLD = """
@@ -26,11 +29,30 @@ def hold_place(team: Participant) -> None:
 
     Raises NotEnrolled if the team was erased meanwhile.
     """
-    with connection.cursor() as cursor:
+    with prepared_cursor() as cursor:
         cursor.execute(_HOLD, [_subject(team.id), _subject(team.activity_id), team.id])
         found = cursor.fetchone()
     if found is None:
         raise NotEnrolled
+
+
+def hold_problem(assignment: Assignment) -> Assignment:
+    """Keep a problem's version and times as they are, and return it with its contest as both are now. Call `wake_lane` before.
+
+    Raises ProblemUnknown if it was removed meanwhile.
+    """
+    hold_lane(assignment.lane_id)
+    # A query of its own: one that waits for a lock does not see what was committed meanwhile.
+    found = _with_contest(assignment.id)
+    if not found:
+        raise ProblemUnknown
+    return found[0]
+
+
+@prepared
+def _with_contest(assignment: Parameter) -> QuerySet[Assignment]:
+    found = Assignment.objects.filter(id=assignment)
+    return found.select_related("round__activity__options", "round__activity__shadow")
 
 
 def lock_out_senders(team_or_contest: UUID) -> None:

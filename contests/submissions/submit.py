@@ -10,21 +10,23 @@ from datetime import datetime, timedelta
 from typing import Any
 from uuid import UUID
 
-from django.db.models import QuerySet
+from django.db.models import QuerySet, Value
 
 from config.shared.database import database_now
 from config.shared.prepared import Parameter, prepared
 from contests.access import Phase, Role, access_to, window_of
 from contests.errors import ActivityClosed, Disqualified, LanguageRefused, NotEnrolled, ProblemUnknown
-from contests.models import Activity, Assignment, Grain, Participant, Shadow, disqualification_of, options_of
+from contests.models import Activity, Assignment, Grain, Participant, disqualification_of, options_of
 from contests.problems.languages import refused_language
 from contests.problems.offered import require_allowed
 from contests.situations.terms import Terms, most_submissions, terms_of
-from contests.submissions.locks import hold_place
+from contests.submissions.locks import hold_place, hold_problem
 from judging import queue
 from judging.errors import NotFound, RateLimited, SubmissionLimit
 from judging.models import present_version
 from judging.queue import NewSubmission, Receipt, SourceFile
+from judging.queue.submit import submit_described
+from judging.senders import wake_lane
 
 MOST_RIVALS = 50
 """How many others pass between two waiting submissions of one participant at most. In a larger contest each of the others
@@ -112,11 +114,34 @@ def submit(
     `at` is its `arrival`, None: now. `by` is the actor, if not the team's account.
     Raises what `admit` and the queue's submit raise.
     """
-    at = at or database_now()
+    arrived = at or database_now()
+
+    def describe() -> NewSubmission:
+        hold_place(participant)
+        present = hold_problem(assignment)
+        return _described(participant, present, files=files, props=props, key=key, at=arrived)
+
+    wake_lane(assignment.lane_id)
+    return submit_described(describe, actor=by or f"user:{participant.user_id}")
+
+
+def _described(
+    participant: Participant,
+    assignment: Assignment,
+    *,
+    files: tuple[SourceFile, ...],
+    props: str,
+    key: str | None,
+    at: datetime,
+) -> NewSubmission:
+    """Return a submission as the queue takes it. Raises what `admit` raises, also while the contest shadows another system."""
+    shadow = getattr(assignment.round.activity, "shadow", None)
+    if shadow and shadow.is_active:
+        raise ActivityClosed
     terms = _terms(participant, assignment, at)
     admit(participant, assignment, key=key, at=at, terms=terms)
     assignment, version = _as_sent_before(participant, assignment, key) or (assignment, _version(assignment))
-    new = NewSubmission(
+    return NewSubmission(
         lane=assignment.lane_id,
         version=version,
         files=files,
@@ -126,22 +151,12 @@ def submit(
         thread_key=_thread_key(participant, assignment),
         at_most=most_submissions(terms, assignment.lane_id, participant.id),
         per_minute=assignment.round.activity.submissions_per_minute,
-        rivals=_rivals(assignment.round.activity),
+        rivals=len(_rivals(assignment.round.activity_id)),
         key=key,
         scope=_scope(participant),
         arrived_at=at,
         late=terms.phase is Phase.OVER,
     )
-    actor = by or f"user:{participant.user_id}"
-    return queue.submit(new, actor=actor, admit=lambda: _hold_place(participant))
-
-
-def _hold_place(participant: Participant) -> None:
-    """Raises NotEnrolled, and ActivityClosed while the contest shadows another system."""
-    hold_place(participant)
-    # A query of its own: one that waits for a lock does not see what was committed meanwhile.
-    if Shadow.objects.filter(activity=participant.activity_id, is_active=True).exists():
-        raise ActivityClosed
 
 
 def is_repeat(participant: Participant, assignment: Assignment, key: str | None) -> bool:
@@ -212,9 +227,10 @@ def _thread_key(participant: Participant, assignment: Assignment) -> str | None:
     return None
 
 
-def _rivals(activity: Activity) -> int:
-    """Return how many take part, as far as it matters to the queue."""
-    return Participant.objects.filter(activity=activity).order_by()[:MOST_RIVALS].count()
+@prepared
+def _rivals(activity: Parameter) -> QuerySet[Participant, tuple[int]]:
+    """Return a row for each who takes part, as far as it matters to the queue."""
+    return Participant.objects.filter(activity=activity).order_by().values_list(Value(1))[:MOST_RIVALS]
 
 
 def _scope(participant: Participant) -> str:

@@ -7,7 +7,8 @@ from judging.errors import ImageUnusable, NotFound
 from judging.files import store
 from judging.files.facts import read_facts_after_commit, store_facts
 from judging.files.images import IMAGE_TYPE
-from judging.models import JudgeImage, Problem, ProblemVersion, StoredFile
+from judging.models import JudgeImage, Lane, Problem, ProblemVersion, StoredFile
+from judging.senders import after_senders
 from judging.transactions import one_transaction
 from runners.agent.packages.fact_records import PackageFacts
 from runners.agent.rules.sizes import max_package_bytes
@@ -79,5 +80,8 @@ def _next(
         raise ImageUnusable("An image judges this problem: push it first, or upload it together with the package.")
     if image is not None and not by_image:
         raise ImageUnusable(f"Only a problem of the type {IMAGE_TYPE} is judged by an image.")
+    if newest:
+        # A rejudging that begins afterwards then has every submission of the earlier version.
+        after_senders(Lane.objects.filter(problem=problem))
     number = newest.number + 1 if newest else 1
     return ProblemVersion.objects.create(problem_id=problem, number=number, package=package, props=props, image=image)

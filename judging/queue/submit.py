@@ -161,21 +161,30 @@ def submit(new: NewSubmission, *, actor: str, admit: Callable[[], object] | None
     Raises KeyReused when the key was used for something else, SubmissionBusy when only an idle thread
     would do, SubmissionLimit or RateLimited when the author has sent as many as allowed. All leave nothing behind.
     """
+
+    def admitted() -> NewSubmission:
+        if admit is not None:
+            admit()
+        return new
+
+    return submit_described(admitted, actor=actor)
+
+
+def submit_described(describe: Callable[[], NewSubmission], *, actor: str) -> Receipt:
+    """As submit, for a caller that must lock and read before it knows the submission. `describe` is called in its transaction."""
     try:
-        return _submit(new, actor=actor, admit=admit)
+        return _submit(describe, actor=actor)
     except IntegrityError as error:
         # Another call under the same key committed first, while this one waited for the key's place in the
         # index: nothing of this one is left, and now its ticket is there to be read.
         if "ticket_key_once" not in str(error):
             raise
-    return _submit(new, actor=actor, admit=admit)
+    return _submit(describe, actor=actor)
 
 
-def _submit(new: NewSubmission, *, actor: str, admit: Callable[[], object] | None) -> Receipt:
+def _submit(describe: Callable[[], NewSubmission], *, actor: str) -> Receipt:
     with one_transaction():
-        if admit is not None:
-            admit()
-        return submit_within(new, actor=actor)
+        return submit_within(describe(), actor=actor)
 
 
 def submit_within(new: NewSubmission, *, actor: str) -> Receipt:

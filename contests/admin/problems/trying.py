@@ -15,9 +15,11 @@ from contests.problems.offered import ANOTHER, offered, taken_by
 from contests.problems.own_types import is_own_type
 from contests.problems.statements import statement_of
 from contests.site.languages import guessed
+from contests.submissions.locks import hold_problem
 from contests.submissions.sources import MAX_FILES, Source, main_first, store_sources
 from judging import queue
 from judging.models import present_version
+from judging.senders import wake_lane
 
 
 def can_try_solution(assignment: Assignment) -> bool:
@@ -65,4 +67,5 @@ class TrySolutionForm(ActionForm):
             organization=self.obj.round.activity.organization_id,
             props=json.dumps(props, separators=(",", ":")),
         )
-        return queue.submit(new, actor=by).submission
+        wake_lane(self.obj.lane_id)
+        return queue.submit(new, actor=by, admit=lambda: hold_problem(self.obj)).submission

@@ -6,6 +6,7 @@ from functools import partial
 from typing import Any
 
 from django import forms
+from django.contrib import messages
 from django.core.exceptions import NON_FIELD_ERRORS
 from django.db.models import QuerySet
 from django.utils.html import format_html, format_html_join
@@ -162,7 +163,11 @@ class TimeChangeForm(ActionForm):
         if not self.cleaned_data.get("count_late"):
             return SavedChange(plan)
         reason = self.cleaned_data.get("reason") or COUNT_REASON
-        return SavedChange(plan, store.count_late(plan.could_count, by=actor(self.request), reason=reason))
+        counted = store.count_late(self.contest, plan, by=actor(self.request), reason=reason, tell_newer=self._tell_newer)
+        return SavedChange(plan, counted)
+
+    def _tell_newer(self, counted: int) -> None:
+        messages.success(self.request, f"Also counted: {many(counted, 'late submission')} that came in while this was saved.")
 
     def _write(self, write: Callable[[Consent], Plan], consent: Consent) -> Plan:
         attempt = current_attempt()

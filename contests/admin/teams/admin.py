@@ -28,11 +28,11 @@ from contests.models import Participant, TeamProfile, disqualification_of
 from contests.models.options import is_class
 from contests.schedule.store import require_no_overtime
 from contests.submissions import rulings
-from contests.submissions.erase import erase_participant
+from contests.submissions.erase import erase_participant, remove_team
 from contests.submissions.traces import ERASED_TEAM, without_names
-from judging.errors import NotFound, StillUsed
+from judging.errors import NotFound
 from judging.text import many
-from judging.transactions import one_transaction, remove_unused
+from judging.transactions import one_transaction
 
 
 class TeamForm(MergingModelForm):
@@ -176,10 +176,8 @@ class ParticipantAdmin(JuryPageMixin, BaseAdmin):
         redirect_to="changelist",
     )
     def remove(self, request: HttpRequest, team: Participant, form: ReasonForm) -> str:
-        if team.submissions.exists():
-            raise StillUsed(f"{team.name} stays, because it has sent submissions.")
         require_no_overtime(team)
-        remove_unused(team)
+        remove_team(team)
         return f"{team.name} was deleted."
 
     @dialog_action(
