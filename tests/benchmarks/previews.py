@@ -31,16 +31,16 @@ def previews(address: str, size: Size) -> Iterator[Figure]:
     """The question about a change in a class, against its page Progress."""
     contest = large_contest(address, teams=PUPILS // 10 if size is SMALL else PUPILS, each=TRIES_OF_A_PUPIL)
     Activity.objects.update(scoring="best")
-    with _operator() as client:
+    with as_operator() as client:
         questions = {
             "every cell changes": _asking(client, SETTINGS, scoring="icpc"),
             "the best or the last submission": _asking(client, SETTINGS, scoring="last"),
             "one pupil's points": lambda: OpenForm(client, f"/admin/contests/participant/{contest.teams[0]}/disqualify/"),
         }
-        progress = partial(_milliseconds, lambda: client.get("/admin/contest/large/progress/"))
+        progress = partial(milliseconds, lambda: client.get("/admin/contest/large/progress/"))
         progress()
         for name, ask in questions.items():
-            ours, floor = in_turn(partial(_milliseconds, ask), progress, rounds=size.rounds)
+            ours, floor = in_turn(partial(milliseconds, ask), progress, rounds=size.rounds)
             yield Figure("previews", name, "ms", ours, floor, ratio(ours, floor), most=MOST_AGAINST_PROGRESS)
 
 
@@ -49,12 +49,12 @@ def large_previews(address: str, size: Size) -> Iterator[Figure]:
     contest = large_contest(address, teams=TEAMS // 50 if size is SMALL else TEAMS, each=TRIES_OF_A_TEAM)
     team = f"/admin/contests/participant/{contest.teams[0]}"
     problem = f"/admin/contests/assignment/{Assignment.objects.first().id}/adjust/"
-    with _operator() as client:
+    with as_operator() as client:
         harmless = {SETTINGS: {"title": "Larger"}, f"{team}/adjust/": {"seat": "1"}, problem: {"tries": 99, "letter": "Z"}}
         saving = [partial(OpenForm(client, form).save, **typed) for form, typed in harmless.items()]
         # The page Settings has ranked the contest, to show where the medals end.
         live.forget()
-        spent = Spread.of([_milliseconds(save) for save in saving])
+        spent = Spread.of([milliseconds(save) for save in saving])
         ranked = live.live_contest(contest.activity).size
         yield Figure("large-previews", "rows ranked by harmless changes", "ms", spent, None, ranked, most=0)
 
@@ -62,13 +62,13 @@ def large_previews(address: str, size: Size) -> Iterator[Figure]:
         # The first one also fills the process's ranking.
         questions[0]()
         with _submitting(contest) as met_locks:
-            spent = Spread.of([_milliseconds(ask) for ask in questions * size.rounds])
+            spent = Spread.of([milliseconds(ask) for ask in questions * size.rounds])
         note = f"of {len(met_locks)}"
         yield Figure("large-previews", "submissions and claims that met a lock", "ms", spent, None, sum(met_locks), most=0, note=note)
 
 
 @contextmanager
-def _operator() -> Iterator[Client]:
+def as_operator() -> Iterator[Client]:
     with override_settings(ALLOWED_HOSTS=["*"], SECURE_SSL_REDIRECT=False, OPERATOR_2FA=False):
         client = Client()
         client.force_login(get_user_model()._default_manager.create(username="bench", is_staff=True, is_superuser=True))
@@ -86,7 +86,7 @@ def _asking(client: Client, address: str, **typed: object) -> Callable[[], None]
     return ask
 
 
-def _milliseconds(act: Callable[[], object]) -> float:
+def milliseconds(act: Callable[[], object]) -> float:
     began = time.perf_counter()
     act()
     return (time.perf_counter() - began) * 1000

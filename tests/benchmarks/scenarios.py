@@ -14,6 +14,7 @@ from tests.benchmarks.claims import claims
 from tests.benchmarks.feeds import feeds
 from tests.benchmarks.fleets import fleets
 from tests.benchmarks.hall import hall
+from tests.benchmarks.holding import retagging, senders
 from tests.benchmarks.idle import idle
 from tests.benchmarks.imports import imports
 from tests.benchmarks.last_hour import last_hour
@@ -71,6 +72,8 @@ SCENARIOS = {
     "caches": Scenario("teams' pages and their streams with each home-made cache switched off, against with it", caches),
     "previews": Scenario("the question about a change in a class of three hundred, against the page Progress", previews),
     "large-previews": Scenario("changes and their questions among ten thousand teams, beside submissions and claims", large_previews),
+    "retagging": Scenario("retagging two hundred runners, against two; and reports and revocations meanwhile", retagging),
+    "senders": Scenario("for how long a change to a contest of ten thousand teams holds submissions", senders),
     "last-hour": Scenario("ten verdicts a second among ten thousand teams, beside thousands of open pages", last_hour),
     "last-hour-2": Scenario("the same with two server processes", partial(last_hour, processes=2)),
     "overload": Scenario("submissions beside a thousand open pages, while the server has a tenth of a core", overload),

@@ -19,6 +19,7 @@ EXCEPTIONS = (
     "tests/judging/queue/test_at_once.py",
     "tests/judging/queue/test_races.py",
     "tests/judging/machine/test_crowd.py",
+    "tests/system/overlaps/",
     "tests/system/kill/test_killed_sessions.py",
     # It opens each page twice, to compare their costs.
     "tests/judging/health/test_kinds.py::test_a_thousand_runners",

@@ -11,8 +11,15 @@ from typing import Any
 
 import pytest
 
+from judging import queue
+from judging.health.stranding import stranded_by
+from judging.queue.loans import return_loans
+from judging.queue.runner_locks import runners_lock
+from judging.queue.runners import pause_runners, resume_runners, retag_runners
 from queue_contract.interface import Client, Delivery, Id, Receipt, Refused
+from runners.models import Loan
 from tests.contract.postgres import PostgresStore
+from tests.support.locks import no_deadlock
 from tests.support.soundness import assert_sound
 
 CLIENTS = 8
@@ -22,6 +29,7 @@ ORDINARY = {
 }  # fmt: skip
 """The refusals that clients may get. "Busy" is not among them: no call holds a lock for long."""
 STEPS = 6 * ["claim"] + 6 * ["hold"] + 3 * ["submit"] + 3 * ["operate"] + ["sweep", "sweep", "wait", "steal", "revoke"]
+STEPS += ["retag", "pause", "lend"]
 
 
 class Crowd:
@@ -106,6 +114,30 @@ class Crowd:
             client.revoke(dice.choice(self.runners))
             self.runners.append(self.store.runner())
 
+    def retag(self, client: Client, dice: random.Random) -> None:
+        """Several runners in any order, or the lanes. Most keep `default`, so that work goes on."""
+        pools = dice.choice([["default"], ["default", "hall"], ["hall", "default"], ["hall"]])
+        if dice.random() < 0.3:
+            queue.reroute(dice.sample(self.lanes, 2), pools=pools)
+        else:
+            retag_runners(dict.fromkeys(dice.sample(self.runners, 3), pools))
+
+    def pause(self, client: Client, dice: random.Random) -> None:
+        """First on trial, as a dialog does."""
+        chosen = dice.sample(self.runners, 2)
+        stranded_by(lambda: pause_runners(chosen, reason=""))
+        pause_runners(chosen, reason="noisy")
+        resume_runners(dice.sample(self.runners, CLIENTS - 1))
+
+    def lend(self, client: Client, dice: random.Random) -> None:
+        if dice.random() < 0.5:
+            return_loans("hall")
+            return
+        chosen = dice.sample(self.runners, 2)
+        with runners_lock():
+            retag_runners(dict.fromkeys(chosen, ("default", "hall")))
+            Loan.objects.bulk_create([Loan(runner_id=runner, pool="hall") for runner in chosen], ignore_conflicts=True)
+
 
 def rush(crowd: Crowd, seed: str, *, rounds: int, acts: int) -> None:
     """Let the clients act, each by its own dice, all beginning each round at the same moment."""
@@ -135,7 +167,8 @@ def rush(crowd: Crowd, seed: str, *, rounds: int, acts: int) -> None:
 def crowd_leaves_it_sound(clock, seed: str, *, rounds: int, acts: int) -> Crowd:
     print(f"ASSIZE_CROWD_SEED={seed}")  # noqa: T201 - pytest shows it with a failure
     crowd = Crowd(PostgresStore(clock))
-    rush(crowd, seed, rounds=rounds, acts=acts)
+    with no_deadlock():
+        rush(crowd, seed, rounds=rounds, acts=acts)
     assert set(crowd.heard) - ORDINARY - {"done"} == set(), crowd.heard
     assert_sound()
     return crowd

@@ -1,0 +1,152 @@
+"""Run two requests in both orders, and then with one of them stopped before one of its writes."""
+
+import re
+import threading
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager, suppress
+from typing import NamedTuple
+
+from django.db import OperationalError, connection, connections
+
+from tests.support.locks import PATIENCE_SECONDS
+from tests.support.patience import until
+from tests.system.overlaps.calls import CALLS
+
+WRITE = re.compile(r"\s*(INSERT|UPDATE|DELETE)\b|.*\bjudge_(write|claim|report|forget_members)\(", re.DOTALL)
+LOCK = re.compile(r".*(pg_advisory|FOR (NO KEY )?UPDATE|judge_lock\()", re.DOTALL)
+NO_JOB = (204, "")
+WAITING = """
+SELECT pid, query_start FROM pg_stat_activity WHERE datname = current_database() AND cardinality(pg_blocking_pids(pid)) > 0
+"""
+
+
+class Result(NamedTuple):
+    answers: tuple
+    rows: list[str]
+
+
+class Stops:
+    """Lists a request's writes and its first lock, and calls `before` with the place of each."""
+
+    def __init__(self, before=lambda place: None):
+        self.before = before
+        self.statements = []
+        self.has_locked = False
+
+    def __call__(self, execute, sql, *arguments):
+        is_first_lock = not self.has_locked and bool(LOCK.match(sql))
+        self.has_locked |= is_first_lock
+        if is_first_lock or WRITE.match(sql):
+            self.before(len(self.statements))
+            self.statements.append(" ".join(sql.split()))
+        return execute(sql, *arguments)
+
+
+@contextmanager
+def two_threads():
+    """Provide two threads that keep their connections. A new one plans every statement anew."""
+    with ThreadPoolExecutor(1) as one, ThreadPoolExecutor(1) as other:
+        try:
+            yield one, other
+        finally:
+            for thread in (one, other):
+                thread.submit(connections.close_all)
+
+
+def _connected(send):
+    """A busy machine can outlast `connect_timeout`, and the request would get 503."""
+    for _ in range(2):
+        with suppress(OperationalError):
+            connection.ensure_connection()
+    return send()
+
+
+class Pair:
+    """Two requests, which are the sides 0 and 1."""
+
+    def __init__(self, scene, snapshot, threads, *names):
+        self.snapshot, self.threads, self.names = snapshot, threads, names
+        self.sends = []
+        for name, browser in zip(names, scene.browsers, strict=True):
+            snapshot.restore()
+            self.sends.append(CALLS[name].prepare(scene, browser))
+        self.stops = [Stops(), Stops()]
+        self.allowed = [self._in_order(0), self._in_order(1)]
+        if "claim" in names:
+            # A claim may always find nothing: it skips what is locked, and asks again.
+            snapshot.restore()
+            answers = [NO_JOB if name == "claim" else send() for name, send in zip(names, self.sends, strict=True)]
+            self.allowed.append(self._result(0, *answers))
+
+    def _in_order(self, side):
+        self.snapshot.restore()
+        with connection.execute_wrapper(self.stops[side]):
+            answer = self.sends[side]()
+        return self._result(side, answer, self.sends[1 - side]())
+
+    def _result(self, side, its_answer, other_answer):
+        answers = (other_answer, its_answer) if side else (its_answer, other_answer)
+        return Result(answers, self.snapshot.changes())
+
+    def _waiting(self):
+        return self.snapshot.session.execute(WAITING).fetchall()
+
+    def _overlapped(self, side, place):
+        """Stop one side at this place, and run the other until it ends or waits for a lock.
+
+        Return the result, and the last place at which the other still waited there. To stop in between gives the same run.
+        """
+        self.snapshot.restore()
+        is_stopped, goes_on = threading.Event(), threading.Event()
+        waiting, last = [], place
+
+        def before(reached):
+            nonlocal last
+            if reached == place:
+                is_stopped.set()
+                assert goes_on.wait(PATIENCE_SECONDS)
+            elif waiting and self._waiting() == waiting:
+                last = reached
+
+        def stopped():
+            with connection.execute_wrapper(Stops(before)):
+                return self.sends[side]()
+
+        one = self.threads[0].submit(_connected, stopped)
+        try:
+            until(lambda: is_stopped.is_set() or one.done())
+            other = self.threads[1].submit(_connected, self.sends[1 - side])
+            until(lambda: other.done() or self._waiting())
+            waiting = self._waiting()
+        finally:
+            goes_on.set()
+        return self._result(side, one.result(), other.result()), last
+
+    def faults_at(self, words):
+        """Stop the first request at the last of its statements that has these words."""
+        places = [place for place, sql in enumerate(self.stops[0].statements) if words in sql]
+        found, _ = self._overlapped(0, places[-1])
+        return self._faults(found, 0, places[-1])
+
+    def all_faults(self):
+        faults = []
+        for side, stops in enumerate(self.stops):
+            assert stops.statements
+            place = 0
+            while place < len(stops.statements):
+                found, last = self._overlapped(side, place)
+                faults += self._faults(found, side, place)
+                place = last + 1
+        return faults
+
+    def _faults(self, found, side, place):
+        """Return lines that say how a result differs from the nearest allowed one; none if it is allowed."""
+        if found in self.allowed:
+            return []
+        statement = self.stops[side].statements[place]
+        lines = [f"{self.names} answer {found.answers}, if {self.names[side]} is stopped before {statement:.100}"]
+        nearest = min(self.allowed, key=lambda allowed: len({*allowed.rows} ^ {*found.rows}))
+        lines.append(f"  The orders answer {[allowed.answers for allowed in self.allowed]}")
+        lines += [f"  Only the nearest has {row}" for row in nearest.rows if row not in found.rows]
+        lines += [f"  It lacks {row}" for row in found.rows if row not in nearest.rows]
+        return lines
