@@ -26,8 +26,10 @@ from judging.ledger.restarts import SERVER_RUN
 STORED = "assize.stored"
 """The key of a request's META under which `fingerprinted` leaves what it has read."""
 
+_AFTER_THE_END = ", ".join(f"'{kind.value}'" for kind in AFTER_THE_END)
+
 # This decides no access: it only finds out whether rows have changed. After a restart of the database, they can have gone back.
-# The subquery hides the number of accounts from PostgreSQL. Otherwise it plans each call anew, which costs most of the time.
+# The subqueries hide all values from PostgreSQL. Otherwise it plans each call anew, which costs most of the time.
 _STORED = f"""
 WITH contest AS MATERIALIZED (
     SELECT a.id,
@@ -40,13 +42,13 @@ WITH contest AS MATERIALIZED (
                     ',' ORDER BY task.id)
                 FROM contests_round r JOIN contests_assignment task ON task.round_id = r.id JOIN judging_problem p ON p.id = task.problem_id
                 WHERE r.activity_id = a.id))) AS setup
-    FROM contests_activity a WHERE a.slug = %(slug)s)
+    FROM contests_activity a WHERE a.slug = (SELECT %(slug)s::text))
 SELECT contest.setup, team.user_id, concat_ws('/', ''{{of_features}}), sent.* FROM contest
     LEFT JOIN contests_participant team
         ON team.activity_id = contest.id AND team.user_id = ANY ((SELECT string_to_array(%(accounts)s, ','))::integer[])
     LEFT JOIN LATERAL (
         SELECT s.part_id::text,
-            CASE WHEN s.kind = ANY (%(after_the_end)s) THEN s.lane_id END AS late_lane,
+            CASE WHEN s.kind IN ({_AFTER_THE_END}) THEN s.lane_id END AS late_lane,
             bool_or(s.state IN ('queued', 'running')),
             string_agg(concat_ws('/', s.id, s.kind), ',' ORDER BY s.id),
             string_agg(concat_ws('/', s.state, s.attempt), ',' ORDER BY s.id),
@@ -97,8 +99,7 @@ def _statement() -> str:
 
 def read_stored(slug: str, accounts: Collection[int]) -> Stored:
     """Call it before reading anything else for a page, which must not be older than its fingerprints."""
-    after_the_end = [kind.value for kind in AFTER_THE_END]
-    values: dict[str, Any] = {"slug": slug, "accounts": ",".join(map(str, accounts)), "after_the_end": after_the_end}
+    values: dict[str, Any] = {"slug": slug, "accounts": ",".join(map(str, accounts))}
     with prepared_cursor() as cursor:
         cursor.execute(_statement(), values)
         rows = cursor.fetchall()

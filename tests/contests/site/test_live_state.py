@@ -330,24 +330,26 @@ def test_without_the_asgi_server_there_is_no_stream_and_a_public_problem_wants_n
 def test_the_fingerprints_statement_keeps_its_plan(cup):
     """To plan it costs several times as much as to run it."""
 
-    def first_row(statement):
+    def first_row(statements):
         with connection.cursor() as cursor:
-            cursor.execute(statement)
+            *settings, query = statements.split("; ")
+            for setting in settings:
+                cursor.execute(setting)
+            cursor.execute(query)
             return cursor.fetchone()
-
-    def estimate(accounts):
-        with CaptureQueriesContext(connection) as sent:
-            read_stored("cup", accounts)
-        return first_row(f"EXPLAIN {sent[0]['sql']}")
 
     def plans_after_six_calls():
         for accounts in [[], [cup.ravens.user_id]] * 3:
             read_stored("cup", accounts)
-        counts = "SELECT sum(custom_plans), sum(generic_plans) FROM pg_prepared_statements"
-        return first_row(f"{counts} WHERE statement LIKE '%AS setup%'")
+        columns = "name, custom_plans, generic_plans"
+        return first_row(f"SELECT {columns} FROM pg_prepared_statements WHERE statement LIKE '%AS setup%'")
 
-    # In a large contest, a lower estimate for few accounts would make PostgreSQL plan each call.
-    assert estimate([]) == estimate([1]) == estimate(range(250))
-    # It decides after five calls.
-    planned, reused = plans_after_six_calls()
-    assert plans_after_six_calls() == (planned, reused + 6)
+    # PostgreSQL decides after five calls. Those of earlier tests must not count.
+    connection.connection.execute("DEALLOCATE ALL")
+    name, planned, reused = plans_after_six_calls()
+    assert plans_after_six_calls() == (name, planned, reused + 6)
+
+    # In a large contest, any lower estimate for known values would make it plan each call.
+    explain = f"DISCARD PLANS; EXPLAIN EXECUTE {name}('cup', '1')"
+    custom, generic = (first_row(f"SET plan_cache_mode = force_{kind}_plan; {explain}") for kind in ("custom", "generic"))
+    assert custom == generic
