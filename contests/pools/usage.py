@@ -65,7 +65,9 @@ def rename(pool: str, *, to: str) -> Use:
     with runners_lock():
         _must_stay_apart(pool, new)
         # Contests, runners, lanes: a report holds its runner while it waits for its lane.
-        contests, parts, lanes = (model.objects.filter(pools__contains=[pool]) for model in (Activity, Round, Lane))
+        contests = Activity.objects.filter(pools__contains=[pool])
+        parts = Round.objects.filter(pools__contains=[pool])
+        lanes = Lane.objects.filter(pools__contains=[pool])
         _lock(Activity.objects.filter(Q(id__in=contests) | Q(id__in=parts.values("activity"))))
         runners = _rename_tags(pool, new)
         _lock(lanes)

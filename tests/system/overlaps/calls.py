@@ -23,6 +23,7 @@ from tests.support.protocol import Api
 from tests.system.overlaps.scene import HOUR, PASSWORD
 
 MOST_QUESTIONS = 4
+UNCHANGED = "nothing was changed"
 TIME = re.compile(r"\d\d:\d\d")
 
 
@@ -48,6 +49,8 @@ def _window_of(browser):
 
 def _answer(response):
     """Return the status, with a refusal's code or the messages of success."""
+    if response.status_code >= 400 and b"nothing was changed" in response.content:
+        return UNCHANGED
     if response.get("Content-Type") == "application/problem+json":
         return response.status_code, response.json()["code"]
     if response.status_code != 302:
@@ -158,6 +161,11 @@ def _order(scene, window):
     return _answer(window.post(reverse("jury_order", args=["fresh"]), {"task": backwards}))
 
 
+def _remove_team(scene, window):
+    """Without the form's token nothing is asked, so there is only one attempt."""
+    return _answer(window.post(reverse("admin:contests_participant_remove", args=[scene.voles.id]), {"reason": "A mistake"}))
+
+
 def _rejudge(scene, browser):
     address = reverse("jury_rejudge", args=["cup"]) + "?problem=A"
     values = {"reason": "New tests", "aside": "on"}
@@ -229,6 +237,7 @@ ON_POOLS = {
 BY_WHAT_WAS_SENT = {
     "remove the problem": dialog("B", "contests_assignment_remove", _cup_b),
     "remove the team": dialog("voles", "contests_participant_remove", lambda s: s.voles),
+    "remove the team as a program": plain("voles", _remove_team),
     "remove the contest": dialog("fresh", "contests_activity_remove", lambda s: s.fresh),
     "order the problems": plain("order", _order, "jury_order"),
     "replace the tests": dialog(
@@ -257,6 +266,7 @@ OTHERS = {
     "submit to a fresh contest": submission("fresh ending", lambda s: s.ravens, "A"),
     "submit on the page": plain("order", _submit_on_page),
     "submit late": submission("past", lambda s: s.herons, "A"),
+    "submit late, for the first time": submission("past", lambda s: s.storks, "A"),
     "claim": plain("hall-1 suspect lanes tags", _claim),
     "report": plain("hall-1 suspect lanes tags", _report),
     "late result": plain("hall-2", _late_result),

@@ -4,13 +4,14 @@ import re
 import threading
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager, suppress
+from functools import partial
 from typing import NamedTuple
 
 from django.db import OperationalError, connection, connections
 
 from tests.support.locks import PATIENCE_SECONDS
 from tests.support.patience import until
-from tests.system.overlaps.calls import CALLS
+from tests.system.overlaps.calls import CALLS, OTHERS, UNCHANGED
 
 WRITE = re.compile(r"\s*(INSERT|UPDATE|DELETE)\b|.*\bjudge_(write|claim|report|forget_members)\(", re.DOTALL)
 LOCK = re.compile(r".*(pg_advisory|FOR (NO KEY )?UPDATE|judge_lock\()", re.DOTALL)
@@ -37,8 +38,8 @@ class Stops:
         is_first_lock = not self.has_locked and bool(LOCK.match(sql))
         self.has_locked |= is_first_lock
         if is_first_lock or WRITE.match(sql):
-            self.before(len(self.statements))
             self.statements.append(" ".join(sql.split()))
+            self.before(len(self.statements) - 1)
         return execute(sql, *arguments)
 
 
@@ -94,7 +95,7 @@ class Pair:
     def _overlapped(self, side, place):
         """Stop one side at this place, and run the other until it ends or waits for a lock.
 
-        Return the result, and the last place at which the other still waited there. To stop in between gives the same run.
+        Return what is wrong, and the last place at which the other still waited there. To stop in between gives the same run.
         """
         self.snapshot.restore()
         is_stopped, goes_on = threading.Event(), threading.Event()
@@ -115,18 +116,24 @@ class Pair:
         one = self.threads[0].submit(_connected, stopped)
         try:
             until(lambda: is_stopped.is_set() or one.done())
+            has_saved = bool(self.snapshot.changes())
             other = self.threads[1].submit(_connected, self.sends[1 - side])
             until(lambda: other.done() or self._waiting())
             waiting = self._waiting()
+            was_overtaken = other.done() and not has_saved
         finally:
             goes_on.set()
-        return self._result(side, one.result(), other.result()), last
+        allowed = list(self.allowed)
+        if was_overtaken and self.names[side] in OTHERS:
+            # An operator who has been answered goes on from there, such as with a rejudging after new tests.
+            del allowed[side]
+        found = self._result(side, one.result(), other.result())
+        return self._faults(found, allowed, side, place), last
 
     def faults_at(self, words):
         """Stop the first request at the last of its statements that has these words."""
         places = [place for place, sql in enumerate(self.stops[0].statements) if words in sql]
-        found, _ = self._overlapped(0, places[-1])
-        return self._faults(found, 0, places[-1])
+        return self._overlapped(0, places[-1])[0]
 
     def all_faults(self):
         faults = []
@@ -135,18 +142,41 @@ class Pair:
             place = 0
             while place < len(stops.statements):
                 found, last = self._overlapped(side, place)
-                faults += self._faults(found, side, place)
+                faults += found
                 place = last + 1
         return faults
 
-    def _faults(self, found, side, place):
+    def _faults(self, found, allowed, side, place):
         """Return lines that say how a result differs from the nearest allowed one; none if it is allowed."""
-        if found in self.allowed:
+        if found in allowed:
             return []
         statement = self.stops[side].statements[place]
         lines = [f"{self.names} answer {found.answers}, if {self.names[side]} is stopped before {statement:.100}"]
-        nearest = min(self.allowed, key=lambda allowed: len({*allowed.rows} ^ {*found.rows}))
-        lines.append(f"  The orders answer {[allowed.answers for allowed in self.allowed]}")
+        nearest = min(allowed, key=lambda one: len({*one.rows} ^ {*found.rows}))
+        lines.append(f"  The orders answer {[one.answers for one in allowed]}")
         lines += [f"  Only the nearest has {row}" for row in nearest.rows if row not in found.rows]
         lines += [f"  It lacks {row}" for row in found.rows if row not in nearest.rows]
         return lines
+
+
+def untrue_refusals(scene, snapshot, name):
+    """Let each write of an action meet a lock that is held for too long. Return those after which "nothing was changed" is false."""
+    send = CALLS[name].prepare(scene, scene.browsers[0])
+    snapshot.restore()
+    with connection.execute_wrapper(stops := Stops()):
+        send()
+
+    def time_out(place, reached):
+        if reached == place:
+            with connection.connection.cursor() as cursor, connection.wrap_database_errors:
+                cursor.execute("DO $$ BEGIN RAISE lock_not_available; END $$")
+
+    untrue = []
+    for place, statement in enumerate(stops.statements):
+        snapshot.restore()
+        with connection.execute_wrapper(Stops(partial(time_out, place))):
+            answer = send()
+        if answer == UNCHANGED and snapshot.changes():
+            untrue.append(statement[:100])
+    snapshot.restore()
+    return untrue

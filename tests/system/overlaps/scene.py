@@ -92,9 +92,10 @@ class Scene:
         self.voles = factories.ParticipantFactory(activity=self.cup, name="Voles")
         self.later = factories.RoundFactory(activity=self.cup, position=2, opens_at=now + HOUR / 2)
         self.past, self.herons = _contest("past", now - 2 * HOUR, now - HOUR, problems="A", grain="contestant")
+        self.storks = factories.ParticipantFactory(activity=self.past, name="Storks")
         self.fresh, self.ravens = _contest("fresh", now - HOUR, now + HOUR, problems="AB")
         reserve(self.past.id, runners=[self.reserved.id], pool="room")
-        self.teams = {team: factories.logged_in(team.user) for team in (self.otters, self.voles, self.herons, self.ravens)}
+        self.teams = {team: factories.logged_in(team.user) for team in (self.otters, self.voles, self.herons, self.storks, self.ravens)}
         self.problems = {(one.round.activity, one.slug): one for one in Assignment.objects.select_related("round__activity")}
         self.sent(self.herons)
 

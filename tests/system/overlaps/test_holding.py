@@ -17,11 +17,10 @@ from contests.pools.routing import pin
 from contests.schedule.contest_changes import EndNow, SetTimes
 from contests.schedule.store import Unconfirmed, change_times, count_late
 from judging import queue
-from judging.errors import Refusal, StorageBusy
+from judging.errors import Refusal
 from judging.models import Job, present_version
 from judging.senders import after_senders
 from judging.transactions import joint_transaction
-from runners.admin import pools
 from runners.models import Pool, Runner
 from tests import factories
 from tests.support.locks import in_own_session, until_waiting
@@ -73,20 +72,6 @@ def row_locked(runner):
     with transaction.atomic():
         Runner.objects.select_for_update().get(id=runner.id)
         yield
-
-
-def test_a_dialog_that_is_refused_after_its_first_verb_saves_nothing(desk, monkeypatch):
-    def busy(*_):
-        raise StorageBusy
-
-    runners, finals = approved(2), factories.PoolFactory(name="finals")
-    form = OpenForm(desk, reverse("admin:runners_pool_retag_runners", args=[finals.id]))
-    monkeypatch.setattr(pools, "log_changes", busy)
-
-    assert not form.send(runners=[runner.id for runner in runners], is_loan="on")
-
-    assert "nothing was changed" in form.errors
-    assert [runner.tags for runner in Runner.objects.all()] == [["hall"], ["hall"]]
 
 
 def test_a_dialog_on_a_contest_that_is_refused_after_its_first_verb_saves_nothing(desk, cup, monkeypatch):

@@ -1,40 +1,48 @@
 """Two requests leave what one of their two orders would leave, in rows and in answers."""
 
+from functools import partial
+
 import pytest
 
 from tests.conftest import DATABASE_SERVER
+from tests.support.levels import first_in_gate
 from tests.support.locks import no_deadlock
 from tests.support.soundness import assert_sound
-from tests.system.overlaps.calls import ACTIONS, partners_of
-from tests.system.overlaps.overlapping import Pair, two_threads
+from tests.system.overlaps.calls import ACTIONS, ON_FLEETS, ON_POOLS, ON_RUNNERS, partners_of
+from tests.system.overlaps.overlapping import Pair, two_threads, untrue_refusals
 from tests.system.overlaps.scene import Scene, Snapshot
 
 KNOWN_FAULTS = [
     ("remove the problem", 'DELETE FROM "contests_assignment"', "submit first"),
     ("submit first", "judging_submissionfile", "remove the problem"),
-    ("submit first", "judging_submissionfile", "remove the team"),
+    ("submit first", "judging_submissionfile", "remove the team as a program"),
     ("late result", "judge_lock", "revoke by script"),
     ("late result", "judge_lock", "new channel key"),
     ("pause the fleet", "django_admin_log", "resume a member"),
     ("add by script", "runners_pool", "retag"),
     ("rename", 'UPDATE "contests_activity"', "move by script"),
     ("submit", "judging_submissionfile", "replace the tests"),
-    ("submit", "judging_submissionfile", "rejudge the problem"),
-    ("submit late", "judging_submissionfile", "extend, and count late ones"),
+    ("submit late, for the first time", "judging_submissionfile", "extend, and count late ones"),
     ("end now", "django_admin_log", "submit"),
-    ("pause a member and its fleet", 'UPDATE "runners_runner"', "leave"),
+    ("leave", "judge_forget_members", "pause a member and its fleet"),
     ("rejudge its work", "judging_rejudgingitem", "claim"),
-    ("reserve", 'UPDATE "judging_lane"', "report"),
+    ("report", "judge_write", "reserve"),
 ]
 """One stop for each way in which overlapping requests have gone wrong."""
 
 
 @pytest.fixture
-def pair_of(clock):
+def site(clock):
     scene = Scene(clock)
     snapshot = Snapshot(DATABASE_SERVER)
-    with snapshot.session, no_deadlock(), two_threads() as threads:
-        yield lambda first, second: Pair(scene, snapshot, threads, first, second)
+    with snapshot.session:
+        yield scene, snapshot
+
+
+@pytest.fixture
+def pair_of(site):
+    with no_deadlock(), two_threads() as threads:
+        yield partial(Pair, *site, threads)
 
 
 @pytest.mark.timeout(600)
@@ -57,3 +65,11 @@ def test_an_action_and_another_request_leave_what_an_order_leaves_wherever_one_i
         assert_sound()
 
     assert not faults, "\n".join(faults)
+
+
+@first_in_gate("actions", [["borrow"], ON_RUNNERS, ON_FLEETS, ON_POOLS], ids=["borrowing", "runners", "fleets", "pools"])
+@pytest.mark.timeout(600)
+def test_an_action_that_says_that_nothing_was_changed_has_saved_nothing(site, actions):
+    untrue = {name: found for name in actions if (found := untrue_refusals(*site, name))}
+
+    assert untrue == {}
