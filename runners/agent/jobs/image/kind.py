@@ -124,7 +124,7 @@ class Images(JobKind):
                 return network
         # Podman may be broken altogether.
         selftest.prove(self.podman, self._container)
-        raise Blocked("Podman gives no network access: it needs slirp4netns, or pasta without root")
+        raise Blocked("Podman gives no network access: as root it needs slirp4netns and Podman 5 or older, and without root pasta")
 
     def _pull(self, frame: Mapping[str, Any], cancelled: Cancelled) -> str:
         """Return the image's id. It comes from our own server, whose public address we may not reach."""
