@@ -14,7 +14,6 @@ from judging.health.late_jobs import MOST_JOBS, is_of_team, is_over_time
 from judging.health.queries import RUNNING_CAP
 from judging.health.survey import Survey
 from judging.models import Delivery, Lane, Result
-from judging.queue.long_jobs import gives_way
 from judging.rules.states import JobState
 from judging.text import listed, many
 
@@ -61,17 +60,17 @@ def _quiet_leases(survey: Survey) -> Iterator[Delivery]:
         job__lease_until__gt=survey.now,
         job__lane__external=False,
     )
-    later = Delivery.objects.filter(
+    # Only the lease that `give_way` has noted excuses a job: the runner's other workers say nothing about it.
+    passing = Delivery.objects.filter(
         Q(ended_at=None) | Q(ended_at__gt=since),
+        ~Q(token=OuterRef("token")),
         runner=OuterRef("runner"),
-        claimed_at__gt=OuterRef("claimed_at"),
+        claimed_at=OuterRef("tested_at"),
     )
     quiet = held.alias(moved_at=Coalesce("tested_at", "claimed_at")).filter(moved_at__lt=since)
-    leases = quiet.annotate(has_other_work=Exists(later)).select_related("job__lane", "runner")
+    leases = quiet.filter(~Exists(passing)).select_related("job__lane", "runner")
     for lease in leases.order_by("claimed_at")[:MOST_JOBS]:
-        job = lease.job
-        has_given_way = lease.has_other_work and gives_way(job.lane.problem_type, job.priority)
-        if not has_given_way and not is_over_time(job, survey.now):
+        if not is_over_time(lease.job, survey.now):
             yield lease
 
 

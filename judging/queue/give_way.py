@@ -9,7 +9,7 @@ from uuid import UUID
 from django.conf import settings
 
 from config.shared.database import database_now
-from judging.models import Job
+from judging.models import Delivery, Job
 from judging.queue.claim import ClaimedJob, Nothing, Terms, claim_on
 from judging.queue.long_jobs import gives_way
 from judging.rules.limits import granted_lease
@@ -44,7 +44,16 @@ def give_way(
         long_jobs = _waiting_to_generate()
     limits = settings.LIMITS
     granted = granted_lease(lease_seconds, default=limits.lease, limits=limits)
-    return claim_on(runner, Terms(int(granted.total_seconds()), channel=False, last_class=last_class, passed_over=long_jobs))
+    answer = claim_on(runner, Terms(int(granted.total_seconds()), channel=False, last_class=last_class, passed_over=long_jobs))
+    if isinstance(answer, ClaimedJob):
+        _note_pause(held, passing=answer)
+    return answer
+
+
+def _note_pause(held: Job, *, passing: ClaimedJob) -> None:
+    """Count the pause as progress. Its moment tells judging/health/stalled_jobs.py which of the runner's leases this one waits for."""
+    with one_read():
+        Delivery.objects.filter(job=held.id, fence=held.fence, ended_at=None).update(tested_at=passing.row.claimed_at)
 
 
 def _is_short_of_time(job: Job) -> bool:
