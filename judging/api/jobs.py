@@ -16,7 +16,6 @@ from judging.api import serializers
 from judging.api.base import ProtocolViewSet, path_id
 from judging.api.serializers import reused
 from judging.errors import MalformedRequest, Refusal, StorageUnavailable, Unprocessable
-from judging.files.presence import is_folder_still_away
 from judging.notify import Poll
 from judging.queue import Nothing
 from judging.queue.claim import waits_for
@@ -37,8 +36,7 @@ class JobViewSet(ProtocolViewSet):
         asked = reused(serializers.ClaimSerializer).run_validation(request.data)
         runner = self.caller.runner
         poll = self._poll(asked["wait_seconds"])
-        # No runner could fetch a job's files, and some would use up its leases in a second.
-        answer = Nothing.PASSED_BY if is_folder_still_away() else queue.claim(runner.id, lease_seconds=asked["lease_seconds"])
+        answer = queue.claim(runner.id, lease_seconds=asked["lease_seconds"])
         if isinstance(answer, Nothing) and answer is not Nothing.SHUT:
             poll.fits = waits_for(runner, answer)
             poll.passed_by = answer.ends_unannounced
