@@ -16,6 +16,7 @@ from config.backup import history, stored
 from config.disk import least_room
 from config.doctor.judging import finding_of
 from judging.files.blobs import blob_name, local_path
+from judging.files.presence import AWAY, is_folder_away
 from judging.health.server_alerts import disk_alerts
 from judging.health.survey import Survey
 from judging.models import StoredFile
@@ -37,6 +38,9 @@ def check_storage() -> Iterator[checks.CheckMessage]:
     if local_path("") and not settings.DATA_DIR.is_dir():
         # The test below would make it.
         yield checks.Error(f"There is no folder {settings.DATA_DIR}.", "Correct ASSIZE_DATA, or mount the folder.", id="assize.storage")
+        return
+    if is_folder_away():
+        yield checks.Error("The file storage takes no upload.", AWAY, id="assize.storage")
         return
     name = f"doctor-{uuid4()}"
     try:

@@ -2,16 +2,20 @@
 
 import pytest
 
+from config import folders
+from config.doctor.storage import check_storage
 from contests.models import Assignment
 from contests.submissions.sources import Source, store_sources
 from contests.submissions.submit import submit
-from judging import files
+from judging import files, queue
 from judging.errors import StorageUnavailable, SubmissionLimit
 from judging.files import blob_name, presence
+from judging.files.uploads import draft_file
 from judging.health.current_alerts import current_alerts
 from judging.ledger.audit import audit
 from judging.models import AuditResult, Delivery, Job, StoredFile
 from tests import factories
+from tests.support.operating import store_in
 from tests.support.protocol import refused
 
 DAMAGES = {
@@ -98,6 +102,7 @@ def test_a_folder_that_is_away_is_waited_out(api, api_2, work, storage, leaves_m
 
     refused(fetch(api, job), 503, "storage.busy")
     assert api_2.post("runner/jobs/claim", {}).status_code == 204
+    assert queue.claim_on_channel(Job.objects.get(id=job["jobId"]).runner_id) is queue.Nothing.PASSED_BY
     refused(api.upload(), 503, "storage.unavailable")
     assert [alert.cause for alert in current_alerts() if alert.kind.name == "storage"] == [presence.AWAY]
 
@@ -127,3 +132,22 @@ def test_after_the_loss_of_all_files_the_site_goes_on_once_it_is_told(api, work,
 
     refused(fetch(api, job), 404, "not_found")
     assert StoredFile.objects.filter(name="a.py").exists()
+
+
+def test_the_doctor_tells_the_remedy_for_a_folder_that_is_away(work, storage, settings):
+    settings.DATA_DIR = storage.parent
+    storage.rename(storage.with_name("elsewhere"))
+
+    assert [finding.hint for finding in check_storage()] == [presence.AWAY]
+    assert not storage.exists()
+
+
+def test_a_demo_takes_files_after_its_reset(settings, tmp_path, monkeypatch):
+    store_in(settings, tmp_path / "demo" / "files")
+    draft_file().close()
+    monkeypatch.setattr(presence, "_used", set())
+
+    folders.reset_demo(tmp_path / "demo")
+
+    assert not (tmp_path / "demo" / "files").exists()
+    assert not presence.is_folder_away()
