@@ -32,6 +32,8 @@ from tests.benchmarks.size import SMALL, Size
 
 HALL, REPORTING = 200, 7
 MOST_AGAINST_TWO = 5
+LARGE_ROUNDS = 2
+"""To plan a change of times takes seconds there."""
 HOUR = timedelta(hours=1)
 
 
@@ -91,7 +93,7 @@ def senders(address: str, size: Size) -> Iterator[Figure]:
     }
     held: dict[str, list[float]] = {name: [] for name in changes}
     with _beside(send) as refused:
-        for _ in range(size.rounds):
+        for _ in range(LARGE_ROUNDS):
             for name, change in changes.items():
                 held[name].append(_holds_for(partial(make_change, [contest.id], change)))
     for name, times in held.items():
@@ -100,24 +102,26 @@ def senders(address: str, size: Size) -> Iterator[Figure]:
 
 
 def _holds_for(change: Callable[[], object]) -> float:
-    """Return the milliseconds from asking for the senders' lock until the commit."""
+    """Return the longest time, in milliseconds, from asking for the senders' lock until the end of that transaction."""
     asked: list[float] = []
-    committed: list[float] = []
+    held: list[float] = []
     database = connections[DEFAULT_DB_ALIAS]
-    commit = database.commit
 
     def note_lock(execute, sql, *arguments):
         if "pg_advisory_xact_lock(hashtextextended('terms '" in sql:
             asked.append(time.perf_counter())
         return execute(sql, *arguments)
 
-    def note_commit() -> None:
-        commit()
-        committed.append(time.perf_counter())
+    def note_end(end: Callable[[], None]) -> None:
+        end()
+        if asked:
+            held.append((time.perf_counter() - asked[0]) * 1000)
+            asked.clear()
 
-    with connection.execute_wrapper(note_lock), mock.patch.object(database, "commit", note_commit):
+    ends = {name: partial(note_end, getattr(database, name)) for name in ("commit", "rollback")}
+    with connection.execute_wrapper(note_lock), mock.patch.multiple(database, **ends):
         change()
-    return (committed[0] - asked[0]) * 1000
+    return max(held)
 
 
 @contextmanager

@@ -2,6 +2,7 @@
 
 import io
 import json
+import os
 import re
 from collections import Counter
 from datetime import timedelta
@@ -132,9 +133,11 @@ def _contest(slug, opens_at, closes_at, *, problems, **more):
 class Snapshot:
     """A copy of all tables, in a session that no trigger stops."""
 
-    def __init__(self, server):
+    def __init__(self):
         options = "-c session_replication_role=replica -c lock_timeout=60s"
-        self.session = psycopg.connect(server, dbname=connection.settings_dict["NAME"], options=options, autocommit=True)
+        self.session = psycopg.connect(
+            os.environ["DATABASE_URL"], dbname=connection.settings_dict["NAME"], options=options, autocommit=True
+        )
         self._tables = tables = [name for name in connection.introspection.table_names() if name not in KEPT]
         self.session.execute(";".join(f'CREATE TEMP TABLE "was_{name}" AS TABLE "{name}"' for name in tables))
         self._reading = " UNION ALL ".join(f"SELECT '{name}', to_jsonb(t)::text FROM \"{name}\" t" for name in tables)

@@ -4,7 +4,6 @@ from functools import partial
 
 import pytest
 
-from tests.conftest import DATABASE_SERVER
 from tests.support.levels import first_in_gate
 from tests.support.locks import no_deadlock
 from tests.support.soundness import assert_sound
@@ -34,7 +33,7 @@ KNOWN_FAULTS = [
 @pytest.fixture
 def site(clock):
     scene = Scene(clock)
-    snapshot = Snapshot(DATABASE_SERVER)
+    snapshot = Snapshot()
     with snapshot.session:
         yield scene, snapshot
 
