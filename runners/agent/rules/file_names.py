@@ -57,11 +57,15 @@ def demanded_name(source: bytes, language: Language) -> str | None:
     return name if name and name == source_name(name, language) else None
 
 
+def outermost_classes(java: str) -> set[str]:
+    return set(CLASS.findall(_outermost(java)))
+
+
 def class_with_main(java: str) -> str | None:
     """Return the outermost class that declares `main`."""
     if MAIN.search(_outermost(java)):
         return None  # The class around it is in a part of the program that is not here.
-    outermost = set(CLASS.findall(_outermost(java)))
+    outermost = outermost_classes(java)
     before, *after = MAIN.split(_outermost(java, deepest=1), maxsplit=1)
     earlier = [name for name in CLASS.findall(before) if name in outermost]
     return earlier[-1] if earlier and after else None

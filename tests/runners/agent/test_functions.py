@@ -16,14 +16,16 @@ from config.launch import PROJECT
 from runners.agent import cli
 from runners.agent.client.claim import Claim
 from runners.agent.errors import Interrupted, Unavailable
+from runners.agent.jobs.function.drivers import started_at_driver
 from runners.agent.jobs.function.kind import Functions
 from runners.agent.jobs.kind import HeldJob
 from runners.agent.jobs.table import JobKinds
 from runners.agent.machine.checkup import Checkup
 from runners.agent.programs.cache import Cache
+from runners.agent.programs.compilation import Program
 from runners.agent.programs.tools import Tools
 from runners.agent.rules.hidden_code import ERROR_ELSEWHERE
-from runners.agent.rules.language_table import languages
+from runners.agent.rules.language_table import find_language, languages
 from runners.agent.rules.languages import find_toolchains
 from runners.agent.sandbox import refusals
 from runners.agent.sandbox.room import Room
@@ -452,6 +454,14 @@ JAVA_DRIVER = """class Driver {
     }
 }
 """
+
+
+@pytest.mark.parametrize(("by_name", "started"), [("Driver", "Driver"), ("Main", "SelfTest"), ("team.Driver", "SelfTest")])
+def test_only_a_class_of_the_first_file_is_started_by_its_name(by_name, started):
+    driver = "class SelfTest { public static void main(String[] args) {} }\n" + JAVA_DRIVER
+    program = Program(find_language("java"), {}, "program.jar", by_name)
+
+    assert started_at_driver(program, driver.encode()).main == started
 
 
 def with_driver(author, files):

@@ -4,7 +4,7 @@ from collections.abc import Callable, Collection, Mapping
 from dataclasses import replace
 
 from runners.agent.programs.compilation import Program
-from runners.agent.rules.file_names import class_with_main, compiled_name
+from runners.agent.rules.file_names import class_with_main, compiled_name, outermost_classes
 from runners.agent.rules.first_lines import package_line
 from runners.agent.rules.hidden_code import ERROR_ELSEWHERE, TELLING_CHARACTERS, HiddenCode, OwnCode
 from runners.agent.rules.languages import Language
@@ -21,7 +21,11 @@ def started_at_driver(program: Program, driver: bytes) -> Program:
     if main is None:
         return program
     package = package_line(text, program.language.family).rpartition("package")[2].strip(" \t\r\n;")
-    return replace(program, main=f"{''.join(package.split())}.{main}" if package else main)
+    prefix = f"{''.join(package.split())}." if package else ""
+    # Of several classes with a `main` in that file, the one that is named like it may come last.
+    if program.main in {prefix + name for name in outermost_classes(text)}:
+        return program
+    return replace(program, main=prefix + main)
 
 
 def log_for_team(
