@@ -47,6 +47,8 @@ def test_a_reported_error_goes_to_the_log(hall, product, reason):
     assert SECRET not in str(list(LedgerRecord.objects.values_list("data")))
     assert pages_with_secret("observer", work, sent) == []
     assert f"/api/v1/jobs/{sent.job}" in pages_with_secret("administrator", work, sent)
+    script = factories.logged_in(factories.StaffFactory(role="administrator"))
+    assert script.get(f"/api/v1/jobs/{sent.job}").json()["reason"] == f"Given up after 2 deliveries: infrastructure failure: {reason}"
     kept = Attachment.objects.exclude(file=own_log).order_by("created_at")
     assert [attachment.name for attachment in kept] == ["log", "error"]
     with files.open_file(kept[0].file) as log:
