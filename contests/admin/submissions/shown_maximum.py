@@ -15,7 +15,9 @@ def keep_maximum(form: forms.BaseForm, problem: Problem) -> Maximum | None:
     """Let a form post the maximum that it shows, and return that. None if the problem has facts, or shows none."""
     if not isinstance(problem, ProblemWithoutFacts) or problem.worth is None:
         return None
-    maximum = _posted(form.data.get(FIELD, "")) or problem.shown
+    # Scaling would shrink what is typed out of another team's bonus, or of its score without a maximum.
+    present = Maximum(problem.points, Measure.POINTS) if problem.is_scaled else problem.shown
+    maximum = _posted(form.data.get(FIELD, "")) or present
     form.fields[FIELD] = forms.CharField(required=False, widget=forms.HiddenInput, initial=f"{maximum.measure} {maximum.points!r}")
     return maximum
 

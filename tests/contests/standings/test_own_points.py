@@ -264,6 +264,17 @@ def test_a_grade_keeps_the_maximum_that_its_form_showed(course, tmp_path):
 
 
 @pytest.mark.exhaustive
+def test_a_grade_at_a_scaled_problem_gives_what_was_typed(course):
+    course.judge(WRONG, score=0, maxScore=4)
+    course.act("adjust", letter="A", color="#000000", points=100, is_scaled="on", reason="Shares")
+    rival_gets(course, OK, score=500)
+
+    course.jury.post(grade_address(course), opened(course, grade_address(course)) | {"points": "50"})
+
+    assert points(course) == 50
+
+
+@pytest.mark.exhaustive
 def test_a_verdict_out_of_the_points_keeps_its_share_and_has_no_limit(course, tmp_path):
     sent = course.judge(WRONG)["submissionId"]
     address = reverse("admin:judging_submission_set_verdict", args=[sent])
