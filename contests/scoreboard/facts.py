@@ -9,7 +9,6 @@ from uuid import UUID
 from django.db.models.expressions import RawSQL
 
 from contests.models import Assignment
-from contests.standings.earlier_rule import EarlierProblem
 from contests.standings.points import Problem, Subtask, VersionPoints, as_configured, asks_to_scale
 from contests.standings.without_facts import ProblemWithoutFacts, RecordedWorth
 from judging.json_documents import read_object
@@ -46,9 +45,7 @@ class PresentVersion(NamedTuple):
         if self.facts is None:
             problem = ProblemWithoutFacts(lane, points, one_point_versions=one_point, is_scaled=self.is_scaled, recorded=self.recorded)
         else:
-            # A package can have replaced an own judge, whose results must keep their points.
-            rule = EarlierProblem if self.own_judge_since else Problem
-            problem = rule.of(lane, points, self.facts, one_point_versions=one_point)
+            problem = Problem.of(lane, points, self.facts, one_point_versions=one_point)
         return replace(problem, own_judge_since=self.own_judge_since)
 
 

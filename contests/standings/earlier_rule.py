@@ -8,23 +8,12 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import NamedTuple, Self
 
-from contests.standings.points import ACCEPTED, PASS_FAIL, Judged, Problem, is_rejection
+from contests.standings.points import ACCEPTED, PASS_FAIL, Judged, Problem
 
 
 @dataclass(frozen=True, slots=True)
 class EarlierProblem(Problem):
-    """A problem whose results count by their scores, and by their verdicts only if an own judge gave them under 0.8.0."""
-
-    def points_of(self, result: Judged) -> float | None:
-        if result.score is None and result.own_verdict == ACCEPTED:
-            return self.points if self.worth is None else self.worth
-        if self.is_one_test(result):
-            return self.points_for(PASS_FAIL, None)
-        return Problem.points_of(self, result)
-
-    def is_one_test(self, result: Judged) -> bool:
-        has_all_of_one = result.max_score == PASS_FAIL and (result.score or 0) >= PASS_FAIL
-        return has_all_of_one and is_rejection(result.own_verdict)
+    """A problem that only points solve, also if it is worth 0."""
 
     def is_solved_by(self, result: Judged, points: float) -> bool:
         return self.is_solved_with(points)

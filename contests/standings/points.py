@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from enum import StrEnum
-from typing import NamedTuple, Self
+from typing import Any, NamedTuple, Self
 
 Adding = Callable[[Iterable[float]], float]
 ACCEPTED = "Accepted"
@@ -63,7 +63,7 @@ class Judged(NamedTuple):
     by_hand: bool = False
     version: str = ""
     own_verdict: str | None = None
-    """The verdict again, if the problem has the mark of an own judge. Only `earlier_rule.py` asks."""
+    """The verdict again, if the problem has the mark of an own judge from 0.8.0."""
     measure: str = ""
 
     @classmethod
@@ -90,9 +90,23 @@ class Problem:
     """Results that were reported from then on have an `own_verdict`."""
 
     @classmethod
-    def of(cls, id_: str, points: float, present: VersionPoints | None, *, one_point_versions: frozenset[str] = frozenset()) -> Self:
-        """Return a problem by the facts of its `present` version. Without any, it is pass-fail."""
-        present = present or VersionPoints(PASS_FAIL, ())
+    def of(
+        cls,
+        id_: str,
+        points: float,
+        present: VersionPoints | None,
+        reported: Iterable[Any] = (),
+        *,
+        one_point_versions: frozenset[str] = frozenset(),
+        version: str | None = None,
+        is_scaled: bool = False,
+    ) -> Self:
+        """Return a problem by the facts of its `present` version. Without any, what runners `reported` tells its worth, as up to 0.8.0."""
+        if present is None:
+            from contests.standings.earlier_rule import as_scaled, highest_score  # noqa: PLC0415 - it needs this class
+
+            highest = highest_score(list(reported), version, points)
+            present = VersionPoints(as_scaled(highest) if is_scaled else highest, ())
         subtask_ids = tuple(subtask.id for subtask in present.subtasks)
         return cls(id_, points, present.max_score, subtask_ids, present.is_one_point, one_point_versions)
 
@@ -123,8 +137,12 @@ class Problem:
 
     def reported(self, result: Judged, at: datetime) -> Judged:
         """Return a runner's result with what follows from the time of its report."""
-        is_own = self.own_judge_since is not None and at >= self.own_judge_since
-        return result._replace(own_verdict=result.verdict if is_own else None)
+        return result._replace(own_verdict=self.own_verdict(result.verdict, at))
+
+    def own_verdict(self, verdict: str | None, reported_at: datetime) -> str | None:
+        """Return a runner's verdict if the problem had the mark of an own judge by then."""
+        is_own = self.own_judge_since is not None and reported_at >= self.own_judge_since
+        return verdict if is_own else None
 
     def seeing(self, results: Iterable[Judged]) -> Self:
         """Return it for a reader who sees these results too. That can change the `worth` that is shown, and nothing else."""
@@ -133,8 +151,24 @@ class Problem:
     def points_of(self, result: Judged) -> float | None:
         """Return what a result gives; None if it tells no points."""
         if result.score is None:
-            return None
+            if result.own_verdict != ACCEPTED:
+                return None
+            return self.points if self.worth is None else self.worth
+        if self.is_one_test(result):
+            return self.points_for(PASS_FAIL, None)
         return self.points_for(result.score, result.max_score, by_hand=result.by_hand, version=result.version)
+
+    def points_of_result(
+        self,
+        score: float | None,
+        max_score: float | None,
+        *,
+        own_verdict: str | None,
+        by_hand: bool = False,
+        version: object = None,
+    ) -> float | None:
+        """As `points_of`, for programs that were written against 0.8.0."""
+        return self.points_of(Judged(own_verdict, score, max_score, by_hand, str(version), own_verdict))
 
     def full_points_of(self, result: Judged) -> float | None:
         """Return what all of a result's maximum would give; None if it has none."""
@@ -144,7 +178,7 @@ class Problem:
 
     def is_one_test(self, result: Judged) -> bool:
         """Return True if a result's 1 of 1 counts a test, and is not a share."""
-        return False
+        return is_rejection(result.own_verdict) and result.max_score == PASS_FAIL and (result.score or 0) >= PASS_FAIL
 
     def best_subtasks(self) -> "BestSubtasks":
         """Return an empty record of one team's subtasks."""

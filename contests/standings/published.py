@@ -27,7 +27,7 @@ from contests.standings.compute import (
     Team,
     standings,
 )
-from contests.standings.earlier_rule import EarlierProblem, ReportedScore, as_scaled, highest_score
+from contests.standings.earlier_rule import EarlierProblem, ReportedScore
 from contests.standings.personal import published_clocks, published_late_work
 from contests.standings.points import PASS_FAIL, Adding, Subtask, VersionPoints, add_points, identify_subtasks
 from contests.standings.without_facts import ProblemWithoutFacts, RecordedWorth
@@ -103,19 +103,20 @@ def problems_in(document: Document) -> list[Problem]:
     """Return a document's problems, each with the rule of the document's version."""
     facts = facts_in(document)
     reported = _reported_scores(document)
-    with_own_judge = {problem_of(result) for result in document["results"] if result.get("ownJudge")}
     is_older = document["version"] < WITH_INDEPENDENT_POINTS
     problems: list[Problem] = []
     for problem in document["problems"]:
         id_, points, is_scaled = problem["id"], problem["points"], bool(problem.get("scaled"))
         present = facts.get((id_, problem.get("version")))
         one_point = frozenset(version for version in problem.get("versions", ()) if facts[id_, version].is_one_point)
-        if present is not None:
-            rule = EarlierProblem if is_older or id_ in with_own_judge else Problem
-            problems.append(rule.of(id_, points, present, one_point_versions=one_point))
-        elif is_older:
-            highest = highest_score(reported[id_], problem.get("version"), points)
-            problems.append(EarlierProblem(id_, points, as_scaled(highest) if is_scaled else highest, one_point_versions=one_point))
+        if is_older:
+            version = problem.get("version")
+            found = EarlierProblem.of(
+                id_, points, present, reported[id_], one_point_versions=one_point, version=version, is_scaled=is_scaled
+            )
+            problems.append(found)
+        elif present is not None:
+            problems.append(Problem.of(id_, points, present, one_point_versions=one_point))
         else:
             recorded = _recorded_worth(problem.get("earlierWorth"))
             problems.append(ProblemWithoutFacts(id_, points, one_point_versions=one_point, is_scaled=is_scaled, recorded=recorded))
