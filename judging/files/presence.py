@@ -45,7 +45,8 @@ def is_folder_away() -> bool:
     if root is None:
         return False
     try:
-        is_away = _is_empty(root) and (root in _used or _note_of(root).exists())
+        # In this order, because the very first upload makes its folder before its note.
+        is_away = (root in _used or _note_of(root).exists()) and _is_empty(root)
     except OSError:
         return False  # Each write then fails by itself.
     if is_away:
