@@ -207,7 +207,7 @@ def abandon(job: UUID, *, runner: UUID, token: UUID | None, key: bytes = b"") ->
 
 @contextmanager
 def _heard(job: UUID, runner: UUID, token: UUID | None, key: bytes) -> Iterator[Word | None]:
-    """One transaction for a terminal message; None when the job was never this runner's or is gone, or the key has ended.
+    """One transaction for a terminal message; None when the job was never this runner's or is gone, or it is late and its key has ended.
 
     The hard limit comes first: a run that is over it is not the runner's to end.
     """
@@ -223,10 +223,14 @@ def _heard(job: UUID, runner: UUID, token: UUID | None, key: bytes) -> Iterator[
             return
         if locked.jobs[job].token == token:
             end_overdue(locked, locked.jobs[job], actor="system")
-        # A late result needs no lease, so taking the runner's jobs back does not stop it.
-        has_key = is_approved(runner) and (not key or channel_keys.is_in_force(key))
-        yield Word(locked, locked.jobs[job], token, runner) if has_key else None
+        word = Word(locked, locked.jobs[job], token, runner)
+        # Taking a runner's jobs back stops what it sends under a lease. A late result needs no lease.
+        yield word if word.in_hand or _has_key(runner, key) else None
         locked.write()
+
+
+def _has_key(runner: UUID, key: bytes) -> bool:
+    return is_approved(runner) and (not key or channel_keys.is_in_force(key))
 
 
 @one_read()
