@@ -1,4 +1,4 @@
-"""What a sender holds. Sending and erasing go in the order of their arrival.
+"""The locks of a sender. Sending and erasing go in the order of their arrival.
 
 PostgreSQL grants a row's shared lock even while another transaction waits for the exclusive one,
 so busy senders could keep an erasure out for ever. Both sides first queue for an advisory lock.

@@ -109,6 +109,8 @@ class RunnerAdmin(FleetActionsMixin, ChannelActionsMixin, ReadOnlyAdmin):
     )
     def approve(self, request: HttpRequest, runner: Runner, form: forms.ApproveRunnerForm) -> str:
         queue.approve(runner.id)
+        if runner.paused_at:
+            return f"{runner.name} is approved, and may judge once you resume it."
         return f"{runner.name} is approved and may judge now."
 
     @dialog_action(

@@ -22,7 +22,7 @@ MOST_AT_ONCE = 200
 
 
 class Outcome(NamedTuple):
-    """What an action said of one object."""
+    """An action's message about one object."""
 
     obj: Any
     message: str

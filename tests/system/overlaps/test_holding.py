@@ -98,6 +98,15 @@ def test_approving_several_saves_none_if_one_is_busy(desk):
     assert not LogEntry.objects.exists()
 
 
+def test_approving_a_key_that_was_paused_does_not_say_that_it_judges(desk):
+    runner = factories.RunnerFactory(name="lab")
+    queue.pause_runner(runner.id, reason="")
+
+    assert OpenForm(desk, reverse("admin:runners_runner_approve", args=[runner.id])).send(compared="on")
+
+    assert "lab is approved, and may judge once you resume it." in words(desk.get(LIST))
+
+
 def test_a_revocation_whose_job_is_locked_says_that_the_key_has_ended(desk):
     box = factories.box()
     factories.submission()
