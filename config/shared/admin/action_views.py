@@ -3,6 +3,7 @@
 from collections.abc import Callable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
+from http import HTTPStatus
 from typing import Any
 from urllib.parse import quote, urlsplit
 from uuid import UUID
@@ -166,8 +167,9 @@ class ActionView(BaseActionView):
             try:
                 result = self.perform(request, obj, form)
             except Refusal as refusal:
-                # Raises Http404 if the row has gone by itself, as a fleet's member can.
-                self.get_object(request, object_id)
+                if refusal.status == HTTPStatus.NOT_FOUND:
+                    # Raises Http404 if the row has gone by itself, as a fleet's member can.
+                    self.get_object(request, object_id)
                 form.add_error(None, refusal.detail)
                 return self.render(request, form)
         if isinstance(result, Afterwards):
