@@ -151,7 +151,8 @@ def assert_candidates_are_those_of_the_claims_rule(works):
     for work, wait in waits.explain(works).items():
         with connection.cursor() as cursor:
             cursor.execute("SELECT id::text, fits FROM judge_runners_for(%s, %s)", work)
-            expected = {key: (fits, set(queries.counted_as(runners[key]))) for key, fits in cursor.fetchall()}
+            matching = [(key, fits) for key, fits in cursor.fetchall() if not queries.has_stopped_asking(runners[key])]
+        expected = {key: (fits, set(queries.counted_as(runners[key]))) for key, fits in matching}
         assert {key: (each.fits, each.counted) for each in wait.candidates for key in each.ids} == expected
         assert bool(wait.lasting) is not bool(wait.able.available)
 
