@@ -5,18 +5,10 @@ Standard library only.
 """
 
 from collections.abc import Sequence
-from dataclasses import dataclass
 from typing import NamedTuple, Self
 
-from contests.standings.points import ACCEPTED, PASS_FAIL, Judged, Problem
-
-
-@dataclass(frozen=True, slots=True)
-class EarlierProblem(Problem):
-    """A problem that only points solve, also if it is worth 0."""
-
-    def is_solved_by(self, result: Judged, points: float) -> bool:
-        return self.is_solved_with(points)
+ACCEPTED = "Accepted"
+PASS_FAIL = 1
 
 
 class ReportedScore(NamedTuple):

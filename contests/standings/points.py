@@ -11,6 +11,8 @@ from datetime import datetime
 from enum import StrEnum
 from typing import Any, NamedTuple, Self
 
+from contests.standings.earlier_rule import as_scaled, highest_score
+
 Adding = Callable[[Iterable[float]], float]
 ACCEPTED = "Accepted"
 SCALED = "scaleToPoints"
@@ -103,8 +105,6 @@ class Problem:
     ) -> Self:
         """Return a problem by the facts of its `present` version. Without any, what runners `reported` tells its worth, as up to 0.8.0."""
         if present is None:
-            from contests.standings.earlier_rule import as_scaled, highest_score  # noqa: PLC0415 - it needs this class
-
             highest = highest_score(list(reported), version, points)
             present = VersionPoints(as_scaled(highest) if is_scaled else highest, ())
         subtask_ids = tuple(subtask.id for subtask in present.subtasks)
@@ -209,6 +209,14 @@ class Problem:
             return max_score
         # A result from a replaced package shrinks with the problem. It does not grow: the added points may be for new tests.
         return min(max_score, self.worth)
+
+
+@dataclass(frozen=True, slots=True)
+class EarlierProblem(Problem):
+    """A problem of `earlier_rule`, which only points solve, also if it is worth 0."""
+
+    def is_solved_by(self, result: Judged, points: float) -> bool:
+        return self.is_solved_with(points)
 
 
 def is_rejection(own_verdict: str | None) -> bool:

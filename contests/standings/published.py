@@ -27,9 +27,9 @@ from contests.standings.compute import (
     Team,
     standings,
 )
-from contests.standings.earlier_rule import EarlierProblem, ReportedScore
+from contests.standings.earlier_rule import ReportedScore
 from contests.standings.personal import published_clocks, published_late_work
-from contests.standings.points import PASS_FAIL, Adding, Subtask, VersionPoints, add_points, identify_subtasks
+from contests.standings.points import PASS_FAIL, Adding, EarlierProblem, Subtask, VersionPoints, add_points, identify_subtasks
 from contests.standings.without_facts import ProblemWithoutFacts, RecordedWorth
 
 Document = Mapping[str, Any]

@@ -11,8 +11,8 @@ from datetime import datetime
 from functools import cached_property
 from typing import NamedTuple, Self
 
-from contests.standings.earlier_rule import EarlierProblem, as_scaled
-from contests.standings.points import ACCEPTED, DIGITS, PASS_FAIL, BestSubtasks, Judged, Measure, Problem, add_points
+from contests.standings.earlier_rule import as_scaled
+from contests.standings.points import ACCEPTED, DIGITS, PASS_FAIL, BestSubtasks, EarlierProblem, Judged, Measure, Problem, add_points
 
 OUR_REJECTIONS = frozenset(
     {

@@ -14,9 +14,9 @@ from contests.models.problems import OwnJudge
 from contests.scoreboard.board import board_of
 from contests.scoreboard.earlier_worth import record_worth
 from contests.standings import Problem, Rules, Scoring, Submission, Team, standings
-from contests.standings.earlier_rule import EarlierProblem, ReportedScore, as_scaled, highest_score
+from contests.standings.earlier_rule import ReportedScore, as_scaled, highest_score
 from contests.standings.points import SCALED as SCALE_KEY
-from contests.standings.points import Judged, Measure, asks_to_scale
+from contests.standings.points import EarlierProblem, Judged, Measure, asks_to_scale
 from contests.standings.without_facts import OUR_REJECTIONS, ProblemWithoutFacts, RecordedWorth
 from runners.agent.rules.verdicts import Verdict
 from tests import factories
