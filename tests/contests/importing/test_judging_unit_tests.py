@@ -123,6 +123,6 @@ def test_a_lacking_library_gives_no_verdict(course):
     run_tasks()
     sweep()
 
-    course.runner.wait_for(lambda: "The tests need almanac" in course.runner.log)
+    course.runner.wait_for(lambda: "that-needs-almanac ended with 1" in course.runner.log)
     assert "Its tests need almanac" in words(course.jury.get(PROBLEMS))
     assert not Job.objects.filter(state="completed").exists()

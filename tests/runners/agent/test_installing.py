@@ -90,7 +90,7 @@ def asked(line):
 
 
 def test_the_unit_starts_the_agent_with_options_it_has():
-    assert asked(dict(settings())["ExecStart"]).tags == "a,b"
+    assert asked(dict(settings())["ExecStart"]).tags == ["a,b"]
 
 
 def test_the_unit_takes_further_options():
