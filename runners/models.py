@@ -83,6 +83,14 @@ class Pool(models.Model):
     network = models.BooleanField("network access", default=False)
     description = models.CharField(max_length=200, blank=True, default="")
     created_at = models.DateTimeField(db_default=Now(), editable=False)
+    fallback = models.ForeignKey(
+        "self",
+        on_delete=models.SET_NULL,
+        null=True,
+        editable=False,
+        related_name="helped_pools",
+        help_text="Its runners are also offered the jobs that have waited here for a minute.",
+    )
 
     # Columns in the first release.
     os, sandbox = "linux", "firecracker"

@@ -185,4 +185,5 @@ def _delivery(row: JobRow) -> dict[str, object]:
         "claimed_at": instant(row.claimed_at),
         "ending": "",
         "failure": "",
+        "is_fallback": False,
     }

@@ -227,6 +227,7 @@ class Delivery(models.Model):
     `runner` has no constraint in the database: a forgotten runner's history stays. Nor has `job`: it would cost every
     claim a look, and the audit of everything compares each delivery with the ledger. judging/rules/failures.py decides `failure`.
     `tests_done`, `tests`, `tested_at` and `runs` follow from no record (judging/queue/tests_done.py). Giving way sets `tested_at` too.
+    Nor does `is_fallback`, because the ledger knows no pools.
     """
 
     token = models.UUIDField(
@@ -279,6 +280,12 @@ class Delivery(models.Model):
     runs = models.JSONField(
         null=True,
         help_text="Results of tests that came before the report. Only pages use them.",
+    )
+    is_fallback = models.BooleanField(
+        "by a fallback",
+        default=False,
+        db_default=False,
+        help_text="Whether the runner got the job only because it serves the fallback of the job's pool.",
     )
 
     class Meta:
