@@ -4,6 +4,7 @@ import json
 from dataclasses import dataclass, field
 from functools import lru_cache
 from threading import Lock
+from typing import Any
 from uuid import UUID
 
 from django.contrib.auth.models import User
@@ -88,10 +89,16 @@ def superseded(publication: Publication) -> str:
     return "" if _is_unchanged(publication) else "superseded by changes since"
 
 
+def _without_later_members(row: dict[str, Any]) -> dict[str, Any]:
+    """Return a result as a document without a ranking has it."""
+    later = {"late", "version", "measure"}
+    return {name: value for name, value in row.items() if name not in later}
+
+
 def _is_unchanged(publication: Publication) -> bool:
     rows, ranking = results(publication.activity), ranking_of(publication.id)
     if not ranking.is_published:
-        verdicts = [{name: value for name, value in row.items() if name not in {"late", "version", "measure"}} for row in rows]
+        verdicts = [_without_later_members(row) for row in rows]
         return digest({"results": verdicts}) == publication.results_sha256
     basis = basis_of(publication.activity, rows)
     # Versions 3 and later have the same basis but for their number, unless a newer rule applies.

@@ -108,7 +108,7 @@ def _lanes_of(plan: Plan) -> QuerySet[Lane]:
 
 
 def _plan_of_newer(contest: Activity, plan: Plan) -> Plan | None:
-    """Plan the same change now, with only the submissions that the plan did not know. None if there is no such submission."""
+    """Plan the change again for the submissions that the plan did not know, or return None if it knew all."""
     stored = Submission.objects.filter(lane__in=_lanes_of(plan)).aggregate(numbers=ArrayAgg("number", default=[]))
     newer = submissions_of(contest, plan.before, numbers=set(stored["numbers"]) - plan.known)
     return plan_change(plan.before, plan.change, newer, database_now()) if newer else None

@@ -29,9 +29,15 @@ def record_worth() -> None:
 
 def _reports(assignment: Assignment) -> list[ReportedScore]:
     """Return the runners' reports that the jury's ranking has."""
-    counting = assignment.submissions.counting().filter(by_hand=False).exclude(team__in=Disqualification.objects.values("team"))
+    disqualified = Disqualification.objects.values("team")
+    counting = assignment.submissions.counting().filter(by_hand=False)
+    ranked = counting.exclude(team__in=disqualified)
+    rows = ranked.values_list("score", "max_score", "version", "verdict", "by_own_judge")
+
     reports = []
-    for score, max_score, version, verdict, is_own in counting.values_list("score", "max_score", "version", "verdict", "by_own_judge"):
-        if report := ReportedScore.of(score, max_score, str(version), verdict if is_own else None):
+    for score, max_score, version, verdict, by_own_judge in rows:
+        own_verdict = verdict if by_own_judge else None
+        report = ReportedScore.of(score, max_score, str(version), own_verdict)
+        if report:
             reports.append(report)
     return reports

@@ -28,7 +28,7 @@ MEMORY_TRUSTED = timedelta(minutes=15)
 Then a fleet at zero starts one member for work that nobody can judge: its image may have changed.
 """
 
-# Only the next job of a thread can be claimed, so its siblings start no more members.
+# Only the next job of a thread can be claimed, so its siblings do not add to the demand.
 # BETWEEN makes the planner take the right index. judge_matches spares it the needs of other runners' lanes.
 _LOADS = """
 SELECT f.id, f.name, f.tags, s.gets_work,

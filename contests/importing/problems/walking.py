@@ -352,8 +352,9 @@ class Walk:
             namesakes = next(filter(None, (named.get(identity(name)) for name in entry.names)), None)
             if entry.own_type:
                 # Only its judge can read its file, which may look like a package and hold secret tests.
-                homes = [self._path(folder) / "problems" / name for name in entry.names]
-                places = [one for one in places if not any(one.path.is_relative_to(home) for home in homes)]
+                for name in entry.names:
+                    home = self._path(folder) / "problems" / name
+                    places = [place for place in places if not place.path.is_relative_to(home)]
                 name = entry.names[0][:200]
                 fault = f"It has the own type {entry.own_type[:200]}. Only “Import contest package” keeps that."
                 place = Place(name, self._path(folder) / entry.file / name.strip("/"), fault=fault, is_missing=True)

@@ -67,8 +67,12 @@ class JobKinds:
             self.tools.sandbox.discard_prepared()
         # A broken compiler may have built the jury's programs, which would fail every attempt.
         self.tools.cache.remove(executor.entries)
-        if logs := [one["log"] for one in (job.attachments, finished.attachments) if "log" in one]:
-            finished = replace(finished, attachments={"log": b"\n".join(dict.fromkeys(logs))})
+        attached = (job.attachments, finished.attachments)
+        logs = [files["log"] for files in attached if "log" in files]
+        if logs:
+            # The job and its failure can have the same log.
+            joined = b"\n".join(dict.fromkeys(logs))
+            finished = replace(finished, attachments={"log": joined})
         return replace(finished, suspects=frozenset(executor.used))
 
     def _report(self, job: HeldJob, executor: Executor) -> dict[str, Any]:

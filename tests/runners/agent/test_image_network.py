@@ -1,4 +1,4 @@
-"""What the runner says when Podman gives no network access."""
+"""The runner names the remedy if Podman gives no network access."""
 
 import pytest
 

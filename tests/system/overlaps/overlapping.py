@@ -125,7 +125,7 @@ class Pair:
             goes_on.set()
         allowed = list(self.allowed)
         if was_overtaken and self.names[side] in OTHERS:
-            # An operator who has been answered goes on from there, such as with a rejudging after new tests.
+            # The operator got an answer and can act on it, such as by rejudging after new tests.
             del allowed[side]
         found = self._result(side, one.result(), other.result())
         return self._faults(found, allowed, side, place), last
