@@ -1,6 +1,7 @@
 -- Give runners the same `kind` if one can answer for the others: about what fits, the offered languages and the compilers.
 --
--- Name, speed, memory and contact are left out. To add a column, name it twice below. Each `migrate` sets all kinds anew.
+-- Name, speed, memory and contact are left out. To add a column, name it twice below.
+-- A `migrate` that installs the functions again sets all kinds anew.
 CREATE OR REPLACE FUNCTION judge_set_kind() RETURNS trigger LANGUAGE plpgsql SET search_path FROM CURRENT AS $$
 DECLARE
     traits text := ROW(NEW.state, NEW.paused_at IS NULL, NEW.tags, NEW.fleet_id,
