@@ -85,7 +85,7 @@ class Pool(models.Model):
     created_at = models.DateTimeField(db_default=Now(), editable=False)
     fallback = models.ForeignKey(
         "self",
-        on_delete=models.SET_NULL,
+        on_delete=models.RESTRICT,
         null=True,
         editable=False,
         related_name="helped_pools",
@@ -108,6 +108,10 @@ class Pool(models.Model):
 
     def __str__(self) -> str:
         return self.name
+
+    @property
+    def fallback_name(self) -> str | None:
+        return self.fallback.name if self.fallback else None
 
     @property
     def runners(self) -> "models.QuerySet[Runner]":

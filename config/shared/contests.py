@@ -85,6 +85,10 @@ class Contests:
     def is_slug_of(self, contest: UUID, slug: str) -> bool:
         return False
 
+    def reserved_pools(self) -> set[str]:
+        """Return the pools that are reserved for one contest each, also for one that is over."""
+        return set()
+
     def change_for_program(self, user: Any, row: Any, change: Callable[[], T], *, confirmed: str) -> T:
         """Make an act on a row as one change of its contests. Raises Unconfirmed."""
         return change()

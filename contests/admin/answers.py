@@ -20,7 +20,7 @@ from contests.admin import menu, search
 from contests.admin.shared import one_path, row_contest
 from contests.changes.effects import sentences_of
 from contests.changes.path import EffectsUnconfirmed, find_effects, make_change
-from contests.models import Activity, Round
+from contests.models import Activity, Reservation, Round
 from contests.models.options import is_class
 from contests.site.wording import worded
 from contests.visibility import JURY, limit_of, permissions_as_colleague
@@ -94,6 +94,9 @@ class WithContests(Contests):
 
     def is_slug_of(self, contest: UUID, slug: str) -> bool:
         return Activity.objects.filter(id=contest, slug=slug).exists()
+
+    def reserved_pools(self) -> set[str]:
+        return set(Reservation.objects.values_list("pool", flat=True))
 
     def change_for_program(self, user: Any, row: Any, change: Callable[[], T], *, confirmed: str) -> T:
         try:

@@ -13,6 +13,7 @@ from contests.models import Activity, Reservation, ReservedRunner
 from contests.pools.routing import retag_activity
 from contests.pools.usage import use
 from judging.errors import MalformedRequest, NotFound
+from judging.queue.fallbacks import fallback_names, name_fallback
 from judging.queue.loans import return_loans
 from judging.queue.runner_locks import runners_lock
 from judging.queue.runners import retag_runners
@@ -20,7 +21,7 @@ from runners.models import Loan, Pool, Runner, RunnerState, pools_of
 from runners.registration import clean_tags
 
 
-def reserve(activity: UUID, *, runners: Sequence[UUID], pool: str) -> Reservation:
+def reserve(activity: UUID, *, runners: Sequence[UUID], pool: str, fallback: str | None = None) -> Reservation:
     """Let these machines judge this activity and nothing else, in a pool of this name.
 
     Said again with the same pool it adds machines. Raises NotFound, RoomTaken,
@@ -35,6 +36,8 @@ def reserve(activity: UUID, *, runners: Sequence[UUID], pool: str) -> Reservatio
         kept = _current(reservation.runners.values_list("runner", flat=True))
         retag_runners(dict.fromkeys(kept, names))
         retag_activity(activity, pools=names)
+        if fallback:
+            name_fallback(names[0], fallback)
     return reservation
 
 
@@ -74,7 +77,7 @@ def _reservation(activity: UUID, pool: str) -> Reservation:
         if there.pool != pool:
             raise RoomTaken(f"This contest has {there.pool} already; give those runners back first.")
         return there
-    if pool in use() or Reservation.objects.filter(pool=pool).exists():
+    if pool in use() or pool in fallback_names().values() or Reservation.objects.filter(pool=pool).exists():
         raise RoomTaken(f"{pool} is in use; the reservation needs a name of its own.")
     return Reservation.objects.create(activity=row, pool=pool, pools_before=row.pools)
 

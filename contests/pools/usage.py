@@ -64,6 +64,7 @@ def rename(pool: str, *, to: str) -> Use:
     new = names[0]
     with runners_lock():
         _must_stay_apart(pool, new)
+        target = Pool.objects.filter(name=new).first()
         # Contests, runners, lanes: a report holds its runner while it waits for its lane.
         contests = Activity.objects.filter(pools__contains=[pool])
         parts = Round.objects.filter(pools__contains=[pool])
@@ -80,9 +81,22 @@ def rename(pool: str, *, to: str) -> Use:
         lanes.update(pools=renamed)
         announce(Everyone())
         _rename_reserved(pool, new)
-        note_pools([new])
-        Pool.objects.filter(name=pool).delete()
+        _rename_row(pool, new, target)
     return changed
+
+
+def _rename_row(pool: str, new: str, target: Pool | None) -> None:
+    """A pool that is only renamed keeps its row. In a merge the target's stays, with its fallback."""
+    if target is None:
+        # Retagging has just made this one.
+        Pool.objects.filter(name=new).delete()
+        Pool.objects.filter(name=pool).update(name=new)
+        note_pools([new])
+        return
+    helped = Pool.objects.filter(fallback__name=pool)
+    helped.filter(id=target.id).update(fallback=None)
+    helped.update(fallback=target)
+    Pool.objects.filter(name=pool).delete()
 
 
 def _lock(rows: QuerySet[Any]) -> None:
@@ -119,6 +133,7 @@ def _must_stay_apart(pool: str, new: str) -> None:
         in_new.exclude(id__in=room.runners.values("runner")),
         Activity.objects.filter(pools__contains=[new]).exclude(id=room.activity_id),
         Round.objects.filter(pools__contains=[new]).exclude(activity=room.activity_id),
+        Pool.objects.filter(fallback__name=new),
     )
     if new == DEFAULT_POOL or any(found.exists() for found in others):
         raise RoomTaken(f"{pool} is reserved, and {new} is in use: the two cannot become one.")

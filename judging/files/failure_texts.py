@@ -8,11 +8,13 @@ from django.conf import settings
 from judging.errors import StorageUnavailable
 from judging.files.blobs import open_file, storage
 from judging.models import Attachment, Job, Outcome
-from judging.rules.failures import FOR_ANOTHER_VERSION
+from judging.rules.failures import FOR_ANOTHER_VERSION, FOR_OWN_RUNNERS
 from judging.rules.states import Cause
 from runners.agent.errors import IN_THE_LOG
 
-_OUR_OPENING = re.compile(rf"(Cannot be judged: |Given up after \d+ deliveries: |{Cause.INFRASTRUCTURE}: |{FOR_ANOTHER_VERSION})*")
+_OUR_OPENING = re.compile(
+    rf"(Cannot be judged: |Given up after \d+ deliveries: |{Cause.INFRASTRUCTURE}: |{FOR_ANOTHER_VERSION}|{FOR_OWN_RUNNERS})*"
+)
 """The queue can put these words before a runner's."""
 
 

@@ -62,6 +62,8 @@ class Kind:
     for_colleagues: bool = False
     """Its headline names no runner, and nothing of the whole site."""
     hidden_by_maintenance: bool = False
+    lacks_runners: bool = False
+    """A fallback could help with the lanes that it concerns."""
     has_own_check: bool = False
     """`doctor` lists it under its own name."""
 

@@ -11,7 +11,12 @@ from django.db import connection
 
 from config.shared.database import Clock
 from config.shared.hooks import StartupHook
+from judging.health.coverage import PATIENT_LANES, expected_work
+from judging.health.queries import runner_groups
+from judging.health.runner_states import working
 from judging.health.waits import silence_limits
+from judging.models import Lane
+from judging.queue.fallbacks import fallback_names
 from judging.queue.members import MOST_REPLACED
 from judging.transactions import one_read, one_transaction
 from runners.models import IS_FLEET, Runner, pools_of
@@ -38,7 +43,8 @@ SELECT f.id, f.name, f.tags, s.gets_work,
             ORDER BY t.head_needs, t.head_priority, t.head_place, t.head LIMIT %(most)s) o) h
         WHERE s.gets_work AND l.active AND l.paused_at IS NULL
             AND judge_matches(l.problem_type, l.external, l.pools, f.problem_types, f.external, f.tags)
-            AND (SELECT u.fits FROM judge_runners_for(l.id, w.needs) u WHERE u.id = f.id) IN ('yes', 'unread')),
+            AND (SELECT u.fits FROM judge_runners_for(l.id, w.needs) u WHERE u.id = f.id) IN ('yes', 'unread'))
+        + (SELECT count(*)::int FROM judge_fallback_jobs(f.id, %(most)s) WHERE s.gets_work),
     (SELECT count(*) FROM judging_job j JOIN runners_runner m ON m.id = j.runner_id WHERE j.state = 'running' AND m.fleet_id = f.id),
     s.members,
     (SELECT coalesce(sum(m.workers), 0)::int FROM runners_runner m
@@ -111,7 +117,7 @@ def loads(*, most: int = MOST_COUNTED) -> list[Load]:
         rows = cursor.fetchall()
     if not rows:
         return []
-    awaited = {pool for find in AWAITED_POOLS for pool in find()}
+    awaited = {pool for find in AWAITED_POOLS for pool in find()} | _fallbacks_on_call()
     found = []
     for fleet, name, tags, gets_work, claimable, held, members, paused, unwell, is_asked, is_timed, is_late in rows:
         pools = frozenset(pools_of(tags))
@@ -131,6 +137,23 @@ def loads(*, most: int = MOST_COUNTED) -> list[Load]:
         )
         found.append(load)
     return found
+
+
+def _fallbacks_on_call() -> set[str]:
+    """Return the fallbacks of the pools in which a contest runs without a working runner.
+
+    Homework counts only while some of it waits: a school's computers are off every night.
+    """
+    fallbacks = fallback_names()
+    if not fallbacks:
+        return set()
+    served = {pool for group in working(runner_groups()) for pool in group.sample.pools}
+    dead = fallbacks.keys() - served
+    stopped = [work for work in expected_work(timedelta()) if work.is_running and not dead.isdisjoint(work.pools)]
+    patient = {lane for find in PATIENT_LANES for lane in find({work.lane for work in stopped})}
+    patient |= {work.lane for work in stopped if work.is_trial}
+    resting = set(Lane.objects.filter(id__in=patient, active=False).values_list("id", flat=True))
+    return {fallbacks[pool] for work in stopped if work.lane not in resting for pool in dead.intersection(work.pools)}
 
 
 def time_starts() -> None:

@@ -8,9 +8,10 @@ from uuid import UUID
 
 from django.db import connection
 
+from judging.health.fallbacks import help_with_jobs, is_helped
 from judging.health.queries import PRIVATE_LANES
 from judging.health.waits import silence_limits
-from judging.health.why_waiting import STEPPED_OVER, Obstacle
+from judging.health.why_waiting import ABOUT_RUNNERS, STEPPED_OVER, Obstacle
 from judging.models import Job
 from judging.rules.states import Priority
 
@@ -77,6 +78,7 @@ class Waiting:
     """A job's place in the queue, where 1 is judged next, and the seconds until its verdict.
 
     With an `obstacle` no runner can claim it now, and there is no estimate. If claims step over it, it has no place either.
+    A job that only a fallback will take has none of the three.
     """
 
     place: int | None
@@ -99,11 +101,19 @@ def _among_rivals(job: Job, *, confined: bool) -> tuple[Waiting, bool]:
     with connection.cursor() as cursor:
         cursor.execute(_PLACE, {**values, **silence_limits(), "confined": confined})
         causes, ahead, runners, took, has_other_pools = cursor.fetchone()
+    if causes and _left_to_fallback({job.id: causes}):
+        return Waiting(None, None), has_other_pools
     if causes:
         place = ahead + 1 if STEPPED_OVER.isdisjoint(causes) else None
         return Waiting(place, None, Obstacle(causes[0])), has_other_pools
     rounds = 1 + ahead / runners if runners else 0
     return Waiting(ahead + 1, math.ceil(rounds * took) if rounds and took else None), has_other_pools
+
+
+def _left_to_fallback(stopped: dict[UUID, list[str]]) -> set[UUID]:
+    """Return those of some jobs with obstacles that a fallback will take."""
+    lacking_runners = [job for job, causes in stopped.items() if ABOUT_RUNNERS.issuperset(causes)]
+    return {job for job, helps in help_with_jobs(lacking_runners).items() if is_helped(helps)}
 
 
 def waiting_of(jobs: Iterable[Job]) -> dict[UUID, Waiting]:
@@ -116,7 +126,9 @@ def waiting_of(jobs: Iterable[Job]) -> dict[UUID, Waiting]:
         return {}
     with connection.cursor() as cursor:
         cursor.execute(_OBSTACLES, {"jobs": [job.id for job in in_order], **silence_limits()})
-        found = {job: Waiting(None, None, Obstacle(causes[0])) for job, causes in cursor.fetchall() if causes}
+        stopped = {job: causes for job, causes in cursor.fetchall() if causes}
+    helped = _left_to_fallback(stopped)
+    found = {job: Waiting(None, None, None if job in helped else Obstacle(causes[0])) for job, causes in stopped.items()}
     if first := next((job for job in in_order if job.id not in found), None):
         found[first.id] = waiting(first)
     return found

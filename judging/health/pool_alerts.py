@@ -46,6 +46,7 @@ BEHIND = Kind(
     _still_waiting,
     good_news=lambda pool, _: f"The pool {pool} keeps up again.",
     hidden_by_maintenance=True,
+    lacks_runners=True,
 )
 
 

@@ -24,10 +24,11 @@ from judging.health.server_alerts import is_without_server
 from judging.health.survey import Survey
 from judging.health.why_waiting import Obstacle, language_title
 from judging.models import ProblemVersion
+from judging.queue.fallbacks import fallback_names
 from judging.text import identifier, listed, many
 from runners.abilities import machine_document
 from runners.agent.rules.languages import LIBRARIES
-from runners.models import IS_FLEET, Runner, RunnerState, pools_of, serves
+from runners.models import IS_FLEET, Pool, Runner, RunnerState, pools_of, serves
 
 LATELY = timedelta(minutes=30)
 """A runner that has been silent for longer was probably switched off on purpose."""
@@ -226,7 +227,7 @@ def _machines(runners: QuerySet[Runner]) -> Iterator[Machine]:
     is_named = Q()
     for order in (["name"], ["speed_ms", "name"], [F("speed_ms").desc(nulls_last=True), "-name"]):
         is_named |= Q(id__in=declared.order_by("kind", *order).distinct("kind").values("id"))
-    rows = _working().filter(is_named).values_list("name", "tags", "versions", "speed_ms", "machine")
+    rows = Runner.objects.filter(is_named).order_by("name", "id").values_list("name", "tags", "versions", "speed_ms", "machine")
     for name, tags, versions, speed_ms, machine in rows:
         arch = machine_document(machine).get("arch")
         if arch and isinstance(arch, str) and arch.isprintable():
@@ -246,9 +247,32 @@ def unequal_with(pool: str, joining: Sequence[UUID | str], now: datetime) -> str
     machines = [*own, *_machines(lately.filter(Q(id__in=joining) | Q(fleet__in=joining)))]
     known = _differences(own)
     new = [sentence for sentence in _differences(machines) if sentence not in known]
-    if len({repr(machine.judges) for machine in machines if machine.judges}) > 1:
-        new.append("Their judges differ.")
+    new += _unequal_judges(machines)
     return f"With the added runners, the pool would be unequal: {new[0]}" if new else ""
+
+
+def unequal_to_fallback(pool: Pool, fallback: str | None, *, members: Q | None = None) -> list[str]:
+    """Return warnings if a new fallback may give other verdicts than the pool, by their last known machines.
+
+    `members` are those of a pool that is still to be made.
+    """
+    if fallback is None or fallback == pool.fallback_name:
+        return []
+    warnings = []
+    machines: list[Machine] = []
+    for name, condition in ((pool.name, members or serves(pool.name)), (fallback, serves(fallback))):
+        runners = Runner.objects.filter(condition, state=RunnerState.APPROVED)
+        if not runners.exists() or runners.filter(versions={}).exists():
+            warnings.append(f"The machines of {name} are not all known, so a verdict may depend on the pool.")
+        machines += _machines(runners)
+    if differences := [*_differences(machines), *_unequal_judges(machines)]:
+        warnings.append(f"The machines differ, so a verdict can depend on the runner: {' '.join(differences)}")
+    return warnings
+
+
+def _unequal_judges(machines: Sequence[Machine]) -> list[str]:
+    judges = {repr(machine.judges) for machine in machines if machine.judges}
+    return ["Their judges differ."] if len(judges) > 1 else []
 
 
 def unequal_pools(now: datetime) -> dict[str, Alert]:
@@ -257,12 +281,15 @@ def unequal_pools(now: datetime) -> dict[str, Alert]:
     for machine in _machines(_present(now)):
         for pool in machine.pools:
             pools[pool].append(machine)
+    fallbacks = fallback_names() if pools else {}
     found = {}
     for pool, machines in sorted(pools.items()):
-        if differences := _differences(machines):
+        helpers = pools.get(fallbacks.get(pool, ""), [])
+        if differences := _differences([*machines, *helpers]):
+            compared = f"{pool} and its fallback {fallbacks[pool]}" if helpers else pool
             found[pool] = Alert(
                 UNEQUAL,
-                f"The runners of the pool {pool} differ.",
+                f"The runners of the pool {compared} differ.",
                 "A verdict can depend on the runner. Make them alike, or retag one.",
                 subject=pool,
                 red=False,

@@ -1,16 +1,20 @@
 """Find by trial what a change to runners or pools would leave without a runner."""
 
 from collections import defaultdict
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Collection, Iterable, Iterator
 from datetime import timedelta
 from uuid import UUID
 
 from django.db import transaction
 
 from judging.health.coverage import SOON, Cover, Covers, ExpectedWork, ask, covers_of, expected_work
+from judging.health.fallback_pools import helpers_in, ready_helpers
+from judging.health.fallbacks import fallback_words, help_with
+from judging.health.queries import runner_groups
 from judging.health.waits import waiting_work
 from judging.health.why_waiting import Obstacle, language_title
 from judging.models import Lane
+from judging.queue.fallbacks import fallback_names
 from judging.queue.runner_locks import runners_lock
 from judging.text import listed
 from judging.transactions import joint_transaction
@@ -39,9 +43,14 @@ def stranded_by(
     ids = {work.lane for work in expected} | {work.lane for work in waiting}
     involved = Lane.objects.filter(id__in=ids).only("problem_type", "pools")
     before, waiting_before, lanes_before = covers_of(expected), ask(waiting), involved.in_bulk()
+    fallbacks = fallback_names()
+    readiness_before = _readiness(fallbacks.values())
     with joint_transaction():
         change()
         after, waiting_after, lanes = covers_of(expected), ask(waiting), involved.in_bulk()
+        readiness_after = _readiness(fallbacks.values())
+        stopped = [cover.work for cover in (*after.values(), *waiting_after.values()) if cover.obstacles]
+        helps = help_with(stopped if fallbacks else [])
         transaction.set_rollback(True)
 
     def is_worse(lane: UUID, earlier: Cover, later: Cover) -> bool:
@@ -58,13 +67,27 @@ def stranded_by(
             lost[problem, language] = later
     sentences = list(_of_contests(lost, expected))
     named = {(work.lane, language) for work, language in lost}
+    worse = [cover.work for cover in lost.values()]
     of_waiting = set()
     for work in waiting:
         is_named = (work.lane, "") in named or (work.lane, work.language) in named
         if not is_named and is_worse(work.lane, waiting_before[work], waiting_after[work]):
             of_waiting.add(_of_waiting(lanes[work.lane]))
+            worse.append(work)
     # A confirmation holds for the sentences in their order, and the queue's own order changes with each claim.
-    return list(dict.fromkeys([*sentences, *sorted(of_waiting)]))
+    sentences += sorted(of_waiting)
+    if note := fallback_words(each for work in worse for each in helps.get(work, ())):
+        sentences.append(note)
+    for pool, fallback in sorted(fallbacks.items()):
+        if readiness_after[fallback] < readiness_before[fallback]:
+            sentences.append(f"No working runner would be left in {fallback}, the fallback of {pool}.")
+    return list(dict.fromkeys(sentences))
+
+
+def _readiness(fallbacks: Collection[str]) -> dict[str, int]:
+    """Return 2 for a fallback that has a working runner, 1 if one may come back, and otherwise 0."""
+    groups = runner_groups() if fallbacks else []
+    return {name: bool(helpers_in(name, groups)) + bool(ready_helpers(name, groups)) for name in fallbacks}
 
 
 def _is_among(cover: Cover, obstacles: frozenset[Obstacle]) -> bool:

@@ -10,6 +10,7 @@ from config.shared.database import Clock
 from judging.health.alerts import Alert, Kind, Mend, source
 from judging.health.survey import Survey
 from judging.models import Lane
+from judging.queue.fallbacks import fallback_names
 from judging.rules.judge_code import short_digest
 from judging.text import listed
 from runners.abilities import machine_document
@@ -56,7 +57,9 @@ def of_judges(_survey: Survey) -> Iterator[Alert]:
         if len(holders) == 1:
             continue
         lanes = Lane.objects.filter(problem_type=problem_type).values_list("id", "pools")
-        mixed = [lane for lane, pools in lanes if len(digests_in(pools, judges)) > 1]
+        fallbacks = fallback_names()
+        judging = {lane: [*pools, *(fallbacks[pool] for pool in pools if pool in fallbacks)] for lane, pools in lanes}
+        mixed = [lane for lane, pools in judging.items() if len(digests_in(pools, judges)) > 1]
         having = [f"{name} has {digest:.8}" for digest, name in holders.items()]
         yield Alert(
             UNEQUAL_JUDGES,

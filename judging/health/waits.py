@@ -10,8 +10,9 @@ from uuid import UUID
 from django.conf import settings
 from django.db import connection
 
+from judging.health.fallbacks import fallback_words, help_with_jobs
 from judging.health.queries import DEPTH_CAP, RunnerGroup, counted_as, has_stopped_asking, runner_groups
-from judging.health.why_waiting import NO_TESTS_YET, Candidate, Need, Obstacle, Strength, Wait, Why
+from judging.health.why_waiting import LACK_OF_RUNNERS, NO_TESTS_YET, Candidate, Need, Obstacle, Strength, Wait, Why
 from judging.models import ItemState, Job, Rejudging, RejudgingState
 from judging.models.present import lanes_without_tests
 from judging.rules.states import JobState, Priority
@@ -78,6 +79,7 @@ class Heap:
     oldest: datetime
     wait: Wait
     oldest_of_teams: datetime | None = None
+    needs: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -170,7 +172,7 @@ def heaps(lanes: Iterable[UUID] | None = None, read_groups: ReadGroups = runner_
     found = []
     for lane, needs, depth, oldest, oldest_of_teams in rows:
         if wait := waits.get(Work(lane, needs)):
-            found.append(Heap(lane, depth, oldest, wait, oldest_of_teams))
+            found.append(Heap(lane, depth, oldest, wait, oldest_of_teams, needs))
     return found
 
 
@@ -223,10 +225,15 @@ def in_thread(job: Job) -> Obstacle | None:
 
 
 def why(jobs: Iterable[Job]) -> dict[UUID, list[Why]]:
-    """Return all reasons of each queued one of these jobs, which come with their thread. Three queries, none if nothing is queued."""
+    """Return all reasons of each queued one of these jobs, which come with their thread. Four queries, none if nothing is queued."""
     listed = list(jobs)
     waits = waits_of(listed)
-    return {job.id: waits[job.id].reasons(in_thread(job)) for job in listed if job.id in waits}
+    found = {job.id: waits[job.id].reasons(in_thread(job)) for job in listed if job.id in waits}
+    lacking_runners = [job for job, reasons in found.items() if reasons[0].obstacle in LACK_OF_RUNNERS]
+    for job, helps in help_with_jobs(lacking_runners).items():
+        first = found[job][0]
+        found[job][0] = Why(first.obstacle, f"{first.words} {fallback_words(helps)}")
+    return found
 
 
 def obstacles_of_rejudging(batch: Rejudging) -> list[str]:

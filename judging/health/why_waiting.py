@@ -83,6 +83,8 @@ WAITS_FOR = {
     Obstacle.UNWELL: WaitsFor.RUNNER,
     Obstacle.ALL_PAUSED: WaitsFor.RUNNER,
 }
+ABOUT_RUNNERS = frozenset(obstacle for obstacle, what in WAITS_FOR.items() if what in {WaitsFor.RUNNER, WaitsFor.LANGUAGE})
+"""More runners would remove these. They are about the pool's own, so they stay visible while a fallback helps."""
 LASTING = frozenset(WAITS_FOR)
 """While one of these holds, no runner can claim the job. The others end as the queue moves on."""
 URGENT = LASTING - {Obstacle.DRAINING}
@@ -227,7 +229,7 @@ def sentence(obstacle: Obstacle, wait: Wait) -> str:
         )
     if wait.needs_room:
         words += " Smaller runners have too little memory for it."
-    if able.pending and obstacle in _APPROVAL_HELPS:
+    if able.pending and obstacle in LACK_OF_RUNNERS:
         words += f" {many(able.pending, 'runner')} waiting for approval would match."
     return words
 
@@ -284,7 +286,7 @@ def language_title(name: str) -> str:
     return language.title if language else name
 
 
-_APPROVAL_HELPS = {obstacle for obstacle, what in WAITS_FOR.items() if what in {WaitsFor.RUNNER, WaitsFor.LANGUAGE}} | {Obstacle.ALL_BUSY}
+LACK_OF_RUNNERS = ABOUT_RUNNERS | {Obstacle.ALL_BUSY}
 _WORDS = {
     Obstacle.CLOSED: "The installation is closed for maintenance: no runner gets a job until it is reopened.",
     Obstacle.DRAINING: "The installation is draining: no runner gets another job until it is reopened.",

@@ -10,6 +10,7 @@ from uuid import UUID
 from judging.health.alerts import FRESH, Alert, Kind, Mend, kind_of, measured_again, source
 from judging.health.backlogs import LONG_WAIT
 from judging.health.coverage import Cover, Covers, ExpectedWork, able_kinds
+from judging.health.fallback_pools import with_fallbacks
 from judging.health.late_jobs import HOLDING, holding_alerts
 from judging.health.pool_alerts import BEHIND, behind_alerts, idle_for_waiting
 from judging.health.runner_alerts import PAUSED
@@ -18,7 +19,7 @@ from judging.health.server_alerts import is_without_server
 from judging.health.spare_runners import offer_for
 from judging.health.survey import Survey
 from judging.health.waits import Heap, Work, explain
-from judging.health.why_waiting import WAITS_FOR, Obstacle, WaitsFor, language_title, sentence
+from judging.health.why_waiting import ABOUT_RUNNERS, WAITS_FOR, Obstacle, WaitsFor, language_title, sentence
 from judging.models import Maintenance
 from judging.models.submissions import PRIVATE_WORK
 from judging.text import identifier, listed
@@ -27,7 +28,6 @@ from runners.models import Runner, RunnerState
 MOST_CAUSES = 2
 MOST_OFFERS = 5
 """Each costs a dozen queries, and one dead pool can stop hundreds of classes."""
-ABOUT_RUNNERS = frozenset(obstacle for obstacle, what in WAITS_FOR.items() if what in {WaitsFor.RUNNER, WaitsFor.LANGUAGE})
 REMEDIES = {
     Obstacle.NONE_CONNECTED: "Start a runner, or check its computer and network.",
     Obstacle.UNWELL: "Repair its computer, or start another runner. Judging then goes on by itself.",
@@ -77,10 +77,11 @@ def _judged_again(contest: str, survey: Survey) -> str:
 
 
 _work_kind = functools.partial(Kind, for_colleagues=True, hidden_by_maintenance=True)
-CONTEST = _work_kind("contest", Mend.RUNNERS, "submissions-wait", _still_stopped, _judged_again)
-LANGUAGES = _work_kind("languages", Mend.RUNNERS, "submissions-wait", _still_lacking)
-STUCK = _work_kind("stuck", Mend.RUNNERS, "submissions-wait", _still_waiting)
-SLOW = _work_kind("slow", Mend.LANES, "submissions-wait", functools.partial(_still_waiting, own_kind="slow"))
+_runners_kind = functools.partial(_work_kind, lacks_runners=True)
+CONTEST = _runners_kind("contest", Mend.RUNNERS, "submissions-wait", _still_stopped, _judged_again)
+LANGUAGES = _runners_kind("languages", Mend.RUNNERS, "submissions-wait", _still_lacking)
+STUCK = _runners_kind("stuck", Mend.RUNNERS, "submissions-wait", _still_waiting)
+SLOW = _runners_kind("slow", Mend.LANES, "submissions-wait", functools.partial(_still_waiting, own_kind="slow"))
 NO_LIMIT = _work_kind("no_limit", Mend.JOBS, "a-problem-cannot-be-judged-or-run", functools.partial(_still_stopped, own_kind="no_limit"))
 NO_TESTS = _work_kind("no_tests", Mend.JOBS, "a-problem-cannot-be-judged-or-run", functools.partial(_still_stopped, own_kind="no_tests"))
 EXTERNAL_OFF = _work_kind("external_off", Mend.MAINTENANCE, "judging-is-paused", functools.partial(_still_stopped, own_kind="external_off"))
@@ -148,7 +149,8 @@ def of_work(survey: Survey) -> list[Alert]:
     stopped = [alert for alert in alerts if alert.red and alert.obstacle in ABOUT_RUNNERS]
     stopped.sort(key=lambda alert: (not alert.stops_contest, -alert.waiting))
     offers = {alert.key: _with_offer(alert, gaps, survey) for alert in stopped[:MOST_OFFERS]}
-    return [*(offers.get(alert.key, alert) for alert in alerts), *holding_alerts(heaps, now)]
+    alerts = [offers.get(alert.key, alert) for alert in alerts]
+    return [*with_fallbacks(alerts, survey), *holding_alerts(heaps, now)]
 
 
 def _with_offer(alert: Alert, gaps: Sequence[Gap], survey: Survey) -> Alert:

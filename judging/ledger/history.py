@@ -7,7 +7,7 @@ from typing import Any
 from uuid import UUID
 
 from judging.ledger.replay import format_1
-from judging.rules.failures import OUT_OF_TIME
+from judging.rules.failures import FOR_OWN_RUNNERS, OUT_OF_TIME
 from judging.rules.job import Illegal, JobRow, Move, Scalar
 from judging.rules.states import Cause, JobState, RecordType
 from judging.rules.wording import reworded
@@ -131,6 +131,8 @@ def _words(record: Told, before: JobRow | None, after: JobRow | None) -> Iterato
 def _requeued(data: Mapping[str, Any]) -> str:
     if data.get("reason") == OUT_OF_TIME:
         return "It gave way to other jobs and so ran out of time. It went back to the queue."
+    if str(data.get("reason")).startswith(FOR_OWN_RUNNERS):
+        return "A runner of the fallback pool brought no verdict. It went back to the queue."
     return _CAUSES.get(_cause(data), "It went back to the queue.")
 
 

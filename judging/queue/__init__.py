@@ -33,6 +33,7 @@ Operators
   renew_channel_key                                         give a member that registers a new one
   add_fleet, replace_fleet_token, resize_fleet              approve a whole group of runners
   reroute, pause, resume  change the pools of lanes, stop them and let them go on
+  name_fallback           say which pool helps another with the jobs that have waited
   switch_maintenance, switch_external                       change what the installation serves
 The clock
   sweep                   end expired leases, and take back the jobs of revoked runners
@@ -57,6 +58,7 @@ from judging.queue.channel_run import Answer, Silence, abandon, beat, fail, fini
 from judging.queue.claim import ClaimedJob, Nothing, claim, claim_on_channel, undo_delivery
 from judging.queue.delete import delete_submission, delete_work_of
 from judging.queue.erase import erase_content, erase_whole
+from judging.queue.fallbacks import name_fallback
 from judging.queue.fleet_abilities import learn_abilities
 from judging.queue.fleets import add_fleet, replace_fleet_token, resize_fleet
 from judging.queue.give_way import give_way

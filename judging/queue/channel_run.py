@@ -13,8 +13,9 @@ from config.shared.database import Clock
 from judging.errors import NotFound, NotStarted
 from judging.files import run_outputs
 from judging.models import Delivery, Job, LedgerRecord, Outcome, OutcomeKind, ProblemVersion
+from judging.queue.fallback_leases import is_of_fallback, return_from_fallback
 from judging.queue.lock import LockedThread, lock_job
-from judging.queue.process_outcome import is_live
+from judging.queue.process_outcome import NO_RESULT, is_live, report_in
 from judging.queue.public_reasons import public_reason
 from judging.queue.reap import cancel_over_limit, end_overdue
 from judging.queue.renew import hear
@@ -129,6 +130,10 @@ class Word:
     runner: UUID
 
     @property
+    def problem(self) -> UUID:
+        return ProblemVersion.objects.values_list("problem", flat=True).get(id=self.row.version)
+
+    @property
     def in_hand(self) -> bool:
         """Return whether the sender holds the job on the channel, and has not delivered yet."""
         holds = self.row.token == self.token and self.row.runner == self.runner
@@ -173,17 +178,22 @@ def finish(job: UUID, *, runner: UUID, token: UUID | None, output: bytes, in_cou
             return None
         if said.in_hand and in_course and said.row.started_at is None:
             raise NotStarted
+        actor = f"runner:{runner}"
+        # Once an outcome has arrived, it ends the job. So a fallback's is read first.
+        if is_of_fallback(said.token) and isinstance(reason := report_in(output, problem=said.problem), str):
+            if said.in_hand:
+                return_from_fallback(said.locked, said.row, actor=actor, reason=NO_RESULT + reason)
+            return None
         word = _take_again(said) if said.waits_again else said
         if not (word.in_hand or (word.lost and is_live(word.row.submission))):
             return None
         outcome = _keep(word, OutcomeKind.COMPLETED, output)
-        actor = f"runner:{runner}"
         word.locked.move(job, RecordType.ARRIVED, actor=actor, token=str(word.token), outcome=str(outcome.id))
         return outcome.id
 
 
 def fail(job: UUID, *, runner: UUID, token: UUID | None, output: bytes, error: str, key: bytes = b"") -> None:
-    """The run failed: the job does, with the runner's reason; no other runner tries.
+    """The run failed: the job does, with the runner's reason. No other runner tries, unless this one is a fallback.
 
     When contact had been lost its words are kept, and an outcome may still come. Raises StorageUnavailable.
     """
@@ -191,18 +201,27 @@ def fail(job: UUID, *, runner: UUID, token: UUID | None, output: bytes, error: s
         if word is None:
             return
         if word.in_hand:
-            _keep(word, OutcomeKind.FAILED, output, error)
+            actor = f"runner:{runner}"
             reason = public_reason(cut(storable(error), ERROR_BYTES), job=job, runner=runner) or "no reason given"
-            word.locked.move(job, RecordType.FAILED, actor=f"runner:{runner}", token=str(word.token), reason=reason)
+            if is_of_fallback(word.token):
+                return_from_fallback(word.locked, word.row, actor=actor, reason=reason, is_fault=True)
+                return
+            _keep(word, OutcomeKind.FAILED, output, error)
+            word.locked.move(job, RecordType.FAILED, actor=actor, token=str(word.token), reason=reason)
         elif word.lost and is_live(word.row.submission) and not Outcome.objects.filter(token=word.token).exists():
             _keep(word, OutcomeKind.FAILED, output, error)
 
 
 def abandon(job: UUID, *, runner: UUID, token: UUID | None, key: bytes = b"") -> None:
-    """The runner has stopped the run, told to or not: a job that it holds is cancelled."""
+    """The runner has stopped the run, told to or not: a job that it holds is cancelled, unless it is a fallback."""
     with _heard(job, runner, token, key) as word:
-        if word is not None and word.in_hand:
-            word.locked.move(job, RecordType.CANCELLED, actor=f"runner:{runner}", reason="cancelled by the runner")
+        if word is None or not word.in_hand:
+            return
+        actor, reason = f"runner:{runner}", "cancelled by the runner"
+        if is_of_fallback(word.token):
+            return_from_fallback(word.locked, word.row, actor=actor, reason=reason)
+        else:
+            word.locked.move(job, RecordType.CANCELLED, actor=actor, reason=reason)
 
 
 @contextmanager
@@ -241,7 +260,7 @@ def last_delivery(job: UUID, runner: UUID) -> UUID | None:
 
 def _keep(word: Word, kind: OutcomeKind, output: bytes, error: str = "") -> Outcome:
     """The output where it is read from, and its row. Under the lock, so that what lies there is what was accepted."""
-    problem = ProblemVersion.objects.values_list("problem", flat=True).get(id=word.row.version)
+    problem = word.problem
     run_outputs.keep(problem, word.row.id, output)
     return Outcome.objects.create(
         id=new_id(),

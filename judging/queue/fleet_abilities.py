@@ -12,7 +12,8 @@ from runners.models import IS_FLEET, Runner
 
 # Nothing here names a machine, so equal members leave the fleet's row as it is, and the caches that depend on it.
 _KINDS = """
-SELECT DISTINCT product, version, problem_types, external, generation, languages, missing_languages, features, versions::text, room_mib
+SELECT DISTINCT product, version, problem_types, external, generation, languages, missing_languages, features, versions::text, room_mib,
+    judge_json_member(machine, 'isolated') = 'false'
 FROM runners_runner WHERE fleet_id = %s AND state = 'approved'
 """
 
@@ -36,7 +37,7 @@ def abilities_of_members(fleet: UUID) -> dict[str, Any]:
         kinds = cursor.fetchall()
     if not kinds:
         return {}
-    products, versions, types, externals, generations, languages, missing, features, compilers, rooms = zip(*kinds, strict=True)
+    products, versions, types, externals, generations, languages, missing, features, compilers, rooms, unsafe = zip(*kinds, strict=True)
     columns = {
         "product": ", ".join(sorted(set(products)))[:128],
         "version": ", ".join(sorted(set(versions)))[:64],
@@ -50,6 +51,8 @@ def abilities_of_members(fleet: UUID) -> dict[str, Any]:
         "versions": _merged(compilers),
         "room_mib": None if None in rooms else max(rooms),
     }
+    # Members without a sandbox take nothing as a fallback, so that work must not start more of them.
+    machine: dict[str, Any] = {"isolated": False} if all(unsafe) else {}
     # A member that declares no generation or no languages gets any job.
     if None not in generations:
         columns["generation"] = max(generations)
@@ -59,7 +62,9 @@ def abilities_of_members(fleet: UUID) -> dict[str, Any]:
         names = _union(languages)
         columns["languages"] = names
         columns["missing_languages"] = [name for name in _union(missing) if name not in names]
-        columns["machine"] = json.dumps({"languages": names}, separators=(",", ":"))
+        machine["languages"] = names
+    if machine:
+        columns["machine"] = json.dumps(machine, separators=(",", ":"))
     return columns
 
 

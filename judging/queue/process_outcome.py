@@ -21,6 +21,7 @@ from judging.transactions import one_read, one_transaction
 LEFT_OVER = timedelta(seconds=5)
 """An outcome waits this long for the process that stored it. Then a sweep takes it over."""
 _BATCH = 500
+NO_RESULT = "the output makes no result: "
 
 
 def process(outcome: UUID) -> bool:
@@ -60,7 +61,12 @@ def _said(outcome: Outcome) -> Report | str:
     document = run_outputs.read(outcome.problem, outcome.job)
     if document is None:
         return "the output document is gone"
-    adapter = Problem.objects.values_list("adapter", flat=True).get(id=outcome.problem)
+    return report_in(document, problem=outcome.problem)
+
+
+def report_in(document: bytes, *, problem: UUID) -> Report | str:
+    """Return what an output document reports, or why it reports nothing."""
+    adapter = Problem.objects.values_list("adapter", flat=True).get(id=problem)
     try:
         found = verdict_of(document, adapter=adapter, limits=settings.LIMITS)
         return Report(**asdict(found))
@@ -92,5 +98,4 @@ def _end(outcome: Outcome, said: Report | str) -> bool:
 
 
 def _fail(locked: LockedThread, row: JobRow, reason: str) -> None:
-    words = f"the output makes no result: {reason}"
-    locked.move(row.id, RecordType.FAILED, actor="system", token=str(row.token), reason=words)
+    locked.move(row.id, RecordType.FAILED, actor="system", token=str(row.token), reason=NO_RESULT + reason)

@@ -11,6 +11,7 @@ from django.db import connection
 
 from judging.models import Delivery, Job, Lane
 from judging.queue.batches import note_failure
+from judging.queue.fallback_leases import is_of_fallback, return_from_fallback
 from judging.queue.lock import LockedThread, lock_free_jobs, write_all
 from judging.queue.long_jobs import gives_way
 from judging.rules.failures import OUT_OF_TIME, OVER_LIMIT
@@ -129,13 +130,15 @@ def end_overdue(locked: LockedThread, row: JobRow, *, actor: str) -> JobRow | No
 
 
 def cancel_over_limit(locked: LockedThread, row: JobRow, *, actor: str) -> JobRow:
-    """Cancel a held run with its hard limit as the reason. One that gave way returns to the queue."""
+    """Cancel a held run with its hard limit as the reason. One that gave way, or that a fallback holds, returns to the queue."""
     if _gave_way(row):
         # As when an operator returns it: that never fails the job.
         locked.move(row.id, RecordType.REQUEUED, actor=actor, cause=Cause.OPERATOR, token=str(row.token), reason=OUT_OF_TIME)
         return locked.returned(row.id, actor=actor)
     limit = settings.LIMITS.hard_limit(row.timeout)
     reason = f"{OVER_LIMIT} of {limit} seconds"
+    if is_of_fallback(row.token):
+        return return_from_fallback(locked, row, actor=actor, reason=reason)
     return locked.move(row.id, RecordType.CANCELLED, actor=actor, reason=reason, limit=limit)
 
 

@@ -16,6 +16,7 @@ from judging.ledger.salts import new_salt, public_documents
 from judging.models import Result
 from judging.notify import Judged, Work, announce
 from judging.queue.attach import attach_held
+from judging.queue.fallback_leases import is_of_fallback, return_from_fallback
 from judging.queue.larger_runner import ask_for_larger_runner
 from judging.queue.lock import LockedThread
 from judging.queue.public_reasons import public_reason
@@ -287,7 +288,7 @@ _OTHER_VERSION = """
 SELECT EXISTS (SELECT FROM judge_runners_for(%(lane)s, judge_needs(%(job)s)) m JOIN runners_runner u ON u.id = m.id
     WHERE m.approved AND NOT m.paused AND m.fits IN ('yes', 'unread') AND m.seen_at > judge_now() - %(seen)s::interval
         AND NOT EXISTS (SELECT FROM judging_delivery d JOIN runners_runner h ON h.id = d.runner_id
-            WHERE d.job_id = %(job)s AND h.version = u.version))
+            WHERE d.job_id = %(job)s AND h.version = u.version AND NOT d.is_fallback))
 """
 
 
@@ -315,6 +316,8 @@ def _fail(locked: LockedThread, row: JobRow, said: Report) -> Reported:
         is_final = not has_larger or row.deliveries >= row.cap
         said = replace(said, unjudgeable=True, failure_reason=reason)
     reason = said.public_reason or reason
+    if said.unjudgeable and is_of_fallback(row.token):
+        return Reported(None, return_from_fallback(locked, row, actor=actor, reason=reason).state, duplicate=False)
     if not is_final:
         if said.unjudgeable and said.room_mib is None:
             reason = cut(FOR_ANOTHER_VERSION + reason, settings.LIMITS.reason_bytes)

@@ -10,7 +10,8 @@ OUT_OF_TIME = "it gave way to other jobs, and so ran out of time"
 OVER_LIMIT = "the run exceeded its limit"
 LEASE_RAN_OUT = "the lease ran out"
 FOR_ANOTHER_VERSION = "left to a runner of another version: "
-"""A reason that begins so blames no runner and no problem (judging/sql/is_fault.sql)."""
+FOR_OWN_RUNNERS = "left to the pool's own runners: "
+"""A reason that begins with one of these two blames no runner and no problem (judging/sql/is_fault.sql)."""
 NEVER_FINISHED = "the run never finished: its time ran out, or its machine did not start"
 LOST_FILE = "The server has lost a file of this submission. The jury is told, and you can send it again."
 GIVEN_UP_FOR_LOST_FILE = f"Cannot be judged: {LOST_FILE}"
@@ -54,7 +55,8 @@ def failure_of(move: Move, before: JobRow, after: JobRow) -> str:
     cause = move.data.get("cause")
     if move.type is RecordType.EXPIRED or cause == Cause.SILENT:
         return LEASE_RAN_OUT
-    if after.deliveries < before.deliveries or (move.type is RecordType.REQUEUED and cause not in _LOST):
+    is_lost = cause in _LOST or str(move.data.get("reason")).startswith(FOR_OWN_RUNNERS)
+    if after.deliveries < before.deliveries or (move.type is RecordType.REQUEUED and not is_lost):
         return ""
     return str(move.data.get("reason") or cause or move.type)[:LONGEST]
 

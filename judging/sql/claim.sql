@@ -13,7 +13,7 @@
 --   nothing     no work is waiting for this runner
 --
 -- matches.sql has the protocol's conditions. runners_for.sql asks the same functions for all runners and one lane.
--- This asks them for one runner and many lanes, with the runner's row read once.
+-- This asks them for one runner and many lanes, with the runner's row read once. fallback_jobs.sql adds the work of other pools.
 --
 -- With p_granted NULL nothing is leased: the answer says what a claim would find, and `ready` names the thread.
 -- p_seen is how recently a runner must have been seen for others_first.sql to leave a job to it.
@@ -37,6 +37,8 @@ DECLARE
     held_back text[] := '{}';
     candidate record;
     passed boolean := false;
+    helped record;
+    is_fallback boolean := false;
     r record;
     next judging_thread;
     moment timestamptz;
@@ -51,7 +53,8 @@ BEGIN
     SELECT u.state, u.paused_at, u.external, u.problem_types, u.tags,
             u.generation, u.features, u.languages, u.missing_languages, u.fault, u.withdrawn, u.room_mib,
             EXISTS (SELECT 1 FROM judging_delivery d
-                WHERE d.runner_id = p_runner AND d.failure <> '' AND d.ended_at > now() - interval '10 minutes') AS has_failed INTO who
+                WHERE d.runner_id = p_runner AND d.failure <> '' AND d.ended_at > now() - interval '10 minutes') AS has_failed,
+            EXISTS (SELECT 1 FROM runners_pool p WHERE p.fallback_id IS NOT NULL) AS may_help INTO who
         FROM runners_runner u WHERE u.id = p_runner;
     IF who.state IS DISTINCT FROM 'approved' THEN
         answer := 'unapproved';
@@ -126,6 +129,27 @@ BEGIN
         END LOOP;
     END IF;
 
+    -- The class decides first, and within a class the runner's own work. A few of each kind are enough, since others may lock some.
+    IF who.may_help AND held.head_priority IS DISTINCT FROM 0 THEN
+        FOR candidate IN
+            SELECT * FROM judge_fallback_jobs(p_runner, 4, least(held.head_priority - 1, 2)) o
+            WHERE o.job <> ALL (others_first) AND split_part(o.needs, ' ', 1) <> ALL (held_back)
+            ORDER BY o.priority, o.place, o.job
+        LOOP
+            -- With the same number of records, the job is still what was offered.
+            SELECT t.id, t.n, t.tail, t.last_at, t.head, t.head_priority, t.head_needs, l.problem_type, l.config INTO helped
+                FROM judging_thread t JOIN judging_lane l ON l.id = t.lane_id
+                WHERE t.id = candidate.thread AND t.n = candidate.n AND l.config = candidate.config
+                FOR NO KEY UPDATE OF t SKIP LOCKED;
+            IF FOUND THEN
+                held := helped;
+                is_fallback := true;
+                EXIT;
+            END IF;
+            passed := true;
+        END LOOP;
+    END IF;
+
     -- Expired leases come last: while there is other work, the sweep ends them, which is never more than seconds away.
     -- An earlier release stored deadlines before the end of the granted lease, so both times must have passed.
     IF held.id IS NULL THEN
@@ -194,8 +218,8 @@ BEGIN
     IF NOT FOUND THEN
         RAISE EXCEPTION 'job % is not what it was under the lock', r.id USING ERRCODE = 'AZ001';
     END IF;
-    INSERT INTO judging_delivery (token, job_id, fence, runner_id, claimed_at, ending)
-        VALUES (r.token, r.id, r.fence, p_runner, moment, '');
+    INSERT INTO judging_delivery (token, job_id, fence, runner_id, claimed_at, ending, is_fallback)
+        VALUES (r.token, r.id, r.fence, p_runner, moment, '', is_fallback);
     IF r.more THEN
         SELECT j.id, j.priority, j.created_at, j.place INTO next.head, next.head_priority, next.head_created_at, next.head_place
             FROM judging_job j

@@ -1,11 +1,13 @@
--- Whether an approved runner of this kind with at least so many MiB answers (answers.sql).
-CREATE OR REPLACE FUNCTION judge_kind_answers(p_kind uuid, p_room integer, p_silent interval, p_connected interval)
+-- Whether an approved runner of this kind with at least so many MiB answers (answers.sql). Those in p_but do not count.
+CREATE OR REPLACE FUNCTION judge_kind_answers(p_kind uuid, p_room integer, p_silent interval, p_connected interval,
+    p_but uuid[] DEFAULT '{}')
 RETURNS boolean LANGUAGE plpgsql STABLE AS $$
 DECLARE
     silent_before timestamptz := judge_now() - p_silent;
     gone_before timestamptz := judge_now() - p_connected;
 BEGIN
     PERFORM FROM runners_runner u WHERE u.state = 'approved' AND u.kind = p_kind AND (u.room_mib < p_room) IS NOT TRUE
+        AND u.id <> ALL (p_but)
         -- This only saves a call for each of thousands that are surely silent.
         AND CASE WHEN u.last_seen_at >= silent_before OR u.product <> 'assize-agent' AND (u.last_seen_at >= gone_before
                 OR u.id IN (SELECT j.runner_id FROM judging_job j WHERE j.state = 'running'))

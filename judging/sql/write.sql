@@ -49,6 +49,9 @@ BEGIN
     END LOOP;
     IF p_handed <> '[]'::jsonb THEN
         INSERT INTO judging_delivery SELECT * FROM jsonb_populate_recordset(NULL::judging_delivery, p_handed);
+        -- Only a late result is leased here, to the runner that lost the job. A fallback stays one.
+        UPDATE judging_delivery d SET is_fallback = true FROM judging_delivery lost
+            WHERE d.token = (p_handed->0->>'token')::uuid AND lost.job_id = d.job_id AND lost.fence = d.fence - 1 AND lost.is_fallback;
     END IF;
     SELECT t.* INTO was FROM judging_thread t WHERE t.id = p_thread;
     UPDATE judging_thread t SET

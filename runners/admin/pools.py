@@ -19,6 +19,7 @@ from config.shared.admin.options import BaseAdmin
 from judging.admin.pool_rows import pool_rows
 from judging.errors import Refusal
 from judging.health import queries, waits
+from judging.health.fallback_pools import ready_helpers
 from judging.health.pool_alerts import BEHIND
 from judging.health.pools import PoolState
 from judging.health.runner_alerts import unequal_pools
@@ -31,6 +32,7 @@ from judging.queue.loans import return_loans
 from judging.queue.runner_locks import runners_lock
 from judging.rules.states import JobState
 from judging.text import listed, many, roughly
+from runners.admin.fallback import FallbackForm
 from runners.admin.performance import add_standing
 from runners.admin.pool_choice import pool_name
 from runners.admin.pool_members import PoolMembersForm, ReturnLoansForm
@@ -42,6 +44,14 @@ HARDWARE = ["architecture", "cpu", "memory_mib", "disk_mib", "network"]
 
 def _names(runners: Iterable[Runner]) -> str:
     return listed((runner.name for runner in runners), most=MOST_PROPOSED)
+
+
+def _helpers_of(pool: Pool) -> str:
+    """Return what its fallback could bring now, or nothing."""
+    ready = ready_helpers(pool.fallback.name, queries.runner_groups()) if pool.fallback else []
+    fleets = [f"the fleet {group.sample.name}" for group in ready if group.sample.is_fleet]
+    workers = sum(group.workers for group in ready if not group.sample.is_fleet)
+    return listed([many(workers, "worker"), *fleets] if workers else fleets)
 
 
 def _log_pools(request: HttpRequest, runners: Iterable[Runner], form: NoteForm) -> None:
@@ -75,7 +85,7 @@ class PoolAdmin(BaseAdmin):
         ),
     ]
     when_empty = "A pool is made when a runner, a part or a contest first names it."
-    actions_detail = ["retag_runners", "give_back"]
+    actions_detail = ["retag_runners", "choose_fallback", "give_back"]
 
     def prepare_objects(self, request: HttpRequest, objects: list[Any]) -> None:
         survey = Survey()
@@ -127,6 +137,8 @@ class PoolAdmin(BaseAdmin):
             "pool": pool,
             "runners": runners,
             "lent": _names(lent_to(pool.name)),
+            "helpers": _helpers_of(pool),
+            "helped": list(pool.helped_pools.all()),
             "waiting": jobs,
             "causes": dict.fromkeys(why[job.id][0] for job in jobs),
             "urgent": URGENT,
@@ -152,6 +164,17 @@ class PoolAdmin(BaseAdmin):
         _log_pools(request, chain(*moves.values()), form)
         who = "".join(f" {move}: {_names(runners)}." for move, runners in moves.items())
         return f"{pool.name} has {many(len(form.cleaned_data['runners']), 'runner')} now.{who}"
+
+    @dialog_action(
+        description="Choose a fallback",
+        permissions=["runners.retag_runner"],
+        help_text="A job that has waited here for a minute is also offered to the runners of the fallback pool. Nobody has to click.",
+        form_submit_text="Save the fallback",
+        form_class=FallbackForm,
+        icon="support",
+    )
+    def choose_fallback(self, request: HttpRequest, pool: Pool, form: FallbackForm) -> str:
+        return form.save()
 
     @dialog_action(
         description="Give runners back",

@@ -1,9 +1,10 @@
-"""List pools, and choose the runners that serve one."""
+"""List pools, and choose the runners that serve one and its fallback."""
 
 from functools import partial
 from typing import Any
 from uuid import UUID
 
+from django.conf import settings
 from django_filters import rest_framework as filters
 from drf_spectacular.utils import extend_schema
 from rest_framework import serializers
@@ -18,14 +19,18 @@ from judging.api.documents import Document
 from judging.api.fields import Instant
 from judging.api.permissions import IsOperatorOfSite
 from judging.api.strict import ConfirmMember, Paged, StrictSerializer
-from judging.errors import MalformedRequest, NotFound
+from judging.errors import MalformedRequest, NotAllowed, NotFound
 from judging.health.pools import pool_states
+from judging.health.runner_alerts import unequal_to_fallback
 from judging.health.stranding import stranded_by
 from judging.health.survey import Survey
+from judging.queue.fallbacks import name_fallback
 from judging.queue.runner_locks import runners_lock
 from judging.queue.runners import retag_runners
+from runners.admin.fallback import fallback_named
 from runners.admin.pool_members import MOST_RUNNERS
 from runners.models import DEFAULT_POOL, Pool, Runner, RunnerState, pools_of
+from runners.registration import clean_tags
 
 
 class PoolDocument(Document):
@@ -34,6 +39,7 @@ class PoolDocument(Document):
     id = serializers.UUIDField(source="uuid")
     name = serializers.CharField()
     description = serializers.CharField()
+    fallback = serializers.CharField(source="fallback_name", allow_null=True, help_text="The pool that helps after a minute.")
     runners = serializers.IntegerField(source="state.approved")
     working = serializers.IntegerField(source="state.working", help_text="The runners that take jobs now.")
     waitingJobs = serializers.IntegerField(source="state.backlog.jobs")
@@ -44,6 +50,10 @@ class PoolDocument(Document):
         child=serializers.IntegerField(),
         help_text="How many are `busy`, `idle`, `away`, `paused` and `unwell`. A fleet's members count singly.",
     )
+
+    def to_representation(self, instance: Any) -> dict[str, Any]:
+        """Keep the null of a pool without a fallback."""
+        return super().to_representation(instance) | {"fallback": instance.fallback_name}
 
 
 class PoolMembersSerializer(StrictSerializer):
@@ -59,6 +69,14 @@ class PoolMembersSerializer(StrictSerializer):
         return attrs
 
 
+class PoolChangeSerializer(StrictSerializer):
+    fallback = serializers.CharField(allow_null=True, max_length=64, help_text="A pool's name, or null for none.")
+    confirm = ConfirmMember()
+
+    def validate_fallback(self, name: str | None) -> str | None:
+        return name and clean_tags([name], limits=settings.LIMITS)[0]
+
+
 class PoolFilter(filters.FilterSet):
     name = filters.CharFilter()
 
@@ -71,12 +89,36 @@ class PoolViewSet(Paged, ListModelMixin, PeopleViewSet):
     shut_at = frozenset()
     serializer_class = PoolDocument
     filterset_class = PoolFilter
-    queryset = Pool.objects.all()
+    queryset = Pool.objects.select_related("fallback")
     lookup_url_kwarg = "pool"
     lookup_value_converter = "uuid"
 
     def paginate_queryset(self, queryset: Any) -> Any:
         return _with_usage(super().paginate_queryset(queryset))
+
+    @extend_schema(request=PoolChangeSerializer, responses=PoolDocument)
+    def partial_update(self, request: Request, pool: UUID) -> Response:
+        """Name its fallback. Machines that differ or are unknown must be confirmed."""
+        if not request.user.has_perm("runners.retag_runner"):
+            raise NotAllowed
+        validated_data = self.validated(request.data, PoolChangeSerializer)
+        fallback = validated_data["fallback"]
+        with runners_lock():
+            row = self._row(pool)
+            warnings = unequal_to_fallback(row, fallback)
+            # First, so that nobody confirms what is then refused.
+            name_fallback(row.name, fallback)
+            require_confirmed(warnings, validated_data.get("confirm"))
+            self.note(row, fallback_named(row.name, fallback))
+            row = self._row(pool)
+        _with_usage([row])
+        return Response(PoolDocument(row).data)
+
+    def _row(self, pool: UUID) -> Pool:
+        row = self.get_queryset().filter(uuid=pool).first()
+        if row is None:
+            raise NotFound
+        return row
 
     @extend_schema(responses=PoolDocument)
     @action(detail=True, methods=["post"], serializer_class=PoolMembersSerializer, required_permission="runners.retag_runner")
@@ -84,9 +126,7 @@ class PoolViewSet(Paged, ListModelMixin, PeopleViewSet):
         """Retag runners into this pool or out of it, all or none."""
         validated_data = self.validated(request.data)
         with runners_lock():
-            row = Pool.objects.filter(uuid=pool).first()
-            if row is None:
-                raise NotFound
+            row = self._row(pool)
             change = partial(retag_runners, _new_pools(row.name, validated_data))
             require_confirmed(stranded_by(change), validated_data.get("confirm"))
             change()

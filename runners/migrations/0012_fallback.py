@@ -15,7 +15,7 @@ class Migration(migrations.Migration):
                 editable=False,
                 help_text="Its runners are also offered the jobs that have waited here for a minute.",
                 null=True,
-                on_delete=django.db.models.deletion.SET_NULL,
+                on_delete=django.db.models.deletion.RESTRICT,
                 related_name="helped_pools",
                 to="runners.pool",
             ),

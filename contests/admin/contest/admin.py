@@ -206,7 +206,7 @@ class ActivityAdmin(PoolFieldsMixin, BaseAdmin):
         is_available=lambda contest: not has_room(contest),
     )
     def reserve(self, request: HttpRequest, contest: Activity, form: ReserveRunnersForm) -> str:
-        reservation.reserve(contest.id, runners=form.cleaned_data["runners"], pool=form.cleaned_data["pool"])
+        form.reserve()
         count = len(form.cleaned_data["runners"])
         return f"{count} runner{' judges' if count == 1 else 's judge'} only {contest.title} now, as {form.cleaned_data['pool']}."
 

@@ -2,20 +2,22 @@
 
 from collections.abc import Iterable
 from datetime import timedelta
-from functools import partial
 from typing import Any
 from uuid import UUID
 
 from django import forms
-from unfold.widgets import UnfoldAdminCheckboxSelectMultipleWidget, UnfoldAdminTextInputWidget
+from django.db.models import Q
+from unfold.widgets import UnfoldAdminCheckboxSelectMultipleWidget, UnfoldAdminSelectWidget, UnfoldAdminTextInputWidget
 
 from config.shared.admin.forms import NoteForm
 from contests.models import Activity, Reservation, ReservedRunner
 from contests.pools import reservation
 from judging.health.queries import with_contact
+from judging.health.runner_alerts import unequal_to_fallback
+from judging.queue.fallbacks import fallback_names
 from runners.admin.pool_choice import pool_name, runner_choices
 from runners.admin.stranding import RunnersLockMixin, StrandingMixin
-from runners.models import BY_NAME, Runner, RunnerState, pools_of
+from runners.models import BY_NAME, Pool, Runner, RunnerState, pools_of
 
 MOST_MACHINES = 500
 LASTS = timedelta(days=3650)
@@ -37,7 +39,14 @@ class ReserveRunnersForm(StrandingMixin, NoteForm):
         help_text="Of this $contest alone.",
     )
     runners = forms.TypedMultipleChoiceField(label="Runners", coerce=UUID, widget=UnfoldAdminCheckboxSelectMultipleWidget)
-    field_order = ("pool", "runners", "anyway")
+    fallback = forms.TypedChoiceField(
+        label="Fallback pool",
+        required=False,
+        empty_value=None,
+        widget=UnfoldAdminSelectWidget,
+        help_text="It helps after a minute, as it does now. Its runners will read the tests and the teams' programs.",
+    )
+    field_order = ("pool", "runners", "fallback", "anyway")
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -47,6 +56,21 @@ class ReserveRunnersForm(StrandingMixin, NoteForm):
         self.machines = {row.id: row for row in with_contact(free)[:MOST_MACHINES]}
         field: Any = self.fields["runners"]
         field.choices = runner_choices(self.machines.values())
+        self._offer_fallback()
+
+    def _offer_fallback(self) -> None:
+        """Without this, the contest would lose the fallback of its present pool unnoticed."""
+        present = sorted({name for pool, name in fallback_names().items() if pool in pools_of(self.obj.pools)})
+        if not present or not self.request.user.has_perm("runners.retag_runner"):
+            del self.fields["fallback"]
+            return
+        field: Any = self.fields["fallback"]
+        field.choices = [("", "None"), *((name, name) for name in present)]
+        self.initial["fallback"] = present[0]
+
+    def reserve(self) -> None:
+        runners, pool = self.cleaned_data["runners"], self.cleaned_data["pool"]
+        reservation.reserve(self.obj.id, runners=runners, pool=pool, fallback=self.cleaned_data.get("fallback"))
 
     def get_summary(self) -> Iterable[object]:
         own = self.obj.rounds.exclude(pools=[]).count()
@@ -63,7 +87,8 @@ class ReserveRunnersForm(StrandingMixin, NoteForm):
         runners, pool = self.cleaned_data.get("runners"), self.cleaned_data.get("pool")
         if not runners or pool is None:
             return []
-        return self.get_stranded(partial(reservation.reserve, self.obj.id, runners=runners, pool=pool), within=LASTS)
+        unequal = unequal_to_fallback(Pool(name=pool), self.cleaned_data.get("fallback"), members=Q(id__in=runners))
+        return [*self.get_stranded(self.reserve, within=LASTS), *unequal]
 
 
 class GiveRunnersBackForm(RunnersLockMixin, NoteForm):

@@ -14,11 +14,11 @@ from django.utils.translation import override
 from config.shared.admin import html
 from contests.admin.submissions.verdicts import length
 from judging.health import queries
+from judging.health.fallbacks import fallback_words, help_with_jobs, is_helped
 from judging.health.place_in_queue import waiting
 from judging.health.queries import need_of
 from judging.health.waits import in_thread, waits_of
-from judging.health.why_waiting import STEPPED_OVER, WAITS_FOR, Obstacle, WaitsFor, strength
-from judging.health.work_alerts import ABOUT_RUNNERS
+from judging.health.why_waiting import ABOUT_RUNNERS, STEPPED_OVER, WAITS_FOR, Obstacle, WaitsFor, strength
 from judging.models import Delivery, Job, Lane, Submission
 from judging.models.carried import was_carried_over
 from judging.rules.failures import LEASE_RAN_OUT
@@ -129,7 +129,10 @@ def _why_queued(job: Job) -> Why:
     obstacle = first.obstacle
     if wait.lasting:
         cures = cures_of(obstacle, job.lane)
-        return Why("No runner can judge it now.", first.words, cures, names_runners=obstacle in ABOUT_RUNNERS)
+        helps = help_with_jobs([job.id] if obstacle in ABOUT_RUNNERS else [])[job.id]
+        headline = "Its usual runners cannot judge it now." if is_helped(helps) else "No runner can judge it now."
+        words = f"{first.words} {fallback_words(helps)}".strip()
+        return Why(headline, words, cures, names_runners=obstacle in ABOUT_RUNNERS)
     if obstacle is Obstacle.ALL_BUSY:
         stands = waiting(job)
         soon = f" Verdicts come in about {stands.seconds} s at this pace." if stands.seconds else ""

@@ -2,6 +2,7 @@
 
 import json
 from dataclasses import dataclass
+from typing import Any
 from uuid import UUID, uuid4
 
 import pytest
@@ -13,6 +14,7 @@ from contests.models import Assignment
 from judging import queue
 from judging.errors import RunnerNotApproved
 from judging.health import fleets, queries, waits
+from judging.health.fallbacks import help_with_jobs, is_helped
 from judging.health.why_waiting import strength
 from judging.models import Job
 from judging.queue import ClaimedJob, Report
@@ -20,6 +22,7 @@ from judging.queue.blame import recent_leases
 from runners.agent import GENERATION
 from runners.agent.packages.features import FEATURES
 from runners.models import Runner, RunnerState
+from runners.registration import note_pools
 from tests import factories
 from tests.support.queue import OPERATOR, claimed, report
 
@@ -34,6 +37,7 @@ REASONS = {
     "type": lambda work: {"problem_types": ["other@1"]},
     "flag": lambda work: {"external": True},
     "pool": lambda work: {"tags": ["elsewhere"]},
+    "only a fallback": lambda work: {"tags": ["spare"]},
     "pause": lambda work: {"paused_at": Clock()},
     "fault": lambda work: {"fault": "The disk is full."},
     "language": lambda work: {"languages": ["c"], "missing_languages": ["java"]},
@@ -50,8 +54,10 @@ DIFFERENCES = {
     "a package is fetched before any job is known, and while a runner is mended": ("packages", {"fault", *OF_ONE_JOB}),
     "only an approved runner has a token to ask for packages": ("packages", {"approval"}),
     "a pool's numbers are about no single job": ("pool's numbers", OF_ONE_JOB),
+    "a fallback gets a job that has waited": ("claim", {"only a fallback"}),
+    "a fleet grows for what it gets as a fallback": ("fleet's demand", {"only a fallback"}),
 }
-"""These askers count the runner on purpose, although it would not get the job."""
+"""These askers count the runner on purpose, although the others do not."""
 
 
 @dataclass
@@ -61,21 +67,26 @@ class Scene:
     work: factories.Work
     runner: UUID
     sound: UUID
+    clock: Any
 
     def send(self) -> UUID:
         """Return a waiting job in Java that is known to need over 512 MiB."""
         job = factories.submission(self.work, props=json.dumps({"language": "java"})).job
         report(claimed(self.sound), Report(infrastructure_failure=True, failure_reason="no room", room_mib=512))
+        self.clock.forward(minutes=1)
+        Runner.objects.filter(id=self.runner).update(last_seen_at=Clock())
         return job
 
 
-def make_scene(reason: str) -> Scene:
+def make_scene(reason: str, clock) -> Scene:
     work = factories.work(package=factories.package(), config='{"contestTimeFactors":{"java":2}}')
     Assignment.objects.create(round=factories.RoundFactory(), problem=work.problem, lane=work.lane, slug="A", position=1)
     approved = SOUND | {"state": RunnerState.APPROVED}
     sound = factories.RunnerFactory(version="0.8.0", **approved)
     runner = factories.RunnerFactory(version="0.7.0", last_seen_at=Clock(), **approved | REASONS[reason](work))
-    return Scene(work, runner.id, sound.id)
+    note_pools(["spare"])
+    queue.name_fallback("default", "spare")
+    return Scene(work, runner.id, sound.id, clock)
 
 
 def ask(statement: str, *values):
@@ -138,11 +149,16 @@ ASKERS = {
     "pool's numbers": by_pools_numbers,
     "fleet's demand": by_fleets_demand,
 }
+FALLBACKS_ASKERS = {
+    "claim": by_the_claim,
+    "why it waits": lambda scene, job: is_helped(help_with_jobs([job])[job]),
+    "fleet's demand": by_fleets_demand,
+}
 
 
 @pytest.mark.parametrize("reason", REASONS)
-def test_all_who_ask_agree_on_whether_a_runner_can_take_a_job(reason):
-    scene = make_scene(reason)
+def test_all_who_ask_agree_on_whether_a_runner_can_take_a_job(reason, clock):
+    scene = make_scene(reason, clock)
     counted = set()
     for name, asker in ASKERS.items():
         job = scene.send()
@@ -156,18 +172,34 @@ def test_all_who_ask_agree_on_whether_a_runner_can_take_a_job(reason):
 
 
 @pytest.mark.parametrize("reason", REASONS)
-def test_the_claim_decides_alike_far_down_the_queue(reason):
+def test_the_claim_decides_alike_far_down_the_queue(reason, clock):
     """It tries the first 16 threads, and then looks lane by lane."""
-    scene = make_scene(reason)
+    scene = make_scene(reason, clock)
     foreign = factories.work(problem_type="foreign@1")
     for _ in range(16):
         queue.submit(queue.NewSubmission(lane=foreign.lane.id, version=foreign.version.id, files=()), actor=OPERATOR)
 
-    assert by_the_claim(scene, scene.send()) == (reason == "none")
+    assert by_the_claim(scene, scene.send()) == (reason in {"none", "only a fallback"})
 
 
-def test_a_job_that_waits_for_another_version_is_held_against_nobody():
-    scene = make_scene("none")
+@pytest.mark.parametrize("reason", [*sorted(REASONS.keys() - {"pool", "only a fallback"}), "no sandbox"])
+def test_all_other_conditions_hold_for_a_fallback(reason, clock):
+    scene = make_scene("none" if reason == "no sandbox" else reason, clock)
+    machine = '{"isolated":false}' if reason == "no sandbox" else ""
+    Runner.objects.filter(id=scene.runner).update(tags=["spare"], machine=machine)
+    counted = set()
+    for name, asker in FALLBACKS_ASKERS.items():
+        job = scene.send()
+        if asker(scene, job):
+            counted.add(name)
+        queue.cancel(job, by=OPERATOR, reason="asked")
+
+    on_purpose = {name for name, reasons in DIFFERENCES.values() if reason in reasons}
+    assert counted == (set(FALLBACKS_ASKERS) if reason == "none" else on_purpose & FALLBACKS_ASKERS.keys())
+
+
+def test_a_job_that_waits_for_another_version_is_held_against_nobody(clock):
+    scene = make_scene("none", clock)
     for _ in range(3):
         factories.submission(scene.work, author=uuid4())
         assert report(claimed(scene.sound), UNJUDGEABLE).state == "queued"

@@ -128,8 +128,8 @@ def _submit_on_page(scene, _):
     return _window_of(scene.teams[scene.ravens]).post("/contests/fresh/submit", form).status_code
 
 
-def _claim(scene, _):
-    return _answer(Api(scene.hall_1).post("runner/jobs/claim", {}))
+def _claim_of(box):
+    return _answer(Api(box).post("runner/jobs/claim", {}))
 
 
 def _report(scene, _):
@@ -219,7 +219,10 @@ ON_FLEETS = {
 ON_POOLS = {
     "add a pool": dialog("names", "runners_pool_add", None, lambda s: {"name": "aula"}),
     "describe a pool": dialog("names", "runners_pool_change", lambda s: s.hall, lambda s: {"description": "Upstairs"}, query="?edit"),
-    "rename": dialog("names tags lent reserved lanes", "runners_pool_rename", lambda s: s.hall, lambda s: {"name": "aula"}),
+    "rename": dialog("names tags lent reserved lanes fallback", "runners_pool_rename", lambda s: s.hall, lambda s: {"name": "aula"}),
+    "name a fallback": dialog("fallback", "runners_pool_choose_fallback", lambda s: s.finals, lambda s: {"fallback": "hall"}),
+    "remove the fallback": script("fallback helped", lambda s: f"pools/{s.hall.uuid}", lambda s: {"fallback": None}, method="patch"),
+    "merge the fallback": dialog("fallback helped", "runners_pool_rename", lambda s: s.attic, lambda s: {"name": "finals"}),
     "add by script": script("tags", lambda s: f"pools/{s.finals.uuid}/runners", lambda s: {"add": [s.hall_1.id, s.lent.id]}),
     "borrow": dialog(
         "tags lent",
@@ -228,7 +231,7 @@ ON_POOLS = {
         lambda s: {"runners": [s.hall_1.id, s.lent.id], "is_loan": "on"},
     ),
     "end the loans": dialog("lent", "runners_pool_give_back", lambda s: s.hall),
-    "reserve": dialog("tags lanes", "contests_activity_reserve", lambda s: s.cup, lambda s: {"runners": [s.hall_1.id]}),
+    "reserve": dialog("tags lanes fallback", "contests_activity_reserve", lambda s: s.cup, lambda s: {"runners": [s.hall_1.id]}),
     "end the reservation": dialog("reserved", "contests_activity_give_back", lambda s: s.past),
     "move the reserved": script("reserved", lambda s: f"runners/{s.reserved.id}/tags", lambda s: {"tags": ["room", "finals"]}),
     "retag the contest": dialog("lanes", "contests_activity_retag", lambda s: s.cup, lambda s: {"pools": ["finals"]}),
@@ -267,7 +270,8 @@ OTHERS = {
     "submit on the page": plain("order", _submit_on_page),
     "submit late": submission("past", lambda s: s.herons, "A"),
     "submit late, for the first time": submission("past", lambda s: s.storks, "A"),
-    "claim": plain("hall-1 suspect lanes tags", _claim),
+    "claim": plain("hall-1 suspect lanes tags", lambda s, _: _claim_of(s.hall_1)),
+    "claim as a fallback": plain("helped", lambda s, _: _claim_of(s.helper)),
     "report": plain("hall-1 suspect lanes tags", _report),
     "late result": plain("hall-2", _late_result),
     "join": plain("members joining", lambda s, _: _answer(s.fleet.try_joining(name="new"))),

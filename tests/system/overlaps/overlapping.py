@@ -13,6 +13,7 @@ from tests.support.locks import PATIENCE_SECONDS
 from tests.support.patience import until
 from tests.system.overlaps.calls import CALLS, OTHERS, UNCHANGED
 
+CLAIMS = {"claim", "claim as a fallback"}
 WRITE = re.compile(r"\s*(INSERT|UPDATE|DELETE)\b|.*\bjudge_(write|claim|report|forget_members)\(", re.DOTALL)
 LOCK = re.compile(r".*(pg_advisory|FOR (NO KEY )?UPDATE|judge_lock\()", re.DOTALL)
 NO_JOB = (204, "")
@@ -73,10 +74,10 @@ class Pair:
             self.sends.append(CALLS[name].prepare(scene, browser))
         self.stops = [Stops(), Stops()]
         self.allowed = [self._in_order(0), self._in_order(1)]
-        if "claim" in names:
+        if CLAIMS.intersection(names):
             # A claim may always find nothing: it skips what is locked, and asks again.
             snapshot.restore()
-            answers = [NO_JOB if name == "claim" else send() for name, send in zip(names, self.sends, strict=True)]
+            answers = [NO_JOB if name in CLAIMS else send() for name, send in zip(names, self.sends, strict=True)]
             self.allowed.append(self._result(0, *answers))
 
     def _in_order(self, side):

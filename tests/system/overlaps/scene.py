@@ -85,7 +85,9 @@ class Scene:
         self.paused_member = self.fleet.join(name="paused member").box
         queue.pause_runner(self.paused_member.id, reason="noisy")
         factories.PoolFactory(name="finals")
-        self.hall, self.finals = Pool.objects.get(name="hall"), Pool.objects.get(name="finals")
+        self.helper = factories.box(name="helper", tags=("attic",), problem_types=ICPC)
+        queue.name_fallback("hall", "attic")
+        self.hall, self.finals, self.attic = (Pool.objects.get(name=name) for name in ("hall", "finals", "attic"))
 
     def _add_contests(self):
         now = database_now().replace(second=0, microsecond=0)

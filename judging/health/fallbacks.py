@@ -1,0 +1,84 @@
+"""Whether the fallback of a pool takes some work, in words for operators. judging/sql/fallbacks_for.sql decides it."""
+
+from collections import defaultdict
+from collections.abc import Iterable
+from typing import NamedTuple
+from uuid import UUID
+
+from django.conf import settings
+from django.db import connection
+
+HINDRANCES = {
+    "class": "it takes no rejudging, no jury solution and no run",
+    "last lease": "a job's last lease is left to the pool's own runners",
+    "failed": "its runners have failed at this job",
+    "away": "its runners are away, paused or unwell",
+    "no sandbox": "its runners have no sandbox",
+    "no runner": "it has no runner for this work",
+}
+
+_OF_WORKS = """
+SELECT w.lane, w.needs, f.pool, f.hindrance
+FROM unnest(%s::uuid[], %s::text[]) w (lane, needs), judge_fallbacks_for(w.lane, w.needs, %s, %s) f
+"""
+_OF_JOBS = """
+SELECT j.id, f.pool, f.hindrance
+FROM judging_job j, judge_fallbacks_for(j.lane_id, judge_needs(j.id), %s, %s, j.id) f
+WHERE j.id = ANY (%s::uuid[]) AND (SELECT EXISTS (SELECT FROM runners_pool WHERE fallback_id IS NOT NULL))
+"""
+
+
+class Help(NamedTuple):
+    """A fallback, and the key in HINDRANCES of what keeps it from some work. That is empty if it takes the work."""
+
+    pool: str
+    hindrance: str
+
+
+def help_with(works: Iterable[tuple[UUID, str]]) -> dict[tuple[UUID, str], list[Help]]:
+    """Return the fallbacks of each lane with some needs, as for a team's new submission. One query, and none for none."""
+    asked = set(works)
+    found = defaultdict(list)
+    if asked:
+        with connection.cursor() as cursor:
+            cursor.execute(_OF_WORKS, [[lane for lane, _ in asked], [needs for _, needs in asked], *_silence_limits()])
+            for lane, needs, pool, hindrance in cursor.fetchall():
+                found[lane, needs].append(Help(pool, hindrance))
+    return found
+
+
+def help_with_jobs(jobs: Iterable[UUID]) -> dict[UUID, list[Help]]:
+    """Return the fallbacks of each waiting job. One query, and none for none."""
+    asked = list(jobs)
+    found = defaultdict(list)
+    if asked:
+        with connection.cursor() as cursor:
+            cursor.execute(_OF_JOBS, [*_silence_limits(), asked])
+            for job, pool, hindrance in cursor.fetchall():
+                found[job].append(Help(pool, hindrance))
+    return found
+
+
+def _silence_limits() -> list[object]:
+    return [settings.LIMITS.silent_after, settings.LIMITS.connected_within]
+
+
+def is_helped(helps: Iterable[Help]) -> bool:
+    return any(not hindrance for _, hindrance in helps)
+
+
+def fallback_words(helps: Iterable[Help]) -> str:
+    """Return a sentence for each fallback, which may take only a part of the work."""
+    by_pool = defaultdict(set)
+    for pool, hindrance in helps:
+        by_pool[pool].add(hindrance)
+    sentences = []
+    for pool, hindrances in sorted(by_pool.items()):
+        reason = next((words for hindrance, words in HINDRANCES.items() if hindrance in hindrances), "")
+        if not reason:
+            sentences.append(f"The fallback pool {pool} judges meanwhile.")
+        elif "" in hindrances:
+            sentences.append(f"The fallback pool {pool} judges a part meanwhile. The rest waits: {reason}.")
+        else:
+            sentences.append(f"The fallback pool {pool} cannot help: {reason}.")
+    return " ".join(sentences)

@@ -1,0 +1,29 @@
+"""A fallback's failure never ends a job. Each verb that could end one without a verdict asks here first."""
+
+from uuid import UUID
+
+from django.conf import settings
+
+from judging.models import Delivery
+from judging.queue.lock import LockedThread
+from judging.rules.failures import FOR_OWN_RUNNERS
+from judging.rules.job import JobRow
+from judging.rules.states import Cause, RecordType
+from judging.text import cut
+
+
+def is_of_fallback(token: UUID | None) -> bool:
+    return Delivery.objects.filter(token=token, is_fallback=True).exists()
+
+
+def return_from_fallback(locked: LockedThread, row: JobRow, *, actor: str, reason: str, is_fault: bool = False) -> JobRow:
+    """Send back a job that a fallback holds. A lease is left, because a fallback never gets the last one.
+
+    Without `is_fault` nobody is blamed, since a team's program may be the cause.
+    """
+    if not is_fault:
+        reason = cut(FOR_OWN_RUNNERS + reason, settings.LIMITS.reason_bytes)
+    # The ledger lets only the holder report a failure. The server returns a job as an operator does.
+    cause = Cause.INFRASTRUCTURE if actor == f"runner:{row.runner}" else Cause.OPERATOR
+    locked.move(row.id, RecordType.REQUEUED, actor=actor, cause=cause, token=str(row.token), reason=reason)
+    return locked.returned(row.id, actor=actor)

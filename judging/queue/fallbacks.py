@@ -1,0 +1,29 @@
+"""name_fallback: a pool names the pool that helps it. judging/sql/fallback_jobs.sql says which jobs that one is offered."""
+
+from config.shared.contests import contests
+from judging.errors import MalformedRequest, NotFound
+from judging.queue.runner_locks import runners_lock
+from runners.models import Pool
+
+
+@runners_lock()
+def name_fallback(pool: str, fallback: str | None) -> None:
+    """Give a pool this fallback, or none. Raises NotFound, and MalformedRequest for a pool that cannot be one."""
+    helper = Pool.objects.filter(name=fallback).first()
+    if fallback is not None and helper is None:
+        raise _refusal(f"There is no pool {fallback}.")
+    if fallback == pool:
+        raise _refusal("A pool cannot be its own fallback.")
+    if fallback in contests().reserved_pools():
+        raise _refusal(f"{fallback} is reserved for one contest, so it cannot be a fallback.")
+    if not Pool.objects.filter(name=pool).update(fallback=helper):
+        raise NotFound
+
+
+def _refusal(reason: str) -> MalformedRequest:
+    return MalformedRequest(reason, errors={"fallback": [reason]})
+
+
+def fallback_names() -> dict[str, str]:
+    """Return the fallback of each pool that has one."""
+    return dict(Pool.objects.exclude(fallback=None).values_list("name", "fallback__name"))

@@ -1,0 +1,35 @@
+-- The waiting jobs that a runner or a fleet is offered as a fallback: up to p_most of each lane, version and language.
+--
+-- They have waited for a minute, and have no class after p_last_class. The caller checks the runner's approval and pause, and maintenance.
+-- A lane without such a job costs one step in an index, however many rejudgings wait in it.
+CREATE OR REPLACE FUNCTION judge_fallback_jobs(p_runner uuid, p_most integer, p_last_class integer DEFAULT 2)
+RETURNS TABLE (thread uuid, n bigint, job uuid, priority smallint, place bigint, needs text, config text)
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    opened_by timestamptz := judge_now() - interval '1 minute';
+    lane record;
+    heap record;
+BEGIN
+    FOR lane IN
+        SELECT l.id, l.problem_type, l.config FROM judging_lane l
+        WHERE l.active AND l.paused_at IS NULL
+            AND l.pools && ARRAY(SELECT p.name FROM runners_pool p JOIN runners_pool f ON f.id = p.fallback_id
+                WHERE judge_shares_pool(ARRAY[f.name], (SELECT u.tags FROM runners_runner u WHERE u.id = p_runner)))
+            AND (SELECT t.head_priority FROM judging_thread t WHERE t.lane_id = l.id AND t.claimable
+                ORDER BY t.head_priority, t.head_place, t.head LIMIT 1) <= p_last_class
+    LOOP
+        FOR heap IN SELECT w.needs FROM judge_waiting_needs(lane.id) w WHERE w.priority <= p_last_class LOOP
+            -- BETWEEN, as in claim.sql.
+            RETURN QUERY SELECT t.id, t.n, t.head, t.head_priority, t.head_place, t.head_needs, lane.config
+                FROM judging_thread t, LATERAL (SELECT o.fence, o.cap - o.deliveries AS leases_left FROM judging_job o
+                    WHERE o.id = t.head OFFSET 0) j
+                WHERE t.lane_id = lane.id AND t.claimable AND t.head_needs BETWEEN heap.needs AND heap.needs
+                    AND t.head_priority <= p_last_class AND t.head_created_at <= opened_by
+                    AND judge_kept_from_fallback(lane.problem_type, t.head_priority, j.leases_left) = ''
+                    AND (j.fence = 0 OR p_runner <> ALL (judge_failed_at(t.head)))
+                    AND EXISTS (SELECT FROM judge_helpers_for(lane.id, heap.needs) h WHERE h.id = p_runner AND h.fits IN ('yes', 'unread'))
+                ORDER BY t.head_needs, t.head_priority, t.head_place, t.head LIMIT p_most;
+        END LOOP;
+    END LOOP;
+END
+$$;

@@ -1,0 +1,42 @@
+-- The fallbacks of a lane's pools, and what keeps each from the jobs with these needs (needs.sql), or from just p_job.
+--
+-- `hindrance` is empty if it takes them. Otherwise it is an answer of kept_from_fallback.sql, or says how near its best runner comes.
+-- judging/health/fallbacks.py has the words. p_silent and p_connected are those of answers.sql.
+CREATE OR REPLACE FUNCTION judge_fallbacks_for(p_lane uuid, p_needs text, p_silent interval, p_connected interval, p_job uuid DEFAULT NULL)
+RETURNS TABLE (pool text, hindrance text) LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    kept text;
+    failed uuid[];
+    room integer;
+BEGIN
+    FOR pool, kept IN
+        SELECT DISTINCT f.name, judge_kept_from_fallback(l.problem_type, j.priority, j.cap - j.deliveries)
+        FROM judging_lane l
+        JOIN runners_pool p ON p.name = ANY (l.pools)
+        JOIN runners_pool f ON f.id = p.fallback_id AND f.name <> ALL (l.pools)
+        LEFT JOIN judging_job j ON j.id = p_job
+        WHERE l.id = p_lane ORDER BY 1
+    LOOP
+        hindrance := kept;
+        IF kept = '' THEN
+            failed := judge_failed_at(p_job);
+            room := judge_least_room(p_lane, p_needs);
+            SELECT answer INTO hindrance FROM (
+                SELECT CASE
+                    WHEN h.fits = 'no sandbox' THEN h.fits
+                    WHEN h.fits NOT IN ('yes', 'unread', 'unwell') THEN 'no runner'
+                    WHEN h.paused OR h.fits = 'unwell' THEN 'away'
+                    -- As in obstacles.sql, a fleet that has members is as good as they are.
+                    WHEN h.can_start THEN CASE WHEN judge_members(h.id, p_silent, p_connected, 1) = 0 THEN '' ELSE 'no runner' END
+                    WHEN judge_kind_answers(k.kind, room, p_silent, p_connected, failed) THEN ''
+                    WHEN failed <> '{}' AND judge_kind_answers(k.kind, room, p_silent, p_connected) THEN 'failed'
+                    ELSE 'away' END AS answer
+                FROM judge_kinds() k, LATERAL (SELECT * FROM judge_helpers_for(p_lane, p_needs) m
+                    WHERE m.id = k.id AND m.pool = judge_fallbacks_for.pool OFFSET 0) h
+                UNION ALL SELECT 'no runner') answers
+            ORDER BY array_position(ARRAY['', 'failed', 'away', 'no sandbox', 'no runner'], answer) LIMIT 1;
+        END IF;
+        RETURN NEXT;
+    END LOOP;
+END
+$$;

@@ -1,0 +1,219 @@
+"""Which jobs a pool's fallback is offered, and that its failures end none."""
+
+import json
+
+import pytest
+
+from judging import queue
+from judging.models import Delivery, Lane, Maintenance, Problem
+from judging.queue import ClaimedJob, Nothing, Report
+from judging.queue.blame import recent_leases
+from judging.queue.reap import end_expired_leases
+from judging.rules.states import Priority
+from runners.agent.running import RUN_TYPE
+from runners.registration import note_pools
+from tests.support.ledger import equal
+from tests.support.queue import BROKEN, claimed, release, report, stored
+
+ACCEPTED = json.dumps({"results": [{"exit_code": 0, "stdout": '{"verdict": "Accepted"}'}]}).encode()
+
+
+@pytest.fixture
+def spare(hall):
+    """A runner of the fallback of `default`."""
+    note_pools(["spare"])
+    queue.name_fallback("default", "spare")
+    return hall.runner("spare-1", tags=["spare"])
+
+
+@pytest.fixture
+def waited(hall, spare, clock):
+    """A job of `default` that has waited for its minute."""
+    job = hall.submit().job
+    clock.forward(seconds=60)
+    return job
+
+
+@pytest.mark.quick
+def test_a_job_is_offered_after_a_minute_and_its_lease_says_so(hall, spare, clock):
+    job = hall.submit().job
+    clock.forward(seconds=55)
+    assert queue.claim(spare) is Nothing.WANT_OF_WORK
+    clock.forward(seconds=5)
+
+    report(claimed(spare))
+
+    assert (stored(job).state, Delivery.objects.get().is_fallback) == ("completed", True)
+    equal()
+
+
+def test_the_class_decides_first_and_then_whose_work_it_is(hall, spare, clock):
+    jobs = {}
+    for priority in reversed(Priority):
+        jobs["helped", priority] = hall.submit(lane=hall.other_lane(priority=priority)).job
+        jobs["own", priority] = hall.submit(lane=hall.other_lane(priority=priority, pools=["spare"])).job
+    clock.forward(seconds=60)
+
+    taken = [claimed(spare).row.id for _ in range(8)]
+
+    in_order = [(whose, priority) for priority in Priority for whose in ("own", "helped")]
+    assert taken == [jobs[whose, priority] for whose, priority in in_order if whose == "own" or priority <= Priority.PRACTICE]
+    assert queue.claim(spare) is Nothing.WANT_OF_WORK
+    assert Delivery.objects.filter(is_fallback=True).count() == 3
+
+
+def test_a_young_job_hides_no_older_one_behind_it(hall, spare, clock):
+    older = hall.submit().job
+    queue.prioritise(older, Priority.PRACTICE, by="user:1", reason="later")
+    clock.forward(seconds=60)
+    for _ in range(5):
+        hall.submit()
+
+    assert claimed(spare).row.id == older
+
+
+def test_a_run_is_never_offered(hall, spare, clock):
+    runs = hall.runner("spare-2", tags=["spare"], problem_types=[RUN_TYPE])
+    hall.submit(lane=hall.other_lane(problem_type=RUN_TYPE))
+    clock.forward(seconds=60)
+
+    assert queue.claim(runs) is Nothing.WANT_OF_WORK
+
+
+def test_a_paused_queue_and_maintenance_stop_a_fallback_too(hall, spare, waited):
+    queue.pause(hall.lane, reason="wrong tests")
+    assert queue.claim(spare) is Nothing.WANT_OF_WORK
+    queue.resume(hall.lane)
+    queue.switch_maintenance(Maintenance.DRAINING, reason="upgrade")
+    assert queue.claim(spare) is Nothing.SHUT
+
+
+def test_a_fallbacks_own_fallback_does_not_count(hall, waited):
+    far = hall.runner("far-1", tags=["far"])
+    note_pools(["far"])
+    queue.name_fallback("spare", "far")
+
+    assert queue.claim(far) is Nothing.WANT_OF_WORK
+
+
+def test_two_pools_can_be_each_others_fallback(hall, spare, box_1, clock):
+    queue.name_fallback("spare", "default")
+    for lane, helper in ((hall.lane, spare), (hall.other_lane(pools=["spare"]), box_1)):
+        job = hall.submit(lane=lane).job
+        clock.forward(seconds=60)
+        report(claimed(helper))
+        assert Delivery.objects.get(job=job).is_fallback
+
+    equal()
+
+
+def test_a_runner_of_both_pools_takes_the_job_as_its_own(hall, waited):
+    claimed(hall.runner("both", tags=["default", "spare"]))
+
+    assert not Delivery.objects.get().is_fallback
+
+
+def test_without_the_fallback_nothing_is_offered(spare, waited):
+    queue.name_fallback("default", None)
+
+    assert queue.claim(spare) is Nothing.WANT_OF_WORK
+
+
+def _on_channel(end):
+    def fail(runner, clock):
+        row = queue.claim_on_channel(runner).row
+        queue.start(row.id, token=row.token)
+        end(row, clock)
+
+    return fail
+
+
+def _over_the_limit(row, clock):
+    while queue.beat(row.id, token=row.token) is queue.Answer.ACK:
+        clock.forward(seconds=80)
+
+
+def _falls_silent(runner, clock):
+    queue.progress((row := claimed(runner).row).id, token=row.token, runner=runner)
+    clock.forward(seconds=601)
+    end_expired_leases()
+
+
+FAILURES = {
+    "reported": lambda runner, _: report(claimed(runner), BROKEN),
+    "unjudgeable": lambda runner, _: report(claimed(runner), Report(infrastructure_failure=True, unjudgeable=True, failure_reason="no")),
+    "no room": lambda runner, _: report(claimed(runner), Report(infrastructure_failure=True, failure_reason="no room", room_mib=64)),
+    "silent": _falls_silent,
+    "failed": _on_channel(lambda row, _: queue.fail(row.id, runner=row.runner, token=row.token, output=b"{}", error="no image")),
+    "cancelled": _on_channel(lambda row, _: queue.abandon(row.id, runner=row.runner, token=row.token)),
+    "unreadable": _on_channel(lambda row, _: queue.finish(row.id, runner=row.runner, token=row.token, output=b'{"results": []}')),
+    "over the limit": _on_channel(_over_the_limit),
+}
+
+
+@pytest.mark.parametrize("failure", FAILURES)
+def test_a_fallbacks_failure_ends_no_job_and_that_runner_does_not_get_it_again(hall, spare, clock, failure):
+    Problem.objects.update(timeout_seconds=10)
+    job = hall.submit().job
+    clock.forward(seconds=60)
+
+    FAILURES[failure](spare, clock)
+
+    assert stored(job).state == "queued"
+    clock.forward(minutes=11)
+    assert queue.claim(spare) is Nothing.WANT_OF_WORK
+    assert report(claimed(hall.runner("spare-2", tags=["spare"]))).state == "completed"
+    equal()
+
+
+def test_what_a_team_can_cause_is_not_held_against_a_fallback(hall, spare, clock):
+    for _ in range(3):
+        hall.submit()
+    clock.forward(seconds=60)
+    for _ in range(3):
+        FAILURES["unjudgeable"](spare, clock)
+
+    assert recent_leases() == []
+
+
+def test_a_fallback_that_only_stopped_gets_the_job_again(spare, waited):
+    release(claimed(spare))
+
+    assert claimed(spare).row.id == waited
+
+
+def test_the_last_lease_is_left_to_the_pools_own_runners(hall, box_1, spare, clock):
+    Problem.objects.update(max_deliveries=2)
+    job = hall.submit().job
+    clock.forward(seconds=60)
+    report(claimed(spare), BROKEN)
+
+    assert queue.claim(hall.runner("spare-2", tags=["spare"])) is Nothing.WANT_OF_WORK
+    assert claimed(box_1).row.id == job
+
+
+def test_a_late_result_on_the_channel_is_still_the_fallbacks(spare, waited, clock):
+    row = queue.claim_on_channel(spare).row
+    queue.start(row.id, token=row.token)
+    clock.forward(seconds=101)
+    queue.lose(row.id, token=row.token)
+
+    assert queue.finish(row.id, runner=spare, token=row.token, output=b"{}") is None
+    assert stored(waited).state == "queued"
+    assert queue.process(queue.finish(row.id, runner=spare, token=row.token, output=ACCEPTED))
+
+    assert stored(waited).state == "completed"
+    assert list(Delivery.objects.values_list("is_fallback", flat=True)) == [True, True]
+    equal()
+
+
+def test_a_long_job_of_the_fallbacks_own_gives_way_to_the_pool_that_it_helps(hall, spare, clock):
+    hall.submit(lane=hall.other_lane(pools=["spare"], priority=Priority.JURY))
+    long_job = claimed(spare).row
+    hall.submit()
+    clock.forward(seconds=60)
+
+    passing = queue.give_way(long_job.id, token=long_job.token, runner=spare)
+
+    assert isinstance(passing, ClaimedJob)
+    assert Lane.objects.get(id=passing.row.lane).pools == ["default"]
