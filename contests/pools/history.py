@@ -28,6 +28,12 @@ class PoolHistory:
         for record in routing.order_by("n"):
             self._changes[record.job].append(record)
 
+    def pools_between(self, lanes: Iterable[Lane], start: datetime, end: datetime) -> set[str]:
+        """Return every pool that judged these lanes' work at some time from the start to the end."""
+        changes = {record.at for records in self._changes.values() for record in records}
+        moments = [start, *(moment for moment in changes if start < moment <= end)]
+        return {pool for lane in lanes for moment in moments for pool in self.pools_at(lane, moment)}
+
     def pools_at(self, lane: Lane, moment: datetime) -> list[str]:
         """Return the pools that judged the lane's work at this moment."""
         if not hasattr(lane, "assignment"):

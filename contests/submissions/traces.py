@@ -86,7 +86,7 @@ def remove_traces(teams: Collection[Participant]) -> None:
     replace(Audit.objects.filter(diverged__gt=0), ("words",))
     # The other alerts name only runners, pools and problems, which can be a team's namesakes.
     of_contests = Q(concerns__overlap=[str(team.activity_id) for team in teams])
-    replace(AlertPeriod.objects.filter(of_contests | Q(concerns=[])), ("headline",))
+    replace(AlertPeriod.objects.filter(of_contests | Q(concerns=[])), ("headline", "cause"))
     blank_history_of(teams)
     _remove_affiliations(teams)
 

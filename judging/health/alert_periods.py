@@ -1,16 +1,22 @@
-"""Keep when each red alert began and ended, for the account of a contest."""
+"""Keep when each red alert began and ended, for the timelines of pools and contests."""
 
 import re
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from datetime import datetime, timedelta
+from uuid import UUID
+
+from django.db.models import Q
 
 from config.shared.database import Clock
-from judging.health.alerts import Alert
+from judging.health.alerts import Alert, Kind, Mend
 from judging.health.server_alerts import NO_SERVER
-from judging.models import AlertPeriod, Incident, Installation
+from judging.models import AlertPeriod, Incident, Installation, Lane
 
 MOST_KEPT = 10_000
 LONGEST_GAP = timedelta(minutes=5)
+AWAY = Kind("away", Mend.RUNNERS, "a-runner-takes-no-work")
+"""No alert has this kind. `absences.py` keeps its periods."""
+IS_ABSENCE = Q(key__startswith=f"{AWAY.name} ")
 _NUMBER = re.compile(r"\d+")
 
 
@@ -31,28 +37,41 @@ def _numbers(headline: str) -> list[int]:
     return list(map(int, _NUMBER.findall(headline)))
 
 
+def without_numbers(words: str) -> str:
+    return _NUMBER.sub("0", words)
+
+
 def note_periods(found: Mapping[str, Alert], now: datetime) -> None:
     """Follow the red incidents. Call it in the transaction that has stored those that were `found`."""
     red = set(Incident.objects.filter(red=True).values_list("key", flat=True))
-    lasting = {period.key: period for period in AlertPeriod.objects.filter(ended_at=None)}
+    lasting = {period.key: period for period in AlertPeriod.objects.filter(~IS_ABSENCE, ended_at=None)}
     over = [period.id for key, period in lasting.items() if key not in red]
+    alerts = [found[key] for key in sorted(red & found.keys())]
+    ids = {concern for alert in alerts for concern in alert.concerns if isinstance(concern, UUID)}
+    pools_of_lanes = dict(Lane.objects.filter(id__in=ids).values_list("id", "pools"))
     begun = []
-    for key in sorted(red & found.keys()):
-        alert, period = found[key], lasting.get(key)
+    for alert in alerts:
+        period = lasting.get(alert.key)
         concerns = set(map(str, alert.concerns))
-        if period and _NUMBER.split(period.headline) == _NUMBER.split(alert.headline):
+        pools = {pool for lane in pools_of_lanes.keys() & alert.concerns for pool in pools_of_lanes[lane]}
+        if period and without_numbers(f"{period.headline} {period.cause}".rstrip()) == without_numbers(alert.words):
             worst = max(period.headline, alert.headline, key=_numbers)
             every = sorted(concerns.union(period.concerns)) if period.concerns else []
-            if (worst, every) != (period.headline, period.concerns):
-                AlertPeriod.objects.filter(id=period.id).update(headline=worst, concerns=every)
+            all_pools = sorted(pools.union(period.pools))
+            if (worst, every, all_pools) != (period.headline, period.concerns, period.pools):
+                AlertPeriod.objects.filter(id=period.id).update(headline=worst, concerns=every, pools=all_pools)
             continue
         # Other words can name another contest, which the earlier one must not read.
         if period:
             over.append(period.id)
-        facts = {"headline": alert.headline, "row": alert.row, "concerns": sorted(concerns)}
-        begun.append(AlertPeriod(key=key, began_at=now, **facts))
+        facts = {"headline": alert.headline, "cause": alert.cause, "row": alert.row}
+        begun.append(AlertPeriod(key=alert.key, began_at=now, concerns=sorted(concerns), pools=sorted(pools), **facts))
     AlertPeriod.objects.bulk_create(begun)
+    end_periods(over, now)
 
+
+def end_periods(over: Sequence[int], now: datetime) -> None:
+    """End these periods, and delete the oldest beyond MOST_KEPT."""
     if over:
         AlertPeriod.objects.filter(id__in=over).update(ended_at=now)
         ends = AlertPeriod.objects.exclude(ended_at=None).values_list("ended_at", flat=True)

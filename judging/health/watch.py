@@ -11,11 +11,13 @@ from config.shared.database import Clock
 from config.shared.registry import Every
 from judging.errors import StorageBusy, StorageUnavailable
 from judging.health import incidents, lost_database, receivers
+from judging.health.absences import note_absences
 from judging.health.current_alerts import current_alerts
 from judging.health.incidents import News
 from judging.health.messages import message_of
 from judging.health.receivers import Address, Reached
 from judging.health.server_alerts import note_server
+from judging.health.survey import Survey
 from judging.models import Receiver
 from judging.queue.periodic import FINDING_ALERTS, run_periodic, take_turn
 from judging.transactions import one_read, one_transaction
@@ -38,8 +40,10 @@ def watch() -> None:
 
 def note_alerts() -> None:
     with one_read():
-        alerts = current_alerts()
+        survey = Survey()
+        alerts = current_alerts(survey)
     incidents.record(alerts)
+    note_absences(survey, alerts)
 
 
 def tell_receivers() -> None:

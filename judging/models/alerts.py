@@ -30,12 +30,14 @@ class Incident(models.Model):
 
 
 class AlertPeriod(models.Model):
-    """The time for which an alert was red, with its highest numbers. Only the newest are kept."""
+    """The time for which an alert was red, with its highest numbers, or a pool's runners were away. Only the newest are kept."""
 
     key = models.TextField()
     headline = models.TextField()
+    cause = models.TextField(default="", db_default="")
     row = models.TextField(help_text="The id of the runner, job or problem that it led to.")
     concerns = ArrayField(models.TextField(), help_text="Ids and pools. Empty for the whole site.")
+    pools = ArrayField(models.TextField(), default=list, db_default=[], help_text="Those that its lanes had then.")
     began_at = models.DateTimeField()
     ended_at = models.DateTimeField(null=True, db_index=True)
 

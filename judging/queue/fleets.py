@@ -14,7 +14,9 @@ from django.db import IntegrityError
 
 from config.shared.database import Clock
 from judging.errors import FleetNameUnusable, FleetRevoked, FleetSizeUnusable, NotFound
+from judging.queue.pool_history import note_in_pools
 from judging.queue.runner_locks import runners_lock
+from judging.text import many
 from judging.transactions import other_cause
 from runners import keys
 from runners.agent.packages.features import FEATURES
@@ -54,6 +56,7 @@ def add_fleet(name: str, *, tags: Iterable[str] = (), max_members: int = USUAL_S
                 state=RunnerState.APPROVED,
                 approved_at=Clock(),
             )
+            note_in_pools("added", [fleet])
             return fleet.id, _new_token(fleet)
     except IntegrityError as error:
         raise FleetNameUnusable(other_cause(error) or f"There is a fleet called {name} already.") from error
@@ -77,7 +80,7 @@ def resize_fleet(fleet: UUID, *, max_members: int) -> None:
     """Set the largest size. Members beyond it stay. Raises NotFound, FleetRevoked, FleetSizeUnusable."""
     _check_size(max_members)
     with runners_lock():
-        _lock(fleet)
+        note_in_pools("resized", [_lock(fleet)], reason=f"up to {many(max_members, 'member')}")
         Runner.objects.filter(id=fleet).update(max_members=max_members)
 
 

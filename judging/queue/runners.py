@@ -17,9 +17,10 @@ from judging.errors import FleetDecides, NotFound, RunnerNotRevoked, RunnerRevok
 from judging.models import Job
 from judging.notify import Concerns, announce
 from judging.queue.lock import lock_job
+from judging.queue.pool_history import note_changes, note_in_pools
 from judging.queue.runner_locks import lock_with_members, runners_lock
 from judging.rules.states import Cause, JobState, RecordType
-from judging.text import storable
+from judging.text import listed, storable
 from judging.transactions import one_read, one_transaction
 from runners import registration
 from runners.models import Loan, Runner, RunnerState, pools_of
@@ -34,10 +35,17 @@ WHERE id = ANY (%s::uuid[])
 """
 
 
+def _named(runners: Collection[UUID]) -> QuerySet[Runner]:
+    """Return what the pools' history needs of these runners."""
+    return Runner.objects.filter(id__in=runners).only("name", "tags")
+
+
 def approve(runner: UUID) -> None:
     """Let a pending key judge. Raises NotFound, and RunnerRevoked: an approval never overtakes a revocation."""
     with runners_lock():
+        pending = list(_named([runner]).filter(state=RunnerState.PENDING))
         if registration.approve(runner):
+            note_in_pools("approved", pending)
             return
         state = Runner.objects.filter(id=runner).values_list("state", flat=True).first()
         if state is None:
@@ -58,6 +66,7 @@ def pause_runners(runners: Collection[UUID], *, reason: str, by: str = "system")
     """
     with runners_lock():
         concerned = lock_with_members(runners)
+        note_in_pools("paused", _named(runners).filter(paused_at=None), reason=reason)
         running = Runner.objects.filter(id__in=concerned, paused_at=None)
         running.update(paused_at=Clock(), paused_reason=storable(reason)[:500], paused_by=by)
         Runner.objects.filter(id__in=runners, fleet__isnull=False).update(paused_alone=True)
@@ -77,6 +86,7 @@ def resume_runners(runners: Collection[UUID]) -> None:
         in_paused_fleet = Runner.objects.filter(id__in=runners, fleet__paused_at__isnull=False)
         if in_paused_fleet.exclude(fleet__in=runners).exists():
             raise FleetDecides(FLEET_IS_PAUSED)
+        note_in_pools("resumed", _named(runners).exclude(paused_at=None))
         paused = Runner.objects.filter(id__in=concerned).exclude(paused_at=None)
         # A fleet's members that were paused alone keep their pause.
         paused = paused.filter(Q(id__in=runners) | Q(paused_alone=False))
@@ -103,6 +113,7 @@ def end_keys(runners: Collection[UUID], *, reason: str = "") -> list[UUID]:
     """
     with runners_lock():
         concerned = lock_with_members(runners)
+        note_in_pools("revoked", _named(runners).exclude(state=RunnerState.REVOKED), reason=reason)
         registration.revoke(*concerned, reason=storable(reason))
         announce(*map(Concerns, concerned))
     return concerned
@@ -153,12 +164,25 @@ def retag_runners(tags: Mapping[UUID, Iterable[str]]) -> dict[UUID, list[str]]:
         concerned = lock_with_members(kept)
         if Runner.objects.filter(id__in=kept, fleet__isnull=False).exists():
             raise FleetDecides
+        before = list(_named(kept))
         with connection.cursor() as cursor:
             cursor.execute(_RETAG, [json.dumps(by_text), concerned])
         _end_loans(kept)
         note_pools({tag for its_tags in kept.values() for tag in its_tags})
+        _note_retags(before, by_text)
         announce(*map(Concerns, concerned))
     return kept
+
+
+def _note_retags(runners: Iterable[Runner], tags: Mapping[str, list[str]]) -> None:
+    """Note each move in the pools that the runner had, and in those that it has now."""
+    changes = []
+    for runner in runners:
+        pools = set(pools_of(tags[str(runner.id)]))
+        if pools != runner.pools:
+            move = f" from {listed(sorted(runner.pools))} to {listed(sorted(pools))}"
+            changes.append((runner, pools | runner.pools, move))
+    note_changes(changes, verb="retagged")
 
 
 def _end_loans(tags: Mapping[UUID, list[str]]) -> None:
@@ -178,6 +202,7 @@ def forget(runner: UUID) -> None:
     """Remove a revoked key's row. Its history stays under its id. Raises NotFound, RunnerNotRevoked."""
     with runners_lock():
         lock_with_members([runner])
+        note_in_pools("forgot", _named([runner]).filter(state=RunnerState.REVOKED))
         deleted, _ = Runner.objects.filter(id=runner, state=RunnerState.REVOKED).delete()
         if not deleted:
             raise RunnerNotRevoked

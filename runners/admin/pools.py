@@ -16,7 +16,9 @@ from config.shared.admin.decorators import column, dialog_action
 from config.shared.admin.forms import NoteForm
 from config.shared.admin.merging import MergingModelForm
 from config.shared.admin.options import BaseAdmin
+from config.shared.database import database_now
 from judging.admin.pool_rows import pool_rows
+from judging.admin.pool_timeline import pool_timeline
 from judging.errors import Refusal
 from judging.health import queries, waits
 from judging.health.fallback_pools import ready_helpers
@@ -142,6 +144,7 @@ class PoolAdmin(BaseAdmin):
             "waiting": jobs,
             "causes": dict.fromkeys(why[job.id][0] for job in jobs),
             "urgent": URGENT,
+            "timeline": pool_timeline(pool.name, database_now()),
         }
 
     @dialog_action(

@@ -1,13 +1,12 @@
 """The panel Judging after the end: how long verdicts took, and what went wrong meanwhile."""
 
-from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from datetime import datetime
-from typing import Any, NamedTuple
+from typing import Any
 from uuid import UUID
 
 from django.contrib.postgres.aggregates import ArrayAgg
-from django.db.models import Count, Max, Min, Q
+from django.db.models import Count, F, Max, Min, Q
 from django.http import HttpRequest
 from django.urls import reverse
 
@@ -18,26 +17,17 @@ from contests.models import Activity
 from contests.pools.history import PoolHistory
 from contests.pools.verdict_times import VerdictTimes, verdict_times
 from judging.admin.charts import SECONDS, chart
-from judging.admin.dashboard import address_of
-from judging.health.alerts import SWEEP_LATE, Alert, Mend, kind_of
+from judging.admin.pool_timeline import Event, folded, operators_events, period_event, periods_of
+from judging.health.alert_periods import IS_ABSENCE
+from judging.health.alerts import SWEEP_LATE, Mend
 from judging.health.backlogs import BEARABLE
 from judging.health.current_alerts import kind_for
 from judging.health.history import STEPS
-from judging.health.pool_alerts import BEHIND
-from judging.models import AlertPeriod, Delivery, Installation, Lane
+from judging.models import Delivery, Installation, Lane
 from judging.rules.failures import LEASE_RAN_OUT
+from judging.rules.states import JobState
 from judging.text import listed, many
 from runners.models import Pool, lent_to
-
-
-class Event(NamedTuple):
-    """One line for like events. Without an `end`, one of them lasts."""
-
-    start: datetime
-    end: datetime | None
-    words: str
-    button: str
-    address: str
 
 
 def account_panel(request: HttpRequest, contest: Activity, now: datetime) -> dict[str, Any]:
@@ -49,12 +39,17 @@ def account_panel(request: HttpRequest, contest: Activity, now: datetime) -> dic
     until = max(end, times.last_at or end)
 
     lanes = list(Lane.objects.filter(**{ACTIVITY: contest}).select_related(ACTIVITY))
-    history = PoolHistory(lanes)
-    pools = {pool for lane in lanes for at in (start, end) for pool in history.pools_at(lane, at)}
-    events = [*_alerts(contest, lanes, pools, start, until), *_lost_leases(contest, start, until)]
+    pools = PoolHistory(lanes).pools_between(lanes, start, end)
+    sees_the_site = limit_in(request) is None
+    events = [*_alerts(contest, lanes, pools, start, until, sees_the_site=sees_the_site), *_lost_leases(contest, start, until)]
+    is_calm = not events
+    if sees_the_site:
+        events += _fallback_verdicts(contest, start, until)
+    if sees_the_site and request.user.has_perm("runners.view_pool"):
+        events += operators_events(pools, start, until)
     events.sort(key=lambda event: event.start)
     kept_since = Installation.read().alerts_kept_since
-    pages = [] if limit_in(request) else Pool.objects.filter(name__in=pools)
+    pages = Pool.objects.filter(name__in=pools) if sees_the_site else []
     return {
         "start": start,
         "end": end,
@@ -63,7 +58,8 @@ def account_panel(request: HttpRequest, contest: Activity, now: datetime) -> dic
         "chart": chart(_lines(times), steps=SECONDS),
         "longest": _longest(contest, times),
         "slow_jobs": _jobs_address(contest, created_at__gte=start, created_at__lt=end, waited=BEARABLE),
-        "events": [(event, may_open(request, event.address)) for event in events],
+        "events": [event if may_open(request, event.address) else event._replace(address="") for event in events],
+        "is_calm": is_calm,
         "kept_since": kept_since,
         "lacks_records": kept_since is None or kept_since > start,
         "pools": [(pool, lent_to(pool.name).count()) for pool in pages],
@@ -93,36 +89,43 @@ def _alerts(
     pools: set[str],
     start: datetime,
     end: datetime,
+    *,
+    sees_the_site: bool,
 ) -> Iterator[Event]:
     own_lanes = {str(lane.id) for lane in lanes}
-    ours = [str(contest.id), *own_lanes, *pools, *(str(lane.problem_id) for lane in lanes)]
-    periods = AlertPeriod.objects.filter(
-        Q(concerns__overlap=ours) | Q(concerns=[]) | Q(key__in=[BEHIND.key(pool) for pool in pools]),
-        Q(ended_at=None) | Q(ended_at__gt=start),
-        began_at__lte=end,
-    )
-    by_kind = defaultdict(list)
-    for period in periods.order_by("began_at", "id"):
-        by_kind[kind_of(period.key)].append(period)
+    ours = [str(contest.id), *own_lanes, *(str(lane.problem_id) for lane in lanes)]
+    periods = periods_of(pools, Q(concerns__overlap=ours), start, end)
+    if not sees_the_site:
+        # A cause can name another organization's contest.
+        periods = periods.exclude(IS_ABSENCE)
+        for period in periods:
+            period.cause = ""
 
-    for alike in by_kind.values():
-        first = alike[0]
-        words = max(alike, key=lambda one: (one.ended_at or end) - max(one.began_at, start)).headline
-        if len(alike) > 1:
-            words += f" And {len(alike) - 1} more of this kind."
-        ends = [period.ended_at for period in alike if period.ended_at]
-        last_at = max(ends) if len(ends) == len(alike) else None
-        row = first.row if all(period.row == first.row for period in alike) else ""
-        alert = Alert(kind_for(first.key), words, "", row=row)
-        button, address = f"Open {alert.mend.page}", address_of(alert)
-        if alert.mend is Mend.CONTEST:
-            address = reverse("jury_problems", args=[contest.slug])
-        elif not row and own_lanes.intersection(first.concerns):
-            button = "Jobs of that time"
+    for alike in folded(periods, end):
+        first, event = alike[0], period_event(alike, start, end)
+        has_one_row = first.row and all(period.row == first.row for period in alike)
+        if kind_for(first.key).mend is Mend.CONTEST:
+            event = event._replace(address=reverse("jury_problems", args=[contest.slug]))
+        elif not has_one_row and own_lanes.intersection(first.concerns):
             # The jobs that raised it may have ended just before.
             since = first.began_at - SWEEP_LATE
-            address = _jobs_address(contest, created_at__lte=last_at or end, finished_at__gte=since)
-        yield Event(first.began_at, last_at, words, button, address)
+            address = _jobs_address(contest, created_at__lte=event.end or end, finished_at__gte=since)
+            event = event._replace(button="Jobs of that time", address=address)
+        yield event
+
+
+def _fallback_verdicts(contest: Activity, start: datetime, end: datetime) -> Iterator[Event]:
+    helped = Delivery.objects.filter(
+        is_fallback=True,
+        ended_at__range=(start, end),
+        job__state=JobState.COMPLETED,
+        job__result__token=F("token"),
+        **{f"job__lane__{ACTIVITY}": contest},
+    )
+    found = helped.aggregate(verdicts=Count("*"), first_at=Min("claimed_at"), last_at=Max("ended_at"))
+    if found["verdicts"]:
+        words = f"{many(found['verdicts'], 'verdict')} came from the fallback."
+        yield Event(found["first_at"], found["last_at"], words, tone="good")
 
 
 def _lost_leases(contest: Activity, start: datetime, end: datetime) -> Iterator[Event]:

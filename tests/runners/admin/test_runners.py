@@ -325,7 +325,7 @@ def test_a_paused_runner_is_given_nothing_until_it_is_resumed(client, admin):
     assert "dusty" in listed
     assert "dusty was paused: It needs a new disk." in asked_again
     assert factories.claimed(box)
-    assert [entry.change_message for entry in LogEntry.objects.filter(user=admin).order_by("id")] == [
+    assert [entry.change_message for entry in LogEntry.objects.filter(content_type__model="runner").order_by("id")] == [
         "dusty is paused. It needs a new disk.",
         "dusty is given jobs again. It has one.",
     ]

@@ -306,6 +306,7 @@ def test_signing_off_returns_a_held_job_without_spending_a_delivery(fleet, is_he
 
 
 def test_each_decision_about_a_fleet_has_its_ledger_record(fleet):
+    factories.UserFactory(id=7)
     with signed("user:7"):
         queue.pause_runner(fleet.id, reason="")
         queue.resume_runner(fleet.id)

@@ -1,0 +1,67 @@
+"""Note in each pool's history what an operator does to its runners, who may later serve other pools or be forgotten."""
+
+import json
+from collections.abc import Iterable, Sequence
+from typing import NamedTuple
+
+from django.contrib.admin.models import CHANGE, LogEntry
+from django.contrib.admin.options import get_content_type_for_model
+
+from config.shared.database import Clock
+from config.shared.signing import signer
+from judging.text import listed, storable
+from runners.models import Pool, Runner
+
+
+class RunnersChange(NamedTuple):
+    """It reads "`verb` the runners`rest`". `names` are by the runners' ids."""
+
+    verb: str
+    rest: str
+    names: dict[str, str]
+
+
+def note_in_pools(verb: str, runners: Iterable[Runner], *, reason: str = "") -> None:
+    """Call this in the verb's transaction, with the runners that it changes."""
+    rest = f": {storable(reason)}" if reason else ""
+    note_changes([(runner, runner.pools, rest) for runner in runners], verb=verb)
+
+
+def note_changes(changes: Sequence[tuple[Runner, Iterable[str], str]], *, verb: str) -> None:
+    """Do the same where each runner has its own pools and `rest`. What the server does by itself raises an alert instead."""
+    kind, _, account = signer().partition(":")
+    if kind != "user" or not changes:
+        return
+    by_entry: dict[tuple[str, str], RunnersChange] = {}
+    for runner, pools, rest in changes:
+        for pool in pools:
+            change = by_entry.setdefault((rest, pool), RunnersChange(verb, rest, {}))
+            change.names[str(runner.id)] = runner.name
+
+    ids = dict(Pool.objects.filter(name__in={pool for _, pool in by_entry}).values_list("name", "id"))
+    LogEntry.objects.bulk_create(
+        LogEntry(
+            action_time=Clock(),
+            user_id=int(account.partition(":")[0]),
+            content_type=get_content_type_for_model(Pool),
+            object_id=ids.get(pool),
+            object_repr=pool,
+            action_flag=CHANGE,
+            change_message=_message(change),
+        )
+        for (_, pool), change in sorted(by_entry.items())
+    )
+
+
+def _message(change: RunnersChange) -> str:
+    """Django's page of the history shows `changed`, and passes over the other member."""
+    words = f"runners: {change.verb} {listed(sorted(change.names.values()))}{change.rest}"
+    return json.dumps([{"changed": {"fields": [words.removesuffix(".")]}, "runners": change}])
+
+
+def change_in(entry: LogEntry) -> RunnersChange | None:
+    """Return None for an entry about the pool itself."""
+    try:
+        return RunnersChange(*json.loads(entry.change_message)[0]["runners"])
+    except (ValueError, LookupError, TypeError):
+        return None
