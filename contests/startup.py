@@ -10,7 +10,7 @@ from contests.accounts.login_addresses import delete_old_logins
 from contests.matters import alerts_of_contests
 from contests.pools.awaited import awaited_pools
 from contests.pools.expected import coming_contests, expected_work, patient_lanes
-from contests.pools.forecast import needed_workers
+from contests.pools.forecast import forecasts, needed_workers
 from contests.problems.measured_limits import set_measured_limits
 from contests.problems.statements.upkeep import prepare_statements, remove_unused_statements
 from contests.submissions import retention
@@ -20,6 +20,7 @@ from judging.health.alerts import ALERTS
 from judging.health.coverage import COMING_CONTESTS, EXPECTED_WORK, PATIENT_LANES
 from judging.health.fleets import AWAITED_POOLS
 from judging.health.given_up import SETTLED
+from judging.health.needs import FORECASTS
 from judging.health.spare_runners import NEEDED_WORKERS
 from judging.ledger import covered
 from judging.text import many
@@ -31,6 +32,7 @@ SETTLED.add(Q(submission__manual_verdict__isnull=False))
 EXPECTED_WORK.add(expected_work)
 PATIENT_LANES.add(patient_lanes)
 NEEDED_WORKERS.add(needed_workers)
+FORECASTS.add(forecasts)
 COMING_CONTESTS.add(coming_contests)
 AWAITED_POOLS.add(awaited_pools)
 

@@ -3,7 +3,8 @@
 from datetime import timedelta
 from uuid import UUID
 
-from django.db.models import Q
+from django.db.models import Q, QuerySet
+from django.db.models.functions import Coalesce, Greatest, Least
 
 from config.shared.database import Clock
 from contests.access import ended_now, started_now
@@ -16,6 +17,8 @@ from judging.rules.states import Priority
 CONTEST = "round__activity__"
 PART = "round__"
 CAN_WAIT = Q(round__activity__options__kind=ContestKind.CLASS) | Q(lane__priority__gt=Priority.CONTEST)
+START = Greatest(f"{PART}opens_at", f"{CONTEST}opens_at")
+END = Least(f"{PART}closes_at", f"{CONTEST}closes_at")
 LONGEST_OVERTIME = timedelta(days=90)
 """Of contests that ended before, extra time and late work are not looked up every few seconds."""
 
@@ -27,8 +30,12 @@ def expected_work(within: timedelta) -> list[ExpectedWork]:
     takes_late_work = Q(round__activity__in=not_over(ended))
     is_near = _is_near(CONTEST, within) | takes_late_work
     is_near &= ~has_own_pools | _is_near(PART, within)
-    is_running = started_now(CONTEST) & (~has_own_pools | started_now(PART))
-    problems = Assignment.objects.filter(is_near).annotate(is_running=is_running)
+    return work_of(Assignment.objects.filter(is_near))
+
+
+def work_of(problems: QuerySet[Assignment]) -> list[ExpectedWork]:
+    is_running = started_now(CONTEST) & (Q(round__pools=[]) | started_now(PART))
+    problems = problems.annotate(is_running=is_running, can_wait=Coalesce(CAN_WAIT, False))
     rows = problems.order_by(f"{CONTEST}title", "slug").values_list(
         "round__activity",
         f"{CONTEST}title",
@@ -38,10 +45,14 @@ def expected_work(within: timedelta) -> list[ExpectedWork]:
         f"{CONTEST}options__languages",
         "lane__pools",
         f"{CONTEST}demo",
+        "lane__external",
+        "can_wait",
+        START,
+        END,
     )
     return [
-        ExpectedWork(contest, title, running, letter, lane, tuple(languages or ()), tuple(pools), is_trial)
-        for contest, title, running, letter, lane, languages, pools, is_trial in rows
+        ExpectedWork(contest, title, running, letter, lane, tuple(languages or ()), tuple(pools), *rest)
+        for contest, title, running, letter, lane, languages, pools, *rest in rows
     ]
 
 

@@ -19,7 +19,7 @@ from config.shared.database import database_now
 from judging.admin import reaper
 from judging.admin.banners import folded
 from judging.admin.charts import SECONDS, chart
-from judging.admin.pool_rows import MOST_ROWS, pool_rows, with_tiles
+from judging.admin.pool_rows import MOST_ROWS, pool_rows, with_offers, with_tiles
 from judging.health import incidents, receivers
 from judging.health.alerts import Alert, Mend, first_of_each_kind
 from judging.health.current_alerts import current_alerts
@@ -123,7 +123,7 @@ def _unless_failing(read: Callable[[], T]) -> T | None:
 def _live() -> dict[str, Any]:
     survey = Survey()
     alerts = current_alerts(survey)
-    rows = _unless_failing(lambda: with_tiles(pool_rows(survey, alerts)))
+    rows = _unless_failing(lambda: with_tiles(with_offers(pool_rows(survey, alerts), survey)))
     return {
         # The pages that share this answer share its rendering too.
         "answer": uuid4(),

@@ -6,12 +6,17 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from judging.health.alerts import Alert
-from judging.health.coverage import COMING_CONTESTS
+from judging.health.coverage import COMING_CONTESTS, ExpectedWork
+from judging.health.fallback_pools import fallback_notes
+from judging.health.needs import Need, present_needs
 from judging.health.pool_alerts import BEHIND
 from judging.health.pools import PoolState, pool_states
 from judging.health.queries import with_contact
 from judging.health.runner_states import add_jobs, by_name, state_of, status_of
+from judging.health.spare_runners import Offer
 from judging.health.survey import Survey
+from judging.health.work_alerts import MOST_OFFERS
+from judging.queue.fallbacks import fallback_names
 from judging.text import listed
 from runners.models import BY_NAME, Pool, Runner, RunnerState
 
@@ -20,7 +25,7 @@ MOST_TILES, MOST_TILES_WHEN_FOLDED = 24, 6
 TONES = ("bad", "warn", "good", "off")
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(slots=True)
 class PoolRow:
     """`pk` is None for a pool without a page. `cause` says why some of its jobs cannot be claimed."""
 
@@ -30,6 +35,12 @@ class PoolRow:
     contests: str
     cause: str
     tone: str
+    need: Need | None = None
+    uncounted: str = ""
+    """The titles of the work that has no forecast."""
+    need_tone: str = ""
+    offer: Offer | None = None
+    fallback_note: str = ""
     tiles: list[Any] = field(default_factory=list)
 
 
@@ -48,6 +59,7 @@ def pool_rows(survey: Survey, alerts: Sequence[Alert]) -> list[PoolRow]:
     alarming = {lane for alert in alerts if alert.red and alert.waiting for lane in alert.concerns}
     stalled = {pool for heap in survey.heaps if heap.lane in alarming for pool in heap.wait.need.pools}
     pages = dict(Pool.objects.order_by(BY_NAME).values_list("name", "pk"))
+    needs = present_needs(survey)
 
     rows = []
     for name in dict.fromkeys([*pages, *states, *contests]):
@@ -60,9 +72,32 @@ def pool_rows(survey: Survey, alerts: Sequence[Alert]) -> list[PoolRow]:
             if cause and tone != "bad":
                 tone = "warn"
             titles = listed(contests[name] or coming[name], most=2)
-            rows.append(PoolRow(name, pages.get(name), state, titles, cause, tone))
+            row = PoolRow(name, pages.get(name), state, titles, cause, tone)
+            if need := needs.of_pool(name):
+                _add_need(row, need, needs.uncounted(name))
+            rows.append(row)
     # By whole minutes, so that rows do not swap places under the pointer.
     rows.sort(key=lambda row: (TONES.index(row.tone), -((row.state.wait or 0) // 60)))
+    return rows
+
+
+def _add_need(row: PoolRow, need: Need, uncounted: list[ExpectedWork]) -> None:
+    row.need, row.need_tone = need, need.tone
+    row.uncounted = listed((work.title for work in uncounted), most=2)
+    if need.tone == "good" and any(work.is_urgent for work in uncounted):
+        row.need_tone = "warn"
+    row.tone = min(row.tone, row.need_tone or "off", key=TONES.index)
+
+
+def with_offers(rows: list[PoolRow], survey: Survey) -> list[PoolRow]:
+    """Give the worst rows that lack workers their offers, and all of them what their fallback does."""
+    short = [(row, row.need) for row in rows if row.need and row.need.lacking]
+    for row, need in short[:MOST_OFFERS]:
+        row.offer = need.offer(survey)
+    if short and fallback_names():
+        notes = fallback_notes([[work.lane for work in need.works] for _, need in short], survey.covers)
+        for (row, _), note in zip(short, notes, strict=True):
+            row.fallback_note = note
     return rows
 
 
@@ -71,7 +106,9 @@ def _tone_of(pool: str, state: PoolState, alerts: Sequence[Alert], *, is_needed:
         if alert.kind is BEHIND and alert.subject == pool:
             return "bad" if alert.red else "warn"
     if is_needed or state.backlog.jobs or state.counts["busy"]:
-        return "good" if state.working else "bad"
+        if not state.working:
+            return "bad"
+        return "warn" if state.counts["away"] or state.counts["unwell"] else "good"
     return "off"
 
 

@@ -1,8 +1,8 @@
 """Whether runners are there for the work that contests are about to bring, by the claim's own rule."""
 
-from collections.abc import Callable, Collection, Iterable
+from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass
-from datetime import timedelta
+from datetime import datetime, timedelta
 from typing import Any, NamedTuple
 from uuid import UUID
 
@@ -49,6 +49,19 @@ class ExpectedWork:
     languages: tuple[str, ...] = ()
     pools: tuple[str, ...] = ()
     is_trial: bool = False
+    is_external: bool = False
+    can_wait: bool = False
+    """It is homework or practice."""
+    start: datetime | None = None
+    end: datetime | None = None
+    """Of its part, without extra time."""
+
+    @property
+    def is_urgent(self) -> bool:
+        return not self.can_wait and not self.is_trial
+
+    def is_open(self, at: datetime) -> bool:
+        return (self.start is None or self.start <= at) and (self.end is None or at < self.end)
 
 
 EXPECTED_WORK = StartupHook[Callable[[timedelta], Iterable[ExpectedWork]]]()
@@ -72,6 +85,16 @@ class Cover(NamedTuple):
     lacks_limit: bool = False
 
 
+class Sample(NamedTuple):
+    """A job without a language that stands for all problems with the same demands."""
+
+    work: Work
+    has_languages: bool
+    lacks_limit: bool
+    in_any_pool: Work
+    """Stands for those of all pools."""
+
+
 Covers = dict[tuple[ExpectedWork, str], Cover]
 """By problem and language. The empty language stands for the problem as a whole."""
 
@@ -80,11 +103,11 @@ def expected_work(within: timedelta = SOON) -> list[ExpectedWork]:
     return [work for find in EXPECTED_WORK for work in find(within)]
 
 
-def covers_of(expected: Collection[ExpectedWork]) -> Covers:
+def covers_of(expected: Collection[ExpectedWork], samples: Mapping[UUID, Sample] | None = None) -> Covers:
     """Ask about each problem, and about each language of those that a runner would take."""
     if not expected:
         return {}
-    samples = _samples({work.lane for work in expected})
+    samples = samples or samples_of({work.lane for work in expected})
     problems = [work for work in expected if work.lane in samples]
     found = ask(samples[work.lane].work for work in problems)
     covers: Covers = {}
@@ -119,16 +142,20 @@ def ask(works: Iterable[Work]) -> dict[Work, Cover]:
     return covers
 
 
-def able_kinds(expected: Collection[ExpectedWork]) -> dict[ExpectedWork, set[UUID]]:
+def able_kinds(
+    expected: Collection[ExpectedWork],
+    samples: Mapping[UUID, Sample] | None = None,
+) -> dict[ExpectedWork, set[UUID]]:
     """Return the kinds of runners, of any pool, that could judge each in one of its languages."""
     if not expected:
         return {}
-    samples = _samples({work.lane for work in expected})
+    samples = samples or samples_of({work.lane for work in expected})
     asked = {}
     for work in expected:
         if sample := samples.get(work.lane):
             names = work.languages if sample.has_languages else ()
-            asked[work] = [Work(sample.work.lane, sample.work.needs + name) for name in names or [""]]
+            lane, needs = sample.in_any_pool
+            asked[work] = [Work(lane, needs + name) for name in names or [""]]
     distinct = {work for works in asked.values() for work in works}
     with connection.cursor() as cursor:
         cursor.execute(_ABLE, [[work.lane for work in distinct], [work.needs for work in distinct]])
@@ -136,15 +163,7 @@ def able_kinds(expected: Collection[ExpectedWork]) -> dict[ExpectedWork, set[UUI
     return {one: {kind for work in works for kind in kinds[work]} for one, works in asked.items()}
 
 
-class _Sample(NamedTuple):
-    """A job without a language that stands for all problems with the same demands."""
-
-    work: Work
-    has_languages: bool
-    lacks_limit: bool
-
-
-def _samples(lanes: Collection[UUID]) -> dict[UUID, _Sample]:
+def samples_of(lanes: Collection[UUID]) -> dict[UUID, Sample]:
     """Return a sample for each lane that has a version. A school's thousand problems need few."""
     found = Lane.objects.filter(id__in=lanes).annotate(present=present_version_id(), has_limit=HAS_TIME_LIMIT)
     columns = ("id", "present", "problem_type", "external", "pools", "paused_at", "config", "has_limit")
@@ -156,16 +175,20 @@ def _samples(lanes: Collection[UUID]) -> dict[UUID, _Sample]:
     }
     withdrawn = Runner.objects.filter(ONE_OF_EACH_KIND).exclude(withdrawn=[]).values_list("withdrawn", flat=True)
     withheld = {name for names in withdrawn for name in names}
-    alike: dict[tuple[object, ...], _Sample] = {}
+    alike: dict[tuple[object, ...], Sample] = {}
+    first: dict[tuple[object, ...], Work] = {}
     samples = {}
     for lane, version, problem_type, external, pools, paused_at, config, has_limit in rows:
         features, needs_limit = demands.get(version, ((), False))
         lacks_limit = needs_limit and not has_limit
         # A version that a runner withholds stands only for itself.
         own = version if str(version) in withheld else None
-        kind = (problem_type, external, tuple(pools), paused_at is None, features, lacks_limit, FACTORS in config, own)
-        sample = _Sample(Work(lane, f"{version} "), problem_type in WITH_LANGUAGES, bool(lacks_limit))
-        samples[lane] = alike.setdefault(kind, sample)
+        kind = (problem_type, external, paused_at is None, features, lacks_limit, FACTORS in config, own)
+        if (kind, *pools) not in alike:
+            work = Work(lane, f"{version} ")
+            has_languages = problem_type in WITH_LANGUAGES
+            alike[kind, *pools] = Sample(work, has_languages, bool(lacks_limit), first.setdefault(kind, work))
+        samples[lane] = alike[kind, *pools]
     return samples
 
 

@@ -1,8 +1,9 @@
-"""The alert about a pool that falls behind, with the runners that could help it."""
+"""The alerts about a pool that falls behind or has lost most of its workers, with the runners that could help it."""
 
 import math
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from dataclasses import replace
+from datetime import timedelta
 from typing import Any
 from uuid import UUID
 
@@ -11,6 +12,7 @@ from django.db import connection
 
 from judging.health.alerts import Alert, Kind, Mend
 from judging.health.backlogs import ARRIVALS_WITHIN, LONG_WAIT, TOO_LONG, Backlog, Estimate
+from judging.health.needs import Need, present_needs
 from judging.health.pools import pool_states
 from judging.health.queries import RunnerGroup
 from judging.health.runner_states import by_name, status_of
@@ -18,6 +20,9 @@ from judging.health.spare_runners import offer_for
 from judging.health.survey import Survey
 from judging.queue.pause_failing import held_back_runners
 from judging.text import listed, many, roughly
+from runners.models import Runner
+
+HEARD_WITHIN = timedelta(days=1)
 
 # The kinds of runners that a claim would give four in five of the next jobs, but for their pools, and the memory that this takes.
 _ABLE = """
@@ -48,6 +53,61 @@ BEHIND = Kind(
     hidden_by_maintenance=True,
     lacks_runners=True,
 )
+
+
+def _still_short(pools: str, survey: Survey) -> str:
+    need = present_needs(survey).of_pool(pools.split(", ", maxsplit=1)[0])
+    if need is None:
+        return "The contest is over, or was moved or deleted."
+    return f"It still has only {need.workers} of the {need.needed} needed." if need.lacking else ""
+
+
+TOO_FEW = Kind(
+    "too_few",
+    Mend.POOLS,
+    "submissions-wait",
+    _still_short,
+    good_news=lambda pools, _: f"The pool {pools} has enough runners again.",
+    lacks_runners=True,
+    hidden_by_maintenance=True,
+)
+
+
+def too_few_alerts(survey: Survey, stopped: Collection[UUID]) -> Iterator[tuple[Alert, Need]]:
+    """Yield the needs of running contests that have lost most of their workers. The `stopped` lanes have an alert."""
+    # On most days no runner is missing, and no forecast need be read.
+    if not any(status_of(group.sample) in {"away", "unwell"} for group in survey.groups):
+        return
+    needs = present_needs(survey)
+    found = [needs.of_contest(contest) for contest in needs.forecasts]
+    short = {", ".join(sorted(need.pools)): need for need in found if need and 2 * need.workers < need.needed}
+    if not short:
+        return
+    lately = Runner.objects.filter(last_seen_at__gt=survey.now - HEARD_WITHIN)
+    silent = [key for need in short.values() for group in need.serving if not group.sample.is_heard for key in group.ids]
+    heard = set(map(str, lately.filter(id__in=silent).values_list("id", flat=True)))
+    for pools, need in short.items():
+        running = [work for work in need.works if work.is_open(survey.now) and not work.is_trial]
+        is_told = not need.workers and any(work.lane in stopped for work in running)
+        if not running or is_told or 2 * need.workers >= _usual_workers(need, heard):
+            continue
+        alert = Alert(
+            TOO_FEW,
+            f"The pool {pools} lacks {need.lacking} of the {many(need.needed, need.unit)} that it needs.",
+            "Check their computers and network.",
+            subject=pools,
+            cause=need.absences,
+            concerns=frozenset(work.lane for work in need.works),
+        )
+        yield alert, need
+
+
+def _usual_workers(need: Need, heard: set[str]) -> int:
+    """Count the unpaused workers that answer, and the silent ones that were `heard` lately."""
+    unwell = [group for group in need.members if status_of(group.sample) == "unwell"]
+    silent = [group for group in need.serving if status_of(group.sample) == "away"]
+    lost = sum(group.sample.workers * len(heard.intersection(group.ids)) for group in silent)
+    return need.workers + lost + sum(group.workers for group in unwell)
 
 
 def behind_alerts(survey: Survey) -> Iterator[Alert]:

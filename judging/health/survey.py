@@ -9,7 +9,7 @@ from uuid import UUID
 from config.shared.database import database_now
 from judging.health import queries, waits
 from judging.health.backlogs import Backlog, backlogs
-from judging.health.coverage import PATIENT_LANES, Covers, ExpectedWork, covers_of, expected_work
+from judging.health.coverage import PATIENT_LANES, Covers, ExpectedWork, Sample, covers_of, expected_work, samples_of
 from judging.models import Incident, Installation, Job
 
 
@@ -32,8 +32,12 @@ class Survey:
         return expected_work()
 
     @cached_property
+    def samples(self) -> dict[UUID, Sample]:
+        return samples_of({work.lane for work in self.expected}) if self.expected else {}
+
+    @cached_property
     def covers(self) -> Covers:
-        return covers_of(self.expected)
+        return covers_of(self.expected, self.samples)
 
     @cached_property
     def heaps(self) -> Sequence[waits.Heap]:

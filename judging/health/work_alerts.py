@@ -12,7 +12,7 @@ from judging.health.backlogs import LONG_WAIT
 from judging.health.coverage import Cover, Covers, ExpectedWork, able_kinds
 from judging.health.fallback_pools import with_fallbacks
 from judging.health.late_jobs import HOLDING, holding_alerts
-from judging.health.pool_alerts import BEHIND, behind_alerts, idle_for_waiting
+from judging.health.pool_alerts import BEHIND, TOO_FEW, behind_alerts, idle_for_waiting, too_few_alerts
 from judging.health.runner_alerts import PAUSED
 from judging.health.runner_states import status_of
 from judging.health.server_alerts import is_without_server
@@ -117,7 +117,7 @@ class Gap:
         return self.language in {"", heap.wait.language}
 
 
-@source("waiting work", CONTEST, LANGUAGES, STUCK, SLOW, NO_LIMIT, NO_TESTS, EXTERNAL_OFF, BEHIND, HOLDING, MAINTENANCE)
+@source("waiting work", CONTEST, LANGUAGES, STUCK, SLOW, NO_LIMIT, NO_TESTS, EXTERNAL_OFF, BEHIND, TOO_FEW, HOLDING, MAINTENANCE)
 def of_work(survey: Survey) -> list[Alert]:
     """Return one alert for each fault. Waiting jobs add none to their contest's."""
     if is_without_server(survey):
@@ -150,6 +150,9 @@ def of_work(survey: Survey) -> list[Alert]:
     stopped.sort(key=lambda alert: (not alert.stops_contest, -alert.waiting))
     offers = {alert.key: _with_offer(alert, gaps, survey) for alert in stopped[:MOST_OFFERS]}
     alerts = [offers.get(alert.key, alert) for alert in alerts]
+    for number, (alert, need) in enumerate(too_few_alerts(survey, {lane for one in stopped for lane in one.concerns})):
+        offer = need.offer(survey) if number < MOST_OFFERS else None
+        alerts.append(offer.added_to(alert, f"Or borrow {offer.named('runner')} of {offer.donor}.") if offer else alert)
     return [*with_fallbacks(alerts, survey), *holding_alerts(heaps, now)]
 
 

@@ -17,7 +17,7 @@ from config.shared.admin.forms import NoteForm
 from config.shared.admin.merging import MergingModelForm
 from config.shared.admin.options import BaseAdmin
 from config.shared.database import database_now
-from judging.admin.pool_rows import pool_rows
+from judging.admin.pool_rows import PoolRow, pool_rows, with_offers
 from judging.admin.pool_timeline import pool_timeline
 from judging.errors import Refusal
 from judging.health import queries, waits
@@ -25,7 +25,7 @@ from judging.health.fallback_pools import ready_helpers
 from judging.health.pool_alerts import BEHIND
 from judging.health.pools import PoolState
 from judging.health.runner_alerts import unequal_pools
-from judging.health.spare_runners import MOST_PROPOSED
+from judging.health.spare_runners import MOST_PROPOSED, RETAG
 from judging.health.survey import Survey
 from judging.health.why_waiting import URGENT
 from judging.health.work_alerts import of_work
@@ -92,10 +92,14 @@ class PoolAdmin(BaseAdmin):
     def prepare_objects(self, request: HttpRequest, objects: list[Any]) -> None:
         survey = Survey()
         alerts = list(of_work.find(survey)) if survey.heaps else []
-        on_health = {row.name: (row.state, row.tone) for row in pool_rows(survey, alerts)}
+        names = {row.name for row in objects}
+        shown = [row for row in pool_rows(survey, alerts) if row.name in names]
+        on_health = {row.name: row for row in with_offers(shown, survey)}
         unequal = unequal_pools(survey.now)
         for row in objects:
-            row.state, row.tone = on_health.get(row.name, (PoolState(), "off"))
+            row.health = on_health.get(row.name) or PoolRow(row.name, row.pk, PoolState(), "", "", "off")
+            row.state, row.tone = row.health.state, row.health.tone
+            row.may_retag = request.user.has_perm(RETAG)
             row.backlog = row.state.backlog
             row.is_behind = any(alert.key == BEHIND.key(row.name) for alert in alerts)
             row.unequal = unequal.get(row.name)

@@ -20,6 +20,7 @@ from judging.api.fields import Instant
 from judging.api.permissions import IsOperatorOfSite
 from judging.api.strict import ConfirmMember, Paged, StrictSerializer
 from judging.errors import MalformedRequest, NotAllowed, NotFound
+from judging.health.needs import present_needs
 from judging.health.pools import pool_states
 from judging.health.runner_alerts import unequal_to_fallback
 from judging.health.stranding import stranded_by
@@ -42,6 +43,11 @@ class PoolDocument(Document):
     fallback = serializers.CharField(source="fallback_name", allow_null=True, help_text="The pool that helps after a minute.")
     runners = serializers.IntegerField(source="state.approved")
     working = serializers.IntegerField(source="state.working", help_text="The runners that take jobs now.")
+    workersNeeded = serializers.IntegerField(
+        source="workers_needed",
+        allow_null=True,
+        help_text="The forecast for the contests that run together now or within an hour.",
+    )
     waitingJobs = serializers.IntegerField(source="state.backlog.jobs")
     waitingSince = Instant(source="state.backlog.since")
     expectedWaitSeconds = serializers.IntegerField(source="state.wait", allow_null=True, help_text="Until a new job is claimed.")
@@ -52,8 +58,9 @@ class PoolDocument(Document):
     )
 
     def to_representation(self, instance: Any) -> dict[str, Any]:
-        """Keep the null of a pool without a fallback."""
-        return super().to_representation(instance) | {"fallback": instance.fallback_name}
+        """Keep the nulls of a pool without a fallback or a forecast."""
+        nullable = {"fallback": instance.fallback_name, "workersNeeded": instance.workers_needed}
+        return super().to_representation(instance) | nullable
 
 
 class PoolMembersSerializer(StrictSerializer):
@@ -154,7 +161,10 @@ def _new_pools(pool: str, validated_data: dict[str, Any]) -> dict[UUID, list[str
 
 
 def _with_usage(pools: Any) -> Any:
-    states = pool_states(Survey())
+    survey = Survey()
+    states, needs = pool_states(survey), present_needs(survey)
     for pool in pools:
         pool.state = states[pool.name]
+        need = needs.of_pool(pool.name)
+        pool.workers_needed = need.needed if need else None
     return pools

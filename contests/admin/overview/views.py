@@ -26,6 +26,7 @@ from contests.admin.teams import progress
 from contests.matters import DONE, WARNING, Matter
 from contests.models import Activity, ContestSubmission, options_of
 from contests.models.options import is_class
+from contests.pools.forecast import Forecast
 from contests.scoreboard.board import assignments_of, board_of
 from contests.site.cells import jury_rows
 from contests.site.colors import stylesheet
@@ -59,6 +60,8 @@ def page(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     context["machines"] = sight_of(request).of_the_site(context["machines"])
     if is_to_finish and sight_of(request).sees_the_site:
         context["account"] = account_panel(request, viewer.contest, viewer.now)
+    if viewer.phase == "running" and sight_of(request).sees_the_site and Forecast(viewer.contest).workers_needed:
+        context["forecast"] = forecast_panel(request, viewer.contest)
     if is_class(viewer.contest):
         context["progress"] = progress.first_rows(viewer, TOP)
     return shown(request, "operators/overview/overview.html", viewer, viewer.contest.title, checks=checks, **context)

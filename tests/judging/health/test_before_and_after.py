@@ -145,7 +145,7 @@ def test_overlapping_contests_are_named_and_keep_what_they_need(site, operator):
     assert "runners to lab" not in panel(operator)
 
     retag_activity(site.seniors.id, pools=["lab"])
-    assert "also judges Seniors" in panel(operator)
+    assert "With Seniors, they need 19." in panel(operator)
     limited = factories.OperatorFactory(user__permissions=["judging.view_submission"])
     Activity.objects.filter(slug="juniors").update(organization=limited.organization)
     assert "Seniors" not in panel(factories.logged_in(limited.user))
