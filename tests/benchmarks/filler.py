@@ -18,7 +18,7 @@ _ID = """
 """
 _THREADS = f"""
 INSERT INTO judging_thread (id, key, lane_id, n, tail, last_at, head, head_priority, head_created_at, head_place, claimable)
-SELECT {_ID}, 'bench:' || %(start)s::text || ':' || g, (%(lanes)s::uuid[])[1 + g %% %(width)s], 1, '', at, {_ID}, 1, at,
+SELECT {_ID}, 'bench:' || %(start)s::text || ':' || g, (%(lanes)s::uuid[])[1 + g %% %(width)s], 1, '', at, {_ID}, %(priority)s, at,
     (extract(epoch FROM at - timestamptz '2100-01-01') * 1000000)::bigint, true
 FROM generate_series(0, %(count)s - 1) g,
     LATERAL (SELECT %(start)s::text::timestamptz + g * interval '1 microsecond' AS at) moment,
@@ -32,7 +32,7 @@ FROM judging_thread t WHERE t.key LIKE 'bench:' || %(start)s::text || ':%%'
 _JOBS = """
 INSERT INTO judging_job (id, thread_id, submission_id, lane_id, version_id, n, attempt, priority, urgent, cap, created_at, place, state,
     fence, deliveries, releases, refunds, heard, admitted, marked, timeout, channel)
-SELECT t.head, t.id, t.head, t.lane_id, %(version)s, 1, 1, 1, false, 5, t.head_created_at, t.head_place, 'queued', 0,
+SELECT t.head, t.id, t.head, t.lane_id, %(version)s, 1, 1, t.head_priority, false, 5, t.head_created_at, t.head_place, 'queued', 0,
     0, 0, 0, false, false, false, 3600, false
 FROM judging_thread t WHERE t.key LIKE 'bench:' || %(start)s::text || ':%%'
 """
@@ -41,12 +41,15 @@ UPDATE judging_thread SET claimable = false, running = gen_random_uuid() WHERE k
 """
 
 
-def fill(straight: Connection, into: Library, count: int, *, lanes: Sequence[UUID], start: str, blocked: bool = False) -> None:
+def fill(
+    straight: Connection, into: Library, count: int, *, lanes: Sequence[UUID], start: str, blocked: bool = False, priority: int = 1
+) -> None:
     """So many jobs waiting, one a thread, dealt out to these lanes, a microsecond apart from `start` on (an instant, once).
 
     `blocked` ones have a sibling that runs: nobody may take them yet.
     """
     values = {"count": count, "lanes": list(lanes), "width": len(lanes), "start": start, "version": into.version}
+    values["priority"] = int(priority)
     straight.execute("SET session_replication_role = replica")
     for statement in (_THREADS, _SUBMISSIONS, _JOBS, *([_BLOCK] if blocked else [])):
         straight.execute(statement, values)

@@ -11,6 +11,7 @@ from tests.benchmarks.audits import audits
 from tests.benchmarks.caches import caches
 from tests.benchmarks.channels import channels
 from tests.benchmarks.claims import claims
+from tests.benchmarks.fallback import fallback
 from tests.benchmarks.feeds import feeds
 from tests.benchmarks.fleets import fleets
 from tests.benchmarks.hall import hall
@@ -58,6 +59,7 @@ SCENARIOS = {
     "runs": Scenario("from Run to the output, alone and for a whole class, against compiling and running bare", runs),
     "opinions": Scenario("a team's wait for its verdict, and claims with reports, with second opinions against without", opinions),
     "claims": Scenario("the claim as the queue grows, against a bare SKIP LOCKED claim", claims),
+    "fallback": Scenario("an empty claim of a fallback's runner, against the same without a fallback", fallback),
     "verdicts": Scenario("a team's submission, all calls of our runner for it, and the team's open page", whole_verdicts),
     "idle": Scenario("the server's share of a core with runners that have no work, against without them", idle),
     "pairs": Scenario("claims and reports over HTTP, against half the rate of a view that only authenticates", pairs),
