@@ -1,4 +1,4 @@
-"""What alerts, forecasts and guards add about a fallback. They judge a pool by its own runners, so that the cause stays visible."""
+"""Tell alerts, forecasts and guards about a fallback. They judge a pool by its own runners, so that the cause stays visible."""
 
 from collections.abc import Collection, Iterable
 from dataclasses import replace

@@ -19,7 +19,7 @@ def is_of_fallback(token: UUID | None) -> bool:
 def return_from_fallback(locked: LockedThread, row: JobRow, *, actor: str, reason: str, is_fault: bool = False) -> JobRow:
     """Send back a job that a fallback holds. A lease is left, because a fallback never gets the last one.
 
-    Without `is_fault` nobody is blamed, since a team's program may be the cause.
+    Only `is_fault` counts against the runner. Otherwise a team's program may be the cause.
     """
     if not is_fault:
         reason = cut(FOR_OWN_RUNNERS + reason, settings.LIMITS.reason_bytes)

@@ -113,7 +113,7 @@ class PoolViewSet(Paged, ListModelMixin, PeopleViewSet):
         with runners_lock():
             row = self._row(pool)
             warnings = unequal_to_fallback(row, fallback)
-            # First, so that nobody confirms what is then refused.
+            # A refusal comes before the question. Without a confirmation this is rolled back.
             name_fallback(row.name, fallback)
             require_confirmed(warnings, validated_data.get("confirm"))
             self.note(row, fallback_named(row.name, fallback))

@@ -1,4 +1,4 @@
-"""What it costs a runner without work to be the fallback of a pool."""
+"""The cost of an empty claim for the runner of a fallback."""
 
 import time
 from collections.abc import Iterator

@@ -88,6 +88,19 @@ def test_a_third_runner_tells_who_is_wrong_and_one_button_has_its_work_judged_ag
     assert_sound()
 
 
+def test_a_runner_outside_the_pool_repeats_its_own_verdict_and_checks_no_other(hall):
+    """It may have judged as a fallback."""
+    liar, sound = hall.runner("liar", accept_all), [hall.runner("hall-1"), hall.runner("hall-2")]
+    hall.judged(liar, "wrong")
+    queue.retag(liar.id, tags=["spare"])
+    hall.judged(sound[0])
+    assert liar.ask() is None
+
+    hall.idle(*sound, liar)
+
+    assert [words.split(".")[0] for _, words in alerts()] == ["liar gives wrong verdicts"]
+
+
 def test_a_runner_whose_opinions_are_wrong_is_named_until_it_is_paused(hall, jury):
     sound = [hall.runner("hall-1"), hall.runner("hall-2")]
     liar = hall.runner("liar", lambda _: "Wrong answer")

@@ -1,4 +1,4 @@
-"""Which jobs a pool's fallback is offered, and that its failures end none."""
+"""A pool's fallback gets jobs that have waited, and its failures end none."""
 
 import json
 

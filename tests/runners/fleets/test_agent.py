@@ -12,7 +12,7 @@ from judging.models import Delivery
 from runners.models import Runner
 from tests.support import ledger
 from tests.support.channel import stored
-from tests.support.fleets import submission
+from tests.support.fleets import demand, submission
 from tests.support.patience import until
 
 pytestmark = [pytest.mark.languages("python3"), pytest.mark.exhaustive]
@@ -23,10 +23,11 @@ def start(site, fleet, tmp_path):
     """`start('one', '--drain-seconds', '60')` returns the process of a member."""
     started = []
 
-    def begin(name, *options, token=fleet.token):
+    def begin(name, *options, token=fleet.token, sandbox=False):
         token_file = tmp_path / f"{name}.token"
         token_file.write_text(f"{token}\n")
-        command = [sys.executable, "-m", "runners.agent", "run", "--server", f"http://127.0.0.1:{site.port}", "--unsafe"]
+        command = [sys.executable, "-m", "runners.agent", "run", "--server", f"http://127.0.0.1:{site.port}"]
+        command += [] if sandbox else ["--unsafe"]
         command += ["--state", str(tmp_path / name), "--name", name, "--fleet-token", str(token_file), *options]
         with (tmp_path / f"{name}.log").open("ab") as log:
             started.append(subprocess.Popen(command, cwd=launch.PROJECT, stdout=log, stderr=log))
@@ -54,6 +55,24 @@ def test_a_member_drains_by_default_reports_its_job_takes_no_other_and_signs_off
     assert (stored(first).result.verdict, stored(second).state) == ("Accepted", "queued")
     assert Delivery.objects.count() == 1
     assert not fleet.row.members.exists()
+    ledger.equal()
+
+
+@pytest.mark.box
+@pytest.mark.parametrize("transport", ["channel", "rest"])
+def test_a_fleet_at_zero_is_a_fallback(start, fleet, tmp_path, clock, transport):
+    queue.retag(fleet.id, tags=["spare"])
+    queue.name_fallback("default", "spare")
+    fleet.come_and_go()
+    job = submission(waits_for="/")
+    assert demand() == 0
+    clock.forward(minutes=1)
+    assert demand() == 1
+
+    start("one", "--transport", transport, sandbox=True)
+    until(lambda: stored(job).state == "completed", 120)
+
+    assert (stored(job).result.verdict, Delivery.objects.get().is_fallback, demand()) == ("Accepted", True, 0)
     ledger.equal()
 
 
