@@ -3,6 +3,7 @@
 import hashlib
 import os
 import re
+from collections import Counter
 from itertools import groupby, pairwise, product
 from pathlib import Path
 
@@ -30,6 +31,17 @@ def names_of_inputs(inputs: list[Path]) -> list[str]:
     top = os.path.commonpath([path.parent for path in inputs])
     telling = [path.parent for path in inputs] if len(set(names)) == 1 else inputs
     return ["-".join(path.relative_to(top).parts) for path in telling]
+
+
+def names_of_unit_tests(ids: list[str]) -> list[str]:
+    """Return the functions' names. Equal ones are told apart by their classes or files."""
+    parts = [one.split("::") for one in ids]
+    counts = Counter(name for *_, name in parts)
+    names = []
+    for *owners, name in parts:
+        has_namesake = counts[name] > 1 and owners
+        names.append(f"{Path(owners[-1]).stem}-{name}" if has_namesake else name)
+    return names
 
 
 def in_order(names: list[str]) -> list[str]:

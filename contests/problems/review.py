@@ -2,14 +2,18 @@
 
 import hashlib
 from collections.abc import Collection, Iterable
+from contextlib import suppress
 from dataclasses import replace
 
+from contests.access import Feedback
 from contests.models import Assignment
 from contests.models.problems import CheckedWarnings
 from contests.problems.packages import time_limit
 from contests.problems.statements import Statement, statement_of
 from contests.problems.stored_findings import stored_findings
-from judging.models import ProblemVersion, PromiseState, VerificationItem
+from contests.submissions.details import tests_of
+from judging.errors import StorageUnavailable
+from judging.models import Job, ProblemVersion, PromiseState, VerificationItem
 from judging.verification import checker_trial, wrong_programs
 from judging.verification.expected import has_demands
 from runners.agent.rules.findings import Finding, Gravity, finding_of
@@ -17,6 +21,7 @@ from runners.agent.rules.harmless_settings import MIN_MEMORY_MB, MIN_TIME_MS
 from runners.agent.rules.sizes import MB
 from runners.agent.rules.verdicts import Verdict
 
+MAX_MESSAGE = 200
 SUGGESTED_TIME = "suggested time limit"
 COULD_MATTER = ", which could matter for judging, but has no effect here."
 NONE_ACCEPTED = "None of its solutions was accepted. Check the tests, and whether it needs a checker, a grader or other files."
@@ -27,6 +32,7 @@ LACKING_LIBRARY = (
     "install it on their machines and restart them. Then try the solutions again, and rejudge."
 )
 ORDER_OF_TESTS = "Each test runs alone, so one that relies on the order of the tests fails."
+FAKED_IN_EXAM = "This is an exam, and a program can read these unit tests and fake a pass. Read the programs, or write a function exercise."
 OLD_DRIVER_FAULTS = (
     "A call does not share the program's global variables, 0 passes for a tiny number, and a large one fails for its last digit."
 )
@@ -43,6 +49,8 @@ def findings_on(version: ProblemVersion, task: Assignment) -> list[Finding]:
         note = f"This contest's time limit of {seconds:g} s replaces the package's {own.seconds} s."
         found.append(finding_of(note))
     found += _on_lost_points(version)
+    if own.runs_unit_tests and task.round.activity.feedback_level == Feedback.EXAM:
+        found.append(Finding("unit tests in an exam", FAKED_IN_EXAM))
     if own.has_old_driver:
         found.append(Finding("old driver", OLD_DRIVER))
     else:
@@ -104,12 +112,26 @@ def warnings_of_trial(items: Iterable[VerificationItem]) -> list[Finding]:
 def why_unit_tests_are_unproven(statement: Statement, items: Iterable[VerificationItem]) -> str:
     """Return what the teacher can do while no program has passed all tests."""
     judged = [item for item in items if item.found]
-    if statement.test_libraries and not judged:
+    # No test runs for a program that does not compile, as starter code with blanks.
+    are_uncompiled = [item.found == Verdict.COMPILATION_ERROR and not _is_solution(item.name) for item in judged]
+    if statement.test_libraries and all(are_uncompiled):
         return LACKING_LIBRARY.format(", ".join(statement.test_libraries))
     for item in judged:
         if item.state == PromiseState.BROKEN and _is_solution(item.name):
             return f"The model solution does not get all points: {item.note}. {ORDER_OF_TESTS}"
     return "No program has got all points yet. On the problem's page, choose Try a solution."
+
+
+def message_of_model(items: Iterable[VerificationItem]) -> str:
+    """Return what the first unit test says that the model solution fails. Not for observers."""
+    broken = [item.job for item in items if item.state == PromiseState.BROKEN and _is_solution(item.name)]
+    job = Job.objects.filter(id__in=broken).first()
+    with suppress(StorageUnavailable):
+        for test in tests_of(job) if job else ():
+            if test.message:
+                first_line = test.message.partition("\n")[0]
+                return f"{test.name}: {first_line[:MAX_MESSAGE]}"
+    return ""
 
 
 def digest_of(warning: str) -> str:

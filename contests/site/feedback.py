@@ -11,6 +11,7 @@ from contests.standings.points import Problem
 from contests.submissions.details import Test
 from contests.submissions.feedback import feedback_on
 from contests.submissions.short_messages import in_readers_language
+from contests.submissions.team_report import first_failed_of
 from contests.visibility import shown_metrics
 from judging.models import Job
 
@@ -38,11 +39,11 @@ def feedback_of(viewer: Viewer, sent: ContestSubmission, problem: Problem | None
 def _failures(job: Job | None, sent: ContestSubmission, tests: list[Test], allowed: FeedbackAccess, *, is_hidden: bool) -> dict[str, Any]:
     """Return the runs on failed samples and, if allowed, on the first failed test. `hidden_test` is that one, if it has no data to show."""
     failed = [test for test in tests if test.status != ACCEPTED]
-    if job is None or not failed:
+    first = first_failed_of(tests)
+    if job is None or first is None:
         return {}
     reported = ReportedRuns(job, sent.lane.config, hides_output=is_hidden)
     runs = list(filter(None, map(reported.on_sample, failed)))
-    first = min(failed, key=lambda test: test.no)
     if not allowed.failed_test_data or any(run.test is first for run in runs):
         return {"runs": runs}
     if secret := reported.on_secret_test(first):

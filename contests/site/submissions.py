@@ -16,6 +16,7 @@ from contests.access import Feedback, Role, feedback_for
 from contests.models import AFTER_THE_END, Activity, ContestSubmission, SubmissionKind, options_of
 from contests.models.options import is_class
 from contests.problems.same_judging import outdated_among
+from contests.problems.unit_tests import files_to_send, unit_tests_of
 from contests.scoreboard.board import Balloon, Board
 from contests.scoreboard.outside_time import Outside, outside_time
 from contests.site.cells import points_in_words
@@ -138,11 +139,12 @@ def _entry(viewer: Viewer, sent: ContestSubmission, balloon: Balloon, board: Boa
         return _in_exam(contest, sent, start, waits)
     if sent.verdict is None:
         return _unjudged(contest, sent, start, waits)
-    return _judged(contest, sent, start, board, whole)
+    return _judged(viewer, sent, start, board, whole)
 
 
-def _judged(contest: Activity, sent: ContestSubmission, start: dict[str, Any], board: Board, whole: Board) -> Entry:
+def _judged(viewer: Viewer, sent: ContestSubmission, start: dict[str, Any], board: Board, whole: Board) -> Entry:
     assert sent.verdict is not None
+    contest = viewer.contest
     result = counting_result(sent)
     report = props_for_team(sent, result.props) if result else {}
     # The runner names the language that it used, where the team named only its family.
@@ -160,6 +162,9 @@ def _judged(contest: Activity, sent: ContestSubmission, start: dict[str, Any], b
     if sent.verdict == ACCEPTED:
         return Entry(**start, notes=_some(*points, language, *counts, before))
     needs_reason = not points or options_of(contest).feedback == Feedback.FIRST_FAILED
+    # Only a problem of unit tests is worth opening the version that has judged.
+    if needs_reason and files_to_send(viewer.problem_set.versions.get(sent.assignment_id)):
+        needs_reason = report.get("failedTest") not in tuple(unit_tests_of(sent.version_id).hidden)
     reason = _reason(contest, sent.verdict, report) if needs_reason else ""
     if points and sent.max_score and sent.score == sent.max_score and problem.has_facts:
         points += (_("not accepted, because a sample or another test without points fails"),)

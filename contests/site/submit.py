@@ -23,6 +23,7 @@ from contests.problems.offered import ANOTHER, ANSWERS, has_forbidden_ending
 from contests.problems.own_types import file_names, is_own_type
 from contests.problems.starter_code import starter_code
 from contests.problems.statements import statement_of
+from contests.problems.unit_tests import files_to_send
 from contests.site.languages import endings, guessed, name_of
 from contests.site.parts import PartState
 from contests.site.viewer import Viewer
@@ -154,6 +155,12 @@ class SubmitForm(forms.Form):
         assignment = self.tasks.get(self.initial["problem"])
         return json.dumps(self._starters(assignment) if assignment else {})
 
+    @property
+    def files_to_send(self) -> str:
+        """Return the names of the files for the unit tests of the problem that the form begins with."""
+        assignment = self.tasks.get(self["page"].value() or self.initial["problem"])
+        return ", ".join(files_to_send(self.versions.get(assignment.id))) if assignment else ""
+
     def _starters(self, assignment: Assignment) -> dict[str, str]:
         code = starter_code(self.versions.get(assignment.id))
         return {language.id: code[language.id] for language in self.taken[assignment.slug] if language.id in code}
@@ -214,7 +221,10 @@ class SubmitForm(forms.Form):
         if given["asked"] == doubt or is_repeat(self.team, task, given["key"]):
             return
         meant = self._named_for(given["name"])
-        expected = _expected_names(task)
+        for_unit_tests = files_to_send(self.versions.get(task.id))
+        # A single file for unit tests can have any name.
+        is_single = len(for_unit_tests) == len(sources) == 1
+        expected = _expected_names(task) or ([] if is_single else list(for_unit_tests))
         sent_names = {file.name for file in (*sources, *self.files.getlist("file"))}
         if missing := [name for name in expected if name not in sent_names]:
             words = _("Missing: %(names)s. To send it anyway, submit once more.")

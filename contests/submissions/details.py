@@ -7,6 +7,7 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import Any
 
+from contests.problems.unit_tests import unit_tests_of
 from contests.standings.points import TOLERANCE, add_points
 from judging.files import open_file
 from judging.json_documents import read_object
@@ -37,6 +38,8 @@ class Test:
     score: float | None = None
     max_score: float | None = None
     """Both only for named tests. Otherwise a package's points are those of its subtasks."""
+    is_hidden: bool = False
+    """True if teams read neither its name nor its message, and not that it failed first."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -91,7 +94,15 @@ def failed_test_in(props: dict[str, Any]) -> Any:
 def details_of(job: Job) -> Details:
     """Return the details of the delivery that judged this attempt."""
     kept = Attachment.objects.filter(delivery__job=job.id, name="details").order_by("-created_at").select_related("file").first()
-    return read_details(kept.file) if kept else Details()
+    details = read_details(kept.file) if kept else Details()
+    if not any(test.name for test in details.tests):
+        return details
+    known = unit_tests_of(job.version_id)
+    tests = []
+    for test in details.tests:
+        name = _text(known.names.get(test.no, test.name), NAME_CHARACTERS)
+        tests.append(replace(test, name=name, is_hidden=test.no in known.hidden))
+    return replace(details, tests=tuple(tests))
 
 
 def read_details(file: StoredFile) -> Details:

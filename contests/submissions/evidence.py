@@ -8,13 +8,14 @@ It comes from a runner: what cannot be read is left out, and nothing in it is be
 import hashlib
 from collections.abc import Collection, Iterator, Mapping
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import lru_cache
 from itertools import zip_longest
 from typing import Any
 from uuid import UUID
 
 from contests.problems.failed_tests import ReportedTest
+from contests.problems.unit_tests import unit_tests_of
 from contests.submissions.details import Details, own_details
 from judging.errors import StorageUnavailable
 from judging.files import open_file
@@ -29,6 +30,7 @@ MOST_READ = 8 << 20
 KEPT_BYTES = 64 << 10
 """The runner sends so much of each text."""
 MOST_LINES = 300
+PRINTED_CHARACTERS = 2000
 BEFORE = 5
 """So many equal lines are shown before the first one that differs, where the text is long."""
 TITLES = {"input": "Input", "expected": "Expected output", "output": "$Team's output", "error": "Standard error"}
@@ -90,6 +92,20 @@ def failed_tests(job: Job) -> dict[int, FailedTest]:
     return {test.no: test for test in found if test}
 
 
+def as_unit_test(test: FailedTest, name: str) -> FailedTest:
+    """Keep only the end of what it printed. Its input and output are words for the driver."""
+    error = next(part for part in test.parts if part.key == "error")
+    start = max(0, len(error.text.splitlines()) - MOST_LINES)
+    printed = _part(error.key, error.text, error.size, frozenset(), start)
+    return replace(test, name=name, parts=(replace(printed, title="Printed"),))
+
+
+def end_of_printed(job: Job, number: int) -> str:
+    test = failed_tests(job).get(number)
+    text = as_unit_test(test, "").parts[0].text.rstrip() if test else ""
+    return text if len(text) <= PRINTED_CHARACTERS else "…" + text[-PRINTED_CHARACTERS:]
+
+
 def names_of_tests(failed: Mapping[UUID, ReportedTest]) -> dict[ReportedTest, str]:
     """Return the author's name of the test that each delivery failed, where it is known."""
     kept = Attachment.objects.filter(delivery__in=list(failed), name=EVIDENCE_ROLE)
@@ -104,6 +120,9 @@ def names_of_tests(failed: Mapping[UUID, ReportedTest]) -> dict[ReportedTest, st
     with suppress(StorageUnavailable):
         for test, file in newest.items():
             names[test] = _test_name(file, test.number)
+            # A file's name has an underscore for each letter that it cannot have.
+            if "/test" in names[test] and "_" in names[test]:
+                names[test] = unit_tests_of(test.version).names.get(test.number, names[test])
 
     unnamed = {test: delivery for delivery, test in failed.items() if test not in newest}
     of_own_judges = Result.objects.filter(token__in=unnamed.values(), props__contains=MEMBER)

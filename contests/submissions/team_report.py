@@ -5,11 +5,15 @@ from dataclasses import dataclass, field, replace
 from itertools import takewhile
 from typing import Any
 
+from django.utils.translation import gettext as _
+
 from contests.access import FeedbackAccess, Role
 from contests.models import ContestSubmission
 from contests.problems.own_types import is_own_type
+from contests.problems.unit_tests import unit_tests_of
 from contests.secrecy import Secrecy, Sight
 from contests.submissions.details import Subtask, Test, details_of, failed_test_in, own_details
+from contests.submissions.evidence import end_of_printed
 from contests.visibility import counting_job
 from judging.json_documents import read_object
 from judging.models import Job, Lane
@@ -51,10 +55,14 @@ def report_of(sent: ContestSubmission, secrecy: Secrecy, *, has_points: bool) ->
         samples = _that_ran(_leading_samples(details.tests), None)
         return TeamReport(job, compilation, _with_allowed_words(sent, samples, allowed), allowed=allowed)
     allowed = secrecy.feedback
+    if not is_jury and any(test.is_hidden and test.no == props.get("failedTest") for test in details.tests):
+        del props["failedTest"]
     readable = [test for test in details.tests if (allowed.samples if test.is_sample else allowed.tests)]
     tests = _that_ran(readable, None if has_points else props.get("failedTest"))
     subtasks = details.subtasks if allowed.subtasks else ()
     if not is_jury:
+        if allowed.failed_test_data:
+            tests = _with_printed(job, tests)
         tests = _with_allowed_words(sent, tests, allowed)
     message = details.message if is_jury or allowed.failed_test_data else ""
     failed = failed_test_in(props)
@@ -74,6 +82,23 @@ def _shows_messages(sent: ContestSubmission) -> bool:
     return Lane.objects.filter(id=sent.lane_id, problem__shows_messages=True).exists()
 
 
+def first_failed_of(tests: Sequence[Test]) -> Test | None:
+    failed = [test for test in tests if test.status != Verdict.ACCEPTED and not test.is_hidden]
+    return min(failed, key=lambda test: test.no, default=None)
+
+
+def _with_printed(job: Job, tests: list[Test]) -> list[Test]:
+    """Put the end of what the first failed unit test printed below its message."""
+    first = first_failed_of(tests)
+    if first is None or not first.name or not unit_tests_of(job.version_id).shows_printed:
+        return tests
+    printed = end_of_printed(job, first.no)
+    if not printed:
+        return tests
+    message = f"{first.message}\n\n{_('Printed:')}\n{printed}".lstrip()
+    return [replace(test, message=message) if test is first else test for test in tests]
+
+
 def _with_allowed_words(
     sent: ContestSubmission,
     tests: list[Test],
@@ -81,13 +106,13 @@ def _with_allowed_words(
 ) -> list[Test]:
     """Keep names where each test is shown, and messages where a test's data would be."""
     has_messages = any(test.message for test in tests) and _shows_messages(sent)
-    failed = [test for test in tests if test.status != Verdict.ACCEPTED]
-    first_failed = min(failed, key=lambda test: test.no, default=None)
+    first_failed = first_failed_of(tests)
     shown = []
     for test in tests:
         shows_data = test.is_sample or (allowed.failed_test_data and test is first_failed)
         message = test.message if has_messages and shows_data else ""
-        shown.append(replace(test, name=test.name if allowed.tests else "", message=message))
+        name = test.name if allowed.tests and not test.is_hidden else ""
+        shown.append(replace(test, name=name, message=message))
     return shown
 
 

@@ -18,7 +18,15 @@ from contests.problems import trials
 from contests.problems.generating import Generating
 from contests.problems.offered import leaves_no_language, offered
 from contests.problems.own_types import is_own_type
-from contests.problems.review import SUGGESTED_TIME, digest_of, findings_on, is_checked, warnings_of_trial, why_unit_tests_are_unproven
+from contests.problems.review import (
+    SUGGESTED_TIME,
+    digest_of,
+    findings_on,
+    is_checked,
+    message_of_model,
+    warnings_of_trial,
+    why_unit_tests_are_unproven,
+)
 from contests.problems.same_judging import versions_alike
 from contests.problems.statements import Readability, State, Statement, readability, statement_of
 from contests.problems.statements.translations import translations_of, with_handout
@@ -155,6 +163,10 @@ class Row:
                 "Put a wrong solution into the package and try it."
             )
         return ""
+
+    @cached_property
+    def message_of_model(self) -> str:
+        return message_of_model(self.items) if self.statement.runs_unit_tests else ""
 
     @property
     def needs_submission(self) -> bool:

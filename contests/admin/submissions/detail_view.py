@@ -37,7 +37,7 @@ from contests.standings import compute
 from contests.standings.compute import ACCEPTED, FREE, POINTS, Scoring
 from contests.standings.points import Problem, format_points
 from contests.submissions.details import Subtask, Test, own_details, tests_of
-from contests.submissions.evidence import FailedTest, failed_tests
+from contests.submissions.evidence import FailedTest, as_unit_test, failed_tests
 from contests.submissions.subtask_points import in_points
 from contests.visibility import counting_job, one_of, submissions_in
 from judging.admin.actors import actors
@@ -283,6 +283,9 @@ def _tests(job: Job | None, request: HttpRequest) -> dict[str, Any]:
     failed = [test.no for test in tests if test.status not in (ACCEPTED, SKIPPED)]
     number = int(asked) if asked.isdecimal() and len(asked) < 9 else next((no for no in failed if no in known), min(known, default=0))
     test: FailedTest | None = known.get(number)
+    run = next((one for one in tests if test and one.no == test.no), None)
+    if job and test and run and statement_of(job.version).unit_tests.shows_printed:
+        test = as_unit_test(test, run.name)
     return {
         "is_interactive": test is not None and job is not None and statement_of(job.version).own_program == "interactor",
         "tests": [(test, test.no in known) for test in tests],
@@ -292,7 +295,7 @@ def _tests(job: Job | None, request: HttpRequest) -> dict[str, Any]:
         "passed": sum(test.status == ACCEPTED for test in tests),
         "skipped": sum(test.status == SKIPPED for test in tests),
         "test": test,
-        "run": next((one for one in tests if test and one.no == test.no), None),
+        "run": run,
     }
 
 

@@ -12,13 +12,14 @@ from django.core.files.storage import default_storage
 
 from contests.models.problems import HANDOUT
 from contests.problems.functions.signing import has_old_driver
+from contests.problems.naming_tests import names_of_unit_tests
 from contests.problems.statements import cache
 from contests.problems.statements.cache import Download
 from contests.problems.statements.handout import unpack_handout
 from contests.problems.statements.pdf import pdf_fault
 from contests.problems.statements.samples import has_dialogues, read_samples, sample_files
 from contests.problems.statements.sources import fill_in_constants, texts_in, usable_files
-from contests.problems.statements.statement import MAX_SOLUTION_BYTES, MODEL_SOLUTION, Statement, contents_folder, with_limits
+from contests.problems.statements.statement import MAX_SOLUTION_BYTES, MODEL_SOLUTION, Statement, UnitTests, contents_folder, with_limits
 from contests.problems.wrong_programs.answers import all_tests
 from contests.problems.wrong_programs.finding import weaknesses_of
 from contests.problems.wrong_programs.sources import runs_unit_tests
@@ -32,11 +33,13 @@ from runners.agent.packages.facts import is_pass_fail, limits_of_package
 from runners.agent.packages.features import FUNCTION_CALLS
 from runners.agent.packages.formats import KINDS, unpacked
 from runners.agent.packages.icpc.limits import PackageLimits
+from runners.agent.packages.icpc.unit_tests import read_driver_settings
 from runners.agent.rules.findings import finding_of
 from runners.agent.rules.language_table import language_of
 
 CONVERTED_CHECKING = "output_validator/assize.json"
 """Where the conversion of another system's problem says how its checker is called."""
+MAX_TEST_ID = 1000
 NO_DIALOGUE = "Teams see no sample: the sample tests are for the validator. Add a dialogue as a file such as 1.interaction beside them."
 
 
@@ -142,7 +145,7 @@ def _with_programs(statement: Statement, package: Any) -> Statement:
         if runs_unit_tests(package):
             # Its validator is Assize's own, and needs no trial.
             statement = replace(statement, runs_unit_tests=True, own_program="grader")
-            return replace(statement, test_libraries=tuple(package.cases[0].flags))
+            return replace(statement, test_libraries=tuple(package.cases[0].flags), unit_tests=_unit_tests(package))
         interactor, checker = metadata.interactive, package.validators or package.static_validator
         included = [path.name for path in sorted(package.root.glob("include/*/**/*")) if path.is_file()]
         grader = package.grader or [name for name in included if not _gives_only_streams(name, package.root)]
@@ -153,6 +156,20 @@ def _with_programs(statement: Statement, package: Any) -> Statement:
     name = "interactor" if interactor else "checker" if checker else "grader" if grader else ""
     statement = replace(statement, included=tuple(dict.fromkeys(included)))
     return replace(statement, own_program=name, accepts_by_default=bool(checker) and not metadata)
+
+
+def _unit_tests(package: Any) -> UnitTests:
+    settings = read_driver_settings(package.root)
+    ids = {}
+    for case in package.cases:
+        with case.input.open(encoding="utf-8", errors="replace") as text:
+            ids[case.number] = text.readline(MAX_TEST_ID).strip()
+    return UnitTests(
+        names=dict(zip(ids, names_of_unit_tests(list(ids.values())), strict=True)),
+        hidden=frozenset(number for number, test in ids.items() if test in settings.hidden),
+        files=tuple(Path(name).name for name in settings.expected),
+        shows_printed=settings.shows_printed,
+    )
 
 
 def _gives_only_streams(name: str, root: Path) -> bool:

@@ -19,6 +19,22 @@ MAX_SOLUTION_BYTES = 256 << 10
 
 
 @dataclass(frozen=True)
+class UnitTests:
+    """What pages need of a problem's unit tests. Other problems have the defaults."""
+
+    names: dict[int, str] = field(default_factory=dict)
+    """By number. The package's files can have only some letters in their names."""
+
+    hidden: frozenset[int] = frozenset()
+    """The numbers of those of which teams read only the points."""
+
+    files: tuple[str, ...] = ()
+    """The names of the files that teams send."""
+
+    shows_printed: bool = False
+
+
+@dataclass(frozen=True)
 class Statement:
     """Everything a team may read of a problem. What a package does not say is None or empty."""
 
@@ -96,6 +112,7 @@ class Statement:
     """True if a test's input names a unit test, which an included driver runs."""
     test_libraries: tuple[str, ...] = ()
     """The modules that those tests import beyond Python's standard library."""
+    unit_tests: UnitTests = field(default_factory=UnitTests)
 
     @property
     def limits(self) -> Limits:

@@ -20,6 +20,7 @@ from contests.problems.wrong_programs.answers import (
 )
 from judging.verification.wrong_programs import BESIDE_GRADER, WrongProgram
 from runners.agent.packages.icpc.package import Package
+from runners.agent.packages.icpc.unit_tests import DRIVER_SETTINGS
 from runners.agent.rules.file_names import APART
 from runners.agent.rules.language_table import languages
 from runners.agent.rules.languages import Language
@@ -77,7 +78,7 @@ def for_graders(package: Package, allowed: Collection[str]) -> Iterator[WrongPro
 
 
 def runs_unit_tests(package: Package) -> bool:
-    return (package.root / "include/python/assize_tests.json").is_file()
+    return (package.root / DRIVER_SETTINGS).is_file()
 
 
 def for_unit_tests(package: Package) -> Iterator[WrongProgram]:

@@ -12,8 +12,10 @@ if __name__ == "__main__":
     del sys.path[0]
 
 import ast
+import contextlib
 import importlib.util
 import inspect
+import io
 import itertools
 import json
 import os
@@ -46,7 +48,7 @@ def place_files(settings: dict[str, Any]) -> list[str]:
     files = {}
     for name, path in submitted.items():
         replaces_module = Path(Path(name).parts[0]).stem in settings["imported"]
-        if not replaces_module and path.name != "conftest.py":
+        if not replaces_module and path.name not in settings["ignored"]:
             files[name] = path
     for name in settings["expected"]:
         # A browser sends files without their folders.
@@ -117,19 +119,21 @@ def describe(error: BaseException) -> str:
     return message.replace(f"{WORK}/", "")
 
 
-def show_compared_values(tree: ast.Module) -> None:
-    """Give each bare `assert a == b` a message with both values."""
-    for node in ast.walk(tree):
-        if isinstance(node, ast.Assert) and isinstance(node.test, ast.Compare) and not node.msg:
-            sides = [node.test.left, *node.test.comparators]
-            names = [f"_assize_side_{at}" for at in range(len(sides))]
-            if len(sides) == 2:
-                targets = [ast.Name(name, ast.Store()) for name in names]
-                node.test.left = ast.NamedExpr(targets[0], sides[0])
-                node.test.comparators = [ast.NamedExpr(targets[1], sides[1])]
-                message = f"'the left side is %r, the right side %r' % ({', '.join(names)})"
-                node.msg = ast.parse(message, mode="eval").body
-    ast.fix_missing_locations(tree)
+class ShowComparedValues(ast.NodeTransformer):
+    """Gives each bare `assert a == b` a message with both values."""
+
+    def visit_Assert(self, node: ast.Assert) -> list[ast.stmt]:
+        comparison = node.test
+        if node.msg or not isinstance(comparison, ast.Compare) or len(comparison.ops) > 1:
+            return [node]
+        left, right = "_assize_left", "_assize_right"
+        comparison.left = ast.NamedExpr(ast.Name(left, ast.Store()), comparison.left)
+        comparison.comparators = [ast.NamedExpr(ast.Name(right, ast.Store()), *comparison.comparators)]
+        message = f"'the left side is %r, the right side %r' % ({left}, {right})"
+        node.msg = ast.parse(message, mode="eval").body
+        # A test can check that an object is gone.
+        release = ast.Delete([ast.Name(name, ast.Del()) for name in (left, right)])
+        return [node, ast.copy_location(release, node)]
 
 
 def calls_test(line: ast.stmt, tree: ast.Module) -> bool:
@@ -147,10 +151,16 @@ def load(file: str) -> ModuleType:
     # A relative import can lead up to the exercise's own folder.
     add_module(WORK.name, __path__=[str(WORK)])
     module.__package__ = ".".join([WORK.name, *parts[:-1]])
+    for depth in range(1, len(parts)):
+        if WORK.joinpath(*parts[:depth], "__init__.py").is_file():
+            package = ".".join(parts[:depth])
+            sys.modules[f"{WORK.name}.{package}"] = importlib.import_module(package)
+    # Only now, since a `tests/tests.py` would hide its own package.
+    sys.path.insert(0, str((WORK / file).parent))
     sys.modules[module.__name__] = module
     tree = ast.parse((WORK / file).read_bytes(), module.__file__)
     tree.body = [line for line in tree.body if not calls_test(line, tree)]
-    show_compared_values(tree)
+    ast.fix_missing_locations(ShowComparedValues().visit(tree))
     exec(compile(tree, module.__file__, "exec", dont_inherit=True), vars(module))
     return module
 
@@ -183,9 +193,11 @@ def calls_of(function: Any) -> list[dict[str, Any]]:
     tables = []
     for mark, arguments in getattr(function, "assize_marks", ()):
         if mark == "parametrize":
-            names, rows = arguments[0].replace(",", " ").split(), arguments[1]
-            if "," not in arguments[0]:
-                rows = [[value] for value in rows]
+            names, rows = arguments[:2]
+            if isinstance(names, str):
+                if "," not in names:
+                    rows = [[value] for value in rows]
+                names = names.replace(",", " ").split()
             tables.append([list(zip(names, row)) for row in rows])  # noqa: B905
     return [dict(itertools.chain(*rows)) for rows in itertools.product(*tables)]
 
@@ -224,6 +236,10 @@ class Plugin:
         self.waiting: set[str] = set()
         self.has_failed = False
 
+    def pytest_collection(self) -> None:
+        # pytest keeps the stream that it has started with for its own report.
+        sys.stdout = sys.__stdout__
+
     def pytest_collection_modifyitems(self, items: list[Any]) -> None:
         # The teacher can skip single parameters. A `skipif` could depend on the submission.
         for mark in ("skip", "xfail"):
@@ -249,7 +265,9 @@ def run_with_pytest(test: str) -> str:
     add_module("pytest", main=do_nothing)
     # Settings that came with the submission must not count.
     options = ["-c", os.devnull, f"--rootdir={WORK}", f"--confcutdir={WORK}"]
-    status = start([*options, "-qx", "--tb=no", "-pno:cacheprovider", test], plugins=[plugin])
+    sys.path.insert(0, str((WORK / test.partition("::")[0]).parent))
+    with contextlib.redirect_stdout(io.StringIO()):
+        status = start([*options, "-qxs", "--tb=no", "-pno:cacheprovider", test], plugins=[plugin])
     if plugin.messages:
         return plugin.messages[0]
     return NOT_RUN if status or plugin.has_failed or plugin.waiting else ""
@@ -257,7 +275,7 @@ def run_with_pytest(test: str) -> str:
 
 def failure_of(test: str, settings: dict[str, Any]) -> str:
     for library in settings["libraries"]:
-        if importlib.util.find_spec(library) is None:
+        if library.isidentifier() and importlib.util.find_spec(library) is None:
             return f"The tests need {library}, which this Python lacks. Choose Python 3."
     missing = place_files(settings)
     on_missing = "".join(f"Your submission has no file {Path(name).name}.\n" for name in missing)
@@ -272,8 +290,7 @@ def failure_of(test: str, settings: dict[str, Any]) -> str:
         if name in missing:
             sys.modules[Path(name).stem] = None  # type: ignore[assignment]
     os.chdir(WORK)
-    file = WORK / test.partition("::")[0]
-    sys.path[:0] = map(str, [file.parent, WORK, *(WORK / name for name in SOURCE_FOLDERS)])
+    sys.path[:0] = map(str, [WORK, *(WORK / name for name in SOURCE_FOLDERS)])
     try:
         failure = run_with_pytest(test) if needs_pytest else run_alone(test)
     except BaseException as error:
@@ -284,10 +301,21 @@ def failure_of(test: str, settings: dict[str, Any]) -> str:
 def main() -> None:
     test = sys.stdin.read().strip()
     settings = json.loads(SETTINGS.read_bytes())
+    if test in settings["messages"]:
+        # The teacher's own words replace all others.
+        os.dup2(os.open(os.devnull, os.O_WRONLY), 2)
+    printed: Any = sys.stdout
+    # So the lines are not lost if the test is stopped.
+    printed.reconfigure(line_buffering=True)
     with os.fdopen(os.dup(1), "w") as report:
         # Nothing that the submission prints can be taken for the result.
         os.dup2(2, 1)
-        json.dump({"test": test, "failure": failure_of(test, settings)}, report)
+        failure = failure_of(test, settings)
+        json.dump({"test": test, "failure": failure, "hidden": test in settings["hidden"]}, report)
+    for stream in (printed, sys.stderr):
+        # The submission can have closed or replaced it.
+        with contextlib.suppress(Exception):
+            stream.flush()
     # Threads that the submission has left must not cost a test that has passed.
     os._exit(0)
 

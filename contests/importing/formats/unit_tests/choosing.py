@@ -12,7 +12,10 @@ from contests.importing.formats.source import Source, Unconvertible, listed
 from contests.importing.formats.unit_tests.collecting import (
     SKIPS_IF,
     UnitTest,
+    is_never_collected,
+    is_switched_off,
     lines_of_other_tests,
+    only_serving,
     tests_in,
 )
 from contests.importing.formats.unit_tests.layout import (
@@ -28,7 +31,16 @@ from contests.importing.formats.unit_tests.modules import Import, Modules, last_
 MAX_WEIGHT = 1e9
 MAX_NAMED = 100
 HIDES_ALL = re.compile(r"""\bvisibility\s*=\s*["'](?:hidden|after_)""")
+POINTS_WORD = re.compile(r"(?i)point|score|weight|grade|credit|worth|^(?:pts?|marks)$")
+TAKES_OTHER_NUMBER = re.compile(r"(?i)time|limit|number|order|repeat|flaky|retr|seed|task|level|step|part|skip|cache|^tags$")
+PYTEST_FILES = ("pytest.ini", "pyproject.toml", "setup.cfg", "tox.ini")
+PYTEST_SETTING = re.compile(r"(?m)^\s*(python_functions|python_classes|usefixtures|filterwarnings|timeout)\s*=")
 
+NO_TESTS = "These do not count, since they are switched off, or only serve other tests"
+NOT_COLLECTED = "These tests are left out, since pytest takes no class with a constructor"
+NOT_FOR_UNITTEST = "These tests are left out, since unittest runs only a TestCase. To count them, add import pytest to their file"
+LOAD_TESTS = "load_tests is ignored: tests that it leaves out count, and those that it adds do not. It is in"
+UNREAD_SETTINGS = "pytest's settings are not read, so these have no effect"
 SKIPPED = "These tests are left out, since they are skipped or expected to fail"
 HIDDEN = "These hidden tests are left out"
 LEADERBOARD = "These tests are left out, since they are for a leaderboard"
@@ -40,7 +52,12 @@ UNREAD_POINTS = "Only @weight gives points. Those of these tests are not read"
 NO_ASSERTION = "These tests assert nothing, so wrong programs pass them"
 CAUGHT_ASSERTION = "These tests catch their own failed assertion, so wrong programs can pass them"
 ABSOLUTE_PATH = "There is no folder /autograder here. Name the files without it in"
-LOST_POINTS = {PARTIAL: "partial credit", UNKNOWN_WEIGHT: "weight", NOT_FOUND: "tests not found"}
+LOST_POINTS = {
+    PARTIAL: "partial credit",
+    UNKNOWN_WEIGHT: "weight",
+    NOT_FOUND: "tests not found",
+    NOT_FOR_UNITTEST: "tests outside TestCase",
+}
 """The kinds of the warnings. The other tests give no points at home either."""
 
 
@@ -87,11 +104,39 @@ def all_tests(modules: Modules, layout: Layout) -> list[UnitTest]:
 def hidden_tests(modules: Modules, layout: Layout) -> list[UnitTest]:
     script = modules.files.get("run_tests.py")
     by_default = bool(script and HIDES_ALL.search(text_of(script)))
-    tests = [test for test in all_tests(modules, layout) if not _why_left_out(test)]
+    tests = [test for test, reason in _with_reasons(modules, layout).items() if not reason]
     return [test for test in tests if test.is_hidden(by_default=by_default)]
 
 
+def _with_reasons(modules: Modules, layout: Layout) -> dict[UnitTest, str]:
+    """Return all that are named like tests, each with the reason why it is left out, if it is."""
+    tests = all_tests(modules, layout)
+    trees = {name: modules.tree(name) for name in code_of_tests(modules, layout)[0]}
+    serving = only_serving(tests, trees)
+    for_unittest = _files_for_unittest(modules, tests)
+    reasons = {}
+    for test in tests:
+        if test in serving or is_switched_off(test):
+            reasons[test] = NO_TESTS
+        elif test.file in for_unittest and not test.base:
+            reasons[test] = NOT_FOR_UNITTEST
+        else:
+            reasons[test] = _why_left_out(test)
+    return reasons
+
+
+def _files_for_unittest(modules: Modules, tests: list[UnitTest]) -> set[str]:
+    """Return those with a `TestCase`, or all of an autograder, unless they import pytest."""
+    files = {test.file for test in tests if test.base}
+    script = modules.files.get("run_tests.py")
+    if files and script and "pytest" not in text_of(script):
+        files = {test.file for test in tests}
+    return {file for file in files if "pytest" not in {one.top for one in modules.imports(file)}}
+
+
 def _why_left_out(test: UnitTest) -> str:
+    if is_never_collected(test):
+        return NOT_COLLECTED
     if test.is_skipped:
         return SKIPPED
     if "partial_credit" in test.marks or ("leaderboard" in test.marks and test.weight):
@@ -105,14 +150,16 @@ def _why_left_out(test: UnitTest) -> str:
 
 def chosen_tests(modules: Modules, layout: Layout, source: Source) -> list[UnitTest]:
     """Return the tests that are judged, and name the others."""
-    found = all_tests(modules, layout)
+    why_left_out = _with_reasons(modules, layout)
+    found = list(why_left_out)
     hidden = set() if layout.takes_hidden else set(hidden_tests(modules, layout))
     chosen = []
     left_out: defaultdict[str, list[str]] = defaultdict(list)
     for test in found:
-        reason = HIDDEN if test in hidden else _why_left_out(test)
+        reason = HIDDEN if test in hidden else why_left_out[test]
         if reason:
-            left_out[reason].append(test.function.name)
+            # A method of the same name can count in another class.
+            left_out[reason].append(test.local_id if reason == NO_TESTS else test.function.name)
         else:
             chosen.append(test)
     for name in _tests_not_found(modules, layout, found):
@@ -128,6 +175,7 @@ def chosen_tests(modules: Modules, layout: Layout, source: Source) -> list[UnitT
     source.count_tests(len(chosen))
     _warn_of_unlisted_files(modules, layout, source)
     _warn_of_doubtful_tests(chosen, source)
+    _warn_of_ignored_settings(modules, layout, source)
     return chosen
 
 
@@ -162,10 +210,31 @@ def _warn_of_unlisted_files(modules: Modules, layout: Layout, source: Source) ->
             source.warn("unlisted tests", NOT_LISTED, [name])
 
 
+def _warn_of_ignored_settings(modules: Modules, layout: Layout, source: Source) -> None:
+    for name in code_of_tests(modules, layout)[0]:
+        if any(getattr(line, "name", "") == "load_tests" for line in modules.tree(name).body):
+            source.warn("load_tests", LOAD_TESTS, [name])
+    texts = [text_of(modules.files[name]) for name in PYTEST_FILES if name in modules.files]
+    if settings := [key for text in texts if "pytest" in text for key in PYTEST_SETTING.findall(text)]:
+        source.warn("pytest's settings", UNREAD_SETTINGS, detail=listed(settings))
+
+
+def _seems_to_give_points(name: str, mark: ast.expr) -> bool:
+    """Return True for `@points(3)`, `@task(points=3)`, and an unknown name with one number."""
+    if name == "weight" or not isinstance(mark, ast.Call):
+        return False
+    if any(map(POINTS_WORD.search, [name, *(one.arg or "" for one in mark.keywords)])):
+        return True
+    match mark.args:
+        case [ast.Constant(int() | float())]:
+            return not TAKES_OTHER_NUMBER.search(name)
+    return False
+
+
 def _warn_of_doubtful_tests(tests: list[UnitTest], source: Source) -> None:
     doubts: defaultdict[tuple[str, str], list[str]] = defaultdict(list)
     for test in tests:
-        if {"points", "score"} & test.marks.keys():
+        if any(_seems_to_give_points(name, mark) for name, mark in test.decorators):
             doubts["unread points", UNREAD_POINTS].append(test.function.name)
         if test.checks_nothing:
             doubts["no assertion", NO_ASSERTION].append(test.function.name)

@@ -4,8 +4,8 @@ import ast
 import math
 import operator
 import re
-from collections import Counter
-from collections.abc import Iterator, Mapping
+from collections import ChainMap, Counter
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property
 from itertools import takewhile
@@ -18,12 +18,11 @@ Trees = Mapping[str, ast.Module]
 
 SKIPS = frozenset({"skip", "skipTest", "SkipTest", "xfail", "expectedFailure"})
 SKIPS_IF = {"skipIf": True, "skipif": True, "skipUnless": False}
-MAKES_TESTS = frozenset({"load_tests", "runTest"})
+PREPARATIONS = frozenset({"setUp", "setUpClass", "setUpModule"})
+RUNS_COROUTINES = frozenset({"asyncio", "anyio", "trio"})
 REPLACES_TEST = frozenset({"expand", "parameterized_class", "data", "file_data"})
 """These decorators of `parameterized` and `ddt` put tests with other names in its place."""
 
-ACTIVE_MARKS = frozenset({"skipif", "usefixtures", "filterwarnings", "asyncio", "timeout"})
-PYTEST_HOOK = re.compile(r"(?:setup|teardown)_(?:module|function|class|method)|pytest_\w+")
 HIDDEN_NAME = re.compile(r"(?i)hidden|(?:private|secret)[-_]?(?:tests?)?(?:/|\.py)")
 CATCHES_ASSERTION = frozenset({"AssertionError", "Exception", "BaseException"})
 ARITHMETIC = {ast.Add: operator.add, ast.Mult: operator.mul, ast.Div: operator.truediv}
@@ -39,25 +38,38 @@ class UnitTest:
     base: str = ""
     """The class of unittest that it inherits from."""
 
+    ancestors: tuple[Scope, ...] = ()
+    """Its innermost scope, and the classes that this inherits from."""
+
     @property
     def id(self) -> str:
         classes = [scope.name for scope in self.scopes if isinstance(scope, ast.ClassDef)]
         return "::".join([self.file, *classes, self.function.name])
 
+    @property
+    def local_id(self) -> str:
+        return self.id.partition("::")[2]
+
     @cached_property
-    def marks(self) -> dict[str, list[ast.expr]]:
-        """The arguments of its decorators, and of those of its classes and its module."""
+    def decorators(self) -> list[tuple[str, ast.expr]]:
+        """Its own, and those of its classes and its module, each with the name that it has at home."""
         marks: list[ast.expr] = []
-        for scope in self.scopes:
+        for scope in (*self.scopes[:-1], *reversed(self.ancestors)):
             marks += getattr(scope, "decorator_list", [])
             if shared := _assigned(scope).get("pytestmark"):
                 marks += getattr(shared, "elts", [shared])
+        module = self.scopes[0]
         # Gradescope reads no weight of a class.
-        marks = [mark for mark in marks if last_name(mark) != "weight"]
+        marks = [mark for mark in marks if _original_name(mark, module) != "weight"]
         marks += self.function.decorator_list
-        aliases = _assigned(self.scopes[0])
+        aliases = _assigned(module)
         marks = [aliases.get(getattr(mark, "id", ""), mark) for mark in marks]
-        return {last_name(mark): _arguments(mark) for mark in marks}
+        return [(_original_name(mark, module), mark) for mark in marks]
+
+    @cached_property
+    def marks(self) -> dict[str, list[ast.expr]]:
+        """The arguments of its `decorators`."""
+        return {name: _arguments(mark) for name, mark in self.decorators}
 
     @property
     def is_skipped(self) -> bool:
@@ -67,7 +79,11 @@ class UnitTest:
                 case [ast.Constant(bool(condition)), *_] if condition is skips:
                     return True
         names = set(self.marks)
-        for statement in [*self.scopes[0].body, *self.function.body]:
+        statements = [*self.scopes[0].body, *self.function.body]
+        for name, member in _members(self.ancestors).items():
+            if name in PREPARATIONS:
+                statements += member.body
+        for statement in statements:
             match statement:
                 case ast.Expr(ast.Call(ast.Attribute(ast.Name("self" | "pytest"), name))):
                     names.add(name)
@@ -78,7 +94,8 @@ class UnitTest:
     @property
     def can_be_called(self) -> bool:
         """False also if calling it runs none of its lines, so that it would always pass."""
-        if isinstance(self.function, ast.AsyncFunctionDef) and self.base == "TestCase":
+        has_loop = self.base not in {"", "TestCase"} or RUNS_COROUTINES & self.marks.keys()
+        if isinstance(self.function, ast.AsyncFunctionDef) and not has_loop:
             return False
         lines = [line for line in self.function.body if not isinstance(line, DEFINITIONS)]
         nodes = [node for line in lines for node in ast.walk(line)]
@@ -136,18 +153,27 @@ class UnitTest:
         except (ArithmeticError, RecursionError):
             return math.nan
 
-    @property
-    def needs_pytest(self) -> bool:
-        """True if it has a fixture, or a mark that the driver cannot stand in for."""
-        given = {"self", "cls"}
-        for mark in self.function.decorator_list:
-            match mark:
-                case ast.Call(args=[ast.Constant(str(names)), _]) if last_name(mark) == "parametrize":
-                    given.update(names.replace(",", " ").split())
-        wanted = {one.arg for one in (*self.function.args.args, *self.function.args.kwonlyargs)}
-        patches = [mark for mark in self.function.decorator_list if _gives_mock(mark)]
-        has_fixture = not self.base and len(wanted - given) > len(patches)
-        return has_fixture or bool(ACTIVE_MARKS & self.marks.keys())
+
+def parameter_names(mark: ast.expr) -> list[str]:
+    """Return the arguments that a `parametrize` gives, if they can be read."""
+    match mark:
+        case ast.Call(args=[ast.Constant(str(names)), _, *_]) if last_name(mark) == "parametrize":
+            return names.replace(",", " ").split()
+        case ast.Call(args=[ast.Tuple(names) | ast.List(names), _, *_]) if last_name(mark) == "parametrize":
+            return [text for name in names for text in strings_in(name)]
+    return []
+
+
+def _original_name(node: ast.expr, module: Scope) -> str:
+    """Return `weight` also for `pts`, after `import weight as pts` or `pts = weight`."""
+    name = last_name(node)
+    for line in module.body:
+        match line:
+            case ast.ImportFrom(_, aliases):
+                name = next((one.name for one in aliases if one.asname == name), name)
+            case ast.Assign([ast.Name(alias)], ast.Name() | ast.Attribute() as value) if alias == name:
+                return last_name(value)
+    return name
 
 
 def _asserts(line: ast.stmt) -> bool:
@@ -165,12 +191,6 @@ def _catches_assertion(handler: ast.ExceptHandler) -> bool:
     if handler.type is None:
         return True
     return not CATCHES_ASSERTION.isdisjoint(map(last_name, ast.walk(handler.type)))
-
-
-def _gives_mock(mark: ast.expr) -> bool:
-    if not isinstance(mark, ast.Call) or any(one.arg == "new" for one in mark.keywords):
-        return False
-    return last_name(mark) == "patch" and len(mark.args) == 1
 
 
 def _arguments(mark: ast.expr) -> list[ast.expr]:
@@ -213,31 +233,84 @@ def _tests_below(
     classes: Mapping[str, ast.ClassDef],
 ) -> Iterator[UnitTest]:
     scope = scopes[-1]
-    ancestors, base = _ancestors(scope, classes)
+    ancestors, base = _ancestors(scope, scopes[0], classes)
     if isinstance(scope, ast.ClassDef) and not (base or scope.name.startswith("Test")):
         return
-    if getattr(_assigned(scope).get("__test__"), "value", True) is False:
-        return
-    lines = [line for ancestor in reversed(ancestors) for line in ancestor.body]
-    members = {line.name: line for line in lines if isinstance(line, DEFINITIONS)}
-    for member in members.values():
+    for member in _members(ancestors).values():
         if isinstance(member, ast.ClassDef):
-            if member in scope.body:
+            if member in scope.body and not base:
                 yield from _tests_below(file, (*scopes, member), classes)
         elif _is_named_as_test(member):
-            yield UnitTest(file, scopes, member, base)
+            yield UnitTest(file, scopes, member, base, tuple(ancestors))
 
 
-def _ancestors(scope: Scope, classes: Mapping[str, ast.ClassDef]) -> tuple[list[Scope], str]:
+def _members(ancestors: Sequence[Scope]) -> dict[str, Function | ast.ClassDef]:
+    lines = [line for ancestor in reversed(ancestors) for line in ancestor.body]
+    return {line.name: line for line in lines if isinstance(line, DEFINITIONS)}
+
+
+def _ancestors(scope: Scope, module: Scope, classes: Mapping[str, ast.ClassDef]) -> tuple[list[Scope], str]:
     """Return a class with those that it inherits from, and its base in unittest."""
     ancestors, base = [scope], ""
     for ancestor in ancestors:
-        for name in map(last_name, getattr(ancestor, "bases", ())):
+        for parent in getattr(ancestor, "bases", ()):
+            name = _original_name(parent, module)
             if name in classes and classes[name] not in ancestors:
                 ancestors.append(classes[name])
             elif name.endswith("TestCase"):
                 base = name
     return ancestors, base
+
+
+def is_switched_off(test: UnitTest) -> bool:
+    """Return True if the loaded file does not have it any more, or tells pytest that it is none."""
+    names = test.local_id.split("::")
+    for line in test.scopes[0].body:
+        match line:
+            case ast.Delete(targets) if any(last_name(one) == names[0] for one in targets):
+                return True
+            case ast.Assign([ast.Attribute(owner, "__test__")], ast.Constant(False)) if last_name(owner) in names:
+                return True
+    # unittest does not know `__test__`, so a base must not switch off the classes that use it.
+    inherited = test.ancestors[:1] if test.base else test.ancestors
+    settings = ChainMap(*map(_assigned, [*inherited, *reversed(test.scopes)]))
+    replacement = settings.get(test.function.name)
+    is_replaced = isinstance(replacement, ast.Constant) and replacement.value is None
+    return is_replaced or getattr(settings.get("__test__"), "value", True) is False
+
+
+def only_serving(tests: list[UnitTest], trees: Trees) -> set[UnitTest]:
+    """Return those that are named like tests, but are bases and helpers of the real ones."""
+    bases = {scope for test in tests for scope in test.ancestors[1:]}
+    mixins = {scope for test in tests if test.base for scope in test.ancestors[1:]}
+    calls = {last_name(node) for tree in trees.values() for node in ast.walk(tree) if isinstance(node, ast.Call)}
+    serving = set()
+    for test in tests:
+        scope = test.scopes[-1]
+        if isinstance(scope, ast.Module):
+            is_helper = test.function.name in calls and test.function.args.args and not test.marks
+            # pytest would take its arguments for fixtures.
+            serves = bool(is_helper) and any(one.base for one in tests)
+        elif scope in mixins and not test.base:
+            serves = True
+        else:
+            serves = scope in bases and _is_abstract(scope)
+        if serves:
+            serving.add(test)
+    return serving
+
+
+def _is_abstract(scope: ast.ClassDef) -> bool:
+    """A base can also skip its own tests while it prepares them."""
+    others = [line for line in scope.body if not getattr(line, "name", "").startswith("test")]
+    names = {last_name(node) for line in others for node in ast.walk(line)}
+    return not names.isdisjoint({"abstractmethod", "skipTest", "SkipTest"})
+
+
+def is_never_collected(test: UnitTest) -> bool:
+    """pytest takes no class that has a constructor."""
+    has_constructor = "__init__" in _members(test.ancestors) or "dataclass" in test.marks
+    return has_constructor and not test.base
 
 
 def _is_named_as_test(function: Function) -> bool:
@@ -257,7 +330,7 @@ def lines_of_other_tests(tree: ast.Module, found: list[UnitTest]) -> Iterator[in
         waiting += ast.iter_child_nodes(node)
         match node:
             case ast.FunctionDef() | ast.AsyncFunctionDef():
-                if _is_named_as_test(node) or node.name in MAKES_TESTS:
+                if _is_named_as_test(node) or node.name == "runTest":
                     yield node.lineno
             case ast.Call(ast.Name("setattr" | "type"), [_, _, _]) | ast.Subscript(ast.Call(ast.Name("globals" | "locals"))):
                 if any(text.lower().startswith("test") for text in strings_in(tree)):
@@ -266,18 +339,3 @@ def lines_of_other_tests(tree: ast.Module, found: list[UnitTest]) -> Iterator[in
                 # A variable such as `test_data` is read somewhere.
                 if last_name(target).startswith("test") and uses[last_name(target)] == 1:
                     yield node.lineno
-
-
-def uses_pytest(tree: ast.Module) -> bool:
-    """Return True if a file needs more of pytest than its marks."""
-    for node in ast.walk(tree):
-        match node:
-            case ast.Attribute(ast.Name("pytest"), name) if name not in {"mark", "main"}:
-                return True
-            case ast.ImportFrom("pytest", names) if [one.name for one in names] != ["mark"]:
-                return True
-            case ast.alias("pytest", str()):
-                return True
-            case ast.FunctionDef(name) if PYTEST_HOOK.fullmatch(name):
-                return True
-    return False

@@ -2,8 +2,6 @@
 
 import json
 import re
-import sys
-from collections import Counter
 from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
@@ -21,20 +19,17 @@ from contests.importing.formats.programs import shipped
 from contests.importing.formats.source import Source, Unconvertible, beginning, listed
 from contests.importing.formats.statements import SECRET_HEADING, named_statements, statement
 from contests.importing.formats.unit_tests.choosing import chosen_tests, code_of_tests, is_solution, tested_names
-from contests.importing.formats.unit_tests.collecting import (
-    UnitTest,
-    uses_pytest,
-)
+from contests.importing.formats.unit_tests.collecting import UnitTest
 from contests.importing.formats.unit_tests.layout import (
     LAYOUT_FILE,
     SOLUTION_WORD,
-    STAND_INS,
     Layout,
     has_role,
     lies_apart,
 )
-from contests.importing.formats.unit_tests.modules import Import, Modules, strings_in, text_of
-from contests.problems.naming_tests import safe_name
+from contests.importing.formats.unit_tests.libraries import libraries_for
+from contests.importing.formats.unit_tests.modules import Modules, strings_in, text_of
+from contests.problems.naming_tests import names_of_unit_tests, safe_name
 from runners.agent.packages.features import TEST_NAMES
 
 USUAL_SECONDS = 5
@@ -62,11 +57,19 @@ def read(source: Source) -> Problem:
     if len(included) > MAX_INCLUDED:
         raise Unconvertible(f"Its tests come with more than the limit of {MAX_INCLUDED} files.")
 
-    libraries = _libraries(modules, code, absent, tests)
+    libraries = libraries_for(tests, {name: modules.tree(name) for name in code}, absent)
+    hidden: list[str] = []
+    # A runner sends the message of the first failed test, and that must not be a hidden one.
+    tests.sort(key=lambda test: test.id in hidden)
+    taken = {"conftest.py", *(Path(name).name for name in included), *(f"{one.top}.py" for one in absent)}
     settings = {
         "expected": layout.expected,
         "included": included,
         "imported": sorted({one.top for one in absent}),
+        "ignored": sorted(taken - {Path(name).name for name in layout.expected}),
+        "hidden": hidden,
+        "compiles_first": True,
+        "shows_printed": True,
         "libraries": libraries,
         "messages": {test.id: _own_message(test) for test in tests if "hide_errors" in test.marks},
     }
@@ -122,21 +125,6 @@ def _mark_harmless(modules: Modules, layout: Layout, source: Source) -> None:
             source.explained.add(path)
 
 
-def _libraries(
-    modules: Modules,
-    code: list[str],
-    absent: list[Import],
-    tests: list[UnitTest],
-) -> list[str]:
-    libraries = {one.top for one in absent if one.path and not one.is_optional}
-    libraries -= sys.stdlib_module_names | STAND_INS | {"__main__"}
-    has_conftest = any(name.endswith("conftest.py") and modules.tree(name).body for name in code)
-    uses_more = any(uses_pytest(modules.tree(name)) for name in code)
-    if has_conftest or uses_more or any(test.needs_pytest for test in tests):
-        libraries.add("pytest")
-    return sorted(libraries)
-
-
 def _groups(tests: list[UnitTest], source: Source) -> list[Group]:
     has_weights = any(test.weight for test in tests)
     if not has_weights:
@@ -144,14 +132,11 @@ def _groups(tests: list[UnitTest], source: Source) -> list[Group]:
     free = [test.function.name for test in tests if test.weight is None]
     if has_weights and free:
         source.notes.append(f"These tests have no weight, and give no points: {listed(free)}.")
-    counts = Counter(test.function.name for test in tests)
+    names = names_of_unit_tests([test.id for test in tests])
     groups = []
-    for at, test in enumerate(tests, start=1):
+    for at, (test, name) in enumerate(zip(tests, names, strict=True), start=1):
         given = source.scratch / f"{at}.in"
         given.write_text(f"{test.id}\n", encoding="utf-8")
-        *_, owner, name = test.id.split("::")
-        if counts[name] > 1:
-            name = f"{Path(owner).stem}-{name}"
         points = (test.weight or 0) if has_weights else 1
         groups.append(Group(str(at), [Test(given, None, name=name)], points))
     return groups

@@ -23,6 +23,7 @@ from runners.agent.packages.features import FUNCTION_CALLS, TEST_NAMES
 from runners.agent.packages.icpc import TYPE
 from runners.agent.packages.icpc.data import Case
 from runners.agent.packages.icpc.package import Package
+from runners.agent.packages.icpc.unit_tests import DriverSettings, read_driver_settings
 from runners.agent.packages.icpc.validators import TEAM_SOURCE, Validator
 from runners.agent.packages.output_only import LANGUAGE
 from runners.agent.programs.compilation import Built, Program
@@ -75,7 +76,10 @@ class IcpcEngine(Engine):
         if FUNCTION_CALLS in package.declared.features:
             submission = replace(submission, file_name=FUNCTIONS_FILE)
         sources = self._sources(package, language, submission, stack)
-        built = self._built(package, language, submission, sources)
+        driver = read_driver_settings(package.root)
+        alone = [submission] if FUNCTION_CALLS in package.declared.features else _tested_sources(driver, submission)
+        built = self._built(package, language, sources, alone)
+        built = replace(built, log=_on_unused_files(driver, submission) + built.log)
         if built.program is None:
             return Compiled.of(judgement, sources, built)
         stack.callback(built.program.close)
@@ -86,14 +90,15 @@ class IcpcEngine(Engine):
             static=self._made(package.static_validator, stack),
             for_validators=_team_source(package, submission, stack),
             own_code=built.own_code,
+            keeps_end_of_error=driver.shows_printed,
         )
         judge_test = partial(_judge_test, bout, _limits_of(package, over, language))
         return Compiled.of(judgement, sources, built, judge_test)
 
-    def _built(self, package: Package, language: Language, submission: Submission, sources: Submission) -> Built:
-        if FUNCTION_CALLS in package.declared.features:
-            # Only the driver loads the functions, so a syntax error would otherwise show as a crash.
-            checked = self.executor.compile(language, submission, package.limits.compilation)
+    def _built(self, package: Package, language: Language, sources: Submission, alone: list[Submission]) -> Built:
+        # Only the driver loads these, so a syntax error would otherwise show as a failed test.
+        for source in alone:
+            checked = self.executor.compile(language, source, package.limits.compilation)
             if checked.program is None:
                 return checked
             checked.program.close()
@@ -194,6 +199,28 @@ def _why_refused(package: Package, submission: Submission) -> str:
     if submission.others and (package.hidden_code or FUNCTION_CALLS in package.declared.features):
         return "this problem takes only one file"
     return ""
+
+
+def _sent_files(driver: DriverSettings, submission: Submission) -> dict[str, Blob]:
+    """Return the files under the names that a driver of unit tests gives them."""
+    if len(driver.expected) == 1 and not submission.others:
+        return {PurePosixPath(driver.expected[0]).name: submission.source}
+    files = {**submission.others, submission.file_name: submission.source}
+    return {PurePosixPath(name).name: blob for name, blob in files.items()}
+
+
+def _tested_sources(driver: DriverSettings, submission: Submission) -> list[Submission]:
+    """Return those of the files that pupils write which are compiled before any test."""
+    if not driver.compiles_first:
+        return []
+    expected = {PurePosixPath(name).name for name in driver.expected if name.endswith(".py")}
+    files = _sent_files(driver, submission)
+    return [Submission(files[name], name, submission.language) for name in sorted(expected & files.keys())]
+
+
+def _on_unused_files(driver: DriverSettings, submission: Submission) -> str:
+    unused = [name for name in _sent_files(driver, submission) if name in driver.ignored]
+    return "".join(f"Your {name} is not used: the tests have their own.\n" for name in unused)
 
 
 def _team_source(package: Package, submission: Submission, stack: contextlib.ExitStack) -> dict[str, Blob]:

@@ -9,7 +9,7 @@ from runners.agent.engines.answers import TooLarge, Unreadable
 from runners.agent.engines.base import Engine
 from runners.agent.engines.checkers import files_left_by, provokes, was_wronged
 from runners.agent.engines.data import open_answer, open_input
-from runners.agent.engines.evidence import Excerpt, Written
+from runners.agent.engines.evidence import MOST_BYTES, Excerpt, Written
 from runners.agent.engines.icpc.answers import Answers, answer_to
 from runners.agent.engines.icpc.compare import validate
 from runners.agent.engines.icpc.output_file import with_file_as_output, with_output_folder
@@ -80,6 +80,9 @@ class Bout:
 
     own_code: OwnCode | None = None
     """Set if hidden code surrounds the submission."""
+
+    keeps_end_of_error: bool = False
+    """True if the evidence has the end of a long standard error, and not its beginning."""
 
     def judged(self, case: Case) -> Judged:
         """Raises InfrastructureFailure for a fault of the jury's."""
@@ -195,6 +198,9 @@ class Bout:
             return {}
         with contextlib.closing(with_file_as_output(ran.outcome)) as outcome:
             turn.heard(outcome)
+            if self.keeps_end_of_error:
+                end = Excerpt(outcome.stderr[-MOST_BYTES:], len(outcome.stderr))
+                turn.written = replace(turn.written, error=end)
             turn.bad = ran.failure
             if turn.bad:
                 return {}

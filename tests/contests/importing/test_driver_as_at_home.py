@@ -1,0 +1,233 @@
+"""The same files go to the driver and to the real unittest or pytest, with a right and a wrong program."""
+
+import json
+import re
+import shutil
+import subprocess
+import sys
+from typing import NamedTuple
+
+import pytest
+
+from contests.importing.formats import convert
+from contests.importing.formats.shipped.unit_validator import FIXTURE, failure_in
+from runners.agent.packages.icpc.package import read_package
+from tests.support.foreign_problems import write_files
+
+RIGHT = "def double(n):\n    return 2 * n\n"
+WRONG = "def double(n):\n    return 4\n"
+IMPORT = "from twice import double\n"
+UNITTEST, PYTEST = f"import unittest\n{IMPORT}", f"import pytest\n{IMPORT}"
+TWO = "def test_two():\n    assert double(2) == 4\n"
+CASE = """
+class Case(unittest.TestCase):
+    def test_two(self): self.assertEqual(double(2), 4)
+    def test_three(self): self.assertEqual(double(3), 6)
+"""
+BASE = """
+class Base(unittest.TestCase):
+    def test_n(self): self.assertEqual(double(self.n), self.n + self.n)
+"""
+THREE = "class Three(Base):\n    n = 3\n"
+ROWS = "ROWS = []\ndef test_rows():\n    for n in ROWS: assert double(n) == n + n\n"
+PREPARATION = "def setUpModule(): ROWS.extend([2, 3])\n"
+ENVIRONMENT = {"PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1", "PYTEST_PLUGINS": "pytest_timeout"}
+
+
+class Row(NamedTuple):
+    """`named` is in the drop's notes. Unless the row `differs`, the same tests must pass as at home."""
+
+    runner: str
+    tests: str
+    needs: tuple[str, ...] = ()
+    named: str = ""
+    differs: bool = False
+    more: tuple[tuple[str, str], ...] = ()
+    file: str = "test_twice.py"
+
+
+TABLE = {
+    "setUpModule of functions": Row("pytest", IMPORT + ROWS + PREPARATION, ("pytest",)),
+    "imported preparation": Row(
+        "pytest",
+        f"{IMPORT}{ROWS}from rows import ROWS, fill as setup_function",
+        ("pytest",),
+        more=(("rows.py", "ROWS = []\ndef fill(): ROWS.append(3)"),),
+    ),
+    "setUpModule of a TestCase": Row("unittest", f"{UNITTEST}{BASE}def setUpModule(): Base.n = 3"),
+    "timeout": Row(
+        "pytest",
+        f"import time\n{PYTEST}@pytest.mark.timeout(2)\ndef test_ends():\n    if double(3) != 6: time.sleep(60)",
+        ("pytest", "pytest_timeout"),
+    ),
+    "asyncio": Row("pytest", f"{PYTEST}@pytest.mark.asyncio\nasync {TWO}", ("pytest", "pytest_asyncio"), differs=True),
+    "mocker": Row("pytest", PYTEST + TWO.replace("()", "(mocker)"), ("pytest", "pytest_mock"), differs=True),
+    "unknown fixture": Row(
+        "pytest",
+        f"{PYTEST}@pytest.fixture(name='own')\ndef make(tmp_path): pass\n@pytest.fixture\ndef inner(shop): pass\n"
+        + TWO.replace("()", "(own, inner, capsys, n=3)"),
+        (FIXTURE + "shop", "pytest"),
+        differs=True,
+    ),
+    "turtle": Row("unittest", f"import turtle, os\n{UNITTEST}{CASE}", ("tkinter",), differs=True),
+    "mixin": Row(
+        "unittest",
+        UNITTEST + BASE.replace("Base(unittest.TestCase)", "TestMixin") + THREE.replace("Base", "TestMixin, unittest.TestCase"),
+        named="only serve other tests: TestMixin::test_n",
+    ),
+    "deleted base": Row("unittest", f"{UNITTEST}{BASE}{THREE}del Base"),
+    "base that skips itself": Row(
+        "unittest",
+        f"{UNITTEST}{BASE}    def setUp(self):\n        if type(self) is Base: self.skipTest('')\n{THREE}",
+    ),
+    "skipped base": Row("unittest", f"{UNITTEST}{CASE}@unittest.skip(''){BASE}{THREE}", named="are skipped"),
+    "test that is taken away": Row("unittest", f"{UNITTEST}{CASE}class Fewer(Case):\n    test_two = None"),
+    "renamed TestCase": Row("unittest", f"from unittest import TestCase as T\n{IMPORT}" + CASE.replace("unittest.TestCase", "T")),
+    "helper of a TestCase": Row(
+        "unittest",
+        f"{UNITTEST}def test_value(case, n): case.assertEqual(double(n), n + n)\n"
+        "class Case(unittest.TestCase):\n    def test_three(self): test_value(self, 3)",
+    ),
+    "function beside a TestCase": Row("pytest", UNITTEST + CASE + TWO, named="add import pytest", differs=True),
+    "classes that pytest passes over": Row(
+        "pytest",
+        f"{PYTEST}class TestA:\n    def test_a(self): assert double(3) == 6\n"
+        "class TestB(TestA):\n    def __init__(self): pass\n"
+        "class TestC(TestA):\n    __test__ = False\nclass TestD(TestC): pass",
+        named="constructor",
+    ),
+    "package of tests": Row(
+        "unittest",
+        f"from tests import ROWS\nimport os\nROWS.append(int(os.environ['N']))\n{UNITTEST}{BASE}    n = sum(ROWS)",
+        more=(("tests/__init__.py", "import os\nos.environ['N'] = '3'\nROWS = []"),),
+        file="tests/test_twice.py",
+    ),
+    "variable of the package": Row(
+        "unittest",
+        f"import os\n{UNITTEST}{BASE}    n = int(os.environ['N'])",
+        more=(("tests/__init__.py", "import os\nos.environ['N'] = '3'"),),
+        file="tests/test_twice.py",
+    ),
+    "weak reference": Row(
+        "pytest",
+        f"import weakref\n{IMPORT}def test_gone():\n    x = set()\n    ref = weakref.ref(x)\n"
+        "    assert ref() is x\n    del x\n    assert ref() is None\n    assert double(3) == 6",
+    ),
+    "load_tests": Row(
+        "unittest",
+        f"{UNITTEST}{CASE}def load_tests(*_): return unittest.TestSuite([Case('test_two')])",
+        named="load_tests is ignored",
+        differs=True,
+    ),
+    "names in a tuple": Row(
+        "pytest",
+        f"{PYTEST}@pytest.mark.parametrize(('n', 'm'), [(2, 4), (3, 6)], ids=str)\n"
+        "@pytest.mark.parametrize(['k'], [(0,)])\ndef test_n(n, m, k): assert double(n) == m + k",
+    ),
+    "pytest.ini": Row(
+        "pytest",
+        PYTEST + TWO,
+        named="no effect: python_functions",
+        differs=True,
+        more=(("pytest.ini", "[pytest]\npython_functions = check_*"),),
+    ),
+}
+
+
+def package_of(folder, files, file="test_twice.py"):
+    layout = json.dumps({"tests": [file], "expected": ["twice.py"]})
+    dropped = write_files(folder / "twice", files | {"assize-unit-tests.json": layout})
+    notes = convert(dropped, folder / "package")
+    return read_package(folder / "package"), "\n".join(notes)
+
+
+def python(*arguments, **options):
+    return subprocess.run([sys.executable, "-B", *arguments], env=ENVIRONMENT, capture_output=True, check=False, **options)
+
+
+def passed_at_home(runner, folder):
+    """Return whether each test has passed that was not skipped, by its class and name."""
+    if runner == "unittest":
+        report = python("-m", "unittest", "-v", cwd=folder).stderr.decode()
+        rows = re.findall(r"\([\w.]+\.(\w+)\.(\w+)\) \.\.\. (ok|FAIL|ERROR)", report)
+        return {f"{owner}::{name}": word == "ok" for owner, name, word in rows}
+    report = python("-m", "pytest", "-v", "--tb=no", "-c", "/dev/null", "--rootdir=.", "-pno:cacheprovider", cwd=folder)
+    passed = {}
+    for name, word in re.findall(r"(?m)^\S+\.py::([\w:]+)\S* (PASSED|FAILED|ERROR)", report.stdout.decode()):
+        passed[name] = passed.get(name, True) and word == "PASSED"
+    return passed
+
+
+def drive(package, program, case):
+    home = package.root.with_name("sandbox")
+    shutil.rmtree(home, ignore_errors=True)
+    shutil.copytree(package.root / "include/python", write_files(home, {"main.py": program}), dirs_exist_ok=True)
+    return python("./__main__.py", input=case.input.read_bytes(), cwd=home)
+
+
+def passed_here(package, program):
+    passed = {}
+    for case in package.cases:
+        test = case.input.read_text().strip()
+        passed[test.partition("::")[2]] = not failure_in(drive(package, program, case).stdout, test)
+    return passed
+
+
+@pytest.mark.parametrize("row", TABLE.values(), ids=TABLE)
+def test_the_same_tests_pass_or_the_drop_names_the_difference(tmp_path, row):
+    files = {row.file: row.tests, **dict(row.more)}
+
+    package, notes = package_of(tmp_path, files, row.file)
+
+    assert package.cases[0].flags == row.needs
+    assert all(words in notes for words in (row.named, *row.needs))
+    if row.differs:
+        assert row.needs or re.search(f"warning: .*{row.named}", notes)
+        return
+    assert "warning" not in notes
+    for program in (RIGHT, WRONG):
+        at_home = passed_at_home(row.runner, write_files(tmp_path / "home", files | {"twice.py": program}))
+        assert all(at_home.values()) == (program == RIGHT)
+        assert passed_here(package, program) == at_home
+
+
+@pytest.mark.parametrize(
+    ("library", "status"),
+    [("sqlite3", 43), (FIXTURE + "tmp_path_factory", 43), (FIXTURE + "shop", 1), ("pytest_almanac", 1), ("turtle", 1)],
+)
+def test_the_validator_gives_no_verdict_without_a_library(tmp_path, library, status):
+    package, _ = package_of(tmp_path, {"test_twice.py": IMPORT + TWO})
+    validator = shutil.copy(next(package.root.glob("output_validator/*.py")), tmp_path)
+    # Python's own `turtle` cannot be imported on a system without this part.
+    (tmp_path / "tkinter.py").write_text("raise ImportError")
+
+    ran = python(validator, package.cases[0].input, "answer", ".", library, input=b"", cwd=tmp_path)
+
+    assert ran.returncode == status, ran.stderr
+
+
+@pytest.mark.parametrize(
+    ("head", "decorator", "points", "warns"),
+    [
+        ("from gradescope_utils.autograder_utils.decorators import weight as pts", "pts(9)", 9, False),
+        ("from gradescope_utils.autograder_utils import decorators\nw = decorators.weight", "w(9)", 9, False),
+        ("def value(n): return lambda test: test", "value(9)", 1, True),
+        ("import pytest", "pytest.mark.task(max_score=9)", 1, True),
+        ("import pytest", "pytest.mark.task(1)", 1, False),
+    ],
+)
+def test_points_are_read_or_get_a_warning(tmp_path, head, decorator, points, warns):
+    package, notes = package_of(tmp_path, {"test_twice.py": f"{head}\n{IMPORT}@{decorator}\n{TWO}"})
+
+    assert package.max_score == points
+    assert ("Only @weight gives points" in notes) == warns
+
+
+@pytest.mark.parametrize("more", ["", "pytest.approx\n"], ids=["alone", "pytest"])
+def test_standard_error_has_all_that_was_printed_and_nothing_else(tmp_path, more):
+    test = "def test_a():\n    print('a hint')\n    os.system('echo a child')\n    assert double(3) == 6"
+    package, _ = package_of(tmp_path, {"test_twice.py": f"import os\n{PYTEST}{more}{test}"})
+
+    ran = drive(package, "def double(n): print(n, end='')", package.cases[0])
+
+    assert ran.stderr == b"a hint\na child\n3"
