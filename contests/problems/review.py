@@ -2,7 +2,6 @@
 
 import hashlib
 from collections.abc import Collection, Iterable
-from contextlib import suppress
 from dataclasses import replace
 
 from contests.access import Feedback
@@ -11,9 +10,7 @@ from contests.models.problems import CheckedWarnings
 from contests.problems.packages import time_limit
 from contests.problems.statements import Statement, statement_of
 from contests.problems.stored_findings import stored_findings
-from contests.submissions.details import tests_of
-from judging.errors import StorageUnavailable
-from judging.models import Job, ProblemVersion, PromiseState, VerificationItem
+from judging.models import ProblemVersion, PromiseState, VerificationItem
 from judging.verification import checker_trial, wrong_programs
 from judging.verification.expected import has_demands
 from runners.agent.rules.findings import Finding, Gravity, finding_of
@@ -21,7 +18,6 @@ from runners.agent.rules.harmless_settings import MIN_MEMORY_MB, MIN_TIME_MS
 from runners.agent.rules.sizes import MB
 from runners.agent.rules.verdicts import Verdict
 
-MAX_MESSAGE = 200
 SUGGESTED_TIME = "suggested time limit"
 COULD_MATTER = ", which could matter for judging, but has no effect here."
 NONE_ACCEPTED = "None of its solutions was accepted. Check the tests, and whether it needs a checker, a grader or other files."
@@ -120,18 +116,6 @@ def why_unit_tests_are_unproven(statement: Statement, items: Iterable[Verificati
         if item.state == PromiseState.BROKEN and _is_solution(item.name):
             return f"The model solution does not get all points: {item.note}. {ORDER_OF_TESTS}"
     return "No program has got all points yet. On the problem's page, choose Try a solution."
-
-
-def message_of_model(items: Iterable[VerificationItem]) -> str:
-    """Return what the first unit test says that the model solution fails. Not for observers."""
-    broken = [item.job for item in items if item.state == PromiseState.BROKEN and _is_solution(item.name)]
-    job = Job.objects.filter(id__in=broken).first()
-    with suppress(StorageUnavailable):
-        for test in tests_of(job) if job else ():
-            if test.message:
-                first_line = test.message.partition("\n")[0]
-                return f"{test.name}: {first_line[:MAX_MESSAGE]}"
-    return ""
 
 
 def digest_of(warning: str) -> str:

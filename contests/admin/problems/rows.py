@@ -2,6 +2,7 @@
 
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from datetime import timedelta
 from functools import cached_property
@@ -23,7 +24,6 @@ from contests.problems.review import (
     digest_of,
     findings_on,
     is_checked,
-    message_of_model,
     warnings_of_trial,
     why_unit_tests_are_unproven,
 )
@@ -34,8 +34,10 @@ from contests.problems.wrong_programs.unsolvable import UNSOLVABLE_KINDS
 from contests.registry import GENERATING, INCOMING, IncomingProblems
 from contests.scoreboard.board import POINTS, Balloon, assignments_of, balloon
 from contests.site.viewer import Viewer
+from contests.submissions.details import tests_of
 from judging import verification
-from judging.models import ProblemVersion, PromiseState, Result, Verification, VerificationItem, VerificationState, present_versions
+from judging.errors import StorageUnavailable
+from judging.models import Job, ProblemVersion, PromiseState, Result, Verification, VerificationItem, VerificationState, present_versions
 from judging.text import many
 from judging.verification import Tally, checker_trial, wrong_programs
 from judging.verification.expected import has_demands
@@ -166,7 +168,16 @@ class Row:
 
     @cached_property
     def message_of_model(self) -> str:
-        return message_of_model(self.items) if self.statement.runs_unit_tests else ""
+        """Return why the model solution fails its first unit test. Not for observers."""
+        if not self.statement.runs_unit_tests:
+            return ""
+        broken = [item.job for item in self.items if item.state == PromiseState.BROKEN]
+        with suppress(StorageUnavailable):
+            for job in Job.objects.filter(id__in=broken):
+                for test in tests_of(job):
+                    if test.message:
+                        return f"{test.name}: {test.message.splitlines()[0]}"
+        return ""
 
     @property
     def needs_submission(self) -> bool:
