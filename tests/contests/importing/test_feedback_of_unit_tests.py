@@ -64,7 +64,9 @@ def send_files(school, files, **fields):
 
 def from_api(school):
     sent = Job.objects.latest("submission_id").submission_id
-    return program_of(school.member).get(f"/api/v1/submissions/{sent}").json()
+    answer = program_of(school.member).get(f"/api/v1/activities/course/submissions/{sent}")
+    assert answer.status_code == 200
+    return answer.json()
 
 
 def test_a_pupil_finds_her_mistake(add):
