@@ -7,12 +7,14 @@ from django.db import connection
 from django.urls import reverse
 
 from config.shared.database import database_now
-from contests.models import Activity, Opinion
+from contests.models import Activity, Opinion, VerdictCheck
 from contests.pools.routing import assign, configure
+from contests.problems.statements.statement import UnitTests
 from contests.submissions.erase import erase_participant
 from judging import queue, rejudging
 from judging.ledger.audit import audit
 from judging.models import AuditResult, Job, LedgerRecord, Maintenance, Submission
+from runners.models import Runner
 from tests import factories
 from tests.support.checker import checked, publish
 from tests.support.levels import first_in_gate
@@ -201,3 +203,17 @@ def test_after_a_discarded_rejudging_the_verdict_that_counts_is_checked(hall):
 
     assert second.ask()["resultId"] == str(sent.results.get(attempt=1).id)
     assert second.ask() is None
+
+
+@pytest.mark.parametrize(("release", "finding"), [("0.8.0", "asked"), ("0.9.0", "doubted")])
+def test_an_older_runner_may_take_a_syntax_error_for_failed_unit_tests(hall, monkeypatch, release, finding):
+    monkeypatch.setattr("contests.opinions.checking.unit_tests_of", lambda _: UnitTests({1: "test_a"}))
+    first = hall.runner("first", lambda _: "Wrong answer")
+    second = hall.runner("second", lambda _: "Compilation error")
+    Runner.objects.update(version="0.9.0")
+    Runner.objects.filter(id=first.id).update(version=release)
+    hall.judged(first)
+
+    assert second.give_opinion()
+
+    assert VerdictCheck.objects.get().finding == finding
