@@ -65,7 +65,7 @@ def _require_whole(file: StoredFile, *, job: UUID, runner: UUID) -> None:
 
 
 def _matched(lane: UUID, runner: UUID) -> Pool:
-    """The pool in which a job met its runner: the first by name that both have."""
+    """The pool in which a job met its runner: the first by name that both have. A fallback gets the job's own, to judge alike."""
     if pool := Pool.objects.filter(name=_shared_name(lane, runner)).first():
         return pool
     # It may have been renamed at this moment, and must not be made again.

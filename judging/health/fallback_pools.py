@@ -39,8 +39,7 @@ def fallback_notes(subjects: Iterable[Collection[UUID | str]], covers: Covers, h
     for (work, _), cover in covers.items():
         add(work.lane, cover.obstacles, helps[cover.work])
     for heap in heaps:
-        found = helps[heap.lane, heap.needs]
-        add(heap.lane, heap.wait.lasting, found if heap.oldest_of_teams else [Help(pool, "class") for pool, _ in found])
+        add(heap.lane, heap.wait.lasting, helps[heap.lane, heap.needs])
 
     notes = []
     for lanes in subjects:

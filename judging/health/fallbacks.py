@@ -11,15 +11,22 @@ from django.db import connection
 HINDRANCES = {
     "class": "it takes no rejudging, no jury solution and no run",
     "last lease": "a job's last lease is left to the pool's own runners",
-    "failed": "its runners have failed at this job",
+    "failed": "its runners have failed at this work",
     "away": "its runners are away, paused or unwell",
     "no sandbox": "its runners have no sandbox",
     "no runner": "it has no runner for this work",
 }
 
-_OF_WORKS = """
-SELECT w.lane, w.needs, f.pool, f.hindrance
-FROM unnest(%s::uuid[], %s::text[]) w (lane, needs), judge_fallbacks_for(w.lane, w.needs, %s, %s) f
+_ONE_END = """
+SELECT t.head FROM judging_thread t WHERE t.lane_id = w.lane AND t.claimable AND t.head_needs BETWEEN w.needs AND w.needs
+ORDER BY t.head_needs {order}, t.head_priority {order}, t.head_place {order}, t.head {order} LIMIT 1
+"""
+# The first and the last waiting job stand for all. If none waits, the answer is for a team's next submission.
+_OF_WORKS = f"""
+SELECT DISTINCT w.lane, w.needs, f.pool, f.hindrance
+FROM unnest(%s::uuid[], %s::text[]) w (lane, needs)
+LEFT JOIN LATERAL (({_ONE_END.format(order="ASC")}) UNION ({_ONE_END.format(order="DESC")})) ends ON true,
+    judge_fallbacks_for(w.lane, w.needs, %s, %s, ends.head) f
 """
 _OF_JOBS = """
 SELECT j.id, f.pool, f.hindrance
@@ -36,7 +43,7 @@ class Help(NamedTuple):
 
 
 def help_with(works: Iterable[tuple[UUID, str]]) -> dict[tuple[UUID, str], list[Help]]:
-    """Return the fallbacks of each lane with some needs, as for a team's new submission. One query, and none for none."""
+    """Return the fallbacks of each lane with some needs. One query, and none for none."""
     asked = set(works)
     found = defaultdict(list)
     if asked:

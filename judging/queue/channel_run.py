@@ -1,7 +1,7 @@
 """A run on the runner channel, in the order of its life: it starts, its runner is heard, and it ends or falls silent."""
 
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from datetime import timedelta
 from enum import Enum, StrEnum
@@ -10,7 +10,7 @@ from uuid import UUID, uuid4
 from django.conf import settings
 
 from config.shared.database import Clock
-from judging.errors import NotFound, NotStarted
+from judging.errors import JobStateWrong, LeaseForeign, LeaseStale, NotFound, NotStarted
 from judging.files import run_outputs
 from judging.models import Delivery, Job, LedgerRecord, Outcome, OutcomeKind, ProblemVersion
 from judging.queue.fallback_leases import is_of_fallback, return_from_fallback
@@ -19,6 +19,7 @@ from judging.queue.process_outcome import NO_RESULT, is_live, report_in
 from judging.queue.public_reasons import public_reason
 from judging.queue.reap import cancel_over_limit, end_overdue
 from judging.queue.renew import hear
+from judging.queue.report import Report, report
 from judging.queue.runner_locks import is_approved
 from judging.rules.job import JobRow, Scalar
 from judging.rules.limits import head_of, overdue
@@ -197,17 +198,21 @@ def fail(job: UUID, *, runner: UUID, token: UUID | None, output: bytes, error: s
 
     When contact had been lost its words are kept, and an outcome may still come. Raises StorageUnavailable.
     """
+    token = token or last_delivery(job, runner)
+    with one_read():
+        is_fallback = is_of_fallback(token)
+    if is_fallback:
+        # As over REST, which also keeps the error with the lease. One that has ended changes nothing.
+        with suppress(NotFound, LeaseStale, LeaseForeign, JobStateWrong):
+            report(job, Report(infrastructure_failure=True, failure_reason=error), token=token, runner=runner)
+        return
     with _heard(job, runner, token, key) as word:
         if word is None:
             return
         if word.in_hand:
-            actor = f"runner:{runner}"
-            reason = public_reason(cut(storable(error), ERROR_BYTES), job=job, runner=runner) or "no reason given"
-            if is_of_fallback(word.token):
-                return_from_fallback(word.locked, word.row, actor=actor, reason=reason, is_fault=True)
-                return
             _keep(word, OutcomeKind.FAILED, output, error)
-            word.locked.move(job, RecordType.FAILED, actor=actor, token=str(word.token), reason=reason)
+            reason = public_reason(cut(storable(error), ERROR_BYTES), job=job, runner=runner) or "no reason given"
+            word.locked.move(job, RecordType.FAILED, actor=f"runner:{runner}", token=str(word.token), reason=reason)
         elif word.lost and is_live(word.row.submission) and not Outcome.objects.filter(token=word.token).exists():
             _keep(word, OutcomeKind.FAILED, output, error)
 

@@ -1,4 +1,4 @@
-"""A fallback's failure never ends a job. Each verb that could end one without a verdict asks here first."""
+"""A fallback's failure never ends a job. Each verb that would end one for its runner's failure asks here first."""
 
 from uuid import UUID
 
@@ -16,13 +16,12 @@ def is_of_fallback(token: UUID | None) -> bool:
     return Delivery.objects.filter(token=token, is_fallback=True).exists()
 
 
-def return_from_fallback(locked: LockedThread, row: JobRow, *, actor: str, reason: str, is_fault: bool = False) -> JobRow:
+def return_from_fallback(locked: LockedThread, row: JobRow, *, actor: str, reason: str) -> JobRow:
     """Send back a job that a fallback holds. A lease is left, because a fallback never gets the last one.
 
-    Only `is_fault` counts against the runner. Otherwise a team's program may be the cause.
+    This does not count against the runner, since a team's program may be the cause.
     """
-    if not is_fault:
-        reason = cut(FOR_OWN_RUNNERS + reason, settings.LIMITS.reason_bytes)
+    reason = cut(FOR_OWN_RUNNERS + reason, settings.LIMITS.reason_bytes)
     # The ledger lets only the holder report a failure. The server returns a job as an operator does.
     cause = Cause.INFRASTRUCTURE if actor == f"runner:{row.runner}" else Cause.OPERATOR
     locked.move(row.id, RecordType.REQUEUED, actor=actor, cause=cause, token=str(row.token), reason=reason)

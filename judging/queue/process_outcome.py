@@ -12,7 +12,7 @@ from judging.files import run_outputs
 from judging.models import Outcome, OutcomeKind, Problem, Submission
 from judging.queue.batches import each_safely
 from judging.queue.lock import LockedThread, lock_job
-from judging.queue.report import Report, judge
+from judging.queue.report import Report, judge, verdict_in
 from judging.queue.verdicts import Unreadable, verdict_of
 from judging.rules.job import JobRow
 from judging.rules.states import RecordType
@@ -69,9 +69,13 @@ def report_in(document: bytes, *, problem: UUID) -> Report | str:
     adapter = Problem.objects.values_list("adapter", flat=True).get(id=problem)
     try:
         found = verdict_of(document, adapter=adapter, limits=settings.LIMITS)
-        return Report(**asdict(found))
+        report = Report(**asdict(found))
+        verdict_in(report)
     except Unreadable as reason:
         return str(reason)
+    except Refusal as refused:
+        return refused.detail
+    return report
 
 
 def _end(outcome: Outcome, said: Report | str) -> bool:
@@ -89,10 +93,7 @@ def _end(outcome: Outcome, said: Report | str) -> bool:
     elif isinstance(said, str):
         _fail(locked, whose, said)
     else:
-        try:
-            judge(locked, whose, said)
-        except Refusal as refused:
-            _fail(locked, whose, refused.detail)
+        judge(locked, whose, said)
     locked.write()
     return True
 

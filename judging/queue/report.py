@@ -212,7 +212,7 @@ def _at_once(job: UUID, said: Report, *, token: UUID | None, runner: UUID) -> Re
     if token is None or not said.judged or said.files:
         return None
     try:
-        verdict = _verdict(said)
+        verdict = verdict_in(said)
     except Refusal:
         return None
     result, documents, salt = new_id(), documents_of(said), new_salt()
@@ -258,7 +258,8 @@ def _repeat(row: JobRow, *, token: UUID, runner: UUID) -> Reported | None:
     return Reported(result.id, row.state, duplicate=True)
 
 
-def _verdict(said: Report) -> str:
+def verdict_in(said: Report) -> str:
+    """Raises VerdictMissing, VerdictTooLong."""
     verdict = storable(said.verdict or "")
     if not verdict.strip():
         raise VerdictMissing
@@ -272,7 +273,7 @@ def judge(locked: LockedThread, row: JobRow, said: Report) -> Reported:
 
     Raises VerdictMissing, VerdictTooLong.
     """
-    verdict = _verdict(said)
+    verdict = verdict_in(said)
     _attach_all(locked, row, said)
     result = result_of(locked, row, said, verdict=verdict)
     after = _finish(locked, row, result, said, judged=True, reason=None)

@@ -26,7 +26,9 @@ BEGIN
                 WHERE t.lane_id = lane.id AND t.claimable AND t.head_needs BETWEEN heap.needs AND heap.needs
                     AND t.head_priority <= p_last_class AND t.head_created_at <= opened_by
                     AND judge_kept_from_fallback(lane.problem_type, t.head_priority, j.leases_left) = ''
-                    AND (j.fence = 0 OR p_runner <> ALL (judge_failed_at(t.head)))
+                    -- A fleet has failed at a job if all its present members have.
+                    AND (j.fence = 0 OR NOT judge_failed_at(t.head) @> (SELECT coalesce(array_agg(m.id), ARRAY[p_runner])
+                        FROM runners_runner m WHERE m.fleet_id = p_runner AND m.state = 'approved'))
                     AND EXISTS (SELECT FROM judge_helpers_for(lane.id, heap.needs) h WHERE h.id = p_runner AND h.fits IN ('yes', 'unread'))
                 ORDER BY t.head_needs, t.head_priority, t.head_place, t.head LIMIT p_most;
         END LOOP;

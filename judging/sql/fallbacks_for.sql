@@ -7,11 +7,12 @@ RETURNS TABLE (pool text, hindrance text) LANGUAGE plpgsql STABLE AS $$
 DECLARE
     kept text;
     failed uuid[];
-    room integer;
+    room integer := judge_wanted_room(p_needs);
 BEGIN
     FOR pool, kept IN
-        SELECT DISTINCT f.name, judge_kept_from_fallback(l.problem_type, j.priority, j.cap - j.deliveries)
+        SELECT DISTINCT f.name, judge_kept_from_fallback(l.problem_type, j.priority, coalesce(j.cap - j.deliveries, o.max_deliveries))
         FROM judging_lane l
+        JOIN judging_problem o ON o.id = l.problem_id
         JOIN runners_pool p ON p.name = ANY (l.pools)
         JOIN runners_pool f ON f.id = p.fallback_id AND f.name <> ALL (l.pools)
         LEFT JOIN judging_job j ON j.id = p_job
@@ -19,8 +20,11 @@ BEGIN
     LOOP
         hindrance := kept;
         IF kept = '' THEN
-            failed := judge_failed_at(p_job);
-            room := judge_least_room(p_lane, p_needs);
+            -- held_back.sql names a runner only within five minutes of a failure.
+            failed := judge_failed_at(p_job) || ARRAY(
+                SELECT d.runner_id FROM (SELECT DISTINCT runner_id FROM judging_delivery
+                    WHERE failure <> '' AND is_fallback AND ended_at > (SELECT judge_now()) - interval '5 minutes' OFFSET 0) d
+                WHERE split_part(p_needs, ' ', 1) = ANY (judge_held_back(d.runner_id)));
             SELECT answer INTO hindrance FROM (
                 SELECT CASE
                     WHEN h.fits = 'no sandbox' THEN h.fits

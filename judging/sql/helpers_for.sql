@@ -1,6 +1,7 @@
 -- The runners that serve the fallback of one of a lane's pools, and none of its pools. The other columns are those of runners_for.sql.
 --
 -- `fits` is 'no sandbox' for one that would fit otherwise. Nobody chose it for this work, so it never helps.
+-- One with less memory than the job asks for is left out even if no runner of the pool has more: it would only use up a lease.
 --
 -- One SELECT, as runners_for.sql is.
 CREATE OR REPLACE FUNCTION judge_helpers_for(p_lane uuid, p_needs text)
@@ -13,5 +14,5 @@ JOIN runners_pool p ON p.name = ANY (l.pools)
 JOIN runners_pool f ON f.id = p.fallback_id
 JOIN runners_runner u ON judge_shares_pool(ARRAY[f.name], u.tags) AND NOT judge_shares_pool(l.pools, u.tags)
 JOIN judge_runners_for(p_lane, p_needs, p_any_pool => true) m ON m.id = u.id
-WHERE l.id = p_lane
+WHERE l.id = p_lane AND (u.room_mib < judge_wanted_room(p_needs)) IS NOT TRUE
 $$;

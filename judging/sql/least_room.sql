@@ -4,7 +4,7 @@
 -- A runner that declares no room may have enough, but a job waits for it only while it is at work.
 CREATE OR REPLACE FUNCTION judge_least_room(p_lane uuid, p_needs text) RETURNS integer LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    wanted integer := nullif(split_part(p_needs, 'MIB', 2), '')::integer;
+    wanted integer := judge_wanted_room(p_needs);
 BEGIN
     IF wanted IS NULL THEN
         RETURN 0;

@@ -51,6 +51,8 @@ def _names(runners: Iterable[Runner]) -> str:
 def _helpers_of(pool: Pool) -> str:
     """Return what its fallback could bring now, or nothing."""
     ready = ready_helpers(pool.fallback.name, queries.runner_groups()) if pool.fallback else []
+    # Those that serve both pools are already counted among its own.
+    ready = [group for group in ready if pool.name not in group.sample.pools]
     fleets = [f"the fleet {group.sample.name}" for group in ready if group.sample.is_fleet]
     workers = sum(group.workers for group in ready if not group.sample.is_fleet)
     return listed([many(workers, "worker"), *fleets] if workers else fleets)

@@ -1,5 +1,8 @@
 """Naming a fallback, and what operators, teams and autoscalers are told of it."""
 
+from datetime import timedelta
+from uuid import uuid4
+
 import pytest
 from django.contrib.admin.models import LogEntry
 from django.urls import reverse
@@ -16,7 +19,7 @@ from judging.health.current_alerts import current_alerts
 from judging.health.place_in_queue import Waiting, waiting, waiting_of
 from judging.health.runner_alerts import unequal_pools
 from judging.health.why_waiting import Obstacle
-from judging.models import Job
+from judging.models import Job, Problem
 from judging.queue.fallbacks import fallback_names
 from judging.rules.states import Priority
 from runners.models import Pool, Runner
@@ -97,8 +100,41 @@ def test_a_job_says_why_just_it_is_not_helped(lesson, hall_1, spare_1, clock):
 
     why = waits.why(Job.objects.all())
 
-    assert why[failed][0].words.endswith("cannot help: its runners have failed at this job.")
+    assert why[failed][0].words.endswith("cannot help: its runners have failed at this work.")
     assert why[rejudged][0].words.endswith("cannot help: it takes no rejudging, no jury solution and no run.")
+    assert (
+        told_of(failed)[0]
+        == "The fallback pool spare judges a part meanwhile. The rest waits: it takes no rejudging, no jury solution and no run."
+    )
+
+
+def test_a_problem_with_one_lease_is_promised_no_help(hall_1, spare_1):
+    Problem.objects.update(max_deliveries=1)
+    fall_silent(hall_1)
+
+    [alert] = [alert for alert in current_alerts() if alert.kind.name == "contest"]
+
+    assert alert.cause.endswith("cannot help: a job's last lease is left to the pool's own runners.")
+
+
+def test_a_spare_that_is_held_back_is_promised_to_no_team(lesson, hall_1, spare_1, clock):
+    work = factories.Work(lesson.problem.problem, lesson.problem.problem.versions.get(), lesson.problem.lane)
+    *_, untried = (factories.submission(work, author=uuid4()).job for _ in range(4))
+    clock.forward(minutes=3)
+    Runner.objects.filter(id=spare_1.box.id).update(last_seen_at=clock.now())
+    for _ in range(3):
+        report(claimed(spare_1.box.id), BROKEN)
+
+    assert queue.claim(spare_1.box.id) is queue.Nothing.HELD_BACK
+    assert waiting(Job.objects.get(id=untried)).obstacle is Obstacle.NONE_CONNECTED
+
+
+def test_the_guard_promises_no_help_with_a_rejudging(lesson, hall_1, spare_1, operator, clock):
+    queue.prioritise(send(lesson.problem).job, Priority.REJUDGE, by="user:1", reason="later")
+    Activity.objects.update(opens_at=clock.now() + timedelta(days=1))
+    dialog = OpenForm(operator, reverse("admin:runners_runner_pause", args=[hall_1.box.id]))
+
+    assert "The fallback pool spare cannot help: it takes no rejudging" in dialog.form.get_text()
 
 
 def test_pausing_the_pools_last_runner_still_asks_and_names_the_fallback(hall_1, spare_1, operator):
@@ -252,6 +288,18 @@ def test_a_fleet_at_zero_starts_a_member_when_the_hall_dies_and_then_one_for_eac
     assert demand() == 1
     clock.forward(minutes=1)
     assert demand() == 3
+
+
+def test_a_job_at_which_all_members_have_failed_is_no_demand(lesson, cloud, clock):
+    member = cloud.join()
+    Activity.objects.update(opens_at=clock.now() + timedelta(days=1))
+    send(lesson.problem)
+    clock.forward(minutes=1)
+    assert demand() == 1
+
+    report(claimed(member.box.id), BROKEN)
+
+    assert demand() == 0
 
 
 def test_a_class_keeps_no_member_through_the_night(lesson, hall_1, cloud):

@@ -85,7 +85,7 @@ def test_no_submission_waits_long_or_is_lost_and_the_fallback_rests_afterwards(t
 
     assert set(Job.objects.values_list("state", flat=True)) == {"completed"}
     sound_leases = Delivery.objects.exclude(runner=night.broken).filter(job__created_at__gte=cut_at + TWO_MINUTES)
-    first_leases = sound_leases.order_by("job", "fence").distinct("job").values_list("claimed_at", "job__created_at")
+    first_leases = sound_leases.order_by("job_id", "fence").distinct("job_id").values_list("claimed_at", "job__created_at")
     assert max(claimed_at - sent_at for claimed_at, sent_at in first_leases) <= TWO_MINUTES
     assert Delivery.objects.filter(runner=night.broken).exists()
     assert not Delivery.objects.filter(is_fallback=True, claimed_at__gte=calm_at).exists()

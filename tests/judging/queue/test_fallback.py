@@ -16,6 +16,7 @@ from tests.support.ledger import equal
 from tests.support.queue import BROKEN, claimed, release, report, stored
 
 ACCEPTED = json.dumps({"results": [{"exit_code": 0, "stdout": '{"verdict": "Accepted"}'}]}).encode()
+BLANK = ACCEPTED.replace(b"Accepted", b" ")
 
 
 @pytest.fixture
@@ -147,6 +148,7 @@ FAILURES = {
     "failed": _on_channel(lambda row, _: queue.fail(row.id, runner=row.runner, token=row.token, output=b"{}", error="no image")),
     "cancelled": _on_channel(lambda row, _: queue.abandon(row.id, runner=row.runner, token=row.token)),
     "unreadable": _on_channel(lambda row, _: queue.finish(row.id, runner=row.runner, token=row.token, output=b'{"results": []}')),
+    "blank": _on_channel(lambda row, _: queue.finish(row.id, runner=row.runner, token=row.token, output=BLANK)),
     "over the limit": _on_channel(_over_the_limit),
 }
 
@@ -174,6 +176,14 @@ def test_what_a_team_can_cause_is_not_held_against_a_fallback(hall, spare, clock
         FAILURES["unjudgeable"](spare, clock)
 
     assert recent_leases() == []
+
+
+def test_equal_small_spares_leave_a_greedy_job_to_a_larger_one(hall, spare, waited):
+    small, large = (hall.runner(f"spare-{room}", tags=["spare"], room_mib=room) for room in (64, 4096))
+    FAILURES["no room"](spare, None)
+
+    assert queue.claim(small) is Nothing.WANT_OF_WORK
+    assert claimed(large).row.id == waited
 
 
 def test_a_fallback_that_only_stopped_gets_the_job_again(spare, waited):
