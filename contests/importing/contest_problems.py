@@ -87,14 +87,14 @@ def prepare_problems(root: Path, folder: Path, *, report: Callable[[int, int], N
             _lift_package(own_folder, entry)
 
     with Search().readings_of(root) as readings:
-        present = [found for found in readings.best() if not _is_absent(found)]
+        present = [found for found in readings.best() if not (_is_absent(found) or found.needs_answers)]
         for done, found in enumerate(present):
             report(done, len(present))
             if entries and not found.entry.file and found.name != root.name:
                 problems.notes.append(f"{found.name} is left out: {entries[0].file} does not list it.")
             else:
                 _add(problems, found, own.get(found.entry))
-        others = [found.key for found in readings.candidates if not found.ticked]
+        others = [found.key for found in readings.candidates if not found.ticked or found.needs_answers]
 
     copies = [path for found in present for path in found.passed_over]
     problems.passed_over = list(dict.fromkeys([*others, *copies]))

@@ -71,6 +71,7 @@ class Drop(models.Model):
     `total` counts the problems to import, and `done` those of them that were imported or refused.
 
     With a `problem_type`, the file is one problem's package and is not read. Only such a drop has `title` and `config`.
+    With `asks_again`, unit tests get their question even if the replaced problem has all answers.
     """
 
     id = models.UUIDField(primary_key=True, default=new_id, editable=False)
@@ -94,6 +95,7 @@ class Drop(models.Model):
     problem_type = models.TextField(default="", db_default="")
     title = models.TextField(default="", db_default="")
     config = models.TextField(default="", db_default="")
+    asks_again = models.BooleanField(default=False, db_default=False)
 
     class Meta:
         default_permissions = ()
@@ -125,6 +127,7 @@ class DropCandidate(models.Model):
     Title, format, tests and seconds are filled only for a candidate in doubt. Its `reason` says why it would be refused.
     `overwrites_id` is the version that a director was asked about, because the candidate replaces work that was typed on the site.
     `effects` are the sentences of the question about points and secrets. They name teams, so they go when the drop ends.
+    `rows` are the question about unit tests: our reading at first, and the teacher's answers after the confirmation.
     """
 
     id = models.UUIDField(primary_key=True, default=new_id, editable=False)
@@ -147,6 +150,7 @@ class DropCandidate(models.Model):
     overwrites_id = models.UUIDField(null=True)
     effects = ArrayField(models.TextField(), default=list)
     effects_mark = models.TextField(default="")
+    rows = models.JSONField(default=list, db_default=[])
 
     class Meta:
         default_permissions = ()

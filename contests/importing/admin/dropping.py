@@ -78,15 +78,24 @@ def confirm(request: HttpRequest, viewer: Viewer, drop: UUID) -> HttpResponse:
     # A key is a path, and a form would change the line breaks in it.
     ticked = set(request.POST.getlist("candidate"))
     keys = {str(candidate.position): candidate.key for candidate in row.candidates.all()}
-    asked = states.mark_of_questions(row.candidates.filter(state=CandidateState.UNCONFIRMED))
+    guesses = list(row.candidates.filter(state=CandidateState.UNCONFIRMED))
+    asked = states.mark_of_questions(guesses)
+    answers = {guess.position: _answers_in(request, guess) for guess in guesses}
     try:
         if row.state == DropState.ASKING and request.POST.get("seen", asked) != asked:
             raise PackageRefused("Nothing was imported: the question has changed since you saw it. Read it again.")
-        confirm_and_import(row, [keys.get(position, "") for position in ticked], by=request.user)
+        if guesses and "seen" in request.POST and not (ticked or row.total or row.replaces_id):
+            raise PackageRefused("Tick what to import, or cancel the import.")
+        confirm_and_import(row, [keys.get(position, "") for position in ticked], by=request.user, answers=answers)
     except Refusal as refusal:
         return complain(request, [refusal.detail], then=_back(request, viewer, row.replaces_id))
     note(request, viewer.contest, f"Reading of {row.name} confirmed")
     return _back(request, viewer, row.replaces_id)
+
+
+def _answers_in(request: HttpRequest, guess: DropCandidate) -> dict[str, str]:
+    names = {f"row-{guess.position}-{at}": row["name"] for at, row in enumerate(guess.rows)}
+    return {name: request.POST[field] for field, name in names.items() if field in request.POST}
 
 
 @require_POST

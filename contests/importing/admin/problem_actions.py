@@ -28,7 +28,9 @@ class ProblemImportExtension(AdminExtension):
         atomic=False,
     )
     def replace(self, request: HttpRequest, assignment: Assignment, form: ReplacePackageForm) -> str:
-        return replace_package(request, assignment, form.cleaned_data["package"], in_background=form.cleaned_data["background"])
+        said = form.cleaned_data
+        asks_again = said.get("asks_again", False)
+        return replace_package(request, assignment, said["package"], in_background=said["background"], asks_again=asks_again)
 
     @dialog_action(
         description="Convert again",

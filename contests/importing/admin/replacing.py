@@ -9,6 +9,7 @@ from django.core.files.uploadedfile import UploadedFile
 from django.http import HttpRequest
 from unfold.widgets import (
     UnfoldAdminFileFieldWidget,
+    UnfoldBooleanWidget,
 )
 
 from config.shared.admin.forms import ReasonForm
@@ -20,6 +21,8 @@ from contests.importing.drops.running import import_now
 from contests.models import Assignment, CandidateState, Drop, DropPurpose, DropState
 from contests.problems.own_types import is_own_type
 from contests.problems.sharing import contests_with
+from contests.problems.statements import statement_of
+from judging.models import present_version
 
 
 class ReplacePackageForm(ReasonForm):
@@ -27,12 +30,16 @@ class ReplacePackageForm(ReasonForm):
 
     package = forms.FileField(label="ZIP file", widget=UnfoldAdminFileFieldWidget)
     background = forms.BooleanField(required=False, initial=True, widget=forms.HiddenInput)
-    field_order = ("package", "reason")
+    asks_again = forms.BooleanField(label="Ask again what each file is", required=False, widget=UnfoldBooleanWidget)
+    field_order = ("package", "asks_again", "reason")
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         if is_own_type(self.obj.problem.problem_type):
             self.fields["package"].label = "File"
+        version = present_version(self.obj)
+        if version is None or not statement_of(version).runs_unit_tests:
+            del self.fields["asks_again"]
 
     def get_summary(self) -> Iterable[object]:
         """Yield the other contests that have this problem."""
@@ -41,12 +48,13 @@ class ReplacePackageForm(ReasonForm):
                 yield f"{other.title} keeps the old package. To change both, publish a new version in the library."
 
 
-def replace_package(request: HttpRequest, problem: Assignment, file: UploadedFile, *, in_background: bool) -> str:
+def replace_package(request: HttpRequest, problem: Assignment, file: UploadedFile, *, in_background: bool, asks_again: bool = False) -> str:
     """Return a sentence on what was done, or on what happens next. Raises PackageRefused with a fault that is known by then."""
     assert isinstance(request.user, User)
     assert file.file is not None
     name = file.name or "package.zip"
     drop = Drop(contest=problem.round.activity, user=request.user, purpose=DropPurpose.REPLACEMENT, replaces_id=problem.id, name=name)
+    drop.asks_again = asks_again
     receiving.receive(drop, [receiving.Upload(name, file.file)], in_background=in_background)
     if not in_background:
         import_now(drop)

@@ -54,6 +54,7 @@ class NewDropsSerializer(StrictSerializer):
         max_length=64,
         help_text="The letter of the problem that this one ZIP replaces, also after the start.",
     )
+    askAgain = serializers.BooleanField(required=False, help_text="With `replaces`: ask again what each file of unit tests is.")
     problemType = serializers.CharField(
         required=False,
         max_length=TYPE_LENGTH,
@@ -66,6 +67,8 @@ class NewDropsSerializer(StrictSerializer):
     def validate(self, attrs: dict[str, Any]) -> dict[str, Any]:
         if "replaces" in attrs and (len(attrs["package"]) > 1 or "round" in attrs):
             raise serializers.ValidationError({"replaces": "It takes one ZIP, and no `round`."})
+        if attrs.get("askAgain") and "replaces" not in attrs:
+            raise serializers.ValidationError({"askAgain": "It needs `replaces`."})
         if "problemType" in attrs and len(attrs["package"]) > 1:
             raise serializers.ValidationError({"problemType": "It takes one file. Make a ZIP of several."})
         for name in attrs.keys() & {"title", "config"}:
@@ -78,11 +81,32 @@ class DropAnswerSerializer(StrictSerializer):
     """The candidates to import. The other unconfirmed ones are left out."""
 
     candidates = serializers.ListField(child=serializers.IntegerField(), max_length=MOST_CHOSEN)
+    answers = serializers.DictField(
+        child=serializers.DictField(child=serializers.CharField()),
+        required=False,
+        help_text="By a candidate's number and a row's `name`. Other rows keep their `answer`.",
+    )
     confirm = ConfirmMember()
+
+    def validate(self, attrs: dict[str, Any]) -> dict[str, Any]:
+        answers = attrs.get("answers", {})
+        if not answers.keys() <= set(map(str, attrs["candidates"])):
+            raise serializers.ValidationError({"answers": "Each key must be one of `candidates`."})
+        return attrs | {"answers": {int(position): rows for position, rows in answers.items()}}
 
 
 def _texts(**more: Any) -> serializers.ListField:
     return serializers.ListField(child=serializers.CharField(), **more)
+
+
+class RowDocument(Document):
+    """A file of unit tests, or another part of the question about them."""
+
+    name = serializers.CharField()
+    answer = serializers.CharField(help_text="Our best reading, until you confirm another.")
+    choices = _texts()
+    open = serializers.BooleanField(source="is_open", help_text="Whether it is a reason for asking.")
+    hint = serializers.CharField()
 
 
 class CandidateDocument(Document):
@@ -96,6 +120,7 @@ class CandidateDocument(Document):
     reason = serializers.SerializerMethodField()
     questions = serializers.SerializerMethodField()
     recommended = serializers.SerializerMethodField()
+    rows = RowDocument(many=True, help_text="Of unit tests that were asked about.")
     excludes = _texts(help_text="The paths that cannot be imported with it.")
     passedOver = _texts(source="passed_over")
     warnings = _texts(required=False, help_text="Of the problem as it is now. Only when one drop is read that is not in progress.")
@@ -186,6 +211,7 @@ class DropViewSet(Paged, ListModelMixin, ContestViewSet):
             if problem_type not in ("", replaced.problem.problem_type):
                 raise MalformedRequest(errors={"problemType": [f"Problem {letter} has another type, and keeps it."]})
             like.replaces_id = replaced.id
+            like.asks_again = validated_data.get("askAgain", False)
         else:
             like.part_id = self._part(validated_data.get("round"))
         if letter or problem_type:
@@ -219,7 +245,7 @@ class DropViewSet(Paged, ListModelMixin, ContestViewSet):
             if Drop.objects.select_for_update().filter(id=drop, state=DropState.ASKING).first() is None:
                 raise DropDecided("This drop asks nothing now.")
             keys = _confirmed_keys(row, said["candidates"], said.get("confirm"), request)
-            confirm_and_import(row, keys, by=account(request), actor=actor(request))
+            confirm_and_import(row, keys, by=account(request), actor=actor(request), answers=said["answers"])
             self.note(self.contest, f"Reading of {row.name} confirmed.")
         return self.retrieve(request, slug, drop)
 

@@ -2,7 +2,7 @@
 
 import time
 from collections.abc import Iterable
-from dataclasses import replace
+from dataclasses import asdict, replace
 from pathlib import Path
 
 from django.contrib.admin.models import CHANGE, LogEntry
@@ -18,7 +18,9 @@ from contests.changes.path import EffectsUnconfirmed, current_attempt, make_chan
 from contests.changes.trial import new_problem_may_have_effects
 from contests.errors import ContestHasBegun, PackageRefused
 from contests.importing.drops import states
+from contests.importing.drops.asking import answered, answers_of, with_earlier_answers
 from contests.importing.drops.turns import Turn
+from contests.importing.formats import Format
 from contests.importing.problems.adding import (
     PreparedPackage,
     State,
@@ -59,12 +61,20 @@ def import_problems_of(drop: Drop, upload: Path, *, for_program: bool = False, t
             for imported in drop.candidates.exclude(assignment=None):
                 _prove(imported, for_program=for_program)
         else:
-            _record(drop, _without_old_questions(readings) if for_program else readings, search)
+            asked = with_earlier_answers(drop, readings)
+            _record(drop, _without_old_questions(asked) if for_program else asked, search)
         by_key = {storable(found.key): found for found in readings.candidates}
         while candidate := _next_or_finish(drop):
             turn.end_if_due()
-            _import(drop, candidate, by_key.get(candidate.key), asks=not for_program)
+            _import(drop, candidate, _found_as(candidate, by_key), asks=not for_program)
             turn.note_step()
+
+
+def _found_as(candidate: DropCandidate, by_key: dict[str, Found]) -> Found | None:
+    if candidate.format == Format.UNIT_TESTS:
+        # 0.8.0 made a numbered candidate of each possible answer.
+        return by_key.get(candidate.key) or by_key.get(candidate.key.rpartition(" (")[0])
+    return by_key.get(candidate.key)
 
 
 def import_unread(drop: Drop, *, for_program: bool) -> None:
@@ -128,6 +138,7 @@ def _candidate(drop: Drop, position: int, found: Found, *, doubt: str = "") -> D
         passed_over=_storable(found.passed_over),
     )
     if candidate.doubt:
+        candidate.rows = _stored_rows(found)
         summary = summarize_limited(found)
         candidate.state = CandidateState.UNCONFIRMED
         candidate.title = storable(summary.title)
@@ -152,6 +163,10 @@ def _rival_candidates(drop: Drop, readings: Readings) -> list[DropCandidate]:
     return candidates
 
 
+def _stored_rows(found: Found) -> list[dict[str, object]]:
+    return [asdict(replace(row, name=storable(row.name), hint=storable(row.hint))) for row in found.rows]
+
+
 def _storable(texts: Iterable[str]) -> list[str]:
     return [storable(text) for text in texts]
 
@@ -171,6 +186,13 @@ def _next_or_finish(drop: Drop) -> DropCandidate | None:
 
 def _import(drop: Drop, candidate: DropCandidate, found: Found | None, *, asks: bool) -> None:
     try:
+        if found and found.exercise:
+            found = answered(drop, found, answers_of(candidate, found.exercise))
+            # The answers may not fit together, or another drop has taken the name since.
+            was_told = bool(found.fault) and storable(found.fault) == candidate.reason
+            if found.doubt and not was_told:
+                _ask_about_rows(drop, candidate, found)
+                return
         _add_or_ask(drop, candidate, _prepare(drop, found), asks=asks)
     except (StorageBusy, StorageUnavailable):
         raise
@@ -181,6 +203,14 @@ def _import(drop: Drop, candidate: DropCandidate, found: Found | None, *, asks: 
                 mark(candidate, CandidateState.REFUSED, reason=storable(refusal.detail))
     else:
         _prove(candidate, for_program=not asks)
+
+
+def _ask_about_rows(drop: Drop, candidate: DropCandidate, found: Found) -> None:
+    anew = _candidate(drop, candidate.position, found)
+    columns = ("rows", "doubt", "reason", "is_ticked", "title", "format", "tests", "seconds", "overwrites_id", "effects", "effects_mark")
+    with one_transaction():
+        states.lock_running(drop)
+        _ask_again(candidate, **{column: getattr(anew, column) for column in columns})
 
 
 def _add_or_ask(drop: Drop, candidate: DropCandidate, prepared: PreparedPackage, *, asks: bool) -> None:
@@ -232,8 +262,12 @@ def _ask(candidate: DropCandidate, prepared: PreparedPackage, **question: object
     """Make a question of a candidate that waits. The caller holds the drop's lock."""
     facts = prepared.package.facts
     described = {"title": storable(prepared.package.title), "tests": facts.tests if facts else 0}
+    _ask_again(candidate, reason="", **described, **question)
+
+
+def _ask_again(candidate: DropCandidate, **question: object) -> None:
     waiting = DropCandidate.objects.filter(id=candidate.id, state=CandidateState.WAITING)
-    if waiting.update(state=CandidateState.UNCONFIRMED, **described, **question):
+    if waiting.update(state=CandidateState.UNCONFIRMED, **question):
         # A confirmation counts it again.
         Drop.objects.filter(id=candidate.drop_id).update(total=F("total") - 1)
 

@@ -78,10 +78,10 @@ def import_now(drop: Drop) -> None:
     drop.refresh_from_db()
 
 
-def confirm_and_import(drop: Drop, keys: Collection[str], *, by: User, actor: str = "") -> None:
+def confirm_and_import(drop: Drop, keys: Collection[str], *, by: User, actor: str = "", answers: states.Answers | None = None) -> None:
     """Have the chosen guesses imported in the background. Raises DropDecided, PackageRefused."""
     with one_transaction():
-        states.confirm(drop, keys, by=by, actor=actor)
+        states.confirm(drop, keys, by=by, actor=actor, answers=answers)
         import_drops.defer_first(contest=str(drop.contest_id))
 
 

@@ -1,7 +1,7 @@
 """End, confirm, cancel and forget drops. Every change holds the lock of the drop's row."""
 
 import hashlib
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Mapping
 from contextlib import suppress
 from datetime import timedelta
 from uuid import UUID
@@ -22,6 +22,8 @@ from judging.transactions import one_transaction
 
 KEPT_FOR = timedelta(days=30)
 UNDECIDED = (CandidateState.UNCONFIRMED, CandidateState.WAITING)
+Answers = Mapping[int, Mapping[str, str]]
+"""By a candidate's position and a row's name. A row without an answer keeps our reading."""
 
 
 class DropEnded(Exception):
@@ -58,11 +60,15 @@ def release(drop: Drop) -> None:
 
 def mark_of_questions(guesses: Iterable[DropCandidate]) -> str:
     """Return a text that differs when a drop asks something else."""
-    asked = sorted((guess.position, str(guess.overwrites_id), guess.effects_mark) for guess in guesses)
+    asked = sorted((guess.position, str(guess.overwrites_id), guess.effects_mark, *_rows_mark(guess)) for guess in guesses)
     return hashlib.sha256(repr(asked).encode()).hexdigest()[:16]
 
 
-def confirm(drop: Drop, keys: Collection[str], *, by: User, actor: str = "") -> None:
+def _rows_mark(guess: DropCandidate) -> tuple[str, ...]:
+    return (guess.reason, *(row["name"] for row in guess.rows)) if guess.rows else ()
+
+
+def confirm(drop: Drop, keys: Collection[str], *, by: User, actor: str = "", answers: Answers | None = None) -> None:
     """Mark these guesses for the import and leave the others out, in the caller's transaction. Raises DropDecided, PackageRefused."""
     row = Drop.objects.select_for_update().filter(id=drop.id, state__in=NOT_ENDED).first()
     guesses = drop.candidates.filter(state=CandidateState.UNCONFIRMED)
@@ -77,11 +83,22 @@ def confirm(drop: Drop, keys: Collection[str], *, by: User, actor: str = "") -> 
     for guess in chosen:
         if rivals := wanted.intersection(guess.excludes):
             raise PackageRefused(f"Nothing was imported: {guess.key} and {min(rivals)} exclude each other. Tick one of them.")
+        _take_answers(guess, (answers or {}).get(guess.position, {}))
 
     guesses.filter(id__in=[guess.id for guess in chosen]).update(state=CandidateState.WAITING)
     guesses.update(state=CandidateState.LEFT_OUT)
     state = DropState.WAITING if row.state == DropState.ASKING else row.state
     Drop.objects.filter(id=drop.id).update(state=state, user=by, actor=actor, total=F("total") + len(chosen))
+
+
+def _take_answers(guess: DropCandidate, answers: Mapping[str, str]) -> None:
+    rows = {row["name"]: row for row in guess.rows}
+    for name, answer in answers.items():
+        if name not in rows or answer not in rows[name]["choices"]:
+            raise PackageRefused(f"Nothing was imported: the question has no choice {answer!r:.100} for {name!r:.200}.")
+        rows[name]["answer"] = answer
+    if answers:
+        guess.save(update_fields=["rows"])
 
 
 def cancel(drop: Drop) -> None:

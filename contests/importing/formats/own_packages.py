@@ -10,6 +10,7 @@ from contests.importing.formats.completing import MAX_GUESSED_SOLUTIONS, is_like
 from contests.importing.formats.programs import HEADERS, family_of
 from contests.importing.formats.recipes import is_python_2
 from contests.importing.formats.source import Source, beginning, files_below, listed
+from contests.importing.formats.unit_tests.package import tests_without_input
 from runners.agent.errors import Invalid
 from runners.agent.packages import icpc
 from runners.agent.packages.formats import type_of
@@ -67,6 +68,9 @@ def account_for_package(root: Path) -> list[str]:
         else:
             _mark_own(files, source)
         account_for_rest(source)
+    if names := tests_without_input(root):
+        text = "These unit tests never run: {detail}. Change the problem's Original instead of its package."
+        source.warn("tests without input", text, detail=listed(names))
     return [note for note in source.notes if finding_of(note).gravity == "warning"]
 
 

@@ -42,6 +42,7 @@ EDITORIAL = "|".join(EDITORIAL_SPELLINGS.split()).replace("_", "[-_ ]?")
 SECRET_TEXT = re.compile(rf"{EDITORIAL}|(?<![a-z])sol(?![a-z])|analys|answer|答案", re.IGNORECASE)
 SECRET_HEADING = re.compile(
     rf"(?mi)^(?:#|[ \t]*\\\w*section|<h[1-6]).{{0,40}}?(?:{EDITORIAL})"
+    r"|^#+ *(?:(?:model|sample|example|reference) answers?|answer key|answers?[ :#]*$)"
     # These count only as the first word: "Frequency Analysis" can be a problem's title.
     rf"|^[ \t]*\\(?:\w*section|paragraph|begin)\*?\{{(?:{EDITORIAL}|analysis\}})"
 )

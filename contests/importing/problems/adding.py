@@ -9,13 +9,14 @@ from contests.access import has_started
 from contests.changes.effects import sentences_of
 from contests.changes.path import find_effects, make_change
 from contests.errors import ContestHasBegun
+from contests.importing.drops.asking import answered, with_earlier_answers
 from contests.importing.problems.finding import Search
 from contests.importing.problems.found import Found
 from contests.importing.problems.limits import limits_of, set_limits
 from contests.importing.problems.preparing import prepare
 from contests.importing.problems.summaries import Summary, summary_of
 from contests.importing.problems.unpacking import Source, Usage
-from contests.models import Activity, Assignment, Round
+from contests.models import Activity, Assignment, Drop, DropPurpose, Round
 from contests.models.external_ids import keep_problem_id
 from contests.problems import hidden_output, packages
 from contests.problems.measured_limits import give_way_to_package
@@ -78,13 +79,15 @@ def drop(
     """
     search = Search()
     with search.readings_of(source, name=name) as readings:
-        for found in readings.candidates:
+        like = Drop(contest=contest, purpose=DropPurpose.PROBLEMS)
+        for found in with_earlier_answers(like, readings).candidates:
             if not found.ticked:
                 yield Outcome(found.key, State.SKIPPED, reason=_describe(found))
             elif found.stops_a_program and not accept_guesses:
                 yield Outcome(found.key, State.UNCONFIRMED, reason=_describe(found))
             else:
-                yield _add(contest, found, after_start=after_start, part=part)
+                confirmed = answered(like, found, {row.name: row.answer for row in found.rows})
+                yield _add(contest, confirmed, after_start=after_start, part=part)
         keys = {found.key for found in readings.candidates}
         passed_over = [path for found in readings.best() for path in found.passed_over]
     copies = [path for path in passed_over if path not in keys]

@@ -4,7 +4,7 @@ A problem is certain if a list names it, if its own settings describe it, or if 
 and has a doubt for the director. Whatever has tests and is not a candidate is named in `Search.skipped`. The rules, in their order:
 
 1. `walking` finds the folders. It asks `splitting` whether one holds several problems, and offers a working folder's finished ZIPs.
-   If it finds none in the whole drop, `unit_tests` looks for those.
+   If it finds none in the whole drop, `unit_tests` looks for those. In the end it offers them beside their own data files.
 2. `joining` adds the built tests, statements and programs that lie elsewhere.
    `contest_pdfs` adds a whole contest's PDF, and `stray_settings` warns of unread settings.
 3. `copies` unticks the copies.
@@ -23,6 +23,8 @@ from pathlib import Path, PurePosixPath
 from contests.errors import NoProblemFound, PackageRefused
 from contests.importing.formats import Format
 from contests.importing.formats.fps_files import is_fps, split
+from contests.importing.formats.source import beginning
+from contests.importing.formats.unit_tests.layout import TEST_WORD
 from contests.importing.problems import unit_tests
 from contests.importing.problems.contest_pdfs import join_contest_pdfs
 from contests.importing.problems.copies import exports_among, mark_copies
@@ -79,11 +81,10 @@ class Search:
         """Yield the best reading: the problems in their order, each under a name of its own. The folders exist until it ends."""
         with self.readings_of(source, name=name) as readings:
             self.skipped += [found.key for found in readings.candidates if not found.ticked]
-            if not readings.best():
-                # Without a best reading only the director can choose, so the question is the reason for a refusal.
-                first = readings.candidates[0]
-                yield Found(first.name, fault=first.doubt, key=first.key)
-            yield from readings.best()
+            for found in readings.best() or readings.candidates[:1]:
+                # Where only the director can choose, the question is the reason for a refusal.
+                is_open = found.needs_answers or not found.ticked
+                yield Found(found.name, fault=found.doubt, key=found.key) if is_open else found
 
     @contextmanager
     def readings_of(self, source: Source, *, name: str = "") -> Iterator[Readings]:
@@ -107,8 +108,9 @@ class Search:
             places = self._open(source, name, PurePosixPath(), workspace, depth=0)
         except NoProblemFound as refusal:
             places = [Place(name, PurePosixPath(), fault=refusal.detail, is_empty=True)]
+        unit_tests.read_originals(places, workspace)
         if all(place.is_empty for place in places):
-            places = self._unit_tests(workspace) or places
+            places = self._only_unit_tests(workspace) or places
         for place in places:
             # Each reading of a folder comes after that folder.
             if place.rival_of and not _is_open(place.rival_of):
@@ -134,27 +136,45 @@ class Search:
         if guesses := [place for place in places if place.doubt]:
             for place in read_alike(guesses, self._top, self._inner_zips):
                 place.is_read_as_ever = True
-        return places
+        return [*places, *self._unit_tests_beside(places, workspace)]
 
-    def _unit_tests(self, workspace: Workspace) -> list[Place]:
-        """Return the readings of all exercises. A ZIP within one is only its export."""
-        places: list[Place] = []
+    def _exercises(self) -> Iterator[tuple[Place, dict[str, Path]]]:
+        """Yield each folder with unit tests, and its files. A ZIP within one is only its export."""
+        taken: set[PurePosixPath] = set()
         for path, root in self._roots.items():
-            if any(place.path in path.parents for place in places):
-                continue
-            exercises = unit_tests.exercises_below(root)
-            self._count(len(exercises))
-            for folder, files in exercises.items():
-                exercise = Place(folder.name, path / folder.relative_to(root), folder, root)
-                places += unit_tests.readings_of(exercise, files, workspace)
+            if taken.isdisjoint(path.parents):
+                for folder, files in unit_tests.exercises_below(root).items():
+                    place = Place(folder.name, path / folder.relative_to(root), folder, root)
+                    taken.add(place.path)
+                    yield place, files
+
+    def _only_unit_tests(self, workspace: Workspace) -> list[Place]:
+        """Return the exercises of a drop that has no other problem."""
+        places = []
+        for place, files in self._exercises():
+            self._count(1)
+            unit_tests.read_exercise(place, files, workspace)
+            places.append(place)
         taken = {place.path for place in places}
         near = taken | {above for path in taken for above in path.parents}
-        passed = {*map(PurePosixPath, self.skipped), *self._roots} - near
+        passed = {*map(PurePosixPath, self.skipped), *self._roots, *(path for path, _ in self._programs)} - near
         if places:
             self.skipped[:] = [str(path) for path in passed if taken.isdisjoint(path.parents)]
             self._documents = [one for one in self._documents if taken.isdisjoint(one[0].parents)]
-        name_by_parents([place for place in places if not place.is_other_reading])
+        name_by_parents(places)
         return places
+
+    def _unit_tests_beside(self, places: list[Place], workspace: Workspace) -> Iterator[Place]:
+        """Yield the exercises whose data files were taken for problems."""
+        if all(place.is_package or place.is_empty for place in places):
+            return
+        for exercise, files in self._exercises():
+            others = [one for one in places if one.path.is_relative_to(exercise.path) or exercise.path.is_relative_to(one.path)]
+            if others and not any(one.is_package for one in others):
+                unit_tests.read_exercise(exercise, files, workspace)
+                if unit_tests.offer_beside(exercise, others):
+                    self.skipped[:] = [key for key in self.skipped if not PurePosixPath(key).is_relative_to(exercise.path)]
+                    yield exercise
 
     def _open(self, source: Source, name: str, path: PurePosixPath, workspace: Workspace, *, depth: int) -> list[Place]:
         """Return the places in a folder, a ZIP or an FPS file that lies at `path` in the drop. Raises PackageRefused."""
@@ -256,6 +276,9 @@ class Search:
 
 
 def _why_nothing(walk: Walk) -> str:
+    asserting = [str(path) for path, file in walk.programs if TEST_WORD.search(path.stem) and "assert" in beginning(file)]
+    if names := [name for name in asserting if name.endswith(".py")]:
+        return f"{NO_PROBLEM} In {names[0]:.200}, each check needs a function such as def test_sum(): around it."
     generators = [str(path) for path, _ in walk.programs if any(part.lower().startswith("gen") for part in path.parts[-2:])]
     if not generators:
         return NOTHING
@@ -301,6 +324,9 @@ def _candidates(places: list[Place], usage: Usage) -> list[Found]:
             excluded[place].add(keys[above])
             excluded[above].add(keys[place])
             above = above.rival_of
+        for other in place.excludes:
+            excluded[place].add(keys[other])
+            excluded[other].add(keys[place])
     return [
         Found(
             place.name,
@@ -321,6 +347,9 @@ def _candidates(places: list[Place], usage: Usage) -> list[Found]:
             home=place.home,
             notes=tuple(place.notes),
             is_missing=place.is_missing,
+            exercise=place.exercise,
+            has_made_up_name=place.has_made_up_name,
+            question=place.question,
         )
         for place in places
     ]

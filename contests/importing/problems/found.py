@@ -5,6 +5,7 @@ from dataclasses import KW_ONLY, dataclass, field
 from pathlib import Path
 
 from contests.errors import PackageRefused
+from contests.importing.formats.unit_tests.roles import Exercise, Row
 from contests.importing.problems.listing import Entry
 from contests.importing.problems.unpacking import Source, Usage
 
@@ -55,6 +56,19 @@ class Found:
 
     is_missing: bool = False
     """True if a list names it, but the drop lacks it."""
+
+    exercise: Exercise | None = field(default=None, compare=False)
+    """Set for unit tests. `rows` is their question, once it is known what they replace."""
+
+    rows: tuple[Row, ...] = ()
+    has_made_up_name: bool = False
+    question: str = ""
+    """The part of their doubt that the rows answer."""
+
+    @property
+    def needs_answers(self) -> bool:
+        """Return True if only a drop can import it, because the teacher must say what its files are."""
+        return bool(self.exercise and self.doubt)
 
     @property
     def stops_a_program(self) -> bool:

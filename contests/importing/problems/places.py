@@ -11,6 +11,7 @@ from contests.importing.formats.pairs import Pair, pairs_among
 from contests.importing.formats.recognition import MARKERS
 from contests.importing.formats.source import files_below, link_or_copy
 from contests.importing.formats.statements import SECRET_TEXT
+from contests.importing.formats.unit_tests.roles import Exercise
 from contests.importing.problems.listing import Entry
 from contests.importing.problems.unpacking import Source, Usage, target_within
 from contests.problems.packages import scratch
@@ -63,6 +64,14 @@ class Place:
     is_missing: bool = False
     is_empty: bool = False
     """True for an archive without any problem."""
+
+    exercise: Exercise | None = None
+    has_made_up_name: bool = False
+    question: str = ""
+    """As in `Found`."""
+
+    excludes: list["Place"] = field(default_factory=list)
+    """For unit tests: the problems that their data files would be."""
 
     @property
     def key(self) -> str:

@@ -1,36 +1,40 @@
-"""Find exercises with Python's unit tests, and offer each way to read them."""
+"""Find exercises with Python's unit tests, and make a candidate of each."""
 
-import filecmp
 import re
+import sys
 from collections import defaultdict
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import suppress
-from dataclasses import replace
 from pathlib import Path, PurePosixPath
 
 import msgspec
 
 from contests.importing.formats import Format
 from contests.importing.formats.source import Unconvertible, files_below, listed, natural
-from contests.importing.formats.unit_tests.choosing import hidden_tests
 from contests.importing.formats.unit_tests.layout import (
     LAYOUT_FILE,
     Layout,
-    choices_of_files,
     is_role_folder,
     is_test_file,
-    layouts_for,
-    lies_apart,
+    layout_among,
 )
 from contests.importing.formats.unit_tests.modules import Modules, text_of
+from contests.importing.formats.unit_tests.roles import Exercise, Row
 from contests.importing.problems.places import Place, Workspace, by_name
 from contests.importing.problems.unpacking import target_within
+from contests.submissions.sources import MAX_FILES
 from judging.json_documents import read_object
+from runners.agent.rules.findings import warning
 
 KIND_OF_TESTS = "unit|hidden|private|secret|public|visible"
 TEST_FOLDER = re.compile(rf"(?i)(?:(?:{KIND_OF_TESTS})[-_]?)?tests?(?:[-_](?:{KIND_OF_TESTS}))?")
-SAYS_NOTHING = re.compile(r"(?i)autograder|archive|src|source|python|tests?")
+SAYS_NOTHING = re.compile(r"(?i)(?:autograder|archive|src|source|python|tests?)(?: \(\d+\))?")
 EXERCISM_TEXTS = ("introduction", "introduction.append", "instructions", "instructions.append")
+GIVES_POINTS = re.compile(r"""(?i)(?:points|max[-_]?score)["']?\s*[:=]\s*["']?[0-9]""")
+UNREAD_POINTS = "Only @weight gives points. These files seem to give others, and are not read"
+AS_UNIT_TESTS = "This reading runs its unit tests."
+WITHOUT_DATA = "To use them, drop them without the inputs and answers."
+AS_DATA = "This reading takes its data files for inputs and answers, and does not run"
 
 
 def exercises_below(root: Path) -> dict[Path, dict[str, Path]]:
@@ -38,11 +42,12 @@ def exercises_below(root: Path) -> dict[Path, dict[str, Path]]:
     files = [path for path in files_below(root) if target_within(path, root)]
     environments = {path.parent for path in files if path.name == "pyvenv.cfg"}
     files = [path for path in files if environments.isdisjoint(path.parents)]
-    folders = set()
+    tests_of: defaultdict[Path, list[Path]] = defaultdict(list)
     for test in filter(is_test_file, files):
         above = test.relative_to(root).parents
         tests = [folder for folder in above if TEST_FOLDER.fullmatch(folder.name)]
-        folders.add(root / tests[0].parent if tests else test.parent)
+        tests_of[root / tests[0].parent if tests else test.parent].append(test)
+    folders = {_with_imports(folder, tests_of, files, root) for folder in tests_of}
     # The starter code and the solution often have a copy of the tests.
     of_roles = [one for one in folders - {root} if is_role_folder(one.name)]
     for folder in of_roles:
@@ -54,46 +59,108 @@ def exercises_below(root: Path) -> dict[Path, dict[str, Path]]:
         owners = [folder for folder in path.parents if folder in folders]
         if owners:
             owned[owners[0]].append(path)
-    return {folder: _with_shared(by_name(paths, folder)) for folder, paths in owned.items()}
+    return {folder: _with_shared_tests(by_name(paths, folder)) for folder, paths in owned.items()}
 
 
-def _with_shared(files: dict[str, Path]) -> dict[str, Path]:
-    """Add at the top the tests of `solution/` and `starter/`, and the files that both have alike."""
-    copies: defaultdict[str, list[Path]] = defaultdict(list)
+def _with_imports(folder: Path, tests_of: dict[Path, list[Path]], files: list[Path], root: Path) -> Path:
+    """Go up from a folder of tests until it has the modules that they import, but no other exercise."""
+    tests = Modules(by_name(tests_of[folder], folder))
+    imported = set()
+    with suppress(Unconvertible):
+        imported = {one.path for name in tests.files for one in tests.imports(name) if one.top not in sys.stdlib_module_names}
+    endings = {name: (f"/{name}.py", f"/{name}/__init__.py") for name in imported}
+    inside = [str(path) for path in files if folder in path.parents]
+    lacking = [ending for ending in endings.values() if not any(name.endswith(ending) for name in inside)]
+    found = [path for path in files if any(map(str(path).endswith, lacking))]
+    for above in [root / one for one in folder.relative_to(root).parents]:
+        if any(other.is_relative_to(above) and not other.is_relative_to(folder) for other in tests_of):
+            break
+        if any(above in path.parents for path in found):
+            # The driver looks for modules in these two as well.
+            return above.parent if above.name in ("src", "lib") and above != root else above
+    return folder
+
+
+def _with_shared_tests(files: dict[str, Path]) -> dict[str, Path]:
+    """Add at the top the tests of `solution/` and `starter/`."""
+    shared: dict[str, Path] = {}
     for name, path in files.items():
         folder, _, inside = name.partition("/")
-        if inside and is_role_folder(folder):
-            copies[inside].append(path)
-    shared = {}
-    for name, (first, *others) in copies.items():
-        is_alike = others and all(filecmp.cmp(first, other, shallow=False) for other in others)
-        if is_alike or is_test_file(first):
-            shared[name] = first
+        is_for_testing = is_test_file(path) or path.name == "conftest.py" or TEST_FOLDER.fullmatch(inside.partition("/")[0])
+        if inside and is_role_folder(folder) and is_for_testing:
+            shared.setdefault(inside, path)
     return shared | files
 
 
-def readings_of(exercise: Place, files: dict[str, Path], workspace: Workspace) -> list[Place]:
-    """Return one certain place, or several of which the director chooses one."""
+def read_originals(places: list[Place], workspace: Workspace) -> None:
+    """A downloaded original has its answers, but the teacher can have added files."""
+    for place in places:
+        if place.format is Format.UNIT_TESTS and not place.fault:
+            read_exercise(place, by_name(place.files, place.folder), workspace)
+
+
+def read_exercise(place: Place, files: dict[str, Path], workspace: Workspace) -> None:
+    """Give a place the best reading of its files, and a doubt if the teacher must check that."""
+    notes = [*_notes_on_outer_fixtures(place), *_warnings_of_points(place)]
     try:
-        stated = _take_from_exercism(exercise, files, workspace)
-        readings = [(stated, "")] if stated else list(_layouts(Modules(files)))
+        is_original = LAYOUT_FILE in files
+        stated = layout_among(files) if is_original else _take_from_exercism(place, files, workspace)
+        exercise = Exercise(Modules(files), stated)
+        rows = exercise.rows
     except Unconvertible as error:
-        return [replace(exercise, fault=" ".join(error.faults))]
-    places: list[Place] = []
-    for layout, question in readings:
-        # Each autograder is called autograder.zip, and must not replace last week's.
-        subject = PurePosixPath(layout.expected[0]).stem
-        name = subject if SAYS_NOTHING.fullmatch(exercise.name) else exercise.name
-        folder = workspace.assemble(name, files)
-        with (folder / LAYOUT_FILE).open("xb") as file:
-            file.write(msgspec.json.encode(layout))
-        place = Place(name, exercise.path, folder, folder, Format.UNIT_TESTS, doubt=question)
-        place.ticked = not question
-        place.notes += _notes_on_outer_fixtures(exercise)
-        if places:
-            place.rival_of, place.is_other_reading = places[-1], True
-        places.append(place)
-    return places
+        place.format, place.fault = Format.UNIT_TESTS, " ".join(error.faults)
+        return
+    if not is_original and SAYS_NOTHING.fullmatch(place.name):
+        place.name, place.has_made_up_name = PurePosixPath(exercise.main_program).stem, True
+    others = {name: path for name, path in files.items() if name != LAYOUT_FILE}
+    place.move_to(workspace.assemble(place.folder.name if is_original else place.name, others))
+    place.format, place.exercise = Format.UNIT_TESTS, exercise
+    place.notes += notes
+    place.question, place.fault = write_layout(exercise, rows, place.folder)
+    place.add_doubt(place.question)
+
+
+def write_layout(exercise: Exercise, rows: Iterable[Row], folder: Path) -> tuple[str, str]:
+    """Keep the answers among an exercise's files. Return what is still to ask, and their fault."""
+    open_rows = [row.name for row in rows if row.is_open]
+    question = f"Check these rows: {listed(open_rows)}." if open_rows else ""
+    try:
+        layout = exercise.layout(rows)
+        if len(layout.expected) > MAX_FILES:
+            raise Unconvertible(f"Pupils would write {len(layout.expected)} files, but can send only {MAX_FILES}.")
+    except Unconvertible as error:
+        return question or "Say what each file is.", " ".join(error.faults)
+    (folder / LAYOUT_FILE).write_bytes(msgspec.json.encode(layout))
+    return question, ""
+
+
+def offer_beside(tests: Place, others: list[Place]) -> bool:
+    """Return True if unit tests are offered beside the problems that their data files would be."""
+    exercise = tests.exercise
+    if exercise is None:
+        return False
+    data = [name for name in exercise.modules.files if not name.endswith(".py")]
+    is_likely = "run_autograder" in data or any(map(exercise.is_named, data))
+    if not is_likely and not all(place.doubt or place.fault for place in others):
+        for place in others:
+            place.notes.append(f"These unit tests are not run: {listed(exercise.tests)}. {WITHOUT_DATA}")
+        return False
+    for place in others:
+        place.add_doubt(f"{AS_DATA} {listed(exercise.tests)}.")
+        place.ticked = place.ticked and not is_likely
+        place.is_read_as_ever = place.is_read_as_ever and not is_likely
+    tests.ticked = not any(place.ticked and not place.fault for place in others)
+    tests.excludes = others
+    tests.doubt = f"{AS_UNIT_TESTS} {tests.doubt}".strip()
+    return True
+
+
+def _warnings_of_points(exercise: Place) -> Iterator[str]:
+    inside = exercise.folder.relative_to(exercise.root)
+    paths = [path for folder in (inside, *inside.parents) for path in (exercise.root / folder).glob(".github/**/*")]
+    paths = [path for path in paths if path.is_file() and target_within(path, exercise.root)]
+    if names := [str(path.relative_to(exercise.root)) for path in paths if GIVES_POINTS.search(text_of(path))]:
+        yield warning("points of a workflow", UNREAD_POINTS, sorted(names), basis="text")
 
 
 def _notes_on_outer_fixtures(exercise: Place) -> Iterator[str]:
@@ -103,41 +170,6 @@ def _notes_on_outer_fixtures(exercise: Place) -> Iterator[str]:
         path = exercise.root / name
         if path.is_file() and path.stat().st_size:
             yield f"{name} is left out: only fixtures in the exercise's own folder are used."
-
-
-def _layouts(modules: Modules) -> Iterator[tuple[Layout, str]]:
-    """Yield each reading, with the words that tell it from the others."""
-    tests = [name for name, path in modules.files.items() if is_test_file(path)]
-    tests = [name for name in tests if not lies_apart(name)]
-    choices = choices_of_files(modules, tests)
-    for expected in choices:
-        names = listed(expected)
-        layouts = list(layouts_for(modules, tests, expected))
-        for layout in layouts:
-            words = []
-            if len(choices) > 1:
-                words.append(f"Which file do pupils write? Tick this if it is {names}.")
-            if len(layouts) > 1:
-                role = "a secret solution" if layout is layouts[0] else "starter code for pupils"
-                words.append(f"Is your {names} finished? Tick this if it is {role}.")
-            yield from _with_and_without_hidden(modules, layout, words)
-
-
-def _with_and_without_hidden(
-    modules: Modules,
-    layout: Layout,
-    words: list[str],
-) -> Iterator[tuple[Layout, str]]:
-    hidden = []
-    # The conversion reports a fault, and only for the readings that have it.
-    with suppress(Unconvertible):
-        hidden = [test.function.name for test in hidden_tests(modules, layout)]
-    if not hidden:
-        yield layout, " ".join(words)
-        return
-    question = " ".join([*words, f"These tests are meant to be hidden: {listed(hidden, 5)}."])
-    yield layout, f"{question} Tick this to judge and show them like the others."
-    yield replace(layout, takes_hidden=False), f"{question} Tick this to leave them out."
 
 
 def _take_from_exercism(

@@ -22,8 +22,8 @@ Source = Path | IO[bytes]
 MAX_FILES = 100_000
 KEPT_HIDDEN = {*WANTED, MEMLIMIT, ".html", ".pdf"}
 """Polygon keeps its statements in hidden folders."""
-OF_EXERCISM = re.compile(r"(?:[^./][^/]*/)*\.(?:meta|docs)/\w[\w.-]*\.(?:json|py|md)")
-"""These are unpacked, but no package gets them."""
+OF_EXERCISES = re.compile(r"(?:[^./][^/]*/)*\.(?:meta|docs|github(?:/\w[\w-]*)*)/\w[\w.-]*\.(?:json|py|md|ya?ml|sh)")
+"""Exercism's and GitHub Classroom's. These are unpacked, but no package gets them."""
 ENCRYPTED, UTF_8 = 0x1, 0x800
 
 ECHO_SCRIPT = '#!/bin/sh\necho "$@"\n'
@@ -109,7 +109,7 @@ def _entries(archive: Archive) -> dict[PurePosixPath, zipfile.ZipInfo]:
         is_folder = name.endswith("/") or stat.S_ISDIR(entry.external_attr >> 16)
         is_hidden = ".." not in path.parts and any(map(is_ignored, path.parts))
         is_needless = is_hidden and linked.isdisjoint([path, *path.parents])
-        is_needless = is_needless and not OF_EXERCISM.fullmatch(str(path))
+        is_needless = is_needless and not OF_EXERCISES.fullmatch(str(path))
         if is_folder or is_needless or path.name == "Icon\r":
             continue
         if fault := name_fault(name) or (path in found and "occurs twice"):

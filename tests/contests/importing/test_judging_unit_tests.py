@@ -16,7 +16,7 @@ from contests.standings.compute import Scoring
 from judging.models import Job
 from judging.queue.periodic import sweep
 from tests.support.channel import serving
-from tests.support.dropping import archive, drop_from_page
+from tests.support.dropping import archive, confirm, drop_from_page
 from tests.support.own_runner import OwnRunner
 from tests.support.own_types import Course
 from tests.support.reading import words
@@ -122,6 +122,7 @@ def test_a_lacking_library_gives_no_verdict(course):
     files = {"test_leap.py": f"import almanac\n{TESTS}".encode(), "leap.py": MODEL.encode()}
     drop_from_page(course.jury, course.contest, files)
     run_tasks()
+    confirm(course.jury, course.contest)
     sweep()
 
     course.runner.wait_for(lambda: "that-needs-almanac ended with 1" in course.runner.log)

@@ -11,7 +11,7 @@ import pytest
 from contests.importing.formats import Format, convert, format_of
 from contests.importing.formats.shipped.unit_validator import failure_in
 from contests.importing.problems.finding import Search
-from runners.agent.errors import Invalid
+from contests.importing.problems.unit_tests import write_layout
 from runners.agent.packages.icpc.package import read_package
 from tests.support.dropping import archive, problem, under
 from tests.support.foreign_problems import write_files
@@ -60,15 +60,17 @@ def readings(files):
 
 @pytest.fixture
 def dropped(tmp_path):
-    """Returns the package and its notes. Without an `answer`, there must be no question."""
+    """Returns the package and its notes. Without `answers`, there must be no question."""
 
-    def drop(files, answer=""):
+    def drop(files, answers=None):
         shutil.rmtree(tmp_path / "package", ignore_errors=True)
         with readings(files) as found:
-            assert found.has_doubt == bool(answer)
-            (chosen,) = [one for one in found.candidates if answer in one.doubt]
-            assert not chosen.fault
-            notes = convert(chosen.folder, tmp_path / "package")
+            assert found.has_doubt == (answers is not None)
+            (chosen,) = found.best()
+            assert chosen.exercise, chosen.fault
+            rows = chosen.exercise.answered(chosen.exercise.rows, answers or {})
+            assert write_layout(chosen.exercise, rows, chosen.folder)[1] == ""
+            notes = [*chosen.notes, *convert(chosen.folder, tmp_path / "package")]
         return read_package(tmp_path / "package"), "\n".join(notes)
 
     return drop
@@ -170,15 +172,12 @@ def test_tests_that_are_added_to_a_downloaded_original_are_named(dropped):
     assert "does not list them: test_more.py" in notes
 
 
-def test_the_drop_asks_which_file_pupils_write(dropped):
+def test_the_teacher_says_which_files_pupils_write(dropped):
     files = {"tests.py": "import table\n" + TESTS, "table.py": "ROWS = 3", "twice.py": RIGHT}
-    with readings(files) as found:
-        assert found.best() == []
-        assert [len(one.excludes) for one in found.candidates] == [2, 2, 2]
 
-    package, _ = dropped(files, "it is twice.py")
+    package, _ = dropped(files, {})
     assert "ROWS = 3" in contents(package, "include")
-    package, _ = dropped(files, "it is table.py, twice.py")
+    package, _ = dropped(files, {"table.py": "pupils write it"})
     assert failures(package, {"twice.py": RIGHT, "table.py": ""}) == [""]
     assert "has no file table.py" in failures(package, {"twice.py": RIGHT})[0]
 
@@ -266,8 +265,8 @@ def test_a_caught_assertion_gets_a_warning_if_a_wrong_program_passes(dropped, li
 def test_a_half_written_file_reaches_pupils_only_if_the_teacher_says_so(dropped):
     files = PLAIN | {"twice.py": RIGHT + "def triple(n):\n    pass\n"}
 
-    assert contents(dropped(files, "secret solution")[0], "attachments") == []
-    assert contents(dropped(files, "starter code")[0], "attachments") == [files["twice.py"]]
+    assert contents(dropped(files, {})[0], "attachments") == []
+    assert contents(dropped(files, {"twice.py": "starter"})[0], "attachments") == [files["twice.py"]]
 
 
 @pytest.mark.parametrize(
@@ -284,8 +283,7 @@ def test_a_half_written_file_reaches_pupils_only_if_the_teacher_says_so(dropped)
 )
 def test_an_unclear_role_is_not_guessed(files):
     with readings(files) as found:
-        assert found.has_doubt
-        assert found.best() == []
+        assert [one.needs_answers for one in found.candidates] == [True]
 
 
 @pytest.mark.parametrize(
@@ -305,17 +303,22 @@ def test_a_right_program_passes_tests_as_teachers_write_them(dropped, tests):
 
 
 @pytest.mark.parametrize("name", ["twice_solution", "test_oracle"])
-def test_tests_cannot_bring_the_solution_along(dropped, name):
-    with pytest.raises(Invalid, match="every pupil could too"):
-        dropped({"test_twice.py": f"import {name}\n{TESTS}", f"{name}.py": RIGHT})
+def test_tests_bring_a_solution_along_only_if_the_teacher_gives_it(dropped, name):
+    files = {"test_twice.py": f"import {name}\n{TESTS}", f"{name}.py": RIGHT}
+    with readings(files) as found:
+        assert f"Its tests import {name}.py" in found.candidates[0].fault
+
+    package, _ = dropped(files, {f"{name}.py": "given"})
+
+    assert RIGHT in contents(package, "include")
 
 
 @pytest.mark.quick
 def test_an_autograder_keeps_its_weights_and_names_what_is_left_out(dropped):
     files = {"test/test_all.py": GRADED, "setup.sh": "exit 1"}
-    assert dropped(files, "show them")[0].max_score == 6.5
+    assert dropped(files, {"Hidden tests": "count and show"})[0].max_score == 6.5
 
-    package, notes = dropped(files, "leave them out")
+    package, notes = dropped(files, {"Hidden tests": "leave out"})
 
     assert [(one.points, len(one.tests)) for one in package.subtasks] == [(2.5, 2)]
     assert all(name in notes for name in ("test_later", "test_part", "test_fast", "setup.sh"))

@@ -1,1 +1,1 @@
-"""Python's unit tests. `layout` tells the roles of their files, and `package` converts them."""
+"""Python's unit tests. `roles` asks what their files are, and `package` converts them."""

@@ -66,12 +66,7 @@ def code_of_tests(modules: Modules, layout: Layout) -> tuple[list[str], list[Imp
     folders = {above for name in (*layout.tests, *layout.expected) for above in Path(name).parents}
     unasked = {str(folder / name) for folder in folders for name in ("conftest.py", "__init__.py")}
     present = unasked.intersection(modules.files).difference(layout.expected)
-    code, absent = modules.follow([*layout.tests, *sorted(present)], expected=layout.expected)
-    for name in code:
-        if is_solution(name, modules, layout):
-            advice = "Write the expected values into the tests."
-            raise Unconvertible(f"Its tests import the solution {name}, so every pupil could too. {advice}")
-    return code, absent
+    return modules.follow([*layout.tests, *sorted(present)], expected=layout.expected)
 
 
 def tested_names(modules: Modules, layout: Layout) -> set[str]:
@@ -92,7 +87,7 @@ def is_solution(name: str, modules: Modules, layout: Layout) -> bool:
     if name in layout.tests:
         return False
     wanted = tested_names(modules, layout)
-    defined = {getattr(line, "name", "") for line in modules.tree(name).body}
+    defined = modules.defined_in(name)
     return name in layout.model.values() or bool(wanted - {"main"} and wanted <= defined)
 
 
@@ -206,7 +201,7 @@ def _warn_of_unlisted_files(modules: Modules, layout: Layout, source: Source) ->
     """A teacher can add tests to a downloaded original, whose layout is settled."""
     code, _ = code_of_tests(modules, layout)
     for name, path in modules.files.items():
-        if name not in (*code, *layout.expected) and not lies_apart(name) and is_test_file(path):
+        if name not in (*code, *layout.expected, *layout.unused) and not lies_apart(name) and is_test_file(path):
             source.warn("unlisted tests", NOT_LISTED, [name])
 
 

@@ -5,6 +5,7 @@ import posixpath
 import re
 import warnings
 from collections.abc import Collection, Iterable, Iterator, Mapping
+from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path, PurePosixPath
 
@@ -16,6 +17,7 @@ MAX_BYTES = 1 << 20
 
 FUNCTIONS = (ast.FunctionDef, ast.AsyncFunctionDef)
 DEFINITIONS = (*FUNCTIONS, ast.ClassDef)
+UNCLEAR = [True, False]
 IMPORTING_CALLS = frozenset({"import_module", "__import__", "run_module", "importorskip"})
 SCRIPT = re.compile(r"(python3? (?:-\w )*)?(?:\./)?(?P<name>[\w-][\w/-]*)\.py(?(1)\b|$)")
 """A source's name alone, or a command that starts it."""
@@ -86,6 +88,32 @@ class Modules:
             except (SyntaxError, ValueError, RecursionError, MemoryError) as error:
                 raise Unconvertible(f"{name} cannot be read as Python 3: {error}.") from error
         return self._trees[name]
+
+    def defined_in(self, name: str) -> set[str]:
+        """Return the names of a file's functions and classes, if it can be read."""
+        with suppress(Unconvertible):
+            return {line.name for line in self.tree(name).body if isinstance(line, DEFINITIONS)}
+        return set()
+
+    def gaps(self, name: str) -> list[bool]:
+        """Return for each part of a file whether it has yet to be written."""
+        try:
+            tree = self.tree(name)
+        except Unconvertible:
+            # Starter code can have blanks that are no Python, and a solution can have a mistake.
+            return UNCLEAR
+        bodies = [node.body for node in ast.walk(tree) if isinstance(node, FUNCTIONS)]
+        work = [line for body in bodies for line in body if not is_placeholder(line)]
+        are_constant = [isinstance(getattr(line, "value", None), ast.Constant) for line in work]
+        if work and all(are_constant):
+            return UNCLEAR
+        if bodies and not work and any(isinstance(node, ast.Lambda) for node in ast.walk(tree)):
+            return UNCLEAR
+        script = [line for line in tree.body if not isinstance(line, DEFINITIONS)]
+        names = {last_name(node) for line in script for node in ast.walk(line)}
+        if not bodies or names & {"input", "print", "stdin"}:
+            bodies.append(tree.body)
+        return [all(map(is_placeholder, body)) for body in bodies]
 
     def imports(self, name: str) -> Iterator[Import]:
         """Yield the modules that a file imports, or starts as scripts."""

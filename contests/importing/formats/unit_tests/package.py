@@ -6,29 +6,28 @@ from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 
-import msgspec
-
 from contests.importing.formats.account import (
-    HARMLESS_NAME,
     JURY_WORD,
     has_judging_code,
     is_like_jury_program,
 )
 from contests.importing.formats.problem import Files, Group, Problem, Test
 from contests.importing.formats.programs import shipped
-from contests.importing.formats.source import Source, Unconvertible, beginning, listed
+from contests.importing.formats.source import Source, Unconvertible, beginning, files_below, listed
 from contests.importing.formats.statements import SECRET_HEADING, named_statements, statement
-from contests.importing.formats.unit_tests.choosing import chosen_tests, code_of_tests, is_solution, tested_names
+from contests.importing.formats.unit_tests.choosing import chosen_tests, code_of_tests, hidden_tests, tested_names
 from contests.importing.formats.unit_tests.collecting import UnitTest
 from contests.importing.formats.unit_tests.layout import (
     LAYOUT_FILE,
-    SOLUTION_WORD,
+    Hidden,
     Layout,
-    has_role,
+    is_test_file,
+    layout_among,
     lies_apart,
 )
 from contests.importing.formats.unit_tests.libraries import libraries_for
 from contests.importing.formats.unit_tests.modules import Modules, strings_in, text_of
+from contests.importing.formats.unit_tests.roles import Exercise
 from contests.problems.naming_tests import names_of_unit_tests, safe_name
 from runners.agent.packages.features import TEST_NAMES
 
@@ -36,24 +35,26 @@ USUAL_SECONDS = 5
 MAX_INCLUDED = 200
 """Each test's sandbox gets them all."""
 GRADESCOPE_SCRIPTS = ("run_autograder", "make_autograder")
-NO_DATA = re.compile(r".*\.(?:py|ipynb|zip|sh|toml|cfg|ini|lock)|[^.]*|.*solution.*", re.IGNORECASE)
 INSTRUCTIONS = re.compile(r"(?:readme|instructions?|assignment|exercise)\.(?:md|pdf)", re.IGNORECASE)
 
 
 def read(source: Source) -> Problem:
-    layout = _layout(source)
-    modules = Modules(source.tree("."))
+    files = source.tree(".")
+    layout = layout_among(files)
+    source.used.add(files[LAYOUT_FILE])
+    if layout.given is None:
+        # 0.8.0 kept no answer about helpers and data.
+        exercise = Exercise(Modules(files), layout)
+        layout = exercise.layout(exercise.rows)
+    modules = layout.modules(files)
     _mark_harmless(modules, layout, source)
     tests = chosen_tests(modules, layout, source)
+    hidden = hidden_tests(modules, layout) if layout.hidden == Hidden.POINTS else []
     layout = replace(layout, tests=sorted({test.file for test in tests}))
     code, absent = code_of_tests(modules, layout)
+    included = sorted({*code, *(layout.given or ())})
     for_starter = _helpers_of(modules, layout.starter, layout)
-    for_model = _helpers_of(modules, layout.model, layout)
-    shared = [name for name in for_model if not lies_apart(name)]
-    shared = [name for name in shared if not is_solution(name, modules, layout)]
-    downloads = [*layout.downloads, *for_starter]
-    included = [*code, *shared, *(name for name in downloads if not lies_apart(name))]
-    included = sorted({*included, *_data_files(modules, [*included, *layout.model.values()])})
+    downloads = [*layout.downloads, *(name for name in for_starter if name in included)]
     if len(included) > MAX_INCLUDED:
         raise Unconvertible(f"Its tests come with more than the limit of {MAX_INCLUDED} files.")
 
@@ -71,6 +72,7 @@ def read(source: Source) -> Problem:
         "compiles_first": True,
         "shows_printed": True,
         "libraries": libraries,
+        "hidden": [test.id for test in hidden],
         "messages": {test.id: _own_message(test) for test in tests if "hide_errors" in test.marks},
     }
     driver: Files = {f"assize_tests/{name}": modules.files[name] for name in included}
@@ -90,7 +92,7 @@ def read(source: Source) -> Problem:
         included={"python": driver},
         statements=_statements(source),
         attachments={name: modules.files[name] for name in downloads},
-        other_files=_model(modules, layout, [name for name in for_model if name not in shared]),
+        other_files=_model(modules, layout, included),
     )
     # Alerts have a failing validator's name, but not its words.
     validator = safe_name("-".join(["that-needs", *libraries])) if libraries else "unit-tests"
@@ -100,18 +102,24 @@ def read(source: Source) -> Problem:
         template = f"attachments/templates/python3/{Path(name).name}"
         problem.other_files[template] = text_of(modules.files[version])
     _add_notes(source, layout, included, libraries)
+    if hidden:
+        source.notes.append(f"These tests show only their points: {listed([test.function.name for test in hidden])}.")
     return problem
 
 
-def _layout(source: Source) -> Layout:
-    try:
-        layout = msgspec.json.decode(source.text(source.file(LAYOUT_FILE)), type=Layout)
-    except msgspec.DecodeError as error:
-        raise Unconvertible(f"{LAYOUT_FILE} cannot be read: {error}. Delete it.") from error
-    named = {*layout.tests, *layout.model.values(), *layout.starter.values(), *layout.downloads}
-    if lacking := sorted(named - source.tree(".").keys()):
-        raise Unconvertible(f"These files are missing: {listed(lacking)}.")
-    return layout
+def tests_without_input(package: Path) -> list[str]:
+    """Return the tests that were added to a package after its conversion. They never run."""
+    folder = package / "include/python/assize_tests"
+    if not folder.is_dir():
+        return []
+    files = {str(path.relative_to(folder)): path for path in files_below(folder)}
+    named = {beginning(path).strip() for path in package.glob("data/**/*.in")}
+    layout = Layout([name for name, path in files.items() if is_test_file(path)], [])
+    with suppress(Unconvertible):
+        modules = Modules(files)
+        tests = set(chosen_tests(modules, layout, Source(folder, folder))) - set(hidden_tests(modules, layout))
+        return sorted(test.function.name for test in tests if test.id not in named)
+    return []
 
 
 def _mark_harmless(modules: Modules, layout: Layout, source: Source) -> None:
@@ -153,37 +161,17 @@ def _helpers_of(modules: Modules, versions: dict[str, str], layout: Layout) -> l
     # Starter code can have blanks, and the solution's trial shows its mistakes.
     with suppress(Unconvertible):
         reached, _ = modules.follow(versions.values(), expected=never)
-        return [_copy_at_top(modules, name) or name for name in reached if name not in never]
+        names = [name.partition("/")[2] if lies_apart(name) else name for name in reached if name not in never]
+        return [name for name in names if name not in never]
     return []
 
 
-def _copy_at_top(modules: Modules, name: str) -> str | None:
-    """A file that the starter code and the solution have alike lies at the top too."""
-    at_top = name.partition("/")[2]
-    if not lies_apart(name) or at_top not in modules.files:
-        return None
-    return at_top if text_of(modules.files[at_top]) == text_of(modules.files[name]) else None
-
-
-def _data_files(modules: Modules, code: list[str]) -> list[str]:
-    """Return the files that look like data, and any other that the code names."""
-    text = "\n".join(text_of(modules.files[name]) for name in code)
-    named = set(re.findall(r"""(?<=["'/])[^"'/\n]+(?=["'/])""", text))
-    data = []
-    for name, path in modules.files.items():
-        is_named = not named.isdisjoint([path.name, Path(name).parent.name])
-        is_data = not (NO_DATA.fullmatch(name) or HARMLESS_NAME.fullmatch(path.name))
-        is_data = is_data and not has_role(path.stem, SOLUTION_WORD)
-        is_barred = path.suffix == ".py" or name == LAYOUT_FILE or lies_apart(name)
-        if (is_named or is_data) and not is_barred:
-            data.append(name)
-    return data
-
-
-def _model(modules: Modules, layout: Layout, helpers: list[str]) -> Files:
+def _model(modules: Modules, layout: Layout, included: list[str]) -> Files:
     if not layout.model:
         return {}
-    versions = {name: name for name in helpers} | layout.model
+    # It brings along the helpers that pupils neither write nor get.
+    helpers = [name for name in _helpers_of(modules, layout.model, layout) if name not in included]
+    versions = {name: name for name in helpers if name in modules.files} | layout.model
     files: Files = {}
     for name, version in versions.items():
         below = ".py" if len(versions) == len(layout.expected) == 1 else f"/{Path(name).name}"

@@ -100,6 +100,17 @@
     });
   }
 
+  // Answering a row ticks its reading.
+  document.addEventListener("change", ({ target: select }) => {
+    const position = select.closest("[data-rows-of]")?.dataset.rowsOf;
+    if (position) select.form.querySelector(`[name=candidate][value="${position}"]:not(:checked)`)?.click();
+  });
+
+  // A request can have only 1,000 fields, and a row that is not sent keeps its answer.
+  document.addEventListener("formdata", ({ target: form, formData }) => {
+    for (const option of form.querySelectorAll("[data-rows-of] [selected]:checked")) formData.delete(option.parentNode.name);
+  });
+
   // Ticking a reading unticks those that it excludes.
   document.addEventListener("change", ({ target: box }) => {
     if (!box.checked || !box.closest("[data-guesses]")) return;

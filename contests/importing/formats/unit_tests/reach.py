@@ -1,0 +1,165 @@
+"""Follow an exercise's tests to the files that they need."""
+
+import re
+import sys
+from contextlib import suppress
+from dataclasses import dataclass
+from functools import cached_property
+from pathlib import Path
+
+from contests.importing.formats.source import Unconvertible
+from contests.importing.formats.unit_tests.autograders import submitted_files, tests_that_run
+from contests.importing.formats.unit_tests.layout import (
+    LAYOUT_FILE,
+    SOLUTION_WORD,
+    STAND_INS,
+    TEST_WORD,
+    Layout,
+    Role,
+    has_role,
+    is_role_folder,
+    is_test_file,
+    lies_apart,
+    role_by_name,
+    words_of,
+)
+from contests.importing.formats.unit_tests.modules import Modules, text_of
+
+USUAL_LIBRARIES = "numpy pandas scipy matplotlib sklearn sympy networkx PIL yaml hypothesis mock"
+"""Nobody needs to be asked whether pupils write these."""
+
+
+@dataclass
+class Reach:
+    """What the tests of a folder import and name. Its methods raise Unconvertible."""
+
+    modules: Modules
+    stated: Layout | None = None
+    """What Exercism's settings or a downloaded original say."""
+
+    @cached_property
+    def tests(self) -> list[str]:
+        if self.stated:
+            return self.stated.tests
+        tests = [name for name, path in self.modules.files.items() if is_test_file(path)]
+        return tests_that_run(self.modules, [name for name in tests if not lies_apart(name)])
+
+    @cached_property
+    def declared(self) -> tuple[set[str], bool]:
+        """The files that pupils are said to write, and True if they write no others."""
+        if self.stated:
+            return set(self.stated.expected), LAYOUT_FILE not in self.modules.files
+        names, is_complete = submitted_files(self.modules, self.tests)
+        by_name = {Path(name).name: name for name in self.imported}
+        return {by_name.get(name, name) for name in names}, is_complete
+
+    @cached_property
+    def _solved(self) -> Modules:
+        """The files, with those of `solution/` and `starter/` where the tests look for them."""
+        files = dict(self.modules.files)
+        for name, path in self.modules.files.items():
+            folder, _, inside = name.partition("/")
+            is_own = inside and is_role_folder(folder) and inside not in self.tests
+            if is_own and (has_role(folder, SOLUTION_WORD) or inside not in files):
+                files[inside] = path
+        return Modules(files)
+
+    @cached_property
+    def _subjects(self) -> set[str]:
+        return {TEST_WORD.sub("", Path(test).stem).lower() for test in self.tests}
+
+    def is_subject(self, name: str) -> bool:
+        return Path(name).stem.lower() in self._subjects
+
+    def is_for_testing(self, name: str) -> bool:
+        """Return True for the tests, and for the helpers in their folder."""
+        path = Path(name)
+        if name in self.tests or path.name == "conftest.py" or path.name.startswith("test_"):
+            return True
+        folders = {Path(test).parent for test in self.tests} - {Path()}
+        is_in_folder = any(TEST_WORD.search(one.name) for one in folders.intersection(path.parents))
+        return is_in_folder and not self.is_subject(name)
+
+    @cached_property
+    def imported(self) -> set[str]:
+        """The modules that the tests and their helpers import, present or not."""
+        libraries = (sys.stdlib_module_names - self._subjects) | STAND_INS | {*USUAL_LIBRARIES.split(), "__main__"}
+        solved = self._solved
+        waiting = [*self.tests, *(name for name in self.modules.files if Path(name).name == "conftest.py")]
+        found: set[str] = set()
+        for importer in waiting:
+            for one in solved.imports(importer):
+                files = solved.resolve(one, importer)
+                if not files and one.path and one.top not in libraries:
+                    found.add(f"{one.path}.py")
+                # Of `from shop import cart`, only `cart.py` counts.
+                for file in [file for file in files if not file.endswith("__init__.py")] or files:
+                    passes_on = file.endswith("__init__.py") and solved.defined_in(file).isdisjoint(one.members)
+                    passes_on = passes_on and (bool(one.members) or not solved.defined_in(file))
+                    if not (passes_on or self.is_for_testing(file)):
+                        found.add(file)
+                    elif file not in waiting:
+                        waiting.append(file)
+        # A path that is joined of `app` and `main.py` means no second file.
+        inner = {Path(name).name for name in found if "/" in name}
+        return found - (inner - solved.files.keys())
+
+    @cached_property
+    def reached(self) -> list[str]:
+        """The sources that run when the solution is tested."""
+        files = self._solved.files
+        versions = [name for name in files if not lies_apart(name) and self._original_of(name, self.imported)]
+        reached = list(dict.fromkeys([*self.tests, *versions, *sorted(files.keys() & self.declared[0])]))
+        for name in reached:
+            above = [str(folder / one) for folder in Path(name).parents for one in ("__init__.py", "conftest.py")]
+            needed = [one for one in above if one in files]
+            # Starter code can have blanks, and the solution's trial shows its mistakes.
+            with suppress(Unconvertible):
+                needed += [file for one in self._solved.imports(name) for file in self._solved.resolve(one, name)]
+            reached += [file for file in dict.fromkeys(needed) if file not in reached]
+        return [name for name in reached if name.endswith(".py")]
+
+    @cached_property
+    def programs(self) -> set[str]:
+        """The files that pupils could be meant to write."""
+        others = {name for name in self.reached if not self.is_for_testing(name)}
+        others = {name for name in others if not self._original_of(name, self.imported)}
+        others = {name for name in others if Path(name).name != "__init__.py" or self._solved.defined_in(name)}
+        return self.imported | self.declared[0] | others
+
+    @cached_property
+    def _strings(self) -> set[str]:
+        text = "\n".join(text_of(self._solved.files[name]) for name in self.reached)
+        return set(re.findall(r"""(?<=["'/])[^"'/\n]+(?=["'/])""", text))
+
+    def is_named(self, name: str) -> bool:
+        """Return True if the code names a data file, or a folder around it."""
+        parts = Path(name).parts
+        return name != LAYOUT_FILE and not lies_apart(name) and not self._strings.isdisjoint(parts)
+
+    def _original_of(self, name: str, programs: set[str]) -> str:
+        """Return `leap.py` for `leap.py`, `solution/leap.py` and `leap_old.py`; empty if none fits."""
+        folder, _, inside = name.partition("/")
+        if name in programs:
+            return name
+        if inside in programs and is_role_folder(folder):
+            return inside
+        if not name.endswith(".py") or is_test_file(self._solved.files[name]):
+            return ""
+        for program in sorted(programs, key=lambda program: (-len(program), program)):
+            is_namesake = set(words_of(Path(program).name)) <= set(words_of(Path(name).name))
+            is_version = role_by_name(name, program) or Path(name).name == Path(program).name
+            if is_version and (is_namesake or len(programs) == 1) and Path(name).name != "__init__.py":
+                return program
+        return ""
+
+    def target(self, name: str, role: str = "") -> str:
+        """Return the name under which the tests would get a file."""
+        if role == Role.UNUSED or name not in self.modules.files:
+            return name
+        versions = [*self.stated.model.items(), *self.stated.starter.items()] if self.stated else []
+        target = next((target for target, version in versions if version == name), "")
+        target = target or self._original_of(name, self.programs) or name
+        folder, _, inside = target.partition("/")
+        is_moved = inside and is_role_folder(folder) and target not in self.programs
+        return inside if is_moved else target

@@ -1,0 +1,258 @@
+"""The question about an exercise: a row for each file, filled in with our best reading."""
+
+import posixpath
+import re
+from collections import defaultdict
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, replace
+from functools import cached_property
+
+from contests.importing.formats.account import HARMLESS_NAME
+from contests.importing.formats.source import Unconvertible, listed
+from contests.importing.formats.unit_tests.choosing import code_of_tests, hidden_tests, is_solution
+from contests.importing.formats.unit_tests.layout import (
+    HIDDEN_TESTS,
+    LAYOUT_FILE,
+    SOLUTION_WORD,
+    Hidden,
+    Layout,
+    Role,
+    is_test_file,
+    lies_apart,
+    role_by_name,
+    words_of,
+)
+from contests.importing.formats.unit_tests.modules import text_of
+from contests.importing.formats.unit_tests.reach import Reach
+
+TO_DO = re.compile(r"TODO|FIXME|(?i:your code)")
+NO_DATA = re.compile(r".*\.(?:ipynb|zip|sh|toml|cfg|ini|lock)|[^.]*", re.IGNORECASE)
+MAX_ROWS_OF_FOLDER = 20
+NO_FILE = (
+    "Its tests import no file that pupils could write. Keep the solution in a file of its own, "
+    "and import it in the tests, as in: from leap import is_leap."
+)
+
+
+@dataclass(frozen=True, slots=True)
+class Row:
+    """One line of the question. The drop asks if any of its rows `is_open`."""
+
+    name: str
+    answer: str
+    choices: list[str]
+    is_open: bool
+    hint: str = ""
+
+
+class Exercise(Reach):
+    """A folder with unit tests, and the question about it. Its methods raise Unconvertible."""
+
+    @cached_property
+    def rows(self) -> list[Row]:
+        if not self.programs:
+            raise Unconvertible(NO_FILE)
+        present = {self.target(name) for name in self.modules.files}
+        rows = [self._absent_row(name) for name in sorted(self.programs - present)]
+        for name, (first, *_) in self.files_of_rows.items():
+            is_code = name.endswith(".py") or self.target(name) in self.programs
+            role, is_open = self._read_code(name) if is_code else self._read_data(first)
+            choices = [Role.GIVEN, Role.UNUSED] if name.endswith("/") else list(Role)
+            rows.append(Row(name, role, [*choices], is_open, self._hint(name)))
+        every_file = Layout(self.tests, sorted(self.programs))
+        if hidden := [test.function.name for test in hidden_tests(self.modules, every_file)]:
+            hint = f"{listed(hidden, 5)}. A determined pupil can still read a test that counts."
+            rows.append(Row(HIDDEN_TESTS, Hidden.POINTS, list(Hidden), True, hint))
+        return self.answered(rows, self.stated.answers() if self.stated else {})
+
+    @property
+    def main_program(self) -> str:
+        """The first file that pupils probably write."""
+        written = [row.name for row in self.rows if row.answer in (Role.PUPILS, Role.SOLUTION, Role.STARTER)]
+        return min(map(self.target, written), default=min(self.programs), key=lambda name: (not name.endswith(".py"), name))
+
+    def answered(self, rows: Iterable[Row], answers: Mapping[str, str]) -> list[Row]:
+        """Return the rows, with those closed that have an answer, by their names or their files'."""
+        found = []
+        for row in rows:
+            answer = answers.get(row.name) or answers.get(self.files_of_rows.get(row.name, [""])[0])
+            found.append(replace(row, answer=answer, is_open=False) if answer in row.choices else row)
+        return found
+
+    def layout(self, rows: Iterable[Row]) -> Layout:
+        """Return what the answers mean."""
+        answers = {row.name: row.answer for row in rows}
+        versions: defaultdict[str, dict[str, str]] = defaultdict(dict)
+        for row, role in answers.items():
+            for name in self.files_of_rows.get(row, [row]):
+                target = self.target(name, role)
+                if versions[role].setdefault(target, name) != name:
+                    raise Unconvertible(f'Both {versions[role][target]} and {name} are "{role}" for {target}.')
+        model, starter, given = versions[Role.SOLUTION], versions[Role.STARTER], versions[Role.GIVEN]
+        expected = sorted({*versions[Role.PUPILS], *model, *starter})
+        if not expected:
+            raise Unconvertible("Pupils must write at least one file.")
+        if both := sorted(given.keys() & expected):
+            raise Unconvertible(f"Pupils cannot write a file that is given: {listed(both)}.")
+        downloads = [name for name in self.stated.downloads if name in given] if self.stated else []
+        hidden = Hidden(answers[HIDDEN_TESTS]) if HIDDEN_TESTS in answers else None
+        unused = list(versions[Role.UNUSED])
+        layout = Layout(self.tests, expected, model, starter, given, unused, downloads, hidden != Hidden.LEFT_OUT, hidden)
+        for name in code_of_tests(layout.modules(self.modules.files), layout)[0]:
+            if name in answers and name not in given:
+                advice = 'Choose "given" if every pupil may read it, or take it out of the tests.'
+                raise Unconvertible(f"Its tests import {name}. {advice}")
+        return layout
+
+    @cached_property
+    def files_of_rows(self) -> dict[str, list[str]]:
+        """The files that have a row. A folder with many data files has one for all of them."""
+        rows: dict[str, list[str]] = {}
+        data: defaultdict[str, list[str]] = defaultdict(list)
+        for name in self.modules.files:
+            if self.target(name) in self.programs:
+                rows[name] = [name]
+            elif name.endswith(".py"):
+                if not self._belongs_to_tests(name):
+                    rows[name] = [name]
+            elif self.is_named(name) or self._looks_like_data(name) or name in self._stated_answers:
+                data[name.partition("/")[0]].append(name)
+        for folder, names in data.items():
+            is_large = len(names) > MAX_ROWS_OF_FOLDER
+            rows |= {f"{folder}/": names} if is_large else {name: [name] for name in names}
+        return rows
+
+    @cached_property
+    def _stated_answers(self) -> dict[str, str]:
+        return self.stated.answers() if self.stated else {}
+
+    def _belongs_to_tests(self, name: str) -> bool:
+        """Return True for a source about which there is nothing to choose."""
+        path = self.modules.files[name]
+        if name in self.tests or path.name == "conftest.py" or name == "run_tests.py":
+            return True
+        if path.name == "__init__.py":
+            return not self.modules.defined_in(name)
+        return is_test_file(path) and (lies_apart(name) or (bool(self.stated) and name not in self._stated_answers))
+
+    @cached_property
+    def _versions(self) -> dict[str, dict[Role | None, str]]:
+        """The versions of each program, by what their names say."""
+        versions: dict[str, dict[Role | None, str]] = {program: {} for program in self.programs}
+        for name in sorted(self.modules.files, key=lambda name: name not in self.programs):
+            if (target := self.target(name)) in versions:
+                versions[target].setdefault(role_by_name(name, target), name)
+        return versions
+
+    def _texts(self, target: str) -> list[str]:
+        return [text_of(self.modules.files[name]) for name in self._versions[target].values()]
+
+    def _is_unfinished(self, name: str) -> bool:
+        return any(self.modules.gaps(name)) or bool(TO_DO.search(text_of(self.modules.files[name])))
+
+    def _is_alike(self, target: str) -> bool:
+        """Return True if the starter code and the solution, which differ elsewhere, have it alike."""
+        has_starter = any(self._has_starter_and_solution(program) for program in self.programs)
+        texts = self._texts(target)
+        return has_starter and len(texts) > len(set(texts)) == 1 and not self.is_subject(target)
+
+    def _has_starter_and_solution(self, target: str) -> bool:
+        versions = self._versions[target]
+        starter = versions.get(Role.STARTER) or versions.get(None)
+        is_starter = Role.STARTER in versions or bool(starter and any(self.modules.gaps(starter)))
+        return is_starter and len(set(self._texts(target))) > 1
+
+    def _is_settled(self, target: str) -> bool:
+        """Return True if there is no doubt that pupils write it."""
+        if target in self.declared[0] or self.programs == {target}:
+            return True
+        is_tested_solution = target in self.imported and Role.SOLUTION in self._versions[target]
+        return is_tested_solution or self._has_starter_and_solution(target)
+
+    def _absent_row(self, name: str) -> Row:
+        declared, is_complete = self.declared
+        is_settled = self._is_settled(name)
+        # Beside the teacher's own files, a module that is nowhere is probably a library.
+        is_library = not self.is_subject(name) and bool(declared or any(self._versions.values()))
+        role = Role.UNUSED if is_library and not is_settled else Role.PUPILS
+        hint = 'It is not in the drop. For a library, choose "not used".'
+        is_open = not (is_settled or (is_complete and not declared.isdisjoint(self.imported)))
+        return Row(name, role, [Role.PUPILS, Role.UNUSED], is_open, hint)
+
+    def _read_code(self, name: str) -> tuple[Role, bool]:
+        """Return the likeliest role of a source, and True if the teacher must check it."""
+        target = self.target(name)
+        if target not in self.programs:
+            return self._read_helper(name) if name in self.reached else (Role.UNUSED, False)
+        versions = self._versions[target]
+        if self._is_alike(target):
+            return Role.GIVEN if name == next(iter(versions.values())) else Role.UNUSED, False
+        if name not in versions.values():
+            return Role.UNUSED, False
+        if role := role_by_name(name, target):
+            return role, not self._is_settled(target)
+        is_settled = self._is_settled(target)
+        if not is_settled and self._is_probably_given(name):
+            return self._read_helper(name)
+        role, is_unclear = self._read_program(name, versions)
+        return role, is_unclear or not is_settled
+
+    def _read_program(self, name: str, versions: dict[Role | None, str]) -> tuple[Role, bool]:
+        """Tell by its text whether a file that pupils write is the solution or the starter code."""
+        texts = self._texts(self.target(name))
+        if {Role.SOLUTION, Role.STARTER} <= versions.keys() or len(set(texts)) < len(texts):
+            return Role.UNUSED, False
+        if not name.endswith(".py"):
+            return Role.SOLUTION if Role.SOLUTION not in versions else Role.UNUSED, False
+        gaps = self.modules.gaps(name)
+        is_unfinished = self._is_unfinished(name)
+        if model := versions.get(Role.SOLUTION):
+            is_starter = all(gaps) or sum(gaps) > sum(self.modules.gaps(model))
+            return Role.STARTER if is_starter else Role.UNUSED, not is_starter
+        if Role.STARTER in versions:
+            return Role.UNUSED if all(gaps) else Role.SOLUTION, is_unfinished
+        is_mostly_empty = 2 * sum(gaps) > len(gaps)
+        return Role.STARTER if is_mostly_empty else Role.SOLUTION, is_unfinished and not all(gaps)
+
+    def _is_probably_given(self, name: str) -> bool:
+        declared, is_complete = self.declared
+        if is_complete or self._is_oracle(name):
+            return True
+        if self.is_subject(name) or self._is_unfinished(name):
+            return False
+        others = [versions for target, versions in self._versions.items() if target != name]
+        is_beside_starter = any(None in one and all(self.modules.gaps(one[None])) for one in others)
+        is_beside_solution = any(Role.SOLUTION in one for one in others)
+        has_only_data = not self.modules.defined_in(name) and "print(" not in text_of(self.modules.files[name])
+        return bool(declared) or is_beside_starter or is_beside_solution or has_only_data
+
+    def _is_oracle(self, name: str) -> bool:
+        """Return True for a solution with which the tests compare the pupils' results."""
+        is_named_so = self.is_for_testing(name) or any(map(SOLUTION_WORD.fullmatch, words_of(name)))
+        others = Layout(self.tests, sorted(self.imported - {name}))
+        return is_named_so and is_solution(name, self.modules, others)
+
+    def _read_helper(self, name: str) -> tuple[Role, bool]:
+        if self._is_oracle(name):
+            return Role.UNUSED, True
+        # A module that only the solution imports can be a part of it.
+        is_needed = name in self.imported or self.is_for_testing(name)
+        return Role.GIVEN, not (self.declared[1] and is_needed)
+
+    def _looks_like_data(self, name: str) -> bool:
+        file = posixpath.basename(name)
+        return not (NO_DATA.fullmatch(file) or HARMLESS_NAME.fullmatch(file) or name == LAYOUT_FILE)
+
+    def _read_data(self, name: str) -> tuple[Role, bool]:
+        if self.is_named(name):
+            # An autograder that copies a whole submission can take this file from there.
+            return Role.GIVEN, "run_autograder" in self.modules.files and not self.declared[1]
+        return Role.GIVEN if self.is_for_testing(name) else Role.UNUSED, not lies_apart(name)
+
+    def _hint(self, name: str) -> str:
+        if name.endswith("/"):
+            return f"{len(self.files_of_rows[name])} data files."
+        if name in self.reached and self._is_oracle(name):
+            return "It looks like a solution. Every pupil can import a file that is given."
+        target = self.target(name)
+        return f"A version of {target}." if target != name else ""

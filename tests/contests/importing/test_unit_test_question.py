@@ -1,0 +1,205 @@
+"""The question about unit tests, on the page and through the API, and its answers at a replacement."""
+
+import io
+import json
+import zipfile
+
+import pytest
+from django.core.files.uploadedfile import SimpleUploadedFile
+
+from contests.importing.problems.adding import State, drop
+from contests.models import Assignment, Drop, DropCandidate
+from judging.files.blobs import open_file
+from judging.models import present_version
+from tests.contests.importing.test_unit_test_roles import ADD, PAIRS, PROJECT
+from tests.contests.importing.test_unit_tests import PLAIN, RIGHT, STARTER, TESTS
+from tests.support.dropping import archive
+from tests.support.own_types import Course
+from tests.support.reading import attributes, words
+from tests.support.tasks import run_tasks
+
+pytestmark = [pytest.mark.django_db, pytest.mark.exhaustive]
+
+PROBLEMS = "/admin/contest/course/problems/"
+DROPS = "/api/v1/activities/course/drops"
+HIDDEN = {"test_hidden.py": TESTS.replace("test_three", "test_late")}
+GIVEN = {"maths.py": "given"}
+
+
+class Teacher(Course):
+    def send_zip(self, files, name="week.zip", **fields):
+        """Return the candidates that ask."""
+        sent = self.jury.post(DROPS, {"package": SimpleUploadedFile(name, archive(files)), **fields})
+        assert sent.status_code == 202, sent.content
+        self.address = f"{DROPS}/{sent.json()['drops'][0]['id']}"
+        return self.asked()
+
+    def asked(self):
+        run_tasks()
+        self.candidates = self.jury.get(self.address).json()["candidates"]
+        return [one for one in self.candidates if one["state"] == "unconfirmed"]
+
+    def answer(self, answers=None, candidate=0):
+        said = {"candidates": [candidate]} | ({"answers": {str(candidate): answers}} if answers else {})
+        answer = self.jury.post(f"{self.address}/confirm", said, content_type="application/json")
+        assert answer.status_code == 200, answer.content
+        return self.asked()
+
+    def problems(self):
+        return Assignment.objects.filter(round__activity=self.contest).order_by("slug")
+
+    def original(self):
+        with open_file(present_version(self.problems()[0]).origin.original) as content, zipfile.ZipFile(content) as files:
+            return {name: files.read(name) for name in files.namelist()}
+
+    def layout(self):
+        return json.loads(self.original()["assize-unit-tests.json"])
+
+
+@pytest.fixture
+def teacher():
+    return Teacher()
+
+
+def open_rows(candidates):
+    return {row["name"]: row["answer"] for one in candidates for row in one["rows"] if row["open"]}
+
+
+def test_the_page_has_a_row_for_each_file_and_takes_the_answers(teacher):
+    teacher.send_zip(PROJECT | HIDDEN)
+    page = teacher.jury.get(PROBLEMS)
+    assert "A determined pupil can still read" in words(page)
+    [address] = attributes(page, "[data-guesses]", "action")
+    [seen] = attributes(page, "[name=seen]", "value")
+    assert attributes(page, "[data-rows-of] [selected]", "value") == ["solution", "solution", "count, show only points"]
+
+    refused = teacher.jury.post(address, {"seen": seen}, follow=True)
+    assert "Tick what to import" in words(refused)
+    teacher.jury.post(address, {"seen": seen, "candidate": "0", "row-0-0": "given"})
+
+    assert teacher.asked() == []
+    assert (teacher.layout()["expected"], teacher.layout()["given"]) == (["twice.py"], {"maths.py": "maths.py"})
+
+
+def test_a_script_that_knows_no_rows_confirms_our_reading(teacher):
+    [candidate] = teacher.send_zip(PROJECT)
+    assert (candidate["recommended"], candidate["questions"]) == (True, ["Check these rows: maths.py, twice.py."])
+
+    assert teacher.answer() == []
+    assert teacher.layout()["expected"] == ["maths.py", "twice.py"]
+
+
+@pytest.mark.parametrize("answers", [{"0": {"other.py": "given"}}, {"0": {"maths.py": "secret"}}, {"1": GIVEN}, {"0": ["given"]}])
+def test_an_unknown_answer_is_refused_and_the_drop_still_waits(teacher, answers):
+    teacher.send_zip(PROJECT)
+
+    answer = teacher.jury.post(f"{teacher.address}/confirm", {"candidates": [0], "answers": answers}, content_type="application/json")
+
+    assert 400 <= answer.status_code < 500
+    assert len(teacher.asked()) == 1
+
+
+def test_answers_that_do_not_fit_are_asked_about_once_more(teacher):
+    teacher.send_zip(PROJECT)
+
+    [again] = teacher.answer(GIVEN | {"twice.py": "given"})
+    assert again["reason"] == "Pupils must write at least one file."
+    assert teacher.answer({"twice.py": "starter"}) == []
+    assert teacher.layout()["starter"] == {"twice.py": "twice.py"}
+
+
+@pytest.mark.parametrize(
+    ("changes", "asked"),
+    [
+        ({"test_twice.py": TESTS + "def test_more(): assert double(1) == 2"}, {}),
+        ({"twice.py": PROJECT["twice.py"] + "# Shorter"}, {}),
+        ({"maths.py": ADD + RIGHT}, GIVEN),
+        ({"extra.py": "X = 1"}, {"extra.py": "not used"}),
+    ],
+)
+@pytest.mark.parametrize("is_original", [False, True])
+def test_a_replacement_asks_only_about_new_files_and_changed_ones_that_pupils_read(teacher, changes, asked, is_original):
+    teacher.send_zip(PROJECT | HIDDEN)
+    teacher.answer(GIVEN)
+    files = teacher.original() if is_original else PROJECT | HIDDEN
+
+    candidates = teacher.send_zip(files | changes, "other.zip", replaces="A")
+
+    assert open_rows(candidates) == asked
+    if asked:
+        teacher.answer()
+    assert teacher.candidates[0]["state"] in ("replaced", "unchanged")
+    assert (teacher.layout()["given"], teacher.layout()["hidden"]) == ({"maths.py": "maths.py"}, "count, show only points")
+
+
+def test_starter_code_that_was_solved_since_does_not_reach_pupils_unasked(teacher):
+    assert teacher.send_zip(PLAIN | {"twice.py": STARTER}) == []
+
+    assert open_rows(teacher.send_zip(PLAIN | {"twice.py": RIGHT}, replaces="A")) == {"twice.py": "solution"}
+
+
+def test_a_teacher_can_change_her_answers(teacher):
+    teacher.send_zip(PROJECT)
+    teacher.answer(GIVEN)
+
+    assert open_rows(teacher.send_zip(PROJECT, replaces="A", askAgain="true")) == GIVEN | {"twice.py": "solution"}
+    teacher.answer({"maths.py": "solution"})
+    assert teacher.layout()["given"] == {}
+
+    teacher.act("replace", package=SimpleUploadedFile("week.zip", archive(PROJECT)), reason="Again", asks_again="on", background="1")
+    run_tasks()
+    assert len(attributes(teacher.jury.get(f"{PROBLEMS}A/"), "[data-rows-of] select", "name")) == 2
+
+
+def test_an_original_of_0_8_0_asks_about_the_module_that_it_gave_unasked(teacher):
+    layout = {"tests": ["test_twice.py"], "expected": ["twice.py"], "model": {"twice.py": "twice.py"}, "takes_hidden": True}
+
+    candidates = teacher.send_zip(PROJECT | {"assize-unit-tests.json": json.dumps(layout)})
+
+    assert list(open_rows(candidates)) == ["maths.py"]
+
+
+def test_the_chosen_reading_of_data_files_stays_at_a_replacement(teacher):
+    files = PAIRS | {"test_twice.py": TESTS + "    assert open('input.txt').read() + open('output.txt').read()\n"}
+    assert [one["recommended"] for one in teacher.send_zip(files)] == [False, True]
+    teacher.answer(candidate=1)
+
+    assert teacher.send_zip(files | {"README.md": "Double it."}, replaces="A") == []
+    assert [one["state"] for one in teacher.candidates] == ["replaced"]
+
+
+def test_a_made_up_name_replaces_nothing_unasked(teacher):
+    teacher.send_zip(PLAIN, "autograder.zip")
+    assert teacher.send_zip(PLAIN, "autograder.zip") == []
+    assert teacher.candidates[0]["state"] == "unchanged"
+    next_week = {"test_twice.py": TESTS.replace("double", "triple")}
+    assert [one.state for one in drop(teacher.contest, io.BytesIO(archive(next_week)), name="autograder.zip")] == [State.UNCONFIRMED]
+
+    assert open_rows(teacher.send_zip(next_week, "autograder.zip")) == {"Same name": "add a new problem"}
+    teacher.answer()
+
+    assert [one.problem.title for one in teacher.problems()] == ["twice", "twice-2"]
+
+
+@pytest.mark.parametrize(
+    ("key", "doubt", "expected", "starter"),
+    [
+        (".", "Which file do pupils write? Tick this if it is maths.py.", ["maths.py"], {}),
+        (". (3)", "Which file do pupils write? Tick this if it is maths.py, twice.py.", ["maths.py", "twice.py"], {}),
+        (
+            ". (2)",
+            (
+                "Which file do pupils write? Tick this if it is twice.py. Is your twice.py finished? "
+                "Tick this if it is starter code for pupils."
+            ),
+            ["twice.py"],
+            {"twice.py": "twice.py"},
+        ),
+    ],
+)
+def test_a_candidate_that_0_8_0_offered_keeps_its_meaning(teacher, key, doubt, expected, starter):
+    teacher.send_zip(PROJECT)
+    DropCandidate.objects.filter(drop=Drop.objects.get()).update(key=key, doubt=doubt, rows=[])
+
+    assert teacher.answer() == []
+    assert (teacher.layout()["expected"], teacher.layout()["starter"]) == (expected, starter)

@@ -1,0 +1,205 @@
+"""What each file of dropped unit tests is taken for, and when the drop asks."""
+
+import json
+
+import pytest
+
+from contests.importing.formats import Format, format_of
+from contests.importing.formats.own_packages import account_for_package
+from tests.contests.importing.test_unit_tests import (  # noqa: F401 - `dropped` is a fixture
+    PLAIN,
+    RIGHT,
+    SQUARE,
+    STARTER,
+    TESTS,
+    contents,
+    dropped,
+    failures,
+    names,
+    readings,
+)
+from tests.support.dropping import problem, under
+
+# ruff: noqa: F811
+TWICE = "from maths import add\ndef double(n):\n    return add(n, n)\n"
+ADD = "def add(a, b):\n    return a + b\n"
+PROJECT = PLAIN | {"twice.py": TWICE, "maths.py": ADD}
+BOTH = "import maths\n" + TESTS
+READS = TESTS + "def test_file():\n    assert open('answers.txt').read() == '42'\n"
+DISCOVER = "import unittest\nsuite = unittest.defaultTestLoader.discover('tests'{})\n"
+PAIRS = {"input.txt": "3", "output.txt": "6"}
+
+
+def script(*copies):
+    return {"run_autograder": "\n".join(f"cp /autograder/submission/{copy}" for copy in copies)}
+
+
+def rows(files):
+    """Return our reading, with a question mark on each row that makes the drop ask."""
+    with readings(files) as found:
+        (chosen,) = found.best()
+        return {row.name: row.answer + "?" * row.is_open for row in chosen.exercise.rows}
+
+
+@pytest.mark.parametrize(
+    ("files", "reading"),
+    [
+        (PROJECT, {"twice.py": "solution?", "maths.py": "solution?"}),
+        (PROJECT | {"twice.py": "import maths\n" + STARTER}, {"twice.py": "starter?", "maths.py": "given?"}),
+        (
+            PLAIN | under("solution", {"twice.py": TWICE, "maths.py": ADD}),
+            {"solution/twice.py": "solution", "solution/maths.py": "solution?"},
+        ),
+        (
+            {"tests/test_all.py": "import tools\n" + BOTH, "tests/tools.py": "def f(): return f", "twice.py": RIGHT, "maths.py": ADD},
+            {"tests/tools.py": "given?", "twice.py": "solution?", "maths.py": "solution?"},
+        ),
+        ({"test_all.py": BOTH}, {"twice.py": "pupils write it?", "maths.py": "pupils write it?"}),
+        ({"test_twice.py": BOTH, "twice.py": RIGHT}, {"twice.py": "solution?", "maths.py": "not used?"}),
+        (
+            PLAIN | {"twice.py": RIGHT, "grades_2026.csv": "Ada,1", "twice_answers.txt": "6"},
+            {"twice.py": "solution", "grades_2026.csv": "not used?", "twice_answers.txt": "not used?"},
+        ),
+        ({"test_twice.py": READS, "answers.txt": "42"}, {"twice.py": "pupils write it", "answers.txt": "given"}),
+        (PLAIN | {f"scans/{at}.dat": "" for at in range(30)}, {"twice.py": "pupils write it", "scans/": "not used?"}),
+        (
+            {"test_twice.py": READS, "answers.txt": "42", "twice.py": RIGHT} | script("twice.py .", "answers.txt ."),
+            {"twice.py": "solution", "answers.txt": "solution"},
+        ),
+        (
+            {"test_twice.py": READS, "answers.txt": "42"} | script("* ."),
+            {"twice.py": "pupils write it", "answers.txt": "given?"},
+        ),
+        ({"test_all.py": BOTH, "maths.py": ADD} | script("twice.py ."), {"twice.py": "pupils write it", "maths.py": "given"}),
+        (PROJECT | script("twice.py ."), {"twice.py": "solution", "maths.py": "given?"}),
+        (PLAIN | script("hw1.py /autograder/source/twice.py"), {"twice.py": "pupils write it"}),
+    ],
+)
+def test_each_file_has_a_row_and_only_open_ones_ask(files, reading):
+    assert rows(files) == reading
+
+
+def test_a_solved_module_does_not_replace_the_pupils(dropped):
+    package, _ = dropped(PROJECT, {})
+
+    assert failures(package, {"twice.py": TWICE, "maths.py": ADD}) == [""]
+    assert failures(package, {"twice.py": TWICE, "maths.py": "def add(a, b): pass"}) != [""]
+    assert failures(package, {"twice.py": RIGHT, "maths.py": ""}) == [""]
+
+
+def test_a_file_that_an_autograder_copies_is_the_pupils(dropped):
+    files = {"test_twice.py": READS, "answers.txt": "42", "twice.py": RIGHT}
+
+    package, _ = dropped(files | script("twice.py .", "answers.txt ."))
+
+    assert failures(package, {"twice.py": RIGHT, "answers.txt": "42"}) == ["", ""]
+    assert failures(package, {"twice.py": RIGHT, "answers.txt": "41"})[1] != ""
+
+
+def test_data_that_nothing_names_stays_out_of_the_sandbox(dropped):
+    files = PLAIN | {"grades.csv": "Ada,1"}
+
+    package, notes = dropped(files, {})
+    assert "Ada,1" not in contents(package, "include")
+    assert "Not used: grades.csv" in notes
+    assert "Ada,1" in contents(dropped(files, {"grades.csv": "given"})[0], "include")
+
+
+@pytest.mark.parametrize(("pattern", "count"), [("", 1), (", pattern='*.py'", 2)])
+def test_only_the_files_that_gradescope_discovers_count(dropped, pattern, count):
+    files = {"tests/test_all.py": TESTS, "tests/disabled_extra.py": TESTS, "run_tests.py": DISCOVER.format(pattern)}
+
+    package, notes = dropped(files)
+
+    assert len(names(package)) == count
+    assert ("Not used: run_tests.py, tests/disabled_extra.py" in notes) == (count == 1)
+    assert "warning" not in notes
+
+
+def test_hidden_tests_count_and_show_only_their_points(dropped):
+    package, notes = dropped(PLAIN | {"test_hidden.py": TESTS.replace("test_three", "test_late")}, {})
+
+    settings = json.loads((package.root / "include/python/assize_tests.json").read_text())
+    assert settings["hidden"] == ["test_hidden.py::test_late"]
+    assert "show only their points: test_late" in notes
+
+
+def test_pupils_cannot_be_made_to_write_more_files_than_they_can_send():
+    with readings({"test_all.py": "".join(f"import part{at}\n" for at in range(10)) + TESTS}) as found:
+        assert found.candidates[0].fault == "Pupils would write 11 files, but can send only 10."
+
+
+@pytest.mark.parametrize(("tests", "program"), [("lib/testing/twice_test.py", "lib/twice.py"), ("checks/test_a.py", "code/twice.py")])
+def test_the_exercise_is_the_folder_with_what_its_tests_import(dropped, tests, program):
+    package, notes = dropped({tests: TESTS, program: RIGHT, "README.md": "Double it."})
+
+    assert contents(package, "submissions/accepted") == [RIGHT]
+    assert "README.md is taken as the statement" in notes
+    assert failures(package, {"twice.py": RIGHT}) == [""]
+    assert failures(package, {"twice.py": SQUARE}) != [""]
+
+
+def test_a_shared_module_does_not_merge_two_exercises():
+    with readings(under("one", {"test_all.py": BOTH}) | under("two", {"test_all.py": BOTH}) | {"maths.py": ADD}) as found:
+        assert [one.name for one in found.candidates] == ["one", "two"]
+
+
+@pytest.mark.parametrize(
+    "files",
+    [
+        PAIRS | {"test_twice.py": TESTS + "    assert open('input.txt').read()"},
+        {"data/1.in": "3", "data/1.out": "6", "test_twice.py": TESTS + "    assert open('data/' + '1' + '.in')"},
+        under("tests", PLAIN | under("cases", {"1.in": "3", "1.out": "6"})) | script("twice.py ."),
+    ],
+)
+def test_data_files_hide_no_unit_tests(files):
+    with readings(files) as found:
+        (tests,) = found.best()
+        others = [one for one in found.candidates if one is not tests]
+        assert format_of(tests.folder) is Format.UNIT_TESTS
+        assert tests.excludes == {one.key for one in others} != set()
+        assert all(one.stops_a_program for one in found.candidates)
+
+
+def test_tests_that_name_no_data_are_named_in_a_note_and_a_package_keeps_its_format():
+    with readings(PLAIN | {"1.in": "1", "1.out": "2"}) as found:
+        assert "These unit tests are not run: test_twice.py" in found.best()[0].notes[-1]
+        assert not found.has_doubt
+    with readings(problem("Sum") | {"test_twice.py": TESTS + "    open('data/secret/1.in')"}) as found:
+        assert [format_of(one.folder) for one in found.candidates] == [Format.NATIVE]
+
+
+@pytest.mark.parametrize(
+    ("name", "text", "warns"),
+    [
+        ("classroom/autograding.json", '{"tests": [{"run": "pytest", "points": 9}]}', True),
+        ("workflows/classroom.yml", "with:\n  max-score: 9", True),
+        ("classroom/autograding.json", '{"tests": [{"run": "pytest", "points": null}]}', False),
+    ],
+)
+def test_points_of_github_classroom_are_a_warning(dropped, name, text, warns):
+    _, notes = dropped(under("week", PLAIN | {f".github/{name}": text}))
+
+    assert (f"are not read: week/.github/{name}" in notes) == warns
+
+
+def test_a_readme_with_a_model_answer_is_no_statement(dropped):
+    package, _ = dropped(PLAIN | {"README.md": "# Twice\n\n## Model answer\n\n2 * n"})
+
+    assert "2 * n" not in "".join(contents(package, "."))
+
+
+def test_bare_assertions_get_the_advice_to_write_functions():
+    with readings({"test_twice.py": "from twice import double\nassert double(3) == 6"}) as found:
+        assert "each check needs a function such as def test_" in found.candidates[0].fault
+
+
+def test_a_test_that_is_added_to_the_converted_package_gets_a_warning(dropped):
+    package, _ = dropped({"test_twice.py": TESTS + "@pytest.mark.skip\ndef test_later(): pass\n"})
+    assert account_for_package(package.root) == []
+
+    tests = package.root / "include/python/assize_tests/test_twice.py"
+    tests.write_text(tests.read_text() + "def test_five():\n    assert double(5) == 10\n")
+
+    (warning,) = account_for_package(package.root)
+    assert "never run: test_five." in warning
