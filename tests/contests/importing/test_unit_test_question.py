@@ -65,6 +65,7 @@ def open_rows(candidates):
     return {row["name"]: row["answer"] for one in candidates for row in one["rows"] if row["open"]}
 
 
+@pytest.mark.gate
 def test_the_page_has_a_row_for_each_file_and_takes_the_answers(teacher):
     teacher.send_zip(PROJECT | HIDDEN)
     page = teacher.jury.get(PROBLEMS)
@@ -132,6 +133,7 @@ def test_a_replacement_asks_only_about_new_files_and_changed_ones_that_pupils_re
     assert (teacher.layout()["given"], teacher.layout()["hidden"]) == ({"maths.py": "maths.py"}, "count, show only points")
 
 
+@pytest.mark.gate
 def test_starter_code_that_was_solved_since_does_not_reach_pupils_unasked(teacher):
     assert teacher.send_zip(PLAIN | {"twice.py": STARTER}) == []
 
