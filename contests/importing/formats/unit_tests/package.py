@@ -18,9 +18,11 @@ from contests.importing.formats.statements import SECRET_HEADING, named_statemen
 from contests.importing.formats.unit_tests.choosing import chosen_tests, code_of_tests, hidden_tests, tested_names
 from contests.importing.formats.unit_tests.collecting import UnitTest
 from contests.importing.formats.unit_tests.layout import (
+    HIDDEN_TESTS,
     LAYOUT_FILE,
     Hidden,
     Layout,
+    Role,
     is_test_file,
     layout_among,
     lies_apart,
@@ -43,9 +45,10 @@ def read(source: Source) -> Problem:
     layout = layout_among(files)
     source.used.add(files[LAYOUT_FILE])
     if layout.given is None:
-        # 0.8.0 kept no answer about helpers and data.
+        # 0.8.0 gave all data files, and showed the hidden tests that it took.
         exercise = Exercise(Modules(files), layout)
-        layout = exercise.layout(exercise.rows)
+        answers = {row.name: Role.GIVEN for row in exercise.rows if row.is_open and not row.name.endswith(".py")}
+        layout = exercise.layout(exercise.answered(exercise.rows, {**answers, HIDDEN_TESTS: Hidden.SHOWN, **layout.answers()}))
     modules = layout.modules(files)
     _mark_harmless(modules, layout, source)
     tests = chosen_tests(modules, layout, source)
