@@ -18,7 +18,6 @@ from contests.importing.formats.statements import SECRET_HEADING, named_statemen
 from contests.importing.formats.unit_tests.choosing import chosen_tests, code_of_tests, hidden_tests, tested_names
 from contests.importing.formats.unit_tests.collecting import UnitTest
 from contests.importing.formats.unit_tests.layout import (
-    HIDDEN_TESTS,
     LAYOUT_FILE,
     Hidden,
     Layout,
@@ -45,10 +44,7 @@ def read(source: Source) -> Problem:
     layout = layout_among(files)
     source.used.add(files[LAYOUT_FILE])
     if layout.given is None:
-        # 0.8.0 gave all data files, and showed the hidden tests that it took.
-        exercise = Exercise(Modules(files), layout)
-        answers = {row.name: Role.GIVEN for row in exercise.rows if row.is_open and not row.name.endswith(".py")}
-        layout = exercise.layout(exercise.answered(exercise.rows, {**answers, HIDDEN_TESTS: Hidden.SHOWN, **layout.answers()}))
+        layout = replace(layout, given=_given_by_0_8_0(Exercise(Modules(files), layout), layout))
     modules = layout.modules(files)
     _mark_harmless(modules, layout, source)
     tests = chosen_tests(modules, layout, source)
@@ -62,16 +58,14 @@ def read(source: Source) -> Problem:
         raise Unconvertible(f"Its tests come with more than the limit of {MAX_INCLUDED} files.")
 
     libraries = libraries_for(tests, {name: modules.tree(name) for name in code}, absent)
-    hidden: list[str] = []
     # A runner sends the message of the first failed test, and that must not be a hidden one.
-    tests.sort(key=lambda test: test.id in hidden)
+    tests.sort(key=lambda test: test in hidden)
     taken = {"conftest.py", *(Path(name).name for name in included), *(f"{one.top}.py" for one in absent)}
     settings = {
         "expected": layout.expected,
         "included": included,
         "imported": sorted({one.top for one in absent}),
         "ignored": sorted(taken - {Path(name).name for name in layout.expected}),
-        "hidden": hidden,
         "compiles_first": True,
         "shows_printed": True,
         "libraries": libraries,
@@ -108,6 +102,13 @@ def read(source: Source) -> Problem:
     if hidden:
         source.notes.append(f"These tests show only their points: {listed([test.function.name for test in hidden])}.")
     return problem
+
+
+def _given_by_0_8_0(exercise: Exercise, layout: Layout) -> dict[str, str]:
+    """It gave the data files, and each module that runs and that pupils do not write."""
+    names = [name for files in exercise.files_of_rows.values() for name in files if not lies_apart(name)]
+    needed = [name for name in names if name in exercise.reached or not name.endswith(".py")]
+    return {name: name for name in (*needed, *layout.downloads) if layout.answers().get(name, Role.GIVEN) == Role.GIVEN}
 
 
 def tests_without_input(package: Path) -> list[str]:
