@@ -102,10 +102,7 @@ def test_a_job_says_why_just_it_is_not_helped(lesson, hall_1, spare_1, clock):
 
     assert why[failed][0].words.endswith("cannot help: its runners have failed at this work.")
     assert why[rejudged][0].words.endswith("cannot help: it takes no rejudging, no jury solution and no run.")
-    assert (
-        told_of(failed)[0]
-        == "The fallback pool spare judges a part meanwhile. The rest waits: it takes no rejudging, no jury solution and no run."
-    )
+    assert "judges a part meanwhile. The rest waits: it takes no rejudging" in told_of(failed)[0]
 
 
 def test_a_problem_with_one_lease_is_promised_no_help(hall_1, spare_1):

@@ -125,7 +125,8 @@ class Pair:
         finally:
             goes_on.set()
         allowed = list(self.allowed)
-        if was_overtaken and self.names[side] in OTHERS:
+        # A submission keeps the time of its arrival, so it is in time although the contest is ended while it is under way.
+        if was_overtaken and self.names[side] in OTHERS and "end now" not in self.names:
             # The operator got an answer and can act on it, such as by rejudging after new tests.
             del allowed[side]
         found = self._result(side, one.result(), other.result())
