@@ -29,7 +29,10 @@ MOST_TO_SWITCH = 12
 
 
 def side_bar(request: HttpRequest, judging: MenuGroup, outside: MenuGroup) -> list[MenuGroup]:
-    """Return the contest's own group, then the two others. An account sees only what it may open."""
+    """Return Judging, the contest's own group, and the rest. Only the first place is the same on every page.
+
+    An account sees only what it may open.
+    """
     contest, others = _contests(request)
     if contest is None:
         return [judging, outside]
@@ -37,7 +40,7 @@ def side_bar(request: HttpRequest, judging: MenuGroup, outside: MenuGroup) -> li
     if is_class(contest):
         return _of_class(request, contest, own, judging, outside)
     items = [*_others(request, others), *outside["items"]]
-    return [own, judging, {"title": worded("Outside this $contest", contest), "items": items}]
+    return [judging, own, {"title": worded("Outside this $contest", contest), "items": items}]
 
 
 def _of_class(request: HttpRequest, contest: Activity, own: MenuGroup, judging: MenuGroup, outside: MenuGroup) -> list[MenuGroup]:
@@ -45,7 +48,7 @@ def _of_class(request: HttpRequest, contest: Activity, own: MenuGroup, judging: 
     if is_for_single_contests(limit_in(request)):
         return [own]
     needs_care = bool(judging["items"]) and (any(entry["mark"] for entry in judging["items"]) or not _can_judge(contest))
-    return [own, outside | {"title": ""}, judging | {"collapsible": True, "is_open": needs_care}]
+    return [judging | {"collapsible": True, "is_open": needs_care}, own, outside | {"title": ""}]
 
 
 def _switch(request: HttpRequest, contest: Activity) -> list[dict[str, Any]]:

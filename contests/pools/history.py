@@ -3,7 +3,9 @@
 import json
 from collections import defaultdict
 from collections.abc import Iterable
-from datetime import datetime
+from datetime import UTC, datetime
+from itertools import pairwise
+from typing import NamedTuple
 from uuid import UUID
 
 from django.db.models import Q
@@ -13,6 +15,14 @@ from judging.models import Lane, LedgerRecord
 from judging.rules.states import RecordType
 from runners.models import pools_of
 
+EVER, NEVER = datetime(1970, 1, 1, tzinfo=UTC), datetime(9000, 1, 1, tzinfo=UTC)
+
+
+class Span(NamedTuple):
+    since: datetime
+    until: datetime
+    pools: list[str]
+
 
 class PoolHistory:
     """The retags of some lanes' contests and parts, and the moves of their problems. Two queries for any number of lanes."""
@@ -21,6 +31,9 @@ class PoolHistory:
         assignments: list[Assignment] = [lane.assignment for lane in lanes if hasattr(lane, "assignment")]
         contests = {assignment.round.activity_id for assignment in assignments}
         self._rounds = Round.objects.filter(activity__in=contests).in_bulk()
+        self._parts: dict[UUID, list[UUID]] = defaultdict(list)
+        for part in self._rounds.values():
+            self._parts[part.activity_id].append(part.id)
         subjects = {*contests, *self._rounds, *(assignment.id for assignment in assignments)}
         records = LedgerRecord.objects.filter(job__in=subjects, type=RecordType.CHANGED)
         routing = records.filter(Q(data__was__has_key="pools") | Q(data__was__has_key="round_id"))
@@ -28,11 +41,19 @@ class PoolHistory:
         for record in routing.order_by("n"):
             self._changes[record.job].append(record)
 
+    def spans_of(self, lane: Lane) -> list[Span]:
+        """Return the pools that the lane has had, each with its time."""
+        subjects = []
+        if hasattr(lane, "assignment"):
+            contest = lane.assignment.round.activity_id
+            subjects = [lane.assignment.id, contest, *self._parts[contest]]
+        moments = sorted({record.at for subject in subjects for record in self._changes[subject]})
+        return [Span(since, until, self.pools_at(lane, since)) for since, until in pairwise([EVER, *moments, NEVER])]
+
     def pools_between(self, lanes: Iterable[Lane], start: datetime, end: datetime) -> set[str]:
         """Return every pool that judged these lanes' work at some time from the start to the end."""
-        changes = {record.at for records in self._changes.values() for record in records}
-        moments = [start, *(moment for moment in changes if start < moment <= end)]
-        return {pool for lane in lanes for moment in moments for pool in self.pools_at(lane, moment)}
+        spans = [span for lane in lanes for span in self.spans_of(lane)]
+        return {pool for span in spans if span.since <= end and span.until > start for pool in span.pools}
 
     def pools_at(self, lane: Lane, moment: datetime) -> list[str]:
         """Return the pools that judged the lane's work at this moment."""

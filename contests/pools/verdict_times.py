@@ -4,13 +4,13 @@ from datetime import datetime, timedelta
 from typing import Any, NamedTuple
 
 from django.db import connection
-from django.db.models import Case, F, OuterRef, QuerySet, Subquery, When
+from django.db.models import F, QuerySet
 
 from contests.models import Activity
 from judging.health.backlogs import BEARABLE
 from judging.health.history import STEPS
+from judging.health.job_times import judged_at
 from judging.models import Job, Lane
-from judging.rules.states import JobState
 
 MOST_NAMED = 3
 _TIMES = f"""
@@ -41,15 +41,10 @@ class VerdictTimes(NamedTuple):
 
 
 def first_jobs(contest: Activity) -> QuerySet[Any]:
-    """Return each submission's first job with its `wait`. If that failed, a rejudge ends the wait."""
+    """Return each submission's first job with its `wait`."""
     lanes = Lane.objects.filter(assignment__round__activity=contest).values_list("id", flat=True)
-    later = Job.objects.filter(submission=OuterRef("submission"), state=JobState.COMPLETED)
-    judged_at = Case(
-        When(state=JobState.COMPLETED, then="finished_at"),
-        default=Subquery(later.order_by("attempt").values("finished_at")[:1]),
-    )
     jobs = Job.objects.filter(lane__in=lanes, attempt=1).order_by()
-    return jobs.annotate(wait=judged_at - F("created_at"))
+    return jobs.annotate(wait=judged_at() - F("created_at"))
 
 
 def verdict_times(contest: Activity, start: datetime, end: datetime) -> VerdictTimes:

@@ -1,7 +1,11 @@
 """Tell how the background tasks are doing, for pages, `doctor` and the metrics."""
 
+import time
 from dataclasses import dataclass
 from datetime import timedelta
+from pathlib import Path
+
+from django.conf import settings
 
 from contests.tasks.tables import rows
 
@@ -71,9 +75,21 @@ def why_tasks_wait() -> str:
     return ""
 
 
+def lock_file() -> Path:
+    """Return the file by which server processes take turns at having a worker. Each touches it when it starts."""
+    return settings.DATA_DIR / "worker.lock"
+
+
+def _has_just_started() -> bool:
+    try:
+        return abs(time.time() - lock_file().stat().st_mtime) < START_TAKES.total_seconds()
+    except OSError:
+        return False
+
+
 def is_worker_lost() -> bool:
-    """Return True if a worker hangs, or tasks wait without one."""
+    """Return True if a worker hangs, or tasks wait without one. After a restart, the new worker first gets its time."""
     [(registered, live, is_closed)] = rows(_WORKERS_NOW, SILENT_AFTER)
-    if live or is_closed:
+    if live or is_closed or _has_just_started():
         return False
     return bool(registered) or any(backlog.longest_wait > START_TAKES for backlog in backlogs())

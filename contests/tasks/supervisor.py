@@ -11,13 +11,13 @@ import sys
 import threading
 import time
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from functools import partial
 
 import structlog
 from django.conf import settings
 
-from contests.tasks import processes
+from contests.tasks import processes, status
 
 log = structlog.get_logger()
 
@@ -36,6 +36,8 @@ class Supervisor:
         self._starting = threading.Lock()
         self._worker: subprocess.Popen[bytes] | None = None
         if settings.OWN_WORKER:
+            with suppress(OSError):
+                status.lock_file().touch()
             threading.Thread(target=self._run, name="supervisor", daemon=True).start()
 
     def stop(self) -> None:
@@ -88,7 +90,7 @@ def _turn() -> Iterator[None]:
         # Making it would hide from `serve` that a disk is not mounted. Several workers do no harm.
         yield
         return
-    with (settings.DATA_DIR / "worker.lock").open("a") as lock:
+    with status.lock_file().open("a") as lock:
         # Unlike flock, this lock is not inherited by a process that is forked meanwhile.
         fcntl.lockf(lock, fcntl.LOCK_EX)
         yield

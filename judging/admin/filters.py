@@ -5,8 +5,7 @@ from typing import Any
 from uuid import UUID
 
 from django.contrib import admin
-from django.db.models import Exists, OuterRef, QuerySet
-from django.db.models.functions import Coalesce
+from django.db.models import Exists, F, OuterRef, QuerySet
 from django.http import HttpRequest
 
 from config.shared.admin.filters import SeenSelectFilter
@@ -48,7 +47,7 @@ class HeldBy(JudgedBy):
 
 
 class WaitFilter(admin.SimpleListFilter):
-    title = "wait"
+    title = "time to verdict"
     parameter_name = "waited"
 
     def lookups(self, request: HttpRequest, model_admin: Any) -> list[tuple[str, str]]:
@@ -58,4 +57,4 @@ class WaitFilter(admin.SimpleListFilter):
         seconds = self.value() or ""
         if seconds not in dict(self.lookup_choices):
             return queryset
-        return queryset.filter(created_at__lt=Coalesce("finished_at", "now") - timedelta(seconds=int(seconds)))
+        return queryset.filter(created_at__lt=F("waited_until") - timedelta(seconds=int(seconds)))

@@ -4,7 +4,8 @@ from collections.abc import Iterable
 from typing import Any
 
 from django.contrib import admin
-from django.db.models import OuterRef, QuerySet, Subquery
+from django.db.models import Case, OuterRef, Q, QuerySet, Subquery, When
+from django.db.models.functions import Coalesce
 from django.http import HttpRequest
 from unfold.contrib.filters.admin import ChoicesCheckboxFilter
 from unfold.enums import ActionVariant
@@ -15,10 +16,11 @@ from config.shared.admin.decorators import DialogTexts, column, dialog_action
 from config.shared.admin.filters import MomentFilter
 from config.shared.admin.forms import ActionForm, NoteForm, ReasonForm
 from config.shared.admin.options import ReadOnlyAdmin
-from config.shared.admin.search import SearchByIdMixin
+from config.shared.admin.search import SearchByIdMixin, is_named
 from config.shared.database import Clock
 from config.shared.signing import actor
 from judging import queue
+from judging.admin.actors import with_members
 from judging.admin.filters import HeldBy, WaitFilter
 from judging.admin.given_up import GivenUpActionMixin
 from judging.admin.priorities import PriorityActionsMixin, is_open
@@ -26,6 +28,9 @@ from judging.admin.run_output import shown_output
 from judging.admin.timeline import history_of
 from judging.api.permissions import READ_REPORT
 from judging.health import waits
+from judging.health.job_times import judged_at
+from judging.health.stalled_jobs import stalls
+from judging.health.survey import Survey
 from judging.health.why_waiting import URGENT
 from judging.markup import pieces
 from judging.markup.json_preview import document
@@ -33,6 +38,7 @@ from judging.models import Delivery, Job
 from judging.models.submissions import is_private
 from judging.rules.states import Cause, JobState
 from judging.rules.wording import reworded
+from runners.models import Runner
 
 
 def essence(reason: str) -> str:
@@ -75,7 +81,7 @@ class JobAdmin(PriorityActionsMixin, GivenUpActionMixin, SearchByIdMixin, ReadOn
         ("created_at", MomentFilter),
         WaitFilter,
     ]
-    search_help_text = "A submission such as s12, or an id"
+    search_help_text = "A team, a runner, s12 or an id"
     submission_path = "submission"
     also_found_by = ("submission", "thread")
     organization_path = "thread__organization"
@@ -91,7 +97,23 @@ class JobAdmin(PriorityActionsMixin, GivenUpActionMixin, SearchByIdMixin, ReadOn
             # It would fill the list.
             found = found.exclude(is_private("lane"))
         last_lease = Delivery.objects.filter(job=OuterRef("id")).order_by("-fence")
-        return found.select_related("submission").annotate(now=Clock(), last_claimed_at=Subquery(last_lease.values("claimed_at")[:1]))
+        found = found.select_related("submission").annotate(now=Clock(), last_claimed_at=Subquery(last_lease.values("claimed_at")[:1]))
+        return found.annotate(waited_until=Coalesce(judged_at(), Case(When(finished_at=None, then="now"))))
+
+    def get_search_results(self, request: HttpRequest, queryset: QuerySet[Any], search_term: str) -> tuple[QuerySet[Any], bool]:
+        """Also find the jobs that a runner or a fleet has held, and those that an extension finds."""
+        found, _ = super().get_search_results(request, queryset, search_term)
+        term = search_term.strip()
+        if not term:
+            return found, False
+        conditions = [extension.get_search_condition(term) for extension in self.extensions]
+        if runners := list(Runner.objects.filter(is_named(term)).only("max_members")):
+            fleets_members = [member for runner in runners if runner.is_fleet for member in with_members(runner.id)]
+            leases = Delivery.objects.filter(runner__in=[runner.id for runner in runners] + fleets_members)
+            conditions.append(Q(id__in=leases.values("job")))
+        for condition in filter(None, conditions):
+            found |= queryset.filter(condition)
+        return found, False
 
     def lists_private_work(self, request: HttpRequest) -> bool:
         """Return True if the address uses a filter that says `shows_private_work`."""
@@ -115,7 +137,7 @@ class JobAdmin(PriorityActionsMixin, GivenUpActionMixin, SearchByIdMixin, ReadOn
     pools = column("Pools", lambda job: html.pools(job.pools))
     leases = column("Leases", lambda job: f"{job.deliveries} of {job.cap}")
     since = column("Created", lambda job: html.moment(job.created_at))
-    wait = column("Wait", lambda job: html.span(job.created_at, job.finished_at or job.now))
+    wait = column("Time to verdict", lambda job: html.span(job.created_at, job.waited_until) if job.waited_until else html.NOTHING)
 
     def get_object_context(self, request: HttpRequest, obj: Any) -> dict[str, Any]:
         """One job: why it waits or who holds it, its deliveries, its history, its result."""
@@ -124,7 +146,13 @@ class JobAdmin(PriorityActionsMixin, GivenUpActionMixin, SearchByIdMixin, ReadOn
         # Only its team reads what a run has printed.
         is_readable = not obj.lane.private_work
         reads_output = request.user.has_perms(READ_REPORT)
+        lease, stall = None, None
+        if obj.state == JobState.RUNNING:
+            lease = Delivery.objects.filter(token=obj.token).first()
+            stall = next((one for one in stalls(Survey(obj.now)) if one.lease == lease), None)
         return {
+            "lease": lease,
+            "stall": stall,
             "reads_output": reads_output,
             "extra": document(obj.result.extra) if is_readable and hasattr(obj, "result") else None,
             "output": shown_output(obj.id) if is_readable and reads_output else None,

@@ -14,6 +14,7 @@ from judging.health.pools import PoolState, pool_states
 from judging.health.queries import with_contact
 from judging.health.runner_states import add_jobs, by_name, state_of, status_of
 from judging.health.spare_runners import Offer
+from judging.health.stalled_jobs import mark_stalled
 from judging.health.survey import Survey
 from judging.health.work_alerts import MOST_OFFERS
 from judging.queue.fallbacks import fallback_names
@@ -65,9 +66,7 @@ def pool_rows(survey: Survey, alerts: Sequence[Alert]) -> list[PoolRow]:
     for name in dict.fromkeys([*pages, *states, *contests]):
         if name in states or name in contests:
             state = states[name]
-            cause = blocked[name].wait.first.words if name in blocked else ""
-            if not cause and state.is_crowded_out and state.backlog.jobs:
-                cause = "Its runners are busy with another pool."
+            cause = blocked[name].wait.first.words if name in blocked else _why_unknown(state)
             tone = "bad" if name in stalled else _tone_of(name, state, alerts, is_needed=name in contests)
             if cause and tone != "bad":
                 tone = "warn"
@@ -79,6 +78,13 @@ def pool_rows(survey: Survey, alerts: Sequence[Alert]) -> list[PoolRow]:
     # By whole minutes, so that rows do not swap places under the pointer.
     rows.sort(key=lambda row: (TONES.index(row.tone), -((row.state.wait or 0) // 60)))
     return rows
+
+
+def _why_unknown(state: PoolState) -> str:
+    """Return why a pool whose jobs can be claimed has no expected wait."""
+    if state.is_stuck:
+        return "Its runners make no progress."
+    return "Its runners are busy with another pool." if state.is_crowded_out and state.backlog.jobs else ""
 
 
 def _add_need(row: PoolRow, need: Need, uncounted: list[ExpectedWork]) -> None:
@@ -119,6 +125,7 @@ def with_tiles(rows: list[PoolRow]) -> list[PoolRow]:
     runners = {str(runner.id): runner for runner in with_contact(wanted)}
     for runner in runners.values():
         runner.status, runner.standing = status_of(runner), state_of(runner)
+    mark_stalled(runners.values(), [stall for row, _ in shown for stall in row.state.stalls])
     add_jobs(list(runners.values()))
     for row, ids in shown:
         row.tiles.extend(runners[key] for key in ids if key in runners)
@@ -131,4 +138,6 @@ def _ids_of_tiles(state: PoolState) -> list[str]:
     if sum(map(len, groups)) <= MOST_TILES:
         return list(by_name(groups))
     unusual = by_name(group for group in groups if group.sample.is_fleet or status_of(group.sample) not in {"busy", "idle"})
-    return sorted(unusual, key=lambda key: unusual[key].state != RunnerState.PENDING)[:MOST_TILES_WHEN_FOLDED]
+    stalled = [str(stall.lease.runner_id) for stall in state.stalls]
+    pending_first = sorted(unusual, key=lambda key: unusual[key].state != RunnerState.PENDING)
+    return list(dict.fromkeys([*stalled, *pending_first]))[:MOST_TILES_WHEN_FOLDED]

@@ -1,6 +1,6 @@
 """The timeline of pools: red alerts, absent runners and what operators did. A pool's page and a contest's account show it."""
 
-from collections.abc import Collection, Iterable, Iterator
+from collections.abc import Collection, Iterable
 from datetime import datetime, timedelta
 from typing import Any, NamedTuple
 
@@ -14,7 +14,7 @@ from judging.health.alerts import Alert, kind_of
 from judging.health.current_alerts import kind_for
 from judging.health.pool_alerts import BEHIND
 from judging.models import AlertPeriod
-from judging.queue.pool_history import RunnersChange, change_in
+from judging.queue.pool_history import RETAGGED, RunnersChange, change_in
 from judging.text import listed, many
 from runners.models import Pool
 
@@ -22,6 +22,7 @@ NEAR = timedelta(minutes=2)
 """Like events with a longer gap get a line each."""
 BRIEF = timedelta(minutes=1)
 """A room's runners go and return one by one. Numbers that hold for less get no line of their own."""
+SAME_REQUEST = timedelta(seconds=1)
 ON_POOL_PAGE = timedelta(days=7)
 MOST_LINES = 50
 
@@ -98,34 +99,54 @@ def period_event(alike: list[AlertPeriod], start: datetime, end: datetime) -> Ev
     return Event(first.began_at, last_at, words, f"Open {alert.mend.page}", address_of(alert), longest.cause, "bad")
 
 
-def operators_events(pools: Collection[str], start: datetime, end: datetime) -> Iterator[Event]:
-    """Yield what was done to these pools and their runners. Pools are found by name, since giving back deletes one."""
+def operators_events(pools: Collection[str], start: datetime, end: datetime) -> list[Event]:
+    """Return what was done to these pools and their runners. A deleted pool is found by its name, a renamed one by its id."""
+    ids = Pool.objects.filter(name__in=pools).values_list("id", flat=True)
     entries = LogEntry.objects.filter(
+        Q(object_repr__in=pools) | Q(object_id__in=[str(key) for key in ids]),
         content_type=get_content_type_for_model(Pool),
-        object_repr__in=pools,
         action_time__range=(start, end),
     )
-    lines: list[list[tuple[LogEntry, RunnersChange | None]]] = []
-    last_likeness = None
+    lines: list[_Line] = []
     for entry in entries.select_related("user").order_by("id"):
         change = change_in(entry)
-        likeness = (entry.user_id, (change.verb, change.rest) if change else entry.change_message)
         # Only neighbours fold: pausing, resuming and pausing again are three lines.
-        if likeness != last_likeness or entry.action_time - lines[-1][-1][0].action_time > NEAR:
-            lines.append([])
-        lines[-1].append((entry, change))
-        last_likeness = likeness
-    return map(_operator_event, lines)
+        if not (lines and lines[-1].take(entry, change)):
+            lines.append(_Line(entry, change))
+    return [line.event() for line in lines]
 
 
-def _operator_event(alike: list[tuple[LogEntry, RunnersChange | None]]) -> Event:
-    (first, change), (last, _) = alike[0], alike[-1]
-    operator = first.user.get_username()
-    line = Event(first.action_time, last.action_time, "", tone="off")
-    if change is None:
-        return line._replace(words=f"{operator}, on {first.object_repr}: {first.get_change_message()}")
-    runners = {key: name for _, each in alike if each for key, name in each.names.items()}
-    names = listed(sorted(runners.values(), key=lambda name: (len(name), name)))
-    if len(runners) == 1:
-        return line._replace(words=f"{operator} {change.verb} {names}{change.rest}")
-    return line._replace(words=f"{operator} {change.verb} {many(len(runners), 'runner')}{change.rest}", detail=names)
+class _Line:
+    """Like entries of one operator that follow each other."""
+
+    def __init__(self, entry: LogEntry, change: RunnersChange | None) -> None:
+        self.first, self.change, self.last_at = entry, change, entry.action_time
+        self.summary = ""
+
+    def take(self, entry: LogEntry, change: RunnersChange | None) -> bool:
+        """Return False if the entry needs a line of its own."""
+        gap = entry.action_time - self.last_at
+        if self.change is None or self.summary or entry.user_id != self.first.user_id or gap > NEAR:
+            return False
+        if change is None:
+            # A pool's own dialog sums up the retags that it has just made.
+            if self.change.verb == RETAGGED and gap < SAME_REQUEST:
+                self.summary = entry.get_change_message()
+            return bool(self.summary)
+        if (change.verb, change.rest) != (self.change.verb, self.change.rest):
+            return False
+        self.change.names.update(change.names)
+        self.last_at = entry.action_time
+        return True
+
+    def event(self) -> Event:
+        operator, detail = self.first.user.get_username(), self.summary
+        if self.change is None:
+            words = f"{operator}, on {self.first.object_repr}: {self.first.get_change_message()}"
+        else:
+            names = sorted(self.change.names.values(), key=lambda name: (len(name), name))
+            runners = names[0] if len(names) == 1 else many(len(names), "runner")
+            words = f"{operator} {self.change.verb} {runners}{self.change.rest}"
+            if len(names) > 1:
+                detail = detail or listed(names)
+        return Event(self.first.action_time, self.last_at, words, detail=detail and f"({detail})", tone="off")

@@ -1,11 +1,21 @@
-"""How long finished jobs kept a worker busy."""
+"""How long jobs kept a worker busy, and how long their submissions waited for a verdict."""
 
 from typing import Any
 
-from django.db.models import F, OuterRef, QuerySet, Subquery
+from django.db.models import Case, F, OuterRef, QuerySet, Subquery, When
 
 from judging.json_documents import read_object
-from judging.models import Delivery, Result
+from judging.models import Delivery, Job, Result
+from judging.rules.states import JobState
+
+
+def judged_at() -> Case:
+    """Return when a job's wait for a verdict ended, or NULL. If it brought none itself, a rejudge ends the wait."""
+    later = Job.objects.filter(submission=OuterRef("submission"), attempt__gt=OuterRef("attempt"), state=JobState.COMPLETED)
+    return Case(
+        When(state=JobState.COMPLETED, then="finished_at"),
+        default=Subquery(later.order_by("attempt").values("finished_at")[:1]),
+    )
 
 
 def with_lease(results: QuerySet[Result]) -> QuerySet[Any]:

@@ -52,7 +52,7 @@ def of_late_jobs(survey: Survey) -> Iterator[Alert]:
         yield Alert(
             LATE,
             f"{many(len(late), 'submission')} taking longer than the problem allows, on {names}.",
-            "If the runner hangs, pause it and return its jobs to the queue.",
+            "If the runner hangs, choose Pause and return on the job's page.",
             subject="running",
             filter="state__exact=running",
             concerns=frozenset(job.lane_id for job in late),

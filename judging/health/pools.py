@@ -1,11 +1,12 @@
 """Each pool with its runners and its backlog. Health, Pools, the API and the metrics all show these."""
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from dataclasses import dataclass, field
 
 from judging.health.backlogs import Backlog
 from judging.health.queries import RunnerGroup
 from judging.health.runner_states import STATUSES, present, status_of, still_judges
+from judging.health.stalled_jobs import Stall, stalls
 from judging.health.survey import Survey
 
 NOTICEABLE = 60
@@ -20,6 +21,8 @@ class PoolState:
     backlog: Backlog = field(default_factory=Backlog)
     is_crowded_out: bool = False
     """All its working runners are busy, and serve another pool that has a long queue."""
+    stalls: list[Stall] = field(default_factory=list)
+    """Those of its runners."""
 
     def having(self, *statuses: str) -> list[RunnerGroup]:
         return [group for group in self.groups if status_of(group.sample) in statuses]
@@ -45,8 +48,18 @@ class PoolState:
         return sum(len(group) for group in self.having("busy", "idle") if group.sample.fleet_id is None)
 
     @property
+    def is_stuck(self) -> bool:
+        """Return True if every worker that takes its jobs holds one without progress."""
+        if not self.stalls or self.counts["idle"] or not self.counts["busy"]:
+            return False
+        stalled = Counter(str(stall.lease.runner_id) for stall in self.stalls)
+        return all(stalled[key] >= group.sample.workers for group in self.having("busy") for key in group.ids)
+
+    @property
     def wait(self) -> int | None:
         """Return the seconds that a new job would wait for a runner, or None if nothing tells."""
+        if self.is_stuck:
+            return None
         if self.backlog.estimate:
             return round(self.backlog.estimate.wait)
         if self.backlog.has_claimable or self.is_crowded_out:
@@ -57,7 +70,7 @@ class PoolState:
     @property
     def trend(self) -> str:
         estimate = self.backlog.estimate
-        if estimate and estimate.wait >= NOTICEABLE:
+        if estimate and (self.wait or 0) >= NOTICEABLE:
             return "rising" if estimate.catch_up() is None else "falling"
         return "unknown" if self.wait is None else "steady"
 
@@ -69,6 +82,10 @@ def pool_states(survey: Survey) -> dict[str, PoolState]:
             found[pool].groups.append(group)
     for pool, backlog in survey.backlogs.items():
         found[pool].backlog = backlog
+    if any(group.sample.granted is not None for group in survey.groups):
+        for stall in stalls(survey):
+            for pool in stall.lease.runner.pools & found.keys():
+                found[pool].stalls.append(stall)
     crowded = {pool for pool, state in found.items() if (state.wait or 0) >= NOTICEABLE}
     for state in found.values():
         if state.counts["busy"] and not state.counts["idle"] and not state.backlog.estimate:

@@ -11,6 +11,7 @@ from uuid import UUID
 from django.conf import settings
 from django.db import connection
 from django.db.models import BooleanField, Case, Count, Exists, F, Func, IntegerField, OuterRef, Q, QuerySet, Subquery, Value, When
+from django.db.models.functions import Coalesce
 
 from config.shared.database import Clock, database_now
 from judging.health.why_waiting import Need, Squad
@@ -23,6 +24,8 @@ from runners.silence import is_silent
 
 DEPTH_CAP = 1000
 RUNNING_CAP = 50
+QUIET = timedelta(minutes=10)
+QUIET_CAP = 100
 JUDGED_CAP = 20_000
 GIVEN_UP_WITHIN = timedelta(days=1)
 """Older ones may belong to a contest whose results are published."""
@@ -237,6 +240,22 @@ def running() -> list[Job]:
     """Held jobs, those whose lease ends first in front."""
     held = Job.objects.filter(state=JobState.RUNNING).select_related("lane__problem", "submission", "runner")
     return list(held.annotate(now=Clock()).order_by("lease_until")[:RUNNING_CAP])
+
+
+def quiet_leases(now: datetime) -> list[Delivery]:
+    """Return the oldest leases that are kept, but have finished no test for a long time, since their `moved_at`."""
+    since = now - QUIET
+    held = Delivery.objects.filter(ended_at=None, job__lease_until__gt=now, job__lane__external=False, runner__state=RunnerState.APPROVED)
+    # Only the lease that `give_way` has noted excuses a job: the runner's other workers say nothing about it.
+    passing = Delivery.objects.filter(
+        Q(ended_at=None) | Q(ended_at__gt=since),
+        ~Q(token=OuterRef("token")),
+        runner=OuterRef("runner"),
+        claimed_at=OuterRef("tested_at"),
+    )
+    quiet = held.annotate(moved_at=Coalesce("tested_at", "claimed_at")).filter(moved_at__lt=since)
+    leases = quiet.filter(~Exists(passing)).select_related("job__lane", "runner")
+    return list(leases.order_by("claimed_at")[:QUIET_CAP])
 
 
 def need_of(lane: Lane) -> Need:

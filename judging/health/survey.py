@@ -10,7 +10,7 @@ from config.shared.database import database_now
 from judging.health import queries, waits
 from judging.health.backlogs import Backlog, backlogs
 from judging.health.coverage import PATIENT_LANES, Covers, ExpectedWork, Sample, covers_of, expected_work, samples_of
-from judging.models import Incident, Installation, Job
+from judging.models import Delivery, Incident, Installation, Job
 
 
 @dataclass
@@ -52,6 +52,13 @@ class Survey:
     @cached_property
     def running(self) -> Sequence[Job]:
         return queries.running()
+
+    @cached_property
+    def quiet_leases(self) -> Sequence[Delivery]:
+        has_old = any(job.claimed_at and job.claimed_at < self.now - queries.QUIET for job in self.running)
+        if not has_old and len(self.running) < queries.RUNNING_CAP:
+            return []
+        return queries.quiet_leases(self.now)
 
     @cached_property
     def groups(self) -> Sequence[queries.RunnerGroup]:

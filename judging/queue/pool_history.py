@@ -12,6 +12,8 @@ from config.shared.signing import signer
 from judging.text import listed, storable
 from runners.models import Pool, Runner
 
+RETAGGED = "retagged"
+
 
 class RunnersChange(NamedTuple):
     """It reads "`verb` the runners`rest`". `names` are by the runners' ids."""
@@ -44,7 +46,7 @@ def note_changes(changes: Sequence[tuple[Runner, Iterable[str], str]], *, verb: 
             action_time=Clock(),
             user_id=int(account.partition(":")[0]),
             content_type=get_content_type_for_model(Pool),
-            object_id=ids.get(pool),
+            object_id=str(ids.get(pool, "")),
             object_repr=pool,
             action_flag=CHANGE,
             change_message=_message(change),

@@ -17,7 +17,7 @@ from judging.errors import FleetDecides, NotFound, RunnerNotRevoked, RunnerRevok
 from judging.models import Job
 from judging.notify import Concerns, announce
 from judging.queue.lock import lock_job
-from judging.queue.pool_history import note_changes, note_in_pools
+from judging.queue.pool_history import RETAGGED, note_changes, note_in_pools
 from judging.queue.runner_locks import lock_with_members, runners_lock
 from judging.rules.states import Cause, JobState, RecordType
 from judging.text import listed, storable
@@ -182,7 +182,7 @@ def _note_retags(runners: Iterable[Runner], tags: Mapping[str, list[str]]) -> No
         if pools != runner.pools:
             move = f" from {listed(sorted(runner.pools))} to {listed(sorted(pools))}"
             changes.append((runner, pools | runner.pools, move))
-    note_changes(changes, verb="retagged")
+    note_changes(changes, verb=RETAGGED)
 
 
 def _end_loans(tags: Mapping[UUID, list[str]]) -> None:

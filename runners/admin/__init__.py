@@ -3,3 +3,4 @@
 import runners.admin.menu
 import runners.admin.pools
 import runners.admin.runners
+import runners.admin.stuck_jobs

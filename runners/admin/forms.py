@@ -107,19 +107,20 @@ class RevokeRunnerForm(StrandingMixin, ConfirmPasswordMixin, RunnerNameMixin, Re
     def get_summary(self) -> Iterable[object]:
         held = held_by(self.objects).select_related("lane__problem", "submission")
         jobs = list(held.order_by("claimed_at")[: MOST_NAMED + 1])
-        if self.obj.is_fleet:
-            yield "Its token and all its members are revoked too."
-        elif self.obj.fleet_id:
+        is_single = len(self.objects) == 1
+        if any(runner.is_fleet for runner in self.objects):
+            yield "Its token and all its members are revoked too." if is_single else "A fleet's token and members are revoked too."
+        if any(runner.fleet and runner.fleet not in self.objects for runner in self.objects):
             yield "This keeps nobody out: whoever has the fleet's token can join with a new key. Replace the token, or revoke the fleet."
         if not jobs:
-            yield "It holds no lease now."
+            yield "It holds no lease now." if is_single else "They hold no lease now."
         for job in jobs[:MOST_NAMED]:
             yield f"Goes back to the queue: {pieces.job_name(job)}"
         if len(jobs) > MOST_NAMED:
             yield "… and more."
 
     def get_consequences(self) -> list[str]:
-        return self.get_stranded(lambda: end_keys([self.obj.id]))
+        return self.get_stranded(lambda: end_keys([runner.id for runner in self.objects]))
 
 
 class ChannelKeyForm(RunnerNameMixin, NoteForm):

@@ -11,6 +11,8 @@ from django.db.models import Min
 from config.shared.database import Clock
 from judging.health.runner_alerts import UNEQUAL_SPEED
 from judging.health.runner_states import add_jobs, state_of
+from judging.health.stalled_jobs import mark_stalled, stalls
+from judging.health.survey import Survey
 from runners.models import Runner, RunnerState
 
 RECENT = 200
@@ -50,7 +52,7 @@ class Performance:
 
 
 def add_standing(runners: Sequence[Any]) -> None:
-    """Give runners that were read `with_contact` their `standing`, `job` and `performance`, in three queries."""
+    """Give runners that were read `with_contact` their `standing`, `job` and `performance`, in a few queries."""
     add_jobs(runners)
     with connection.cursor() as cursor:
         cursor.execute(_RECORDS, [[runner.id for runner in runners]])
@@ -63,6 +65,8 @@ def add_standing(runners: Sequence[Any]) -> None:
             speed = least_ms / runner.speed_ms
         runner.standing = state_of(runner)
         runner.performance = Performance(leases, failed, expired, seconds, speed)
+    if any(runner.granted is not None for runner in runners):
+        mark_stalled(runners, stalls(Survey()))
 
 
 def _least_ms() -> float | None:

@@ -30,7 +30,7 @@ from judging.models import Delivery, Job, RunnerAttachment
 from judging.queue.blame import blamed_runners, recent_leases
 from judging.queue.runners import end_keys, pause_runners, resume_runners, retag_runners, take_back_revoked
 from judging.rules.states import JobState
-from judging.text import many
+from judging.text import listed, many
 from runners.admin import forms
 from runners.admin.filters import ConnectedFilter, FleetFilter, PausedFilter, PoolFilter
 from runners.admin.fleet_actions import FleetActionsMixin
@@ -74,7 +74,7 @@ class RunnerAdmin(FleetActionsMixin, ChannelActionsMixin, ReadOnlyAdmin):
     change_form_template = "operators/runners/detail.html"
     change_list_template = "operators/runners/list.html"
     list_before_template = "operators/runners/intro.html"
-    list_display: Any = ["name_and_key", "standing", "pools", "speed", "failures", "done"]
+    list_display: Any = ["name_and_key", "standing", "pools", "release", "speed", "failures", "done"]
     list_filter: Any = [
         ("state", ChoicesCheckboxFilter),
         ConnectedFilter,
@@ -87,7 +87,7 @@ class RunnerAdmin(FleetActionsMixin, ChannelActionsMixin, ReadOnlyAdmin):
     search_fields = ("name", "fingerprint")
     search_help_text = "A name or a fingerprint"
     when_empty = "Choose Add a runner. A new runner's key then waits here for your approval."
-    actions = ["approve", "retag", "pause", "resume"]
+    actions = ["approve", "retag", "pause", "resume", "revoke", "forget"]
     actions_list = ["add_for_channel", "add_fleet"]
     actions_detail = ["resize_fleet", "fleet_token", "approve", "resume", "pause", "retag", "channel_key", "revoke", "forget"]
 
@@ -187,18 +187,26 @@ class RunnerAdmin(FleetActionsMixin, ChannelActionsMixin, ReadOnlyAdmin):
         icon="key_off",
         variant=ActionVariant.DANGER,
         is_available=lambda runner: runner.state != RunnerState.REVOKED,
+        bulk=DialogTexts(
+            description="Revoke the selected runners",
+            help_text="These runners never judge again, unless they register with new keys. This cannot be undone.",
+            form_submit_text="Revoke these runners",
+        ),
+        skips=_if_revoked,
+        takes_list=True,
     )
-    def revoke(self, request: HttpRequest, runner: Runner, form: forms.RevokeRunnerForm) -> Afterwards:
-        revoked = end_keys([runner.id], reason=form.cleaned_data["reason"])
+    def revoke(self, request: HttpRequest, runners: list[Runner], form: forms.RevokeRunnerForm) -> list[Afterwards]:
+        revoked = end_keys([runner.id for runner in runners], reason=form.cleaned_data["reason"])
 
         def take_jobs_back() -> str:
             try:
                 back = take_back_revoked(revoked, by=actor(request))
             except Refusal as refusal:
                 return refusal.detail
-            return f"{runner.name} is revoked; {many(len(back), 'job')} went back to the queue."
+            verb = "is" if len(runners) == 1 else "are"
+            return f"{listed(runner.name for runner in runners)} {verb} revoked; {many(len(back), 'job')} went back to the queue."
 
-        return Afterwards(f"{runner.name} is revoked.", take_jobs_back)
+        return [Afterwards(f"{runner.name} is revoked.", take_jobs_back) for runner in runners]
 
     @dialog_action(
         description="Forget",
@@ -210,10 +218,21 @@ class RunnerAdmin(FleetActionsMixin, ChannelActionsMixin, ReadOnlyAdmin):
         variant=ActionVariant.DANGER,
         is_available=lambda runner: runner.state == RunnerState.REVOKED,
         redirect_to="changelist",
+        bulk=DialogTexts(
+            description="Forget the selected revoked runners",
+            help_text="Their rows are removed. What they judged keeps their ids; a key that comes again waits for approval.",
+            form_submit_text="Forget them",
+        ),
+        bulk_message="Forgot {}.",
+        skips=lambda runner: "" if runner.state == RunnerState.REVOKED else "not revoked",
+        takes_list=True,
     )
-    def forget(self, request: HttpRequest, runner: Runner, form: forms.ForgetRunnerForm) -> str:
-        queue.forget(runner.id)
-        return f"{runner.name} was forgotten."
+    def forget(self, request: HttpRequest, runners: list[Runner], form: forms.ForgetRunnerForm) -> list[str]:
+        for runner in runners:
+            # A fleet takes its members with it.
+            if runner.fleet not in runners:
+                queue.forget(runner.id)
+        return [f"{runner.name} was forgotten." for runner in runners]
 
     def get_custom_urls(self) -> Any:
         return (
@@ -264,6 +283,7 @@ class RunnerAdmin(FleetActionsMixin, ChannelActionsMixin, ReadOnlyAdmin):
     name_and_key = column("Runner", "runners/name_cell")
     standing = column("State", "runners/state_cell")
     pools = column("Pools", lambda row: html.pools(sorted(row.pools), external=row.external))
+    release = column("Version", "runners/version_cell")
     speed = column("Speed", "runners/speed_cell")
     failures = column("Failures", "runners/failures_cell")
     done = column("Jobs done", lambda row: f"{row.jobs_done:,}")

@@ -102,11 +102,11 @@ class BaseActionView:
                 self.model_admin.log_change(request, obj, _entry(message_of(result), form))
         return result
 
-    def perform_on_all(self, request: HttpRequest, objects: list[Any], form: ActionForm) -> list[str]:
+    def perform_on_all(self, request: HttpRequest, objects: list[Any], form: ActionForm) -> list[ActionResult]:
         """Do the same for a method that `takes_list`."""
         with signed(actor(request)), savepoint():
-            results: list[str] = self.method(request, objects, form)
-            log_changes(request, dict(zip(objects, results, strict=True)), form)
+            results: list[ActionResult] = self.method(request, objects, form)
+            log_changes(request, dict(zip(objects, map(message_of, results), strict=True)), form)
         return results
 
 

@@ -1,6 +1,7 @@
 """The view of a `@dialog_action` on the selected rows, and the parts of views about all that a list shows."""
 
 from collections import Counter
+from collections.abc import Callable
 from typing import Any, NamedTuple
 
 from django.contrib import messages
@@ -10,7 +11,7 @@ from django.db.models import QuerySet
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from django.urls import reverse
 
-from config.shared.admin.action_views import BaseActionView, message_of
+from config.shared.admin.action_views import ActionResult, Afterwards, BaseActionView, Secret, message_of
 from config.shared.admin.decorators import DialogTexts
 from config.shared.admin.forms import ActionForm
 from config.shared.atomic import IS_JOINT, savepoint
@@ -27,6 +28,12 @@ class Outcome(NamedTuple):
     obj: Any
     message: str
     is_done: bool
+    finish: Callable[[], str | Secret] | None = None
+
+
+def _done(obj: Any, result: ActionResult) -> Outcome:
+    finish = result.finish if isinstance(result, Afterwards) else None
+    return Outcome(obj, message_of(result), is_done=True, finish=finish)
 
 
 class BulkActionView(BaseActionView):
@@ -71,12 +78,12 @@ class BulkActionView(BaseActionView):
         refusals = {target: form.get_refusal_of(target) for target in targets}
         accepted = [target for target in targets if not refusals[target]]
         results = self.perform_on_all(request, accepted, form)
-        outcomes = [Outcome(*done, is_done=True) for done in zip(accepted, results, strict=True)]
+        outcomes = [_done(*pair) for pair in zip(accepted, results, strict=True)]
         return outcomes + [Outcome(target, why, is_done=False) for target, why in refusals.items() if why]
 
     def try_to_perform(self, request: HttpRequest, obj: Any, form: ActionForm) -> Outcome:
         try:
-            return Outcome(obj, message_of(self.perform(request, obj, form)), is_done=True)
+            return _done(obj, self.perform(request, obj, form))
         except Refusal as refusal:
             if IS_JOINT.get() and isinstance(refusal, StorageBusy | StorageUnavailable):
                 # It says that nothing was changed.
@@ -90,7 +97,11 @@ class BulkActionView(BaseActionView):
         # A program is refused only if nothing at all was done.
         if not done:
             return complain(request, refusals or [f"Nothing was done{left_out}."], then=back)
-        if self.action.bulk_message and len(form.objects) > 1:
+        if second_steps := dict.fromkeys(outcome.finish for outcome in done if outcome.finish):
+            # The first step is committed by now.
+            for finish in second_steps:
+                messages.success(request, message_of(finish()) + left_out)
+        elif self.action.bulk_message and len(form.objects) > 1:
             names = ", ".join(outcome.obj.name for outcome in done)
             messages.success(request, self.action.bulk_message.format(names + left_out))
         else:

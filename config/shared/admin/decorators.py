@@ -58,7 +58,10 @@ class dialog_action(DialogTexts):  # noqa: N801 - a decorator, as Django's `cach
     all_at_once: bool = False
     """For an action that is only in `actions`: call the method once, with the list of selected objects."""
     takes_list: bool = False
-    """Call the method with a list, also on a row's page. It changes all the objects together, and returns a message for each."""
+    """Call the method with a list, also on a row's page. It changes all the objects together, and returns a message for each.
+
+    Or it returns an `Afterwards` for each, which all share one second step.
+    """
     redirect_to: Literal["change", "changelist"] = "change"
     site_wide: bool = False
     """It tells of runners or pools, so it is closed to accounts that see one organization only."""

@@ -6,7 +6,7 @@ from typing import Any, TypeVar
 
 from django.contrib import admin
 from django.core.exceptions import ImproperlyConfigured
-from django.db.models import Model, QuerySet
+from django.db.models import Model, Q, QuerySet
 from django.http import HttpRequest
 from unfold.enums import ActionVariant
 
@@ -31,6 +31,10 @@ class AdminExtension:
 
     def prepare_objects(self, request: HttpRequest, objects: list[Any]) -> None:
         """Add to the objects of a page what its columns need."""
+
+    def get_search_condition(self, term: str) -> Q:
+        """Return the further rows that a search of the jobs finds. An empty condition adds none."""
+        return Q()
 
     def get_names(self) -> set[str]:
         return {*self.actions, *self.actions_detail, *self.list_display, *self.readonly_fields}

@@ -26,6 +26,12 @@ def id_range(text: str) -> tuple[UUID, UUID] | None:
     return UUID(digits.ljust(LONGEST_ID, "0")), UUID(digits.ljust(LONGEST_ID, "f"))
 
 
+def is_named(term: str) -> Q:
+    """Return the condition that a name has this part. hall-1 does not find hall-10."""
+    number_ends = "(?![0-9])" if term[-1].isdecimal() else ""
+    return Q(name__iregex=re.escape(term) + number_ends)
+
+
 class SearchByIdMixin(BaseAdmin):
     """Lists that are searched by id, or by the id of what `also_found_by` names, whole or from its beginning."""
 

@@ -38,6 +38,8 @@ from contests.visibility import submissions_in
 from judging.health import queries
 from judging.health.runner_states import state_of
 from judging.health.spare_runners import RETAG
+from judging.health.stalled_jobs import mark_stalled, stalls
+from judging.health.survey import Survey
 from judging.models import Job
 from judging.rules.states import JobState
 from runners.models import BY_NAME, Runner, RunnerState
@@ -190,10 +192,14 @@ def machines(viewer: Viewer) -> list[tuple[Runner, str, str]]:
     held = {runner.id: next(iter(runner.held_jobs.all()), None) for runner in runners}
     own = viewer.contest.submissions.select_related("team", "assignment").only("contest", "team", "assignment")
     judged = own.in_bulk({job.submission_id for job in held.values() if job})
+    for runner in runners:
+        runner.standing = state_of(runner)
+    if any(job and job.claimed_at < viewer.now - queries.QUIET for job in held.values()):
+        mark_stalled(runners, stalls(Survey(viewer.now)))
     found = []
     for runner in runners:
         job = held[runner.id]
-        words, tone, _ = state_of(runner)
+        words, tone, _ = runner.standing
         if job and words == "busy":
             words = _judges(judged.get(job.submission_id), by_name=is_class(viewer.contest))
         if not queries.has_gone(runner):

@@ -183,9 +183,8 @@ def test_jobs_and_submissions_are_filtered_by_activity(client, contest):
     outside = factories.submission()
 
     for address, ids in (("job", (inside.job, outside.job)), ("submission", (inside.submission, outside.submission))):
-        page = words(client.get(f"/admin/judging/{address}/?lane__assignment__round__activity__id__exact={activity.id}"))
-        assert str(ids[0])[-12:] in page
-        assert str(ids[1])[-12:] not in page
+        page = client.get(f"/admin/judging/{address}/?lane__assignment__round__activity__id__exact={activity.id}")
+        assert [row.id for row in page.context["cl"].result_list] == [ids[0]]
 
 
 def test_a_list_says_who_sent_what_where(client, contest):

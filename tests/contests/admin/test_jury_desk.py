@@ -426,7 +426,7 @@ def test_a_page_that_refreshes_itself_does_not_change_the_contest_of_the_side_ba
 
     jury.get("/admin/contest/warm-up/", headers={"HX-Request": "true"})
 
-    assert jury.get("/admin/password_change/").context["sidebar_navigation"][0]["title"] == "Spring cup"
+    assert jury.get("/admin/password_change/").context["sidebar_navigation"][1]["title"] == "Spring cup"
 
 
 def test_the_side_bar_counts_the_balloons_to_deliver_without_reading_the_teams(cup, jury):

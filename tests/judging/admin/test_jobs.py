@@ -171,20 +171,22 @@ def test_every_act_is_noted_among_the_operators_deeds(client, admin):
     assert "the jury said so" in entry.change_message
 
 
+def listed(client, query):
+    return [job.id for job in client.get(JOBS, query).context["cl"].result_list]
+
+
 def test_a_job_is_found_by_its_id_and_by_how_it_begins(client):
     job = factories.submission().job
     factories.submission()
 
     for term in (str(job), str(job).upper(), str(job).replace("-", "")):
-        page = words(client.get(JOBS, {"q": term}))
-        assert str(job)[-12:] in page
-        assert page.count("attempt 1") == 1
+        assert listed(client, {"q": term}) == [job]
 
 
 def test_a_job_is_found_by_its_submission(client):
     receipt = factories.submission()
 
-    assert str(receipt.job)[-12:] in words(client.get(JOBS, {"q": str(receipt.submission)}))
+    assert listed(client, {"q": str(receipt.submission)}) == [receipt.job]
 
 
 @pytest.mark.parametrize("term", ["zzz", "%", "' OR 1=1 --", "0" * 200, "abc"])
@@ -201,12 +203,9 @@ def test_jobs_are_filtered(client, held, query):
 
 def test_jobs_are_filtered_by_whoever_had_them(client, judged):
     box, claimed = judged
-    other = factories.submission().job
+    factories.submission()
 
-    page = words(client.get(f"{JOBS}?runner__id__exact={box.id}"))
-
-    assert str(claimed.row.id)[-12:] in page
-    assert str(other)[-12:] not in page
+    assert listed(client, {"runner__id__exact": box.id}) == [claimed.row.id]
 
 
 def test_a_waiting_job_says_why(client):

@@ -7,7 +7,7 @@ import pytest
 
 from config.shared.signing import signed
 from contests.models import Activity
-from contests.pools import reservation
+from contests.pools import reservation, usage
 from judging import queue
 from judging.admin.charts import chart
 from judging.health import incidents
@@ -17,6 +17,7 @@ from judging.health.work_alerts import CONTEST
 from judging.models import AlertPeriod, Delivery
 from runners.models import Pool, Runner
 from tests import factories
+from tests.support.open_forms import OpenForm
 from tests.support.queue import claimed, report
 from tests.support.reading import texts, words
 from tests.support.three_pools import ThreePools
@@ -86,7 +87,7 @@ def test_what_was_done_stays_with_the_pool_that_the_runners_had(site, admin, ope
     end(site)
 
     story = [
-        "admin paused 3 runners: closing hall-1, hall-2 and hall-3",
+        "admin paused 3 runners: closing (hall-1, hall-2 and hall-3)",
         "admin resumed hall-3",
         "admin paused hall-3: closing",
         "admin retagged hall-1 from hall to spare",
@@ -100,6 +101,22 @@ def test_what_was_done_stays_with_the_pool_that_the_runners_had(site, admin, ope
     assert "Changed runners: revoked hall-2: stolen." in words(pool_page(operator, "hall", "history"))
 
 
+def test_a_pool_s_own_entries_are_shown_and_follow_its_new_name(transactional_db, clock):
+    # Django's own entries have the server's time, so this clock must run.
+    site = ThreePools(clock)
+    operator = factories.logged_in(factories.UserFactory(superuser=True, username="admin"))
+    lab = Pool.objects.get(name="lab")
+    joined = operator.post(f"/api/v1/pools/{lab.uuid}/runners", {"add": hall(1)}, content_type="application/json")
+    assert joined.status_code == 200, joined.content
+    dialog = OpenForm(operator, f"/admin/runners/pool/{lab.pk}/choose-fallback/")
+    assert dialog.send(fallback="spare") or dialog.send(fallback="spare", anyway="on")
+    usage.rename("lab", to="attic")
+    site.clock.forward(minutes=5)
+
+    assert lines(pool_page(operator, "attic"))[0].startswith("admin, on lab: The fallback of lab is spare now.")
+    assert lines(pool_page(operator, "hall")) == ["admin retagged hall-1 from hall to hall and lab"]
+
+
 def test_the_account_has_a_pool_that_came_and_went_meanwhile(site, admin, operator):
     wait(site, minutes=1)
     with signed(f"user:{admin.pk}"):
@@ -109,10 +126,10 @@ def test_the_account_has_a_pool_that_came_and_went_meanwhile(site, admin, operat
         reservation.give_back(site.seniors.id)
     end(site)
 
-    assert [line for line in lines(operator.get(SENIORS)) if line.startswith("admin") and ", on " not in line] == [
-        "admin retagged 2 runners from hall to room hall-1 and hall-2",
+    assert [line for line in lines(operator.get(SENIORS)) if line.startswith("admin")] == [
+        "admin retagged 2 runners from hall to room (hall-1 and hall-2)",
         "admin paused hall-1: noisy",
-        "admin retagged 2 runners from room to hall hall-1 and hall-2",
+        "admin retagged 2 runners from room to hall (hall-1 and hall-2)",
     ]
 
 

@@ -133,7 +133,7 @@ def test_jobs_leases_and_the_runner_name_the_submission_and_its_holder(client, h
     jobs, leases = client.get(JOBS, {"q": number}), client.get(LEASES, {"q": number})
     runner = client.get(f"{RUNNERS}{box.id}/change/")
 
-    assert texts(jobs, ".field-name") == [f"{number} {job.lane.problem.slug} attempt 1 …{str(job.id)[-12:]}"]
+    assert texts(jobs, ".field-name") == [f"{number} {job.lane.problem.slug} attempt 1"]
     assert texts(jobs, ".field-holder a") == texts(leases, ".field-holder") == [job.runner.name]
     assert texts(leases, ".field-number") == [f"{number} {job.lane.problem.slug} attempt 1, lease 1"]
     assert f"Leases that it holds Job Ends at Time left {number}" in words(runner)

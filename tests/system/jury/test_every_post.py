@@ -167,6 +167,8 @@ def _queue(jury: Operating) -> None:
     waiting = [Job.objects.get(submission=cup.sent(cup.ravens)) for _ in range(3)]
     held = Job.objects.get(id=factories.claimed(factories.box(problem_types=("icpc@1",))).row.id)
     jury.send("judging_job_give_back", held)
+    hanging = Job.objects.get(id=factories.claimed(factories.box(problem_types=("icpc@1",))).row.id)
+    jury.send("judging_job_pause_and_return", hanging, anyway="on")
     jury.send("judging_job_prioritise", waiting[0], priority=0)
     jury.tick("judging_job", "prioritise_many", waiting[1], priority=0)
     jury.send("judging_job_prioritise_listed")
@@ -211,6 +213,8 @@ def _runners(jury: Operating) -> None:
     jury.send("contests_activity_retag", jury.contest, anyway="on")
     jury.send("runners_runner_revoke", second, anyway="on")
     jury.send("runners_runner_forget", second)
+    jury.tick("runners_runner", "revoke_many", first, anyway="on")
+    jury.tick("runners_runner", "forget_many", first)
 
 
 def _talking(jury: Operating) -> None:

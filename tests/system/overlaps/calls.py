@@ -199,6 +199,8 @@ ON_RUNNERS = {
     "retag ticked": ticked("tags lent", "retag", lambda s: [s.hall_1, s.lent], lambda s: {"pools": ["finals"]}),
     "move by script": script("tags", lambda s: f"runners/{s.hall_1.id}/tags", lambda s: {"tags": ["finals"]}),
     "revoke": dialog("hall-1", "runners_runner_revoke", lambda s: s.hall_1),
+    "revoke ticked": ticked("hall-1 pending", "revoke", lambda s: [s.hall_1, s.pending]),
+    "forget ticked": ticked("revoked", "forget", lambda s: [s.revoked]),
     "revoke by script": script("hall-2", lambda s: f"runners/{s.hall_2.id}/revoke", lambda s: {"reason": "lost"}),
     "new channel key": dialog("hall-2", "runners_runner_channel_key", lambda s: s.hall_2),
     # Not beside a revocation, between whose two steps it would also rejudge the job that is about to go back.

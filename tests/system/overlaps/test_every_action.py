@@ -15,6 +15,7 @@ LEFT_OUT = {
         contests_assignment_convert_again contests_assignment_renew jury_drop_confirm jury_edit
     """,
     "It is the dialog of a runner's own page": "judging_job_rejudge_work",
+    "It pauses as a runner's own dialog does, and then returns one lease as a revocation does": "judging_job_pause_and_return",
     "It withdraws what was sent, and tests/contests/submissions/test_erasing.py lets it meet senders": """
         contests_activity_reset contests_participant_erase
     """,
