@@ -141,7 +141,7 @@ def _differs_by_release(opinion: Opinion) -> bool:
     verdicts = {opinion.verdict, result.verdict}
     if Verdict.COMPILATION_ERROR not in verdicts or agree(opinion, as_opinion(result)):
         return False
-    runners = Runner.objects.filter(id__in=[opinion.runner_id, result.runner_id])
+    runners = Runner.objects.filter(id__in=[opinion.runner_id, as_opinion(result).runner_id])
     releases = set(runners.values_list("version", flat=True))
     return len(releases) > 1 and bool(unit_tests_of(result.job.version_id).names)
 

@@ -13,7 +13,7 @@ from contests.problems.stored_findings import stored_findings
 from judging.models import ProblemVersion, PromiseState, VerificationItem
 from judging.verification import checker_trial, wrong_programs
 from judging.verification.expected import has_demands
-from runners.agent.rules.findings import Finding, Gravity, finding_of
+from runners.agent.rules.findings import Finding, Gravity, finding_of, listed
 from runners.agent.rules.harmless_settings import MIN_MEMORY_MB, MIN_TIME_MS
 from runners.agent.rules.sizes import MB
 from runners.agent.rules.verdicts import Verdict
@@ -105,8 +105,8 @@ def warnings_of_trial(items: Iterable[VerificationItem]) -> list[Finding]:
     return warnings
 
 
-def why_unit_tests_are_unproven(statement: Statement, items: Iterable[VerificationItem]) -> str:
-    """Return what the teacher can do while no program has passed all tests."""
+def why_unit_tests_are_unproven(statement: Statement, items: Iterable[VerificationItem], failed: list[str]) -> str:
+    """Return what the teacher can do while no program has passed all tests. The model has `failed` those."""
     judged = [item for item in items if item.found]
     # No test runs for a program that does not compile, as starter code with blanks.
     are_uncompiled = [item.found == Verdict.COMPILATION_ERROR and not _is_solution(item.name) for item in judged]
@@ -114,7 +114,9 @@ def why_unit_tests_are_unproven(statement: Statement, items: Iterable[Verificati
         return LACKING_LIBRARY.format(", ".join(statement.test_libraries))
     for item in judged:
         if item.state == PromiseState.BROKEN and _is_solution(item.name):
-            return f"The model solution does not get all points: {item.note}. {ORDER_OF_TESTS}"
+            # The note outlasts the report, but has only the names of the tests' files.
+            why = f"it fails {listed(failed)}. {ORDER_OF_TESTS}" if failed else f"{item.note}."
+            return f"The model solution does not get all points: {why}"
     return "No program has got all points yet. On the problem's page, choose Try a solution."
 
 

@@ -34,7 +34,7 @@ from contests.problems.wrong_programs.unsolvable import UNSOLVABLE_KINDS
 from contests.registry import GENERATING, INCOMING, IncomingProblems
 from contests.scoreboard.board import POINTS, Balloon, assignments_of, balloon
 from contests.site.viewer import Viewer
-from contests.submissions.details import tests_of
+from contests.submissions.details import Test, tests_of
 from judging import verification
 from judging.errors import StorageUnavailable
 from judging.models import Job, ProblemVersion, PromiseState, Result, Verification, VerificationItem, VerificationState, present_versions
@@ -154,7 +154,7 @@ class Row:
         if is_own_type(self.task.lane.problem_type) and not self._has_given(Verdict.ACCEPTED):
             return "Its judge has accepted nothing yet. Open the problem, and choose Try a solution."
         if self.statement.runs_unit_tests and not self._has_given(Verdict.ACCEPTED):
-            return why_unit_tests_are_unproven(self.statement, self.items)
+            return why_unit_tests_are_unproven(self.statement, self.items, [test.name for test in self.failed_by_model])
         program = self.statement.own_program
         if program and not self._has_given(Verdict.ACCEPTED, Verdict.PARTIAL):
             return f"Its {program} has accepted nothing yet, and may not even compile. Put a correct solution into the package and try it."
@@ -167,17 +167,15 @@ class Row:
         return ""
 
     @cached_property
-    def message_of_model(self) -> str:
-        """Return why the model solution fails its first unit test. Not for observers."""
+    def failed_by_model(self) -> list[Test]:
+        """Return the unit tests that the model solution fails. Their messages are not for observers."""
         if not self.statement.runs_unit_tests:
-            return ""
-        broken = [item.job for item in self.items if item.state == PromiseState.BROKEN]
+            return []
+        broken = [item.job for item in self.items if item.job and item.state == PromiseState.BROKEN]
         with suppress(StorageUnavailable):
-            for job in Job.objects.filter(id__in=broken):
-                for test in tests_of(job):
-                    if test.message:
-                        return f"{test.name}: {test.message.splitlines()[0]}"
-        return ""
+            tests = [test for job in Job.objects.filter(id__in=broken) for test in tests_of(job)]
+            return [test for test in tests if test.status != Verdict.ACCEPTED]
+        return []
 
     @property
     def needs_submission(self) -> bool:

@@ -70,6 +70,7 @@ TABLE = {
         differs=True,
     ),
     "turtle": Row("unittest", f"import turtle, os\n{UNITTEST}{CASE}", ("tkinter",), differs=True),
+    "mocked turtle": Row("unittest", f"import sys\nsys.modules['turtle'] = sys\nimport turtle\n{UNITTEST}{BASE}    n = 3"),
     "mixin": Row(
         "unittest",
         UNITTEST + BASE.replace("Base(unittest.TestCase)", "TestMixin") + THREE.replace("Base", "TestMixin, unittest.TestCase"),

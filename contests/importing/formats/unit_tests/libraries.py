@@ -53,6 +53,11 @@ def libraries_for(tests: list[UnitTest], trees: Trees, absent: list[Import]) -> 
     always_there = sys.stdlib_module_names - set(PARTS_THAT_CAN_LACK.split())
     libraries = {one.top for one in absent if one.path and not one.is_optional}
     libraries -= always_there | STAND_INS | {"__main__"}
+    for node in [node for tree in trees.values() for node in ast.walk(tree)]:
+        match node:
+            # Tests can put a mock in a library's place.
+            case ast.Subscript(ast.Attribute(_, "modules"), ast.Constant(str(name)), ast.Store()):
+                libraries.discard(name)
     if "turtle" in libraries:
         libraries = libraries - {"turtle"} | {"tkinter"}
 
