@@ -12,6 +12,7 @@ import pytest
 from contests.importing.formats import convert
 from contests.importing.formats.shipped.unit_validator import FIXTURE, failure_in
 from runners.agent.packages.icpc.package import read_package
+from tests.contests.importing.test_unit_tests import dropped  # noqa: F401
 from tests.support.foreign_problems import write_files
 
 RIGHT = "def double(n):\n    return 2 * n\n"
@@ -44,15 +45,47 @@ class Row(NamedTuple):
     differs: bool = False
     more: tuple[tuple[str, str], ...] = ()
     file: str = "test_twice.py"
+    answers: dict[str, str] | None = None
+    programs: tuple[dict[str, str], ...] = ({"twice.py": RIGHT}, {"twice.py": WRONG})
 
+
+THROUGH_RATES = "from rates import double\n"
+READS = f"{UNITTEST}{BASE}    n = int(open('number.txt').read())"
+DISCOVERS = "import unittest\nunittest.defaultTestLoader.discover('tests')"
 
 TABLE = {
+    "solved module": Row(
+        "unittest",
+        UNITTEST + CASE,
+        more=(("twice.py", THROUGH_RATES), ("rates.py", RIGHT)),
+        answers={"twice.py": "solution", "rates.py": "solution"},
+        programs=({"twice.py": THROUGH_RATES, "rates.py": RIGHT}, {"twice.py": THROUGH_RATES, "rates.py": WRONG}),
+    ),
+    "data file": Row("unittest", READS, more=(("number.txt", "3"),)),
+    "data file of the pupil": Row(
+        "unittest",
+        READS + "\n    def test_number(self): self.assertEqual(self.n, 3)",
+        more=(
+            ("number.txt", "3"),
+            ("twice.py", RIGHT),
+            ("run_autograder", "cp /autograder/submission/twice.py .\ncp /autograder/submission/number.txt ."),
+        ),
+        programs=({"twice.py": RIGHT, "number.txt": "3"}, {"twice.py": RIGHT, "number.txt": "4"}),
+    ),
+    "file that is switched off": Row(
+        "unittest",
+        f"{UNITTEST}{BASE}    n = 3",
+        named="tests/disabled.py",
+        more=(("tests/__init__.py", ""), ("tests/disabled.py", UNITTEST + CASE), ("run_tests.py", DISCOVERS)),
+        file="tests/test_twice.py",
+    ),
     "setUpModule of functions": Row("pytest", IMPORT + ROWS + PREPARATION, ("pytest",)),
     "imported preparation": Row(
         "pytest",
         f"{IMPORT}{ROWS}from rows import ROWS, fill as setup_function",
         ("pytest",),
         more=(("rows.py", "ROWS = []\ndef fill(): ROWS.append(3)"),),
+        answers={"rows.py": "given"},
     ),
     "setUpModule of a TestCase": Row("unittest", f"{UNITTEST}{BASE}def setUpModule(): Base.n = 3"),
     "timeout": Row(
@@ -135,10 +168,10 @@ TABLE = {
 }
 
 
-def package_of(folder, files, file="test_twice.py"):
-    layout = json.dumps({"tests": [file], "expected": ["twice.py"]})
-    dropped = write_files(folder / "twice", files | {"assize-unit-tests.json": layout})
-    notes = convert(dropped, folder / "package")
+def package_of(folder, files):
+    layout = json.dumps({"tests": ["test_twice.py"], "expected": ["twice.py"]})
+    original = write_files(folder / "twice", files | {"assize-unit-tests.json": layout})
+    notes = convert(original, folder / "package")
     return read_package(folder / "package"), "\n".join(notes)
 
 
@@ -162,7 +195,7 @@ def passed_at_home(runner, folder):
 def drive(package, program, case):
     home = package.root.with_name("sandbox")
     shutil.rmtree(home, ignore_errors=True)
-    shutil.copytree(package.root / "include/python", write_files(home, {"main.py": program}), dirs_exist_ok=True)
+    shutil.copytree(package.root / "include/python", write_files(home, program), dirs_exist_ok=True)
     return python("./__main__.py", input=case.input.read_bytes(), cwd=home)
 
 
@@ -175,10 +208,10 @@ def passed_here(package, program):
 
 
 @pytest.mark.parametrize("row", TABLE.values(), ids=TABLE)
-def test_the_same_tests_pass_or_the_drop_names_the_difference(tmp_path, row):
+def test_the_same_tests_pass_or_the_drop_names_the_difference(tmp_path, dropped, row):  # noqa: F811
     files = {row.file: row.tests, **dict(row.more)}
 
-    package, notes = package_of(tmp_path, files, row.file)
+    package, notes = dropped(files, row.answers)
 
     assert package.cases[0].flags == row.needs
     assert all(words in notes for words in (row.named, *row.needs))
@@ -186,9 +219,9 @@ def test_the_same_tests_pass_or_the_drop_names_the_difference(tmp_path, row):
         assert row.needs or re.search(f"warning: .*{row.named}", notes)
         return
     assert "warning" not in notes
-    for program in (RIGHT, WRONG):
-        at_home = passed_at_home(row.runner, write_files(tmp_path / "home", files | {"twice.py": program}))
-        assert all(at_home.values()) == (program == RIGHT)
+    for program in row.programs:
+        at_home = passed_at_home(row.runner, write_files(tmp_path / "home", files | program))
+        assert all(at_home.values()) == (program is row.programs[0])
         assert passed_here(package, program) == at_home
 
 
@@ -229,6 +262,6 @@ def test_standard_error_has_all_that_was_printed_and_nothing_else(tmp_path, more
     test = "def test_a():\n    print('a hint')\n    os.system('echo a child')\n    assert double(3) == 6"
     package, _ = package_of(tmp_path, {"test_twice.py": f"import os\n{PYTEST}{more}{test}"})
 
-    ran = drive(package, "def double(n): print(n, end='')", package.cases[0])
+    ran = drive(package, {"main.py": "def double(n): print(n, end='')"}, package.cases[0])
 
     assert ran.stderr == b"a hint\na child\n3"
