@@ -4,7 +4,7 @@ import hashlib
 from collections.abc import Collection, Iterable
 from dataclasses import replace
 
-from contests.access import Feedback
+from contests.access import is_exam
 from contests.models import Assignment
 from contests.models.problems import CheckedWarnings
 from contests.problems.packages import time_limit
@@ -45,7 +45,7 @@ def findings_on(version: ProblemVersion, task: Assignment) -> list[Finding]:
         note = f"This contest's time limit of {seconds:g} s replaces the package's {own.seconds} s."
         found.append(finding_of(note))
     found += _on_lost_points(version)
-    if own.runs_unit_tests and task.round.activity.feedback_level == Feedback.EXAM:
+    if own.runs_unit_tests and is_exam(task.round.activity):
         found.append(Finding("unit tests in an exam", FAKED_IN_EXAM))
     if own.has_old_driver:
         found.append(Finding("old driver", OLD_DRIVER))

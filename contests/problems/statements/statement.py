@@ -20,7 +20,7 @@ MAX_SOLUTION_BYTES = 256 << 10
 
 @dataclass(frozen=True)
 class UnitTests:
-    """What pages need of a problem's unit tests. Other problems have the defaults."""
+    """The facts that pages need of a problem's unit tests. Other problems have the defaults."""
 
     names: dict[int, str] = field(default_factory=dict)
     """By number. The package's files can have only some letters in their names."""

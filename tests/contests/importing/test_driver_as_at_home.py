@@ -1,6 +1,6 @@
 """The same files go to the driver and to the real unittest or pytest, with a right and a wrong program."""
 
-import json
+import io
 import re
 import shutil
 import subprocess
@@ -11,8 +11,10 @@ import pytest
 
 from contests.importing.formats import convert
 from contests.importing.formats.shipped.unit_validator import FIXTURE, failure_in
+from contests.importing.problems.finding import Search
+from contests.importing.problems.unit_tests import write_layout
 from runners.agent.packages.icpc.package import read_package
-from tests.contests.importing.test_unit_tests import dropped  # noqa: F401
+from tests.support.dropping import archive
 from tests.support.foreign_problems import write_files
 
 RIGHT = "def double(n):\n    return 2 * n\n"
@@ -51,7 +53,7 @@ class Row(NamedTuple):
 
 THROUGH_RATES = "from rates import double\n"
 READS = f"{UNITTEST}{BASE}    n = int(open('number.txt').read())"
-DISCOVERS = "import unittest\nunittest.defaultTestLoader.discover('tests')"
+DISCOVERS = "import unittest\nunittest.defaultTestLoader.discover('unit_tests')"
 
 TABLE = {
     "solved module": Row(
@@ -75,9 +77,9 @@ TABLE = {
     "file that is switched off": Row(
         "unittest",
         f"{UNITTEST}{BASE}    n = 3",
-        named="tests/disabled.py",
-        more=(("tests/__init__.py", ""), ("tests/disabled.py", UNITTEST + CASE), ("run_tests.py", DISCOVERS)),
-        file="tests/test_twice.py",
+        named="unit_tests/disabled.py",
+        more=(("unit_tests/__init__.py", ""), ("unit_tests/disabled.py", UNITTEST + CASE), ("run_tests.py", DISCOVERS)),
+        file="unit_tests/test_twice.py",
     ),
     "setUpModule of functions": Row("pytest", IMPORT + ROWS + PREPARATION, ("pytest",)),
     "imported preparation": Row(
@@ -132,15 +134,15 @@ TABLE = {
     ),
     "package of tests": Row(
         "unittest",
-        f"from tests import ROWS\nimport os\nROWS.append(int(os.environ['N']))\n{UNITTEST}{BASE}    n = sum(ROWS)",
-        more=(("tests/__init__.py", "import os\nos.environ['N'] = '3'\nROWS = []"),),
-        file="tests/test_twice.py",
+        f"from unit_tests import ROWS\nimport os\nROWS.append(int(os.environ['N']))\n{UNITTEST}{BASE}    n = sum(ROWS)",
+        more=(("unit_tests/__init__.py", "import os\nos.environ['N'] = '3'\nROWS = []"),),
+        file="unit_tests/test_twice.py",
     ),
     "variable of the package": Row(
         "unittest",
         f"import os\n{UNITTEST}{BASE}    n = int(os.environ['N'])",
-        more=(("tests/__init__.py", "import os\nos.environ['N'] = '3'"),),
-        file="tests/test_twice.py",
+        more=(("unit_tests/__init__.py", "import os\nos.environ['N'] = '3'"),),
+        file="unit_tests/test_twice.py",
     ),
     "weak reference": Row(
         "pytest",
@@ -168,10 +170,12 @@ TABLE = {
 }
 
 
-def package_of(folder, files):
-    layout = json.dumps({"tests": ["test_twice.py"], "expected": ["twice.py"]})
-    original = write_files(folder / "twice", files | {"assize-unit-tests.json": layout})
-    notes = convert(original, folder / "package")
+def package_of(folder, files, answers=None):
+    with Search().readings_of(io.BytesIO(archive(files)), name="week.zip") as found:
+        (chosen,) = found.best()
+        rows = chosen.exercise.answered(chosen.exercise.rows, answers or {})
+        write_layout(chosen.exercise, rows, chosen.folder)
+        notes = [*chosen.notes, *convert(chosen.folder, folder / "package")]
     return read_package(folder / "package"), "\n".join(notes)
 
 
@@ -208,10 +212,10 @@ def passed_here(package, program):
 
 
 @pytest.mark.parametrize("row", TABLE.values(), ids=TABLE)
-def test_the_same_tests_pass_or_the_drop_names_the_difference(tmp_path, dropped, row):  # noqa: F811
+def test_the_same_tests_pass_or_the_drop_names_the_difference(tmp_path, row):
     files = {row.file: row.tests, **dict(row.more)}
 
-    package, notes = dropped(files, row.answers)
+    package, notes = package_of(tmp_path, files, row.answers)
 
     assert package.cases[0].flags == row.needs
     assert all(words in notes for words in (row.named, *row.needs))

@@ -1,4 +1,4 @@
-"""What a pupil and the jury read of failed unit tests, with a real runner."""
+"""Feedback on failed unit tests for a pupil and the jury, with a real runner."""
 
 import json
 from uuid import uuid4
@@ -9,12 +9,12 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from contests.access import Feedback
 from contests.importing.formats import convert
 from judging.models import Job
-from tests.contests.importing.test_judging_unit_tests import PROBLEMS, course  # noqa: F401
 from tests.support.dropping import archive, drop_from_page
 from tests.support.foreign_problems import write_files
 from tests.support.reading import words
 from tests.support.tasks import run_tasks
 from tests.support.tokens import program_of
+from tests.support.unit_test_class import PROBLEMS, course  # noqa: F401
 
 pytestmark = [pytest.mark.box, pytest.mark.exhaustive]
 

@@ -1,8 +1,6 @@
 """The manual's unit tests, from the drop to a pupil's page, with a real runner."""
 
 import re
-from contextlib import closing
-from uuid import uuid4
 
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
@@ -10,66 +8,20 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from config.launch import PROJECT
 from contests.access import Feedback
 from contests.admin.problems.rows import rows_of
-from contests.models import ContestOptions
 from contests.runs.runnable import runnable
-from contests.standings.compute import Scoring
 from judging.models import Job
 from judging.queue.periodic import sweep
-from tests.support.channel import serving
 from tests.support.dropping import archive, confirm, drop_from_page
-from tests.support.own_runner import OwnRunner
-from tests.support.own_types import Course
 from tests.support.reading import words
 from tests.support.tasks import run_tasks
+from tests.support.unit_test_class import PROBLEMS, course  # noqa: F401
+
+# ruff: noqa: F811
 
 pytestmark = [pytest.mark.box, pytest.mark.exhaustive]
 
 PAGE = (PROJECT / "docs/contest/problems/unit-tests.md").read_text()
 TESTS, MODEL, MESSAGE = re.findall(r"```\w+\n(.*?)```", PAGE, re.DOTALL)
-PROBLEMS = "/admin/contest/course/problems/"
-
-
-class Class(Course):
-    def __init__(self, runner):
-        super().__init__(scoring=Scoring.SUBTASKS)
-        self.runner = runner
-        self.set_feedback(Feedback.FAILED_TEST)
-
-    def set_feedback(self, level):
-        ContestOptions.objects.update_or_create(activity=self.contest, defaults={"feedback": level})
-
-    def drop_files(self, files):
-        """Return the list of problems after the trial."""
-        drop_from_page(self.jury, self.contest, {name: text.encode() for name, text in files.items()})
-        run_tasks()
-        self.runner.wait_for(self._is_tried)
-        return words(self.jury.get(PROBLEMS))
-
-    def _is_tried(self):
-        sweep()
-        return not rows_of(self.contest)[0].is_being_tried
-
-    def send(self, text, **fields):
-        answer = super().send(text, key=uuid4().hex, **fields)
-        assert answer.status_code == 302, words(answer)
-
-    def outcome(self):
-        return self.runner.outcome(Job.objects.latest("submission_id").id)
-
-    def page(self):
-        job = Job.objects.latest("submission_id")
-        return words(self.team.get(f"/contests/course/submissions/{job.submission_id}"))
-
-    def page_of_jury(self):
-        job = Job.objects.latest("submission_id")
-        return words(self.jury.get(f"/admin/contest/course/submissions/{job.submission_id}/"))
-
-
-@pytest.fixture
-def course(transactional_db, tmp_path):
-    with serving() as site, closing(OwnRunner(site.port, tmp_path)) as runner:
-        runner.start(transport="rest")
-        yield Class(runner)
 
 
 def test_a_lone_file_of_tests_gives_points_and_is_ready_after_a_full_solution(course):

@@ -155,7 +155,7 @@ def load(file: str) -> ModuleType:
         if WORK.joinpath(*parts[:depth], "__init__.py").is_file():
             package = ".".join(parts[:depth])
             sys.modules[f"{WORK.name}.{package}"] = importlib.import_module(package)
-    # Only now, since a `tests/tests.py` would hide its own package.
+    # Only now, since a file that is named like its package would hide that.
     sys.path.insert(0, str((WORK / file).parent))
     sys.modules[module.__name__] = module
     tree = ast.parse((WORK / file).read_bytes(), module.__file__)
