@@ -81,6 +81,16 @@ def test_a_right_and_a_wrong_program_look_alike_until_the_end(cup, clock, scorin
     assert len(balloons_of(cup.activity, now=database_now())) == 1
 
 
+def test_results_that_were_published_early_are_not_read_before_the_end(cup, clock):
+    address = f"{API}/publications/{cup.publish(winner='Otters').number}"
+    pupil = cup.browser(Role.TEAM)
+    assert pupil.get(address).status_code == 404
+
+    clock.forward(hours=1)
+
+    assert pupil.get(address).json()["standings"][0]["name"] == "Otters"
+
+
 def test_a_program_that_could_not_be_judged_looks_like_any_other(cup):
     Problem.objects.update(max_deliveries=1)
     sent, box = cup.sent(cup.ravens), factories.box()

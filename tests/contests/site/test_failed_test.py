@@ -1,5 +1,7 @@
 """The level of feedback for classes shows the first failed test as a sample is shown, and never more than samples show."""
 
+import json
+
 import pytest
 
 from contests.access import Feedback, Role
@@ -7,6 +9,7 @@ from contests.models import ContestOptions
 from contests.site.differences import Excerpt, explain
 from tests.support.reading import texts, words
 from tests.support.real_judging import CRASH, SUM_OF_ABSOLUTES, SUM_OF_NUMBERS
+from tests.support.site import judged_with
 
 pytestmark = pytest.mark.quick
 
@@ -22,6 +25,22 @@ import sys
 print(open(sys.argv[1]).read(), end="", flush=True)
 sys.exit(42 if input() == open(sys.argv[2]).read().strip() else 43)
 """
+
+
+@pytest.mark.gate
+def test_no_other_level_shows_the_reported_data_of_a_secret_test(cup):
+    cup.at("running")
+    test = {"no": 2, "group": "secret", "status": "Wrong answer", "timeMs": 1}
+    excerpt = {"text": "-31337", "size": 6}
+    data = {"no": 2, "name": "secret/2"} | dict.fromkeys(("input", "expected", "output", "error"), excerpt)
+    files = {"details": json.dumps({"tests": [test]}).encode(), "jury": json.dumps({"tests": [data]}).encode()}
+    sent = judged_with(cup, files)
+    pupil = cup.browser(Role.TEAM)
+
+    for level in Feedback:
+        ContestOptions.objects.update_or_create(activity=cup.activity, defaults={"feedback": level})
+        page = words(pupil.get(f"/contests/cup/submissions/{sent.id}"))
+        assert ("-31337" in page) is (level == Feedback.FAILED_TEST), level
 
 
 @pytest.mark.exhaustive

@@ -242,6 +242,17 @@ def test_a_second_delivery_to_the_same_runner_is_not_ended_by_the_first(case):
     assert stored(case.job).token != case.token
 
 
+def test_a_late_result_is_dropped_once_another_runner_has_had_the_job(case, clock):
+    case.to("handed_on")
+    clock.forward(seconds=LAPSED)
+    queue.sweep()
+
+    case.ask("completed")
+
+    assert case.state == "queued"
+    assert not Outcome.objects.exists()
+
+
 def limited(case, *, cap=5, seconds=10):
     """A running job whose hard limit (its time and a minute's grace) comes before its lease runs out."""
     case.hall.work = factories.work(cap=cap)

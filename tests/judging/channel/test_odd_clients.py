@@ -265,6 +265,7 @@ def test_a_message_whose_database_session_is_ended_is_not_acknowledged_and_is_ta
     assert Outcome.objects.filter(job=job).count() == 1
 
 
+@pytest.mark.gate
 def test_an_output_that_cannot_be_kept_is_not_acknowledged_and_is_taken_again(served, clock):
     with ExitStack() as lines:
         hall = Hall(served, factories.work(), lines)

@@ -565,7 +565,8 @@ def test_two_programs_talk_to_each_other_through_their_pipes(box):
 
 @pytest.mark.each_user
 def test_in_a_dialogue_nobody_can_take_the_right_to_open_the_pipes_and_elsewhere_a_program_may_change_rights(box, run):
-    change = "import os\nopen('x', 'w')\ntry: os.chmod('x', 0); os.fchmod(1, 0)\nexcept PermissionError: exit(9)"
+    # Its own file: the pipes of an agent that is root are refused without the filter too.
+    change = "import os\nfile = open('x', 'w')\ntry: os.fchmod(file.fileno(), 0)\nexcept PermissionError: exit(9)"
     limits = Limits(1000, 64 << 20, 1 << 20)
     sides = [Command((needs.PYTHON, "-c", code), limits) for code in (change, "input()")]
 

@@ -1,5 +1,6 @@
 """The jury gets the beginning and the end of a failed interactive test's dialogue. A test that passes is played only once."""
 
+import signal
 from pathlib import Path
 from unittest.mock import Mock
 
@@ -33,11 +34,31 @@ sys.exit(42)
 ANSWERS = "for _ in range({rounds}): print(2 * int(input()), flush=True)\n"
 
 
+def ended(status, *, at, how=Ended.EXITED):
+    return Outcome(how, status, 1, 1, 0, stdout=Mock(), stderr=b"", kept={}, ended_at=at)
+
+
+@pytest.mark.gate
+@pytest.mark.parametrize(
+    ("program", "interactor", "dialogues"),
+    [
+        pytest.param(ended(1, at=2), ended(128 + signal.SIGKILL, at=1), 2, id="interactor killed"),
+        pytest.param(ended(0, at=1), ended(128 + signal.SIGTERM, at=2), 2, id="interactor terminated"),
+        pytest.param(ended(1, at=2), ended(1, at=1, how=Ended.IDLE), 2, id="interactor idle"),
+        pytest.param(ended(1, at=2), ended(43, at=1), 1, id="crash after a rejection"),
+    ],
+)
+def test_a_dialogue_is_repeated_only_if_the_machine_may_have_ended_it(program, interactor, dialogues):
+    tools = Mock()
+    tools.sandbox.converse.return_value = program, interactor
+
+    Executor(tools, never).converse(Mock(), Mock())
+
+    assert tools.sandbox.converse.call_count == dialogues
+
+
 @pytest.mark.gate
 def test_only_the_first_crash_in_a_submissions_dialogues_is_repeated():
-    def ended(status, *, at):
-        return Outcome(Ended.EXITED, status, 1, 1, 0, stdout=Mock(), stderr=b"", kept={}, ended_at=at)
-
     tools = Mock()
     tools.sandbox.converse.return_value = ended(1, at=1), ended(43, at=2)
     executor, dialogues = Executor(tools, never), []

@@ -1,6 +1,7 @@
 """The blame for the end of a run."""
 
 import time
+from unittest.mock import Mock
 
 import pytest
 
@@ -82,6 +83,61 @@ def test_a_machine_that_stands_still_costs_a_run_none_of_its_time(monkeypatch):
         run.look()
     assert run.stopped is Ended.IDLE
     run.discard()
+
+
+@pytest.fixture
+def watched_for(monkeypatch):
+    """`watched_for(ms, usage)`: a run that is first looked at after that time, with these counters."""
+
+    def made(elapsed_ms, usage, *, waited_ms=0):
+        clock = Mock(return_value=0)
+        monkeypatch.setattr("runners.agent.sandbox.watch.time.monotonic_ns", clock)
+        vessel = Mock(stdout=None, stderr=None)
+        vessel.usage.return_value = usage
+        vessel.waited_ns.return_value = waited_ms * 10**6
+        vessel.settle.return_value = 0
+        vessel.lacked_processes.return_value = False
+        run = Watched(vessel, Command(("main",), LIMITS))
+        clock.return_value = elapsed_ms * 10**6
+        return run
+
+    return made
+
+
+@pytest.mark.parametrize(
+    ("usage", "ended"),
+    [
+        (Usage(cpu_ns=100_000_000), Ended.EXITED),
+        (Usage(cpu_ns=100_000_001), Ended.CPU),
+        (Usage(file_bytes=1001), Ended.OUTPUT),
+        (Usage(oom_kills=1), Ended.MEMORY),
+    ],
+)
+def test_a_limit_counts_that_a_run_broke_after_the_last_look(watched_for, usage, ended):
+    outcome = watched_for(101, usage).outcome()
+    outcome.close()
+
+    assert outcome.ended is ended
+
+
+@pytest.mark.parametrize(
+    ("cpu_ms", "waited_ms", "stopped", "is_decided"),
+    [
+        (101, 20, Ended.CPU, True),
+        (101, 21, None, False),
+        (150, 21, None, False),
+        (151, 21, Ended.CPU, True),
+        (1, 16_501, Ended.STARVED, False),
+    ],
+)
+def test_a_disturbed_run_goes_on_and_is_undecided_up_to_half_its_limit_more(watched_for, cpu_ms, waited_ms, stopped, is_decided):
+    run = watched_for(200, Usage(cpu_ns=cpu_ms * 10**6), waited_ms=waited_ms)
+
+    run.look()
+    outcome = run.outcome()
+    outcome.close()
+
+    assert (run.stopped, outcome.decided) == (stopped, is_decided)
 
 
 class Busy:
