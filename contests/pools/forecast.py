@@ -62,7 +62,7 @@ class Forecast:
 
     @property
     def workers_needed(self) -> int | None:
-        return _workers_needed(self.teams, self.job_seconds)
+        return _workers_needed(self.teams, self.job_seconds) if self.teams else None
 
     @cached_property
     def demands(self) -> list[Demand]:

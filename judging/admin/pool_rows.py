@@ -11,7 +11,6 @@ from judging.health.fallback_pools import fallback_notes
 from judging.health.needs import Need, present_needs
 from judging.health.pool_alerts import BEHIND
 from judging.health.pools import PoolState, pool_states
-from judging.health.queries import with_contact
 from judging.health.runner_states import add_jobs, by_name, state_of, status_of
 from judging.health.spare_runners import Offer
 from judging.health.stalled_jobs import mark_stalled
@@ -23,6 +22,8 @@ from runners.models import BY_NAME, Pool, Runner, RunnerState
 
 MOST_ROWS = 20
 MOST_TILES, MOST_TILES_WHEN_FOLDED = 24, 6
+AS_COUNTED = ("state", "paused_at", "fault", "is_heard", "granted", "members_answering", "now")
+"""A tile takes these from the read that its row counts. A second read could differ."""
 TONES = ("bad", "warn", "good", "off")
 
 
@@ -60,7 +61,7 @@ def pool_rows(survey: Survey, alerts: Sequence[Alert]) -> list[PoolRow]:
     alarming = {lane for alert in alerts if alert.red and alert.waiting for lane in alert.concerns}
     stalled = {pool for heap in survey.heaps if heap.lane in alarming for pool in heap.wait.need.pools}
     pages = dict(Pool.objects.order_by(BY_NAME).values_list("name", "pk"))
-    needs = present_needs(survey)
+    needs = survey.once(present_needs)
 
     rows = []
     for name in dict.fromkeys([*pages, *states, *contests]):
@@ -99,7 +100,7 @@ def with_offers(rows: list[PoolRow], survey: Survey) -> list[PoolRow]:
     """Give the worst rows that lack workers their offers, and all of them what their fallback does."""
     short = [(row, row.need) for row in rows if row.need and row.need.lacking]
     for row, need in short[:MOST_OFFERS]:
-        row.offer = need.offer(survey)
+        row.offer = need.offer
     if short and fallback_names():
         notes = fallback_notes([[work.lane for work in need.works] for _, need in short], survey.covers)
         for (row, _), note in zip(short, notes, strict=True):
@@ -121,9 +122,12 @@ def _tone_of(pool: str, state: PoolState, alerts: Sequence[Alert], *, is_needed:
 def with_tiles(rows: list[PoolRow]) -> list[PoolRow]:
     """Give the rows that Health shows their tiles, in two queries."""
     shown = [(row, _ids_of_tiles(row.state)) for row in rows[:MOST_ROWS]]
-    wanted = Runner.objects.filter(id__in={key for _, ids in shown for key in ids})
-    runners = {str(runner.id): runner for runner in with_contact(wanted)}
-    for runner in runners.values():
+    samples = {key: group.sample for row, _ in shown for group in row.state.groups for key in group.ids}
+    wanted = Runner.objects.filter(id__in={key for _, ids in shown for key in ids if key in samples})
+    runners: dict[str, Any] = {str(runner.id): runner for runner in wanted}
+    for key, runner in runners.items():
+        for name in AS_COUNTED:
+            setattr(runner, name, getattr(samples[key], name))
         runner.status, runner.standing = status_of(runner), state_of(runner)
     mark_stalled(runners.values(), [stall for row, _ in shown for stall in row.state.stalls])
     add_jobs(list(runners.values()))
@@ -137,7 +141,11 @@ def _ids_of_tiles(state: PoolState) -> list[str]:
     groups = [group for group in state.groups if group.sample.fleet_id is None]
     if sum(map(len, groups)) <= MOST_TILES:
         return list(by_name(groups))
-    unusual = by_name(group for group in groups if group.sample.is_fleet or status_of(group.sample) not in {"busy", "idle"})
+    unusual = by_name(group for group in groups if _is_unusual(group.sample))
     stalled = [str(stall.lease.runner_id) for stall in state.stalls]
     pending_first = sorted(unusual, key=lambda key: unusual[key].state != RunnerState.PENDING)
     return list(dict.fromkeys([*stalled, *pending_first]))[:MOST_TILES_WHEN_FOLDED]
+
+
+def _is_unusual(runner: Any) -> bool:
+    return runner.is_fleet or runner.lacks_sandbox or status_of(runner) not in {"busy", "idle"}

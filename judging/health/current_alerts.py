@@ -50,7 +50,7 @@ def current_alerts(survey: Survey | None = None) -> list[Alert]:
         # Nothing tells now whether others can do a dead runner's work.
         found |= {key: replace(alert, red=True) for key, alert in found.items() if alert.kind is runner_alerts.SILENT}
     dated = [replace(alert, since=alert.since or began.get(key, survey.now)) for key, alert in found.items()]
-    return sorted(dated, key=lambda alert: (not alert.red, not alert.stops_contest))
+    return sorted(dated, key=lambda alert: (not alert.red, not alert.stops_contest, not alert.waiting))
 
 
 RECENT_ALERTS = Recent(current_alerts)

@@ -3,15 +3,21 @@
 from collections import Counter, defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
+from datetime import timedelta
+from functools import cached_property
 from uuid import UUID
 
+from django.db import transaction
+
 from config.shared.hooks import StartupHook
-from judging.health.coverage import SOON, ExpectedWork, Sample, able_kinds, samples_of
+from judging.health.coverage import SOON, ExpectedWork, Sample, able_kinds, expected_work
 from judging.health.queries import RunnerGroup
 from judging.health.runner_states import present, status_of, working
 from judging.health.spare_runners import Offer, offer_for
 from judging.health.survey import Survey
+from judging.queue.runner_locks import runners_lock
 from judging.text import listed
+from judging.transactions import joint_transaction
 
 FORECASTS = StartupHook[Callable[[Collection[UUID]], Mapping[UUID, int]]]()
 """Each gets contests, and returns the workers of those that have a forecast."""
@@ -46,6 +52,7 @@ class Need:
     needed: int
     serving: list[RunnerGroup]
     workers: int
+    survey: Survey
 
     @property
     def lacking(self) -> int:
@@ -108,27 +115,31 @@ class Need:
             return "" if self.most_workers >= self.needed else "bad"
         return "warn" if 2 * self.workers >= self.needed else "bad"
 
-    def offer(self, survey: Survey) -> Offer | None:
+    @cached_property
+    def offer(self) -> Offer | None:
         """Offer what is lacking to the pool of the contest with the fewest workers."""
         if self.most_workers >= self.needed:
             return None
         demand = min(self.demands, key=lambda one: one.workers)
         pools = self.pools
-        able = [group for group in survey.groups if group.sample.kind in demand.helpful_kinds]
+        able = [group for group in self.survey.groups if group.sample.kind in demand.helpful_kinds]
         outside = [group for group in able if group.sample.pools.isdisjoint(pools)]
         lanes = [work.lane for work in self.works]
         pool = demand.work.pools[0]
-        return offer_for(pool, outside, survey, lanes=lanes, lacking=self.lacking, takes_all=False)
+        return offer_for(pool, outside, self.survey, lanes=lanes, lacking=self.lacking, takes_all=False)
 
 
 class Needs:
     """The demands of some work, and the forecasts of its contests."""
 
-    def __init__(self, works: Sequence[ExpectedWork], survey: Survey) -> None:
-        self.now = survey.now
+    def __init__(self, works: Sequence[ExpectedWork], survey: Survey, known: Mapping[UUID, int | None] | None = None) -> None:
+        """`known` has forecasts that need not be read again."""
+        self.survey = survey
+        self._sums: dict[frozenset[Demand], Need] = {}
         self.works = [work for work in works if not work.is_external]
-        contests = {work.contest for work in self.works}
-        self.forecasts = {key: workers for find in FORECASTS for key, workers in find(contests).items()}
+        self.forecasts = {contest: workers for contest, workers in (known or {}).items() if workers}
+        if others := {work.contest for work in self.works}.difference(known or ()):
+            self.forecasts |= {key: workers for find in FORECASTS for key, workers in find(others).items()}
         counted = [work for work in self.works if work.contest in self.forecasts]
         self.demands = demands_of(counted, survey)
 
@@ -144,8 +155,9 @@ class Needs:
 
     def _worst(self, own: list[Demand]) -> Need | None:
         """Return the need that lacks most, or else the largest. It can only rise when a contest starts."""
-        needs = []
-        for moment in sorted({max(one.work.start or self.now, self.now) for one in self.demands}):
+        now = self.survey.now
+        needs: list[Need] = []
+        for moment in sorted({max(one.work.start or now, now) for one in self.demands}):
             if present_own := [one for one in own if one.work.is_open(moment)]:
                 others = [one for one in self.demands if one.work.is_open(moment)]
                 needs += self._compared(present_own, others)
@@ -171,9 +183,11 @@ class Needs:
                 yield wider
 
     def _sum(self, demands: list[Demand]) -> Need:
+        """Return the same object again, so that its offer is made once."""
         needed = sum(self.forecasts[contest] for contest in {one.work.contest for one in demands})
         serving = {group.ids[0]: group for one in demands for group in one.serving}
-        return Need(demands, needed, list(serving.values()), _workers(serving.values()))
+        need = Need(demands, needed, list(serving.values()), _workers(serving.values()), self.survey)
+        return self._sums.setdefault(frozenset(demands), need)
 
 
 def present_needs(survey: Survey) -> Needs:
@@ -182,12 +196,29 @@ def present_needs(survey: Survey) -> Needs:
     return Needs([work for work in survey.expected if not work.start or work.start <= soon], survey)
 
 
+@runners_lock()
+def left_short_by(change: Callable[[], object], *, within: timedelta) -> list[str]:
+    """Return a sentence for each contest that would lack more workers after a change, which is rolled back."""
+
+    def lacking() -> dict[tuple[str, UUID], int]:
+        needs = Needs(expected_work(within), Survey())
+        contests = {(one.work.title, one.work.contest) for one in needs.demands}
+        return {key: need.lacking for key in contests if (need := needs.of_contest(key[1]))}
+
+    before = lacking()
+    with joint_transaction():
+        change()
+        after = lacking()
+        transaction.set_rollback(True)
+    worse = sorted(key for key, count in after.items() if count > before.get(key, 0))
+    return [f"{title} would be left with too few runners." for title, _ in worse]
+
+
 def demands_of(works: Sequence[ExpectedWork], survey: Survey) -> list[Demand]:
     """Ask once about the problems of a demand that are alike, in each language that the contest names."""
     if not works:
         return []
-    lanes = {work.lane for work in works}
-    samples = survey.samples if lanes <= survey.samples.keys() else samples_of(lanes)
+    samples = survey.samples_of({work.lane for work in works})
     grouped = defaultdict(list)
     for work in works:
         if work.lane in samples:

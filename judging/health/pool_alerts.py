@@ -9,6 +9,7 @@ from uuid import UUID
 
 from django.conf import settings
 from django.db import connection
+from django.db.models import Q, QuerySet, Sum
 
 from judging.health.alerts import Alert, Kind, Mend
 from judging.health.backlogs import ARRIVALS_WITHIN, LONG_WAIT, TOO_LONG, Backlog, Estimate
@@ -20,7 +21,7 @@ from judging.health.spare_runners import offer_for
 from judging.health.survey import Survey
 from judging.queue.pause_failing import held_back_runners
 from judging.text import listed, many, roughly
-from runners.models import Runner
+from runners.models import Runner, RunnerState
 
 HEARD_WITHIN = timedelta(days=1)
 
@@ -56,7 +57,7 @@ BEHIND = Kind(
 
 
 def _still_short(pools: str, survey: Survey) -> str:
-    need = present_needs(survey).of_pool(pools.split(", ", maxsplit=1)[0])
+    need = survey.once(present_needs).of_pool(pools.split(", ", maxsplit=1)[0])
     if need is None:
         return "The contest is over, or was moved or deleted."
     return f"It still has only {need.workers} of the {need.needed} needed." if need.lacking else ""
@@ -75,15 +76,14 @@ TOO_FEW = Kind(
 
 def too_few_alerts(survey: Survey, stopped: Collection[UUID]) -> Iterator[tuple[Alert, Need]]:
     """Yield the needs of running contests that have lost most of their workers. The `stopped` lanes have an alert."""
-    # On most days no runner is missing, and no forecast need be read.
-    if not any(status_of(group.sample) in {"away", "unwell"} for group in survey.groups):
+    lately = Runner.objects.filter(last_seen_at__gt=survey.now - HEARD_WITHIN)
+    if not survey.expected or not _has_lost_most_of_a_kind(lately, survey):
         return
-    needs = present_needs(survey)
+    needs = survey.once(present_needs)
     found = [needs.of_contest(contest) for contest in needs.forecasts]
     short = {", ".join(sorted(need.pools)): need for need in found if need and 2 * need.workers < need.needed}
     if not short:
         return
-    lately = Runner.objects.filter(last_seen_at__gt=survey.now - HEARD_WITHIN)
     silent = [key for need in short.values() for group in need.serving if not group.sample.is_heard for key in group.ids]
     heard = set(map(str, lately.filter(id__in=silent).values_list("id", flat=True)))
     for pools, need in short.items():
@@ -100,6 +100,13 @@ def too_few_alerts(survey: Survey, stopped: Collection[UUID]) -> Iterator[tuple[
             concerns=frozenset(work.lane for work in need.works),
         )
         yield alert, need
+
+
+def _has_lost_most_of_a_kind(runners: QuerySet[Runner], survey: Survey) -> bool:
+    """Without that, no pool has lost most of its workers. On most days this spares reading the forecasts."""
+    is_lost = Q(last_seen_at__lt=survey.now - settings.LIMITS.silent_after) | ~Q(fault="")
+    kinds = runners.filter(state=RunnerState.APPROVED, paused_at=None).order_by().values("kind")
+    return kinds.annotate(lost=Sum("workers", filter=is_lost)).filter(lost__gt=Sum("workers") / 2).exists()
 
 
 def _usual_workers(need: Need, heard: set[str]) -> int:
@@ -165,7 +172,7 @@ def _with_remedy(alert: Alert, pool: str, estimate: Estimate, survey: Survey) ->
     outcome = f"still need {lacking - offer.workers.total()} more"
     if helped is not None:
         outcome = f"catch up in about {roughly(helped)}"
-    return offer.added_to(alert, f"With {offer.named('idle runner')} of {offer.donor}, it would {outcome}.")
+    return offer.added_to(alert, f"With {offer.with_donor('idle runner')}, it would {outcome}.")
 
 
 def _growing_fleet(fleets: list[Any], estimate: Estimate, survey: Survey) -> str:

@@ -2,6 +2,7 @@
 
 from collections import Counter, defaultdict
 from dataclasses import dataclass, field
+from functools import cached_property
 
 from judging.health.backlogs import Backlog
 from judging.health.queries import RunnerGroup
@@ -27,7 +28,7 @@ class PoolState:
     def having(self, *statuses: str) -> list[RunnerGroup]:
         return [group for group in self.groups if status_of(group.sample) in statuses]
 
-    @property
+    @cached_property
     def counts(self) -> dict[str, int]:
         return {status: sum(len(group) for group in self.having(status) if not group.sample.is_fleet) for status in STATUSES}
 

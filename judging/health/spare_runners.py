@@ -44,6 +44,10 @@ class Offer:
         fleets = [f"the fleet {name}" for name in self.fleets]
         return listed([many(singles, noun), *fleets] if singles else fleets)
 
+    def with_donor(self, noun: str) -> str:
+        donor = f"the pool {self.donor}" if self.fleets else self.donor
+        return f"{self.named(noun)} of {donor}"
+
     @property
     def button(self) -> str:
         return f"Add {self.named('runner')} to {self.pool}"
@@ -75,7 +79,7 @@ def offer_for(
     row = Pool.objects.filter(name=pool).first() if outside else None
     if row is None:
         return None
-    barred = _barred(survey)
+    barred = survey.once(_barred)
     donors = {donor for runner in outside.values() for donor in runner.pools}
     surplus = _surplus(pool, donors, lanes, survey)
 

@@ -1,9 +1,10 @@
 """The facts that several sources of alerts share. Each is read once, when it is first used."""
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from datetime import datetime
 from functools import cached_property
+from typing import Any, TypeVar
 from uuid import UUID
 
 from config.shared.database import database_now
@@ -12,12 +13,23 @@ from judging.health.backlogs import Backlog, backlogs
 from judging.health.coverage import PATIENT_LANES, Covers, ExpectedWork, Sample, covers_of, expected_work, samples_of
 from judging.models import Delivery, Incident, Installation, Job
 
+T = TypeVar("T")
+
 
 @dataclass
 class Survey:
     now: datetime = field(default_factory=database_now)
     has_storage: bool = True
     """False once the file storage has failed. Reading from it could then hang."""
+    _samples: dict[UUID, Sample] = field(default_factory=dict)
+    _answers: dict[object, Any] = field(default_factory=dict)
+
+    def once(self, read: Callable[["Survey"], T]) -> T:
+        """Keep a fact whose module stands above this one."""
+        if read not in self._answers:
+            self._answers[read] = read(self)
+        answer: T = self._answers[read]
+        return answer
 
     @cached_property
     def installation(self) -> Installation:
@@ -31,13 +43,15 @@ class Survey:
     def expected(self) -> Sequence[ExpectedWork]:
         return expected_work()
 
-    @cached_property
-    def samples(self) -> dict[UUID, Sample]:
-        return samples_of({work.lane for work in self.expected}) if self.expected else {}
+    def samples_of(self, lanes: set[UUID]) -> dict[UUID, Sample]:
+        """Read them again only for other lanes."""
+        if not lanes <= self._samples.keys():
+            self._samples = samples_of(lanes)
+        return self._samples
 
     @cached_property
     def covers(self) -> Covers:
-        return covers_of(self.expected, self.samples)
+        return covers_of(self.expected, self.samples_of({work.lane for work in self.expected}))
 
     @cached_property
     def heaps(self) -> Sequence[waits.Heap]:

@@ -7,7 +7,9 @@ from dataclasses import dataclass, replace
 from datetime import datetime
 from uuid import UUID
 
-from judging.health.alerts import FRESH, Alert, Kind, Mend, kind_of, measured_again, source
+from django.urls import reverse_lazy
+
+from judging.health.alerts import FRESH, Alert, Kind, Mend, as_sentence, kind_of, measured_again, source
 from judging.health.backlogs import LONG_WAIT
 from judging.health.coverage import Cover, Covers, ExpectedWork, able_kinds
 from judging.health.fallback_pools import with_fallbacks
@@ -23,8 +25,9 @@ from judging.health.why_waiting import ABOUT_RUNNERS, WAITS_FOR, Obstacle, Waits
 from judging.models import Maintenance
 from judging.models.submissions import PRIVATE_WORK
 from judging.text import identifier, listed
-from runners.models import Runner, RunnerState
+from runners.models import Pool, Runner, RunnerState, serves
 
+RESUME = "runners.pause_runner"
 MOST_CAUSES = 2
 MOST_OFFERS = 5
 """Each costs a dozen queries, and one dead pool can stop hundreds of classes."""
@@ -151,18 +154,20 @@ def of_work(survey: Survey) -> list[Alert]:
     offers = {alert.key: _with_offer(alert, gaps, survey) for alert in stopped[:MOST_OFFERS]}
     alerts = [offers.get(alert.key, alert) for alert in alerts]
     for number, (alert, need) in enumerate(too_few_alerts(survey, {lane for one in stopped for lane in one.concerns})):
-        offer = need.offer(survey) if number < MOST_OFFERS else None
-        alerts.append(offer.added_to(alert, f"Or borrow {offer.named('runner')} of {offer.donor}.") if offer else alert)
+        offer = need.offer if number < MOST_OFFERS else None
+        alerts.append(offer.added_to(alert, f"Or borrow {offer.with_donor('runner')}.") if offer else alert)
     return [*with_fallbacks(alerts, survey), *holding_alerts(heaps, now)]
 
 
 def _with_offer(alert: Alert, gaps: Sequence[Gap], survey: Survey) -> Alert:
-    """Add the idle runners of another pool that could take the stopped work."""
+    """Add the idle runners of another pool that could take the stopped work, unless a pause is the cause."""
     own_gaps = [gap for gap in gaps if gap.kind.key(gap.work.contest) == alert.key]
     pools = {gap.work.lane: sorted(gap.work.pools) for gap in own_gaps}
     pools |= {heap.lane: sorted(heap.wait.need.pools) for heap in survey.heaps if heap.lane in alert.concerns}
     pool = min(pools.values())[0]
     lanes = [lane for lane in pools if pool in pools[lane]]
+    if alert.obstacle is Obstacle.ALL_PAUSED:
+        return _with_resuming(alert, {name for names in pools.values() for name in names}, survey)
     idle = [group for group in survey.groups if status_of(group.sample) == "idle"]
     if all(pool in group.sample.pools for group in idle):
         return alert
@@ -175,7 +180,24 @@ def _with_offer(alert: Alert, gaps: Sequence[Gap], survey: Survey) -> Alert:
     offer = offer_for(pool, idle, survey, lanes=lanes, lacking=max(lost, 1))
     if offer is None:
         return alert
-    return offer.added_to(alert, f"Or borrow {offer.named('idle runner')} of {offer.donor}.")
+    return offer.added_to(alert, f"Or borrow {offer.with_donor('idle runner')}.")
+
+
+def _with_resuming(alert: Alert, pools: set[str], survey: Survey) -> Alert:
+    """Add the note of the latest pause, and the button that ends it."""
+    paused = [group for group in survey.groups if status_of(group.sample) == "paused"]
+    page = Pool.objects.filter(name__in=[name for group in paused for name in group.sample.pools & pools]).first()
+    if page is None:
+        return alert
+    runners = Runner.objects.filter(serves(page.name), state=RunnerState.APPROVED).exclude(paused_at=None)
+    note = runners.order_by("-paused_at").values_list("paused_reason", flat=True).first()
+    return replace(
+        alert,
+        remedy=f"The pause's note: {as_sentence(note)} {alert.remedy}" if note else alert.remedy,
+        button=f"Resume the runners of {page.name}",
+        dialog=reverse_lazy("admin:runners_pool_resume", args=[page.pk]),
+        permission=RESUME,
+    )
 
 
 def maintenance_alert(level: str, expected: Sequence[ExpectedWork]) -> Alert:
@@ -238,7 +260,11 @@ def _of_gaps(gaps: Sequence[Gap], waiting: Counter[Gap], problems: Counter[UUID]
         elif all(gap.obstacle is Obstacle.UNWELL and gap.cover.work.needs.strip() in unfetched for gap in alike):
             # The runners are sound, and the package has an alert with the remedy.
             alert = replace(alert, cause="The runners do not get its package from the server.", remedy="")
-        yield _of_languages(alert, alike) if first.language else alert
+        if first.language:
+            alert = _of_languages(alert, alike)
+        if first.work.is_trial and not alert.waiting:
+            alert = replace(alert, red=False, stops_contest=False)
+        yield alert
 
 
 def _cannot_be_judged(works: Sequence[ExpectedWork], problems: Counter[UUID]) -> str:

@@ -96,5 +96,6 @@ def runner_choices(runners: Collection[Runner]) -> list[tuple[str, str]]:
     choices = []
     for runner in runners:
         name = runner.name if names[runner.name] == 1 else str(runner)
-        choices.append((str(runner.id), f"{name}: {', '.join(sorted(runner.pools))} ({state_of(runner).words})"))
+        state = state_of(runner).words + (", no sandbox" if runner.lacks_sandbox else "")
+        choices.append((str(runner.id), f"{name}: {', '.join(sorted(runner.pools))} ({state})"))
     return choices

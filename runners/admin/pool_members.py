@@ -1,13 +1,15 @@
-"""The dialogs that choose which runners serve a pool, and give borrowed ones back."""
+"""The dialogs that choose which runners serve a pool, resume them, and give borrowed or reserved ones back."""
 
+from collections import defaultdict
 from collections.abc import Callable, Iterable
 from datetime import timedelta
-from functools import cached_property, partial
-from typing import Any
+from functools import cached_property
+from typing import Any, NamedTuple
 from uuid import UUID
 
 from django import forms
-from django.db.models import Case, Sum, When
+from django.db.models import Case, QuerySet, Sum, When
+from django.http import HttpRequest
 from unfold.widgets import UnfoldAdminCheckboxSelectMultipleWidget, UnfoldBooleanSwitchWidget
 
 from config.shared.admin.confirmation import ConfirmSummaryMixin
@@ -20,22 +22,37 @@ from judging.health.job_times import with_lease
 from judging.health.queries import with_contact
 from judging.health.runner_alerts import unequal_with
 from judging.health.runner_states import working
+from judging.health.spare_runners import MOST_PROPOSED
 from judging.health.survey import Survey
 from judging.models import Result
 from judging.queue.loans import return_loans
 from judging.queue.runners import retag_runners
-from judging.text import identifier
+from judging.text import identifier, listed
 from runners.admin.pool_choice import pool_names, runner_choices
-from runners.admin.stranding import StrandingMixin
+from runners.admin.stranding import LOOK_AHEAD, RunnersLockMixin, StrandingMixin
 from runners.models import BY_NAME, DEFAULT_POOL, Runner, RunnerState, lent_to, serves
 
 MOST_RUNNERS = 500
-LOOK_AHEAD = timedelta(weeks=1)
-"""Runners are often borrowed days before their contest."""
 POOL_NOTES = Hook[Callable[[str], Iterable[str]]]()
 """Each gets a pool's name, and returns notes for the dialog that chooses its runners."""
-SHORT_OF_WORKERS = Hook[Callable[[str, int], Iterable[str]]]()
-"""Each gets a pool and a number of workers, and warns of the contests that need more."""
+
+
+class Reserved(NamedTuple):
+    """A pool's reservation. `summary` says what `give_back` restores."""
+
+    contest: Any
+    runners: list[Runner]
+    summary: list[str]
+    give_back: Callable[[], object]
+
+
+RESERVATIONS = Hook[Callable[[str], Reserved | None]]()
+"""Each gets a pool's name."""
+RESERVE = "contests.reserve_room"
+
+
+def reservation_of(pool: str) -> Reserved | None:
+    return next(filter(None, (find(pool) for find in RESERVATIONS)), None)
 
 
 class PoolMembersForm(StrandingMixin, ConfirmSummaryMixin, NoteForm):
@@ -92,7 +109,7 @@ class PoolMembersForm(StrandingMixin, ConfirmSummaryMixin, NoteForm):
         return cleaned_data | {"changes": changes}
 
     def get_consequences(self) -> list[str]:
-        return [] if self.errors else self.get_stranded(self.retag)
+        return [] if self.errors else self.get_stranded(self.retag, counts_workers=True)
 
     def retag(self) -> None:
         retag_runners({runner.id: tags for runner, tags in self.cleaned_data["changes"]})
@@ -104,45 +121,97 @@ class PoolMembersForm(StrandingMixin, ConfirmSummaryMixin, NoteForm):
         return pool_names(sorted(runner.pools ^ {self.pool}))
 
 
-class ReturnLoansForm(StrandingMixin, ConfirmSummaryMixin, NoteForm):
-    """Name the borrowed runners, and ask if the pool cannot do without them."""
+def paused_in(pool: str) -> QuerySet[Runner]:
+    """A paused fleet stands for its members."""
+    runners = Runner.objects.filter(serves(pool), state=RunnerState.APPROVED, fleet__paused_at=None)
+    return runners.exclude(paused_at=None).order_by(BY_NAME, "id")
 
-    warns_on_opening = True
+
+class ResumePoolForm(RunnersLockMixin, ConfirmSummaryMixin, NoteForm):
+    """Name a pool's paused runners, and why they were paused."""
 
     @cached_property
-    def lent(self) -> list[Runner]:
-        return list(lent_to(self.obj.name))
+    def paused(self) -> list[Runner]:
+        return list(paused_in(self.obj.name))
 
     def get_digest(self) -> str:
-        return digest_of([runner.id for runner in self.lent])
+        return digest_of([runner.id for runner in self.paused])
 
     def get_refusal(self) -> str:
-        return "" if self.lent else "This pool has no borrowed runners."
+        return "" if self.paused else "No runner of this pool is paused."
+
+    def get_summary(self) -> list[str]:
+        by_reason = defaultdict(list)
+        for runner in self.paused:
+            by_reason[runner.paused_reason or "paused without a note"].append(runner.name)
+        return [f"{listed(names, most=MOST_PROPOSED)}: {reason}" for reason, names in by_reason.items()]
+
+
+class GiveBackForm(StrandingMixin, ConfirmSummaryMixin, NoteForm):
+    """Name a pool's borrowed and reserved runners, and ask if any work cannot do without them."""
+
+    # A program that knows only of loans does not send it.
+    ends_reservation = forms.BooleanField(
+        label="End the reservation too",
+        required=False,
+        initial=True,
+        widget=UnfoldBooleanSwitchWidget,
+    )
+    field_order = ("ends_reservation", "anyway")
+    warns_on_opening = True
+
+    def __init__(self, *args: Any, request: HttpRequest, obj: Any) -> None:
+        self.pool = self.get_pool(obj)
+        self.lent = list(lent_to(self.pool))
+        self.reserved = reservation_of(self.pool) if request.user.has_perm(RESERVE) else None
+        super().__init__(*args, request=request, obj=obj)
+        if not self.reserved:
+            del self.fields["ends_reservation"]
+        elif not self.lent:
+            self.fields["ends_reservation"].widget = forms.HiddenInput()
+
+    def get_pool(self, obj: Any) -> str:
+        return str(obj.name)
+
+    @property
+    def ending(self) -> Reserved | None:
+        """Return the reservation, if it ends too."""
+        return self.reserved if not self.is_bound or self.cleaned_data.get("ends_reservation") else None
+
+    def get_digest(self) -> str:
+        return digest_of([runner.id for runner in self.lent] + (self.reserved.summary if self.reserved else []))
+
+    def get_refusal(self) -> str:
+        return "" if self.lent or self.reserved else "This pool has no runners that you can give back."
 
     def get_summary(self) -> Iterable[str]:
         for runner in self.lent:
-            yield f"{runner.name} keeps {', '.join(sorted(runner.pools - {self.obj.name}))}."
+            yield f"{runner.name} keeps {', '.join(sorted(runner.pools - {self.pool}))}."
+        yield from self.reserved.summary if self.reserved else ()
+
+    def give_back(self) -> None:
+        if self.ending:
+            self.ending.give_back()
+        else:
+            return_loans(self.pool)
 
     def get_consequences(self) -> list[str]:
-        pool = self.obj.name
-        stranded = self.get_stranded(partial(return_loans, pool), within=LOOK_AHEAD)
-        return stranded or list(self._shortages())
+        harm = self.get_stranded(self.give_back, within=LOOK_AHEAD, counts_workers=True)
+        return [*harm, *self._overload()]
 
-    def _shortages(self) -> Iterable[str]:
-        """Compare the workers that stay with the forecasts, and with those that were lately busy."""
+    def _overload(self) -> Iterable[str]:
+        """Compare the workers that stay with those that were lately busy."""
         survey, leaving = Survey(), {str(runner.id) for runner in self.lent}
+        if self.ending or not any(work.is_running and self.pool in work.pools for work in survey.expected):
+            return
         staying = 0
         for group in working(survey.groups):
-            if self.obj.name in group.sample.pools and str(group.sample.fleet_id) not in leaving:
+            if self.pool in group.sample.pools and str(group.sample.fleet_id) not in leaving:
                 staying += group.sample.workers * len(set(group.ids) - leaving)
-        for warn in SHORT_OF_WORKERS:
-            yield from warn(self.obj.name, staying)
-        if not any(work.is_running and self.obj.name in work.pools for work in survey.expected):
-            return
         lately = Result.objects.filter(
-            job__lane__pools__contains=[self.obj.name],
+            job__lane__pools__contains=[self.pool],
             job__finished_at__gt=survey.now - ARRIVALS_WITHIN,
         )
         busy = with_lease(lately).aggregate(busy=Sum("lease", default=timedelta()))["busy"]
         if busy > staying * ARRIVALS_WITHIN:
-            yield f"The other runners of {self.obj.name} are too few for the jobs that it gets now."
+            yield f"The other runners of {self.pool} are too few for the jobs that it gets now."

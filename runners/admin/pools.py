@@ -9,9 +9,10 @@ from typing import Any
 from django.contrib import admin
 from django.http import HttpRequest, HttpResponse
 from django.template.response import TemplateResponse
+from django.urls import reverse
 
 from config.shared.admin import html
-from config.shared.admin.action_views import log_changes
+from config.shared.admin.action_views import Redirect, log_changes
 from config.shared.admin.decorators import column, dialog_action
 from config.shared.admin.forms import NoteForm
 from config.shared.admin.merging import MergingModelForm
@@ -30,14 +31,14 @@ from judging.health.survey import Survey
 from judging.health.why_waiting import URGENT
 from judging.health.work_alerts import of_work
 from judging.models import Job
-from judging.queue.loans import return_loans
 from judging.queue.runner_locks import runners_lock
+from judging.queue.runners import resume_runners
 from judging.rules.states import JobState
 from judging.text import listed, many, roughly
 from runners.admin.fallback import FallbackForm
 from runners.admin.performance import add_standing
 from runners.admin.pool_choice import pool_name
-from runners.admin.pool_members import PoolMembersForm, ReturnLoansForm
+from runners.admin.pool_members import GiveBackForm, PoolMembersForm, ResumePoolForm, paused_in, reservation_of
 from runners.models import BY_NAME, Loan, Pool, Runner, RunnerState, lent_to, pools_of, serves
 
 MOST_WAITING = 20
@@ -79,7 +80,7 @@ class PoolAdmin(BaseAdmin):
     ordering = [BY_NAME]
     change_list_template = "operators/shared/live_list.html"
     list_before_template = "operators/runners/pools_intro.html"
-    list_display: Any = ["pool", "runners", "waiting", "wait", "oldest", "description"]
+    list_display: Any = ["pool", "runners", "waiting", "wait", "oldest"]
     search_fields = ("name", "description")
     fieldsets: Any = [
         (None, {"fields": ["name", "description"]}),
@@ -89,7 +90,7 @@ class PoolAdmin(BaseAdmin):
         ),
     ]
     when_empty = "A pool is made when a runner, a part or a contest first names it."
-    actions_detail = ["retag_runners", "choose_fallback", "give_back"]
+    actions_detail = ["retag_runners", "choose_fallback", "resume", "give_back"]
 
     def prepare_objects(self, request: HttpRequest, objects: list[Any]) -> None:
         survey = Survey()
@@ -112,7 +113,7 @@ class PoolAdmin(BaseAdmin):
         """Work and runners carry the name: it changes by its own dialog, everywhere at once."""
         return ["name"] if obj else []
 
-    pool = column("Pool", lambda row: html.named(row.name))
+    pool = column("Pool", lambda row: html.named(row.name, below=row.description))
     runners = column("Runners", "runners/pool_runners_cell")
     waiting = column("Waiting jobs", lambda row: f"{row.backlog.jobs:,}")
     wait = column("A new job waits", lambda row: roughly(row.state.wait))
@@ -144,6 +145,7 @@ class PoolAdmin(BaseAdmin):
             "title": f"Pool {pool.name}",
             "pool": pool,
             "runners": runners,
+            "reserved": reservation_of(pool.name),
             "lent": _names(lent_to(pool.name)),
             "helpers": _helpers_of(pool),
             "helped": list(pool.helped_pools.all()),
@@ -186,17 +188,39 @@ class PoolAdmin(BaseAdmin):
         return form.save()
 
     @dialog_action(
-        description="Give runners back",
-        permissions=["runners.retag_runner"],
-        help_text="The borrowed runners leave this pool. They finish what they judge.",
-        form_submit_text="Give them back",
-        form_class=ReturnLoansForm,
-        icon="undo",
-        is_available=lambda pool: lent_to(pool.name).exists(),
+        description="Resume runners",
+        permissions=["runners.pause_runner"],
+        help_text="The paused runners of this pool are given jobs again.",
+        form_submit_text="Resume these runners",
+        form_class=ResumePoolForm,
+        icon="play_arrow",
+        is_available=lambda pool: paused_in(pool.name).exists(),
     )
-    def give_back(self, request: HttpRequest, pool: Pool, form: ReturnLoansForm) -> str:
+    def resume(self, request: HttpRequest, pool: Pool, form: ResumePoolForm) -> str:
         if refusal := form.get_refusal():
             raise Refusal(refusal)
-        runners = return_loans(pool.name)
-        _log_pools(request, runners, form)
-        return f"{pool.name} gave back {_names(runners)}."
+        resume_runners([runner.id for runner in form.paused])
+        log_changes(request, {runner: f"{runner.name} is given jobs again." for runner in form.paused}, form)
+        return f"Resumed {_names(form.paused)}."
+
+    @dialog_action(
+        description="Give runners back",
+        permissions=["runners.retag_runner"],
+        help_text="The borrowed and the reserved runners leave this pool. They finish what they judge.",
+        form_submit_text="Give them back",
+        form_class=GiveBackForm,
+        icon="undo",
+        is_available=lambda pool: lent_to(pool.name).exists() or bool(reservation_of(pool.name)),
+    )
+    def give_back(self, request: HttpRequest, pool: Pool, form: GiveBackForm) -> str | Redirect:
+        leaving = [*form.lent, *(form.ending.runners if form.ending else ())]
+        if not leaving and not form.ending:
+            raise Refusal(form.get_refusal() or "This pool has no borrowed runners.")
+        form.give_back()
+        _log_pools(request, Runner.objects.filter(id__in=[runner.id for runner in leaving]), form)
+        message = f"{pool.name} gave back {_names(leaving) or 'its runners'}."
+        if not form.ending:
+            return message
+        log_changes(request, {form.ending.contest: message}, form)
+        # The pool ends with its reservation, unless something else names it.
+        return Redirect(message, reverse("admin:runners_pool_changelist"))

@@ -8,8 +8,12 @@ from config.shared.admin.confirmation import ConfirmWarningsMixin
 from config.shared.admin.forms import ActionForm
 from judging.errors import Refusal, StorageBusy, StorageUnavailable
 from judging.health.coverage import SOON
+from judging.health.needs import left_short_by
 from judging.health.stranding import stranded_by
 from judging.queue.runner_locks import runners_lock
+
+LOOK_AHEAD = timedelta(weeks=1)
+"""Runners are often borrowed days before their contest."""
 
 
 class RunnersLockMixin(ActionForm):
@@ -23,14 +27,27 @@ class RunnersLockMixin(ActionForm):
 class StrandingMixin(RunnersLockMixin, ConfirmWarningsMixin):
     """For a form whose `get_consequences` calls `get_stranded`."""
 
-    def get_stranded(self, change: Callable[[], object], *, within: timedelta | None = None) -> list[str]:
-        """Try the change, and roll it back. Without `within`, a program hears only of waiting jobs."""
+    def get_stranded(
+        self,
+        change: Callable[[], object],
+        *,
+        within: timedelta | None = None,
+        counts_workers: bool = False,
+    ) -> list[str]:
+        """Try the change, and roll it back. Without `within`, a program hears only of waiting jobs.
+
+        With `counts_workers`, a person also hears of contests that would have too few. Reserving,
+        borrowing and giving back ask that.
+        """
         if within is None and self.is_from_person:
             within = SOON
         try:
-            return stranded_by(change, within=within, only_unmatched=not self.is_from_person)
+            stranded = stranded_by(change, within=within, only_unmatched=not self.is_from_person)
+            if counts_workers and self.is_from_person and not stranded:
+                return left_short_by(change, within=LOOK_AHEAD)
         except (StorageBusy, StorageUnavailable):
             raise
         except Refusal:
             # The action itself will tell of that.
             return []
+        return stranded

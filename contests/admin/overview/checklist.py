@@ -60,8 +60,6 @@ def _times(contest: Activity) -> Iterator[Check]:
     outside = ", ".join(part.title for part in parts_outside(schedule))
     if outside:
         yield Check(WRONG, f"Outside the contest's times: {outside}", *change)
-    else:
-        yield Check(DONE, "Name and time")
     # A class's weeks may well overlap.
     if kind_of(contest) == ContestKind.OLYMPIAD:
         for day, later in combinations(schedule.parts, 2):
@@ -87,7 +85,8 @@ def _problems(contest: Activity, rows: Sequence[Row], steps: str) -> Iterator[Ch
     if without := [row.balloon.letter for row in rows if row.readability.state is State.MISSING]:
         words = worded("No statement in the package of {}: $teams need it on paper", contest)
         yield Check(WARNING, words.format(", ".join(without)), *show)
-    yield Check(DONE, many(len(rows), "problem")) if rows else Check(TO_DO, "No problems yet", *show)
+    if not rows:
+        yield Check(TO_DO, "No problems yet", *show)
 
 
 def _scoring(contest: Activity, rows: Sequence[Row]) -> Iterator[Check]:
@@ -136,9 +135,7 @@ def _teams(contest: Activity, steps: str) -> Iterator[Check]:
     if contest.enrolment_open:
         yield Check(DONE, f"Anyone may join: {teams} so far", "Show", address)
         return
-    if count:
-        yield Check(DONE, teams)
-    else:
+    if not count:
         yield Check(TO_DO, worded("No $teams yet", contest), worded("Add $teams", contest), address)
     if count and contest.sheet_made_at is None:
         address = reverse("admin:contests_activity_print_passwords", args=[contest.id])

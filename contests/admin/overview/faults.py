@@ -19,12 +19,16 @@ from judging.health.pool_alerts import BEHIND
 from judging.health.queue_alerts import GIVEN_UP
 from judging.health.runner_alerts import SILENT
 from judging.health.spare_runners import RETAG
+from judging.health.work_alerts import RESUME
 from judging.models import Job
 from judging.rules.states import JobState
 from judging.rules.wording import reworded
-from judging.text import many
+from judging.text import listed, many
+from runners.models import BY_NAME, Runner
 
 MOST_OF_A_KIND = 5
+OF_THE_SITE = frozenset({RETAG, RESUME})
+"""The permissions of the buttons that change the site's runners."""
 
 
 def fault_matters(contest: Activity, tasks: Sequence[Assignment], now: datetime, *, is_polled: bool) -> Iterator[Matter]:
@@ -37,6 +41,9 @@ def fault_matters(contest: Activity, tasks: Sequence[Assignment], now: datetime,
     # One line is enough for a contest that waits in several pools.
     for repeated in [alert for alert in concerning if alert.kind is BEHIND][1:]:
         concerning.remove(repeated)
+    silent = [alert for alert in concerning if alert.kind is SILENT and not alert.red]
+    if len(silent) > 1:
+        concerning = [alert for alert in concerning if alert not in silent]
     for alert, more in first_of_each_kind(concerning, MOST_OF_A_KIND):
         task = next((task for task in tasks if task.lane_id in alert.concerns), None)
         matter = _matter(alert, contest, task, now)
@@ -46,6 +53,8 @@ def fault_matters(contest: Activity, tasks: Sequence[Assignment], now: datetime,
         yield matter
         if more:
             yield _more(matter, more)
+    if len(silent) > 1:
+        yield _all_silent(silent)
 
     if any(alert.key == UNCHECKED.key(alerts_of_contests.name) for alert in alerts):
         return
@@ -75,11 +84,25 @@ def _matter(alert: Alert, contest: Activity, task: Assignment | None, now: datet
         # A colleague must not learn of pools, and the cause can name another organization's contest.
         detail = f"{alert.headline} {alert.remedy}"
         matter = replace(matter, matter=BEHIND.key(contest.id), bold="Submissions wait too long.", detail=detail, names_runners=False)
-    if alert.permission == RETAG:
-        return replace(matter, button=alert.button, address=str(alert.dialog), permission=RETAG)
+    if alert.permission in OF_THE_SITE:
+        return replace(matter, button=alert.button, address=str(alert.dialog), permission=alert.permission)
     if alert.kind is SILENT:
         return _with_its_job(matter, contest, UUID(alert.row), now)
     return matter
+
+
+def _all_silent(alerts: Sequence[Alert]) -> Matter:
+    runners = Runner.objects.filter(id__in=[alert.row for alert in alerts]).order_by(BY_NAME)
+    return Matter(
+        SILENT.key(),
+        f"{len(alerts)} runners do not answer:",
+        f"{listed(runners.values_list('name', flat=True))}.",
+        "Open runners",
+        reverse(Mend.RUNNERS.route),
+        min(filter(None, (alert.since for alert in alerts)), default=None),
+        red=False,
+        names_runners=True,
+    )
 
 
 def _more(last: Matter, count: int) -> Matter:

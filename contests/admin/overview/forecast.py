@@ -12,7 +12,6 @@ from django.urls import reverse
 
 from contests.admin.shared.page import contests_of, limit_in
 from contests.matters import WARNING, Check
-from contests.models import Activity
 from contests.models.options import ContestKind, kind_of
 from contests.pools.expected import CAN_WAIT, work_of
 from contests.pools.forecast import RUSH_SECONDS, Forecast, overlapping
@@ -29,19 +28,19 @@ from runners.models import Pool
 MANY_TEAMS = 30
 
 
-def forecast_panel(request: HttpRequest, contest: Activity) -> dict[str, Any]:
+def forecast_panel(request: HttpRequest, forecast: Forecast) -> dict[str, Any]:
     """Return nothing for a contest without problems. The problem with the fewest workers decides."""
-    forecast = Forecast(contest)
+    contest = forecast.contest
     if not forecast.demands:
         return {}
     pools = {pool for demand in forecast.demands for pool in demand.work.pools}
     # Work in other pools counts only with a forecast, where it shares runners.
     nearby = overlapping(forecast.problems).filter(~CAN_WAIT | Q(lane__pools__overlap=list(pools)))
-    needs = Needs(work_of(nearby), forecast.survey)
+    needs = Needs(work_of(nearby), forecast.survey, known={contest.id: forecast.workers_needed})
     weakest = min(forecast.demands, key=lambda demand: demand.workers)
     known = needs.of_contest(contest.id)
     # Without a forecast, it needs one worker at least.
-    need = known or Need([weakest], 1, weakest.serving, weakest.workers)
+    need = known or Need([weakest], 1, weakest.serving, weakest.workers, forecast.survey)
     unit = need.unit
     rivals = [work for work in needs.works if work.contest != contest.id and pools.intersection(work.pools)]
     uncounted = [work for work in rivals if not known or work.contest not in needs.forecasts]
@@ -68,7 +67,7 @@ def forecast_panel(request: HttpRequest, contest: Activity) -> dict[str, Any]:
             panel["doubt"] = f"The pool must grow to {many(need.needed, unit)}"
 
     if need.most_workers < need.needed and panel["is_of_site"] and request.user.has_perm(RETAG):
-        panel["offer"] = need.offer(forecast.survey)
+        panel["offer"] = need.offer
         panel["fleet"] = need.fleets[0].sample if need.fleets else None
         panel["must_add"] = need.workers + sum(need.absent.values()) < need.needed
     return panel

@@ -13,6 +13,7 @@ from contests.access import EVERYTHING, is_frozen
 from contests.admin.overview.account import account_panel
 from contests.admin.overview.attention import LATELY, lines, of_features, serves
 from contests.admin.overview.checklist import after_end, allowed, before_start
+from contests.admin.overview.faults import OF_THE_SITE
 from contests.admin.overview.forecast import forecast_panel
 from contests.admin.overview.secrets import leak_matters
 from contests.admin.problems import list_view as problems
@@ -37,7 +38,6 @@ from contests.standings.timetable import Timetable
 from contests.visibility import submissions_in
 from judging.health import queries
 from judging.health.runner_states import state_of
-from judging.health.spare_runners import RETAG
 from judging.health.stalled_jobs import mark_stalled, stalls
 from judging.health.survey import Survey
 from judging.models import Job
@@ -62,8 +62,9 @@ def page(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     context["machines"] = sight_of(request).of_the_site(context["machines"])
     if is_to_finish and sight_of(request).sees_the_site:
         context["account"] = account_panel(request, viewer.contest, viewer.now)
-    if viewer.phase == "running" and sight_of(request).sees_the_site and Forecast(viewer.contest).workers_needed:
-        context["forecast"] = forecast_panel(request, viewer.contest)
+    if viewer.phase == "running" and sight_of(request).sees_the_site and not is_class(viewer.contest):
+        forecast = Forecast(viewer.contest, Survey(viewer.now))
+        context["forecast"] = forecast_panel(request, forecast) if forecast.workers_needed else {}
     if is_class(viewer.contest):
         context["progress"] = progress.first_rows(viewer, TOP)
     return shown(request, "operators/overview/overview.html", viewer, viewer.contest.title, checks=checks, **context)
@@ -79,14 +80,14 @@ def _for_reader(request: HttpRequest, viewer: Viewer, attention: list[tuple[Matt
         taken = takers(viewer.contest, now=viewer.now)
         attention = [*attention, *((matter, taken.get(matter.matter)) for matter in leaks)]
     if sight.limit:
-        attention = [(replace(matter, button="") if matter.permission == RETAG else matter, taker) for matter, taker in attention]
+        attention = [(replace(matter, button="") if matter.permission in OF_THE_SITE else matter, taker) for matter, taker in attention]
     if sight.sees_the_site:
         return attention
     told = []
     for matter, taker in attention:
         if matter.names_runners:
             continue
-        if matter.permission != RETAG and may_open(request, matter.address):
+        if matter.permission not in OF_THE_SITE and may_open(request, matter.address):
             told.append((replace(matter, detail=""), taker))
         else:
             told.append((replace(matter, detail="Tell the administrator.", button=""), taker))
@@ -109,7 +110,7 @@ def _steps(request: HttpRequest, viewer: Viewer) -> dict[str, Any]:
         todo = "teams"
     else:
         todo = ""
-    forecast = forecast_panel(request, viewer.contest) if sight_of(request).sees_the_site else {}
+    forecast = forecast_panel(request, Forecast(viewer.contest)) if sight_of(request).sees_the_site else {}
     found["forecast"] = forecast
     of_contest = before_start(viewer, found["problems"], doubt=forecast.get("doubt", ""))
     checks = allowed([*found["incoming"], *of_contest], request.user)

@@ -15,7 +15,7 @@ from config.shared.admin.forms import NoteForm
 from config.shared.admin.merging import MergingModelForm
 from config.shared.admin.options import BaseAdmin
 from config.shared.limit import is_for_single_contests
-from contests.models import Activity, Round
+from contests.models import Activity, Reservation, Round
 from contests.pools import routing
 from judging.health import queries
 from judging.health.why_waiting import Squad, strength
@@ -57,6 +57,16 @@ class RetagContestForm(NoteForm, RetagMixin):
         lanes = list(self.lanes())
         yield f"This moves {many(len(lanes), 'problem')} at once, waiting jobs included."
         yield format_html("Judged now by {}.", ability(lanes))
+
+    def get_consequences(self) -> list[str]:
+        """A person is also asked before other work joins a reserved pool."""
+        warnings = super().get_consequences()
+        if self.is_from_person:
+            joined = set(self.cleaned_data.get("tags", ())) - set(self.get_current_pools())
+            rooms = Reservation.objects.filter(pool__in=joined).exclude(activity=self.own_contest)
+            for room in rooms.select_related("activity").order_by("pool"):
+                warnings.append(f"{room.pool} is reserved for {room.activity.title}. Its runners leave when they are given back.")
+        return warnings
 
     def retag(self, tags: list[str]) -> None:
         if isinstance(self.obj, Round):

@@ -13,11 +13,9 @@ from config.shared.admin.extensions import AdminExtension, register_extension
 from config.shared.admin.forms import NoteForm
 from contests.models import Activity, Reservation, ReservedRunner, Round
 from contests.pools import usage
-from contests.pools.expected import expected_work
-from contests.pools.forecast import Forecast
 from judging.text import many
 from runners.admin.pool_choice import pool_name
-from runners.admin.pool_members import LOOK_AHEAD, POOL_NOTES, SHORT_OF_WORKERS
+from runners.admin.pool_members import POOL_NOTES
 from runners.admin.stranding import RunnersLockMixin
 from runners.models import DEFAULT_POOL, Pool, Runner
 
@@ -61,14 +59,6 @@ def reservation_notes(pool: str) -> list[str]:
     return notes
 
 
-@SHORT_OF_WORKERS.add
-def contests_that_need_more(pool: str, workers: int) -> Iterable[str]:
-    near = {work.contest for work in expected_work(LOOK_AHEAD) if pool in work.pools}
-    for contest in Activity.objects.filter(id__in=near).select_related("options").order_by("title"):
-        if (Forecast(contest).workers_needed or 0) > workers:
-            yield f"{contest.title} would be left with too few runners."
-
-
 def _users_of(pool: Any) -> str:
     contests = many(pool.use.activities, "contest")
     return f"{contests}, {many(pool.use.rounds, 'part')}" if pool.use.rounds else contests
@@ -77,7 +67,6 @@ def _users_of(pool: Any) -> str:
 @register_extension(Pool)
 class ContestPoolExtension(AdminExtension):
     list_display = ["contests"]
-    list_display_before = "description"
     actions_detail = ["rename"]
 
     contests = column("Contests", _users_of)

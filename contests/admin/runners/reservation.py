@@ -1,7 +1,9 @@
 """The dialogs that set runners apart for an activity and give them back."""
 
+from collections import defaultdict
 from collections.abc import Iterable
 from datetime import timedelta
+from functools import partial
 from typing import Any
 from uuid import UUID
 
@@ -15,8 +17,10 @@ from contests.pools import reservation
 from judging.health.queries import with_contact
 from judging.health.runner_alerts import unequal_to_fallback
 from judging.queue.fallbacks import fallback_names
+from judging.text import listed
 from runners.admin.pool_choice import pool_name, runner_choices
-from runners.admin.stranding import RunnersLockMixin, StrandingMixin
+from runners.admin.pool_members import RESERVATIONS, GiveBackForm, Reserved
+from runners.admin.stranding import StrandingMixin
 from runners.models import BY_NAME, Pool, Runner, RunnerState, pools_of
 
 MOST_MACHINES = 500
@@ -88,17 +92,35 @@ class ReserveRunnersForm(StrandingMixin, NoteForm):
         if not runners or pool is None:
             return []
         unequal = unequal_to_fallback(Pool(name=pool), self.cleaned_data.get("fallback"), members=Q(id__in=runners))
-        return [*self.get_stranded(self.reserve, within=LASTS), *unequal]
+        return [*self.get_stranded(self.reserve, within=LASTS, counts_workers=True), *unequal]
 
 
-class GiveRunnersBackForm(RunnersLockMixin, NoteForm):
-    """List the pools and tags that are put back."""
+class GiveRunnersBackForm(GiveBackForm):
+    """The pool's dialog, opened from its contest. Here the reservation always ends."""
 
-    def get_summary(self) -> Iterable[object]:
-        room = Reservation.objects.filter(activity=self.obj).first()
-        if room is None:
-            return
-        kept = {each.runner: each.tags_before for each in room.runners.all()}
-        for runner in Runner.objects.filter(id__in=kept).order_by(BY_NAME, "id"):
-            yield f"{runner.name}: {', '.join(pools_of(kept[runner.id]))}"
-        yield f"The contest: {', '.join(pools_of(room.pools_before))}"
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.fields.pop("ends_reservation", None)
+
+    def get_pool(self, obj: Activity) -> str:
+        return obj.reservation.pool if has_room(obj) else ""
+
+    @property
+    def ending(self) -> Reserved | None:
+        return self.reserved
+
+
+@RESERVATIONS.add
+def reserved_as(pool: str) -> Reserved | None:
+    room = Reservation.objects.filter(pool=pool).select_related("activity").first()
+    if room is None:
+        return None
+    kept = dict(room.runners.values_list("runner", "tags_before"))
+    runners = list(Runner.objects.filter(id__in=kept).order_by(BY_NAME, "id"))
+    returning = defaultdict(list)
+    for runner in runners:
+        returning[", ".join(pools_of(kept[runner.id]))].append(runner.name)
+    if room.activity.pools == [pool]:
+        returning[", ".join(pools_of(room.pools_before))].append(room.activity.title)
+    summary = [f"Back to {pools}: {listed(names, most=MOST_MACHINES)}." for pools, names in returning.items()]
+    return Reserved(room.activity, runners, summary, partial(reservation.give_back, room.activity_id))

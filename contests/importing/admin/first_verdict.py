@@ -9,7 +9,9 @@ from django.core.exceptions import PermissionDenied
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.template import Context
+from django.urls import reverse
 from django.utils import timezone
+from django.utils.html import format_html
 from django.views.decorators.http import require_POST
 
 from config.shared.database import database_now
@@ -28,7 +30,7 @@ from judging.transactions import joint_transaction
 from runners.models import Runner, RunnerState
 
 TITLE = "Example"
-NEXT_STEP = "The verdicts appear below in a moment. For a contest of your own, open All contests."
+NEXT_STEP = "The verdicts appear below in a moment. For a contest of your own, open {}."
 LENGTH = timedelta(hours=1)
 """A contest without an end would raise an alert whenever no runner is there."""
 
@@ -62,7 +64,8 @@ def judge_example(request: HttpRequest) -> HttpResponse:
             trials.prove(problem, by=actor(request))
 
     if trial := Verification.objects.filter(version__problem__in=problems.values("problem")).first():
-        messages.success(request, NEXT_STEP)
+        link = format_html('<a class="az-link" href="{}">All contests</a>', reverse("admin:contests_activity_changelist"))
+        messages.success(request, format_html(NEXT_STEP, link))
         return redirect("admin:judging_verification_change", trial.id)
     # The list says why nothing was imported.
     return redirect("jury_problems", contest.slug)

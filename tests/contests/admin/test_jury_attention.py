@@ -30,7 +30,7 @@ def follow(client, button):
     page = client.get(OVERVIEW)
     buttons = [one for one in elements(page, "a.az-button") if one.text.strip() == button]
     assert buttons, words(page)
-    return words(client.get(buttons[0]["href"]))
+    return words(client.get(buttons[0].get("hx-get") or buttons[0]["href"]))
 
 
 def test_a_new_machine_that_could_judge_what_waits_is_allowed_from_there(cup, jury):
@@ -49,7 +49,7 @@ def test_a_paused_machine_is_resumed_from_there(cup, jury, clock):
     Runner.objects.filter(id=factories.box().id).update(name="judge-04", last_seen_at=clock.now(), paused_at=clock.now())
 
     assert "Spring cup cannot be judged. 1 submission waits. 1 runner is paused" in words(jury.get(OVERVIEW))
-    assert "Resume" in follow(jury, "Resume judge-04")
+    assert "judge-04: paused without a note" in follow(jury, "Resume the runners of default")
 
 
 def test_two_paused_machines_are_named_as_paused_though_a_third_does_not_answer(cup, jury, clock):
@@ -59,8 +59,8 @@ def test_two_paused_machines_are_named_as_paused_though_a_third_does_not_answer(
     factories.box(name="judge-06")
 
     assert "Spring cup cannot be judged. 1 submission waits. 2 runners are paused" in words(jury.get(OVERVIEW))
-    listed = follow(jury, "Open the paused runners")
-    assert "Resume the selected runners" in listed
+    listed = follow(jury, "Resume the runners of default")
+    assert "Resume these runners" in listed
     assert ("judge-04" in listed, "judge-05" in listed, "judge-06" in listed) == (True, True, False)
 
 

@@ -111,7 +111,7 @@ ACTS = {
         "fleet_token": "AC",
         "resize_fleet": "AC",
     },
-    "runners.Pool": {"rename": "AC", "retag_runners": "AC", "give_back": "AC"},
+    "runners.Pool": {"rename": "AC", "resume": "AC", "retag_runners": "AC", "give_back": "AC"},
     "contests.Activity": {
         **dict.fromkeys(("add_teacher", "withdraw_invitation", "remove_teacher"), "AC"),
         "change_times": "AC",
@@ -209,7 +209,7 @@ NO_QUESTION = {
         "resume_many",
         "retag_many",
     },
-    "runners.Pool": {"give_back"},
+    "runners.Pool": {"give_back", "resume"},
     "contests.Activity": {"retag", "give_back", "make_public", "open_practice"},
     "contests.Assignment": {"set_limit", "hide_output"},
     "contests.Round": {"retag", "remove"},

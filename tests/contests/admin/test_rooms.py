@@ -168,7 +168,7 @@ def test_nothing_is_given_back_twice(client, finals):
         reservation.give_back(finals.id)
     answer = client.post(f"/admin/contests/activity/{finals.id}/give-back/", {"reason": "again"})
 
-    assert "There is nothing here" in words(answer)
+    assert "no runners that you can give back" in words(answer)
 
 
 def test_reserving_needs_its_permission(staff, finals, boxes):

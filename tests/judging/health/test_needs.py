@@ -5,16 +5,21 @@ from datetime import timedelta
 
 import pytest
 
-from contests.models import Activity, ContestOptions
+from contests.models import Activity, ContestOptions, Reservation
+from contests.pools import reservation
 from contests.pools.routing import retag_activity
+from judging import queue
+from judging.admin.pool_rows import pool_rows, with_tiles
 from judging.health import incidents
+from judging.health.survey import Survey
 from judging.queue.fallbacks import name_fallback
-from runners.models import Runner
+from runners.models import Pool, Runner
 from tests import factories
-from tests.judging.health.test_before_and_after import alerts, judge, lend, move, runners
+from tests.judging.health.test_before_and_after import UNSAFE, alerts, judge, lend, move, runners
 from tests.support.fleets import Fleet
 from tests.support.open_forms import OpenForm
-from tests.support.reading import links, texts
+from tests.support.queue import claimed
+from tests.support.reading import links, texts, words
 from tests.support.three_pools import ThreePools
 
 pytestmark = pytest.mark.exhaustive
@@ -184,7 +189,7 @@ def test_a_fallback_is_named_but_not_counted(site, operator):
     row, [panel] = row_of(operator.get("/admin/health/")), texts(operator.get(SENIORS), "#judging")
 
     assert "3 of 9 needed" in row
-    assert all("fallback pool spare judges meanwhile" in words for words in (alert.words, row, panel))
+    assert all("fallback pool spare judges meanwhile" in text for text in (alert.words, row, panel))
 
 
 def test_a_dead_pool_has_one_alert(site):
@@ -212,3 +217,101 @@ def test_the_panels_remedy_fits_the_cause(site, operator):
     move(site, "twin")
     [address] = links(operator.get("/admin/contest/twin/"), "Add or try one")
     assert operator.get(address).status_code == 200
+
+
+def page_of(pool):
+    return f"/admin/runners/pool/{Pool.objects.get(name=pool).pk}/"
+
+
+def ids(rows):
+    return list(rows.values_list("id", flat=True))
+
+
+@pytest.mark.parametrize("door", ["pool", "contest"])
+def test_joining_a_reserved_pool_and_giving_it_back_both_ask(site, operator, door):
+    [address] = links(operator.get(SENIORS), "Reserve runners")
+    assert OpenForm(operator, address).send(pool="room", runners=ids(runners("hall")))
+    retagging = OpenForm(operator, f"/admin/contests/activity/{site.juniors.id}/retag/")
+    assert not retagging.send(pools=["room"])
+    assert "room is reserved for Seniors." in retagging.errors
+    assert retagging.send(anyway="on")
+
+    page = operator.get(page_of("room") + "change/")
+    assert "Reserved for Seniors: 12 runners." in words(page)
+    [address] = links(page if door == "pool" else operator.get(SENIORS + "settings/"), "Give runners back")
+    dialog = OpenForm(operator, address)
+    assert not dialog.send()
+    assert "No runner would be left to judge Juniors." in dialog.errors
+    assert dialog.send(anyway="on")
+
+    assert not Reservation.objects.exists()
+    assert {runner.pools for runner in runners("hall")} == {frozenset(["hall"])}
+
+
+def test_reserving_and_borrowing_ask_before_a_contest_has_too_few(site, operator):
+    reserving = OpenForm(operator, f"/admin/contests/activity/{site.juniors.id}/reserve/")
+    borrowing = OpenForm(operator, page_of("lab") + "retag-runners/")
+
+    assert not reserving.send(runners=ids(last(4)))
+    assert not borrowing.send(runners=ids(runners("lab-1")))
+
+    assert "Seniors would be left with too few runners." in reserving.errors
+    assert "Juniors would be left with too few runners." in borrowing.errors
+    assert reserving.send(runners=ids(last(3)))
+
+
+def test_a_reserved_pool_can_give_back_only_its_loans(site, operator):
+    reservation.reserve(site.seniors.id, runners=ids(runners("hall")), pool="room")
+    address = page_of("room") + "give-back/"
+    retagger = factories.StaffFactory(permissions=["runners.retag_runner", "runners.view_pool"])
+    for client, sent in ((operator, {}), (factories.logged_in(retagger), {"ends_reservation": "on"})):
+        lend("spare-1", "room")
+        assert client.post(address, sent).status_code == 302
+        assert runners("spare-1").get().tags == ["spare"]
+        client.post(address, sent)
+        assert Reservation.objects.exists()
+
+    lend("spare-1", "room")
+    assert OpenForm(operator, address).send()
+    assert not Runner.objects.filter(tags__contains=["room"]).exists()
+    assert not Reservation.objects.exists()
+
+
+def test_an_idle_trial_is_a_note_and_a_pause_is_undone_by_its_button(site, operator):
+    Activity.objects.filter(slug="juniors").update(demo=True)
+    runners("lab").update(last_seen_at=None)
+    twin(site, seconds=0)
+    for runner in ids(runners("hall")):
+        queue.pause_runner(runner, reason="closing")
+    site.send("hall")
+
+    found = alerts("contest")
+
+    assert [(alert.headline.split()[0], alert.red) for alert in found] == [("Seniors", True), ("Twin", True), ("Juniors", False)]
+    assert "closing" in found[0].remedy
+    assert not found[2].button
+    [address] = links(operator.get(SENIORS), "Resume the runners of hall")
+    assert OpenForm(operator, address).send()
+    assert [alert.red for alert in alerts("contest")] == [False]
+    site.send("lab")
+    assert [alert.red for alert in alerts("contest")] == [True]
+
+
+def test_the_overview_folds_silent_runners_and_no_pool_with_them_is_green(site, operator):
+    cut(site, 3)
+
+    lines = [line for line in texts(operator.get(SENIORS), ".az-task p") if "answer" in line]
+
+    assert lines == ["3 runners do not answer: hall-10, hall-11 and hall-12."]
+    assert texts(operator.get("/admin/runners/pool/"), "td .az-warn") == ["9 idle, 3 away"]
+
+
+def test_tiles_show_what_their_row_counts_and_a_lacking_sandbox(site, operator):
+    rows = pool_rows(Survey(), [])
+    site.send("lab")
+    claimed(runners("lab-1").get().id)
+    assert {tile.status for row in with_tiles(rows) for tile in row.tiles} == {"idle"}
+
+    runners("spare-1").update(machine=UNSAFE)
+    assert "spare-1 idle no sandbox" in texts(operator.get("/admin/health/"), ".az-machines a")
+    assert "spare-1: spare (idle, no sandbox)" in words(operator.get(f"/admin/contests/activity/{site.seniors.id}/reserve/"))

@@ -162,7 +162,7 @@ def test_a_pool_whose_runners_work_off_anothers_queue_promises_nothing(starved, 
     assert metric('assize_pool_expected_wait_seconds{pool="annex"}') is None
 
     starved.send("hall")
-    assert "Its runners are busy with another pool." in texts(operator.get("/admin/live/"), "tr.az-warn")[0]
+    assert "Its runners are busy with another pool." in "".join(texts(operator.get("/admin/live/"), "tr.az-warn, tr.az-bad"))
 
 
 @pytest.mark.gate

@@ -88,7 +88,7 @@ def test_a_room_is_reserved_for_one_activity_and_given_back(visit, log_in, shoot
     reserved = tags(scene)
 
     dialog = asked(page, "Give runners back")
-    dialog.get_by_text("judge-1: hall-a").wait_for()
+    dialog.get_by_text("Back to hall-a: judge-1, judge-2").wait_for()
     answer(dialog, "Give them back")
     told(page, "The runners of aula are back in their pools.")
 

@@ -207,6 +207,8 @@ def _runners(jury: Operating) -> None:
     jury.send("runners_pool_change", pool, query="?edit")
     jury.send("runners_pool_retag_runners", pool, runners=second.id, anyway="on", is_loan="on")
     jury.send("runners_pool_choose_fallback", pool, fallback="default", anyway="on")
+    jury.send("runners_runner_pause", second, anyway="on")
+    jury.send("runners_pool_resume", pool)
     jury.send("runners_pool_give_back", pool, anyway="on")
     jury.send("contests_round_retag", jury.cup.later, pools="hall", anyway="on")
     jury.send("runners_pool_rename", pool, name="aula")

@@ -194,6 +194,7 @@ ON_RUNNERS = {
     "pause": dialog("hall-1 suspect", "runners_runner_pause", lambda s: s.hall_1),
     "pause by script": script("hall-2", lambda s: f"runners/{s.hall_2.id}/pause"),
     "resume": dialog("paused", "runners_runner_resume", lambda s: s.paused),
+    "resume the pool": dialog("paused", "runners_pool_resume", lambda s: s.hall),
     "resume ticked": ticked("paused members", "resume", lambda s: [s.paused, s.paused_member]),
     "retag": dialog("tags", "runners_runner_retag", lambda s: s.hall_1, lambda s: {"more": "lab"}),
     "retag ticked": ticked("tags lent", "retag", lambda s: [s.hall_1, s.lent], lambda s: {"pools": ["finals"]}),

@@ -54,7 +54,7 @@ def test_two_clicks_mend_a_starved_pool(site, visit, log_in, pictures):
     assert box_of(page.locator(".az-pools"))["width"] <= PHONE["width"]
     page.set_viewport_size(SCREEN)
 
-    page.get_by_role("button", name="Add 6 runners to lab").click()
+    page.get_by_role("button", name="Add 6 runners to lab").first.click()
     with page.expect_navigation():
         page.get_by_role("button", name="Retag these runners").click()
     play(site, 5)
@@ -65,7 +65,7 @@ def test_two_clicks_mend_a_starved_pool(site, visit, log_in, pictures):
 
 
 def press(page, button, confirm):
-    page.get_by_role("button", name=button).click()
+    page.get_by_role("button", name=button).first.click()
     with page.expect_navigation():
         page.locator("#dialog").get_by_role("button", name=confirm).click()
 
