@@ -2,7 +2,7 @@
 
 from collections import defaultdict
 from collections.abc import Iterable
-from typing import NamedTuple
+from typing import Any, NamedTuple
 from uuid import UUID
 
 from django.conf import settings
@@ -66,7 +66,7 @@ def help_with_jobs(jobs: Iterable[UUID]) -> dict[UUID, list[Help]]:
     return found
 
 
-def _silence_limits() -> list[object]:
+def _silence_limits() -> list[Any]:
     return [settings.LIMITS.silent_after, settings.LIMITS.connected_within]
 
 

@@ -13,7 +13,7 @@ from judging.text import cut
 
 
 def is_of_fallback(token: UUID | None) -> bool:
-    return Delivery.objects.filter(token=token, is_fallback=True).exists()
+    return token is not None and Delivery.objects.filter(token=token, is_fallback=True).exists()
 
 
 def return_from_fallback(locked: LockedThread, row: JobRow, *, actor: str, reason: str) -> JobRow:
