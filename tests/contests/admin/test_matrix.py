@@ -111,7 +111,7 @@ ACTS = {
         "fleet_token": "AC",
         "resize_fleet": "AC",
     },
-    "runners.Pool": {"rename": "AC", "resume": "AC", "retag_runners": "AC", "give_back": "AC"},
+    "runners.Pool": {"rename": "AC", "resume": "AC", "retag_runners": "AC", "give_back": "AC", "choose_fallback": "AC"},
     "contests.Activity": {
         **dict.fromkeys(("add_teacher", "withdraw_invitation", "remove_teacher"), "AC"),
         "change_times": "AC",
