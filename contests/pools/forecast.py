@@ -185,8 +185,8 @@ def needed_workers(pools: set[str], lanes: Collection[UUID]) -> dict[str, float]
     is_draft = Q(demo=True) | Q(closes_at=None) | Q(participants=None)
     unknown = Activity.objects.filter(id__in=of_contests.keys() - known.keys())
     drafts = set(unknown.filter(is_draft).values_list("id", flat=True))
-    for contest, names in of_contests.items():
-        for name in names:
+    for contest, its_pools in of_contests.items():
+        for name in its_pools:
             needed[name] += known.get(contest, 1 if contest in drafts else math.inf)
     for names in rivals.filter(CAN_WAIT).values_list("lane__pools", flat=True).distinct():
         needed.update({name: max(needed[name], 1) for name in names})

@@ -74,7 +74,7 @@ TOO_FEW = Kind(
 )
 
 
-def too_few_alerts(survey: Survey, stopped: Collection[UUID]) -> Iterator[tuple[Alert, Need]]:
+def too_few_alerts(survey: Survey, stopped: Collection[UUID | str]) -> Iterator[tuple[Alert, Need]]:
     """Yield the needs of running contests that have lost most of their workers. The `stopped` lanes have an alert."""
     lately = Runner.objects.filter(last_seen_at__gt=survey.now - HEARD_WITHIN)
     if not survey.expected or not _has_lost_most_of_a_kind(lately, survey):

@@ -1,8 +1,5 @@
 """A contest's forecast, its borrowed runners, and the account of its judging."""
 
-import json
-from datetime import timedelta
-
 import pytest
 
 from contests.admin.results.everything import members
@@ -13,16 +10,16 @@ from contests.submissions.erase import erase_participant
 from judging import queue
 from judging.health import alert_periods, incidents
 from judging.health.alerts import Alert
-from judging.health.current_alerts import current_alerts
 from judging.health.queue_alerts import AUDIT
 from judging.health.runner_alerts import UNWELL
 from judging.models import AlertPeriod, Lane, Verification
 from judging.queue.loans import return_loans
-from runners.models import Loan, Pool, Runner, lent_to
+from runners.models import Loan, Pool, lent_to
 from tests import factories
 from tests.support.colleagues import accepting, invite
 from tests.support.fleets import Fleet
 from tests.support.open_forms import OpenForm
+from tests.support.pool_steps import UNSAFE, alerts, judge, lend, move, runners, wait
 from tests.support.queue import claimed, renew, report
 from tests.support.reading import links, texts, told, words
 from tests.support.three_pools import ThreePools
@@ -30,7 +27,6 @@ from tests.support.three_pools import ThreePools
 pytestmark = pytest.mark.exhaustive
 JUNIORS = "/admin/contest/juniors/"
 FORECAST = "/api/v1/activities/juniors/judging"
-UNSAFE = '{"isolated":false}'
 
 
 @pytest.fixture
@@ -43,28 +39,6 @@ def operator(site):
     return factories.logged_in(factories.UserFactory(superuser=True))
 
 
-def runners(prefix):
-    return Runner.objects.filter(name__startswith=prefix)
-
-
-def wait(site, **time):
-    site.clock.forward(**time)
-    Runner.objects.update(last_seen_at=site.clock.now())
-
-
-def judge(site, pool, seconds, **props):
-    sent = site.send(pool)
-    job = claimed(runners(f"{pool}-2").get().id, lease_seconds=600)
-    wait(site, seconds=seconds)
-    report(job, queue.Report(verdict="Accepted", props=json.dumps(props)))
-    return sent
-
-
-def move(site, slug="juniors", *, days=1, hours=5):
-    start = site.clock.now() + timedelta(days=days)
-    Activity.objects.filter(slug=slug).update(opens_at=start, closes_at=start + timedelta(hours=hours))
-
-
 def end(site):
     wait(site, seconds=1)
     Activity.objects.filter(slug="juniors").update(closes_at=site.clock.now())
@@ -72,17 +46,6 @@ def end(site):
 
 def panel(client):
     return "".join(texts(client.get(JUNIORS), "#judging"))
-
-
-def alerts(kind):
-    return [alert for alert in current_alerts() if alert.kind.name == kind]
-
-
-def lend(name, pool):
-    runner = runners(name).get()
-    queue.retag(runner.id, tags=[*runner.pools, pool])
-    Loan.objects.create(runner=runner, pool=pool)
-    return runner.id
 
 
 @pytest.mark.parametrize(("seconds", "needed", "tone"), [(50, 2, "good"), (100, 4, "warn"), (101, 5, "bad")])

@@ -15,9 +15,9 @@ from judging.health.survey import Survey
 from judging.queue.fallbacks import name_fallback
 from runners.models import Pool, Runner
 from tests import factories
-from tests.judging.health.test_before_and_after import UNSAFE, alerts, judge, lend, move, runners
 from tests.support.fleets import Fleet
 from tests.support.open_forms import OpenForm
+from tests.support.pool_steps import UNSAFE, alerts, judge, lend, move, runners
 from tests.support.queue import claimed
 from tests.support.reading import links, texts, words
 from tests.support.three_pools import ThreePools

@@ -1,0 +1,45 @@
+"""Steps on a site of `ThreePools`."""
+
+import json
+from datetime import timedelta
+
+from contests.models import Activity
+from judging import queue
+from judging.health.current_alerts import current_alerts
+from runners.models import Loan, Runner
+from tests.support.queue import claimed, report
+
+UNSAFE = '{"isolated":false}'
+
+
+def runners(prefix):
+    return Runner.objects.filter(name__startswith=prefix)
+
+
+def wait(site, **time):
+    site.clock.forward(**time)
+    Runner.objects.update(last_seen_at=site.clock.now())
+
+
+def judge(site, pool, seconds, **props):
+    sent = site.send(pool)
+    job = claimed(runners(f"{pool}-2").get().id, lease_seconds=600)
+    wait(site, seconds=seconds)
+    report(job, queue.Report(verdict="Accepted", props=json.dumps(props)))
+    return sent
+
+
+def move(site, slug="juniors", *, days=1, hours=5):
+    start = site.clock.now() + timedelta(days=days)
+    Activity.objects.filter(slug=slug).update(opens_at=start, closes_at=start + timedelta(hours=hours))
+
+
+def alerts(kind):
+    return [alert for alert in current_alerts() if alert.kind.name == kind]
+
+
+def lend(name, pool):
+    runner = runners(name).get()
+    queue.retag(runner.id, tags=[*runner.pools, pool])
+    Loan.objects.create(runner=runner, pool=pool)
+    return runner.id
