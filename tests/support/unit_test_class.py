@@ -33,6 +33,9 @@ class Class(Course):
     def drop_files(self, files):
         """Return the list of problems after the trial."""
         drop_from_page(self.jury, self.contest, {name: text.encode() for name, text in files.items()})
+        return self.wait_for_trial()
+
+    def wait_for_trial(self):
         run_tasks()
         self.runner.wait_for(self._is_tried)
         return words(self.jury.get(PROBLEMS))

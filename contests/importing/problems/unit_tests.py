@@ -1,5 +1,6 @@
 """Find exercises with Python's unit tests, and make a candidate of each."""
 
+import filecmp
 import re
 import sys
 from collections import defaultdict
@@ -59,7 +60,7 @@ def exercises_below(root: Path) -> dict[Path, dict[str, Path]]:
         owners = [folder for folder in path.parents if folder in folders]
         if owners:
             owned[owners[0]].append(path)
-    return {folder: _with_shared_tests(by_name(paths, folder)) for folder, paths in owned.items()}
+    return {folder: _with_shared(by_name(paths, folder)) for folder, paths in owned.items()}
 
 
 def _with_imports(folder: Path, tests_of: dict[Path, list[Path]], files: list[Path], root: Path) -> Path:
@@ -81,14 +82,18 @@ def _with_imports(folder: Path, tests_of: dict[Path, list[Path]], files: list[Pa
     return folder
 
 
-def _with_shared_tests(files: dict[str, Path]) -> dict[str, Path]:
-    """Add at the top the tests of `solution/` and `starter/`."""
-    shared: dict[str, Path] = {}
+def _with_shared(files: dict[str, Path]) -> dict[str, Path]:
+    """Add at the top the tests of `solution/` and `starter/`, and the files that both have alike."""
+    copies: defaultdict[str, list[Path]] = defaultdict(list)
     for name, path in files.items():
         folder, _, inside = name.partition("/")
-        is_for_testing = is_test_file(path) or path.name == "conftest.py" or TEST_FOLDER.fullmatch(inside.partition("/")[0])
-        if inside and is_role_folder(folder) and is_for_testing:
-            shared.setdefault(inside, path)
+        if inside and is_role_folder(folder):
+            copies[inside].append(path)
+    shared = {}
+    for name, (first, *others) in copies.items():
+        is_alike = others and all(filecmp.cmp(first, other, shallow=False) for other in others)
+        if is_alike or is_test_file(first):
+            shared[name] = first
     return shared | files
 
 

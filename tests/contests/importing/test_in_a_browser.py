@@ -7,8 +7,9 @@ from django.utils import timezone
 
 from contests.models import Assignment
 from contests.schedule.kinds import KINDS
+from judging.models import present_version
 from tests.factories import ActivityFactory
-from tests.support.browser import PHONE
+from tests.support.browser import LAPTOP, PHONE
 from tests.support.dropping import archive, finish_import, problem, under
 from tests.system.browser.asking import told
 
@@ -79,3 +80,25 @@ def test_a_drop_that_does_not_arrive_is_shown_as_an_error(visit, log_in, shoot):
 
     page.locator(".az-refused", has_text="make a ZIP of it").wait_for()
     shoot(page, "drop-failed")
+
+
+@pytest.mark.parametrize("screen", [PHONE, LAPTOP], ids=["phone", "laptop"])
+def test_a_teacher_says_what_each_file_of_her_unit_tests_is(visit, log_in, shoot, screen):
+    ActivityFactory(slug="cup", opens_at=timezone.now() + timedelta(days=1))
+    page = visit(screen)
+    log_in(page, "/admin/contest/cup/")
+    tests = "from taxi import fare\ndef test_fare():\n    assert fare(2) == 6\n"
+    project = {"taxi.py": "from rates import rate\ndef fare(km): return km * rate()", "rates.py": "def rate(): return 1 + 2"}
+    files = project | {"test_taxi.py": tests, "test_hidden.py": tests, "grades_of_the_class_of_2026.csv": "7"}
+
+    page.locator("[name=package]").set_input_files(zipped("taxi.zip", files))
+    finish_import(page)
+    page.locator("[name=candidate]").uncheck()
+    page.get_by_role("combobox", name="rates.py").select_option("given")
+    shoot(page, f"drop-rows-{screen['width']}")
+    assert page.evaluate("document.documentElement.scrollWidth") <= screen["width"]
+    page.get_by_role("button", name="Import the ticked problems").click()
+    finish_import(page)
+
+    notes = present_version(Assignment.objects.get()).origin.notes
+    assert "Pupils write: taxi.py." in notes

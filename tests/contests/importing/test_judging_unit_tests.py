@@ -8,11 +8,12 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from config.launch import PROJECT
 from contests.access import Feedback
 from contests.admin.problems.rows import rows_of
+from contests.models import DropCandidate
 from contests.runs.runnable import runnable
 from judging.models import Job
 from judging.queue.periodic import sweep
 from tests.support.dropping import archive, confirm, drop_from_page
-from tests.support.reading import words
+from tests.support.reading import attributes, words
 from tests.support.tasks import run_tasks
 from tests.support.unit_test_class import PROBLEMS, course  # noqa: F401
 
@@ -68,6 +69,27 @@ def test_a_zip_with_corrected_tests_replaces_the_problem(course):
     assert answer.status_code == 302, words(answer)
     course.send(MODEL, name="leap.py")
     assert course.outcome() == "Accepted"
+
+
+def test_a_project_of_three_files_goes_from_its_question_to_a_pupils_points(course):
+    project = {"leap.py": "from rules import is_leap", "rules.py": MODEL, "answer.txt": "366"}
+    tests = {"test_leap.py": TESTS, "test_hidden.py": "def test_days():\n    assert open('answer.txt').read() == '366'\n"}
+    drop_from_page(course.jury, course.contest, {name: text.encode() for name, text in (project | tests).items()})
+    run_tasks()
+    [address] = attributes(course.jury.get(PROBLEMS), "[data-guesses]", "action")
+    at = [row["name"] for row in DropCandidate.objects.get().rows].index("answer.txt")
+
+    course.jury.post(address, {"candidate": "0", f"row-0-{at}": "solution"})
+
+    course.wait_for_trial()
+    [row] = rows_of(course.contest)
+    assert (row.fault, row.warning) == ("", "")
+    sent = project | {"rules.py": "def is_leap(year): return year % 4 == 0", "answer.txt": "365"}
+    files = [SimpleUploadedFile(name, text.encode()) for name, text in sent.items()]
+    course.send("", file=files, language="python3")
+    assert course.outcome() == "Partial"
+    assert course.cell() == (2, False)
+    assert "test_days" not in course.page()
 
 
 def test_a_lacking_library_gives_no_verdict(course):

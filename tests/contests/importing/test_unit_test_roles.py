@@ -72,6 +72,21 @@ def rows(files):
         ),
         ({"test_all.py": BOTH, "maths.py": ADD} | script("twice.py ."), {"twice.py": "pupils write it", "maths.py": "given"}),
         (PROJECT | script("twice.py ."), {"twice.py": "solution", "maths.py": "given?"}),
+        (
+            {"test_twice.py": TESTS + "def test_files():\n    names = ['page.html']\n    check_submitted_files(names)"},
+            {"twice.py": "pupils write it?", "page.html": "pupils write it"},
+        ),
+        (PLAIN | {"twice.py": "class Double:\n    pass"}, {"twice.py": "starter"}),
+        (PLAIN | {"twice.py": RIGHT + "class Odd(Exception):\n    pass"}, {"twice.py": "solution"}),
+        (PLAIN | {"solution1.py": RIGHT, "solution2.py": RIGHT}, {"solution1.py": "solution", "solution2.py": "not used"}),
+        (
+            {"test_all.py": BOTH, "maths.py": ADD, "data/key.txt": ""} | script("twice.py submission/maths.py submission/key.txt ."),
+            {"twice.py": "pupils write it", "maths.py": "solution", "data/key.txt": "solution"},
+        ),
+        (
+            {"test_twice.py": READS} | under("solution", {"twice.py": RIGHT, "answers.txt": "42"}),
+            {"solution/twice.py": "solution", "solution/answers.txt": "not used?"},
+        ),
         (PLAIN | script("hw1.py /autograder/source/twice.py"), {"twice.py": "pupils write it"}),
     ],
 )
@@ -85,6 +100,13 @@ def test_a_solved_module_does_not_replace_the_pupils(dropped):
     assert failures(package, {"twice.py": TWICE, "maths.py": ADD}) == [""]
     assert failures(package, {"twice.py": TWICE, "maths.py": "def add(a, b): pass"}) != [""]
     assert failures(package, {"twice.py": RIGHT, "maths.py": ""}) == [""]
+
+
+def test_a_file_of_any_name_can_be_the_solution(dropped):
+    package, _ = dropped(PLAIN | {"mine.py": RIGHT, "grades.csv": ""}, {"mine.py": "solution"})
+
+    assert contents(package, "submissions/accepted") == [RIGHT]
+    assert failures(package, {"main.py": RIGHT}) == [""]
 
 
 def test_a_file_that_an_autograder_copies_is_the_pupils(dropped):
@@ -108,11 +130,12 @@ def test_data_that_nothing_names_stays_out_of_the_sandbox(dropped):
 @pytest.mark.parametrize(("pattern", "count"), [("", 1), (", pattern='*.py'", 2)])
 def test_only_the_files_that_gradescope_discovers_count(dropped, pattern, count):
     files = {"tests/test_all.py": TESTS, "tests/disabled_extra.py": TESTS, "run_tests.py": DISCOVER.format(pattern)}
+    files["test_old.py"] = TESTS
 
     package, notes = dropped(files)
 
     assert len(names(package)) == count
-    assert ("Not used: run_tests.py, tests/disabled_extra.py" in notes) == (count == 1)
+    assert ("Not used: run_tests.py, test_old.py, tests/disabled_extra.py" in notes) == (count == 1)
     assert "warning" not in notes
 
 

@@ -163,13 +163,13 @@ def test_fixtures_above_an_exercise_are_named():
     assert notes["two"] == ""
 
 
-def test_tests_that_are_added_to_a_downloaded_original_are_named(dropped):
+def test_tests_that_are_added_to_a_downloaded_original_count(dropped):
     with readings(PLAIN) as found:
         original = {path.name: path.read_text() for path in found.best()[0].folder.iterdir()}
 
-    _, notes = dropped(original | {"test_more.py": TESTS})
+    package, _ = dropped(original | {"test_more.py": TESTS.replace("test_three", "test_more")})
 
-    assert "does not list them: test_more.py" in notes
+    assert names(package) == ["test_three", "test_more"]
 
 
 def test_the_teacher_says_which_files_pupils_write(dropped):

@@ -3,24 +3,31 @@
 import ast
 import posixpath
 import re
+from contextlib import suppress
 from fnmatch import fnmatch
 from pathlib import Path
 
+from contests.importing.formats.source import Unconvertible
 from contests.importing.formats.unit_tests.modules import Modules, last_name, strings_in, text_of
 
 PLAIN_NAME = re.compile(r"\w[\w/.-]*\.\w+")
-FROM_SUBMISSION = re.compile(r"\bsubmission\b/?([^\s;&|]*)[ \t]*([^\s;&|]*)")
+FROM_SUBMISSION = re.compile(r"\bsubmission\b/?([^\s;&|]*)(?=[ \t]*([^\s;&|]*))")
 
 
 def tests_that_run(modules: Modules, tests: list[str]) -> list[str]:
-    """Return the files of tests that `run_tests.py` discovers. Raises Unconvertible."""
+    """Return the files of tests that `run_tests.py` discovers."""
     if "run_tests.py" not in modules.files:
         return tests
-    patterns = []
+    found = []
     for call in _calls(modules, "run_tests.py", "discover"):
-        stated = [*call.args[1:2], *(one.value for one in call.keywords if one.arg == "pattern")]
-        patterns += (strings_in(stated[0]) or ["*"]) if stated else ["test*.py"]
-    return [name for name in tests if any(fnmatch(Path(name).name, one) for one in patterns)] or tests
+        arguments = dict(zip(("start_dir", "pattern"), call.args, strict=False))
+        arguments |= {one.arg or "": one.value for one in call.keywords}
+        texts = {name: getattr(value, "value", None) for name, value in arguments.items()}
+        folder, pattern = texts.get("start_dir"), texts.get("pattern", "test*.py")
+        # Of an argument that is computed, nothing is known.
+        inside = [name for name in tests if isinstance(folder, str) and Path(folder) in Path(name).parents]
+        found += [name for name in inside or tests if not isinstance(pattern, str) or fnmatch(Path(name).name, pattern)]
+    return [name for name in tests if name in found] or tests
 
 
 def submitted_files(modules: Modules, tests: list[str]) -> tuple[list[str], bool]:
@@ -34,13 +41,23 @@ def submitted_files(modules: Modules, tests: list[str]) -> tuple[list[str], bool
             # The tests import a copy by its new name.
             is_renamed = Path(target).suffix == Path(name).suffix and "submission" not in target
             copied[name] = posixpath.basename(target) if is_renamed else name
-    calls = [call for test in tests for call in _calls(modules, test, "check_submitted_files")]
-    checked = [name for call in calls for name in strings_in(call) if name not in copied]
+    checked = [name for test in tests for name in _checked_by(modules, test) if name not in copied]
     names = {name for name in (*copied.values(), *checked) if PLAIN_NAME.fullmatch(name)}
     is_complete = bool(taken) and all(name in copied for name, _ in taken)
     return sorted(name for name in names.difference(tests) if ".." not in name), is_complete
 
 
+def _checked_by(modules: Modules, test: str) -> list[str]:
+    """Return the names that a file hands to `check_submitted_files`, also through a variable."""
+    arguments = [argument for call in _calls(modules, test, "check_submitted_files") for argument in call.args[:1]]
+    variables = set(map(last_name, arguments)) - {""}
+    assignments = [node for node in ast.walk(modules.tree(test)) if isinstance(node, ast.Assign)]
+    arguments += [one.value for one in assignments if last_name(one.targets[0]) in variables]
+    return [name for argument in arguments for name in strings_in(argument)]
+
+
 def _calls(modules: Modules, file: str, function: str) -> list[ast.Call]:
-    nodes = ast.walk(modules.tree(file))
-    return [node for node in nodes if isinstance(node, ast.Call) and last_name(node) == function]
+    with suppress(Unconvertible):
+        nodes = ast.walk(modules.tree(file))
+        return [node for node in nodes if isinstance(node, ast.Call) and last_name(node) == function]
+    return []

@@ -19,7 +19,6 @@ from contests.importing.formats.unit_tests.collecting import (
     tests_in,
 )
 from contests.importing.formats.unit_tests.layout import (
-    LAYOUT_FILE,
     SOLUTION_WORD,
     Layout,
     has_role,
@@ -47,7 +46,6 @@ LEADERBOARD = "These tests are left out, since they are for a leaderboard"
 PARTIAL = "These tests are left out, since they give partial credit"
 UNKNOWN_WEIGHT = "These tests are left out, since their weight is not a plain number from 0 up"
 NOT_FOUND = "These tests are left out. Each must be a function among the others, with a name of its own"
-NOT_LISTED = f"These files of tests are left out, since {LAYOUT_FILE} in the original does not list them"
 UNREAD_POINTS = "Only @weight gives points. Those of these tests are not read"
 NO_ASSERTION = "These tests assert nothing, so wrong programs pass them"
 CAUGHT_ASSERTION = "These tests catch their own failed assertion, so wrong programs can pass them"
@@ -168,7 +166,6 @@ def chosen_tests(modules: Modules, layout: Layout, source: Source) -> list[UnitT
         reasons = [f"{reason}: {listed(names)}." for reason, names in left_out.items()]
         raise Unconvertible(" ".join(["It has no test to judge.", *reasons]))
     source.count_tests(len(chosen))
-    _warn_of_unlisted_files(modules, layout, source)
     _warn_of_doubtful_tests(chosen, source)
     _warn_of_ignored_settings(modules, layout, source)
     return chosen
@@ -195,14 +192,6 @@ def _differing_tests(modules: Modules, file: str, found: list[UnitTest]) -> list
             copies = [test.function for test in tests_in(file, {file: modules.tree(file)})]
             return [copy.name for copy in copies if ast.dump(copy) not in known]
     return []
-
-
-def _warn_of_unlisted_files(modules: Modules, layout: Layout, source: Source) -> None:
-    """A teacher can add tests to a downloaded original, whose layout is settled."""
-    code, _ = code_of_tests(modules, layout)
-    for name, path in modules.files.items():
-        if name not in (*code, *layout.expected, *layout.unused) and not lies_apart(name) and is_test_file(path):
-            source.warn("unlisted tests", NOT_LISTED, [name])
 
 
 def _warn_of_ignored_settings(modules: Modules, layout: Layout, source: Source) -> None:

@@ -17,7 +17,7 @@ HIDDEN_TESTS = "Hidden tests"
 """The name of their row in the question."""
 
 TEST_WORD = re.compile(r"^(?i:(?:unit)?tests?)[-_]?|(?:[-_](?:unit)?t|[-_]?T)ests?$")
-SOLUTION_WORD = re.compile(r"(?i)solutions?|soln?|model|reference|ref|answers?|solved|\w*l(?:ö|oe)sung")
+SOLUTION_WORD = re.compile(r"(?i)solutions?[0-9]?|soln?|model|reference|ref|answers?|solved|\w*l(?:ö|oe)sung")
 STARTER_WORD = re.compile(r"(?i)starters?|skeleton|template|stubs?|handout|scaffold|framework")
 FILLERS = frozenset({"", "code", "file", "files", "src", "sample", "example", "my", "teacher"})
 STAND_INS = frozenset({"pytest", "gradescope_utils"})

@@ -103,10 +103,13 @@ class Modules:
             # Starter code can have blanks that are no Python, and a solution can have a mistake.
             return UNCLEAR
         bodies = [node.body for node in ast.walk(tree) if isinstance(node, FUNCTIONS)]
+        # A class with a base, such as an exception, needs no body.
+        classes = [line for line in tree.body if isinstance(line, ast.ClassDef) and not line.bases]
+        bodies += [one.body for one in classes if all(map(is_placeholder, one.body))]
         work = [line for body in bodies for line in body if not is_placeholder(line)]
         are_constant = [isinstance(getattr(line, "value", None), ast.Constant) for line in work]
         if work and all(are_constant):
-            return UNCLEAR
+            return UNCLEAR + [all(map(is_placeholder, body)) for body in bodies]
         if bodies and not work and any(isinstance(node, ast.Lambda) for node in ast.walk(tree)):
             return UNCLEAR
         script = [line for line in tree.body if not isinstance(line, DEFINITIONS)]

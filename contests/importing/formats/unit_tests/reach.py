@@ -39,10 +39,15 @@ class Reach:
 
     @cached_property
     def tests(self) -> list[str]:
-        if self.stated:
+        if self.stated and LAYOUT_FILE not in self.modules.files:
             return self.stated.tests
-        tests = [name for name, path in self.modules.files.items() if is_test_file(path)]
-        return tests_that_run(self.modules, [name for name in tests if not lies_apart(name)])
+        tests = [name for name, path in self.modules.files.items() if is_test_file(path) and not lies_apart(name)]
+        tests = tests_that_run(self.modules, tests)
+        if self.stated:
+            # A teacher can add tests to a downloaded original.
+            known = {*self.stated.tests, *self.stated.answers()}
+            return [*self.stated.tests, *(name for name in tests if name not in known)]
+        return tests
 
     @cached_property
     def declared(self) -> tuple[set[str], bool]:
@@ -50,7 +55,9 @@ class Reach:
         if self.stated:
             return set(self.stated.expected), LAYOUT_FILE not in self.modules.files
         names, is_complete = submitted_files(self.modules, self.tests)
-        by_name = {Path(name).name: name for name in self.imported}
+        # A script can copy a file into a folder.
+        data = [name for name in self.modules.files if not (name.endswith(".py") or lies_apart(name))]
+        by_name = {Path(name).name: name for name in (*sorted(data, key=len, reverse=True), *self.imported)}
         return {by_name.get(name, name) for name in names}, is_complete
 
     @cached_property
@@ -135,7 +142,7 @@ class Reach:
     def is_named(self, name: str) -> bool:
         """Return True if the code names a data file, or a folder around it."""
         parts = Path(name).parts
-        return name != LAYOUT_FILE and not lies_apart(name) and not self._strings.isdisjoint(parts)
+        return name != LAYOUT_FILE and not self._strings.isdisjoint(parts)
 
     def _original_of(self, name: str, programs: set[str]) -> str:
         """Return `leap.py` for `leap.py`, `solution/leap.py` and `leap_old.py`; empty if none fits."""
@@ -159,7 +166,11 @@ class Reach:
             return name
         versions = [*self.stated.model.items(), *self.stated.starter.items()] if self.stated else []
         target = next((target for target, version in versions if version == name), "")
-        target = target or self._original_of(name, self.programs) or name
+        target = target or self._original_of(name, self.programs)
+        if not target and role == Role.SOLUTION and len(self.programs) == 1 and name not in self.reached:
+            # The teacher knows better than its name.
+            (target,) = self.programs
+        target = target or name
         folder, _, inside = target.partition("/")
         is_moved = inside and is_role_folder(folder) and target not in self.programs
         return inside if is_moved else target

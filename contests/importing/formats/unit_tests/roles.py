@@ -107,6 +107,7 @@ class Exercise(Reach):
     @cached_property
     def files_of_rows(self) -> dict[str, list[str]]:
         """The files that have a row. A folder with many data files has one for all of them."""
+        stated = self.stated.answers() if self.stated else {}
         rows: dict[str, list[str]] = {}
         data: defaultdict[str, list[str]] = defaultdict(list)
         for name in self.modules.files:
@@ -115,16 +116,12 @@ class Exercise(Reach):
             elif name.endswith(".py"):
                 if not self._belongs_to_tests(name):
                     rows[name] = [name]
-            elif self.is_named(name) or self._looks_like_data(name) or name in self._stated_answers:
+            elif self.is_named(name) or self._looks_like_data(name) or name in stated:
                 data[name.partition("/")[0]].append(name)
         for folder, names in data.items():
             is_large = len(names) > MAX_ROWS_OF_FOLDER
             rows |= {f"{folder}/": names} if is_large else {name: [name] for name in names}
         return rows
-
-    @cached_property
-    def _stated_answers(self) -> dict[str, str]:
-        return self.stated.answers() if self.stated else {}
 
     def _belongs_to_tests(self, name: str) -> bool:
         """Return True for a source about which there is nothing to choose."""
@@ -133,7 +130,7 @@ class Exercise(Reach):
             return True
         if path.name == "__init__.py":
             return not self.modules.defined_in(name)
-        return is_test_file(path) and (lies_apart(name) or (bool(self.stated) and name not in self._stated_answers))
+        return is_test_file(path) and lies_apart(name)
 
     @cached_property
     def _versions(self) -> dict[str, dict[Role | None, str]]:
@@ -244,10 +241,12 @@ class Exercise(Reach):
         return not (NO_DATA.fullmatch(file) or HARMLESS_NAME.fullmatch(file) or name == LAYOUT_FILE)
 
     def _read_data(self, name: str) -> tuple[Role, bool]:
+        if lies_apart(name):
+            return Role.UNUSED, self.is_named(name) and self.target(name) not in self.modules.files
         if self.is_named(name):
             # An autograder that copies a whole submission can take this file from there.
             return Role.GIVEN, "run_autograder" in self.modules.files and not self.declared[1]
-        return Role.GIVEN if self.is_for_testing(name) else Role.UNUSED, not lies_apart(name)
+        return Role.GIVEN if self.is_for_testing(name) else Role.UNUSED, True
 
     def _hint(self, name: str) -> str:
         if name.endswith("/"):
