@@ -169,7 +169,8 @@ class Search:
         if all(place.is_package or place.is_empty for place in places):
             return
         for exercise, files in self._exercises():
-            others = [one for one in places if one.path.is_relative_to(exercise.path) or exercise.path.is_relative_to(one.path)]
+            inside = [one for one in places if one.path.is_relative_to(exercise.path)]
+            others = inside or [one for one in places if one.path in exercise.path.parents]
             if others and not any(one.is_package for one in others):
                 unit_tests.read_exercise(exercise, files, workspace)
                 if unit_tests.offer_beside(exercise, others):

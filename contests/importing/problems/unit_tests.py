@@ -65,13 +65,17 @@ def exercises_below(root: Path) -> dict[Path, dict[str, Path]]:
 
 def _with_imports(folder: Path, tests_of: dict[Path, list[Path]], files: list[Path], root: Path) -> Path:
     """Go up from a folder of tests until it has the modules that they import, but no other exercise."""
+    is_shared = any(other.parent == folder.parent for other in tests_of if other != folder)
+    if folder == root or is_shared:
+        return folder
     tests = Modules(by_name(tests_of[folder], folder))
     imported = set()
     with suppress(Unconvertible):
-        imported = {one.path for name in tests.files for one in tests.imports(name) if one.top not in sys.stdlib_module_names}
-    endings = {name: (f"/{name}.py", f"/{name}/__init__.py") for name in imported}
+        imported = {one for name in tests.files for one in tests.imports(name)}
+    modules = {one.path for one in imported if one.top not in sys.stdlib_module_names}
+    endings = [(f"/{name}.py", f"/{name}/__init__.py") for name in modules]
     inside = [str(path) for path in files if folder in path.parents]
-    lacking = [ending for ending in endings.values() if not any(name.endswith(ending) for name in inside)]
+    lacking = [ending for ending in endings if not any(name.endswith(ending) for name in inside)]
     found = [path for path in files if any(map(str(path).endswith, lacking))]
     for above in [root / one for one in folder.relative_to(root).parents]:
         if any(other.is_relative_to(above) and not other.is_relative_to(folder) for other in tests_of):
@@ -162,10 +166,12 @@ def offer_beside(tests: Place, others: list[Place]) -> bool:
 
 def _warnings_of_points(exercise: Place) -> Iterator[str]:
     inside = exercise.folder.relative_to(exercise.root)
-    paths = [path for folder in (inside, *inside.parents) for path in (exercise.root / folder).glob(".github/**/*")]
+    folders = [exercise.root / folder for folder in (inside, *inside.parents)]
+    paths = [path for folder in folders for path in folder.glob(".github/**/*")]
     paths = [path for path in paths if path.is_file() and target_within(path, exercise.root)]
-    if names := [str(path.relative_to(exercise.root)) for path in paths if GIVES_POINTS.search(text_of(path))]:
-        yield warning("points of a workflow", UNREAD_POINTS, sorted(names), basis="text")
+    with_points = [path for path in paths if GIVES_POINTS.search(text_of(path))]
+    if names := sorted(by_name(with_points, exercise.root)):
+        yield warning("points of a workflow", UNREAD_POINTS, names, basis="text")
 
 
 def _notes_on_outer_fixtures(exercise: Place) -> Iterator[str]:

@@ -127,7 +127,7 @@ def test_data_that_nothing_names_stays_out_of_the_sandbox(dropped):
     assert "Ada,1" in contents(dropped(files, {"grades.csv": "given"})[0], "include")
 
 
-@pytest.mark.parametrize(("pattern", "count"), [("", 1), (", pattern='*.py'", 2)])
+@pytest.mark.parametrize(("pattern", "count"), [("", 1), (", pattern='*.py'", 2), (", 'none*.py'", 2)])
 def test_only_the_files_that_gradescope_discovers_count(dropped, pattern, count):
     files = {"tests/test_all.py": TESTS, "tests/disabled_extra.py": TESTS, "run_tests.py": DISCOVER.format(pattern)}
     files["test_old.py"] = TESTS

@@ -15,7 +15,7 @@ FROM_SUBMISSION = re.compile(r"\bsubmission\b/?([^\s;&|]*)(?=[ \t]*([^\s;&|]*))"
 
 
 def tests_that_run(modules: Modules, tests: list[str]) -> list[str]:
-    """Return the files of tests that `run_tests.py` discovers."""
+    """Return the files of tests that `run_tests.py` discovers. If it finds none, return all."""
     if "run_tests.py" not in modules.files:
         return tests
     found = []
@@ -23,17 +23,19 @@ def tests_that_run(modules: Modules, tests: list[str]) -> list[str]:
         arguments = dict(zip(("start_dir", "pattern"), call.args, strict=False))
         arguments |= {one.arg or "": one.value for one in call.keywords}
         texts = {name: getattr(value, "value", None) for name, value in arguments.items()}
-        folder, pattern = texts.get("start_dir"), texts.get("pattern", "test*.py")
+        start, pattern = texts.get("start_dir"), texts.get("pattern", "test*.py")
         # Of an argument that is computed, nothing is known.
-        inside = [name for name in tests if isinstance(folder, str) and Path(folder) in Path(name).parents]
-        found += [name for name in inside or tests if not isinstance(pattern, str) or fnmatch(Path(name).name, pattern)]
+        folder = Path(start if isinstance(start, str) else "")
+        pattern = pattern if isinstance(pattern, str) else "*"
+        inside = [name for name in tests if folder in Path(name).parents] or tests
+        found += [name for name in inside if fnmatch(Path(name).name, pattern)] or inside
     return [name for name in tests if name in found] or tests
 
 
 def submitted_files(modules: Modules, tests: list[str]) -> tuple[list[str], bool]:
     """Return the files that it takes from a submission, and True if it can take no others."""
     script = modules.files.get("run_autograder")
-    commands = re.sub(r"#.*|[\"']", "", text_of(script)) if script else ""
+    commands = re.sub(r"#[^\r\n]*|[\"']", "", text_of(script)) if script else ""
     taken = FROM_SUBMISSION.findall(commands)
     copied = {}
     for name, target in taken:

@@ -68,8 +68,9 @@ class Exercise(Reach):
     @property
     def main_program(self) -> str:
         """The first file that pupils probably write."""
-        written = [row.name for row in self.rows if row.answer in (Role.PUPILS, Role.SOLUTION, Role.STARTER)]
-        return min(map(self.target, written), default=min(self.programs), key=lambda name: (not name.endswith(".py"), name))
+        written = [row.name for row in self.rows if row.answer not in (Role.GIVEN, Role.UNUSED)]
+        sources = [name for name in map(self.target, written) if name.endswith(".py")]
+        return min(sources or self.programs)
 
     def answered(self, rows: Iterable[Row], answers: Mapping[str, str]) -> list[Row]:
         """Return the rows, with those closed that have an answer, by their names or their files'."""
@@ -94,10 +95,19 @@ class Exercise(Reach):
             raise Unconvertible("Pupils must write at least one file.")
         if both := sorted(given.keys() & expected):
             raise Unconvertible(f"Pupils cannot write a file that is given: {listed(both)}.")
-        downloads = [name for name in self.stated.downloads if name in given] if self.stated else []
         hidden = Hidden(answers[HIDDEN_TESTS]) if HIDDEN_TESTS in answers else None
-        unused = list(versions[Role.UNUSED])
-        layout = Layout(self.tests, expected, model, starter, given, unused, downloads, hidden != Hidden.LEFT_OUT, hidden)
+        downloads = self.stated.downloads if self.stated else []
+        layout = Layout(
+            self.tests,
+            expected,
+            model=model,
+            starter=starter,
+            given=given,
+            unused=list(versions[Role.UNUSED]),
+            downloads=[name for name in downloads if name in given],
+            takes_hidden=hidden != Hidden.LEFT_OUT,
+            hidden=hidden,
+        )
         for name in code_of_tests(layout.modules(self.modules.files), layout)[0]:
             if name in answers and name not in given:
                 advice = 'Choose "given" if every pupil may read it, or take it out of the tests.'
