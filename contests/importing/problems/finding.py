@@ -82,7 +82,7 @@ class Search:
         with self.readings_of(source, name=name) as readings:
             self.skipped += [found.key for found in readings.candidates if not found.ticked]
             for found in readings.best() or readings.candidates[:1]:
-                # Where only the director can choose, the question is the reason for a refusal.
+                # If only the director can choose, the question is the reason for a refusal.
                 is_open = found.needs_answers or not found.ticked
                 yield Found(found.name, fault=found.doubt, key=found.key) if is_open else found
 

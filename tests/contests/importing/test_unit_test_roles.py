@@ -1,4 +1,4 @@
-"""What each file of dropped unit tests is taken for, and when the drop asks."""
+"""The best reading of each file of dropped unit tests, and the reasons to ask."""
 
 import json
 

@@ -32,7 +32,7 @@ class Role(StrEnum):
 
 
 class Hidden(StrEnum):
-    """What becomes of the tests that the teacher has marked as hidden."""
+    """The choices for tests that the teacher has marked as hidden."""
 
     POINTS = "count, show only points"
     SHOWN = "count and show"

@@ -31,11 +31,11 @@ USUAL_LIBRARIES = "numpy pandas scipy matplotlib sklearn sympy networkx PIL yaml
 
 @dataclass
 class Reach:
-    """What the tests of a folder import and name. Its methods raise Unconvertible."""
+    """The files that the tests of a folder import and name. Its methods raise Unconvertible."""
 
     modules: Modules
     stated: Layout | None = None
-    """What Exercism's settings or a downloaded original say."""
+    """The layout from Exercism's settings, or from a downloaded original."""
 
     @cached_property
     def tests(self) -> list[str]:

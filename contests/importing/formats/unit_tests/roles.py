@@ -170,7 +170,7 @@ class Exercise(Reach):
         return is_starter and len(set(self._texts(target))) > 1
 
     def _is_settled(self, target: str) -> bool:
-        """Return True if there is no doubt that pupils write it."""
+        """Return True if pupils surely write it."""
         if target in self.declared[0] or self.programs == {target}:
             return True
         is_tested_solution = target in self.imported and Role.SOLUTION in self._versions[target]
