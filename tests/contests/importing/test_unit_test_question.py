@@ -11,12 +11,19 @@ from contests.importing.problems.adding import State, drop
 from contests.models import Assignment, Drop, DropCandidate
 from judging.files.blobs import open_file
 from judging.models import present_version
-from tests.contests.importing.test_unit_test_roles import ADD, PAIRS, PROJECT
-from tests.contests.importing.test_unit_tests import PLAIN, RIGHT, STARTER, TESTS
 from tests.support.dropping import archive
 from tests.support.own_types import Course
 from tests.support.reading import attributes, words
 from tests.support.tasks import run_tasks
+from tests.support.unit_test_drops import (
+    ADD,
+    PAIRS,
+    PLAIN,
+    PROJECT,
+    RIGHT,
+    STARTER,
+    TESTS,
+)
 
 pytestmark = [pytest.mark.django_db, pytest.mark.exhaustive]
 

@@ -6,28 +6,27 @@ import pytest
 
 from contests.importing.formats import Format, format_of
 from contests.importing.formats.own_packages import account_for_package
-from tests.contests.importing.test_unit_tests import (  # noqa: F401 - `dropped` is a fixture
+from tests.support.dropping import problem, under
+from tests.support.unit_test_drops import (
+    ADD,
+    PAIRS,
     PLAIN,
+    PROJECT,
     RIGHT,
     SQUARE,
     STARTER,
     TESTS,
+    TWICE,
     contents,
-    dropped,
     failures,
     names,
     readings,
 )
-from tests.support.dropping import problem, under
+from tests.support.unit_test_drops import dropped as dropped  # noqa: PLC0414 - a fixture
 
-# ruff: noqa: F811
-TWICE = "from maths import add\ndef double(n):\n    return add(n, n)\n"
-ADD = "def add(a, b):\n    return a + b\n"
-PROJECT = PLAIN | {"twice.py": TWICE, "maths.py": ADD}
 BOTH = "import maths\n" + TESTS
 READS = TESTS + "def test_file():\n    assert open('answers.txt').read() == '42'\n"
-DISCOVER = "import unittest\nsuite = unittest.defaultTestLoader.discover('tests'{})\n"
-PAIRS = {"input.txt": "3", "output.txt": "6"}
+DISCOVER = "import unittest\nsuite = unittest.defaultTestLoader.discover('test'{})\n"
 
 
 def script(*copies):
@@ -51,8 +50,8 @@ def rows(files):
             {"solution/twice.py": "solution", "solution/maths.py": "solution?"},
         ),
         (
-            {"tests/test_all.py": "import tools\n" + BOTH, "tests/tools.py": "def f(): return f", "twice.py": RIGHT, "maths.py": ADD},
-            {"tests/tools.py": "given?", "twice.py": "solution?", "maths.py": "solution?"},
+            {"test/test_all.py": "import tools\n" + BOTH, "test/tools.py": "def f(): return f", "twice.py": RIGHT, "maths.py": ADD},
+            {"test/tools.py": "given?", "twice.py": "solution?", "maths.py": "solution?"},
         ),
         ({"test_all.py": BOTH}, {"twice.py": "pupils write it?", "maths.py": "pupils write it?"}),
         ({"test_twice.py": BOTH, "twice.py": RIGHT}, {"twice.py": "solution?", "maths.py": "not used?"}),
@@ -129,13 +128,13 @@ def test_data_that_nothing_names_stays_out_of_the_sandbox(dropped):
 
 @pytest.mark.parametrize(("pattern", "count"), [("", 1), (", pattern='*.py'", 2), (", 'none*.py'", 2)])
 def test_only_the_files_that_gradescope_discovers_count(dropped, pattern, count):
-    files = {"tests/test_all.py": TESTS, "tests/disabled_extra.py": TESTS, "run_tests.py": DISCOVER.format(pattern)}
+    files = {"test/test_all.py": TESTS, "test/disabled_extra.py": TESTS, "run_tests.py": DISCOVER.format(pattern)}
     files["test_old.py"] = TESTS
 
     package, notes = dropped(files)
 
     assert len(names(package)) == count
-    assert ("Not used: run_tests.py, test_old.py, tests/disabled_extra.py" in notes) == (count == 1)
+    assert ("Not used: run_tests.py, test/disabled_extra.py, test_old.py" in notes) == (count == 1)
     assert "warning" not in notes
 
 
