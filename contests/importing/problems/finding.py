@@ -23,7 +23,7 @@ from pathlib import Path, PurePosixPath
 from contests.errors import NoProblemFound, PackageRefused
 from contests.importing.formats import Format
 from contests.importing.formats.fps_files import is_fps, split
-from contests.importing.formats.source import beginning
+from contests.importing.formats.source import beginning, files_below
 from contests.importing.formats.unit_tests.layout import TEST_WORD
 from contests.importing.problems import unit_tests
 from contests.importing.problems.contest_pdfs import join_contest_pdfs
@@ -155,12 +155,16 @@ class Search:
             self._count(1)
             unit_tests.read_exercise(place, files, workspace)
             places.append(place)
+        if not places:
+            return []
         taken = {place.path for place in places}
         near = taken | {above for path in taken for above in path.parents}
-        passed = {*map(PurePosixPath, self.skipped), *self._roots, *(path for path, _ in self._programs)} - near
-        if places:
-            self.skipped[:] = [str(path) for path in passed if taken.isdisjoint(path.parents)]
-            self._documents = [one for one in self._documents if taken.isdisjoint(one[0].parents)]
+        files = [path / file.relative_to(root) for path, root in self._roots.items() for file in files_below(root)]
+        # A folder that has no exercise is named once.
+        beside = {one for file in files for one in (file, *file.parents) if one.parent in near}
+        passed = {*map(PurePosixPath, self.skipped), *self._roots, *beside} - near
+        self.skipped[:] = [str(path) for path in passed if taken.isdisjoint(path.parents)]
+        self._documents = [one for one in self._documents if taken.isdisjoint(one[0].parents)]
         name_by_parents(places)
         return places
 

@@ -147,6 +147,8 @@ def offer_beside(tests: Place, others: list[Place]) -> bool:
     """Return True if unit tests are offered beside the problems that their data files would be."""
     exercise = tests.exercise
     if exercise is None:
+        for place in others:
+            place.notes.append(f"Its unit tests are not run. {tests.fault}")
         return False
     data = [name for name in exercise.modules.files if not name.endswith(".py")]
     is_likely = "run_autograder" in data or any(map(exercise.is_named, data))

@@ -1,12 +1,14 @@
 """The best reading of each file of dropped unit tests, and the reasons to ask."""
 
+import io
 import json
 
 import pytest
 
 from contests.importing.formats import Format, format_of
 from contests.importing.formats.own_packages import account_for_package
-from tests.support.dropping import problem, under
+from contests.importing.problems.finding import Search
+from tests.support.dropping import archive, problem, under
 from tests.support.unit_test_drops import (
     ADD,
     PAIRS,
@@ -159,6 +161,19 @@ def test_the_exercise_is_the_folder_with_what_its_tests_import(dropped, tests, p
     assert "README.md is taken as the statement" in notes
     assert failures(package, {"twice.py": RIGHT}) == [""]
     assert failures(package, {"twice.py": SQUARE}) != [""]
+
+
+def test_files_outside_the_exercise_are_named():
+    files = under("app", PLAIN) | {"README.md": "Hello", "more/grades.csv": "7"}
+    search = Search()
+
+    with search.readings_of(io.BytesIO(archive(files)), name="week.zip"):
+        assert sorted(search.skipped) == ["README.md", "more"]
+
+
+def test_unreadable_tests_beside_data_files_are_named():
+    with readings(PAIRS | {"test_twice.py": TESTS + "def test_more(:"}) as found:
+        assert "test_twice.py cannot be read" in found.best()[0].notes[-1]
 
 
 def test_a_shared_module_does_not_merge_two_exercises():
