@@ -48,10 +48,6 @@ class Contests:
         """Return the pages that fit a search."""
         return []
 
-    def senders_of(self, submissions: list[UUID]) -> dict[UUID, tuple[UUID, str]]:
-        """Return each team's submission with its contest, and in words such as "s12 of Ravens in Juniors"."""
-        return {}
-
     def contest_of(self, row: Any) -> Any:
         """Return the one contest that a row, or a list of rows, belongs to."""
         return None

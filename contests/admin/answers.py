@@ -20,7 +20,7 @@ from contests.admin import menu, search
 from contests.admin.shared import one_path, row_contest
 from contests.changes.effects import sentences_of
 from contests.changes.path import EffectsUnconfirmed, find_effects, make_change
-from contests.models import Activity, ContestSubmission, Reservation, Round
+from contests.models import Activity, Reservation, Round
 from contests.models.options import is_class
 from contests.site.wording import worded
 from contests.visibility import JURY, limit_of, permissions_as_colleague
@@ -58,11 +58,6 @@ class WithContests(Contests):
 
     def find(self, request: HttpRequest, words: str) -> list[SearchResult]:
         return search.find(request, words)
-
-    def senders_of(self, submissions: list[UUID]) -> dict[UUID, tuple[UUID, str]]:
-        sent = ContestSubmission.objects.filter(id__in=submissions, team__isnull=False)
-        rows = sent.values_list("id", "number", "team__name", "team__activity", "team__activity__title")
-        return {key: (contest, f"s{number} of {team} in {title}") for key, number, team, contest, title in rows}
 
     def contest_of(self, row: Any) -> Activity | None:
         return row_contest.contest_of(row)

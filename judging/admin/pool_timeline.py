@@ -6,7 +6,7 @@ from typing import Any, NamedTuple
 
 from django.contrib.admin.models import LogEntry
 from django.contrib.admin.options import get_content_type_for_model
-from django.db.models import Q, QuerySet
+from django.db.models import Max, Q, QuerySet
 
 from judging.admin.dashboard import address_of
 from judging.health.alert_periods import AWAY, without_numbers
@@ -18,8 +18,8 @@ from judging.queue.pool_history import RETAGGED, RunnersChange, change_in
 from judging.text import listed, many
 from runners.models import Pool
 
-NEAR = timedelta(minutes=2)
-"""Like events with a longer gap get a line each."""
+NEAR = timedelta(minutes=3)
+"""Like events with a shorter gap share a line."""
 BRIEF = timedelta(minutes=1)
 """A room's runners go and return one by one. Numbers that hold for less get no line of their own."""
 SAME_REQUEST = timedelta(seconds=1)
@@ -39,22 +39,34 @@ class Event(NamedTuple):
     tone: str = "warn"
 
 
-def pool_timeline(pool: str, now: datetime) -> dict[str, Any]:
+def pool_timeline(pool: Pool, now: datetime) -> dict[str, Any]:
     """Return the newest lines for a pool's page."""
     start = now - ON_POOL_PAGE
-    periods = periods_of([pool], Q(pools__contains=[pool]), start, now)
+    about = Q(pools__contains=[pool.name])
+    for name, renamed_at in _former_names(pool):
+        about |= (_of_pools([name]) | Q(pools__contains=[name])) & Q(began_at__lte=renamed_at)
+    periods = periods_of([pool.name], about, start, now)
     events = [period_event(alike, start, now) for alike in folded(periods, now)]
-    events += operators_events([pool], start, now)
+    events += operators_events([pool.name], start, now)
     events.sort(key=lambda event: event.start)
     events.reverse()
     return {"events": events[:MOST_LINES], "earlier": len(events[MOST_LINES:])}
 
 
+def _former_names(pool: Pool) -> QuerySet[Any]:
+    """Return each with the time of its last entry in the history, which is that of the renaming."""
+    entries = LogEntry.objects.filter(content_type=get_content_type_for_model(Pool), object_id=str(pool.pk))
+    return entries.exclude(object_repr=pool.name).order_by().values_list("object_repr").annotate(Max("action_time"))
+
+
+def _of_pools(pools: Collection[str]) -> Q:
+    return Q(concerns__overlap=list(pools)) | Q(key__in=[BEHIND.key(pool) for pool in pools])
+
+
 def periods_of(pools: Collection[str], of_work: Q, start: datetime, end: datetime) -> QuerySet[AlertPeriod]:
     """Return the periods about these pools, the whole site, or that work."""
-    of_pools = Q(concerns__overlap=list(pools)) | Q(key__in=[BEHIND.key(pool) for pool in pools])
     return AlertPeriod.objects.filter(
-        of_pools | Q(concerns=[]) | of_work,
+        _of_pools(pools) | Q(concerns=[]) | of_work,
         Q(ended_at=None) | Q(ended_at__gt=start),
         began_at__lte=end,
     ).order_by("began_at", "id")
@@ -68,7 +80,7 @@ def folded(periods: Iterable[AlertPeriod], now: datetime) -> list[list[AlertPeri
     for period in periods:
         is_absence = kind_of(period.key) == AWAY.name
         likeness = period.key if is_absence else (kind_of(period.key), without_numbers(period.cause))
-        is_near = likeness in latest and period.began_at - ends[likeness] <= NEAR
+        is_near = likeness in latest and period.began_at - ends[likeness] < NEAR
         if not is_near or (is_absence and _has_other_numbers([*latest[likeness], period], now)):
             latest[likeness] = []
             lines.append(latest[likeness])
@@ -92,7 +104,7 @@ def period_event(alike: list[AlertPeriod], start: datetime, end: datetime) -> Ev
         return Event(first.began_at, last_at, longest.headline)
 
     words = longest.headline
-    if others := len({period.key for period in alike}) - 1:
+    if others := len({(period.key, without_numbers(period.headline)) for period in alike}) - 1:
         words += f" And {others} more of this kind."
     row = first.row if all(period.row == first.row for period in alike) else ""
     alert = Alert(kind_for(first.key), words, "", row=row)
@@ -126,7 +138,7 @@ class _Line:
     def take(self, entry: LogEntry, change: RunnersChange | None) -> bool:
         """Return False if the entry needs a line of its own."""
         gap = entry.action_time - self.last_at
-        if self.change is None or self.summary or entry.user_id != self.first.user_id or gap > NEAR:
+        if self.change is None or self.summary or entry.user_id != self.first.user_id or gap >= NEAR:
             return False
         if change is None:
             # A pool's own dialog sums up the retags that it has just made.

@@ -55,11 +55,7 @@ def note_periods(found: Mapping[str, Alert], now: datetime) -> None:
         concerns = set(map(str, alert.concerns))
         pools = {pool for lane in pools_of_lanes.keys() & alert.concerns for pool in pools_of_lanes[lane]}
         if period and without_numbers(f"{period.headline} {period.cause}".rstrip()) == without_numbers(alert.words):
-            worst = max(period.headline, alert.headline, key=_numbers)
-            every = sorted(concerns.union(period.concerns)) if period.concerns else []
-            all_pools = sorted(pools.union(period.pools))
-            if (worst, every, all_pools) != (period.headline, period.concerns, period.pools):
-                AlertPeriod.objects.filter(id=period.id).update(headline=worst, concerns=every, pools=all_pools)
+            _widen(period, alert, concerns, pools)
             continue
         # Other words can name another contest, which the earlier one must not read.
         if period:
@@ -68,6 +64,19 @@ def note_periods(found: Mapping[str, Alert], now: datetime) -> None:
         begun.append(AlertPeriod(key=alert.key, began_at=now, concerns=sorted(concerns), pools=sorted(pools), **facts))
     AlertPeriod.objects.bulk_create(begun)
     end_periods(over, now)
+
+
+def _widen(period: AlertPeriod, alert: Alert, concerns: set[str], pools: set[str]) -> None:
+    """Keep the highest numbers with their own cause, and all that the alert has concerned."""
+    worst = alert if _numbers(alert.headline) > _numbers(period.headline) else period
+    facts = {
+        "headline": worst.headline,
+        "cause": worst.cause,
+        "concerns": sorted(concerns.union(period.concerns)) if period.concerns else [],
+        "pools": sorted(pools.union(period.pools)),
+    }
+    if any(getattr(period, name) != value for name, value in facts.items()):
+        AlertPeriod.objects.filter(id=period.id).update(**facts)
 
 
 def end_periods(over: Sequence[int], now: datetime) -> None:

@@ -3,9 +3,7 @@
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from typing import Any, NamedTuple
-from uuid import UUID
 
-from config.shared.contests import contests
 from judging.health.alerts import Alert, Kind, Mend, source
 from judging.health.job_times import busy_seconds, with_lease
 from judging.health.late_jobs import MOST_JOBS, is_of_team, is_over_time
@@ -27,12 +25,9 @@ class Stall(NamedTuple):
 
 
 def stalls(survey: Survey) -> Iterator[Stall]:
-    longest: dict[UUID, float | None] = {}
+    longest = survey.once(_longest_by_lane)
     for lease in survey.quiet_leases:
-        lane = lease.job.lane
-        if lane.id not in longest:
-            longest[lane.id] = _longest_seconds(lane)
-        seconds, known = (survey.now - lease.claimed_at).total_seconds(), longest[lane.id]
+        seconds, known = (survey.now - lease.claimed_at).total_seconds(), longest[lease.job.lane]
         is_unusual = known is not None and seconds >= TIMES_THE_LONGEST * known
         is_late = is_over_time(lease.job, survey.now)
         yield Stall(lease, is_red=(is_unusual or is_late) and is_of_team(lease.job))
@@ -49,18 +44,17 @@ def mark_stalled(runners: Iterable[Any], found: Iterable[Stall]) -> None:
 
 @source("stuck jobs", STALLED)
 def of_stalled_jobs(survey: Survey) -> Iterator[Alert]:
-    """Yield an alert for each contest, because one must not read another's teams. Jobs past their limit have their own."""
-    found = [stall for stall in stalls(survey) if not is_over_time(stall.lease.job, survey.now)]
-    if not found:
-        return
-    senders = contests().senders_of([lease.job.submission_id for lease, _ in found if is_of_team(lease.job)])
+    """Yield an alert for each contest. It names no team, because it is sent to other services."""
+    works = {work.lane: work for work in survey.expected} if survey.quiet_leases else {}
     alike = defaultdict(list)
-    for lease, is_red in found:
-        contest, sender = senders.get(lease.job.submission_id, ("", ""))
-        alike[is_red, contest].append((lease, sender))
+    for lease, is_red in stalls(survey):
+        # A job past its limit has its own alert.
+        if not is_over_time(lease.job, survey.now):
+            work = works.get(lease.job.lane_id)
+            contest, title = (work.contest, work.title) if work else ("", "")
+            alike[is_red, contest, title].append(lease)
 
-    for (is_red, contest), pairs in alike.items():
-        leases = [lease for lease, _ in pairs]
+    for (is_red, contest, title), leases in alike.items():
         names = listed(sorted(lease.runner.name for lease in leases))
         yield Alert(
             STALLED,
@@ -70,10 +64,13 @@ def of_stalled_jobs(survey: Survey) -> Iterator[Alert]:
             red=is_red,
             row=str(leases[0].job_id) if len(leases) == 1 else "",
             filter="state__exact=running",
-            cause=f"That delays {listed((sender for _, sender in pairs), most=3)}." if contest else "",
-            # With its contest, so that erasing a team finds the kept cause.
-            concerns=frozenset(filter(None, [contest, *(lease.job.lane_id for lease in leases)])),
+            cause=f"That delays {title}." if title else "",
+            concerns=frozenset(lease.job.lane_id for lease in leases),
         )
+
+
+def _longest_by_lane(survey: Survey) -> dict[Lane, float | None]:
+    return {lane: _longest_seconds(lane) for lane in {lease.job.lane for lease in survey.quiet_leases}}
 
 
 def _longest_seconds(lane: Lane) -> float | None:

@@ -152,7 +152,7 @@ class PoolAdmin(BaseAdmin):
             "waiting": jobs,
             "causes": dict.fromkeys(why[job.id][0] for job in jobs),
             "urgent": URGENT,
-            "timeline": pool_timeline(pool.name, database_now()),
+            "timeline": pool_timeline(pool, database_now()),
         }
 
     @dialog_action(

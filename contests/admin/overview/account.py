@@ -41,8 +41,11 @@ def account_panel(request: HttpRequest, contest: Activity, now: datetime) -> dic
     lanes = list(Lane.objects.filter(**{ACTIVITY: contest}).select_related(ACTIVITY))
     pools = PoolHistory(lanes).pools_between(lanes, start, end)
     sees_the_site = limit_in(request) is None
-    events = [*_alerts(contest, lanes, pools, start, until, sees_the_site=sees_the_site), *_lost_leases(contest, start, until)]
-    is_calm = not events
+    events = list(_alerts(contest, lanes, pools, start, until, sees_the_site=sees_the_site))
+    lost = list(_lost_leases(contest, start, until))
+    # A spare computer that stayed switched off is no trouble.
+    is_calm = not lost and all(event.tone != "bad" for event in events)
+    events += lost
     if sees_the_site:
         events += _fallback_verdicts(contest, start, until)
     if sees_the_site and request.user.has_perm("runners.view_pool"):

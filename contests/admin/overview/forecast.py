@@ -10,7 +10,7 @@ from django.http import HttpRequest
 from django.template.defaultfilters import pluralize
 from django.urls import reverse
 
-from contests.admin.shared.page import contests_of, limit_in
+from contests.admin.shared.page import contests_of, limit_in, may_open
 from contests.matters import WARNING, Check
 from contests.models.options import ContestKind, kind_of
 from contests.pools.expected import CAN_WAIT, work_of
@@ -78,7 +78,8 @@ def _checks(request: HttpRequest, forecast: Forecast, need: Need, uncounted: lis
         manual = reverse("manual") + NO_SANDBOX.manual_section
         yield Check(WARNING, sandbox_warning(unsafe), "How to mend it", manual)
     if need.lacking and need.absent:
-        yield Check(WARNING, need.absences, "Runners", reverse("admin:runners_runner_changelist"))
+        runners = reverse("admin:runners_runner_changelist")
+        yield Check(WARNING, need.absences, "Runners" if may_open(request, runners) else "", runners)
     if need.lacking and need.pools & fallback_names().keys():
         [note] = fallback_notes([[work.lane for work in need.works]], covers_of(need.works))
         if note:

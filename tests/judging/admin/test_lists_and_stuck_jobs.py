@@ -8,7 +8,6 @@ import pytest
 from contests.admin.results.everything import members
 from contests.models import Activity, Participant
 from contests.pools.routing import retag_activity
-from contests.submissions.erase import erase_participant
 from contests.tasks import status
 from contests.tasks.supervisor import Supervisor
 from contests.tasks.tables import rows
@@ -16,7 +15,7 @@ from contests.tasks.worker import Worker
 from judging import queue
 from judging.health.current_alerts import current_alerts
 from judging.health.watch import note_alerts
-from judging.models import AlertPeriod, Job
+from judging.models import AlertPeriod, Incident, Job
 from runners.models import Runner
 from tests import factories
 from tests.support.fleets import Fleet
@@ -79,7 +78,7 @@ def test_every_page_around_a_stuck_job_shows_it(site, operator):
 
     [alert] = [alert for alert in current_alerts() if alert.kind.name == "stalled"]
     assert alert.red
-    assert alert.cause.endswith(" of Ravens in Juniors.")
+    assert alert.cause == "That delays Juniors."
     [lab] = operator.get("/api/v1/pools", {"name": "lab"}).json()["results"]
     assert lab.get("expectedWaitSeconds") is None
     health = operator.get("/admin/health/")
@@ -90,12 +89,13 @@ def test_every_page_around_a_stuck_job_shows_it(site, operator):
     page = operator.get(f"{JOBS}{job}/change/")
     assert "No test has finished since" in texts(page, "#stall.az-red")[0]
     assert "Tests done 1 of 4" in words(page)
+    assert team.name in words(page)
 
     queue.resume_runner(runner("lab-2"))
     assert operator.get("/api/v1/pools", {"name": "lab"}).json()["results"][0]["expectedWaitSeconds"] is not None
     note_alerts()
-    erase_participant(team.id, by="user:1", reason="asked")
-    assert "of an erased team" in AlertPeriod.objects.get(key__startswith="stalled").cause
+    assert Incident.objects.filter(key__startswith="stalled")
+    assert team.name not in str([*Incident.objects.values(), *AlertPeriod.objects.values()])
 
 
 def test_one_step_pauses_the_runner_and_returns_its_job(site, operator):

@@ -206,6 +206,11 @@ def test_the_panels_remedy_fits_the_cause(site, operator):
     page = operator.get(SENIORS)
     assert "12 are away" in texts(page, "#judging")[0]
     assert not links(page, "Add a runner")
+    limited = factories.OperatorFactory(user__permissions=["judging.view_submission"])
+    Activity.objects.filter(slug="seniors").update(organization=limited.organization)
+    limited_page = factories.logged_in(limited.user).get(SENIORS)
+    assert "12 are away" in texts(limited_page, "#judging")[0]
+    assert "Runners" not in texts(limited_page, "#judging a")
 
     Fleet.add(tags=["hall"], max_members=5)
     page = operator.get(SENIORS)

@@ -14,7 +14,7 @@ from judging.health import incidents
 from judging.health.alerts import Alert
 from judging.health.watch import note_alerts
 from judging.health.work_alerts import CONTEST
-from judging.models import AlertPeriod, Delivery
+from judging.models import AlertPeriod, Delivery, Installation
 from runners.models import Pool, Runner
 from tests import factories
 from tests.support.open_forms import OpenForm
@@ -115,6 +115,47 @@ def test_a_pool_s_own_entries_are_shown_and_follow_its_new_name(transactional_db
 
     assert lines(pool_page(operator, "attic"))[0].startswith("admin, on lab: The fallback of lab is spare now.")
     assert lines(pool_page(operator, "hall")) == ["admin retagged hall-1 from hall to hall and lab"]
+
+
+def test_a_renamed_pool_keeps_its_alerts_and_absences_but_gets_none_of_a_later_namesake(transactional_db, clock):
+    site = ThreePools(clock)
+    operator = factories.logged_in(factories.UserFactory(superuser=True))
+    Runner.objects.filter(tags=["lab"]).update(last_seen_at=clock.now() - timedelta(minutes=3))
+    note_alerts()
+    before = lines(pool_page(operator, "lab"))
+    assert "2 of 2 runners in lab were away." in before
+    assert any(line.startswith("Juniors cannot be judged.") for line in before)
+    wait(site, seconds=0)
+
+    assert OpenForm(operator, f"/admin/runners/pool/{Pool.objects.get(name='lab').pk}/rename/").send(name="attic")
+    site.clock.forward(minutes=5)
+    incidents.record([Alert(CONTEST, "A namesake waits.", "", concerns=frozenset(["lab"]))])
+
+    after = lines(pool_page(operator, "attic"))
+    assert set(before) <= set(after)
+    assert "A namesake waits." not in after
+
+
+def test_a_line_has_the_cause_of_its_highest_numbers_and_counts_other_words(site, operator):
+    for headline, cause in (("It lacks 5.", "8 are away."), ("It lacks 8.", "11 are away."), ("It lacks 6.", "9 are away.")):
+        incidents.record([Alert(CONTEST, headline, "", cause=cause)])
+        site.clock.forward(minutes=1)
+    assert lines(pool_page(operator, "hall")) == ["It lacks 8. 11 are away."]
+
+    incidents.record([Alert(CONTEST, "It has stopped.", "", cause="12 are away.")])
+    assert lines(pool_page(operator, "hall")) == ["It lacks 8. And 1 more of this kind. 11 are away."]
+
+
+def test_one_absent_runner_leaves_the_account_calm(site, operator):
+    site.dead.update(hall(1))
+    wait(site, minutes=3)
+    AlertPeriod.objects.filter(key__startswith="reaper").delete()
+    Activity.objects.filter(slug="seniors").update(closes_at=site.clock.now())
+    Installation.objects.update(alerts_kept_since=site.seniors.opens_at)
+
+    page = operator.get(SENIORS)
+    assert lines(page) == ["1 of 12 runners in hall was away."]
+    assert "there was no red alert" in words(page)
 
 
 def test_the_account_has_a_pool_that_came_and_went_meanwhile(site, admin, operator):
