@@ -107,6 +107,38 @@ def add_stand_ins(*, needs_pytest: bool) -> None:
         add_module("pytest", mark=Marks(), main=do_nothing)
 
 
+def flush() -> None:
+    for stream in (sys.__stdout__, sys.stderr):
+        # The submission can have closed or replaced it.
+        with contextlib.suppress(Exception):
+            stream.flush()  # type: ignore[union-attr]
+
+
+def print_to(descriptor: int) -> None:
+    flush()
+    os.dup2(descriptor, 1)
+    os.dup2(descriptor, 2)
+
+
+class Curtain:
+    """Loading a file runs parts of its hidden tests, such as their parameters. None of that is shown."""
+
+    file = ""
+
+    def close(self, file: str) -> None:
+        self.file = str(WORK / file)
+        self.printed = os.dup(2)
+        print_to(os.open(os.devnull, os.O_WRONLY))
+
+    def open(self) -> None:
+        if self.file:
+            self.file = ""
+            print_to(self.printed)
+
+
+CURTAIN = Curtain()
+
+
 def describe(error: BaseException) -> str:
     """Return an exception's message, and the lines of test and submission that led to it."""
     message = "".join(traceback.format_exception_only(type(error), error))
@@ -114,6 +146,7 @@ def describe(error: BaseException) -> str:
         message = message[:MAX_CHARACTERS] + "…\n"
     frames = traceback.extract_tb(error.__traceback__)
     own = [frame for frame in frames if frame.filename.startswith(str(WORK))]
+    own = [frame for frame in own if frame.filename != CURTAIN.file]
     for frame in own[-MAX_FRAMES:]:
         message += f"\n{frame.filename}, line {frame.lineno}, in {frame.name}\n    {frame.line}"
     return message.replace(f"{WORK}/", "")
@@ -206,6 +239,7 @@ def run_alone(test: str) -> str:
     """Return why a test fails, or nothing."""
     file, *classes, name = test.split("::")
     owner: Any = load(file)
+    CURTAIN.open()
     for inner in classes:
         owner = getattr(owner, inner)
     if classes and issubclass(owner, unittest.TestCase):
@@ -246,6 +280,9 @@ class Plugin:
             items[:] = [item for item in items if not item.get_closest_marker(mark)]
         self.waiting = {item.nodeid for item in items}
 
+    def pytest_runtest_logstart(self) -> None:
+        CURTAIN.open()
+
     def pytest_runtest_logreport(self, report: Any) -> None:
         self.has_failed |= not report.passed
         if report.when == "teardown":
@@ -265,9 +302,11 @@ def run_with_pytest(test: str) -> str:
     add_module("pytest", main=do_nothing)
     # Settings that came with the submission must not count.
     options = ["-c", os.devnull, f"--rootdir={WORK}", f"--confcutdir={WORK}"]
+    # The plugin `dependency` would skip a test that runs without those before it.
+    options += ["-pno:cacheprovider", "-pno:dependency"]
     sys.path.insert(0, str((WORK / test.partition("::")[0]).parent))
     with contextlib.redirect_stdout(io.StringIO()):
-        status = start([*options, "-qxs", "--tb=no", "-pno:cacheprovider", test], plugins=[plugin])
+        status = start([*options, "-qxs", "--tb=no", test], plugins=[plugin])
     if plugin.messages:
         return plugin.messages[0]
     return NOT_RUN if status or plugin.has_failed or plugin.waiting else ""
@@ -301,21 +340,18 @@ def failure_of(test: str, settings: dict[str, Any]) -> str:
 def main() -> None:
     test = sys.stdin.read().strip()
     settings = json.loads(SETTINGS.read_bytes())
-    if test in settings["messages"]:
-        # The teacher's own words replace all others.
-        os.dup2(os.open(os.devnull, os.O_WRONLY), 2)
-    printed: Any = sys.stdout
+    file = test.partition("::")[0]
+    is_hidden = test in settings["hidden"]
     # So the lines are not lost if the test is stopped.
-    printed.reconfigure(line_buffering=True)
+    sys.stdout.reconfigure(line_buffering=True)  # type: ignore[union-attr]
     with os.fdopen(os.dup(1), "w") as report:
-        # Nothing that the submission prints can be taken for the result.
-        os.dup2(2, 1)
+        # Nothing that is printed can be taken for the result. The teacher's own message replaces it.
+        print_to(os.open(os.devnull, os.O_WRONLY) if test in settings["messages"] else 2)
+        if not is_hidden and any(one.startswith(f"{file}::") for one in settings["hidden"]):
+            CURTAIN.close(file)
         failure = failure_of(test, settings)
-        json.dump({"test": test, "failure": failure, "hidden": test in settings["hidden"]}, report)
-    for stream in (printed, sys.stderr):
-        # The submission can have closed or replaced it.
-        with contextlib.suppress(Exception):
-            stream.flush()
+        json.dump({"test": test, "failure": failure, "hidden": is_hidden}, report)
+    flush()
     # Threads that the submission has left must not cost a test that has passed.
     os._exit(0)
 
