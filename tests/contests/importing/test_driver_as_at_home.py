@@ -11,6 +11,7 @@ import pytest
 
 from contests.importing.formats import convert
 from contests.importing.formats.shipped.unit_validator import FIXTURE, failure_in
+from contests.importing.formats.unit_tests.layout import HIDDEN_TESTS, Hidden
 from contests.importing.problems.finding import Search
 from contests.importing.problems.unit_tests import write_layout
 from runners.agent.packages.icpc.package import read_package
@@ -97,6 +98,36 @@ TABLE = {
     ),
     "asyncio": Row("pytest", f"{PYTEST}@pytest.mark.asyncio\nasync {TWO}", ("pytest", "pytest_asyncio"), differs=True),
     "mocker": Row("pytest", PYTEST + TWO.replace("()", "(mocker)"), ("pytest", "pytest_mock"), differs=True),
+    "mocker beside another decorator": Row(
+        "pytest",
+        f"from functools import cache\n{PYTEST}@cache\n" + TWO.replace("()", "(mocker)"),
+        ("pytest", "pytest_mock"),
+        differs=True,
+    ),
+    "unknown fixture with a weight": Row(
+        "pytest",
+        f"from gradescope_utils.autograder_utils.decorators import weight\n{PYTEST}@weight(2)\n" + TWO.replace("()", "(shop)"),
+        (FIXTURE + "shop", "pytest"),
+        differs=True,
+    ),
+    "timeout of a parameter": Row(
+        "pytest",
+        f"{PYTEST}@pytest.mark.parametrize('n', [pytest.param(2, marks=pytest.mark.timeout(1))])\n" + TWO.replace("()", "(n)"),
+        ("pytest", "pytest_timeout"),
+        differs=True,
+    ),
+    "mock of a class": Row(
+        "pytest",
+        f"from unittest.mock import patch\n{IMPORT}@patch('builtins.input')\n"
+        "class TestA:\n    def test_a(self, asked): assert double(3) == 6",
+        ("pytest",),
+    ),
+    "dependency": Row(
+        "pytest",
+        f"{PYTEST}@pytest.mark.dependency(depends=['test_one'])\n{TWO}",
+        named="that they depend on",
+        differs=True,
+    ),
     "unknown fixture": Row(
         "pytest",
         f"{PYTEST}@pytest.fixture(name='own')\ndef make(tmp_path): pass\n@pytest.fixture\ndef inner(shop): pass\n"
@@ -111,6 +142,7 @@ TABLE = {
         UNITTEST + BASE.replace("Base(unittest.TestCase)", "TestMixin") + THREE.replace("Base", "TestMixin, unittest.TestCase"),
         named="only serve other tests: TestMixin::test_n",
     ),
+    "property": Row("unittest", f"{UNITTEST}{BASE}    n = 3\n    @property\n    def test_rows(self): return [3]"),
     "deleted base": Row("unittest", f"{UNITTEST}{BASE}{THREE}del Base"),
     "base that skips itself": Row(
         "unittest",
@@ -166,6 +198,18 @@ TABLE = {
         named="no effect: python_functions",
         differs=True,
         more=(("pytest.ini", "[pytest]\npython_functions = check_*"),),
+    ),
+    "options in pytest.ini": Row(
+        "pytest",
+        PYTEST + TWO,
+        named="no effect: addopts",
+        differs=True,
+        more=(("pytest.ini", "[pytest]\naddopts = -v\n    --timeout=1"),),
+    ),
+    "defaults in pytest.ini": Row(
+        "pytest",
+        f"{IMPORT}def test_three(): assert double(3) == 6",
+        more=(("pytest.ini", "[pytest]\npython_functions = test_*\npython_classes = Test*\naddopts = --strict-markers"),),
     ),
 }
 
@@ -269,3 +313,21 @@ def test_standard_error_has_all_that_was_printed_and_nothing_else(tmp_path, more
     ran = drive(package, {"main.py": "def double(n): print(n, end='')"}, package.cases[0])
 
     assert ran.stderr == b"a hint\na child\n3"
+
+
+@pytest.mark.parametrize("more", ["", "pytest.approx\n"], ids=["alone", "pytest"])
+@pytest.mark.parametrize("at_seventy", ["print(n)", "1 / 0"])
+def test_loading_the_file_shows_nothing_of_a_hidden_test(tmp_path, more, at_seventy):
+    shown = "def test_a():\n    print('a hint')\n    assert double(3) == 6\n"
+    hidden = "@pytest.mark.parametrize('n', [double(70)])\ndef test_hidden(n): assert n is 140 and n"
+    package, _ = package_of(tmp_path, {"test_twice.py": PYTEST + more + shown + hidden}, {HIDDEN_TESTS: Hidden.POINTS})
+
+    ran = drive(package, {"main.py": f"def double(n):\n    if n > 9: {at_seventy}"}, package.cases[0])
+
+    failure = failure_in(ran.stdout, "test_twice.py::test_a")
+    assert "70" not in failure
+    if at_seventy == "1 / 0":
+        assert "twice.py, line 2, in double" in failure
+    else:
+        assert "assert double(3) == 6" in failure
+        assert ran.stderr == b"a hint\n"

@@ -108,7 +108,9 @@ def test_a_package_that_does_not_ask_is_judged_and_shown_as_before(add):
 def test_the_form_asks_for_each_file_and_each_is_compiled(add):
     school = add(files=("taxi.py", "bus.py"))
 
-    assert "Missing: bus.py" in words(send_files(school, {"taxi.py": RIGHT}))
+    refused = words(send_files(school, {"taxi.py": RIGHT}))
+    assert "Missing: bus.py" in refused
+    assert "A · Files to send: taxi.py, bus.py" in refused
     send_files(school, {"taxi.py": RIGHT, "bus.py": "def"})
 
     assert school.outcome() == "Compilation error"
@@ -126,7 +128,7 @@ def test_a_hidden_test_shows_only_its_points(add):
         school.set_feedback(level)
         document = from_api(school)
         pages = school.page() + words(school.team.get("/contests/course/problems/A"))
-        assert not document.get("failedTest")
+        assert "failedTest" not in str(document)
         for secret in ("seventy", "secret value", "secret hint", "secret argument 70", "Test 2"):
             assert secret not in pages + str(document), level
     school.set_feedback(Feedback.FIRST_FAILED)

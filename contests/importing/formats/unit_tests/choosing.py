@@ -31,9 +31,18 @@ MAX_WEIGHT = 1e9
 MAX_NAMED = 100
 HIDES_ALL = re.compile(r"""\bvisibility\s*=\s*["'](?:hidden|after_)""")
 POINTS_WORD = re.compile(r"(?i)point|score|weight|grade|credit|worth|^(?:pts?|marks)$")
-TAKES_OTHER_NUMBER = re.compile(r"(?i)time|limit|number|order|repeat|flaky|retr|seed|task|level|step|part|skip|cache|^tags$")
+TAKES_OTHER_NUMBER = re.compile(r"(?i)time|limit|number|order|repeat|flaky|retr|seed|task|level|step|part|skip|cache|example|^tags$")
 PYTEST_FILES = ("pytest.ini", "pyproject.toml", "setup.cfg", "tox.ini")
-PYTEST_SETTING = re.compile(r"(?m)^\s*(python_functions|python_classes|usefixtures|filterwarnings|timeout)\s*=")
+PYTEST_SETTING = re.compile(r"(?m)^(\w+) *=(.*(?:\n[ \t]+.*)*)")
+CHANGES_RESULTS = {
+    "python_functions": r"\b(?!test_?\b)\w",
+    "python_classes": r"\b(?!Test\b)\w",
+    "usefixtures": r"\w",
+    "filterwarnings": r"\berror\b",
+    "timeout": r"\d",
+    "addopts": r"(?<![\w-])-(?:[kmW]|-timeout|-ignore|-deselect|-doctest)",
+}
+"""Many courses only repeat pytest's defaults."""
 
 NO_TESTS = "These do not count, since they are switched off, or only serve other tests"
 NOT_COLLECTED = "These tests are left out, since pytest takes no class with a constructor"
@@ -47,6 +56,7 @@ PARTIAL = "These tests are left out, since they give partial credit"
 UNKNOWN_WEIGHT = "These tests are left out, since their weight is not a plain number from 0 up"
 NOT_FOUND = "These tests are left out. Each must be a function among the others, with a name of its own"
 UNREAD_POINTS = "Only @weight gives points. Those of these tests are not read"
+DEPENDENT = "Each test runs alone, so these count even if a test fails that they depend on"
 NO_ASSERTION = "These tests assert nothing, so wrong programs pass them"
 CAUGHT_ASSERTION = "These tests catch their own failed assertion, so wrong programs can pass them"
 ABSOLUTE_PATH = "There is no folder /autograder here. Name the files without it in"
@@ -89,11 +99,6 @@ def is_solution(name: str, modules: Modules, layout: Layout) -> bool:
     return name in layout.model.values() or bool(wanted - {"main"} and wanted <= defined)
 
 
-def all_tests(modules: Modules, layout: Layout) -> list[UnitTest]:
-    trees = {name: modules.tree(name) for name in code_of_tests(modules, layout)[0]}
-    return [test for file in layout.tests for test in tests_in(file, trees)]
-
-
 def hidden_tests(modules: Modules, layout: Layout) -> list[UnitTest]:
     script = modules.files.get("run_tests.py")
     by_default = bool(script and HIDES_ALL.search(text_of(script)))
@@ -103,8 +108,8 @@ def hidden_tests(modules: Modules, layout: Layout) -> list[UnitTest]:
 
 def _with_reasons(modules: Modules, layout: Layout) -> dict[UnitTest, str]:
     """Return all that are named like tests, each with the reason why it is left out, if it is."""
-    tests = all_tests(modules, layout)
     trees = {name: modules.tree(name) for name in code_of_tests(modules, layout)[0]}
+    tests = [test for file in layout.tests for test in tests_in(file, trees)]
     serving = only_serving(tests, trees)
     for_unittest = _files_for_unittest(modules, tests)
     reasons = {}
@@ -199,7 +204,8 @@ def _warn_of_ignored_settings(modules: Modules, layout: Layout, source: Source) 
         if any(getattr(line, "name", "") == "load_tests" for line in modules.tree(name).body):
             source.warn("load_tests", LOAD_TESTS, [name])
     texts = [text_of(modules.files[name]) for name in PYTEST_FILES if name in modules.files]
-    if settings := [key for text in texts if "pytest" in text for key in PYTEST_SETTING.findall(text)]:
+    stated = [pair for text in texts if "pytest" in text for pair in PYTEST_SETTING.findall(text)]
+    if settings := [key for key, value in stated if key in CHANGES_RESULTS and re.search(CHANGES_RESULTS[key], value)]:
         source.warn("pytest's settings", UNREAD_SETTINGS, detail=listed(settings))
 
 
@@ -220,6 +226,8 @@ def _warn_of_doubtful_tests(tests: list[UnitTest], source: Source) -> None:
     for test in tests:
         if any(_seems_to_give_points(name, mark) for name, mark in test.decorators):
             doubts["unread points", UNREAD_POINTS].append(test.function.name)
+        if test.marks.get("dependency") and "depends" in ast.unparse(dict(test.decorators)["dependency"]):
+            doubts["dependent tests", DEPENDENT].append(test.function.name)
         if test.checks_nothing:
             doubts["no assertion", NO_ASSERTION].append(test.function.name)
         elif test.catches_own_failure:

@@ -19,6 +19,7 @@ Trees = Mapping[str, ast.Module]
 SKIPS = frozenset({"skip", "skipTest", "SkipTest", "xfail", "expectedFailure"})
 SKIPS_IF = {"skipIf": True, "skipif": True, "skipUnless": False}
 PREPARATIONS = frozenset({"setUp", "setUpClass", "setUpModule"})
+GIVES_VALUE = frozenset({"fixture", "property", "cached_property"})
 RUNS_COROUTINES = frozenset({"asyncio", "anyio", "trio"})
 REPLACES_TEST = frozenset({"expand", "parameterized_class", "data", "file_data"})
 """These decorators of `parameterized` and `ddt` put tests with other names in its place."""
@@ -314,8 +315,7 @@ def is_never_collected(test: UnitTest) -> bool:
 
 
 def _is_named_as_test(function: Function) -> bool:
-    is_fixture = "fixture" in map(last_name, function.decorator_list)
-    return function.name.startswith("test") and not is_fixture
+    return function.name.startswith("test") and GIVES_VALUE.isdisjoint(map(last_name, function.decorator_list))
 
 
 def lines_of_other_tests(tree: ast.Module, found: list[UnitTest]) -> Iterator[int]:

@@ -5,6 +5,7 @@ import re
 import sys
 from collections.abc import Iterator, Mapping
 
+from contests.importing.formats.shipped.unit_driver import DECORATORS
 from contests.importing.formats.shipped.unit_validator import FIXTURE
 from contests.importing.formats.unit_tests.collecting import (
     Function,
@@ -31,7 +32,6 @@ PLUGINS_OF_FIXTURES = {"mocker": "pytest_mock", "benchmark": "pytest_benchmark"}
 PLUGINS_OF_MARKS = {
     "anyio": "anyio",
     "asyncio": "pytest_asyncio",
-    "dependency": "pytest_dependency",
     "django_db": "pytest_django",
     "flaky": "pytest_rerunfailures",
     "freeze_time": "pytest_freezer",
@@ -53,15 +53,20 @@ def libraries_for(tests: list[UnitTest], trees: Trees, absent: list[Import]) -> 
     always_there = sys.stdlib_module_names - set(PARTS_THAT_CAN_LACK.split())
     libraries = {one.top for one in absent if one.path and not one.is_optional}
     libraries -= always_there | STAND_INS | {"__main__"}
+    plugins = set(_plugins_for_fixtures(tests, trees))
     for node in [node for tree in trees.values() for node in ast.walk(tree)]:
         match node:
+            # A mark can also be on a parameter, or come from a helper or a hook.
+            case ast.Attribute(owner, name) if last_name(owner) == "mark" and name in PLUGINS_OF_MARKS:
+                plugins.add(PLUGINS_OF_MARKS[name])
+            case ast.Assign([ast.Name("pytest_plugins")], value):
+                plugins |= {name.partition(".")[0] for name in strings_in(value)} - {"pytester"}
             # Tests can put a mock in a library's place.
             case ast.Subscript(ast.Attribute(_, "modules"), ast.Constant(str(name)), ast.Store()):
                 libraries.discard(name)
     if "turtle" in libraries:
         libraries = libraries - {"turtle"} | {"tkinter"}
 
-    plugins = {*_named_plugins(tests, trees), *_plugins_for_fixtures(tests, trees)}
     has_plain_tests = any(not test.base for test in tests)
     uses_pytest = any(_uses_pytest(name, tree, has_plain_tests=has_plain_tests) for name, tree in trees.items())
     if plugins or uses_pytest or any(map(_needs_pytest, tests)):
@@ -108,18 +113,6 @@ def _names_bound_in(scope: ast.AST) -> Iterator[str]:
                 yield from _names_bound_in(node)
 
 
-def _named_plugins(tests: list[UnitTest], trees: Trees) -> Iterator[str]:
-    for line in [line for tree in trees.values() for line in tree.body]:
-        match line:
-            case ast.Assign([ast.Name("pytest_plugins")], value):
-                yield from {name.partition(".")[0] for name in strings_in(value)} - {"pytester"}
-    for test in tests:
-        for name, mark in test.decorators:
-            # Other libraries have decorators such as `timeout` too.
-            if name in PLUGINS_OF_MARKS and f"mark.{name}" in ast.unparse(mark):
-                yield PLUGINS_OF_MARKS[name]
-
-
 def _plugins_for_fixtures(tests: list[UnitTest], trees: Trees) -> Iterator[str]:
     """Of an unknown plugin, only the fixture can be named."""
     nodes = [node for tree in trees.values() for node in ast.walk(tree)]
@@ -148,10 +141,13 @@ def _wanted_fixtures(tests: list[UnitTest], fixtures: Mapping[str, Function]) ->
     wanted = [name for name, one in fixtures.items() if "autouse" in ast.unparse(one)]
     for test in tests:
         wanted += [name for one in test.marks.get("usefixtures", ()) for name in strings_in(one)]
-        # Another decorator could give arguments, as those of hypothesis do.
-        others = [mark for mark in test.function.decorator_list if not _gives_mock(mark)]
-        if not test.base and all("mark." in ast.unparse(mark) for mark in others):
-            wanted += _arguments_of(test.function)
+        if test.base:
+            continue
+        # Another decorator could give arguments, as those of hypothesis do, or a `patch` on its class.
+        mocks = list(filter(_gives_mock, test.function.decorator_list))
+        others = [mark for name, mark in test.decorators if name not in DECORATORS.split() and mark not in mocks]
+        is_plain = all("mark." in ast.unparse(mark) for mark in others)
+        wanted += [name for name in _arguments_of(test.function) if is_plain or name in PLUGINS_OF_FIXTURES]
     for name in wanted:
         if name in fixtures:
             wanted.extend(set(_arguments_of(fixtures[name])).difference(wanted))
