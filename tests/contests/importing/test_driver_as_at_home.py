@@ -116,6 +116,19 @@ TABLE = {
         ("pytest", "pytest_timeout"),
         differs=True,
     ),
+    "own plugin": Row(
+        "pytest",
+        f"{IMPORT}pytest_plugins = ['unit_tests.numbers']\ndef test_n(n): assert double(n) == n + n",
+        ("pytest",),
+        more=(("unit_tests/numbers.py", "import pytest\n@pytest.fixture\ndef n(): return 3"),),
+        file="unit_tests/test_twice.py",
+    ),
+    "plugin of a library": Row(
+        "pytest",
+        f"{IMPORT}pytest_plugins = 'pytest_shop.plugin'\n{TWO}",
+        ("pytest", "pytest_shop"),
+        differs=True,
+    ),
     "mock of a class": Row(
         "pytest",
         f"from unittest.mock import patch\n{IMPORT}@patch('builtins.input')\n"

@@ -59,8 +59,6 @@ def libraries_for(tests: list[UnitTest], trees: Trees, absent: list[Import]) -> 
             # A mark can also be on a parameter, or come from a helper or a hook.
             case ast.Attribute(owner, name) if last_name(owner) == "mark" and name in PLUGINS_OF_MARKS:
                 plugins.add(PLUGINS_OF_MARKS[name])
-            case ast.Assign([ast.Name("pytest_plugins")], value):
-                plugins |= {name.partition(".")[0] for name in strings_in(value)} - {"pytester"}
             # Tests can put a mock in a library's place.
             case ast.Subscript(ast.Attribute(_, "modules"), ast.Constant(str(name)), ast.Store()):
                 libraries.discard(name)

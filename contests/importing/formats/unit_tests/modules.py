@@ -136,6 +136,8 @@ class Modules:
                     members = tuple(alias.name for alias in names)
                 case ast.Call(args=[ast.Constant(str(text)), *_]):
                     modules = [text] if last_name(node) in IMPORTING_CALLS else []
+                case ast.Assign([ast.Name("pytest_plugins")], value):
+                    modules = [plugin for plugin in strings_in(value) if plugin != "pytester"]
                 case ast.Constant(str(text)) if script := SCRIPT.match(text):
                     modules, is_optional = [script["name"]], True
             for dotted in filter(str.isprintable, modules):

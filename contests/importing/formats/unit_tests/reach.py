@@ -97,7 +97,7 @@ class Reach:
         for importer in waiting:
             for one in solved.imports(importer):
                 files = solved.resolve(one, importer)
-                if not files and one.path and one.top not in libraries:
+                if not files and one.path and one.top not in libraries and not one.top.startswith("pytest_"):
                     found.add(f"{one.path}.py")
                 # Of `from shop import cart`, only `cart.py` counts.
                 for file in [file for file in files if not file.endswith("__init__.py")] or files:
