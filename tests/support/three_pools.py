@@ -6,6 +6,7 @@ from itertools import cycle
 from config.shared.database import database_now
 from contests.pools.routing import assign
 from judging import queue
+from judging.queue.fallbacks import fallback_names
 from runners.models import Runner, RunnerState
 from tests import factories
 from tests.support.queue import report
@@ -51,7 +52,10 @@ class ThreePools:
             if now - job.row.claimed_at >= JOB and runner not in self.dead:
                 report(self.held.pop(runner))
         free = Runner.objects.filter(state=RunnerState.APPROVED, max_members=None).exclude(id__in=[*self.held, *self.dead])
-        for runner in free.exclude(tags=["spare"]).values_list("id", flat=True):
+        if not fallback_names():
+            # They would only ask in vain.
+            free = free.exclude(tags=["spare"])
+        for runner in free.values_list("id", flat=True):
             if isinstance(job := queue.claim(runner), queue.ClaimedJob):
                 self.held[runner] = job
 

@@ -1,4 +1,4 @@
-"""The last step of docs/tutorials/operate-runners.md: a hall on Health, and lists that stay up to date."""
+"""The last steps of docs/tutorials/operate-runners.md: a hall on Health, and lists that stay up to date."""
 
 from datetime import timedelta
 from statistics import median_low
@@ -12,7 +12,7 @@ from judging import queue
 from judging.health.backlogs import backlogs
 from judging.health.watch import watch
 from judging.models import LedgerRecord
-from runners.models import Runner
+from runners.models import Pool, Runner
 from tests import factories
 from tests.support.browser import PHONE
 from tests.support.three_pools import ThreePools
@@ -127,6 +127,32 @@ def test_a_contest_borrows_twice_and_gives_all_back(site, visit, log_in, picture
     page.go_back()
     page.get_by_role("link", name="Jobs of that time").first.click()
     expect(page.locator("tr.data-row").first).to_contain_text("juniors / A")
+
+
+def test_a_fallback_judges_through_a_power_cut_and_the_account_says_so(site, visit, log_in, pictures):
+    Runner.objects.update(versions={"python3": "Python 3.11"})
+    lab = f"/admin/runners/pool/{Pool.objects.get(name='lab').id}/change/"
+    page = visit(SCREEN | {"height": 1100})
+    log_in(page, lab)
+    page.get_by_text("Choose a fallback").click()
+    page.get_by_label("Fallback pool").select_option("spare")
+    with page.expect_navigation():
+        page.get_by_role("button", name="Save the fallback").click()
+
+    page.goto("about:blank")
+    site.cut_power("lab")
+    for _ in range(4):
+        play(site, 6, sending=["lab"])
+    page.goto(lab)
+    expect(page.locator("#pool-fallback")).to_contain_text("It has 6 workers ready.")
+    save_picture(pictures / "fallback.png", page.locator("#live"))
+
+    page.goto("about:blank")
+    play(site, 14, sending=[])
+    Activity.objects.filter(slug="juniors").update(closes_at=site.clock.now())
+    page.goto("/admin/contest/juniors/")
+    for words in ("Juniors cannot be judged.", "The fallback pool spare judges meanwhile.", "24 verdicts came from the fallback"):
+        expect(page.locator("#judging")).to_contain_text(words)
 
 
 def test_the_first_pool_stays_in_sight_in_a_crisis(site, visit, log_in):
