@@ -9,7 +9,9 @@ from itertools import count
 from pathlib import Path
 
 from contests.importing.formats.source import Unconvertible, files_below
-from contests.importing.formats.unit_tests.layout import HIDDEN_TESTS, LAYOUT_FILE, Hidden, Role, layout_among
+from contests.importing.formats.unit_tests.choosing import tested_names
+from contests.importing.formats.unit_tests.layout import HIDDEN_TESTS, LAYOUT_FILE, Hidden, Layout, Role, layout_among
+from contests.importing.formats.unit_tests.modules import Modules
 from contests.importing.formats.unit_tests.roles import Exercise, Row
 from contests.importing.problems.found import Found, Readings
 from contests.importing.problems.places import by_name
@@ -46,9 +48,7 @@ def answered(drop: Drop, found: Found, answers: Mapping[str, str]) -> Found:
         problem = Assignment.objects.filter(id=drop.replaces_id).first() if drop.replaces_id else None
     with _original_of(problem) as earlier:
         rows = _with_kept_answers(exercise, earlier)
-        names = (earlier.keys() | exercise.modules.files.keys()) - {LAYOUT_FILE}
-        is_repeated = all(_is_unchanged(name, exercise, earlier) for name in names)
-    is_other_problem = found.has_made_up_name and not (is_replacement or is_repeated)
+        is_other_problem = not is_replacement and _only_shares_name(found, exercise, earlier)
     if problem and is_other_problem:
         hint = f"Problem {problem.slug} {problem.problem.title} has the name that Assize made up for this one."
         rows.insert(0, Row(SAME_NAME, NEW_PROBLEM, [NEW_PROBLEM, REPLACE], True, hint))
@@ -81,8 +81,31 @@ def _original_of(problem: Assignment | None) -> Iterator[dict[str, Path]]:
         yield by_name([path for path in files if tops[0] in path.parents], tops[0]) if tops else {}
 
 
+def _only_shares_name(found: Found, exercise: Exercise, earlier: Mapping[str, Path]) -> bool:
+    """Return True if a name that we made up is all that links it to the earlier files."""
+    if found.has_made_up_name:
+        names = (earlier.keys() | exercise.modules.files.keys()) - {LAYOUT_FILE}
+        return not all(_is_unchanged(name, exercise, earlier) for name in names)
+    # Loose files are named after their tests, which can be `test_homework.py` every week.
+    if not exercise.is_subject(f"{found.name}.py"):
+        return False
+    with suppress(KeyError, Unconvertible):
+        before = tested_names(Modules(earlier), layout_among(earlier))
+        now = tested_names(exercise.modules, Layout(exercise.tests, sorted(exercise.programs)))
+        return bool(before) and before.isdisjoint(now)
+    return False
+
+
+def _own_reading(files: Mapping[str, Path]) -> dict[str, str]:
+    """Return how we read the files without any answers."""
+    with suppress(Unconvertible):
+        exercise = Exercise(Modules({name: path for name, path in files.items() if name != LAYOUT_FILE}))
+        return {row.name: row.answer for row in exercise.rows}
+    return {}
+
+
 def _with_kept_answers(exercise: Exercise, earlier: Mapping[str, Path]) -> list[Row]:
-    """Keep the earlier answers, but ask about new files, and changed ones that pupils can read."""
+    """Keep the earlier answers, but ask about new files, new uses, and changed files that pupils can read."""
     kept = {}
     with suppress(KeyError, Unconvertible):
         kept = layout_among(earlier).answers()
@@ -90,18 +113,24 @@ def _with_kept_answers(exercise: Exercise, earlier: Mapping[str, Path]) -> list[
         return list(exercise.rows)
     if exercise.stated:
         kept |= exercise.stated.answers()
+    before, now = _own_reading(earlier), _own_reading(exercise.modules.files)
     rows = []
     for reading, row in zip(exercise.rows, exercise.answered(exercise.rows, kept), strict=True):
         names = exercise.files_of_rows.get(row.name, [])
         has_changed = not all(_is_unchanged(name, exercise, earlier) for name in names)
+        use = now.get(row.name, row.answer)
+        is_used_otherwise = use in row.choices and use not in (before.get(row.name, use), row.answer)
         if not earlier.keys() >= set(names):
             rows.append(replace(reading, is_open=True, hint=f"It is new. {row.hint}".strip()))
         elif has_changed and row.answer in READ_BY_PUPILS:
             # The teacher may have solved the starter code since.
             likeliest = reading if row.answer == Role.STARTER else row
             rows.append(replace(likeliest, is_open=True, hint="It has changed, and pupils could read it."))
-        elif not names and row.name != HIDDEN_TESTS and row.name in earlier:
+        elif not names and row.name in earlier:
             rows.append(replace(reading, is_open=True))
+        elif is_used_otherwise and row.answer in (Role.GIVEN, Role.UNUSED):
+            # The tests have begun to read it, or the autograder to take it from pupils.
+            rows.append(replace(row, answer=use, is_open=True, hint="Its use has changed."))
         else:
             rows.append(row)
     return rows
@@ -117,6 +146,7 @@ def answers_of(candidate: DropCandidate, exercise: Exercise) -> dict[str, str]:
     if candidate.rows or "Tick this" not in candidate.doubt:
         return {row["name"]: row["answer"] for row in candidate.rows}
     ticked = re.search(r"write\? Tick this if it is (.*?\.py)(?: and \d+ more)?\.(?: |$)", candidate.doubt)
+    unclear = re.search(r"Is your (.*?\.py)(?: and \d+ more)? finished\?", candidate.doubt)
     answers = {}
     for row in exercise.rows:
         answer = row.answer
@@ -128,9 +158,9 @@ def answers_of(candidate: DropCandidate, exercise: Exercise) -> dict[str, str]:
                 answer = Role.GIVEN if is_present else Role.UNUSED
             elif not is_present:
                 answer = Role.PUPILS
-            elif "starter code for pupils" in candidate.doubt:
-                answer = Role.STARTER
-            elif answer == Role.GIVEN or (answer == Role.STARTER and "secret solution" in candidate.doubt):
+            elif unclear and row.name in unclear[1].split(", "):
+                answer = Role.STARTER if "starter code for pupils" in candidate.doubt else Role.SOLUTION
+            elif ticked and answer == Role.GIVEN:
                 answer = Role.SOLUTION
         answers[storable(row.name)] = answer
     return answers

@@ -12,6 +12,7 @@ from django.db.models import F, Max, QuerySet
 
 from config.shared.database import Clock, database_now
 from contests.errors import DropDecided, PackageRefused
+from contests.importing.problems.unit_tests import SAYS_NOTHING
 from contests.models import CandidateState, Drop, DropCandidate, DropPurpose, DropState
 from contests.models.drops import IN_PROGRESS, NOT_ENDED
 from contests.problems.packages import identity
@@ -136,9 +137,15 @@ def _namesakes(drop: Drop) -> QuerySet[Drop]:
     return others.filter(name=drop.name, title=drop.title) if drop.purpose == DropPurpose.PROBLEMS else others
 
 
+def _has_no_correction(drop: Drop) -> bool:
+    """Return True for unit tests in a file such as `autograder.zip`: the next is another week's."""
+    says_nothing = drop.purpose == DropPurpose.PROBLEMS and SAYS_NOTHING.fullmatch(identity(drop.name))
+    return bool(says_nothing) and drop.candidates.exclude(rows=[]).exists()
+
+
 def ask(drop: Drop) -> None:
     """Let a locked drop wait for the confirmation of its guesses, unless its correction has come meanwhile."""
-    if _namesakes(drop).filter(created_at__gt=drop.created_at).exists():
+    if _namesakes(drop).filter(created_at__gt=drop.created_at).exists() and not _has_no_correction(drop):
         end(drop, DropState.CANCELLED)
         Drop.objects.filter(id=drop.id).update(is_hidden=True, kept_id=None)
         return
@@ -157,7 +164,7 @@ def expire(*, drop: str) -> None:
 def supersede_earlier(drop: Drop) -> None:
     """Withdraw the questions, refusals and reports of the drops that this one repeats."""
     earlier = _namesakes(drop).filter(created_at__lte=drop.created_at)
-    cancel_all(earlier.filter(state=DropState.ASKING))
+    cancel_all(one for one in earlier.filter(state=DropState.ASKING) if not _has_no_correction(one))
     earlier.exclude(state__in=NOT_ENDED).update(is_hidden=True)
     dismiss_refusals(drop.contest_id, [drop.name], before=drop)
 

@@ -168,18 +168,33 @@ class Search:
         name_by_parents(places)
         return places
 
-    def _unit_tests_beside(self, places: list[Place], workspace: Workspace) -> Iterator[Place]:
-        """Yield the exercises whose data files were taken for problems."""
+    def _unit_tests_beside(self, places: list[Place], workspace: Workspace) -> list[Place]:
+        """Return the exercises whose data files were taken for problems, and those that come with them."""
         if all(place.is_package or place.is_empty for place in places):
-            return
+            return []
+        offered, without_data = [], []
         for exercise, files in self._exercises():
             inside = [one for one in places if one.path.is_relative_to(exercise.path)]
             others = inside or [one for one in places if one.path in exercise.path.parents]
-            if others and not any(one.is_package for one in others):
+            if not others:
+                without_data.append((exercise, files))
+            elif not any(one.is_package for one in others):
                 unit_tests.read_exercise(exercise, files, workspace)
                 if unit_tests.offer_beside(exercise, others):
-                    self.skipped[:] = [key for key in self.skipped if not PurePosixPath(key).is_relative_to(exercise.path)]
-                    yield exercise
+                    offered.append(exercise)
+        if not offered:
+            return []
+        for exercise, files in without_data:
+            self._count(1)
+            unit_tests.read_exercise(exercise, files, workspace)
+            offered.append(exercise)
+        for exercise in offered:
+            self.skipped[:] = [key for key in self.skipped if not PurePosixPath(key).is_relative_to(exercise.path)]
+        # Only two readings of the same files may share a name.
+        rivals = {place for exercise in offered for place in exercise.excludes}
+        name_by_parents(offered)
+        make_unique([*(place for place in places if not (place.rival_of or place in rivals)), *offered])
+        return offered
 
     def _open(self, source: Source, name: str, path: PurePosixPath, workspace: Workspace, *, depth: int) -> list[Place]:
         """Return the places in a folder, a ZIP or an FPS file that lies at `path` in the drop. Raises PackageRefused."""

@@ -5,7 +5,6 @@ import re
 import sys
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
-from contextlib import suppress
 from pathlib import Path, PurePosixPath
 
 import msgspec
@@ -14,7 +13,9 @@ from contests.importing.formats import Format
 from contests.importing.formats.source import Unconvertible, files_below, listed, natural
 from contests.importing.formats.unit_tests.layout import (
     LAYOUT_FILE,
+    STARTER_WORD,
     Layout,
+    has_role,
     is_role_folder,
     is_test_file,
     layout_among,
@@ -69,9 +70,7 @@ def _with_imports(folder: Path, tests_of: dict[Path, list[Path]], files: list[Pa
     if folder == root or is_shared:
         return folder
     tests = Modules(by_name(tests_of[folder], folder))
-    imported = set()
-    with suppress(Unconvertible):
-        imported = {one for name in tests.files for one in tests.imports(name)}
+    imported = {one for name in tests.files for one in tests.imports(name)}
     modules = {one.path for one in imported if one.top not in sys.stdlib_module_names}
     endings = [(f"/{name}.py", f"/{name}/__init__.py") for name in modules]
     inside = [str(path) for path in files if folder in path.parents]
@@ -89,14 +88,17 @@ def _with_imports(folder: Path, tests_of: dict[Path, list[Path]], files: list[Pa
 def _with_shared(files: dict[str, Path]) -> dict[str, Path]:
     """Add at the top the tests of `solution/` and `starter/`, and the files that both have alike."""
     copies: defaultdict[str, list[Path]] = defaultdict(list)
+    of_starter = set()
     for name, path in files.items():
         folder, _, inside = name.partition("/")
         if inside and is_role_folder(folder):
             copies[inside].append(path)
+            if has_role(folder, STARTER_WORD):
+                of_starter.add(inside)
     shared = {}
     for name, (first, *others) in copies.items():
         is_alike = others and all(filecmp.cmp(first, other, shallow=False) for other in others)
-        if is_alike or is_test_file(first):
+        if (is_alike and name in of_starter) or is_test_file(first):
             shared[name] = first
     return shared | files
 
@@ -151,7 +153,7 @@ def offer_beside(tests: Place, others: list[Place]) -> bool:
             place.notes.append(f"Its unit tests are not run. {tests.fault}")
         return False
     data = [name for name in exercise.modules.files if not name.endswith(".py")]
-    is_likely = "run_autograder" in data or any(map(exercise.is_named, data))
+    is_likely = "run_autograder" in data or any(map(exercise.may_be_read, data))
     if not is_likely and not all(place.doubt or place.fault for place in others):
         for place in others:
             place.notes.append(f"These unit tests are not run: {listed(exercise.tests)}. {WITHOUT_DATA}")

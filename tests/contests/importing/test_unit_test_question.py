@@ -147,6 +147,43 @@ def test_starter_code_that_was_solved_since_does_not_reach_pupils_unasked(teache
     assert open_rows(teacher.send_zip(PLAIN | {"twice.py": RIGHT}, replaces="A")) == {"twice.py": "solution"}
 
 
+@pytest.mark.parametrize(
+    ("changes", "asked"),
+    [
+        ({"run_autograder": "cp submission/twice.py submission/maths.py ."}, {"maths.py": "solution"}),
+        ({"test_twice.py": TESTS + "    assert open('rates.csv')"}, {"rates.csv": "given"}),
+    ],
+)
+def test_a_replacement_asks_about_a_file_whose_use_has_changed(teacher, changes, asked):
+    files = PROJECT | {"run_autograder": "cp submission/twice.py .", "rates.csv": "2"}
+    teacher.send_zip(files)
+    teacher.answer()
+
+    assert open_rows(teacher.send_zip(files | changes, replaces="A")) == asked
+
+
+def test_a_second_autograder_leaves_the_question_about_the_first(teacher):
+    teacher.send_zip(PLAIN | HIDDEN, "autograder.zip")
+    first = teacher.address
+    teacher.send_zip(HIDDEN | {"test_twice.py": TESTS.replace("double", "triple")}, "autograder.zip")
+    teacher.answer()
+
+    teacher.address = first
+    assert open_rows(teacher.answer()) == {"Same name": "add a new problem"}
+    teacher.answer()
+    assert len(teacher.problems()) == 2
+
+
+@pytest.mark.parametrize(("change", "asked"), [(("== 6", "== 2 * 3"), []), (("double", "triple"), ["Same name"])])
+def test_loose_tests_of_one_name_replace_only_the_same_exercise(teacher, change, asked):
+    for tests in (TESTS, TESTS.replace(*change)):
+        sent = teacher.jury.post(DROPS, {"package": SimpleUploadedFile("test_homework.py", tests.encode())})
+        teacher.address = f"{DROPS}/{sent.json()['drops'][0]['id']}"
+        candidates = teacher.asked()
+
+    assert list(open_rows(candidates)) == asked
+
+
 def test_a_teacher_can_change_her_answers(teacher):
     teacher.send_zip(PROJECT)
     teacher.answer(GIVEN)
@@ -197,6 +234,12 @@ def test_a_made_up_name_replaces_nothing_unasked(teacher):
         (". (3)", "Which file do pupils write? Tick this if it is maths.py, twice.py.", ["maths.py", "twice.py"], {}),
         (
             ". (2)",
+            "Is your twice.py finished? Tick this if it is starter code for pupils.",
+            ["maths.py", "twice.py"],
+            {"twice.py": "twice.py"},
+        ),
+        (
+            ". (2)",
             (
                 "Which file do pupils write? Tick this if it is twice.py. Is your twice.py finished? "
                 "Tick this if it is starter code for pupils."
@@ -212,3 +255,11 @@ def test_a_candidate_that_0_8_0_offered_keeps_its_meaning(teacher, key, doubt, e
 
     assert teacher.answer() == []
     assert (teacher.layout()["expected"], teacher.layout()["starter"]) == (expected, starter)
+
+
+def test_an_autograder_that_waited_in_0_8_0_still_gives_its_own_module(teacher):
+    teacher.send_zip(PROJECT | HIDDEN | {"run_autograder": "cp submission/twice.py ."})
+    DropCandidate.objects.update(doubt="These tests are meant to be hidden: test_late. Tick this to leave them out.", rows=[])
+
+    assert teacher.answer() == []
+    assert (teacher.layout()["expected"], teacher.layout()["hidden"]) == (["twice.py"], "leave out")

@@ -88,11 +88,48 @@ def rows(files):
             {"test_twice.py": READS} | under("solution", {"twice.py": RIGHT, "answers.txt": "42"}),
             {"solution/twice.py": "solution", "solution/answers.txt": "not used?"},
         ),
+        (PROJECT | {"twice.py": TWICE.replace("(n):", "(n)")}, {"twice.py": "solution?", "maths.py": "solution?"}),
+        (
+            {"test_twice.py": "import correct\n" + TESTS, "correct.py": RIGHT} | script("twice.py ."),
+            {"twice.py": "pupils write it", "correct.py": "given?"},
+        ),
+        (
+            {"test_twice.py": TESTS + "    open('a0.dat')"} | {f"scans/a{at}.dat": "" for at in range(30)},
+            {"twice.py": "pupils write it", "scans/": "given?"},
+        ),
+        (
+            {"test_twice.py": TESTS + "    open(f'case{3}.dat'), f'{3}'", "case3.dat": "", "grades.dat": ""},
+            {"twice.py": "pupils write it", "case3.dat": "given?", "grades.dat": "not used?"},
+        ),
         (PLAIN | script("hw1.py /autograder/source/twice.py"), {"twice.py": "pupils write it"}),
     ],
 )
 def test_each_file_has_a_row_and_only_open_ones_ask(files, reading):
     assert rows(files) == reading
+
+
+@pytest.mark.parametrize(("starter", "copy"), [("starter/twice.py", "maths.py"), ("twice.py", "solution2/maths.py")])
+def test_a_module_that_the_starter_code_lacks_is_not_given_unasked(starter, copy):
+    files = PLAIN | under("solution", {"twice.py": TWICE, "maths.py": ADD}) | {starter: STARTER, copy: ADD}
+
+    reading = rows(files)
+
+    assert "given" not in reading.values()
+    assert reading["solution/maths.py"] == "solution?"
+
+
+@pytest.mark.parametrize(("path", "warns"), [("../inputs/fox.txt", True), ("../twice.py", False), ("../", False)])
+def test_a_file_outside_the_folder_is_a_warning(dropped, path, warns):
+    _, notes = dropped({"tests/test_twice.py": TESTS + f"    open('{path}')", "twice.py": RIGHT})
+
+    assert ("outside the problem's folder" in notes) == warns
+
+
+def test_the_data_of_some_exercises_hides_no_other_and_each_has_its_own_name():
+    with_data = PAIRS | {"test_twice.py": TESTS + "    assert open('input.txt').read()"}
+
+    with readings(under("one/lab", with_data) | under("two/lab", with_data | {"input.txt": "4"}) | under("three", PLAIN)) as found:
+        assert sorted(one.name for one in found.best() if one.exercise) == ["one-lab", "three", "two-lab"]
 
 
 def test_a_solved_module_does_not_replace_the_pupils(dropped):
@@ -186,6 +223,8 @@ def test_a_shared_module_does_not_merge_two_exercises():
     [
         PAIRS | {"test_twice.py": TESTS + "    assert open('input.txt').read()"},
         {"data/1.in": "3", "data/1.out": "6", "test_twice.py": TESTS + "    assert open('data/' + '1' + '.in')"},
+        {"1.in": "3", "1.out": "6", "test_twice.py": TESTS + "    assert glob('*.in')"},
+        under("tests", {"1.in": "3", "1.out": "6", "test_twice.py": TESTS + "    assert open(f'{HERE}/{1}.in')"}),
         under("tests", PLAIN | under("cases", {"1.in": "3", "1.out": "6"})) | script("twice.py ."),
     ],
 )

@@ -19,6 +19,7 @@ FUNCTIONS = (ast.FunctionDef, ast.AsyncFunctionDef)
 DEFINITIONS = (*FUNCTIONS, ast.ClassDef)
 UNCLEAR = [True, False]
 IMPORTING_CALLS = frozenset({"import_module", "__import__", "run_module", "importorskip"})
+IMPORT_LINE = re.compile(r"(?m)^[ \t]*((?:from [\w.]+ )?import [\w.,* ]*)")
 SCRIPT = re.compile(r"(python3? (?:-\w )*)?(?:\./)?(?P<name>[\w-][\w/-]*)\.py(?(1)\b|$)")
 """A source's name alone, or a command that starts it."""
 
@@ -118,9 +119,20 @@ class Modules:
             bodies.append(tree.body)
         return [all(map(is_placeholder, body)) for body in bodies]
 
+    def _readable_parts(self, name: str) -> Iterator[ast.Module]:
+        """Starter code can have blanks, and a solution a mistake. Their imports still count."""
+        try:
+            yield self.tree(name)
+        except Unconvertible:
+            for line in IMPORT_LINE.findall(text_of(self.files[name])):
+                # Names in brackets are not read.
+                statement = line + "*" if line.endswith(" import ") else line
+                with suppress(SyntaxError):
+                    yield ast.parse(statement)
+
     def imports(self, name: str) -> Iterator[Import]:
         """Yield the modules that a file imports, or starts as scripts."""
-        waiting: list[tuple[ast.AST, bool]] = [(self.tree(name), False)]
+        waiting: list[tuple[ast.AST, bool]] = [(part, False) for part in self._readable_parts(name)]
         while waiting:
             node, is_optional = waiting.pop()
             is_optional = is_optional or _has_other_way(node)

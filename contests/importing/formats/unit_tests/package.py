@@ -36,6 +36,8 @@ USUAL_SECONDS = 5
 MAX_INCLUDED = 200
 """Each test's sandbox gets them all."""
 GRADESCOPE_SCRIPTS = ("run_autograder", "make_autograder")
+OUTER_PATH = re.compile(r"(?:\.\./)+(?P<name>\w[\w.-]*)")
+OUTSIDE = "The tests will not find these, which lie outside the problem's folder. Move them into it"
 INSTRUCTIONS = re.compile(r"(?:readme|instructions?|assignment|exercise)\.(?:md|pdf)", re.IGNORECASE)
 
 
@@ -99,6 +101,7 @@ def read(source: Source) -> Problem:
         template = f"attachments/templates/python3/{Path(name).name}"
         problem.other_files[template] = text_of(modules.files[version])
     _add_notes(source, layout, included, libraries)
+    _warn_of_outer_files(modules, code, source)
     if hidden:
         source.notes.append(f"These tests show only their points: {listed([test.function.name for test in hidden])}.")
     return problem
@@ -137,6 +140,13 @@ def _mark_harmless(modules: Modules, layout: Layout, source: Source) -> None:
             source.explained.add(path)
 
 
+def _warn_of_outer_files(modules: Modules, code: list[str], source: Source) -> None:
+    inside = {part for name in modules.files for part in Path(name).parts}
+    paths = [OUTER_PATH.match(text) for name in code for text in strings_in(modules.tree(name))]
+    if outside := sorted({path[0] for path in paths if path and path["name"] not in inside}):
+        source.warn("outer files", OUTSIDE, detail=listed(outside))
+
+
 def _groups(tests: list[UnitTest], source: Source) -> list[Group]:
     has_weights = any(test.weight for test in tests)
     if not has_weights:
@@ -162,12 +172,9 @@ def _own_message(test: UnitTest) -> str:
 def _helpers_of(modules: Modules, versions: dict[str, str], layout: Layout) -> list[str]:
     """Return the further files that the starter code or the solution imports."""
     never = {*layout.expected, *layout.model.values(), *layout.starter.values(), *layout.tests}
-    # Starter code can have blanks, and the solution's trial shows its mistakes.
-    with suppress(Unconvertible):
-        reached, _ = modules.follow(versions.values(), expected=never)
-        names = [name.partition("/")[2] if lies_apart(name) else name for name in reached if name not in never]
-        return [name for name in names if name not in never]
-    return []
+    reached, _ = modules.follow(versions.values(), expected=never)
+    names = [name.partition("/")[2] if lies_apart(name) else name for name in reached if name not in never]
+    return [name for name in names if name not in never]
 
 
 def _model(modules: Modules, layout: Layout, included: list[str]) -> Files:

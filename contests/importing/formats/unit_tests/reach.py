@@ -2,12 +2,11 @@
 
 import re
 import sys
-from contextlib import suppress
 from dataclasses import dataclass
+from fnmatch import fnmatchcase
 from functools import cached_property
 from pathlib import Path
 
-from contests.importing.formats.source import Unconvertible
 from contests.importing.formats.unit_tests.autograders import submitted_files, tests_that_run
 from contests.importing.formats.unit_tests.layout import (
     LAYOUT_FILE,
@@ -27,6 +26,9 @@ from contests.importing.formats.unit_tests.modules import Modules, text_of
 
 USUAL_LIBRARIES = "numpy pandas scipy matplotlib sklearn sympy networkx PIL yaml hypothesis mock"
 """Nobody needs to be asked whether pupils write these."""
+
+COMPUTED_PART = re.compile(r"\{[^{}]*\}|%\d*[ds]|^(?=\.\w+$)")
+"""In a file's name: a field of a format, or what comes before a bare ending."""
 
 
 @dataclass
@@ -120,9 +122,7 @@ class Reach:
         for name in reached:
             above = [str(folder / one) for folder in Path(name).parents for one in ("__init__.py", "conftest.py")]
             needed = [one for one in above if one in files]
-            # Starter code can have blanks, and the solution's trial shows its mistakes.
-            with suppress(Unconvertible):
-                needed += [file for one in self._solved.imports(name) for file in self._solved.resolve(one, name)]
+            needed += [file for one in self._solved.imports(name) for file in self._solved.resolve(one, name)]
             reached += [file for file in dict.fromkeys(needed) if file not in reached]
         return [name for name in reached if name.endswith(".py")]
 
@@ -143,6 +143,16 @@ class Reach:
         """Return True if the code names a data file, or a folder around it."""
         parts = Path(name).parts
         return name != LAYOUT_FILE and not self._strings.isdisjoint(parts)
+
+    @cached_property
+    def _patterns(self) -> set[str]:
+        patterns = {COMPUTED_PART.sub("*", text) for text in self._strings}
+        return {one for one in patterns if one.count("*") in (1, 2, 3) and re.search(r"\w", one)}
+
+    def may_be_read(self, name: str) -> bool:
+        """Return True also if the code can compute its name, as with `*.in` or `f"case{n}.txt"`."""
+        fits = any(fnmatchcase(Path(name).name, pattern) for pattern in self._patterns)
+        return self.is_named(name) or (fits and name != LAYOUT_FILE)
 
     def _original_of(self, name: str, programs: set[str]) -> str:
         """Return `leap.py` for `leap.py`, `solution/leap.py` and `leap_old.py`; empty if none fits."""

@@ -50,17 +50,18 @@ class Exercise(Reach):
 
     @cached_property
     def rows(self) -> list[Row]:
+        every_file = Layout(self.tests, sorted(self.programs))
+        hidden = [test.function.name for test in hidden_tests(self.modules, every_file)]
         if not self.programs:
             raise Unconvertible(NO_FILE)
         present = {self.target(name) for name in self.modules.files}
         rows = [self._absent_row(name) for name in sorted(self.programs - present)]
-        for name, (first, *_) in self.files_of_rows.items():
+        for name, files in self.files_of_rows.items():
             is_code = name.endswith(".py") or self.target(name) in self.programs
-            role, is_open = self._read_code(name) if is_code else self._read_data(first)
+            role, is_open = self._read_code(name) if is_code else self._read_data(files)
             choices = [Role.GIVEN, Role.UNUSED] if name.endswith("/") else list(Role)
             rows.append(Row(name, role, [*choices], is_open, self._hint(name)))
-        every_file = Layout(self.tests, sorted(self.programs))
-        if hidden := [test.function.name for test in hidden_tests(self.modules, every_file)]:
+        if hidden:
             hint = f"{listed(hidden, 5)}. A determined pupil can still read a test that counts."
             rows.append(Row(HIDDEN_TESTS, Hidden.POINTS, list(Hidden), True, hint))
         return self.answered(rows, self.stated.answers() if self.stated else {})
@@ -126,7 +127,7 @@ class Exercise(Reach):
             elif name.endswith(".py"):
                 if not self._belongs_to_tests(name):
                     rows[name] = [name]
-            elif self.is_named(name) or self._looks_like_data(name) or name in stated:
+            elif self.may_be_read(name) or self._looks_like_data(name) or name in stated:
                 data[name.partition("/")[0]].append(name)
         for folder, names in data.items():
             is_large = len(names) > MAX_ROWS_OF_FOLDER
@@ -159,9 +160,11 @@ class Exercise(Reach):
 
     def _is_alike(self, target: str) -> bool:
         """Return True if the starter code and the solution, which differ elsewhere, have it alike."""
-        has_starter = any(self._has_starter_and_solution(program) for program in self.programs)
+        differing = [self._versions[one] for one in self.programs if self._has_starter_and_solution(one)]
+        starters = {Role.STARTER if Role.STARTER in versions else None for versions in differing}
+        is_in_starter = not starters.isdisjoint(self._versions[target])
         texts = self._texts(target)
-        return has_starter and len(texts) > len(set(texts)) == 1 and not self.is_subject(target)
+        return is_in_starter and len(texts) > len(set(texts)) == 1 and not self.is_subject(target)
 
     def _has_starter_and_solution(self, target: str) -> bool:
         versions = self._versions[target]
@@ -236,27 +239,32 @@ class Exercise(Reach):
     def _is_oracle(self, name: str) -> bool:
         """Return True for a solution with which the tests compare the pupils' results."""
         is_named_so = self.is_for_testing(name) or any(map(SOLUTION_WORD.fullmatch, words_of(name)))
+        return is_named_so and self._solves_it(name)
+
+    def _solves_it(self, name: str) -> bool:
         others = Layout(self.tests, sorted(self.imported - {name}))
-        return is_named_so and is_solution(name, self.modules, others)
+        return is_solution(name, self.modules, others)
 
     def _read_helper(self, name: str) -> tuple[Role, bool]:
         if self._is_oracle(name):
             return Role.UNUSED, True
         # A module that only the solution imports can be a part of it.
         is_needed = name in self.imported or self.is_for_testing(name)
-        return Role.GIVEN, not (self.declared[1] and is_needed)
+        return Role.GIVEN, not (self.declared[1] and is_needed) or self._solves_it(name)
 
     def _looks_like_data(self, name: str) -> bool:
         file = posixpath.basename(name)
         return not (NO_DATA.fullmatch(file) or HARMLESS_NAME.fullmatch(file) or name == LAYOUT_FILE)
 
-    def _read_data(self, name: str) -> tuple[Role, bool]:
+    def _read_data(self, files: list[str]) -> tuple[Role, bool]:
+        name = files[0]
         if lies_apart(name):
             return Role.UNUSED, self.is_named(name) and self.target(name) not in self.modules.files
-        if self.is_named(name):
+        if all(map(self.is_named, files)):
             # An autograder that copies a whole submission can take this file from there.
             return Role.GIVEN, "run_autograder" in self.modules.files and not self.declared[1]
-        return Role.GIVEN if self.is_for_testing(name) else Role.UNUSED, True
+        is_needed = self.is_for_testing(name) or any(map(self.may_be_read, files))
+        return Role.GIVEN if is_needed else Role.UNUSED, True
 
     def _hint(self, name: str) -> str:
         if name.endswith("/"):
