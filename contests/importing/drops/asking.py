@@ -122,15 +122,15 @@ def _with_kept_answers(exercise: Exercise, earlier: Mapping[str, Path]) -> list[
         is_used_otherwise = use in row.choices and use not in (before.get(row.name, use), row.answer)
         if not earlier.keys() >= set(names):
             rows.append(replace(reading, is_open=True, hint=f"It is new. {row.hint}".strip()))
+        elif is_used_otherwise and row.answer in (Role.GIVEN, Role.UNUSED):
+            # The tests have begun to read it, or the autograder to take it from pupils.
+            rows.append(replace(row, answer=use, is_open=True, hint="Its use has changed."))
         elif has_changed and row.answer in READ_BY_PUPILS:
             # The teacher may have solved the starter code since.
             likeliest = reading if row.answer == Role.STARTER else row
             rows.append(replace(likeliest, is_open=True, hint="It has changed, and pupils could read it."))
         elif not names and row.name in earlier:
             rows.append(replace(reading, is_open=True))
-        elif is_used_otherwise and row.answer in (Role.GIVEN, Role.UNUSED):
-            # The tests have begun to read it, or the autograder to take it from pupils.
-            rows.append(replace(row, answer=use, is_open=True, hint="Its use has changed."))
         else:
             rows.append(row)
     return rows
