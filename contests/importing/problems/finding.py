@@ -159,9 +159,9 @@ class Search:
             return []
         taken = {place.path for place in places}
         near = taken | {above for path in taken for above in path.parents}
-        files = [path / file.relative_to(root) for path, root in self._roots.items() for file in files_below(root)]
+        dropped = [path / file.relative_to(root) for path, root in self._roots.items() for file in files_below(root)]
         # A folder that has no exercise is named once.
-        beside = {one for file in files for one in (file, *file.parents) if one.parent in near}
+        beside = {one for file in dropped for one in (file, *file.parents) if one.parent in near}
         passed = {*map(PurePosixPath, self.skipped), *self._roots, *beside} - near
         self.skipped[:] = [str(path) for path in passed if taken.isdisjoint(path.parents)]
         self._documents = [one for one in self._documents if taken.isdisjoint(one[0].parents)]
