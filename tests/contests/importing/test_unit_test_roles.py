@@ -120,7 +120,7 @@ def test_a_module_that_the_starter_code_lacks_is_not_given_unasked(starter, copy
 
 @pytest.mark.parametrize(("path", "warns"), [("../inputs/fox.txt", True), ("../twice.py", False), ("../", False)])
 def test_a_file_outside_the_folder_is_a_warning(dropped, path, warns):
-    _, notes = dropped({"tests/test_twice.py": TESTS + f"    open('{path}')", "twice.py": RIGHT})
+    _, notes = dropped({"test/test_twice.py": TESTS + f"    open('{path}')", "twice.py": RIGHT})
 
     assert ("outside the problem's folder" in notes) == warns
 
