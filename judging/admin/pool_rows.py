@@ -60,7 +60,11 @@ def pool_rows(survey: Survey, alerts: Sequence[Alert]) -> list[PoolRow]:
     blocked = {pool: heap for heap in reversed(survey.heaps) if heap.wait.lasting for pool in heap.wait.need.pools}
     alarming = {lane for alert in alerts if alert.red and alert.waiting for lane in alert.concerns}
     stalled = {pool for heap in survey.heaps if heap.lane in alarming for pool in heap.wait.need.pools}
-    pages = dict(Pool.objects.order_by(BY_NAME).values_list("name", "pk"))
+    pages = {}
+    helping = defaultdict(list)
+    for name, pk, fallback in Pool.objects.order_by(BY_NAME).values_list("name", "pk", "fallback__name"):
+        pages[name] = pk
+        helping[fallback].append(f"fallback of {name}")
     needs = survey.once(present_needs)
 
     rows = []
@@ -71,7 +75,7 @@ def pool_rows(survey: Survey, alerts: Sequence[Alert]) -> list[PoolRow]:
             tone = "bad" if name in stalled else _tone_of(name, state, alerts, is_needed=name in contests)
             if cause and tone != "bad":
                 tone = "warn"
-            titles = listed(contests[name] or coming[name], most=2)
+            titles = listed([*(contests[name] or coming[name]), *helping[name]], most=2)
             row = PoolRow(name, pages.get(name), state, titles, cause, tone)
             if need := needs.of_pool(name):
                 _add_need(row, need, needs.uncounted(name))

@@ -262,8 +262,10 @@ def unequal_to_fallback(pool: Pool, fallback: str | None, *, members: Q | None =
     machines: list[Machine] = []
     for name, condition in ((pool.name, members or serves(pool.name)), (fallback, serves(fallback))):
         runners = Runner.objects.filter(condition, state=RunnerState.APPROVED)
-        if not runners.exists() or runners.filter(versions={}).exists():
-            warnings.append(f"The machines of {name} are not all known, so a verdict may depend on the pool.")
+        if unknown := listed(runners.filter(versions={}).order_by("name").values_list("name", flat=True)):
+            warnings.append(f"The compilers of {unknown} are not known, so a verdict may depend on the pool.")
+        elif not runners.exists():
+            warnings.append(f"{name} has no approved runner, so its machines cannot be compared.")
         machines += _machines(runners)
     if differences := [*_differences(machines), *_unequal_judges(machines)]:
         warnings.append(f"The machines differ, so a verdict can depend on the runner: {' '.join(differences)}")

@@ -49,6 +49,11 @@ def _names(runners: Iterable[Runner]) -> str:
     return listed((runner.name for runner in runners), most=MOST_PROPOSED)
 
 
+def _pool_cell(pool: Pool) -> str:
+    fallback = [html.badge(f"fallback: {pool.fallback.name}")] if pool.fallback else []
+    return html.named(pool.name, *fallback, below=pool.description)
+
+
 def _helpers_of(pool: Pool) -> str:
     """Return what its fallback could bring now, or nothing."""
     ready = ready_helpers(pool.fallback.name, queries.runner_groups()) if pool.fallback else []
@@ -81,6 +86,7 @@ class PoolAdmin(BaseAdmin):
     change_list_template = "operators/shared/live_list.html"
     list_before_template = "operators/runners/pools_intro.html"
     list_display: Any = ["pool", "runners", "waiting", "wait", "oldest"]
+    list_select_related = ["fallback"]
     search_fields = ("name", "description")
     fieldsets: Any = [
         (None, {"fields": ["name", "description"]}),
@@ -113,7 +119,7 @@ class PoolAdmin(BaseAdmin):
         """Work and runners carry the name: it changes by its own dialog, everywhere at once."""
         return ["name"] if obj else []
 
-    pool = column("Pool", lambda row: html.named(row.name, below=row.description))
+    pool = column("Pool", _pool_cell)
     runners = column("Runners", "runners/pool_runners_cell")
     waiting = column("Waiting jobs", lambda row: f"{row.backlog.jobs:,}")
     wait = column("A new job waits", lambda row: roughly(row.state.wait))

@@ -52,7 +52,8 @@ def account_panel(request: HttpRequest, contest: Activity, now: datetime) -> dic
         events += operators_events(pools, start, until)
     events.sort(key=lambda event: event.start)
     kept_since = Installation.read().alerts_kept_since
-    pages = Pool.objects.filter(name__in=pools) if sees_the_site else []
+    with_fallbacks = Q(name__in=pools) | Q(helped_pools__name__in=pools)
+    pages = Pool.objects.filter(with_fallbacks).distinct() if sees_the_site else []
     return {
         "start": start,
         "end": end,
@@ -127,7 +128,7 @@ def _fallback_verdicts(contest: Activity, start: datetime, end: datetime) -> Ite
     )
     found = helped.aggregate(verdicts=Count("*"), first_at=Min("claimed_at"), last_at=Max("ended_at"))
     if found["verdicts"]:
-        words = f"{many(found['verdicts'], 'verdict')} came from the fallback."
+        words = f"{many(found['verdicts'], 'verdict')} came from the fallback. It gets a job after a minute."
         yield Event(found["first_at"], found["last_at"], words, tone="good")
 
 

@@ -53,7 +53,7 @@ def forecast_panel(request: HttpRequest, forecast: Forecast) -> dict[str, Any]:
         "checks": list(_checks(request, forecast, need, uncounted)),
         "is_of_site": limit_in(request) is None,
         "alerts_are_sent": bool(settings.ALERT_URLS),
-        "pools": Pool.objects.filter(name__in=pools),
+        "pools": Pool.objects.filter(name__in=pools).select_related("fallback"),
     }
     if _without_sandbox(forecast):
         panel["doubt"] = "A runner has no sandbox"

@@ -29,7 +29,7 @@ from tests.support.fleets import Fleet
 from tests.support.machines import describe, fall_silent, reference_runner, send
 from tests.support.open_forms import OpenForm
 from tests.support.queue import BROKEN, claimed, report
-from tests.support.reading import texts
+from tests.support.reading import texts, words
 from tests.support.tokens import program_of
 
 HELPS = "The fallback pool spare judges meanwhile."
@@ -150,7 +150,7 @@ def test_taking_the_fallbacks_last_runner_asks(spare_1, operator):
 
 @pytest.mark.parametrize(
     ("machine", "warning"),
-    [(GCC_12, ""), (GCC_13, "hall-1 has g++ 12 and spare-1 has g++ 13"), ({}, "The machines of spare are not all known")],
+    [(GCC_12, ""), (GCC_13, "hall-1 has g++ 12 and spare-1 has g++ 13"), ({}, "The compilers of spare-1 are not known")],
 )
 def test_the_dialog_asks_if_the_last_known_machines_differ_or_are_unknown(hall_1, operator, machine, warning):
     describe(hall_1, **GCC_12)
@@ -173,6 +173,20 @@ def test_both_pools_pages_name_the_fallback(spare_1, operator):
 
     assert of_default.endswith("the fallback pool spare helps after a minute. It has 1 worker ready.")
     assert of_spare.endswith("It is the fallback of default.")
+
+
+@pytest.mark.parametrize(
+    ("address", "expected"),
+    [
+        ("/admin/health/", "fallback of default"),
+        ("/admin/runners/pool/", "fallback: spare"),
+        ("/admin/contest/school/", "with the fallback spare"),
+    ],
+)
+def test_the_fallback_is_named_where_readiness_is_judged(spare_1, operator, clock, address, expected):
+    Activity.objects.update(opens_at=clock.now() + timedelta(minutes=30))
+
+    assert expected in words(operator.get(address))
 
 
 @pytest.mark.quick

@@ -247,7 +247,7 @@ def test_the_account_counts_only_the_verdicts_of_the_fallback(site, operator):
         report(job)
     end(site)
 
-    assert "2 verdicts came from the fallback." in lines(operator.get(SENIORS))
+    assert "2 verdicts came from the fallback. It gets a job after a minute." in lines(operator.get(SENIORS))
 
 
 @pytest.mark.gate
