@@ -102,3 +102,7 @@ def test_a_teacher_says_what_each_file_of_her_unit_tests_is(visit, log_in, shoot
 
     notes = present_version(Assignment.objects.get()).origin.notes
     assert "Pupils write: taxi.py." in notes
+    if screen == LAPTOP:
+        # The question's style must not reach the tables of the pages that take a drop.
+        page.goto(page.url.partition("/cup/")[0] + "/cup/problems/")
+        assert page.locator("table.az-rows").evaluate("table => getComputedStyle(table).display") == "table"
