@@ -156,10 +156,15 @@ class SubmitForm(forms.Form):
         return json.dumps(self._starters(assignment) if assignment else {})
 
     @property
-    def files_to_send(self) -> str:
+    def files_to_send(self) -> tuple[str, ...]:
         """Return the names of the files for the unit tests of the problem that the form begins with."""
         assignment = self.tasks.get(self["page"].value() or self.initial["problem"])
-        return ", ".join(files_to_send(self.versions.get(assignment.id))) if assignment else ""
+        return files_to_send(self.versions.get(assignment.id)) if assignment else ()
+
+    @property
+    def needs_several_files(self) -> bool:
+        """Return True on the page of a problem for which one file, or pasted code, is too little."""
+        return bool(self["page"].value()) and len(self.files_to_send) > 1
 
     def _starters(self, assignment: Assignment) -> dict[str, str]:
         code = starter_code(self.versions.get(assignment.id))

@@ -71,7 +71,8 @@ def from_api(school):
 
 def test_a_pupil_finds_her_mistake(add):
     school = add()
-    assert "Files to send: taxi.py" in words(school.team.get("/contests/course/problems/A"))
+    form = words(school.team.get("/contests/course/problems/A"))
+    assert "Files to send: taxi.py Choose a file" in form
 
     assert judged(school, "def fare(km)\n") == "Compilation error"
     assert 'taxi.py", line 1' in school.page()
@@ -111,6 +112,9 @@ def test_the_form_asks_for_each_file_and_each_is_compiled(add):
     refused = words(send_files(school, {"taxi.py": RIGHT}))
     assert "Missing: bus.py" in refused
     assert "A · Files to send: taxi.py, bus.py" in refused
+    form = words(school.team.get("/contests/course/problems/A"))
+    assert "Choose the files all at once" in form
+    assert "paste your code below" not in form
     send_files(school, {"taxi.py": RIGHT, "bus.py": "def"})
 
     assert school.outcome() == "Compilation error"
@@ -124,6 +128,7 @@ def test_a_hidden_test_shows_only_its_points(add):
 
     assert "2 hidden test Wrong answer 0 / 1" in school.page()
     assert all(text in school.page_of_jury() for text in ("secret value", "secret hint", "test_secret_seventy"))
+    assert school.page_of_jury().count("test_secret_seventy (hidden test)") == 2
     for level in Feedback:
         school.set_feedback(level)
         document = from_api(school)
