@@ -43,7 +43,7 @@ def account_panel(request: HttpRequest, contest: Activity, now: datetime) -> dic
     sees_the_site = limit_in(request) is None
     events = list(_alerts(contest, lanes, pools, start, until, sees_the_site=sees_the_site))
     lost = list(_lost_leases(contest, start, until))
-    # A spare computer that stayed switched off is no trouble.
+    # A spare computer that stayed switched off does not count as trouble.
     is_calm = not lost and all(event.tone != "bad" for event in events)
     events += lost
     if sees_the_site:
