@@ -5,6 +5,7 @@ import logging
 import os
 import signal
 from datetime import UTC, datetime, timedelta
+from uuid import uuid4
 
 import django
 import django.conf
@@ -241,6 +242,13 @@ class Clock:
 def _no_recent_answers(monkeypatch):
     """A test changes the site faster than pages expect."""
     monkeypatch.setattr("judging.health.recent.LONGEST_SECONDS", 0)
+
+
+@pytest.fixture(autouse=True)
+def _no_recent_restart(monkeypatch):
+    """All tests share the data folder, so another test's server would look like a restart of this one's site."""
+    name = f"worker-{uuid4().hex}.lock"
+    monkeypatch.setattr("contests.tasks.status.lock_file", lambda: django.conf.settings.DATA_DIR / name)
 
 
 @pytest.fixture(autouse=True)

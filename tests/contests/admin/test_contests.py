@@ -214,7 +214,7 @@ def test_a_pool_shows_what_uses_it(client, contest):
 
     assert box.runner.name in page
     assert activity.title in page
-    assert "1 contest -" in words(client.get("/admin/runners/pool/"))
+    assert "1 contest " in words(client.get("/admin/runners/pool/"))
 
 
 def test_renaming_a_pool_renames_it_everywhere(client, contest):

@@ -106,9 +106,10 @@ def test_the_runner_is_still_unwell_and_the_receiver_hears_only_of_its_repair(re
 
     repaired = post(showing(release.unwell_bearer), "runner/machine", machine={"fault": ""})
     assert repaired.status_code == 204
-    # An ending waits for the faults that have just begun.
-    Incident.objects.update(began_at=F("began_at") - GRACE)
-    watch()
+    # An ending waits for the faults that have just begun, and the passing time can bring one more.
+    for _ in range(2):
+        Incident.objects.update(began_at=F("began_at") - GRACE)
+        watch()
 
     # 0.5.0 stored the cause as a part of the headline.
     cause = f" {FULL}" if release.name == SIXTH else ""
