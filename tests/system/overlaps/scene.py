@@ -65,6 +65,8 @@ class Scene:
         self._add_runners()
         self._add_contests()
         self._hand_out_jobs(clock)
+        # A runner that first calls, or falls silent between two runs, would change what a dialog asks.
+        Runner.objects.filter(state="approved", max_members=None).update(last_seen_at=database_now() + HOUR)
 
     def _add_runners(self):
         self.hall_1 = factories.box(name="hall-1", tags=("hall",), problem_types=ICPC)
