@@ -45,6 +45,8 @@ MOST_FAULTS = 5
 TITLE_LENGTH = 200
 EPOCH = (1980, 1, 1, 0, 0, 0)
 PLAIN_FILE = 0o100644 << 16
+GENERIC_NAME = re.compile(r"(?i)(?:autograder|archive|src|source|python|tests?)(?: \(\d+\))?")
+"""Unit tests of different exercises come under such a name."""
 
 
 @dataclass(frozen=True, slots=True)

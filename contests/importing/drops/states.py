@@ -12,10 +12,9 @@ from django.db.models import F, Max, QuerySet
 
 from config.shared.database import Clock, database_now
 from contests.errors import DropDecided, PackageRefused
-from contests.importing.problems.unit_tests import SAYS_NOTHING
 from contests.models import CandidateState, Drop, DropCandidate, DropPurpose, DropState
 from contests.models.drops import IN_PROGRESS, NOT_ENDED
-from contests.problems.packages import identity
+from contests.problems.packages import GENERIC_NAME, identity
 from contests.tasks import Queue, task
 from judging.files import remove_unattached
 from judging.text import storable
@@ -139,7 +138,7 @@ def _namesakes(drop: Drop) -> QuerySet[Drop]:
 
 def _has_no_correction(drop: Drop) -> bool:
     """Return True for unit tests in a file such as `autograder.zip`: the next is another week's."""
-    says_nothing = drop.purpose == DropPurpose.PROBLEMS and SAYS_NOTHING.fullmatch(identity(drop.name))
+    says_nothing = drop.purpose == DropPurpose.PROBLEMS and GENERIC_NAME.fullmatch(identity(drop.name))
     return bool(says_nothing) and drop.candidates.exclude(rows=[]).exists()
 
 

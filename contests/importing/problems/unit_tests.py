@@ -24,13 +24,13 @@ from contests.importing.formats.unit_tests.modules import Modules, text_of
 from contests.importing.formats.unit_tests.roles import Exercise, Row
 from contests.importing.problems.places import Place, Workspace, by_name
 from contests.importing.problems.unpacking import target_within
+from contests.problems.packages import GENERIC_NAME
 from contests.submissions.sources import MAX_FILES
 from judging.json_documents import read_object
 from runners.agent.rules.findings import warning
 
 KIND_OF_TESTS = "unit|hidden|private|secret|public|visible"
 TEST_FOLDER = re.compile(rf"(?i)(?:(?:{KIND_OF_TESTS})[-_]?)?tests?(?:[-_](?:{KIND_OF_TESTS}))?")
-SAYS_NOTHING = re.compile(r"(?i)(?:autograder|archive|src|source|python|tests?)(?: \(\d+\))?")
 EXERCISM_TEXTS = ("introduction", "introduction.append", "instructions", "instructions.append")
 GIVES_POINTS = re.compile(r"""(?i)(?:points|max[-_]?score)["']?\s*[:=]\s*["']?[0-9]""")
 UNREAD_POINTS = "Only @weight gives points. These files seem to give others, and are not read"
@@ -121,7 +121,7 @@ def read_exercise(place: Place, files: dict[str, Path], workspace: Workspace) ->
     except Unconvertible as error:
         place.format, place.fault = Format.UNIT_TESTS, " ".join(error.faults)
         return
-    if not is_original and SAYS_NOTHING.fullmatch(place.name):
+    if not is_original and GENERIC_NAME.fullmatch(place.name):
         place.name, place.has_made_up_name = PurePosixPath(exercise.main_program).stem, True
     others = {name: path for name, path in files.items() if name != LAYOUT_FILE}
     place.move_to(workspace.assemble(place.folder.name if is_original else place.name, others))
