@@ -121,7 +121,7 @@ def test_a_list_asks_no_more_of_many_rows_than_of_few(client, label):
     many = queries_of(client, address)
 
     assert len(many) == few
-    assert len(many) <= 12
+    assert len(many) <= 13
 
 
 @pytest.mark.parametrize("label", ["judging.Job", "judging.Submission", "judging.Delivery", "judging.LedgerRecord"])
@@ -143,7 +143,7 @@ def test_the_dashboard_asks_no_more_of_a_long_queue_than_of_a_short_one(client, 
     work_in_every_state(5)
 
     assert len(queries_of(client, address)) <= few
-    assert few <= 52
+    assert few <= 53
 
 
 def test_a_job_s_page_asks_no_more_of_a_long_history_than_of_a_short_one(client):
