@@ -1,4 +1,4 @@
-"""How long jobs kept a worker busy, and how long their submissions waited for a verdict."""
+"""Measure how long jobs kept a worker busy, and how long their submissions waited for a verdict."""
 
 from typing import Any
 

@@ -1,4 +1,4 @@
-"""How many workers contests need at one time, and how many they have. Rows, panel, alert and API ask here."""
+"""Compare the workers that contests need at one time with those they have. Rows, panel, alert and API ask here."""
 
 from collections import Counter, defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence

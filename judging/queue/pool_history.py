@@ -1,4 +1,4 @@
-"""Note in each pool's history what an operator does to its runners, who may later serve other pools or be forgotten."""
+"""Note in each pool's history what an operator does to its runners. The entries outlast a retag or a removal."""
 
 import json
 from collections.abc import Iterable, Sequence

@@ -97,7 +97,8 @@ class BulkActionView(BaseActionView):
         # A program is refused only if nothing at all was done.
         if not done:
             return complain(request, refusals or [f"Nothing was done{left_out}."], then=back)
-        if second_steps := dict.fromkeys(outcome.finish for outcome in done if outcome.finish):
+        second_steps = dict.fromkeys(outcome.finish for outcome in done if outcome.finish)
+        if second_steps:
             # The first step is committed by now.
             for finish in second_steps:
                 messages.success(request, message_of(finish()) + left_out)

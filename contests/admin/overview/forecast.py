@@ -112,7 +112,8 @@ def _headline(request: HttpRequest, forecast: Forecast, need: Need | None, unit:
     about = "at least" if kind_of(forecast.contest) == ContestKind.OLYMPIAD else "about"
     teams = "1 team needs" if forecast.teams == 1 else f"{forecast.teams:,} teams need"
     words = f"{teams} {about} {many(forecast.workers_needed or 0, unit)}."
-    if others := [work for work in need.works if work.contest != forecast.contest.id]:
+    others = [work for work in need.works if work.contest != forecast.contest.id]
+    if others:
         words += f" With {_titles(request, others)}, they need {need.needed}."
     of_fleets = need.needed - sum(group.workers for group in working(need.serving) if not group.sample.fleet_id)
     if not need.fleets or of_fleets <= 0:
@@ -128,7 +129,8 @@ def _basis(forecast: Forecast) -> str:
     if forecast.teams:
         rush = many(math.ceil(60 * forecast.teams / RUSH_SECONDS), "submission")
         basis += f" Near the end, expect {rush} a minute."
-    if letters := [one.slug for one in forecast.problems if one.lane_id not in forecast.seconds_by_lane]:
+    letters = [one.slug for one in forecast.problems if one.lane_id not in forecast.seconds_by_lane]
+    if letters:
         basis += f" Not measured: {listed(letters)}."
     return basis
 

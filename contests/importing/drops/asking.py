@@ -33,7 +33,8 @@ def with_earlier_answers(drop: Drop, readings: Readings) -> Readings:
     """Return the readings, in which unit tests ask only what is still open."""
     candidates = [answered(drop, found, {}) for found in readings.candidates]
     # Unit tests that replace unit tests need no other reading.
-    settled = {key for found in candidates if found.exercise and not found.doubt for key in found.excludes}
+    certain = [found for found in candidates if found.exercise and not found.doubt]
+    settled = {key for found in certain for key in found.excludes}
     return Readings([found for found in candidates if found.key not in settled])
 
 

@@ -1,4 +1,4 @@
-"""What Runners and Jobs offer for many rows, and the pages around a job that makes no progress."""
+"""The actions and filters of Runners and Jobs, and the pages around a job that makes no progress."""
 
 import os
 import time

@@ -1,4 +1,4 @@
-"""A contest at night: the hall loses its power, nobody clicks, and the fallback judges."""
+"""A contest at night: the hall loses its power, no operator clicks, and the fallback judges."""
 
 from datetime import timedelta
 

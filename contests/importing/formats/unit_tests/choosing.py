@@ -204,8 +204,10 @@ def _warn_of_ignored_settings(modules: Modules, layout: Layout, source: Source) 
         if any(getattr(line, "name", "") == "load_tests" for line in modules.tree(name).body):
             source.warn("load_tests", LOAD_TESTS, [name])
     texts = [text_of(modules.files[name]) for name in PYTEST_FILES if name in modules.files]
-    stated = [pair for text in texts if "pytest" in text for pair in PYTEST_SETTING.findall(text)]
-    if settings := [key for key, value in stated if key in CHANGES_RESULTS and re.search(CHANGES_RESULTS[key], value)]:
+    about_pytest = [text for text in texts if "pytest" in text]
+    stated = [pair for text in about_pytest for pair in PYTEST_SETTING.findall(text)]
+    settings = [key for key, value in stated if key in CHANGES_RESULTS and re.search(CHANGES_RESULTS[key], value)]
+    if settings:
         source.warn("pytest's settings", UNREAD_SETTINGS, detail=listed(settings))
 
 

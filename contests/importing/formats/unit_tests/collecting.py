@@ -283,8 +283,10 @@ def is_switched_off(test: UnitTest) -> bool:
 def only_serving(tests: list[UnitTest], trees: Trees) -> set[UnitTest]:
     """Return those that are named like tests, but are bases and helpers of the real ones."""
     bases = {scope for test in tests for scope in test.ancestors[1:]}
-    mixins = {scope for test in tests if test.base for scope in test.ancestors[1:]}
-    calls = {last_name(node) for tree in trees.values() for node in ast.walk(tree) if isinstance(node, ast.Call)}
+    of_unittest = [test for test in tests if test.base]
+    mixins = {scope for test in of_unittest for scope in test.ancestors[1:]}
+    nodes = [node for tree in trees.values() for node in ast.walk(tree)]
+    calls = {last_name(node) for node in nodes if isinstance(node, ast.Call)}
     serving = set()
     for test in tests:
         scope = test.scopes[-1]

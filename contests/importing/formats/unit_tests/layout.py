@@ -67,7 +67,8 @@ class Layout:
             Role.STARTER: self.starter.values(),
         }
         answers: dict[str, str] = {name: role for role, names in files.items() for name in names}
-        if hidden := self.hidden if self.takes_hidden else Hidden.LEFT_OUT:
+        hidden = self.hidden if self.takes_hidden else Hidden.LEFT_OUT
+        if hidden:
             answers[HIDDEN_TESTS] = hidden
         return answers
 

@@ -54,7 +54,8 @@ def libraries_for(tests: list[UnitTest], trees: Trees, absent: list[Import]) -> 
     libraries = {one.top for one in absent if one.path and not one.is_optional}
     libraries -= always_there | STAND_INS | {"__main__"}
     plugins = set(_plugins_for_fixtures(tests, trees))
-    for node in [node for tree in trees.values() for node in ast.walk(tree)]:
+    nodes = [node for tree in trees.values() for node in ast.walk(tree)]
+    for node in nodes:
         match node:
             # A mark can also be on a parameter, or come from a helper or a hook.
             case ast.Attribute(owner, name) if last_name(owner) == "mark" and name in PLUGINS_OF_MARKS:

@@ -143,7 +143,8 @@ def _mark_harmless(modules: Modules, layout: Layout, source: Source) -> None:
 def _warn_of_outer_files(modules: Modules, code: list[str], source: Source) -> None:
     inside = {part for name in modules.files for part in Path(name).parts}
     paths = [OUTER_PATH.match(text) for name in code for text in strings_in(modules.tree(name))]
-    if outside := sorted({path[0] for path in paths if path and path["name"] not in inside}):
+    outside = sorted({path[0] for path in paths if path and path["name"] not in inside})
+    if outside:
         source.warn("outer files", OUTSIDE, detail=listed(outside))
 
 
