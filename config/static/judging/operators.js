@@ -116,7 +116,7 @@
   document.addEventListener("htmx:beforeSwap", ({ detail }) => {
     const part = detail.target;
     // A click is lost if its button is replaced before it is let go.
-    if (part?.matches("[hx-trigger^=every]") && part.querySelector("a:active")) detail.shouldSwap = false;
+    if (part?.matches("[hx-trigger^=every]:active")) detail.shouldSwap = false;
     if (!detail.shouldSwap || !part?.matches("[data-list]")) return;
     const page = new DOMParser().parseFromString(detail.serverResponse, "text/html");
     document.getElementById("totals")?.replaceWith(page.getElementById("totals"));

@@ -57,6 +57,28 @@ def test_a_guess_and_a_contest_package_are_confirmed_on_a_phone(visit, log_in, s
     assert set(Assignment.objects.values_list("problem__title", flat=True)) == {"Oak", "Gate", "tree", "Elm"}
 
 
+def test_a_refresh_that_arrives_during_a_click_does_not_lose_it(visit, log_in):
+    ActivityFactory(slug="cup", opens_at=timezone.now() + timedelta(days=1))
+    page = visit()
+    log_in(page, "/admin/contest/cup/problems/")
+    page.locator("[name=package]").set_input_files(zipped("oak.zip", problem("Oak")))
+    page.get_by_role("button", name="Cancel the import").hover()
+    refreshes = []
+
+    def press_during_refresh(route):
+        if route.request.headers.get("hx-trigger") == "problem-list" and not refreshes:
+            refreshes.append(route)
+            page.mouse.down()
+            page.evaluate("addEventListener('htmx:afterOnLoad', () => window.hasArrived = true)")
+        route.continue_()
+
+    page.route("**/admin/**", press_during_refresh)
+    page.wait_for_function("() => window.hasArrived")
+    page.mouse.up()
+
+    page.get_by_role("button", name="Cancel the import").wait_for(state="detached")
+
+
 def test_a_phone_shows_all_of_a_pupils_line(visit, log_in):
     KINDS["class"].create_options(ActivityFactory(slug="cup"))
     page = visit(PHONE)
