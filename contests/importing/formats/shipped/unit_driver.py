@@ -123,16 +123,17 @@ def print_to(descriptor: int) -> None:
 class Curtain:
     """Loading a file runs parts of its hidden tests, such as their parameters. None of that is shown."""
 
-    file = ""
+    files: frozenset[str] = frozenset()
 
-    def close(self, file: str) -> None:
-        self.file = str(WORK / file)
+    def close(self, hidden_tests: list[str]) -> None:
+        # All their files, since the one that is loaded can import the others.
+        self.files = frozenset(str(WORK / test.partition("::")[0]) for test in hidden_tests)
         self.printed = os.dup(2)
         print_to(os.open(os.devnull, os.O_WRONLY))
 
     def open(self) -> None:
-        if self.file:
-            self.file = ""
+        if self.files:
+            self.files = frozenset()
             print_to(self.printed)
 
 
@@ -146,7 +147,7 @@ def describe(error: BaseException) -> str:
         message = message[:MAX_CHARACTERS] + "…\n"
     frames = traceback.extract_tb(error.__traceback__)
     own = [frame for frame in frames if frame.filename.startswith(str(WORK))]
-    own = [frame for frame in own if frame.filename != CURTAIN.file]
+    own = [frame for frame in own if frame.filename not in CURTAIN.files]
     for frame in own[-MAX_FRAMES:]:
         message += f"\n{frame.filename}, line {frame.lineno}, in {frame.name}\n    {frame.line}"
     return message.replace(f"{WORK}/", "")
@@ -340,15 +341,14 @@ def failure_of(test: str, settings: dict[str, Any]) -> str:
 def main() -> None:
     test = sys.stdin.read().strip()
     settings = json.loads(SETTINGS.read_bytes())
-    file = test.partition("::")[0]
     is_hidden = test in settings["hidden"]
     # So the lines are not lost if the test is stopped.
     sys.stdout.reconfigure(line_buffering=True)  # type: ignore[union-attr]
     with os.fdopen(os.dup(1), "w") as report:
         # Nothing that is printed can be taken for the result. The teacher's own message replaces it.
         print_to(os.open(os.devnull, os.O_WRONLY) if test in settings["messages"] else 2)
-        if not is_hidden and any(one.startswith(f"{file}::") for one in settings["hidden"]):
-            CURTAIN.close(file)
+        if settings["hidden"] and not is_hidden:
+            CURTAIN.close(settings["hidden"])
         failure = failure_of(test, settings)
         json.dump({"test": test, "failure": failure, "hidden": is_hidden}, report)
     flush()
