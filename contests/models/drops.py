@@ -72,6 +72,7 @@ class Drop(models.Model):
 
     With a `problem_type`, the file is one problem's package and is not read. Only such a drop has `title` and `config`.
     With `asks_again`, unit tests get their question even if the replaced problem has all answers.
+    With `has_made_up_name`, Assize zipped loose files, and chose `name` for them.
     """
 
     id = models.UUIDField(primary_key=True, default=new_id, editable=False)
@@ -96,6 +97,7 @@ class Drop(models.Model):
     title = models.TextField(default="", db_default="")
     config = models.TextField(default="", db_default="")
     asks_again = models.BooleanField(default=False, db_default=False)
+    has_made_up_name = models.BooleanField(default=False, db_default=False)
 
     class Meta:
         default_permissions = ()

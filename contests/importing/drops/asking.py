@@ -49,7 +49,7 @@ def answered(drop: Drop, found: Found, answers: Mapping[str, str]) -> Found:
         problem = Assignment.objects.filter(id=drop.replaces_id).first() if drop.replaces_id else None
     with _original_of(problem) as earlier:
         rows = _with_kept_answers(exercise, earlier)
-        is_other_problem = not is_replacement and _only_shares_name(found, exercise, earlier)
+        is_other_problem = not is_replacement and _only_shares_name(drop, found, exercise, earlier)
     if problem and is_other_problem:
         hint = f"Problem {problem.slug} {problem.problem.title} has the name that Assize made up for this one."
         rows.insert(0, Row(SAME_NAME, NEW_PROBLEM, [NEW_PROBLEM, REPLACE], True, hint))
@@ -82,11 +82,19 @@ def _original_of(problem: Assignment | None) -> Iterator[dict[str, Path]]:
         yield by_name([path for path in files if tops[0] in path.parents], tops[0]) if tops else {}
 
 
-def _only_shares_name(found: Found, exercise: Exercise, earlier: Mapping[str, Path]) -> bool:
+def _only_shares_name(
+    drop: Drop,
+    found: Found,
+    exercise: Exercise,
+    earlier: Mapping[str, Path],
+) -> bool:
     """Return True if a name that we made up is all that links it to the earlier files."""
     if found.has_made_up_name:
         names = (earlier.keys() | exercise.modules.files.keys()) - {LAYOUT_FILE}
         return not all(_is_unchanged(name, exercise, earlier) for name in names)
+    if not earlier:
+        # The problem of that name is not made of unit tests.
+        return drop.has_made_up_name
     # Loose files are named after their tests, which can be `test_homework.py` every week.
     if not exercise.is_subject(f"{found.name}.py"):
         return False

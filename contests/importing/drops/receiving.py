@@ -56,8 +56,11 @@ def receive_files(uploads: Sequence[Upload], *, like: Drop, in_background: bool)
         with slow_transaction():
             # Two uploads with one made-up name would replace each other's problem.
             take_turn(f"loose files {like.contest_id}")
-            name = loose[0].name if _stays_as_it_is(loose) else _name_of_loose_files(loose, like.contest)
-            drop = receive(_named(like, name), loose, in_background=in_background)
+            drop = _named(like, loose[0].name)
+            if not _stays_as_it_is(loose):
+                drop.name = _name_of_loose_files(loose, like.contest)
+                drop.has_made_up_name = True
+            drop = receive(drop, loose, in_background=in_background)
         # One of them may have been dropped alone before.
         states.dismiss_refusals(drop.contest_id, [upload.name for upload in loose], before=drop)
         drops.append(drop)

@@ -3,15 +3,17 @@
 import io
 import json
 import zipfile
+from datetime import timedelta
 
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
+from django.utils import timezone
 
 from contests.importing.problems.adding import State, drop
 from contests.models import Assignment, Drop, DropCandidate
 from judging.files.blobs import open_file
 from judging.models import present_version
-from tests.support.dropping import archive
+from tests.support.dropping import archive, problem
 from tests.support.own_types import Course
 from tests.support.reading import attributes, words
 from tests.support.tasks import run_tasks
@@ -35,8 +37,11 @@ GIVEN = {"maths.py": "given"}
 
 class Teacher(Course):
     def send_zip(self, files, name="week.zip", **fields):
+        return self.send_file(name, archive(files), **fields)
+
+    def send_file(self, name, content, **fields):
         """Return the candidates that ask."""
-        sent = self.jury.post(DROPS, {"package": SimpleUploadedFile(name, archive(files)), **fields})
+        sent = self.jury.post(DROPS, {"package": SimpleUploadedFile(name, content), **fields})
         assert sent.status_code == 202, sent.content
         self.address = f"{DROPS}/{sent.json()['drops'][0]['id']}"
         return self.asked()
@@ -177,11 +182,25 @@ def test_a_second_autograder_leaves_the_question_about_the_first(teacher):
 @pytest.mark.parametrize(("change", "asked"), [(("== 6", "== 2 * 3"), []), (("double", "triple"), ["Same name"])])
 def test_loose_tests_of_one_name_replace_only_the_same_exercise(teacher, change, asked):
     for tests in (TESTS, TESTS.replace(*change)):
-        sent = teacher.jury.post(DROPS, {"package": SimpleUploadedFile("test_homework.py", tests.encode())})
-        teacher.address = f"{DROPS}/{sent.json()['drops'][0]['id']}"
-        candidates = teacher.asked()
+        candidates = teacher.send_file("test_homework.py", tests.encode())
 
     assert list(open_rows(candidates)) == asked
+
+
+@pytest.mark.gate
+def test_loose_tests_ask_before_they_replace_a_problem_of_another_kind():
+    teacher = Teacher(opens_at=timezone.now() + timedelta(days=1))
+    teacher.send_zip(problem("Twice"), "twice.zip")
+
+    assert open_rows(teacher.send_file("test_twice.py", TESTS.encode())) == {"Same name": "add a new problem"}
+
+
+def test_the_name_of_a_zip_lets_unit_tests_replace_a_problem_of_another_kind():
+    teacher = Teacher(opens_at=timezone.now() + timedelta(days=1))
+    teacher.send_zip(problem("Twice"), "twice.zip")
+
+    assert teacher.send_zip(PLAIN, "twice.zip") == []
+    assert [one["state"] for one in teacher.candidates] == ["replaced"]
 
 
 def test_a_teacher_can_change_her_answers(teacher):
