@@ -53,7 +53,8 @@ class PoolHistory:
     def pools_between(self, lanes: Iterable[Lane], start: datetime, end: datetime) -> set[str]:
         """Return every pool that judged these lanes' work at some time from the start to the end."""
         spans = [span for lane in lanes for span in self.spans_of(lane)]
-        return {pool for span in spans if span.since <= end and span.until > start for pool in span.pools}
+        overlapping = [span for span in spans if span.since <= end and span.until > start]
+        return {pool for span in overlapping for pool in span.pools}
 
     def pools_at(self, lane: Lane, moment: datetime) -> list[str]:
         """Return the pools that judged the lane's work at this moment."""

@@ -108,7 +108,8 @@ class JobAdmin(PriorityActionsMixin, GivenUpActionMixin, SearchByIdMixin, ReadOn
             return found, False
         conditions = [extension.get_search_condition(term) for extension in self.extensions]
         if runners := list(Runner.objects.filter(is_named(term)).only("max_members")):
-            fleets_members = [member for runner in runners if runner.is_fleet for member in with_members(runner.id)]
+            fleets = [runner for runner in runners if runner.is_fleet]
+            fleets_members = [member for fleet in fleets for member in with_members(fleet.id)]
             leases = Delivery.objects.filter(runner__in=[runner.id for runner in runners] + fleets_members)
             conditions.append(Q(id__in=leases.values("job")))
         for condition in filter(None, conditions):

@@ -104,7 +104,8 @@ def period_event(alike: list[AlertPeriod], start: datetime, end: datetime) -> Ev
         return Event(first.began_at, last_at, longest.headline)
 
     words = longest.headline
-    if others := len({(period.key, without_numbers(period.headline)) for period in alike}) - 1:
+    distinct = {(period.key, without_numbers(period.headline)) for period in alike}
+    if others := len(distinct) - 1:
         words += f" And {others} more of this kind."
     row = first.row if all(period.row == first.row for period in alike) else ""
     alert = Alert(kind_for(first.key), words, "", row=row)

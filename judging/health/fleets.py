@@ -153,7 +153,8 @@ def _fallbacks_on_call() -> set[str]:
     patient = {lane for find in PATIENT_LANES for lane in find({work.lane for work in stopped})}
     patient |= {work.lane for work in stopped if work.is_trial}
     resting = set(Lane.objects.filter(id__in=patient, active=False).values_list("id", flat=True))
-    return {fallbacks[pool] for work in stopped if work.lane not in resting for pool in dead.intersection(work.pools)}
+    pressing = [work for work in stopped if work.lane not in resting]
+    return {fallbacks[pool] for work in pressing for pool in dead.intersection(work.pools)}
 
 
 def time_starts() -> None:

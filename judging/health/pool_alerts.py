@@ -84,7 +84,9 @@ def too_few_alerts(survey: Survey, stopped: Collection[UUID | str]) -> Iterator[
     short = {", ".join(sorted(need.pools)): need for need in found if need and 2 * need.workers < need.needed}
     if not short:
         return
-    silent = [key for need in short.values() for group in need.serving if not group.sample.is_heard for key in group.ids]
+    serving = [group for need in short.values() for group in need.serving]
+    silent_groups = [group for group in serving if not group.sample.is_heard]
+    silent = [key for group in silent_groups for key in group.ids]
     heard = set(map(str, lately.filter(id__in=silent).values_list("id", flat=True)))
     for pools, need in short.items():
         running = [work for work in need.works if work.is_open(survey.now) and not work.is_trial]

@@ -153,7 +153,8 @@ def of_work(survey: Survey) -> list[Alert]:
     stopped.sort(key=lambda alert: (not alert.stops_contest, -alert.waiting))
     offers = {alert.key: _with_offer(alert, gaps, survey) for alert in stopped[:MOST_OFFERS]}
     alerts = [offers.get(alert.key, alert) for alert in alerts]
-    for number, (alert, need) in enumerate(too_few_alerts(survey, {lane for one in stopped for lane in one.concerns})):
+    stopped_lanes = {lane for alert in stopped for lane in alert.concerns}
+    for number, (alert, need) in enumerate(too_few_alerts(survey, stopped_lanes)):
         offer = need.offer if number < MOST_OFFERS else None
         alerts.append(offer.added_to(alert, f"Or borrow {offer.with_donor('runner')}.") if offer else alert)
     return [*with_fallbacks(alerts, survey), *holding_alerts(heaps, now)]

@@ -110,7 +110,8 @@ class RevokeRunnerForm(StrandingMixin, ConfirmPasswordMixin, RunnerNameMixin, Re
         is_single = len(self.objects) == 1
         if any(runner.is_fleet for runner in self.objects):
             yield "Its token and all its members are revoked too." if is_single else "A fleet's token and members are revoked too."
-        if {runner.fleet_id for runner in self.objects if runner.fleet_id} - {runner.id for runner in self.objects}:
+        their_fleets = {runner.fleet_id for runner in self.objects if runner.fleet_id}
+        if their_fleets - {runner.id for runner in self.objects}:
             yield "This keeps nobody out: whoever has the fleet's token can join with a new key. Replace the token, or revoke the fleet."
         if not jobs:
             yield "It holds no lease now." if is_single else "They hold no lease now."

@@ -102,7 +102,8 @@ class Reach:
                 if not files and one.path and one.top not in libraries and not one.top.startswith("pytest_"):
                     found.add(f"{one.path}.py")
                 # Of `from shop import cart`, only `cart.py` counts.
-                for file in [file for file in files if not file.endswith("__init__.py")] or files:
+                plain_modules = [file for file in files if not file.endswith("__init__.py")]
+                for file in plain_modules or files:
                     passes_on = file.endswith("__init__.py") and solved.defined_in(file).isdisjoint(one.members)
                     passes_on = passes_on and (bool(one.members) or not solved.defined_in(file))
                     if not (passes_on or self.is_for_testing(file)):
