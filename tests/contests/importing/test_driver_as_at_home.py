@@ -330,12 +330,15 @@ def test_standard_error_has_all_that_was_printed_and_nothing_else(tmp_path, more
 
 @pytest.mark.parametrize("more", ["", "pytest.approx\n"], ids=["alone", "pytest"])
 @pytest.mark.parametrize("at_seventy", ["print(n)", "1 / 0"])
-@pytest.mark.parametrize("is_imported", [False, True], ids=["same file", "imported file"])
-def test_loading_the_file_shows_nothing_of_a_hidden_test(tmp_path, more, at_seventy, is_imported):
+@pytest.mark.parametrize("place", ["same file", "imported file", "helper"])
+def test_loading_the_file_shows_nothing_of_a_hidden_test(tmp_path, more, at_seventy, place):
     shown = "def test_a():\n    print('a hint')\n    assert double(3) == 6\n"
     hidden = "@pytest.mark.parametrize('n', [double(70)])\ndef test_hidden(n): assert n is 140 and n"
     files = {"test_twice.py": PYTEST + more + shown + hidden}
-    if is_imported:
+    if place == "helper":
+        files["test_twice.py"] = "from test_values import N\n" + files["test_twice.py"].replace("double(70)", "N")
+        files["test_values.py"] = IMPORT + "N = double(70)"
+    elif place == "imported file":
         files = {"test_twice.py": f"import test_more\n{PYTEST}{more}{shown}", "test_more.py": PYTEST + hidden}
     package, _ = package_of(tmp_path, files, {HIDDEN_TESTS: Hidden.POINTS})
 

@@ -125,9 +125,8 @@ class Curtain:
 
     files: frozenset[str] = frozenset()
 
-    def close(self, hidden_tests: list[str]) -> None:
-        # All their files, since the one that is loaded can import the others.
-        self.files = frozenset(str(WORK / test.partition("::")[0]) for test in hidden_tests)
+    def close(self, files: list[str]) -> None:
+        self.files = frozenset(str(WORK / file) for file in files)
         self.printed = os.dup(2)
         print_to(os.open(os.devnull, os.O_WRONLY))
 
@@ -348,7 +347,8 @@ def main() -> None:
         # Nothing that is printed can be taken for the result. The teacher's own message replaces it.
         print_to(os.open(os.devnull, os.O_WRONLY) if test in settings["messages"] else 2)
         if settings["hidden"] and not is_hidden:
-            CURTAIN.close(settings["hidden"])
+            # Any of the teacher's files can have a hidden test's values, and be imported.
+            CURTAIN.close(settings["included"])
         failure = failure_of(test, settings)
         json.dump({"test": test, "failure": failure, "hidden": is_hidden}, report)
     flush()
