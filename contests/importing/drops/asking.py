@@ -51,6 +51,11 @@ def answered(drop: Drop, found: Found, answers: Mapping[str, str]) -> Found:
         rows = _with_kept_answers(exercise, earlier)
         is_other_problem = not is_replacement and _only_shares_name(drop, found, exercise, earlier)
     if problem and is_other_problem:
+        # The kept answers may be about another exercise.
+        rows = [
+            replace(row, is_open=True) if reading.is_open or row.answer != reading.answer else row
+            for reading, row in zip(exercise.rows, rows, strict=True)
+        ]
         hint = f"Problem {problem.slug} {problem.problem.title} has the name that Assize made up for this one."
         rows.insert(0, Row(SAME_NAME, NEW_PROBLEM, [NEW_PROBLEM, REPLACE], True, hint))
     if drop.asks_again:
@@ -92,16 +97,18 @@ def _only_shares_name(
     if found.has_made_up_name:
         names = (earlier.keys() | exercise.modules.files.keys()) - {LAYOUT_FILE}
         return not all(_is_unchanged(name, exercise, earlier) for name in names)
-    if not earlier:
-        # The problem of that name is not made of unit tests.
-        return drop.has_made_up_name
     # Loose files are named after their tests, which can be `test_homework.py` every week.
-    if not exercise.is_subject(f"{found.name}.py"):
-        return False
+    return drop.has_made_up_name and not _is_same_exercise(exercise, earlier)
+
+
+def _is_same_exercise(exercise: Exercise, earlier: Mapping[str, Path]) -> bool:
+    """Return True if the tests are the earlier ones, or still use all that those used."""
+    if all(_is_unchanged(name, exercise, earlier) for name in exercise.tests):
+        return True
     with suppress(KeyError, Unconvertible):
-        before = tested_names(Modules(earlier), layout_among(earlier))
+        before = tested_names(Modules(earlier), layout_among(earlier)) - {"main"}
         now = tested_names(exercise.modules, Layout(exercise.tests, sorted(exercise.programs)))
-        return bool(before) and before.isdisjoint(now)
+        return bool(before) and before <= now
     return False
 
 

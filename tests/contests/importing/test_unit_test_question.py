@@ -179,9 +179,29 @@ def test_a_second_autograder_leaves_the_question_about_the_first(teacher):
     assert len(teacher.problems()) == 2
 
 
-@pytest.mark.parametrize(("change", "asked"), [(("== 6", "== 2 * 3"), []), (("double", "triple"), ["Same name"])])
-def test_loose_tests_of_one_name_replace_only_the_same_exercise(teacher, change, asked):
-    for tests in (TESTS, TESTS.replace(*change)):
+def test_the_answers_of_a_namesake_are_asked_again(teacher):
+    teacher.send_zip(PROJECT, "autograder.zip")
+    teacher.answer(GIVEN)
+
+    asked = teacher.send_zip(PROJECT | {"test_twice.py": TESTS.replace("three", "more")}, "autograder.zip")
+
+    assert open_rows(asked).keys() >= {"Same name", "maths.py"}
+
+
+@pytest.mark.parametrize(
+    ("first", "change", "asked"),
+    [
+        (TESTS, ("== 6", "== 2 * 3"), []),
+        (TESTS, ("double", "triple"), ["Same name"]),
+        (TESTS.replace("import double", "import *"), ("double", "double"), []),
+        (TESTS.replace("import double", "import *"), ("double", "triple"), ["Same name"]),
+        (TESTS.replace("import double", "import double, read"), ("double", "triple"), ["Same name"]),
+        (TESTS.replace("double", "main"), ("== 6", "== 9"), ["Same name"]),
+    ],
+    ids=["corrected", "other function", "unchanged", "unknown functions", "one in common", "only main"],
+)
+def test_loose_tests_of_one_name_replace_only_the_same_exercise(teacher, first, change, asked):
+    for tests in (first, first.replace(*change)):
         candidates = teacher.send_file("test_homework.py", tests.encode())
 
     assert list(open_rows(candidates)) == asked
