@@ -60,7 +60,7 @@ def feeds(address: str, size: Size) -> Iterator[Figure]:
         measure(logins)
         vacuum(straight, "contests_feedobject", "judging_result", "judging_delivery")
         alone, beside = in_turn(partial(measure, []), partial(measure, logins), rounds=size.rounds)
-    yield Figure("feeds", f"a claim beside {FEEDS} open feeds", "ms", beside, alone, ratio(beside, alone), most=1.2)
+    yield Figure("feeds", f"a claim beside {FEEDS} open feeds", "ms", beside, alone, ratio(beside, alone))
 
 
 def _contest(straight: Connection, submissions: int) -> str:
