@@ -79,6 +79,22 @@ def rows(files):
         ),
         (PLAIN | {"twice.py": "class Double:\n    pass"}, {"twice.py": "starter"}),
         (PLAIN | {"twice.py": RIGHT + "class Odd(Exception):\n    pass"}, {"twice.py": "solution"}),
+        (
+            PLAIN | {"failing/twice.py": SQUARE, "passing/twice.py": RIGHT},
+            {"failing/twice.py": "solution", "passing/twice.py": "not used?"},
+        ),
+        (
+            {
+                "test_twice.py": TESTS.replace("from twice import double", "import kit\ndouble = kit.load('src.twice')"),
+                "kit.py": "import importlib\ndef load(name): return importlib.import_module(name).double",
+                "src/twice.py": RIGHT,
+            },
+            {"kit.py": "solution?", "src/twice.py": "solution?"},
+        ),
+        (
+            {"test_twice.py": TESTS + "    print('maths')", "twice.py": RIGHT, "maths.py": ADD},
+            {"twice.py": "solution", "maths.py": "not used"},
+        ),
         (PLAIN | {"solution1.py": RIGHT, "solution2.py": RIGHT}, {"solution1.py": "solution", "solution2.py": "not used"}),
         (
             {"test_all.py": BOTH, "maths.py": ADD, "data/key.txt": ""} | script("twice.py submission/maths.py submission/key.txt ."),

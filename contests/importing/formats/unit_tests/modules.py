@@ -7,6 +7,7 @@ import warnings
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
+from functools import cached_property
 from pathlib import Path, PurePosixPath
 
 from contests.importing.formats.source import Unconvertible
@@ -19,6 +20,8 @@ FUNCTIONS = (ast.FunctionDef, ast.AsyncFunctionDef)
 DEFINITIONS = (*FUNCTIONS, ast.ClassDef)
 UNCLEAR = [True, False]
 IMPORTING_CALLS = frozenset({"import_module", "__import__", "run_module", "importorskip"})
+IMPORT_BY_VARIABLE = re.compile(r"(?:import_module|__import__)\(\s*\w")
+MODULE_NAME = re.compile(r"[^\W_][\w.]*")
 IMPORT_LINE = re.compile(r"(?m)^[ \t]*((?:from [\w.]+ )?import [\w.,* ]*)")
 SCRIPT = re.compile(r"(python3? (?:-\w )*)?(?:\./)?(?P<name>[\w-][\w/-]*)\.py(?(1)\b|$)")
 """A source's name alone, or a command that starts it."""
@@ -152,8 +155,22 @@ class Modules:
                     modules = [plugin for plugin in strings_in(value) if plugin != "pytester"]
                 case ast.Constant(str(text)) if script := SCRIPT.match(text):
                     modules, is_optional = [script["name"]], True
+                case ast.Constant(str(text)) if self._may_be_imported(text, name):
+                    modules, is_optional = [text], True
             for dotted in filter(str.isprintable, modules):
                 yield Import(dotted.replace(".", "/"), members, is_optional)
+
+    def _may_be_imported(self, text: str, importer: str) -> bool:
+        """Return True if a string names one of the files, and can reach an `import_module(name)`."""
+        if not MODULE_NAME.fullmatch(text):
+            return False
+        files = self.resolve(Import(text.replace(".", "/"), (), is_optional=True), importer)
+        return bool(files) and self._imports_by_variable
+
+    @cached_property
+    def _imports_by_variable(self) -> bool:
+        sources = [path for name, path in self.files.items() if name.endswith(".py")]
+        return any(IMPORT_BY_VARIABLE.search(text_of(path)) for path in sources)
 
     def follow(
         self,

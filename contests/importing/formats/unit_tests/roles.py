@@ -198,7 +198,9 @@ class Exercise(Reach):
         if self._is_alike(target):
             return Role.GIVEN if name == next(iter(versions.values())) else Role.UNUSED, False
         if name not in versions.values():
-            return Role.UNUSED, False
+            # Nothing but their order chose between `failing/leap.py` and `passing/leap.py`.
+            is_rival = not role_by_name(name, target) and versions[None] != target
+            return Role.UNUSED, is_rival and text_of(self.modules.files[name]) not in self._texts(target)
         if role := role_by_name(name, target):
             return role, not self._is_settled(target)
         is_settled = self._is_settled(target)
