@@ -54,6 +54,7 @@ class Row(NamedTuple):
 
 THROUGH_RATES = "from rates import double\n"
 READS = f"{UNITTEST}{BASE}    n = int(open('number.txt').read())"
+READS_OUTPUT = "print(double(3)); self.assertEqual(sys.stdout.getvalue().split(), ['6'])"
 DISCOVERS = "import unittest\nunittest.defaultTestLoader.discover('unit_tests')"
 
 TABLE = {
@@ -63,6 +64,15 @@ TABLE = {
         more=(("twice.py", THROUGH_RATES), ("rates.py", RIGHT)),
         answers={"twice.py": "solution", "rates.py": "solution"},
         programs=({"twice.py": THROUGH_RATES, "rates.py": RIGHT}, {"twice.py": THROUGH_RATES, "rates.py": WRONG}),
+    ),
+    "buffered output": Row(
+        "unittest",
+        f"import sys\n{UNITTEST}print('loaded'){CASE}    def test_printed(self): {READS_OUTPUT}",
+    ),
+    "import by a variable": Row(
+        "unittest",
+        f"import unittest, importlib\nNAME = 'twice'\ndouble = importlib.import_module(NAME).double{CASE}",
+        more=(("twice.py", RIGHT),),
     ),
     "data file": Row("unittest", READS, more=(("number.txt", "3"),)),
     "data file of the pupil": Row(
@@ -243,7 +253,7 @@ def python(*arguments, **options):
 def passed_at_home(runner, folder):
     """Return whether each test has passed that was not skipped, by its class and name."""
     if runner == "unittest":
-        report = python("-m", "unittest", "-v", cwd=folder).stderr.decode()
+        report = python("-m", "unittest", "-v", "--buffer", cwd=folder).stderr.decode()
         rows = re.findall(r"\([\w.]+\.(\w+)\.(\w+)\) \.\.\. (ok|FAIL|ERROR)", report)
         return {f"{owner}::{name}": word == "ok" for owner, name, word in rows}
     report = python("-m", "pytest", "-v", "--tb=no", "-c", "/dev/null", "--rootdir=.", "-pno:cacheprovider", cwd=folder)

@@ -198,6 +198,19 @@ def load(file: str) -> ModuleType:
     return module
 
 
+def add_getvalue(stream: Any) -> None:
+    """Let a test read what is printed from now on, as under unittest's option `buffer`."""
+    printed = io.StringIO()
+    write = stream.write
+
+    def write_twice(text: str) -> int:
+        write(text)
+        return printed.write(text)
+
+    stream.write = write_twice
+    stream.getvalue = printed.getvalue
+
+
 class Result(unittest.TestResult):
     """Keeps the messages of one test and its subtests."""
 
@@ -205,6 +218,12 @@ class Result(unittest.TestResult):
         super().__init__()
         self.messages: list[str] = []
         self.has_passed = False
+
+    def startTest(self, test: Any) -> None:  # noqa: N802
+        super().startTest(test)
+        # Gradescope sets `buffer`. Here, that would lose the output of a test that is stopped.
+        add_getvalue(sys.__stdout__)
+        add_getvalue(sys.__stderr__)
 
     def addSuccess(self, _test: Any) -> None:  # noqa: N802
         self.has_passed = True
