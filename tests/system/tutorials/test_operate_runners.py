@@ -78,6 +78,9 @@ def retag_contest(reader, page):
     dialog = reader.open_dialog(row_of(page.locator("#pool-contests"), "Assize demo"), "Retag")
     reader.field(dialog, "default", exact=True).uncheck()
     reader.field(dialog, "hall", exact=True).check()
+    reader.press(dialog, "Retag this contest")
+    told(dialog, "hall is reserved for Northern Lakes Collegiate")
+    reader.field(dialog, "Do it anyway").check()
     with page.expect_navigation():
         reader.press(dialog, "Retag this contest")
 
@@ -120,19 +123,20 @@ def break_machine(reader, terminal, page, runner):
     reader.picture("unwell", page.locator("#result_list"))
 
     heard = terminal.run(reader.code("sh").replace("9000", str(free_port())))
-    assert heard.count("cannot be judged") == 2
+    assert "cannot be judged" not in heard
     assert "hall-1 is unwell, and claims nothing. The folder" in heard
     open_page(reader, page, "Health")
-    expect(page.locator("#mark-health")).to_have_text("3 alerts")
+    expect(page.locator("#mark-health")).to_have_text("1 alert")
+    expect(page.locator(".az-alarms")).to_contain_text("cannot be judged")
     shorten_home(terminal, page.locator("#live"))
     reader.picture("health", page.locator(".az-alarms"), page.locator(".az-pools"))
 
     terminal.run(reader.code("sh"))
     runner.wait_for("well again")
-    until(lambda: page.request.get("/api/v1/health/judging").ok, pause=0.5)
+    until(lambda: "cannot be written" not in page.request.get("/admin/runners/runner/").text(), pause=0.5)
     terminal.run(reader.code("sh"))
     page.reload()
-    expect(page.get_by_text("3 alerts")).to_have_count(0)
+    expect(page.get_by_text("1 alert")).to_have_count(0)
 
 
 def catch_disagreement(reader, terminal, page, runner):
@@ -190,5 +194,5 @@ def test_a_new_operator_approves_retags_reaps_and_revokes(terminal, open_window,
     revoke_key(reader, page)
 
     assert runner.process.wait(120) == EXIT_REVOKED
-    # test_watch_a_hall.py takes this one.
-    assert reader.steps_left == [("picture", name) for name in ("forecast", "hall", "account")]
+    # test_watch_a_hall.py takes the steps from here on.
+    assert reader.steps_left[0] == ("picture", "forecast")
