@@ -121,6 +121,7 @@ LONGEST_FIRST = (
     "tests/benchmarks/",
     "tests/system/jury/",
     "tests/system/features/",
+    "tests/system/overlaps/",
     "tests/contract/",
 )
 
