@@ -59,6 +59,26 @@ def test_database_and_model_end_the_same_of_two_leases_that_lapse_together(on_da
         state.teardown()
 
 
+@pytest.mark.exhaustive
+def test_both_offer_the_same_after_a_runner_failed_for_two_teams_and_at_generating(on_database):
+    state = on_database(NeedsMachine)()
+    state.begin()
+    twins, runner = state.twins, state.runners[0]
+    try:
+        twins.do("submit", state.lanes[0], author=state.authors[1])
+        twins.do("publish", state.lanes[1], tests=False)
+        twins.do("sweep")
+        state.all_answer()
+        while held := twins.do("claim", runner):
+            twins.do("report", held.job, held.token, runner, infrastructure="no disk")
+
+        twins.do("submit", state.lanes[0], author=state.authors[0])
+
+        twins.compare()
+    finally:
+        state.teardown()
+
+
 def test_both_cancel_an_overdue_run_that_a_new_version_could_take(still_clock):
     twins = Twins(still_clock)
     lane = twins.make("lane")

@@ -11,7 +11,7 @@ from typing import Any
 from config.shared.database import prepared_cursor
 from judging.models import Job as JobRow
 from queue_contract.channel import Run
-from queue_contract.interface import Id, Job, Refused
+from queue_contract.interface import Delivery, Id, Job, Refused
 from queue_contract.model import ModelWithNeeds
 from tests.contract.postgres import answer_of, snapshot
 from tests.contract.postgres_channel import kept_of, run_of
@@ -20,6 +20,8 @@ from tests.contract.postgres_needs import PostgresNeedsStore
 _MODELS_ID = re.compile(r"(lane|runner|submission|job|token|result|outcome|nobody) \d+")
 _TICK = "UPDATE test_clock SET ahead = ahead + interval '100 microseconds'"
 """The database's clock stands still between verbs. This keeps their order, which the model knows by counting."""
+_FORGIVE = "UPDATE runners_runner SET resumed_at = judge_now() WHERE id = %s"
+"""The model holds back no failing runner. Nor does the database, for leases from before `resumed_at`."""
 _DRIFT = 1.0
 """Seconds that all ticks of one example stay below."""
 _COLUMNS = [field.attname for field in JobRow._meta.concrete_fields]
@@ -69,6 +71,9 @@ class Twins:
             expected = answer_of(lambda: getattr(here, verb)(*things, **how))
             translated = {name: self.began + value if name == "before" else self.translate(value) for name, value in how.items()}
             met = answer_of(lambda: getattr(there, verb)(*map(self.translate, things), **translated))
+        if isinstance(met, Delivery):
+            with prepared_cursor() as cursor:
+                cursor.execute(_FORGIVE, [met.runner])
         self.match(expected, met, f"{verb}{things}{how}")
         if any(job not in self.real for job in self.model.jobs):
             self._learn_opened()
