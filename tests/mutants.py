@@ -123,7 +123,7 @@ def require_passing(suite: Suite, tests: list[str]) -> None:
         return
     code, printed = suite.run(tests)
     if code != 0:
-        sys.exit(f"The suite fails without any mutant:\n{printed[-3000:]}")
+        sys.exit(f"The suite fails without any mutant:\n{printed}")
 
 
 def all_judged(planted: list[Mutant], memory: Memory) -> list[Verdict]:
@@ -176,6 +176,8 @@ def main() -> int:
         # One server for all runs of the suite, so that they can keep their database.
         own_site.start_database(own_site.enter())
         os.environ.setdefault(own_site.SERVER, os.environ["DATABASE_URL"])
+        # With a new seed for each run, the queue's model could fail for another reason than the mutant.
+        os.environ.setdefault("ASSIZE_MACHINE_SEED", "1")
     known |= {verdict.mutant: verdict for verdict in (all_judged(left, memory) if left else [])}
     verdicts = [known[mutant] for mutant in planted]
     print(f"\n{table(verdicts)}")  # noqa: T201
