@@ -77,7 +77,7 @@ class BulkActionView(BaseActionView):
             return [self.try_to_perform(request, target, form) for target in targets]
         refusals = {target: form.get_refusal_of(target) for target in targets}
         accepted = [target for target in targets if not refusals[target]]
-        results = self.perform_on_all(request, accepted, form)
+        results = self.perform_on_all(request, accepted, form) if accepted else []
         outcomes = [_done(*pair) for pair in zip(accepted, results, strict=True)]
         return outcomes + [Outcome(target, why, is_done=False) for target, why in refusals.items() if why]
 

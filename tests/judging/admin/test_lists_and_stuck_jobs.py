@@ -117,6 +117,18 @@ def test_one_step_pauses_the_runner_and_returns_its_job(site, operator):
     assert claimed(runner("lab-1")).row.id == job
 
 
+@pytest.mark.gate
+@pytest.mark.parametrize("action", ["revoke_many", "pause_many", "resume_many", "retag_many"])
+def test_an_action_that_skips_every_ticked_runner_says_so(hall, action):
+    operator = factories.logged_in(factories.UserFactory(superuser=True, password="secret"))
+    revoked = hall.runner("sold")
+    queue.revoke(revoked, by="user:1", reason="earlier")
+
+    answer = tick(operator, action, [revoked], reason="sold", password="secret", pools=["default"])
+
+    assert "Nothing was done (1 skipped: " in answer.text
+
+
 def test_several_runners_are_revoked_and_forgotten_at_once(site, operator):
     fleet = Fleet.add(tags=["hall"])
     fleet.join(name="cloud-1")
