@@ -21,6 +21,7 @@ SUITE = [
     "tests/contract/test_postgres.py",
     "tests/judging/queue",
     "tests/judging/ledger/test_append_only.py",
+    "tests/judging/ledger/test_short_deadline.py",
     "tests/judging/machine",
     "tests/system/kill",
 ]
