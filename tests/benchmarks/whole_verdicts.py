@@ -174,7 +174,8 @@ class OpenPage:
         await asyncio.wait_for(self._has_changed.wait(), LONGEST_WAIT_SECONDS)
         self._has_changed.clear()
         wire = await Wire.open(self._port)
-        answer = await wire.get(PAGE, Cookie=self._cookie, X_Requested_With="poll")
+        # Not marked as a poll: this scenario keeps the server busy, and it then refuses polls.
+        answer = await wire.get(PAGE, Cookie=self._cookie)
         wire.close()
         assert answer.status == 200, answer
         return b"data-waiting" in answer.body
