@@ -135,7 +135,7 @@ deep k = if k > 0 then deep (k - 1) + 1 else 0
 main = do
   n <- readLn :: IO Int
   when (n == 3) (error "crash")
-  when (n == 4) (print (length [toInteger n ..]))
+  when (n == 4) (print (until (< 0) (+ 1) n))
   when (n == 5) (forever (mallocBytes 8000000 >>= \\bytes -> fillBytes bytes 1 8000000))
   when (n == 6) (forever (putStrLn (replicate 9999 'x')))
   when (n == 7) (deep 200000 `seq` return ())
