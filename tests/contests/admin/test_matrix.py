@@ -209,7 +209,7 @@ NO_QUESTION = {
         "resume_many",
         "retag_many",
     },
-    "runners.Pool": {"give_back", "resume"},
+    "runners.Pool": {"choose_fallback", "give_back", "resume"},
     "contests.Activity": {"retag", "give_back", "make_public", "open_practice"},
     "contests.Assignment": {"set_limit", "hide_output"},
     "contests.Round": {"retag", "remove"},
