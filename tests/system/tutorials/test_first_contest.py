@@ -23,7 +23,7 @@ def add_problem(reader, jury, home):
     assert example.name == "ferry.zip"
 
     jury.locator("input[name=package]").set_input_files(example)
-    jury.get_by_role("row", name=re.compile("Ferry.* ready")).wait_for()
+    jury.get_by_role("row", name=re.compile("Ferry.* as expected.* ready")).wait_for()
     reader.picture("first-contest-problem", jury.locator("section#problems"))
     reader.press(jury, "Continue with teams")
 
