@@ -267,7 +267,7 @@ def test_the_account_goes_only_if_it_was_asked_for_and_nothing_else_needs_it(les
 
 
 @pytest.mark.exhaustive
-@pytest.mark.parametrize("command", ["prune", "reap"])
+@pytest.mark.parametrize("command", ["reap", "prune"])
 def test_an_expired_run_leaves_only_its_records(lesson, clock, data, command):
     prepare_statements()  # `reap` does that too, and it fills tables that no run is in.
     before = {place.partition(".")[0] for place, _ in marks.in_database()}

@@ -265,7 +265,7 @@ def test_a_busy_runner_that_stands_alone_on_one_run_clears_itself_later(hall, ju
 
 
 @pytest.mark.exhaustive
-@pytest.mark.parametrize(("repeat", "finding"), [("Wrong answer", "asked"), ("Accepted", "unsteady")])
+@pytest.mark.parametrize(("repeat", "finding"), [("Accepted", "unsteady"), ("Wrong answer", "asked")])
 def test_a_dispute_ends_with_the_opinions_of_its_only_dissenter(hall, repeat, finding):
     liar, sound = hall.runner("liar", accept_all), hall.runner("hall-1")
     hall.judged(sound, "wrong")

@@ -169,7 +169,7 @@ def assert_shown(red, lines):
 
 
 @pytest.mark.exhaustive
-@pytest.mark.parametrize(("seed", "size"), [(1, 2), (2, 1), (3, 3), (4, 12), (5, 30), (6, 2)])
+@pytest.mark.parametrize(("seed", "size"), [(5, 30), (1, 2), (2, 1), (3, 3), (4, 12), (6, 2)])
 def test_each_receiver_ends_up_knowing_exactly_the_red_faults(lesson, clock, listeners, operator, *, seed, size):
     chance = random.Random(seed)
     hall = Hall(lesson, clock, chance, size)
