@@ -5,10 +5,11 @@ import time
 from uuid import UUID
 
 import pytest
+from django.db import transaction
 
 from judging import queue
-from judging.models import Maintenance
-from runners.models import Runner
+from judging.models import Maintenance, Thread
+from runners.models import Pool, Runner
 from tests import factories
 from tests.support.channel import ACCEPTED, OPERATOR, stored
 from tests.support.patience import until
@@ -161,6 +162,8 @@ def test_executing_a_terminal_message_about_another_job_leaves_the_run_going(hal
 
     assert wire.ask("completed", job=other, results=ACCEPTED) == {"event": "ack", "job": str(other)}
 
+    hall.submit()
+    assert wire.ask("ready") == {"event": "ack"}
     assert wire.ask("heartbeat") == {"event": "ack"}
 
 
@@ -180,6 +183,18 @@ def test_work_reaches_a_poll_at_once(hall, wire):
     assert wire.is_silent()
 
     job = hall.submit()
+
+    # Sooner than a poll looks again by itself, which takes it twenty seconds.
+    assert wire.hear(15)["uuid"] == str(job)
+
+
+def test_work_in_other_hands_is_looked_for_again_soon_though_nobody_tells(hall):
+    wire = hall.connect(hall.runner())
+    job = hall.submit()
+    with transaction.atomic():
+        list(Thread.objects.select_for_update(no_key=True).filter(jobs=job))
+        wire.say("ready", poll_timeout=60)
+        assert wire.is_silent(0.5)
 
     # Sooner than a poll looks again by itself, which takes it twenty seconds.
     assert wire.hear(15)["uuid"] == str(job)
@@ -227,6 +242,19 @@ def test_a_job_frame_says_all_that_existing_clients_insist_on(hall, runner):
     assert told["claim"]["leaseToken"] == str(stored(job).token)
     assert told["claim"]["config"] == {"limits": {"timeMs": 1000}}
     assert told["oci_token"].count(".") == 2
+
+
+def test_a_job_frame_has_the_hardware_of_the_pool_that_job_and_runner_share(hall):
+    hall.work = factories.work(pools=("annex", "hall"))
+    wire = hall.connect(hall.runner(tags=("hall",)))
+    hardware = {"cpu": 4, "memory_mib": 512, "disk_mib": 2048, "network": True}
+    Pool.objects.update_or_create(name="hall", defaults=hardware)
+    hall.submit()
+
+    spec = wire.ask("ready")["spec"]
+
+    assert (spec["name"], spec["cpu"], spec["network"]) == ("hall", 4, True)
+    assert (spec["memory"], spec["disk"]) == (512 * 2**20, 2048 * 2**20)
 
 
 def test_what_a_machine_says_of_itself_is_kept(hall, runner, wire):

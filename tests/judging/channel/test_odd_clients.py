@@ -341,18 +341,6 @@ def test_a_storm_of_connections_leaves_nothing_behind(hall, besieged):
     assert (stored(job).state, stored(job).fence) == ("running", 1)
 
 
-def test_work_in_other_hands_is_looked_for_again_soon_though_nobody_tells(hall):
-    wire = hall.connect(hall.runner())
-    job = hall.submit()
-    with transaction.atomic():
-        list(Thread.objects.select_for_update(no_key=True).filter(jobs=job))
-        wire.say("ready", poll_timeout=60)
-        assert wire.is_silent(0.5)
-
-    # Sooner than a poll looks again by itself, which takes it twenty seconds.
-    assert wire.hear(10)["uuid"] == str(job)
-
-
 FAREWELLS = {
     "a reason": b"\x88\x85\x00\x00\x00\x00\x03\xe8bye",
     "nothing": b"\x88\x80\x00\x00\x00\x00",
