@@ -1,13 +1,13 @@
 """The waiting room of one process, on a loop of its own: no server, no database."""
 
 import asyncio
-import selectors
 from dataclasses import replace
 from uuid import uuid4
 
 import pytest
 
 from judging.notify import Ended, Everyone, Fits, Hub, Judged, Waiter, Work, hub
+from tests.config.server.leaping import LeapingLoop
 
 pytestmark = pytest.mark.quick
 
@@ -23,32 +23,6 @@ class Outlet:
 
     def stir(self):
         self.stirs += 1
-
-
-class LeapingLoop(asyncio.SelectorEventLoop):
-    """Its clock stands still while there is something to do, and leaps to the next timer otherwise: times are exact."""
-
-    def __init__(self):
-        self._now = 0.0
-        super().__init__(Leaping(self))
-
-    def time(self):
-        return self._now
-
-    def leap(self, seconds):
-        self._now += seconds
-
-
-class Leaping(selectors.SelectSelector):
-    """Waits for no timer."""
-
-    def __init__(self, loop):
-        super().__init__()
-        self._loop = loop
-
-    def select(self, timeout=None):
-        self._loop.leap(timeout or 0)
-        return super().select(0)
 
 
 def in_a_hub(scenario):
@@ -183,6 +157,7 @@ async def test_a_broad_change_does_not_put_off_what_is_due_sooner(room):
     waiter.hurry(FAR)
 
     assert await task is Ended.DUE
+    assert room.loop.time() == pytest.approx(0.01)
 
 
 def test_a_parked_wait_looks_again_by_itself(monkeypatch):
