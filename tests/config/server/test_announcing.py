@@ -1,5 +1,6 @@
 """The announcements of a transaction, seen from another connection."""
 
+import asyncio
 import sys
 from uuid import uuid4
 
@@ -8,8 +9,9 @@ import pytest
 from django.db import connection, transaction
 
 from config.server.process import listen_parameters
-from judging.notify import Everyone, Judged, Work, announce, attach
+from judging.notify import Everyone, Hub, Judged, Listener, Work, announce, attach, listener
 from judging.notify.events import events_in
+from tests.support.patience import ANSWER_SECONDS, until
 
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.quick]
 
@@ -109,3 +111,64 @@ def test_a_wake_that_cannot_be_told_fails_nothing(monkeypatch, caplog):
     with connection.cursor() as cursor:
         cursor.execute("SELECT 1")
         assert cursor.fetchone() == (1,)
+
+
+@pytest.fixture
+def process(monkeypatch):
+    """A server's hub and its listener, not yet started. Only an announcement stirs that listener."""
+    for patience in ("PROBE_SECONDS", "ANSWER_SECONDS", "CLOSE_SECONDS"):
+        monkeypatch.setattr(listener, patience, 2 * ANSWER_SECONDS)
+    parameters = listen_parameters()
+    with asyncio.Runner() as runner:
+        hub = Hub(runner.get_loop())
+        made = Listener(hub, lambda: parameters)
+        yield made
+        runner.run(made.close())
+
+
+def run_until(process, condition):
+    def has_come():
+        process.hub.loop.run_until_complete(asyncio.sleep(0))
+        return condition()
+
+    until(has_come)
+
+
+def listening(process):
+    process.start()
+    # A listener that has connected lets everybody poll, which counts as an announcement.
+    run_until(process, lambda: process.hub.index.heard == 1)
+    return process.hub
+
+
+@pytest.mark.gate
+def test_a_server_process_tells_the_others_what_it_was_told_and_hears_it_once(heard, process):
+    hub = listening(process)
+
+    hub.tell((WORK,))
+    run_until(process, lambda: hub.index.heard > 1 and not hub.unsent)
+    hub.loop.run_until_complete(process.close())
+
+    assert hub.index.heard == 2
+    assert heard() == [WORK]
+
+
+@pytest.mark.gate
+def test_a_server_process_tells_what_is_left_before_it_ends(heard, process):
+    hub = listening(process)
+    hub.keep_unsent({WORK})
+
+    hub.loop.run_until_complete(process.close())
+
+    assert heard() == [WORK]
+
+
+@pytest.mark.gate
+def test_what_a_server_process_could_not_tell_is_told_on_its_next_connection(heard, process, monkeypatch, caplog):
+    hub = listening(process)
+    with monkeypatch.context() as broken:
+        broken.setattr(listener, "NOTIFY", "SELECT no_such_function(%s)")
+        hub.tell((WORK,))
+        run_until(process, lambda: "not listening" in caplog.text)
+
+    run_until(process, lambda: heard() == [WORK])

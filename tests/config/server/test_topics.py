@@ -36,6 +36,15 @@ def test_few_events_are_told_exactly_in_one_payload():
     assert set(events_in(payload, origin="there")) == events
 
 
+def test_every_kind_of_event_arrives_whole():
+    returned = Work("icpc@1", True, frozenset({"red", "blue"}), failed=frozenset({uuid4()}))
+    events: set[Event] = {returned, Concerns(uuid4()), Judged(uuid4())}
+
+    (payload,) = payloads(events, origin="here")
+
+    assert set(events_in(payload, origin="there")) == events
+
+
 def test_many_verdicts_are_told_in_several_payloads():
     events = {Judged(uuid4()) for _ in range(500)}
 
@@ -70,6 +79,10 @@ def test_what_cannot_be_understood_means_look_again(payload):
     heard = events_in(payload, origin="here")
 
     assert all(isinstance(event, Work | Judged | Concerns | Everyone) for event in heard)
+
+
+def test_an_event_of_an_unknown_kind_is_a_broad_change():
+    assert events_in('["there", [["new", 1]]]', origin="here") == [Everyone()]
 
 
 def test_a_runner_of_very_many_kinds_waits_under_some_of_them():
