@@ -204,6 +204,26 @@ def test_a_failure_is_told_in_the_runners_words(case):
     assert run_outputs.read(case.hall.work.problem.id, case.job) == b'{"results":[{"exit_code":3}],"error":"out of paper"}'
 
 
+def test_a_failure_without_words_still_has_a_reason(case):
+    case.to("running")
+
+    case.wire.ask("failed", job=case.job, results=[], error="")
+
+    assert case.state == "failed"
+    assert stored(case.job).reason
+
+
+def test_a_long_error_is_whole_only_in_the_output(case):
+    case.to("running")
+    error = "out of paper. " * 10_000
+
+    case.wire.ask("failed", job=case.job, results=[], error=error)
+
+    assert len(Outcome.objects.get(job=case.job).error) <= 4096
+    assert len(stored(case.job).reason) <= 4096
+    assert error.encode() in run_outputs.read(case.hall.work.problem.id, case.job)
+
+
 def test_what_was_deleted_stays_deleted_whatever_a_lost_runner_sends(case):
     case.to("lost")
     queue.delete_submission(stored(case.job).submission_id, by=OPERATOR, reason="withdrawn")

@@ -1,22 +1,28 @@
 """Silence, cut lines, restarts, and the races between them."""
 
+import asyncio
 import json
 import threading
 import time
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
 from datetime import datetime
+from uuid import uuid4
 
 import pytest
 from django.db import transaction
 
 from judging import queue
 from judging.channel import messages
+from judging.channel.database import Database
+from judging.errors import StorageUnavailable
 from judging.files import run_outputs
 from judging.models import Outcome, Problem
 from judging.rules.run_output import Iteration
+from runners import channel_keys
 from runners.models import Runner
 from tests import factories
-from tests.support.channel import ACCEPTED, OPERATOR, Hall, at_once, is_quiet, outcome_of, serving, stored
+from tests.support.channel import ACCEPTED, OPERATOR, Hall, at_once, claimed_by, is_quiet, outcome_of, serving, stored
 from tests.support.ledger import equal
 from tests.support.locks import until_waiting
 from tests.support.patience import until
@@ -24,6 +30,7 @@ from tests.support.patience import until
 LAPSED = 101
 OVER_LIMIT = 3661
 EXCEEDED = ("cancelled", "the run exceeded its limit of 3660 seconds")
+OUTPUT = messages.document([Iteration(0, '{"verdict": "Accepted"}')])
 
 
 @pytest.fixture(scope="module")
@@ -59,14 +66,85 @@ def test_a_cut_run_goes_on_over_the_next_connection(hall, runner, sign):
     until(lambda: stored(job).state == "completed")
 
 
-def test_a_run_that_had_not_begun_begins_on_the_next_connection(hall, runner):
+@pytest.mark.parametrize(("sign", "begins"), [("running", True), ("heartbeat", False)])
+def test_a_run_that_had_not_begun_begins_on_the_next_connection_when_it_says_so(hall, runner, sign, begins):
     first = hall.connect(runner)
     job = hall.claimed(first)
 
     wire = reconnected(hall, runner, first)
 
+    assert wire.ask(sign) == {"event": "ack"}
+    assert (stored(job).started_at is not None) == begins
+
+
+def test_a_run_that_goes_on_over_the_next_connection_has_a_whole_lease_at_once(hall, runner, wire):
+    job = hall.running(wire)
+    deadline = stored(job).lease_until
+
+    reconnected(hall, runner, wire).ask("heartbeat")
+
+    assert stored(job).lease_until > deadline
+
+
+def test_a_run_that_passed_its_limit_while_the_line_was_down_is_not_resumed(hall, runner, wire, clock):
+    Problem.objects.update(timeout_seconds=10)
+    job = hall.running(wire)
+    wire = reconnected(hall, runner, wire)
+    clock.forward(seconds=72)
+
+    assert wire.ask("heartbeat") == {"event": "cancel"}
+    assert stored(job).state == "cancelled"
+
+
+def test_only_the_runners_own_unfinished_run_is_resumed(hall, runner, wire):
+    finished, job, _ = (hall.submit() for _ in range(3))
+    claimed_by(runner)
+    outcome_of(finished, runner, OUTPUT)
+    claimed_by(runner)
+    claimed_by(hall.runner())
+
     assert wire.ask("running") == {"event": "ack"}
     assert stored(job).started_at is not None
+
+
+def completed_on_the_channel(runner):
+    outcome_of(claimed_by(runner).id, runner, OUTPUT)
+
+
+def cancelled_on_the_channel(runner):
+    queue.cancel(claimed_by(runner).id, by=OPERATOR, reason="a wrong problem")
+
+
+def cancelled_over_rest(runner):
+    queue.cancel(queue.claim(runner).row.id, by=OPERATOR, reason="a wrong problem")
+
+
+def cancelled_while_it_gave_way(runner):
+    paused = claimed_by(runner)
+    queue.claim(runner)
+    queue.cancel(paused.id, by=OPERATOR, reason="a wrong problem")
+
+
+@pytest.mark.parametrize(
+    ("past", "answer"),
+    [
+        ([completed_on_the_channel, cancelled_on_the_channel], "cancel"),
+        ([cancelled_on_the_channel, completed_on_the_channel], "ack"),
+        ([cancelled_on_the_channel, cancelled_over_rest], "ack"),
+        ([cancelled_while_it_gave_way], "cancel"),
+    ],
+    ids=["the last run", "an earlier run", "before a job over REST", "during a job over REST"],
+)
+def test_a_new_connection_is_told_to_stop_only_if_the_last_run_was_taken(hall, runner, wire, past, answer):
+    hall.submit()
+    hall.submit()
+    for step in past:
+        step(runner)
+
+    wire.say("heartbeat")
+
+    # Messages are answered in order, so an `ack` means that the heartbeat got no answer.
+    assert wire.ask("canceled", job=uuid4())["event"] == answer
 
 
 def test_the_older_connection_of_a_run_is_closed_when_it_goes_on_elsewhere(hall, runner):
@@ -304,8 +382,7 @@ def test_a_run_survives_the_death_of_its_server(movable_clock, clock):
 
 def test_the_sweep_processes_what_was_stored_and_not_processed(hall, runner, clock):
     job = hall.running(hall.connect(runner))
-    output = messages.document([Iteration(0, '{"verdict": "Accepted"}')])
-    queue.finish(job, runner=runner, token=None, output=output)
+    queue.finish(job, runner=runner, token=None, output=OUTPUT)
     queue.sweep()
     assert stored(job).outcome is not None
 
@@ -422,6 +499,25 @@ def test_a_claim_of_a_runner_that_has_hung_up_is_undone(hall, runner):
 
     until(lambda: stored(job).fence == 1 and stored(job).state == "queued")
     assert (stored(job).deliveries, stored(job).refunds) == (0, 1)
+
+
+def test_a_job_whose_files_are_away_is_given_back_three_times_and_then_left_to_its_lease(hall, runner, monkeypatch):
+    def without_storage(job, *, registry):
+        raise StorageUnavailable
+
+    monkeypatch.setattr("judging.channel.database.job_frame", without_storage)
+    job = hall.submit()
+    caller = channel_keys.caller(hall.keys[runner], str(runner))
+    states = []
+
+    with ThreadPoolExecutor(1) as pool:
+        database = Database(caller, pool, again=pool, registry="")
+        for _ in range(4):
+            with pytest.raises(StorageUnavailable):
+                asyncio.run(database.claim(unasked=False))
+            states.append(stored(job).state)
+
+    assert states == ["queued", "queued", "queued", "running"]
 
 
 def test_a_problem_that_never_tries_again_fails_at_the_first_loss(hall, runner, clock):
