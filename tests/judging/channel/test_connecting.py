@@ -4,14 +4,18 @@ import json
 
 import pytest
 from django.conf import settings
-from websockets.exceptions import InvalidStatus
+from django.db import transaction
+from websockets.exceptions import ConnectionClosed, InvalidStatus
 
 from judging import queue
+from judging.channel.asgi import registry_of
 from judging.errors import RunnerNotApproved
-from runners import authentication
+from judging.models import Thread
+from runners import authentication, channel_keys
 from runners.models import BearerToken, ChannelKey, Runner
 from tests import factories
-from tests.support.channel import ACCEPTED, OPERATOR, stored
+from tests.support.channel import ACCEPTED, OPERATOR, claimed_by, stored
+from tests.support.locks import until_waiting
 from tests.support.patience import until
 
 
@@ -140,10 +144,58 @@ def test_the_end_of_a_key_closes_at_once_and_requeues(hall, runner, mode, end):
         assert (stored(job).state, stored(job).deliveries) == ("queued", 1)
 
 
+def test_a_new_key_leaves_jobs_over_rest_and_those_of_other_runners(hall, runner):
+    jobs = [hall.submit() for _ in range(3)]
+    claimed_by(runner)
+    queue.claim(runner)
+    claimed_by(hall.runner())
+
+    replace(runner)
+
+    assert [stored(job).state for job in jobs] == ["queued", "running", "running"]
+
+
+def test_a_claim_that_waited_while_its_key_was_replaced_hands_nothing_out(hall, runner, wire):
+    job = hall.submit()
+    with transaction.atomic():
+        row = Runner.objects.select_for_update().get(id=runner)
+        wire.say("ready")
+        until_waiting(1)
+        channel_keys.replace(row)
+
+    assert wire.closed() == (1008, '"key_not_valid"')
+    assert (stored(job).state, stored(job).deliveries) == ("queued", 0)
+
+
+def mark_revoked(runner):
+    Runner.objects.filter(id=runner).update(state="revoked", revoked_at="2026-01-01T00:00:00Z")
+
+
+def store_new_key(runner):
+    channel_keys.replace(Runner.objects.get(id=runner))
+
+
+@pytest.mark.parametrize("end", [mark_revoked, store_new_key])
+def test_a_late_result_whose_key_ends_while_it_waits_is_not_taken(hall, runner, wire, clock, end):
+    job = hall.running(wire)
+    clock.forward(seconds=101)
+    queue.sweep()
+    with transaction.atomic():
+        list(Thread.objects.select_for_update(no_key=True).filter(jobs=job))
+        wire.say("completed", job=job, results=ACCEPTED)
+        until_waiting(1)
+        end(runner)
+
+    with pytest.raises(ConnectionClosed) as closed:
+        wire.hear()
+    assert closed.value.rcvd.code == 1008
+    assert stored(job).state == "queued"
+
+
 def test_a_key_that_ended_ends_nothing_by_its_messages(hall, runner):
     wire = hall.connect(runner)
     job = hall.running(wire)
-    Runner.objects.filter(id=runner).update(state="revoked", revoked_at="2026-01-01T00:00:00Z")
+    mark_revoked(runner)
 
     wire.say("completed", job=job, results=ACCEPTED)
 
@@ -200,3 +252,21 @@ def test_a_message_as_long_as_allowed_is_taken(hall, runner):
     wire.say("completed", job=job, results=[{"exit_code": 0, "stdout": "x" * (settings.CHANNEL_MAX_BYTES - frame)}])
 
     assert wire.hear(60) == {"event": "ack", "job": str(job)}
+
+
+@pytest.mark.parametrize(
+    ("public_url", "proxies", "scheme", "forwarded", "registry"),
+    [
+        ("https://judge.example", 0, "ws", b"", "https://judge.example"),
+        ("", 0, "wss", b"", "https://hall.example"),
+        ("", 1, "ws", b"https", "https://hall.example"),
+        ("", 0, "ws", b"https", "http://hall.example"),
+    ],
+    ids=["configured", "TLS", "TLS at a proxy", "no proxy to believe"],
+)
+def test_a_runner_is_told_a_registry_that_it_reaches(settings, *, public_url, proxies, scheme, forwarded, registry):
+    settings.PUBLIC_URL = public_url
+    settings.PROXIES = proxies
+    headers = [(b"host", b"hall.example"), (b"x-forwarded-proto", forwarded)]
+
+    assert registry_of({"scheme": scheme, "headers": headers}) == registry

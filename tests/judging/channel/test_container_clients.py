@@ -58,6 +58,7 @@ def test_a_job_can_be_read_whatever_its_pool_is_called(hall, name):
     assert refused(wire.ask("ready")) == set()
 
 
+@pytest.mark.gate
 def test_a_job_can_be_read_however_long_its_problem_may_take(hall, wire):
     Problem.objects.filter(id=hall.work.problem.id).update(timeout_seconds=2**31 - 1)
     hall.submit()

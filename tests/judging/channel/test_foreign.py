@@ -34,6 +34,7 @@ def test_what_is_said_of_anothers_job_and_of_none_is_answered_alike(hall, wire, 
     assert (stored(job).state, stored(job).token, stored(job).n) == (before.state, before.token, before.n)
 
 
+@pytest.mark.gate
 def test_a_runner_that_exists_and_none_refuse_a_key_alike(hall, runner):
     other = hall.runner(name="box 2")
     refusals = []

@@ -173,6 +173,7 @@ def test_the_same_image_pushed_many_times_at_once_is_one_version(hall, key, prob
 
 
 @pytest.mark.parametrize("problem_type", [IMAGE_TYPE, factories.STANDARD_IO])
+@pytest.mark.gate
 def test_a_runner_reads_the_program_of_its_own_job_and_of_no_other(hall, key, problem, problem_type):
     """Both are of one problem, and both runners hold a job at the time."""
     put(hall, key, problem, a_manifest(hall, key, problem))

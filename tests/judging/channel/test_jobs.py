@@ -6,7 +6,9 @@ from django.test import Client
 from judging import queue
 from judging.api.permissions import READ_REPORT
 from judging.channel import messages
+from judging.files import run_outputs
 from judging.rules.run_output import Iteration
+from runners.agent.running import RUN_TYPE
 from tests import factories
 from tests.factories import StaffFactory, UserFactory, logged_in
 from tests.support.channel import claimed_by, outcome_of, token_of
@@ -85,6 +87,18 @@ def test_the_page_and_a_token_read_the_output_of_a_mistaken_image(work):
     for path in ("/api/v1", f"/v0/projects/{work.problem.id}", f"/v0/projects/{work.problem.slug}"):
         assert script.get(f"{path}/jobs/{job}").json()["output"] == {"results": [{"exit_code": 127, "stderr": "<x>: not found"}]}
     assert read(program_of(StaffFactory()), work, job).status_code == 403
+
+
+@pytest.mark.gate
+def test_no_operator_reads_what_a_teams_own_run_has_printed(operator):
+    work = factories.work(problem_type=RUN_TYPE)
+    job = factories.submission(work).job
+    run_outputs.keep(work.problem.id, job, OUTPUT)
+
+    answer = read(operator, work, job)
+
+    assert answer.status_code == 200
+    assert "output" not in answer.json()
 
 
 def test_who_is_no_operator_sees_nothing(work):

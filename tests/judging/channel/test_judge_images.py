@@ -227,6 +227,7 @@ def test_only_a_problem_that_an_image_judges_takes_one(hall, author):
     assert IMAGE_TYPE in put(hall, key, other, a_manifest(hall, key, other)).json()["errors"][0]["message"]
 
 
+@pytest.mark.gate
 def test_a_key_opens_one_problem_for_one_account_and_one_day(hall, author, key, problem, clock):
     other = factories.work(problem_type=IMAGE_TYPE).problem
     assert ask(hall, key, "POST", f"/v2/{other.id}/blobs/uploads/").status_code == 403

@@ -38,6 +38,7 @@ def addresses(told):
     return f"/v2/{told['config']['project']}/manifests/{told['config']['digest']}"
 
 
+@pytest.mark.gate
 def test_the_manifest_and_what_it_names_are_pulled_with_the_jobs_token(hall, told):
     manifest = pull(hall, addresses(told), told["oci_token"])
 
@@ -71,12 +72,14 @@ def test_without_a_good_token_there_is_a_challenge(hall, told, token):
     assert answer.json()["errors"][0]["code"] == "UNAUTHORIZED"
 
 
+@pytest.mark.gate
 def test_a_token_signed_by_somebody_else_opens_nothing(hall, told):
     head, body, _ = told["oci_token"].split(".")
 
     assert pull(hall, "/v2/", f"{head}.{body}.{'A' * 43}").status_code == 401
 
 
+@pytest.mark.gate
 def test_another_repository_is_denied(hall, told):
     other = factories.work(package=factories.package(b"PK other"))
 
@@ -101,7 +104,8 @@ def test_the_registry_is_only_read(hall, told, method):
     assert (answer.status_code, answer.headers["Allow"]) == (405, "GET, HEAD")
 
 
-def test_a_token_is_good_for_ten_minutes(hall, told, clock):
+@pytest.mark.gate
+def test_a_token_is_good_for_ten_minutes(still_clock, hall, told, clock):
     for _ in range(9):
         clock.forward(seconds=66)
         told["wire"].ask("heartbeat")
@@ -113,12 +117,14 @@ def test_a_token_is_good_for_ten_minutes(hall, told, clock):
     assert pull(hall, "/v2/", told["oci_token"]).status_code == 401
 
 
+@pytest.mark.gate
 def test_a_token_dies_with_its_lease(hall, told, clock):
     clock.forward(seconds=101)
 
     assert pull(hall, "/v2/", told["oci_token"]).status_code == 401
 
 
+@pytest.mark.gate
 @pytest.mark.parametrize("end", ["finished", "cancelled"])
 def test_a_token_dies_with_its_job(hall, told, end):
     if end == "finished":
