@@ -53,3 +53,25 @@ def test_nothing_is_awarded_before_anything_is_solved(solved):
 
 def test_points_give_medals_to_those_who_scored_and_no_honors():
     assert given([1, 0], Medals(), scoring=Scoring.BEST) == {"Winner": "a", "Gold medal": "a", "First to solve problem A": "a"}
+
+
+def test_of_an_even_number_of_teams_the_lower_middle_one_is_the_median():
+    found = given([4, 3, 2, 1], Medals(1, 0, 0))
+
+    assert (found["High honors"], found["Honors"], found["Honorable mention"]) == ("b", "c", "d")
+
+
+def test_a_team_that_solved_nothing_gets_no_honors_even_as_the_median():
+    found = given([1, 0, 0], Medals(1, 0, 0))
+
+    assert found["Honorable mention"] == "bc"
+
+
+def test_an_extra_bronze_medalist_is_the_last_medalist_for_the_honors():
+    found = given([6, 5, 4, 2, 2, 0], Medals(1, 0, 0, extra_bronze=1))
+
+    assert (found["Highest honors"], found["High honors"], found["Honors"]) == ("ab", "c", "de")
+
+
+def test_a_contest_without_medals_has_no_honors():
+    assert given([1, 0], Medals(0, 0, 0)) == {"Winner": "a", "First to solve problem A": "a"}

@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 
 from contests.standings import Problem, Rules, Scoring, Submission, Team, standings
+from contests.standings.compute import ACCEPTED, LAST_MOMENT, MINUTE, NO_TIME, TeamClock
 
 pytestmark = pytest.mark.quick
 
@@ -111,3 +112,69 @@ def test_each_subtask_counts_with_its_best_result():
     table = standings(Rules(scoring=Scoring.SUBTASKS), [Problem("A")], [Team("a")], sent)
 
     assert (table.rows[0].score, table.rows[0].last) == (100, timedelta(minutes=20))
+
+
+OWN_HOUR = {("late", "A"): TeamClock(60 * MINUTE, 120 * MINUTE)}
+
+
+@pytest.mark.parametrize(
+    ("at", "counts"),
+    [
+        (60 * MINUTE - LAST_MOMENT, False),
+        (60 * MINUTE, True),
+        (120 * MINUTE - LAST_MOMENT, True),
+        (120 * MINUTE, False),
+    ],
+)
+def test_a_team_with_its_own_clock_scores_from_its_start_until_before_its_end(at, counts):
+    rules = Rules(duration=90 * MINUTE, personal=OWN_HOUR)
+
+    assert rules.is_in_time(Submission("late", "A", at)) is counts
+
+
+def test_time_and_the_first_solution_count_from_each_teams_own_start():
+    rules = Rules(personal=OWN_HOUR, removed=((30 * MINUTE, 40 * MINUTE),))
+    sent = [
+        Submission("early", "A", 20 * MINUTE, ACCEPTED),
+        Submission("late", "A", 65 * MINUTE, ACCEPTED),
+    ]
+
+    table = standings(rules, [Problem("A")], [Team("early"), Team("late")], sent)
+
+    assert [(row.team.id, minutes(row.time)) for row in table.rows] == [("late", 5), ("early", 20)]
+    assert table.first == {"A": "late"}
+
+
+def test_an_earlier_table_has_what_was_sent_up_to_its_moment():
+    sent = [
+        Submission("a", "A", NO_TIME, ACCEPTED),
+        Submission("a", "B", MINUTE, ACCEPTED),
+        Submission("a", "C", MINUTE + LAST_MOMENT, ACCEPTED),
+    ]
+
+    table = standings(Rules(), [Problem(name) for name in "ABC"], [Team("a")], sent, until=MINUTE)
+
+    assert table.first == {"A": "a", "B": "a"}
+
+
+@pytest.mark.parametrize("scoring", [Scoring.ICPC, Scoring.POINTS_AND_TIME])
+def test_where_time_decides_the_first_accepted_submission_is_the_first_solution(scoring):
+    rules = Rules(scoring=scoring, first_by_points=True)
+    sent = [Submission("a", "A", MINUTE, ACCEPTED)]
+
+    table = standings(rules, [Problem("A", 100)], [Team("a"), Team("idle")], sent)
+
+    assert table.first == {"A": "a"}
+    assert (table.rows[1].rank, table.rows[1].time) == (2, NO_TIME)
+
+
+def test_all_points_at_one_problem_solve_no_other():
+    rules = Rules(scoring=Scoring.BEST, first_by_points=True)
+    sent = [
+        Submission("a", "A", MINUTE, ACCEPTED, 100, max_score=100),
+        Submission("a", "B", 2 * MINUTE, "Compilation error"),
+    ]
+
+    table = standings(rules, [Problem(name, 100, 100) for name in "AB"], [Team("a")], sent)
+
+    assert (table.rows[0].score, table.first) == (100, {"A": "a"})

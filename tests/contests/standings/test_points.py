@@ -99,6 +99,10 @@ def test_without_facts_subtasks_are_the_same_only_within_a_version():
         (Problem("A", 100, 150), 100, 100, False, 100),
         (Problem("A", 100, 150), 100, 100, True, 150),
         (Problem("A", 100, 60), 1, 1, False, 60),
+        (Problem("A", 30, 60), 1, 1, False, 30),
+        (Problem("A", 100, 60), 0.5, 1, False, 30),
+        (Problem("A", 100, None), 1, 1, False, 100),
+        (Problem("A", 100, 150), 120, 100, False, 100),
         (Problem("A", 100, 60), 75, 60, False, 60),
         (Problem("A", 100, 60), 75, None, False, 60),
         (Problem("A", 100, None), 1234, None, False, 1234),
@@ -154,3 +158,49 @@ def test_no_cell_exceeds_its_problem_whatever_is_reported(scoring):
 )
 def test_points_have_all_digits_and_at_most_two_decimals(points, text):
     assert format_points(points) == text
+
+
+@pytest.mark.parametrize(
+    ("worth", "points", "is_solved"),
+    [(100, 100, True), (100, 99.996, True), (100, 99.99, False), (100 / 3, 33.33, True)],
+)
+def test_all_points_to_two_decimals_solve_a_problem(worth, points, is_solved):
+    assert Problem("A", 100, worth).is_solved_with(points) is is_solved
+
+
+def test_a_problem_without_a_highest_score_has_no_first_solver():
+    unbounded = VersionPoints(None, ())
+
+    assert table(unbounded, Submission("otters", "A", timedelta(), "Accepted", 500)).first == {}
+
+
+def test_a_point_of_the_packages_own_is_one_point_also_after_the_problem_has_grown():
+    one_point = Problem("A", 100, 1, is_one_point=True)
+    grown = Problem("A", 100, 60, one_point_versions=frozenset({"first"}))
+
+    assert (one_point.worth, one_point.points_for(1, 1)) == (1, 1)
+    assert grown.points_for(1, 1, version="first") == 1
+
+
+def test_a_result_that_counts_as_a_whole_stays_after_fewer_points_in_subtasks():
+    assert best(TWO, sent(TWO, score=70), sent(TWO, 0, 40, 0)) == 70
+
+
+def test_subtasks_that_a_runner_rounded_or_that_have_no_bound_still_combine():
+    thirds = VersionPoints(None, (Subtask("third", 200 / 3), Subtask("open", None)))
+
+    found = identify_subtasks((66.67, 500), 566.667, version="v", facts=thirds)
+
+    assert found == {"third": 66.67, "open": 500}
+
+
+def test_one_test_of_one_with_a_rejection_is_one_point_and_solves_nothing():
+    result = {"score": 1, "subtasks": (1,), "max_score": 1, "own_verdict": "Wrong answer"}
+    rejected = Submission("otters", "A", timedelta(), "Wrong answer", **result)
+
+    assert best(version(all=PASS_FAIL), rejected) == 1
+    assert table(VersionPoints(1, (), is_one_point=True), rejected).first == {}
+
+
+def test_a_subtask_keeps_its_best_result_after_a_worse_one():
+    assert best(TWO, sent(TWO, 0, 40, 0), sent(TWO, 0, 10, 0), sent(TWO, 0, 0, 60)) == 100
