@@ -14,6 +14,7 @@ from runners.agent.rules.judgement import Submission
 from runners.agent.sandbox import BoxSettings, open_box
 from runners.agent.sandbox.memfd import Blob
 from tests.runners.agent.jobs import Jobs
+from tests.runners.agent.scripted import Scripted
 from tests.support import needs
 from tests.support.judging import PLAIN, SUM, made_package, never, processes_named, ran
 from tests.support.patience import until
@@ -80,3 +81,10 @@ def unsafe_jobs(toolchains, tmp_path):
     needs.open_files()
     box = open_box(BoxSettings(tmp_path / "scratch", "unsafe", unsafe=True))
     return Jobs(Tools(box, toolchains, Cache(tmp_path / "cache").open()))
+
+
+@pytest.fixture
+def scripted(toolchains, tmp_path):
+    """Judges runs whose ends the test makes up."""
+    needs.languages("python3")
+    return Scripted(toolchains, tmp_path)
