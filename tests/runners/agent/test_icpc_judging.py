@@ -16,6 +16,7 @@ from runners.agent.rules.judgement import Submission
 from runners.agent.sandbox.memfd import Blob, holding
 from tests.runners.agent.icpc import ADD, legacy, new, written
 from tests.support.judging import never
+from tests.support.levels import first_in_gate
 from tests.support.patience import until
 
 pytestmark = [pytest.mark.box, pytest.mark.exhaustive]
@@ -70,6 +71,7 @@ def test_every_word(judge, source, verdict):
     assert judge(legacy(), source, config=config).verdict == verdict
 
 
+@pytest.mark.gate
 def test_the_first_failing_test_decides_and_the_rest_is_not_run(judge):
     judgement = judge(new(), "a, b = map(int, input().split())\nexit(1) if a == 5 else print(0 if a == 20 else a + b)")
 
@@ -84,12 +86,14 @@ def test_a_failed_sample_is_the_verdict_too(judge):
     assert details(judgement)["groups"][1]["status"] == "Skipped"
 
 
+@pytest.mark.gate
 def test_told_so_by_the_configuration_all_tests_are_run(judge):
     source = "a, b = map(int, input().split())\nexit(1) if a == 5 else print(0 if a == 20 else a + b)"
 
     assert statuses(judge(new(), source, config={"allTests": True})) == ["Accepted", "Wrong answer", "Runtime error"]
 
 
+@pytest.mark.gate
 def test_each_test_has_its_own_arguments_flags_and_files(judge):
     files = new(
         **{
@@ -115,6 +119,7 @@ def test_what_is_included_is_compiled_along_and_may_be_what_is_started(judge):
     assert judge(files, "def add(a, b): return a + b").verdict == "Accepted"
 
 
+@pytest.mark.gate
 def test_a_language_the_problem_excludes_is_a_verdict(judge):
     assert judge(new(yaml="languages: [cpp]\n"), ADD).verdict == "PolicyViolation"
 
@@ -308,11 +313,12 @@ NAIVE = "import sys\nprint(1, flush=True)\nsys.exit(42 if input() == '2' else 43
 """It ends with a traceback when the submission leaves before it has said something."""
 
 
-@pytest.mark.parametrize(
+@pytest.mark.gate
+@first_in_gate(
     ("source", "verdict"),
     [
-        ("print(int(input()) + 1)", "Accepted"),
         ("pass", "Wrong answer"),
+        ("print(int(input()) + 1)", "Accepted"),
         ("import os, time\nos.close(1)\ntime.sleep(.3)", "Wrong answer"),
         ("exit(1)", "Runtime error"),
         ("while True: pass", "Time limit exceeded"),
@@ -351,6 +357,7 @@ COUNTED = new(
 COUNTED["problem.yaml"] = COUNTED["problem.yaml"].replace("{time_limit: 1}", "{time_limit: 1, validation_passes: 3}") + "type: multi-pass\n"
 
 
+@pytest.mark.gate
 def test_another_pass_follows_while_the_validator_asks_for_it_and_feedback_stays(judge):
     judgement = judge(COUNTED, "print(int(input()) - 1)")
 
@@ -420,6 +427,7 @@ def test_a_folder_without_settings_is_not_a_group(judge):
     assert judge(files, ADD).score == 75
 
 
+@pytest.mark.gate
 def test_the_limit_on_source_code_is_enforced_without_the_included_files(judge):
     files = legacy("limits: {code: 1}") | {"include/default/table.txt": "x" * 5000}
     refused = judge(files, ADD.ljust(1025, "#"))

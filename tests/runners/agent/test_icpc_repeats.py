@@ -16,8 +16,6 @@ from runners.agent.sandbox.memfd import Blob, holding
 from tests.runners.agent.icpc import ADD, written
 from tests.support.judging import never
 
-pytestmark = pytest.mark.exhaustive
-
 GROUP = "on_reject: break\ngrader_flags: min\naccept_score: {}\n"
 SHARED = {
     "problem.yaml": "name: Sum\ntype: scoring\n",
@@ -32,7 +30,7 @@ for name, number in {"sample/a": 1, "secret/g1/a": 1, "secret/g1/b": 2, "secret/
 WRONG_FOR = "a, b = map(int, input().split())\nprint(0 if a == {} else a + b)"
 
 
-@pytest.fixture(params=[1, 2], ids=["alone", "side by side"])
+@pytest.fixture(params=[1, pytest.param(2, marks=pytest.mark.exhaustive)], ids=["alone", "side by side"])
 def judge(request, box, toolchains, tmp_path, monkeypatch):
     """Return a function that gives a program's points and the names of the secret tests that ran. Every result must be reported."""
     tools, ran, reported, run = Tools(box, toolchains, Cache(tmp_path / "cache").open()), set(), [], Bout.judged

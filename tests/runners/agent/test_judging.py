@@ -12,6 +12,7 @@ from runners.agent.programs import compilation, executor
 from runners.agent.rules.details import details, log
 from runners.agent.rules.verdicts import Verdict
 from tests.support.judging import PLAIN, SUM
+from tests.support.levels import first_in_gate
 
 pytestmark = [pytest.mark.box, pytest.mark.exhaustive]
 LIMITS = "limits: {timeMs: 500, memoryBytes: 67108864, outputBytes: 1000000}\n"
@@ -92,6 +93,7 @@ def test_an_idle_program_is_over_time_and_the_reason_says_idle(package, judge, m
 
 
 @pytest.mark.each_user
+@pytest.mark.gate
 def test_a_failed_test_costs_its_group_and_the_rest_of_it_is_skipped(package, judge):
     source = "a, b = map(int, input().split())\nprint(0 if a == 1 else a + b)"
     judgement = judge(package(GROUPS, TWO), "python3", "a.py", source)
@@ -101,6 +103,7 @@ def test_a_failed_test_costs_its_group_and_the_rest_of_it_is_skipped(package, ju
 
 
 @pytest.mark.each_user
+@pytest.mark.gate
 def test_the_details_tell_all_but_the_answer(package, judge):
     root = package(GROUPS, {"1a": ("1 2\n", "314159265\n"), "2a": ("1 1\n", "271828182\n")})
     judgement = judge(root, "python3", "a.py", "print(7)")
@@ -117,6 +120,7 @@ def test_the_details_tell_all_but_the_answer(package, judge):
 
 
 @pytest.mark.each_user
+@pytest.mark.gate
 def test_a_language_the_assignment_excludes_is_a_verdict(package, judge):
     judgement = judge(package(), "python3", "a.py", "print(1)", {"languages": ["cpp"]})
 
@@ -335,11 +339,12 @@ while True:
 """
 
 
-@pytest.mark.parametrize(
+@pytest.mark.gate
+@first_in_gate(
     ("source", "verdict"),
     [
-        (BISECT, "Accepted"),
         ("for n in range(1, 101):\n  print(n, flush=True)\n  if input() == '=': break", "Wrong answer"),
+        (BISECT, "Accepted"),
         ("pass", "Wrong answer"),
         ("print(50, flush=True); input(); raise SystemExit(1)", "Runtime error"),
         ("print(50, flush=True)\nwhile True: pass", "Time limit exceeded"),
@@ -347,7 +352,7 @@ while True:
         ("import time; time.sleep(60)", "Time limit exceeded"),
         (BISECT + "while True: print('x' * 9999)", "Time limit exceeded"),
     ],
-    ids=["right", "too many guesses", "leaves at once", "crashes", "loops", "crashes after acceptance", "waits for ever", "writes on"],
+    ids=["too many guesses", "right", "leaves at once", "crashes", "loops", "crashes after acceptance", "waits for ever", "writes on"],
 )
 def test_a_dialogue_is_decided_by_who_ended_first(package, judge, source, verdict):
     config = (
@@ -432,6 +437,7 @@ def test_an_interactor_that_fails_is_never_a_participants_verdict(package, judge
 
 
 @pytest.mark.each_user
+@pytest.mark.gate
 def test_the_jury_gets_the_data_of_failed_tests_and_participants_do_not(package, evidence):
     root = package(GROUPS, {"1a": ("1 2\n", "314159265\n"), "2a": ("1 1\n", "2\n")})
     source = "import sys\nprint('thinking', file=sys.stderr)\na, b = map(int, input().split())\nprint(a + b)"
