@@ -5,7 +5,9 @@ After every test the `box` fixture proves that no control group and no process i
 
 import errno
 import fcntl
+import json
 import os
+import resource
 import signal
 import socket
 import threading
@@ -17,7 +19,8 @@ import pytest
 from runners.agent.errors import Interrupted
 from runners.agent.sandbox import Command, Ended, Limits
 from runners.agent.sandbox.artefacts import BadArtefact
-from runners.agent.sandbox.memfd import Blob
+from runners.agent.sandbox.limits import inherited
+from runners.agent.sandbox.memfd import Blob, holding
 from tests.support import needs
 from tests.support.judging import Ran, never, ran
 from tests.support.patience import until
@@ -143,6 +146,54 @@ def test_a_program_that_stays_within_its_memory_is_not_killed_for_pages_it_only_
 
 
 @pytest.mark.each_user
+def test_the_memory_of_a_run_is_the_most_that_it_held(box):
+    code = "held = b'x' * (40 << 20)\ndel held"
+    command = Command((needs.PYTHON, "-c", code), Limits(5000, 256 << 20, 1 << 20))
+
+    outcome = box.run(command, never)
+    outcome.close()
+
+    if outcome.memory_bytes is None:
+        pytest.skip("this kernel keeps no peak")
+    assert 40 << 20 <= outcome.memory_bytes < 128 << 20
+
+
+@pytest.mark.each_user
+def test_a_run_tells_whether_it_was_refused_a_thread(box):
+    code = """import sys, threading
+for _ in range(int(sys.argv[1])):
+    threading.Thread(target=threading.Event().wait, daemon=True).start()"""
+    limits = Limits(5000, 64 << 20, 1 << 20, processes=8)
+
+    # The sandbox has one process of the eight, and the main thread another.
+    for threads, is_refused in [("6", False), ("7", True)]:
+        outcome = box.run(Command((needs.PYTHON, "-c", code, threads), limits), never)
+        outcome.close()
+
+        assert outcome.lacked_processes is is_refused
+
+
+@pytest.mark.each_user
+def test_the_kernels_limits_leave_a_program_what_it_was_promised(run):
+    code = """import json, resource
+names = "CPU", "FSIZE", "STACK", "AS", "DATA", "NOFILE"
+print(json.dumps({name: resource.getrlimit(getattr(resource, "RLIMIT_" + name))[0] for name in names}))"""
+
+    limits = json.loads(run(code, cpu_ms=10_000, memory=64 << 20, output=1 << 20).text)
+
+    assert limits["CPU"] > 15, "a disturbed run may take half its limit more"
+    assert limits["FSIZE"] > 1 << 20, "too much output must show"
+    assert limits["STACK"] == min(64 << 20, inherited("RLIMIT_STACK"))
+    assert limits["AS"] == limits["DATA"] == resource.RLIM_INFINITY
+    assert limits["NOFILE"] == 4096
+
+
+@pytest.mark.each_user
+def test_a_program_can_ask_for_an_unlimited_stack(run):
+    assert run("import resource; resource.setrlimit(resource.RLIMIT_STACK, (-1, -1))").status == 0
+
+
+@pytest.mark.each_user
 def test_a_fork_bomb_ends_at_the_process_limit(run):
     outcome = run("import os\nwhile True:\n  try: os.fork()\n  except OSError: pass", cpu_ms=300)
 
@@ -188,6 +239,36 @@ def test_files_count_as_output(run):
     many = "for n in range(1000): open(f'/box/{n}', 'w').write('x' * 8000)"
     assert run(many, output=1 << 20).ended is Ended.OUTPUT
     assert run("f = open('/box/f', 'w')\nwhile True: f.write('x' * 100000)", output=1 << 20).ended is Ended.OUTPUT
+
+
+@pytest.mark.each_user
+@pytest.mark.parametrize(("size", "ended"), [(1 << 20, Ended.EXITED), ((1 << 20) + 1, Ended.OUTPUT)])
+def test_files_that_were_copied_in_take_nothing_of_the_allowed_output(run, size, ended):
+    with holding(copy := Blob.of(bytes(3 << 20))):
+        code = f"open('own', 'wb').write(bytes({size}))"
+        outcome = run(code, copies={"answer": copy}, output=1 << 20)
+
+    assert (outcome.ended, outcome.errors) == (ended, "")
+
+
+@pytest.mark.each_user
+def test_the_writable_folders_are_bounded_by_the_limits(run):
+    code = "import shutil\nprint(*(shutil.disk_usage(place).total for place in ('/box', '/dev/shm')))"
+
+    own, shared = map(int, run(code, memory=64 << 20, output=4 << 20).text.split())
+
+    assert 4 << 20 < own < 8 << 20
+    assert shared == 64 << 20
+
+
+@pytest.mark.each_user
+def test_output_cannot_be_made_non_blocking(run):
+    code = """import fcntl, os
+os.set_blocking(1, False)
+fcntl.fcntl(2, fcntl.F_SETFL, os.O_NONBLOCK)
+print(os.get_blocking(1), os.get_blocking(2))"""
+
+    assert run(code).text == "True True\n"
 
 
 @pytest.mark.each_user
@@ -356,6 +437,26 @@ places = ['/', '/usr', '/usr/lib', '/etc', '/dev', '/proc', '/proc/sys/kernel/co
 print([p for p in places if os.access(p, os.W_OK)])
 open('/box/mine', 'w').write('x'); open('/tmp/too', 'w').write('x'); print(sorted(os.listdir('/box')))"""
     assert run(code).text == "[]\n['mine', 'too']\n"
+
+
+@pytest.mark.each_user
+def test_the_system_is_mounted_read_only_whoever_owns_its_files(run):
+    code = """import os
+places = ['/', '/usr', '/etc', '/etc/ld.so.cache', '/proc', '/box']
+print([place for place in places if not os.statvfs(place).f_flag & os.ST_RDONLY])"""
+
+    assert run(code).text == "['/box']\n"
+
+
+@pytest.mark.each_user
+def test_a_program_shares_no_namespace_with_the_agent(run):
+    links = [f"/proc/self/ns/{kind}" for kind in ("user", "pid", "net", "mnt", "ipc", "uts", "cgroup")]
+    agents = {str(Path(link).readlink()) for link in links}
+
+    programs = set(run(f"import os; print(*map(os.readlink, {links}))").text.split())
+
+    assert len(programs) == len(links)
+    assert programs & agents == set()
 
 
 @pytest.mark.each_user

@@ -96,6 +96,54 @@ def test_a_v2_group_is_limited_in_every_way(v2):
     assert group.pids() == [42]
 
 
+def test_a_v2_group_gets_no_swap(tmp_path, monkeypatch):
+    # The kernel makes this file together with the folder.
+    (tmp_path / "a1.1").mkdir()
+    (tmp_path / "a1.1" / "memory.swap.max").write_text("max\n")
+    with monkeypatch.context() as patch:
+        patch.setattr(Path, "mkdir", lambda _: None)
+        group = Hierarchy2(tmp_path).create("a1.1", memory_bytes=1_000_000, processes=7)
+
+    assert (group.folder / "memory.swap.max").read_text() == "0"
+
+
+def test_a_v1_group_gets_no_swap(tmp_path):
+    with_swap = tmp_path / "memory.memsw.limit_in_bytes"
+    with_swap.write_text("9223372036854771712\n")
+
+    Group1({"memory": str(tmp_path)}).limit_memory(1_000_000)
+
+    assert (tmp_path / "memory.limit_in_bytes").read_text() == "1000000"
+    assert with_swap.read_text() == "1000000"
+
+
+def test_a_v2_group_that_only_dropped_cached_files_was_full_but_did_not_run_out(tmp_path):
+    (tmp_path / "memory.events").write_text("max 12\noom 0\noom_kill 0\n")
+
+    assert Group2(tmp_path).was_full()
+    assert not Group2(tmp_path).reached_limit()
+
+
+def test_a_v1_group_that_was_refused_a_huge_page_has_reached_its_limit(tmp_path):
+    (tmp_path / "memory.max_usage_in_bytes").write_text(str(63 << 20))
+    (tmp_path / "memory.limit_in_bytes").write_text(str(64 << 20))
+
+    assert Group1({"memory": str(tmp_path)}).reached_limit()
+
+
+@pytest.mark.parametrize(
+    ("refusals", "peak", "processes"),
+    [(0, 128, None), (1, 128, 128), (1, 40, 40), (1, None, 128)],
+)
+def test_a_group_tells_how_many_processes_it_had_when_one_was_refused(tmp_path, refusals, peak, processes):
+    (tmp_path / "pids.max").write_text("128\n")
+    (tmp_path / "pids.events").write_text(f"max {refusals}\n")
+    if peak:
+        (tmp_path / "pids.peak").write_text(f"{peak}\n")
+
+    assert Group2(tmp_path).processes_at_refusal() == processes
+
+
 def test_v2_counters_are_read_as_the_kernel_writes_them(tmp_path):
     group = Group2(tmp_path)
     (tmp_path / "cpu.stat").write_text("usage_usec 1234567\nuser_usec 1000000\nsystem_usec 234567\nnr_periods 0\n")
@@ -123,6 +171,16 @@ def test_a_run_that_was_killed_below_its_limit_is_the_machines_failure(run, monk
         monkeypatch.setattr(group, "oom_kills", lambda _: 1)
 
     with pytest.raises(InfrastructureFailure, match="short of memory"):
+        run("pass")
+
+
+@pytest.mark.gate
+@pytest.mark.box
+def test_a_run_that_was_refused_a_process_below_its_limit_is_the_machines_failure(run, monkeypatch):
+    for group in (Group1, Group2):
+        monkeypatch.setattr(group, "processes_at_refusal", lambda _: 127)
+
+    with pytest.raises(InfrastructureFailure, match="short of processes"):
         run("pass")
 
 

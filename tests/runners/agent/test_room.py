@@ -81,7 +81,17 @@ def test_a_cancelled_wait_to_be_alone_holds_nobody_up():
         pass
 
 
-@pytest.mark.exhaustive
+@pytest.mark.gate
+@pytest.mark.box
+def test_a_program_that_outgrows_a_room_smaller_than_its_limit_gets_no_verdict(run, monkeypatch):
+    monkeypatch.setattr(Room, "free", lambda _: 30 * MIB)
+    monkeypatch.setattr(Room, "is_crowded", lambda _: False)
+
+    with pytest.raises(OutOfRoom):
+        run("kept = b'x' * (80 << 20)", cpu_ms=5000, memory=200 * MIB)
+
+
+@pytest.mark.gate
 @pytest.mark.box
 def test_a_slow_run_has_its_verdict_unless_it_filled_a_smaller_room(run, monkeypatch):
     monkeypatch.setattr(Room, "free", lambda _: 100 * MIB)

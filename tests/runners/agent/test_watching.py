@@ -1,5 +1,6 @@
 """The blame for the end of a run."""
 
+import signal
 import time
 from unittest.mock import Mock
 
@@ -9,7 +10,8 @@ from runners.agent.errors import InfrastructureFailure, Unavailable
 from runners.agent.sandbox import Command, Ended, Limits, Outcome, selftest
 from runners.agent.sandbox.bwrap import BwrapBox
 from runners.agent.sandbox.cgroup import Hierarchy2
-from runners.agent.sandbox.memfd import Blob
+from runners.agent.sandbox.memfd import Blob, holding
+from runners.agent.sandbox.process import Descriptors
 from runners.agent.sandbox.run import Usage
 from runners.agent.sandbox.running import until_decided
 from runners.agent.sandbox.watch import Watched, exceeded, milliseconds_up, out_of_time
@@ -31,6 +33,7 @@ LIMITS = Limits(cpu_ms=100, memory_bytes=1, output_bytes=1000)
         (Usage(memory_bytes=10**12), 0, None),
         (Usage(oom_kills=1), 0, Ended.MEMORY),
         (Usage(oom_kills=1, cpu_ns=10**12), 5000, Ended.MEMORY),
+        (Usage(file_bytes=500), 500, None),
     ],
 )
 def test_a_limit_is_broken_one_past_it_and_memory_comes_first(usage, written, ended):
@@ -89,7 +92,7 @@ def test_a_machine_that_stands_still_costs_a_run_none_of_its_time(monkeypatch):
 def watched_for(monkeypatch):
     """`watched_for(ms, usage)`: a run that is first looked at after that time, with these counters."""
 
-    def made(elapsed_ms, usage, *, waited_ms=0):
+    def made(elapsed_ms, usage, *, waited_ms=0, **command):
         clock = Mock(return_value=0)
         monkeypatch.setattr("runners.agent.sandbox.watch.time.monotonic_ns", clock)
         vessel = Mock(stdout=None, stderr=None)
@@ -97,7 +100,7 @@ def watched_for(monkeypatch):
         vessel.waited_ns.return_value = waited_ms * 10**6
         vessel.settle.return_value = 0
         vessel.lacked_processes.return_value = False
-        run = Watched(vessel, Command(("main",), LIMITS))
+        run = Watched(vessel, Command(("main",), LIMITS, **command))
         clock.return_value = elapsed_ms * 10**6
         return run
 
@@ -140,6 +143,115 @@ def test_a_disturbed_run_goes_on_and_is_undecided_up_to_half_its_limit_more(watc
     assert (run.stopped, outcome.decided) == (stopped, is_decided)
 
 
+def test_an_outcome_has_the_time_and_the_memory_of_the_last_counters(watched_for):
+    outcome = watched_for(80, Usage(cpu_ns=30_000_001, memory_bytes=12345)).outcome()
+    outcome.close()
+
+    assert (outcome.cpu_ms, outcome.wall_ms, outcome.memory_bytes) == (31, 80, 12345)
+
+
+@pytest.mark.parametrize(
+    ("at_last", "ended"),
+    [(Usage(oom_kills=1), Ended.MEMORY), (Usage(file_bytes=1001), Ended.CPU)],
+)
+def test_only_memory_replaces_the_limit_at_which_a_run_was_stopped(watched_for, at_last, ended):
+    run = watched_for(200, Usage(cpu_ns=200_000_000))
+    run.look()
+    run.vessel.usage.return_value = at_last
+
+    outcome = run.outcome()
+    outcome.close()
+
+    assert outcome.ended is ended
+
+
+def write_errors(run, errors):
+    """Let the watch read this from the run's standard error."""
+    with holding(blob := Blob.of(errors)), Descriptors() as opened:
+        run.vessel.stderr = opened.add(blob.reopened())
+        while run.pump(run.vessel.stderr):
+            pass
+    run.vessel.stderr = None
+
+
+@pytest.mark.parametrize(
+    ("status", "errors", "lacked_processes", "ended"),
+    [
+        (1, b"MemoryError", False, Ended.MEMORY),
+        (0, b"MemoryError", False, Ended.EXITED),
+        (1, b"MemoryError", True, Ended.EXITED),
+        (1, b"IndexError", False, Ended.EXITED),
+        (128 + signal.SIGXFSZ, b"", False, Ended.OUTPUT),
+    ],
+)
+def test_a_crash_can_show_that_a_limit_was_met(watched_for, status, errors, lacked_processes, ended):
+    run = watched_for(1, Usage(), out_of_memory="MemoryError")
+    run.vessel.settle.return_value = status
+    run.vessel.lacked_processes.return_value = lacked_processes
+    write_errors(run, errors)
+
+    outcome = run.outcome()
+    outcome.close()
+
+    assert (outcome.ended, outcome.lacked_processes) == (ended, lacked_processes)
+
+
+def test_of_a_long_standard_error_the_beginning_and_the_end_are_kept(watched_for):
+    run = watched_for(1, Usage())
+    write_errors(run, b"first" + bytes(1 << 20) + b"last")
+
+    outcome = run.outcome()
+    outcome.close()
+
+    assert outcome.stderr.startswith(b"first")
+    assert outcome.stderr.endswith(b"last")
+    assert len(outcome.stderr) < 1 << 20
+
+
+@pytest.mark.parametrize(
+    ("free_ms", "stopped"),
+    [
+        ((0, 0, 0), Ended.IDLE),
+        ((100, 0, 0), None),
+        ((0, 100, 0), None),
+        ((0, 0, 100), None),
+        ((33, 33, 33), Ended.IDLE),
+    ],
+)
+def test_a_dialogue_charges_nobody_for_a_busy_machine_or_the_partners_work(watched_for, monkeypatch, free_ms, stopped):
+    waited_ms, partners_cpu_ms, partner_waited_ms = free_ms
+    # One late look stands for many punctual ones.
+    monkeypatch.setattr("runners.agent.sandbox.watch.PUNCTUAL_NS", 10**12)
+    partner = watched_for(0, Usage(cpu_ns=partners_cpu_ms * 10**6))
+    partner.waited_ns = partner_waited_ms * 10**6
+    run = watched_for(LIMITS.wall_ms + 100, Usage(), waited_ms=waited_ms)
+    run.vessel.read_bytes.return_value = 0
+    run.meet(partner, Mock())
+
+    run.look()
+    run.discard()
+    partner.discard()
+
+    assert run.stopped is stopped
+
+
+@pytest.mark.parametrize(
+    ("is_interactor", "size", "stopped"),
+    [(True, 1 << 20, None), (True, (1 << 20) + 1, Ended.DESERTED), (False, 2 << 20, None)],
+)
+def test_only_an_interactor_is_stopped_for_over_a_megabyte_to_a_partner_that_has_ended(watched_for, tmp_path, is_interactor, size, stopped):
+    run = watched_for(1, Usage())
+    run.is_interactor = is_interactor
+    (tmp_path / "said").write_bytes(bytes(size))
+
+    with (tmp_path / "said").open("rb") as said:
+        while run.speak_to_nobody(Mock(reading=said.fileno())):
+            pass
+    run.discard()
+
+    assert run.stopped is stopped
+
+
 class Busy:
     """A box whose first runs end undecided."""
 
@@ -174,6 +286,17 @@ def test_only_a_run_that_the_machine_left_undecided_is_repeated(ends, ended, run
 def test_a_run_that_hardly_ever_got_a_processor_is_the_machines_fault_and_no_verdict():
     with pytest.raises(InfrastructureFailure, match="machine overloaded"):
         until_decided(Busy(UNDECIDED, STARVED, STARVED).run)
+
+
+def test_a_dialogue_is_repeated_if_one_side_was_left_undecided():
+    program = Busy((Ended.EXITED, True), (Ended.EXITED, True))
+    interactor = Busy(STARVED, (Ended.EXITED, True))
+
+    outcomes = until_decided(lambda: program.run() + interactor.run())
+
+    assert [outcome.ended for outcome in outcomes] == [Ended.EXITED, Ended.EXITED]
+    for outcome in outcomes:
+        outcome.close()
 
 
 def test_an_old_bubblewrap_is_refused(monkeypatch):
