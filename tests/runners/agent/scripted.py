@@ -72,8 +72,8 @@ class Role:
 class ScriptedBox:
     isolated = True
 
-    def __init__(self, program, jury, first):
-        self.compiler, self.program, self.jury = Role(End()), Role(program), Role(jury)
+    def __init__(self, compiler, program, jury, first):
+        self.compiler, self.program, self.jury = Role(compiler), Role(program), Role(jury)
         self.first = first
 
     def run(self, command, _cancelled):
@@ -99,11 +99,12 @@ class Scripted:
 
     toolchains: Toolchains
     folder: Path
+    compiler: End | list[End] = field(default_factory=End)
     evidence: Evidence = field(default_factory=Evidence)
 
     def judge(self, files, program, jury=None, *, first="program", config=None):
         """`program` and `jury` are an end, or a list of them. `first` ends a dialogue first."""
-        self.box = ScriptedBox(program, jury, first)
+        self.box = ScriptedBox(self.compiler, program, jury, first)
         tools = Tools(self.box, self.toolchains, Cache(self.folder / "cache").open())
         self.executor = Executor(tools, never)
         root = written(self.folder / "package", files)

@@ -153,8 +153,8 @@ def test_the_memory_of_a_run_is_the_most_that_it_held(box):
     outcome = box.run(command, never)
     outcome.close()
 
-    if outcome.memory_bytes is None:
-        pytest.skip("this kernel keeps no peak")
+    if outcome.memory_bytes is None and box.hierarchy.version == 2:
+        pytest.skip("cgroup v2 keeps no peak before Linux 5.19")
     assert 40 << 20 <= outcome.memory_bytes < 128 << 20
 
 
@@ -174,13 +174,15 @@ for _ in range(int(sys.argv[1])):
 
 
 @pytest.mark.each_user
-def test_the_kernels_limits_leave_a_program_what_it_was_promised(run):
+def test_the_kernels_limits_leave_a_program_what_it_was_promised(box):
     code = """import json, resource
 names = "CPU", "FSIZE", "STACK", "AS", "DATA", "NOFILE"
 print(json.dumps({name: resource.getrlimit(getattr(resource, "RLIMIT_" + name))[0] for name in names}))"""
+    promised = Limits(10_000, 64 << 20, 1 << 20, are_promised=True)
 
-    limits = json.loads(run(code, cpu_ms=10_000, memory=64 << 20, output=1 << 20).text)
+    outcome = Ran(box.run(Command((needs.PYTHON, "-c", code), promised), never))
 
+    limits = json.loads(outcome.text)
     assert limits["CPU"] > 15, "a disturbed run may take half its limit more"
     assert limits["FSIZE"] > 1 << 20, "too much output must show"
     assert limits["STACK"] == min(64 << 20, inherited("RLIMIT_STACK"))
@@ -511,6 +513,15 @@ def test_data_is_readable_under_its_name_and_cannot_be_changed(run):
 def test_an_artefact_that_is_no_plain_file_is_not_taken(box, leave, why):
     with pytest.raises(BadArtefact, match=why):
         ran(box, (needs.PYTHON, "-c", f"import os\n{leave}"), output=32 << 20, keep="main", keep_bytes=1 << 20)
+
+
+@pytest.mark.each_user
+def test_the_files_of_an_artefact_count_together_and_may_fill_its_limit(run):
+    code = "import os\nos.mkdir('out')\nfor name in 'ab': open('out/' + name, 'w').write('x' * 50)"
+
+    assert len(run(code, keep="out", keep_bytes=100).kept) == 2
+    with pytest.raises(BadArtefact, match="too large"):
+        run(code, keep="out", keep_bytes=99)
 
 
 @pytest.mark.each_user

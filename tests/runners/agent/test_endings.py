@@ -7,9 +7,11 @@ import pytest
 
 from runners.agent.errors import InfrastructureFailure
 from runners.agent.programs.compilation import ProgramCommand
+from runners.agent.programs.executor import Executor
 from runners.agent.programs.ran import Ran
 from runners.agent.rules.details import details
 from runners.agent.rules.language_table import known_language
+from runners.agent.rules.languages import memory_sizes
 from runners.agent.sandbox import Ended, Limits
 from tests.runners.agent.scripted import KILLED, End
 
@@ -35,11 +37,6 @@ ICPC_DIALOGUE = VALIDATED | {"problem.yaml": PROBLEM % "" + "type: interactive\n
 THREE_PASSES = VALIDATED | {"problem.yaml": PROBLEM % ", validation_passes: 3" + "type: multi-pass\n"}
 
 in_both_formats = pytest.mark.parametrize("files", [STANDARD, ICPC], ids=["standard-io", "icpc"])
-in_both_dialogues = pytest.mark.parametrize(
-    ("files", "accepts", "rejects"),
-    [(STANDARD_DIALOGUE, End(0), End(1)), (ICPC_DIALOGUE, End(42), End(43))],
-    ids=["standard-io", "icpc"],
-)
 
 RIGHT, WRONG = End(output=b"3\n"), End(output=b"4\n")
 CRASH = End(1)
@@ -104,6 +101,50 @@ def test_a_group_runs_under_its_own_limits(scripted):
     assert [command.limits.cpu_ms for command in scripted.box.program.commands] == [2000, 3000]
 
 
+def test_a_test_runs_with_its_own_arguments_and_factors(scripted):
+    files = ICPC | {
+        "data/secret/2.in": "1 2\n",
+        "data/secret/2.ans": "3\n",
+        "data/secret/2.yaml": "args: [--add]\n",
+        "assize.yaml": "features: [limit-factors]\nlimit_factors: [{tests: [secret/2], time: 0.5, memory: 2}]\n",
+    }
+
+    scripted.judge(files, RIGHT)
+
+    usual, own = scripted.box.program.commands
+    assert own.argv == (*usual.argv, "--add")
+    assert (usual.limits.cpu_ms, usual.limits.memory_bytes) == (2000, 64 * MIB)
+    assert (own.limits.cpu_ms, own.limits.memory_bytes) == (1000, 128 * MIB)
+
+
+def test_a_validator_has_room_to_quote_all_that_a_program_may_write(scripted):
+    scripted.judge(VALIDATED, RIGHT, End(42), config={"limits": {"outputBytes": 100 * MIB}})
+
+    (validator,) = scripted.box.jury.commands
+    # A quoted byte takes up to four, as in \x01.
+    assert validator.limits.output_bytes >= 400 * MIB
+    assert validator.keep_bytes >= 400 * MIB
+
+
+@pytest.mark.parametrize(
+    ("ends", "verdict", "log"),
+    [
+        ([End(KILLED), End()], "Accepted", ""),
+        ([SLOW, End()], "Compilation error", "took too long"),
+        ([GREEDY, End()], "Compilation error", "too much memory"),
+        ([End(0, Ended.OUTPUT), End()], "Compilation error", "wrote too much"),
+    ],
+)
+def test_a_compiler_that_was_killed_runs_again_unless_it_broke_a_limit(scripted, monkeypatch, ends, verdict, log):
+    monkeypatch.setattr(Executor, "prove", lambda *_: None)
+    scripted.compiler = ends
+
+    judgement = scripted.judge(STANDARD, RIGHT)
+
+    assert judgement.verdict == verdict
+    assert log in judgement.compiler_log
+
+
 @pytest.mark.parametrize(
     ("asked", "seconds", "mebibytes"),
     [
@@ -126,6 +167,13 @@ def test_a_runtime_gets_its_own_memory_on_top_and_the_reason_names_the_problems_
 
     assert command.limits.memory_bytes > 64 * MIB
     assert ran.failure == ("Memory limit exceeded", f"more than {64 * MIB} bytes")
+
+
+@pytest.mark.parametrize(("limit", "stack"), [(256 * MIB, 256 * MIB), (2048 * MIB, 1024 * MIB)])
+def test_a_runtimes_stack_can_grow_to_the_memory_limit_and_at_most_to_a_gibibyte(limit, stack):
+    sizes = memory_sizes(limit)
+
+    assert sizes["stack"] == sizes["stack_kib"] * 1024 == stack
 
 
 @pytest.mark.parametrize(
@@ -298,7 +346,11 @@ DIALOGUES = {
 }
 
 
-@in_both_dialogues
+@pytest.mark.parametrize(
+    ("files", "accepts", "rejects"),
+    [(STANDARD_DIALOGUE, End(0), End(1)), (ICPC_DIALOGUE, End(42), End(43))],
+    ids=["standard-io", "icpc"],
+)
 @pytest.mark.parametrize("name", DIALOGUES)
 def test_a_dialogue_is_judged_by_who_ended_first_and_how(scripted, files, accepts, rejects, name):
     first, program, jury_does, verdict = DIALOGUES[name]

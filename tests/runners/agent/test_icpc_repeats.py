@@ -16,6 +16,8 @@ from runners.agent.sandbox.memfd import Blob, holding
 from tests.runners.agent.icpc import ADD, written
 from tests.support.judging import never
 
+pytestmark = pytest.mark.box
+
 GROUP = "on_reject: break\ngrader_flags: min\naccept_score: {}\n"
 SHARED = {
     "problem.yaml": "name: Sum\ntype: scoring\n",

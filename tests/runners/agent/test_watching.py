@@ -196,6 +196,16 @@ def test_a_crash_can_show_that_a_limit_was_met(watched_for, status, errors, lack
     assert (outcome.ended, outcome.lacked_processes) == (ended, lacked_processes)
 
 
+def test_a_run_that_wrote_too_much_is_stopped_before_its_next_look_is_due(watched_for):
+    run = watched_for(0, Usage())
+    write_errors(run, bytes(LIMITS.output_bytes + 1))
+
+    run.look()
+    run.discard()
+
+    assert run.stopped is Ended.OUTPUT
+
+
 def test_of_a_long_standard_error_the_beginning_and_the_end_are_kept(watched_for):
     run = watched_for(1, Usage())
     write_errors(run, b"first" + bytes(1 << 20) + b"last")
