@@ -209,6 +209,20 @@ def test_only_after_a_crash_or_an_idle_run_a_second_result_counts(scripted, file
     assert scripted.verdict(files, [at_first, RIGHT], End(0)) == verdict
 
 
+@pytest.mark.parametrize(
+    ("ends", "verdict"),
+    [
+        ([RIGHT, End(KILLED), RIGHT], "Accepted"),
+        ([End(KILLED), RIGHT, End(KILLED), RIGHT], "Runtime error"),
+    ],
+    ids=["killed at the second test", "killed at both"],
+)
+def test_a_submission_keeps_its_one_repeat_until_a_run_fails(scripted, ends, verdict):
+    files = ICPC | {"data/secret/2.in": "1 2\n", "data/secret/2.ans": "3\n"}
+
+    assert scripted.verdict(files, ends) == verdict
+
+
 def test_a_checker_that_refuses_is_not_asked_again(scripted):
     assert scripted.verdict(CHECKED, WRONG, [End(1), End(0)]) == "Wrong answer"
 

@@ -245,6 +245,27 @@ def test_a_dialogue_charges_nobody_for_a_busy_machine_or_the_partners_work(watch
     assert run.stopped is stopped
 
 
+@pytest.mark.parametrize(("pauses", "free_ms"), [(1, 60), (2, 100), (50, 100)])
+def test_an_interactors_sleeps_are_free_only_up_to_its_own_time_limit(watched_for, monkeypatch, pauses, free_ms):
+    monkeypatch.setattr("runners.agent.sandbox.watch.is_pausing", lambda *_: True)
+    # Every look is due, however many cores the machine has.
+    monkeypatch.setattr("runners.agent.sandbox.watch.LONGEST_S", 0)
+    program, interactor = watched_for(0, Usage()), watched_for(0, Usage())
+    program.meet(interactor, Mock(is_open=False))
+    interactor.meet(program, Mock())
+    interactor.is_interactor = True
+
+    for questions in range(1, pauses + 1):
+        interactor.vessel.read_bytes.return_value = questions
+        time.monotonic_ns.return_value += 60 * 10**6
+        interactor.look()
+    interactor.end_pause()
+    program.discard()
+    interactor.discard()
+
+    assert interactor.taken_ns() == free_ms * 10**6
+
+
 @pytest.mark.parametrize(
     ("is_interactor", "size", "stopped"),
     [(True, 1 << 20, None), (True, (1 << 20) + 1, Ended.DESERTED), (False, 2 << 20, None)],
