@@ -28,7 +28,7 @@ An interactive validator reads the submission's stdout and writes to its stdin. 
 6. a submission that broke a limit or crashed gets that verdict;
 7. the validator's word.
 
-What either side writes after the other one's end goes nowhere and breaks no pipe; after 1 MiB the writer is stopped.
+What either side writes after the other one's end goes nowhere and breaks no pipe; after 1 MiB a validator is stopped.
 
 In a multi-pass problem a validator that accepts and leaves `nextpass.in` asks for another pass with that input. Each
 pass has the whole time and memory limit, and the other files of the feedback directory stay. The validator's

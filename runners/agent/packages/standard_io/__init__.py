@@ -33,7 +33,7 @@ With a checker beside it, as testlib has it, only the interactor's exit code cou
 `word` in place of an output.
 
 A dialogue ends as on a terminal: a program that closes its output or ends is read to the end by the other one. What
-the other one still writes goes nowhere and breaks no pipe; after 1 MiB it is stopped.
+the other one still writes goes nowhere and breaks no pipe; after 1 MiB an interactor is stopped.
 
 Who ended first decides when both sides end badly:
 
