@@ -6,6 +6,7 @@ After every test the `box` fixture proves that no control group and no process i
 import errno
 import fcntl
 import json
+import math
 import os
 import resource
 import signal
@@ -192,6 +193,9 @@ print(json.dumps({name: resource.getrlimit(getattr(resource, "RLIMIT_" + name))[
 
 @pytest.mark.each_user
 def test_a_program_can_ask_for_an_unlimited_stack(run):
+    if math.isfinite(inherited("RLIMIT_STACK")):
+        pytest.skip("needs an unlimited stack: ulimit -Hs unlimited")
+
     assert run("import resource; resource.setrlimit(resource.RLIMIT_STACK, (-1, -1))").status == 0
 
 

@@ -1,5 +1,6 @@
 """A machine that cannot give a program its limits gives it no verdict."""
 
+import math
 import resource
 import signal
 from dataclasses import replace
@@ -123,6 +124,7 @@ def test_a_crash_while_others_hold_the_threads_is_the_machines_failure(box, monk
         return "Others hold the threads." if beside_others else ""
 
     monkeypatch.setattr(ceilings, "shortage", shortage)
+    monkeypatch.setattr(running, "inherited", lambda _: math.inf)
     monkeypatch.setattr(Room, "is_crowded", lambda _: False)
 
     box.run(Command(("/bin/true",), PROMISED), never).close()

@@ -10,6 +10,7 @@ from runners.agent.errors import InfrastructureFailure, Unavailable
 from runners.agent.sandbox import systemd
 from runners.agent.sandbox.cgroup import Group1, Group2, Hierarchy1, Hierarchy2, mounted, waited_ns
 from runners.agent.sandbox.hierarchy import find_hierarchy
+from runners.agent.sandbox.room import Room
 
 pytestmark = pytest.mark.quick
 
@@ -179,6 +180,7 @@ def test_a_run_that_was_killed_below_its_limit_is_the_machines_failure(run, monk
 def test_a_run_that_was_refused_a_process_below_its_limit_is_the_machines_failure(run, monkeypatch):
     for group in (Group1, Group2):
         monkeypatch.setattr(group, "processes_at_refusal", lambda _: 127)
+    monkeypatch.setattr(Room, "is_crowded", lambda _: False)
 
     with pytest.raises(InfrastructureFailure, match="short of processes"):
         run("pass")

@@ -317,8 +317,8 @@ NAIVE = "import sys\nprint(1, flush=True)\nsys.exit(42 if input() == '2' else 43
 @first_in_gate(
     ("source", "verdict"),
     [
-        ("pass", "Wrong answer"),
         ("print(int(input()) + 1)", "Accepted"),
+        ("pass", "Wrong answer"),
         ("import os, time\nos.close(1)\ntime.sleep(.3)", "Wrong answer"),
         ("exit(1)", "Runtime error"),
         ("while True: pass", "Time limit exceeded"),

@@ -343,8 +343,8 @@ while True:
 @first_in_gate(
     ("source", "verdict"),
     [
-        ("for n in range(1, 101):\n  print(n, flush=True)\n  if input() == '=': break", "Wrong answer"),
         (BISECT, "Accepted"),
+        ("for n in range(1, 101):\n  print(n, flush=True)\n  if input() == '=': break", "Wrong answer"),
         ("pass", "Wrong answer"),
         ("print(50, flush=True); input(); raise SystemExit(1)", "Runtime error"),
         ("print(50, flush=True)\nwhile True: pass", "Time limit exceeded"),
@@ -352,7 +352,7 @@ while True:
         ("import time; time.sleep(60)", "Time limit exceeded"),
         (BISECT + "while True: print('x' * 9999)", "Time limit exceeded"),
     ],
-    ids=["too many guesses", "right", "leaves at once", "crashes", "loops", "crashes after acceptance", "waits for ever", "writes on"],
+    ids=["right", "too many guesses", "leaves at once", "crashes", "loops", "crashes after acceptance", "waits for ever", "writes on"],
 )
 def test_a_dialogue_is_decided_by_who_ended_first(package, judge, source, verdict):
     config = (
