@@ -40,7 +40,7 @@ Who ended first decides when both sides end badly:
 1. the submission: a limit it exceeded or a crash is its verdict; else the interactor's word counts. If the interactor
    had to be stopped because it wrote on, the submission left too early, `Wrong answer`;
 2. the interactor: a refusal is `Wrong answer`, whatever the submission then did; after an acceptance the submission must
-   still end by itself, within its limits and with exit code 0, or be stopped because it wrote on.
+   still end by itself, within its limits and with exit code 0.
 """
 
 TYPE = "standard-io@1"
