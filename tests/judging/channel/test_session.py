@@ -41,6 +41,7 @@ class Answers:
         self.claim_seconds = 0
         self.outcome = uuid4()
         self.claims = []
+        self.tokens = []
         self.lost = []
         self.undone = []
         self.processed = []
@@ -67,6 +68,7 @@ class Answers:
         return Silence.HEARTBEAT_TIMEOUT
 
     async def end(self, said, given, *, in_course):
+        self.tokens.append(given)
         return self._answer(self.outcome)
 
     async def introduce(self, machine):
@@ -385,3 +387,28 @@ def test_a_release_is_offered_once_on_a_connection(line, release):
 
     assert line.ask("ready", runner=OLD) == ["update"]
     assert line.ask("ready", runner=OLD) == ["job"]
+
+
+def test_an_announcement_that_meets_no_database_does_not_wake_one_poll_after_another(hub):
+    lines = [Line(hub), Line(hub)]
+    for line in lines:
+        line.ask("ready")
+        line.database.fault = StorageUnavailable()
+
+    hub.hear([WORK])
+    lines[0].wait(6)
+
+    assert [line.database.claims for line in lines] == [["asked", "asked", "unasked"], ["asked"]]
+
+
+def test_a_late_result_has_its_token_while_it_is_among_the_connections_last_sixty_four(line):
+    runs = [Run(job=uuid4(), token=uuid4()) for _ in range(65)]
+    for run in runs:
+        line.database.found = Handed(run, '{"event": "job"}')
+        line.ask("ready")
+        line.ask("canceled", job=run.job)
+
+    for run in runs[:2]:
+        line.ask("completed", job=run.job, results=[])
+
+    assert line.database.tokens[-2:] == [None, runs[1].token]
