@@ -50,6 +50,11 @@ PLAIN, SCALED = ProblemWithoutFacts("A", 100), ProblemWithoutFacts("A", 100, is_
         (Judged(OK, 500, None), 500, 500, True),
         (Judged(WRONG, 0, 0), 0, 0, False),
         (Judged(OK, 0, 0), 0, 100, True),
+        (Judged(WRONG, 5, 0), 0, 0, False),
+        (Judged(WRONG, -5, 0), -5, -5, False),
+        (Judged(WRONG, None, 1), None, None, False),
+        (Judged(OK, 5, 0, by_hand=True, measure=Measure.OWN), 5, 5, True),
+        (Judged(WRONG, 1, 1, by_hand=True, measure=Measure.POINTS), 100, 100, False),
         (Judged(WRONG, 3, 4, by_hand=True, measure=Measure.OWN), 3, 75, False),
         (Judged(OK, 15, 4, by_hand=True, measure=Measure.OWN), 15, 100, True),
         (Judged(OK, 5, 10, by_hand=True, measure=Measure.POINTS), 50, 50, False),
@@ -81,10 +86,21 @@ def test_our_rejections_are_the_runners():
         ([(WRONG, 0, 100), (OK, None, None)], (100, Measure.POINTS)),
         ([(WRONG, 0, 0), (OK, 7, None)], (100, Measure.POINTS)),
         ([(WRONG, 0, 20), (OK, 500, None)], (500, Measure.OWN)),
+        ([(OK, 5, 20), (WRONG, None, None), (WRONG, 0, 3)], (20, Measure.OWN)),
     ],
 )
 def test_the_shown_maximum_is_the_highest_that_was_seen(results, shown):
-    assert PLAIN.seeing(Judged(*one) for one in results).shown == shown
+    one_by_one = PLAIN
+    for one in results:
+        one_by_one = one_by_one.seeing([Judged(*one)])
+
+    assert PLAIN.seeing(Judged(*one) for one in results).shown == one_by_one.shown == shown
+
+
+def test_one_of_one_is_a_point_only_in_a_version_that_gave_one_point():
+    problem = ProblemWithoutFacts("A", 100, one_point_versions=frozenset({"1"}))
+
+    assert [problem.points_for(1, 1, version=version) for version in "12"] == [1, 100]
 
 
 def table(problem, *results, scoring=Scoring.SUBTASKS):
