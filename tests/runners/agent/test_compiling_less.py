@@ -80,6 +80,7 @@ def test_a_rejudge_does_not_compile_again(judge, package, box, monkeypatch):
     assert "careful" in first.compiler_log == again.compiler_log
 
 
+@pytest.mark.gate
 @pytest.mark.each_user
 @pytest.mark.box
 def test_any_change_of_what_a_program_follows_from_compiles_again(scripted, tmp_path, monkeypatch):
@@ -102,6 +103,7 @@ def test_any_change_of_what_a_program_follows_from_compiles_again(scripted, tmp_
     assert compiled(scripted)[2] == 1
 
 
+@pytest.mark.gate
 @pytest.mark.each_user
 @pytest.mark.box
 def test_a_restarted_runner_compiles_again_only_if_a_library_was_edited(scripted, tmp_path, monkeypatch):
@@ -119,6 +121,7 @@ def test_a_restarted_runner_compiles_again_only_if_a_library_was_edited(scripted
     assert runs_after_a_restart() == 1
 
 
+@pytest.mark.gate
 @pytest.mark.each_user
 @pytest.mark.box
 @pytest.mark.parametrize("text", ["exit 1", "echo __TIME__ > main"])
@@ -151,6 +154,7 @@ def test_kept_programs_stay_within_their_capacity_and_the_least_used_go(tmp_path
     assert {path.name for path in tmp_path.glob("*/*")} == {keys[0], keys[2]}
 
 
+@pytest.mark.gate
 @pytest.mark.each_user
 @pytest.mark.box
 def test_what_one_compilation_writes_reaches_no_other(scripted):
