@@ -63,6 +63,7 @@ def test_a_database_that_went_silent_is_connected_to_again_within_eight_seconds(
     database.wait(1)
     database.is_silent = True
 
+    # The probe is sent at 5 s and given up at 7.5 s. A pause of at most 0.1 s follows.
     database.wait(6.4)
     assert len(database.attempts) == 1
     database.wait(0.3)

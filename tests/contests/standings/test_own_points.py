@@ -50,8 +50,10 @@ PLAIN, SCALED = ProblemWithoutFacts("A", 100), ProblemWithoutFacts("A", 100, is_
         (Judged(OK, 500, None), 500, 500, True),
         (Judged(WRONG, 0, 0), 0, 0, False),
         (Judged(OK, 0, 0), 0, 100, True),
+        # A judge's score is cut at its maximum, also at 0, and is never raised.
         (Judged(WRONG, 5, 0), 0, 0, False),
         (Judged(WRONG, -5, 0), -5, -5, False),
+        (Judged(OK, None, 0), 0, 100, True),
         (Judged(WRONG, None, 1), None, None, False),
         (Judged(OK, 5, 0, by_hand=True, measure=Measure.OWN), 5, 5, True),
         (Judged(WRONG, 1, 1, by_hand=True, measure=Measure.POINTS), 100, 100, False),

@@ -29,6 +29,14 @@ def test_only_a_report_from_before_the_upgrade_counts_against_the_recorded_worth
     assert problem().points_of(result) == points
 
 
+def test_a_problem_that_came_after_the_upgrade_has_no_earlier_results():
+    later = ProblemWithoutFacts("A", 100)
+    result = later.reported(Judged(OK, 30, 30), UPGRADE - timedelta(days=1))
+
+    assert not result.measure
+    assert not later.is_earlier(Judged.of_grade(2, 4, ""))
+
+
 @pytest.mark.parametrize(("measure", "points"), [("", 10), (Measure.POINTS, 50), (Measure.OWN, 2)])
 def test_a_grade_without_a_measure_is_from_before_the_upgrade(measure, points):
     assert problem().points_of(Judged.of_grade(2, 4, measure)) == points
@@ -92,6 +100,7 @@ def test_a_reader_of_an_earlier_result_is_shown_the_recorded_worth(max_score, wo
         (Judged(OK, 10, 10), 10, True),
         (Judged(OK, 10, 10), 9, False),
         (Judged(OK, 9, 10), 10, False),
+        (Judged(OK, 10, None), 9, False),
     ],
 )
 def test_points_solve_before_the_upgrade_and_a_whole_accepted_after_it(result, team_points, solves):

@@ -178,18 +178,22 @@ def test_a_test_that_ended_by_itself_runs_once_and_is_told_in_its_turn(status, v
 
 def test_a_failure_is_judged_in_its_turn_by_the_submissions_own_repeat_and_evidence():
     asking = threading.current_thread()
-    engines = {}
+    evidence = Evidence()
+    early, in_turn = [], []
 
     def judge(engine, test):
-        engines["in turn" if threading.current_thread() is asking else "early"] = engine
+        engines = in_turn if threading.current_thread() is asking else early
+        engines.append(engine)
         return judge_by_status(engine, test)
 
-    with side_by_side(Sandbox(End(status=1)), judge) as turns:
-        turns.judged(TESTS[0])
+    with side_by_side(Sandbox(End(status=1)), judge, evidence=evidence) as turns:
+        for test in TESTS[:2]:
+            turns.judged(test)
 
-    early, in_turn = engines["early"], engines["in turn"]
-    assert early.evidence is not in_turn.evidence
-    assert (early.executor.repeat.most, in_turn.executor.repeat.most) == (0, 1)
+    assert [engine.executor.repeat.take() for engine in in_turn] == [True, False]
+    assert all(engine.evidence is evidence for engine in in_turn)
+    assert not any(engine.executor.repeat.take() for engine in early)
+    assert not any(engine.evidence is evidence for engine in early)
 
 
 def test_once_a_run_met_a_limit_every_test_runs_alone_with_its_whole_time():

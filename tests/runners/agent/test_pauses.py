@@ -1,5 +1,6 @@
 """Whether real processes pause, or wait for the other side of a dialogue."""
 
+import contextlib
 import os
 import subprocess
 import sys
@@ -15,37 +16,24 @@ SLEEPING_THREAD = "threading.Thread(target=time.sleep, args=[600]).start()"
 READS = "os.read(0, 1)"
 WAITS = "os.read(os.pipe()[0], 1)"
 WATCHES = "watcher = select.epoll(); watcher.register(0, select.EPOLLIN); watcher.poll()"
-START = "import os, select, threading, time; print(flush=True); "
 
 
-@pytest.fixture
-def pause_of():
-    """Start a process for each statement, with the dialogue's pipe as its input. Return whether they pause."""
-    pipe = os.pipe()
-    processes = []
-
-    def pause_of(*statements):
-        for statement in statements:
-            command = [sys.executable, "-I", "-S", "-c", START + statement]
-            process = subprocess.Popen(command, stdin=pipe[0], stdout=subprocess.PIPE)
-            processes.append(process)
+@contextlib.contextmanager
+def started(program, stdin=None):
+    """Yield the pid of a Python program that has come to the last of its statements."""
+    *first, last = program.split("; ")
+    source = "\n".join(["import os, select, threading, time", *first, "print(flush=True)", last])
+    command = [sys.executable, "-I", "-S", "-c", source]
+    with subprocess.Popen(command, stdin=stdin, stdout=subprocess.PIPE) as process:
+        try:
             process.stdout.readline()
-        until(lambda: all(map(is_blocked, processes)))
-        return is_pausing([process.pid for process in processes], pipe)
-
-    yield pause_of
-    for process in processes:
-        process.kill()
-        process.communicate()
-    for end in pipe:
-        os.close(end)
+            yield process.pid
+        finally:
+            process.kill()
 
 
-def is_blocked(process):
-    threads = list(Path(f"/proc/{process.pid}/task").iterdir())
-    if not all((thread / "wchan").exists() for thread in threads):
-        pytest.skip("this kernel does not tell where a thread waits")
-    return all(map(waits, threads))
+def threads_of(pid):
+    return list(Path(f"/proc/{pid}/task").iterdir())
 
 
 def waits(thread):
@@ -54,8 +42,27 @@ def waits(thread):
     return is_sleeping and (thread / "wchan").read_text() != "0"
 
 
+@pytest.fixture(scope="module", autouse=True)
+def _kernel_tells():
+    with started(SLEEPS) as pid:
+        (thread,) = threads_of(pid)
+        try:
+            until(lambda: waits(thread), 10)
+            (thread / "syscall").read_text()
+        except (AssertionError, OSError):
+            pytest.skip("this kernel does not tell where a thread waits")
+
+
+@pytest.fixture
+def pipe():
+    ends = os.pipe()
+    yield ends
+    for end in ends:
+        os.close(end)
+
+
 @pytest.mark.parametrize(
-    ("statements", "pauses"),
+    ("programs", "pauses"),
     [
         pytest.param([SLEEPS], True, id="sleeps"),
         pytest.param(["threading.Event().wait(600)"], True, id="sleeps as Java does"),
@@ -66,9 +73,15 @@ def waits(thread):
         pytest.param([WATCHES], False, id="reads as Go does"),
         pytest.param(["select.select([0], [], [])"], False, id="selects its input"),
         pytest.param([SLEEPS, READS], False, id="reads beside a watchdog"),
+        pytest.param([SLEEPS, WATCHES], False, id="reads as Go does beside a watchdog"),
         pytest.param([WAITS], False, id="waits for something else"),
         pytest.param([f"{SLEEPING_THREAD}; {WAITS}"], False, id="sleeps in one thread only"),
     ],
 )
-def test_an_interactor_pauses_if_it_sleeps_and_nothing_of_it_waits_for_the_program(pause_of, statements, pauses):
-    assert pause_of(*statements) is pauses
+def test_an_interactor_pauses_if_it_sleeps_and_does_not_wait_for_the_pipe(pipe, programs, pauses):
+    with contextlib.ExitStack() as running:
+        pids = [running.enter_context(started(program, pipe[0])) for program in programs]
+        threads = [thread for pid in pids for thread in threads_of(pid)]
+        until(lambda: all(map(waits, threads)))
+
+        assert is_pausing(pids, pipe) is pauses

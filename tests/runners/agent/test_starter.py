@@ -58,7 +58,7 @@ def next_order(ends):
     return receive
 
 
-def test_a_box_is_limited_once_before_its_gate_can_open(starter, gate, next_order):
+def test_a_box_is_limited_once(starter, gate, next_order):
     starter.limit("a", 7, LIMITS, gate)
     assert next_order() is None
 
@@ -67,6 +67,20 @@ def test_a_box_is_limited_once_before_its_gate_can_open(starter, gate, next_orde
 
     assert next_order() == ({"left": [], "limits": [[7, LIMITS]]}, 1)
     assert next_order() is None
+
+
+def test_the_gate_of_a_box_stays_closed_until_its_limits_are_ordered(starter, next_order):
+    read_end, write_end = os.pipe2(os.O_NONBLOCK)
+    starter.limit("a", 7, LIMITS, write_end)
+    os.close(write_end)
+
+    with pytest.raises(BlockingIOError):
+        os.read(read_end, 1)
+    starter.limit_now("a")
+    next_order()
+
+    assert os.read(read_end, 1) == b""
+    os.close(read_end)
 
 
 def test_the_number_of_a_process_that_has_ended_gets_no_limits(starter, gate, next_order):
