@@ -9,7 +9,6 @@ import shutil
 import signal
 import socket
 import sys
-import threading
 from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
@@ -253,10 +252,11 @@ def _verify(asked: argparse.Namespace) -> int:
 
 def _stopped_by_signal() -> Cancelled:
     """Return what says whether this process was told to stop. Whoever asks it ends the run first, so that nothing is left behind."""
-    told = threading.Event()
+    # Not an event: a second signal would wait for ever for the lock that the first one holds.
+    signals: list[int] = []
     for number in stopping_signals():
-        signal.signal(number, lambda *_: told.set())
-    return told.is_set
+        signal.signal(number, lambda received, _frame: signals.append(received))
+    return lambda: bool(signals)
 
 
 def _bench(asked: argparse.Namespace) -> int:

@@ -41,6 +41,7 @@ from runners.agent.rules.judgement import Progress
 from runners.agent.rules.language_table import languages
 from runners.agent.rules.languages import find_toolchains
 from runners.agent.sandbox import UNPRIVILEGED_UID, BoxSettings
+from runners.agent.sandbox.process import readable
 from runners.agent.sandbox.reopening import ReopeningBox
 from runners.agent.updating.install import install
 from runners.agent.updating.start import give_up, start_again, start_newest
@@ -117,6 +118,7 @@ class Agent:
         self._settings = settings
         self._drain = threading.Event()
         self._stop = threading.Event()
+        self._signal_reader, self._signal_writer = os.pipe()
         self._code = EXIT_FINE
         self._is_updated = self._is_told_to_end = False
         self._api = _api(settings, identity, self._update if settings.self_update else None)
@@ -181,7 +183,7 @@ class Agent:
                 thread.start()
             # Python runs a signal's handler only in this thread, which is not woken if another one got the signal.
             while not self._drain.is_set():
-                time.sleep(POLL_S)
+                self._wait_for_signal()
                 self._drain_if_idle()
             began = time.monotonic()
             self._let_finish(threads, since=began)
@@ -261,12 +263,20 @@ class Agent:
         self._drain.set()
 
     def _on_signal(self, number: int, _frame: FrameType | None) -> None:
+        """Take no lock here: the code that a signal interrupts may hold it."""
         self._is_told_to_end = True
         if number == signal.SIGHUP:
             # The shell sends it, and then the kernel. So a second one does not force the end.
             leave_closed_terminal()
         elif self._stop.is_set():
             os._exit(128 + number)
+        os.write(self._signal_writer, bytes([number]))
+
+    def _wait_for_signal(self) -> None:
+        """Wait a moment. If a signal has come, begin to drain or to stop."""
+        if not readable(self._signal_reader, POLL_S):
+            return
+        (number,) = os.read(self._signal_reader, 1)
         if number == signal.SIGTERM and self._settings.drain_s and not self._drain.is_set():
             log.info("draining: the present jobs have %d seconds to finish", self._settings.drain_s)
         else:
@@ -279,7 +289,7 @@ class Agent:
         while not self._stop.is_set() and time.monotonic() - since < self._settings.drain_s:
             if not any(thread.is_alive() for thread in threads) or self._only_waits(since=since):
                 return
-            time.sleep(POLL_S)
+            self._wait_for_signal()
 
     def _only_waits(self, *, since: float) -> bool:
         """Return True if no worker has a job, and a claim in flight has had its moment to land."""

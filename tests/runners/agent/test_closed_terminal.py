@@ -15,6 +15,25 @@ from tests.support.other_user import ROOT
 pytestmark = [pytest.mark.languages("python3"), pytest.mark.exhaustive]
 
 
+SECOND_HANGUP = """
+import runpy, signal, sys, threading
+
+notify_all = threading.Condition.notify_all
+
+def interrupted(condition):
+    is_main = threading.get_ident() == threading.main_thread().ident
+    if is_main and callable(signal.getsignal(signal.SIGHUP)):
+        threading.Condition.notify_all = notify_all
+        signal.raise_signal(signal.SIGHUP)
+    notify_all(condition)
+
+threading.Condition.notify_all = interrupted
+del sys.argv[1:4]  # python -m runners.agent
+runpy.run_module("runners.agent", run_name="__main__")
+"""
+"""Starts a runner that gets a hangup while it sets an event, and so holds that event's lock."""
+
+
 @pytest.fixture
 def judging(package, tmp_path):
     """`judging(seconds, *launcher)`: the server, and a runner that holds a job of that length."""
@@ -41,6 +60,16 @@ def test_it_gives_its_job_back(judging):
 
     os.close(terminal)
     os.close(ours)
+    runner.send_signal(signal.SIGHUP)
+
+    assert runner.wait(60) == 0
+    assert server.called("release")
+
+
+@pytest.mark.gate
+def test_a_hangup_in_the_middle_of_stopping_does_not_freeze_it(judging):
+    server, runner = judging(80, "env", "--default-signal=HUP", sys.executable, "-c", SECOND_HANGUP)
+
     runner.send_signal(signal.SIGHUP)
 
     assert runner.wait(60) == 0
