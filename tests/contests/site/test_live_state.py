@@ -350,6 +350,11 @@ def test_the_fingerprints_statement_keeps_its_plan(cup):
     assert plans_after_six_calls() == (name, planned, reused + 6)
 
     # In a large contest, any lower estimate for known values would make it plan each call.
-    explain = f"DISCARD PLANS; EXPLAIN EXECUTE {name}('cup', '1')"
-    custom, generic = (first_row(f"SET plan_cache_mode = force_{kind}_plan; {explain}") for kind in ("custom", "generic"))
-    assert custom == generic
+    explain = f"DISCARD PLANS; EXPLAIN (FORMAT JSON) EXECUTE {name}('cup', '1')"
+
+    def cost(kind):
+        (explained,) = first_row(f"SET plan_cache_mode = force_{kind}_plan; {explain}")
+        return explained[0]["Plan"]["Total Cost"]
+
+    # Only the generic plan pays 0.0025 for splitting the accounts, which can change the last digit.
+    assert cost("custom") == pytest.approx(cost("generic"), abs=0.015)
