@@ -26,8 +26,8 @@ def box(isolated_box):
     yield isolated_box
     isolated_box.discard_prepared()
     until(lambda: isolated_box.hierarchy.leftovers(f"{isolated_box.key}.") == [])
-    assert isolated_box.hierarchy.leftovers(f"{isolated_box.key}.") == []
-    assert processes_named(isolated_box.key) == []
+    # bubblewrap's own process is in no group, and closes its pipe a moment before it ends.
+    until(lambda: processes_named(isolated_box.key) == [])
 
 
 @pytest.fixture

@@ -412,7 +412,7 @@ def test_a_verification_that_is_told_to_stop_leaves_nothing_behind(verified, tmp
     assert process.wait(60) == 128 + signal.SIGTERM
     assert list(scratch.iterdir()) == []
     assert hierarchy.leftovers(key) == []
-    assert processes_named(key.removesuffix(".")) == []
+    until(lambda: processes_named(key.removesuffix(".")) == [])
 
 
 @pytest.mark.gate
@@ -508,4 +508,4 @@ def test_an_unprivileged_agent_judges_as_well(server, anybody, readable, tmp_pat
 
 @pytest.mark.gate
 def test_no_process_of_a_box_is_left_by_all_this():
-    assert processes_named(f"t{os.getpid()}") == []
+    until(lambda: processes_named(f"t{os.getpid()}") == [])
