@@ -1,4 +1,4 @@
-"""How a server process finds its database again. The connections are made up, and the clock leaps."""
+"""Test how a server process finds its database again, with fake connections and a fake clock."""
 
 import asyncio
 import itertools

@@ -1,4 +1,4 @@
-"""Which submissions a ranking reads, and what it reads if another attempt counted."""
+"""Test how a ranking reads submissions, also when it previews another attempt."""
 
 from datetime import timedelta
 

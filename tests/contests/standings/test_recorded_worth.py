@@ -1,4 +1,4 @@
-"""Which worth a result counts against, at a problem without facts that was there at the upgrade."""
+"""Test the points of a problem without facts, for results from before and after the upgrade."""
 
 from datetime import UTC, datetime, timedelta
 

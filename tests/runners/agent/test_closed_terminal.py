@@ -11,6 +11,7 @@ import pytest
 from tests.runners.agent.server import FakeServer
 from tests.support.judging import PLAIN, zipped
 from tests.support.other_user import ROOT
+from tests.support.patience import until
 
 pytestmark = [pytest.mark.languages("python3"), pytest.mark.exhaustive]
 
@@ -39,12 +40,12 @@ def judging(package, tmp_path):
     """`judging(seconds, *launcher)`: the server, and a runner that holds a job of that length."""
     with contextlib.ExitStack() as stack:
 
-        def start(seconds, *launcher, terminal=subprocess.DEVNULL):
+        def start(seconds, *launcher, terminal=subprocess.DEVNULL, options=()):
             server = stack.enter_context(contextlib.closing(FakeServer()))
             content = zipped(package(PLAIN.replace("1000", "30000")), tmp_path / "package.zip").read_bytes()
             server.submit(content, f"import time\ntime.sleep({seconds})".encode())
             command = [*launcher, sys.executable, "-m", "runners.agent", "run", "--unsafe"]
-            command += ["--server", server.url, "--state", tmp_path / "state"]
+            command += ["--server", server.url, "--state", tmp_path / "state", *options]
             runner = subprocess.Popen(command, cwd=ROOT, stdin=terminal, stdout=terminal, stderr=terminal)
             stack.enter_context(runner)
             stack.callback(runner.terminate)
@@ -69,6 +70,21 @@ def test_it_gives_its_job_back(judging):
 @pytest.mark.gate
 def test_a_hangup_in_the_middle_of_stopping_does_not_freeze_it(judging):
     server, runner = judging(80, "env", "--default-signal=HUP", sys.executable, "-c", SECOND_HANGUP)
+
+    runner.send_signal(signal.SIGHUP)
+
+    assert runner.wait(60) == 0
+    assert server.called("release")
+
+
+@pytest.mark.gate
+def test_a_hangup_ends_a_drain(judging, tmp_path):
+    log = tmp_path / "log"
+    with log.open("w+") as terminal:
+        options = ["--drain-seconds", "300"]
+        server, runner = judging(80, "env", "--default-signal=HUP", terminal=terminal, options=options)
+    runner.terminate()
+    until(lambda: "draining" in log.read_text())
 
     runner.send_signal(signal.SIGHUP)
 

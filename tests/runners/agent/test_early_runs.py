@@ -1,4 +1,4 @@
-"""Which run from before a test's turn counts. The sandbox is made up, so each end is exact."""
+"""Test the runs that begin before their test's turn, in a fake sandbox."""
 
 import contextlib
 import threading

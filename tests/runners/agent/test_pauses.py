@@ -1,4 +1,4 @@
-"""Whether real processes pause, or wait for the other side of a dialogue."""
+"""Test that a process that sleeps is told from one that waits for a dialogue's pipe."""
 
 import contextlib
 import os

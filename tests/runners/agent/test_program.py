@@ -18,6 +18,7 @@ from runners.agent.worker.agent import Settings
 from tests.runners.agent.icpc import legacy, written
 from tests.runners.agent.server import FakeServer
 from tests.support.judging import GROUPED, SUM, made_package, processes_named, zipped
+from tests.support.levels import first_in_gate
 from tests.support.other_user import ROOT, needs_root
 from tests.support.patience import until
 
@@ -397,8 +398,9 @@ def test_a_bubblewrap_that_cannot_run_is_a_finding_of_the_doctor(tmp_path, monke
     assert "remedy: " in out.getvalue()
 
 
+@pytest.mark.gate
 @pytest.mark.box
-@pytest.mark.parametrize("sign", [signal.SIGTERM, signal.SIGINT])
+@first_in_gate("sign", [signal.SIGTERM, signal.SIGINT])
 def test_a_verification_that_is_told_to_stop_leaves_nothing_behind(verified, tmp_path, sign):
     (verified / "submissions" / "accepted" / "a.py").write_text("while True: pass")
     scratch = tmp_path / "tmp"

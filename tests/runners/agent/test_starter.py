@@ -1,4 +1,4 @@
-"""The orders that the agent sends to the process that starts its boxes. That process is made up."""
+"""Test the agent's orders to the process that starts its boxes. That process is a fake."""
 
 import json
 import os

@@ -1,4 +1,4 @@
-"""Which run may use a box that was built ahead. The boxes are made up."""
+"""Test that only a matching run gets a box that was built ahead. The boxes are fakes."""
 
 import os
 from dataclasses import replace
