@@ -12,6 +12,7 @@ from contests.pools.awaited import awaited_pools
 from contests.pools.expected import coming_contests, expected_work, patient_lanes
 from contests.pools.forecast import forecasts, needed_workers
 from contests.problems.measured_limits import set_measured_limits
+from contests.problems.offered import allowed_for_own_judge
 from contests.problems.statements.upkeep import prepare_statements, remove_unused_statements
 from contests.submissions import retention
 from contests.submissions.export_files import remove_old_exports
@@ -23,6 +24,7 @@ from judging.health.given_up import SETTLED
 from judging.health.needs import FORECASTS
 from judging.health.spare_runners import NEEDED_WORKERS
 from judging.ledger import covered
+from judging.queue.allowed_languages import ALLOWED_LANGUAGES
 from judging.text import many
 
 covered.TABLES += audited.TABLES
@@ -35,6 +37,7 @@ NEEDED_WORKERS.add(needed_workers)
 FORECASTS.add(forecasts)
 COMING_CONTESTS.add(coming_contests)
 AWAITED_POOLS.add(awaited_pools)
+ALLOWED_LANGUAGES.add(allowed_for_own_judge)
 
 # Our words for models of Django and django-otp. `migrate` names their permissions after them.
 Group._meta.verbose_name = "role"

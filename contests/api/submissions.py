@@ -91,7 +91,7 @@ def _send(request: Request, team: Participant, problem: str, *, arrived: datetim
     form = ProgramSerializer(data={"parts": form_of(request)}, context=context)
     form.is_valid(raise_exception=True)
     props = form.validated_data["props"]
-    submit.admit_language(team, assignment, props=props, key=key, file_name=form.validated_data["sources"][0].name)
+    submit.admit_language(team, assignment, props=props, key=key)
     stored = store_sources(form.validated_data["sources"], team=team.id)
     return submit.submit(team, assignment, files=stored, props=props, key=key, at=arrived, by=actor(request))
 

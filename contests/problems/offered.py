@@ -4,6 +4,7 @@ from collections.abc import Collection, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from functools import lru_cache
+from uuid import UUID
 
 from django.utils.text import slugify
 
@@ -12,17 +13,16 @@ from contests.models import Activity, Assignment, options_of
 from contests.problems.languages import TYPES
 from contests.problems.limits import limits_of
 from contests.problems.own_types import file_names, is_own_type
-from judging.files.images import IMAGE_TYPE
 from judging.health.queries import need_of
 from judging.json_documents import read_object
-from judging.models import Lane, ProblemVersion, present_versions
+from judging.models import Lane, ProblemVersion, Submission, present_versions
 from judging.text import storable
 from runners.agent import PRODUCT
 from runners.agent.errors import Unavailable
 from runners.agent.packages.fact_records import Limits
 from runners.agent.packages.output_only import LANGUAGE
 from runners.agent.packages.output_only import TYPE as OUTPUT_ONLY
-from runners.agent.rules.language_table import find_language, languages
+from runners.agent.rules.language_table import find_language, language_of, languages
 from runners.agent.rules.languages import Language
 from runners.matching import matches
 from runners.models import ONE_OF_EACH_KIND, Runner
@@ -109,18 +109,19 @@ def listed_language(name: str) -> Language:
     return Language(name, name, (f".{slugify(name)[:ENDING_LENGTH] or 'txt'}",), compile=(), run=(), title=name)
 
 
-def has_forbidden_ending(task: Assignment, file_name: str) -> bool:
-    """Return True if an own judge would take this file, which names no language, for one that the contest does not allow."""
-    contest, lane = task.round.activity, task.lane
-    if not is_own_type(lane.problem_type) or lane.problem_type == IMAGE_TYPE or file_name in file_names(lane.config):
-        return False
-    if not options_of(contest).languages or not any(language.takes(file_name) for language in languages()):
-        return False
-    listed = [language for language in taken_by(task, None, ()) if language is not ANOTHER]
-    return not any(language.takes(file_name) for language in (*allowed(contest), *listed))
+def allowed_for_own_judge(submission: UUID) -> list[str]:
+    """Return the ticked languages, and those that the problem's configuration names. Empty if any language will do."""
+    of_teams = Submission.objects.filter(id=submission, author__isnull=False)
+    found = Assignment.objects.filter(lane__in=of_teams.values("lane"))
+    task = found.select_related("lane", "problem", "round__activity__options").first()
+    if task is None or not (ticked := options_of(task.round.activity).languages):
+        return []
+    listed = [language.id for language in taken_by(task, None, ()) if language is not ANOTHER]
+    of_files = [language.id for language in map(language_of, file_names(task.lane.config)) if language]
+    return list(dict.fromkeys([*ticked, *listed, *of_files]))
 
 
-def require_allowed(task: Assignment, props: str, file_name: str = "") -> None:
+def require_allowed(task: Assignment, props: str) -> None:
     """Raise LanguageRefused unless the contest allows the language that a submission's `props` name.
 
     Only answers and programs for judge images can do without one that Assize knows.
@@ -128,10 +129,7 @@ def require_allowed(task: Assignment, props: str, file_name: str = "") -> None:
     ticked = options_of(task.round.activity).languages
     if not ticked:
         return
-    named = read_object(props).get("language")
-    if not (named and isinstance(named, str)) and has_forbidden_ending(task, file_name):
-        raise LanguageRefused(f"This contest does not take the language of {file_name[:100]!r}. It takes: {', '.join(ticked)}.")
-    name = str(named or "")
+    name = str(read_object(props).get("language") or "")
     if is_own_type(task.lane.problem_type) and name in {one.id for one in taken_by(task, None, ())}:
         return
     known = None

@@ -19,7 +19,7 @@ from contests.errors import ActivityClosed
 from contests.models import Assignment, ContestSubmission, options_of
 from contests.models.letters import letters_of, present_letters
 from contests.models.options import ContestKind
-from contests.problems.offered import ANOTHER, ANSWERS, has_forbidden_ending
+from contests.problems.offered import ANOTHER, ANSWERS
 from contests.problems.own_types import file_names, is_own_type
 from contests.problems.starter_code import starter_code
 from contests.problems.statements import statement_of
@@ -318,8 +318,6 @@ class SubmitForm(forms.Form):
         by_id = {one.id: one for one in (*self.languages, *taken) if one is not ANOTHER}
         chosen = by_id.get(given.get("language", ""))
         if taken == [ANOTHER]:
-            if task and chosen is None and has_forbidden_ending(task, name):
-                self.add_error("language", translated(NOT_OFFERED, self.contest))
             return chosen or guessed(name, self.languages) or ANOTHER
         if is_own and chosen is None and len(taken) == 1:
             return taken[0]

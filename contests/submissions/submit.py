@@ -85,13 +85,13 @@ def _is_closed_copy(assignment: Assignment, at: datetime) -> bool:
     return access.is_closed or not access.shows_problem(assignment, at=at)
 
 
-def admit_language(participant: Participant, assignment: Assignment, *, props: str, key: str | None, file_name: str = "") -> None:
+def admit_language(participant: Participant, assignment: Assignment, *, props: str, key: str | None) -> None:
     """Refuse a language that the contest or the assignment's configuration leaves out, unless this is a retry of what was accepted.
 
     Raises LanguageRefused.
     """
     if options_of(assignment.round.activity).languages and not is_repeat(participant, assignment, key):
-        require_allowed(assignment, props, file_name)
+        require_allowed(assignment, props)
     lane = assignment.lane
     refused = refused_language(lane.problem_type, lane.config, props)
     if refused is not None and not is_repeat(participant, assignment, key):

@@ -32,6 +32,7 @@ from judging.api.fields import (
 )
 from judging.errors import BatchSize, ChecksumMismatch, FileRequired, FileTooMany
 from judging.files import SentFile
+from judging.queue.allowed_languages import allowed_languages
 from judging.queue.long_jobs import gives_way
 from judging.queue.metrics import reported_metrics
 from judging.rules.judge_code import with_digest
@@ -213,6 +214,11 @@ class ClaimedJobSerializer(AnswerSerializer):
     config = Opaque()
     outsideId = Text(source="outside_id", required=False, help_text="Forwarded already, under this id: resume, do not submit again.")
     givesWay = serializers.SerializerMethodField(help_text="The runner may pause it for more urgent jobs: see giveWay.")
+    allowedLanguages = serializers.SerializerMethodField(help_text="For an own type: the languages that a file's ending may choose.")
+
+    @extend_schema_field(list[str])
+    def get_allowedLanguages(self, job: queue.ClaimedJob) -> list[str] | None:
+        return allowed_languages(job) or None
 
     @extend_schema_field(bool)
     def get_givesWay(self, job: queue.ClaimedJob) -> bool | None:

@@ -76,7 +76,7 @@ def post_submission(view: View, reader: Reader, request: Request) -> Document:
     sources = _entry_point_first(checked_sources(program.sources), program.entry_point)
     props = json.dumps({"type": task.problem.problem_type, "language": program.language}, separators=(",", ":"))
     admit(team, task, key=None, at=at)
-    admit_language(team, task, props=props, key=None, file_name=sources[0].name)
+    admit_language(team, task, props=props, key=None)
     receipt = submit(team, task, files=store_sources(sources, team=team.id), props=props, key=None, at=at)
     return submission(view, ContestSubmission.objects.get(id=receipt.submission))
 

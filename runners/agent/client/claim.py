@@ -76,6 +76,12 @@ class Claim:
             return ""
 
     @property
+    def allowed_languages(self) -> list[str]:
+        """Return the languages that the ending of the team's file may choose. Empty if any will do."""
+        listed = self.document.get("allowedLanguages")
+        return list(map(str, listed)) if isinstance(listed, list) else []
+
+    @property
     def attempt(self) -> int:
         said = self.document.get("attempt", 0)
         return said if isinstance(said, int) else 0

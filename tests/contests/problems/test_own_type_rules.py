@@ -5,7 +5,7 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.urls import reverse
 
 from contests.models import Assignment, ContestOptions
-from judging.models import Problem, Submission
+from judging.models import Problem
 from tests import factories
 from tests.support.dropping import drop_from_page
 from tests.support.own_types import API, GOLF, Course
@@ -26,14 +26,35 @@ def course(db):
     return course
 
 
-def test_a_files_ending_brings_in_no_language_that_the_contest_forbids(course):
+@pytest.mark.parametrize("by_api", [False, True])
+def test_a_file_with_any_ending_is_taken_and_its_runner_learns_the_ticked_languages(course, by_api):
     ContestOptions.objects.update_or_create(activity=course.contest, defaults={"languages": ["c", "java"]})
 
-    assert course.send("print(42)", name="sum.py").status_code != 302
-    refused = course.team.post(f"{API}/problems/A/submissions", {"file": SimpleUploadedFile("sum.py", b"print(42)")})
-    assert "does not take the language" in refused.json()["detail"]
-    assert not Submission.objects.exists()
-    assert course.send("42", name="answer.txt").status_code == 302
+    if by_api:
+        course.team.post(f"{API}/problems/A/submissions", {"file": SimpleUploadedFile("page.js", b"let a")})
+    else:
+        course.send("let a", name="page.js")
+
+    claim = course.judge()
+    assert (claim["files"][0]["fileName"], claim["allowedLanguages"]) == ("page.js", ["c", "java"])
+    assert not claim.get("props", {}).get("language")
+
+
+@pytest.mark.parametrize(
+    ("ticked", "config", "allowed"),
+    [
+        ([], {"languages": ["regex"]}, None),
+        (["c"], {"languages": ["regex"]}, ["c", "regex"]),
+        (["c"], {"submittedFileNames": ["calc.py", "data.txt"]}, ["c", "python3"]),
+    ],
+)
+def test_the_claim_also_allows_the_languages_that_the_problem_names(db, ticked, config, allowed):
+    course = Course()
+    course.add(**config)
+    ContestOptions.objects.update_or_create(activity=course.contest, defaults={"languages": ticked})
+    course.team.post(f"{API}/problems/A/submissions", {"file": SimpleUploadedFile("answer", b"a+")})
+
+    assert course.judge().get("allowedLanguages") == allowed
 
 
 @pytest.mark.exhaustive

@@ -351,6 +351,27 @@ def test_a_language_is_not_guessed_and_pasted_code_without_one_is_not_the_teams_
     assert "extra" not in pasted
 
 
+@pytest.mark.parametrize(
+    ("arguments", "claimed", "is_refused"),
+    [
+        ("", {"allowedLanguages": ["c", "regex"]}, True),
+        ("", {"allowedLanguages": ["c", "pypy3"]}, False),
+        ("", {"allowedLanguages": ["Python"]}, False),
+        ("", {}, False),
+        ("", {"allowedLanguages": ["c"], "props": {"language": "python3"}}, False),
+        ("'python3'", {"allowedLanguages": ["c"]}, False),
+        ("files={'main.py': job.files['source']}", {"allowedLanguages": ["c"]}, False),
+    ],
+)
+def test_only_a_language_from_the_teams_ending_must_be_allowed(author, arguments, claimed, is_refused):
+    author.write(f"built = job.compile({arguments})\nreturn Result(built.failure or 'Accepted', message=built.log)")
+
+    report = author.judge(b"print(1)", name="main.py", **claimed)
+
+    assert report["verdict"] == ("Compilation error" if is_refused else "Accepted")
+    assert ("The language of main.py is not allowed here. These are: c, regex." in json.dumps(report)) == is_refused
+
+
 def test_the_text_of_an_error_is_only_in_the_log(author):
     author.write("raise ValueError(job.package.read_text())")
 

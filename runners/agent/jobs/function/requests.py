@@ -17,7 +17,7 @@ from runners.agent.programs.executor import Executor
 from runners.agent.programs.ran import Ran
 from runners.agent.rules.file_names import pasted_name
 from runners.agent.rules.judgement import RunLimits, Submission
-from runners.agent.rules.language_table import find_language, language_of
+from runners.agent.rules.language_table import find_language, language_of, languages
 from runners.agent.rules.languages import Language
 from runners.agent.rules.verdicts import Verdict
 from runners.agent.sandbox.artefacts import BadArtefact
@@ -67,6 +67,10 @@ class Requests:
         if language is None:
             # The editor offered no language, so the jury must hear of this.
             raise Unjudgeable("Pasted code needs a language. The jury can list the problem's languages.")
+        allowed = self.claim.allowed_languages
+        is_by_teams_ending = not (chosen or request.files)
+        if is_by_teams_ending and allowed and not any(one.is_listed(allowed) and one.takes(name) for one in languages()):
+            return None, f"The language of {name} is not allowed here. These are: {', '.join(allowed)}."
         if not Path(name).suffix:
             name = pasted_name(source.read(), language)
         built = self.executor.compile(language, Submission(source, name, language.id, files))
