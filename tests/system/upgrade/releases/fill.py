@@ -64,6 +64,7 @@ from judging.transactions import one_transaction
 from runners.agent.rules.details import EVIDENCE_ROLE
 from runners.agent.running import OUTPUT_ROLE, RAN
 from runners.models import Loan, Pool, Runner
+from runners.registration import note_pools
 from tests import factories
 from tests.support import contests as people
 from tests.support import dropping, foreign_problems, machines, other_systems, runs, webhooks
@@ -537,6 +538,21 @@ doubled = {"key": "a", "problem": "A", "language": "python3", "code": double}
 assert factories.logged_in(rosa.user).post("/contests/units/submit", doubled).status_code == 302
 finish(hall_1, {}, verdict="Accepted", score=100, maxScore=100)
 
+# Another class has answered the question about its unit tests. A hidden test counts, and shows only points.
+answered = new_class("answered", opens_at=march(18), closes_at=exam.closes_at)
+Round.objects.create(activity=answered, title="Answered")
+with_hidden = unclear | {"test_hidden.py": unit_tests.replace("test_three", "test_late")}
+script, drops = program_of(teacher), "/api/v1/activities/answered/drops"
+asking = script.post(drops, {"package": SimpleUploadedFile("hidden.zip", dropping.archive(with_hidden))}).json()["drops"][0]["id"]
+run_tasks()
+roles = {"table.py": "given", "twice.py": "solution", "Hidden tests": "count, show only points"}
+confirmed_roles = script.post(f"{drops}/{asking}/confirm", {"candidates": [0], "answers": {"0": roles}}, content_type="application/json")
+assert confirmed_roles.status_code == 200, confirmed_roles.content
+run_tasks()
+while Job.objects.filter(lane__problem=Assignment.objects.get(round__activity=answered).problem, state="queued").exists():
+    finish(hall_1, {}, verdict="Accepted", score=100, maxScore=100)
+pupil(answered, "sven", "Sven")
+
 # A drop that waits for the worker.
 spring = new_class("spring", opens_at=exam.closes_at, closes_at=None)
 dropping.drop_from_page(teachers_browser, spring, {"waiting.zip": dropping.archive(dropping.problem("Waiting"))})
@@ -582,6 +598,20 @@ kept_calls = [
     called_with_key("/api/v1/activities", title="Scripted"),
     called_with_key("/api/v1/activities/scripted/teams", teams=[{"name": "Martens"}]),
 ]
+
+# The only runner of the pool gym is paused, so its fallback gets a job, and fails at it. That job waits again.
+gym, loft = (factories.box(name=f"{pool}-1", tags=[pool]) for pool in ("gym", "loft"))
+note_pools(["gym", "loft"])
+gym_id = Pool.objects.get(name="gym").id
+directors_browser = factories.logged_in(director)
+naming = OpenForm(directors_browser, reverse("admin:runners_pool_choose_fallback", args=[gym_id]))
+assert naming.send(fallback="loft") or naming.send(anyway="on"), naming.errors
+OpenForm(directors_browser, reverse("admin:runners_runner_pause", args=[gym.id])).save(reason="closing time")
+in_gym = factories.work(pools=["gym"])
+failed_by_fallback = factories.submission(in_gym).job
+set_clock(19, minutes=23)
+verbs.report(verbs.claimed(loft.id), verbs.BROKEN)
+assert Job.objects.get(id=failed_by_fallback, state="queued").delivery_set.get().is_fallback
 
 # A runner is lent to a second pool. Its disk was full for a minute, and that alert is kept.
 spare = machines.reference_runner("spare", tags=["annex"])
@@ -664,6 +694,7 @@ facts = {
     "with_factor": with_factor,
     "measured": measured["submissionId"],
     "golfers_bearer": golfer.token,
+    "failed_by_fallback": failed_by_fallback,
     "rankings": rankings,
     "grades": grades,
     **studio_submissions,
