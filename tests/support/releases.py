@@ -65,6 +65,11 @@ def oldest_and_newest_in_gate(*releases):
     return pytest.mark.parametrize("release", cases, indirect=True)
 
 
+def only(name):
+    """Run a test on this release and its backup, in the gate: no later one has such data."""
+    return pytest.mark.parametrize("release", [name, pytest.param(f"{name}-backup", marks=pytest.mark.exhaustive)], indirect=True)
+
+
 def since(first):
     """Run a test on this release and all later ones, and on their backups."""
     names = RELEASES[RELEASES.index(first) :]

@@ -26,7 +26,19 @@ from runners.models import Pool
 from tests.support.contests import API, logged_in, program
 from tests.support.ledger import damage, diverged, records
 from tests.support.reading import words
-from tests.support.releases import BACKUPS, FIFTH, FIRST, FOURTH, RELEASES, THIRD, THIRD_BACKUP, oldest_and_newest_in_gate, rows, schema
+from tests.support.releases import (
+    BACKUPS,
+    FIFTH,
+    FIRST,
+    FOURTH,
+    RELEASES,
+    TENTH,
+    THIRD,
+    THIRD_BACKUP,
+    oldest_and_newest_in_gate,
+    rows,
+    schema,
+)
 
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.usefixtures("upgraded_site")]
 
@@ -101,7 +113,8 @@ def test_the_running_contest_goes_on(release):
     # Some releases were stored with the queue's clock in the past, so their later submissions seem to have been passed over.
     lane = on_hold.items.get().submission.lane
     is_whole = Submission.objects.filter(lane=lane, created_at__lt=on_hold.created_at).count() == 1
-    assert on_hold.whole_lanes == [lane.id] * is_whole
+    # From 0.9.0 on, the release has stored that itself.
+    assert on_hold.whole_lanes == [lane.id] * (is_whole or release.name in RELEASES[RELEASES.index(TENTH) :])
     rejudging.apply(on_hold.id, by="user:1")
 
     assert [row["verdict"] for row in team.get(f"{API}/activities/running/submissions").json()["submissions"]] == ["Accepted"] * 4

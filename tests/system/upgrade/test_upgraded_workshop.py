@@ -21,17 +21,18 @@ from tests.support.checker import checked, publish
 from tests.support.machines import reference_runner
 from tests.support.rankings import grades_of, ranking_of
 from tests.support.reading import attributes, words
-from tests.support.releases import NINTH, since
+from tests.support.releases import NINTH, only, since
 from tests.support.tasks import run_tasks
 from tests.support.tokens import post
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.usefixtures("upgraded_site"), since(NINTH)]
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.usefixtures("upgraded_site")]
 
 
 def browser_of(login):
     return logged_in(User.objects.get(username=login))
 
 
+@since(NINTH)
 def test_own_judges_results_give_the_rankings_and_grades_of_the_release(release):
     teacher = browser_of("teacher")
 
@@ -39,9 +40,10 @@ def test_own_judges_results_give_the_rankings_and_grades_of_the_release(release)
         assert ranking_of(contest) == release.rankings[contest.slug]
         assert grades_of(contest, teacher) == release.grades[contest.slug]
 
-    assert release.rankings["studio"]["Kim"]["total"] == 547.2
+    assert release.rankings["studio"]["Kim"]["total"] == (547.2 if release.name == NINTH else 629)
 
 
+@since(NINTH)
 def test_one_more_result_leaves_the_others_their_points(release):
     form = {"key": "again", "problem": "A", "code": "b+"}
     assert browser_of("lars-studio").post("/contests/studio/submit", form).status_code == 302
@@ -56,6 +58,7 @@ def test_one_more_result_leaves_the_others_their_points(release):
     assert now == before
 
 
+@since(NINTH)
 def test_the_highest_maximum_can_return_without_changing_anybodys_points(release):
     studio = Activity.objects.get(slug="studio")
     rulings.reinstate(studio.participants.get(name="Piet").id, by="user:1")
@@ -65,6 +68,7 @@ def test_the_highest_maximum_can_return_without_changing_anybodys_points(release
     assert now == release.rankings["studio"]
 
 
+@only(NINTH)
 def test_the_worth_is_recorded_once_and_new_results_are_proved(release, tmp_path):
     recorded = list(EarlierWorth.objects.order_by("id").values())
     call_command("migrate", verbosity=0)
@@ -76,6 +80,7 @@ def test_the_worth_is_recorded_once_and_new_results_are_proved(release, tmp_path
     assert checked(published, tmp_path).startswith("equal")
 
 
+@only(NINTH)
 def test_published_results_of_version_9_are_checked_and_still_count(release, tmp_path):
     published = release.folder / "workshop.json"
     call_command("audit", activity="workshop", export=tmp_path / "ledger")
@@ -85,6 +90,7 @@ def test_published_results_of_version_9_are_checked_and_still_count(release, tmp
     assert publishing.superseded(Publication.objects.get(activity__slug="workshop")) == ""
 
 
+@since(NINTH)
 def test_dropped_unit_tests_keep_their_points_and_take_a_further_program():
     rosa = browser_of("rosa")
     form = {"key": "again", "problem": "A", "language": "python3", "code": "def double(n):\n    return n\n"}
@@ -95,6 +101,7 @@ def test_dropped_unit_tests_keep_their_points_and_take_a_further_program():
     assert reference_runner("hall-3").claim()["props"]["language"] == "python3"
 
 
+@only(NINTH)
 def test_a_drop_that_asked_takes_its_answer():
     teacher, problems = browser_of("teacher"), "/admin/contest/units/problems/"
     page = teacher.get(problems)
@@ -109,11 +116,13 @@ def test_a_drop_that_asked_takes_its_answer():
     assert "Which file do pupils write?" not in words(teacher.get(problems))
 
 
+@since(NINTH)
 def test_the_lent_runner_goes_back_to_its_own_pool():
     assert [runner.name for runner in return_loans("default")] == ["spare"]
     assert Runner.objects.get(name="spare").tags == ["annex"]
 
 
+@since(NINTH)
 def test_the_account_of_a_contest_that_ends_has_the_kept_alerts(release):
     period = AlertPeriod.objects.get(headline__startswith="spare is unwell")
     Activity.objects.filter(slug="units").update(closes_at=release.stopped_at)
