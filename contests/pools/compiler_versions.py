@@ -8,6 +8,7 @@ from django.db.models import Q
 from config.shared.database import Clock
 from contests.models import Activity
 from judging.models import Lane
+from runners.agent.versions import oldest_first
 from runners.models import DEFAULT_POOL, IS_FLEET, Runner, RunnerState
 
 LATELY = timedelta(days=7)
@@ -27,4 +28,4 @@ def compiler_versions(contest: Activity) -> dict[str, list[str]]:
     for versions in runners.order_by().values_list("versions", flat=True).distinct():
         for language, version in versions.items():
             found[language].add(version)
-    return {language: sorted(versions) for language, versions in found.items()}
+    return {language: oldest_first(versions) for language, versions in found.items()}

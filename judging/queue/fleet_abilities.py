@@ -8,6 +8,7 @@ from uuid import UUID
 from django.db import connection
 
 from judging.transactions import one_read, one_transaction
+from runners.agent.versions import oldest_first
 from runners.models import IS_FLEET, Runner
 
 # Nothing here names a machine, so equal members leave the fleet's row as it is, and the caches that depend on it.
@@ -40,7 +41,7 @@ def abilities_of_members(fleet: UUID) -> dict[str, Any]:
     products, versions, types, externals, generations, languages, missing, features, compilers, rooms, unsafe = zip(*kinds, strict=True)
     columns = {
         "product": ", ".join(sorted(set(products)))[:128],
-        "version": ", ".join(sorted(set(versions)))[:64],
+        "version": ", ".join(oldest_first(versions))[:64],
         "problem_types": _union(types),
         "external": all(externals),
         "generation": None,
