@@ -3,6 +3,7 @@
 from typing import Any
 
 import psycopg
+from django.apps import apps
 from django.db.backends.utils import CursorWrapper
 from django.db.migrations.loader import MigrationLoader
 
@@ -10,6 +11,7 @@ from judging import sql
 from judging.text import many
 
 Cursor = CursorWrapper | psycopg.Cursor[Any]
+PACKAGES = frozenset({"config", "judging", "runners", "contests"})
 
 
 def known_migrations() -> set[tuple[str, str]]:
@@ -22,6 +24,16 @@ def applied_migrations(cursor: Cursor) -> set[tuple[str, str]]:
         return set()
     cursor.execute("SELECT app, name FROM django_migrations")
     return set(cursor.fetchall())
+
+
+def is_from_newer_version(cursor: Cursor) -> bool:
+    """Return True if the database has a migration of Assize that this version lacks.
+
+    A feature that is left out keeps its rows, and a site can have apps of its own. Neither counts.
+    """
+    ours = {app.label for app in apps.get_app_configs() if app.name.partition(".")[0] in PACKAGES}
+    unknown = applied_migrations(cursor) - known_migrations()
+    return any(label in ours for label, _ in unknown)
 
 
 def why_migrate(cursor: Cursor) -> str | None:

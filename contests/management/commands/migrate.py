@@ -27,6 +27,10 @@ class Command(migrate.Command):
         if (filled := fill_missing_facts()) and options["verbosity"]:
             self.stdout.write(f"{filled} versions of problems were read for their limits and subtasks")
 
+    def is_database_newer(self) -> bool:
+        """The first release's migrations are unknown too, because the second began anew."""
+        return not bridge.is_needed() and super().is_database_newer()
+
     def migrate(self, options: dict[str, Any]) -> None:
         """Upgrade data of format 1, then apply the migrations. Raises CommandError."""
         if bridge.is_needed():

@@ -7,11 +7,18 @@ from django.conf import settings
 from django.core.management import CommandError
 from django.core.management.commands import migrate
 from django.db import connection, transaction
+from psycopg.errors import LockNotAvailable
 
 from config.db_backend.call import unlimited
+from judging.health.schema import is_from_newer_version
 from judging.models import LedgerRecord, StoredFile
 
 FIRST_MIGRATIONS = {"judging.0001_initial", "contests.0001_initial"}
+NEWER = "A newer version of Assize has migrated this database. Nothing was changed. Upgrade Assize on this machine."
+LOCKED = (
+    "Another connection holds a lock on a table that must change. "
+    "That is usually a backup or pg_dump. Wait until it has ended, and then try again."
+)
 
 
 class Command(migrate.Command):
@@ -44,11 +51,21 @@ class Command(migrate.Command):
             self.stdout.write(f"Database: {_database()}")
         with unlimited(), transaction.atomic(), connection.cursor() as cursor:
             cursor.execute("SET LOCAL statement_timeout = 0; SET LOCAL idle_in_transaction_session_timeout = 0")
+            if self.is_database_newer():
+                raise CommandError(NEWER)
             try:
                 self.migrate(options)
-            except Exception:
+            except Exception as error:
                 self.stderr.write("The database was not changed.")
+                if isinstance(error.__cause__, LockNotAvailable):
+                    # To wait longer would make every request of a running site wait behind this one.
+                    raise CommandError(LOCKED) from error
                 raise
+
+    def is_database_newer(self) -> bool:
+        """Return True if going on would replace a newer version's SQL functions with ours."""
+        with connection.cursor() as cursor:
+            return is_from_newer_version(cursor)
 
     def migrate(self, options: dict[str, Any]) -> None:
         """Apply the migrations."""
