@@ -1,19 +1,62 @@
 """Changes to interruptions, such as a power cut, in which a contest's clock stands still. Pure: no clock and no database."""
 
 from dataclasses import dataclass, field, replace
-from datetime import datetime
+from datetime import datetime, timedelta
 from uuid import UUID
 
-from contests.access import has_ended, has_started
+from contests.access import has_ended, has_started, is_frozen
 from contests.errors import ClockRuns, InterruptionsOverlap, TimesRefused
 from contests.schedule.contest_changes import end_later, require_started
 from contests.schedule.values import Change, Schedule, Stop
+from contests.standings.compute import NO_TIME
 from judging.errors import NotFound
 from runners.keys import new_id
 
+OTHER_WAYS = (
+    "The interruption itself can be saved with this switch off. To let $teams work again, choose Change times and enter a longer Length."
+)
+
+
+@dataclass(frozen=True, kw_only=True)
+class StopChange(Change):
+    """A change to an interruption, whose time can be given back at the end."""
+
+    may_reopen: bool = False
+    is_published: bool = False
+    """True if the contest has published results."""
+
+    def given_back(self, schedule: Schedule, stop: Stop, *, by: timedelta, now: datetime, switch: str) -> Schedule:
+        """Return the schedule with its end and its deadlines so much later. Raises TimesRefused for the field `switch`."""
+        if not self.may_reopen or by == NO_TIME:
+            return end_later(schedule, by=by, now=now)
+        running_at = now
+        if schedule.closes_at and has_ended(schedule, at=now):
+            if reason := self._why_end_stays(schedule, by=by, now=now):
+                raise TimesRefused(f"The end cannot move, because {reason}. {OTHER_WAYS}", field=switch)
+            running_at = schedule.closes_at - timedelta.resolution
+        moved = []
+        for part in schedule.parts:
+            deadline = part.closes_at
+            if by < NO_TIME or deadline is None or not stop.starts_at < deadline <= running_at:
+                continue
+            # A deadline that came after the interruption stays over, unless teams get some of the time.
+            if deadline <= stop.ends_at or deadline + by > now:
+                moved.append(replace(part, closes_at=deadline + by))
+        return end_later(schedule, by=by, now=running_at).with_parts(moved)
+
+    def _why_end_stays(self, schedule: Schedule, *, by: timedelta, now: datetime) -> str:
+        """Return why a contest that has ended cannot run again; empty if it can."""
+        if self.is_published:
+            return "the results are published"
+        if schedule.freeze_at and schedule.freeze_at <= now and not is_frozen(schedule, at=now):
+            return "the results of the freeze are revealed"
+        if has_ended(schedule, at=now - by):
+            return "the new end has passed as well"
+        return ""
+
 
 @dataclass(frozen=True)
-class Interrupt(Change):
+class Interrupt(StopChange):
     """Take a stretch out of the contest's clock, and give the time back at its end if `ends_later`."""
 
     starts_at: datetime
@@ -30,14 +73,15 @@ class Interrupt(Change):
             raise TimesRefused("The $contest had not started then.", field="starts_at")
         if has_ended(schedule, at=self.starts_at):
             raise TimesRefused("The $contest has ended by then.", field="starts_at")
-        stopped = _with_stop(schedule, Stop(self.id, self.starts_at, self.ends_at, self.reason))
+        stop = Stop(self.id, self.starts_at, self.ends_at, self.reason)
+        stopped = _with_stop(schedule, stop)
         if not self.ends_later:
             return stopped
-        return end_later(stopped, by=self.ends_at - self.starts_at, now=now)
+        return self.given_back(stopped, stop, by=self.ends_at - self.starts_at, now=now, switch="ends_later")
 
 
 @dataclass(frozen=True)
-class GoOn(Change):
+class GoOn(StopChange):
     """Another time at which the stopped clock goes on."""
 
     at: datetime
@@ -52,7 +96,7 @@ class GoOn(Change):
         resumed = _with_stop(schedule, replace(stop, ends_at=self.at))
         if not self.moves_end:
             return resumed
-        return end_later(resumed, by=self.at - stop.ends_at, now=now)
+        return self.given_back(resumed, stop, by=self.at - stop.ends_at, now=now, switch="moves_end")
 
 
 @dataclass(frozen=True)

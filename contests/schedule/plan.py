@@ -77,6 +77,24 @@ class Plan:
         return [one for one in self.windows if (one.team, one.part.id) in taken_back]
 
     @property
+    def reopened(self) -> list[tuple[str, datetime]]:
+        """Return the ends that have passed, and that an interruption moves into the future.
+
+        Each has the title of its part. That of the contest has an empty one, and stands for the parts that end with it.
+        """
+        if not self.change.may_reopen:
+            return []
+        ends: list[tuple[str, datetime]] = []
+        if self.after.closes_at and has_ended(self.before, at=self.now) and not has_ended(self.after, at=self.now):
+            ends.append(("", self.after.closes_at))
+        for part in self.parts:
+            was_over = part.before is not None and part.before.period.has_ended(self.now)
+            end = part.after.period.end
+            if was_over and end and end > self.now and end != self.after.closes_at:
+                ends.append((part.after.title, end))
+        return ends
+
+    @property
     def ends_freeze(self) -> bool:
         """Return True if results that are frozen become visible now."""
         since, new_since = (consequences.frozen_since(one, self.now) for one in (self.before, self.after))
@@ -123,6 +141,7 @@ class Plan:
             "parts end": [part.after.position for part in self.parts if _ends_now(part, now)],
             "parts move": has_started(before, at=now) and before.opens_at != after.opens_at and self._has_parts_that_move(),
             "ends": has_ended(after, at=now) and not has_ended(before, at=now),
+            "reopens": [title for title, _ in self.reopened],
             "windows over": any(one.after.has_ended(now) for one in moved_windows),
             "stop counting": len(self.stop_counting),
             "could count": self.passes_late_submissions,

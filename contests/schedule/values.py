@@ -143,6 +143,8 @@ class Change:
     """True if the times are copied from another contest, so the jury confirms nothing."""
     extensions_stay = False
     """True if a team's own deadline keeps its date when that of its part moves."""
+    may_reopen = False
+    """True if an interruption can move an end that has passed. Only a person can be asked about that."""
 
     def apply(self, schedule: Schedule, now: datetime) -> Schedule:
         """Return the new schedule. `plan_change` fits its parts into the contest afterwards. May raise a Refusal."""

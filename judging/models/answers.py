@@ -1,4 +1,4 @@
-"""The answers that the API keeps for requests with an Idempotency-Key."""
+"""The answers that the API keeps for requests with an Idempotency-Key. A dialog of times keeps an empty one when it is saved."""
 
 from datetime import timedelta
 from uuid import UUID

@@ -20,8 +20,8 @@ CHANGED_MEANWHILE = "Somebody else has changed this to “{}” since you opened
 GONE_MEANWHILE = "Nothing was saved: “{}” can no longer be changed. Save again to keep the rest."
 UNREADABLE = "Nothing was saved: this form is too old. Check each field, and save again."
 MOST_SHOWN = 200
-NOT_STORED = frozenset({"seen", "accepted_loss", "reason"})
-"""Fields that say what was confirmed, and why."""
+NOT_STORED = frozenset({"opened", "seen", "accepted_loss", "reason"})
+"""Fields that say what was shown and confirmed, and why."""
 _NOT_SHOWN_BACK = (forms.FileInput, forms.PasswordInput, forms.MultiWidget)
 
 

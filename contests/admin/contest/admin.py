@@ -29,6 +29,7 @@ from contests.admin.contest.times import AddMinutesForm, ChangeTimesForm, CountL
 from contests.admin.contest.weeks import WeekForm
 from contests.admin.runners.pool_fields import PoolFieldsMixin, RetagContestForm, ability, following
 from contests.admin.runners.reservation import GiveRunnersBackForm, ReserveRunnersForm, has_room
+from contests.admin.shared.consequences import without_verdict
 from contests.admin.shared.time_change import COUNT_PERMISSION, SavedChange
 from contests.admin.teams.erasing import DeleteContestForm, EraseForm
 from contests.admin.teams.team_sheet import NewPasswordsForm, renew_all
@@ -74,6 +75,8 @@ def _until(saved: SavedChange, what: str) -> SafeString:
 def _end_moved(saved: SavedChange) -> str:
     """Return the end of a sentence about an interruption: which way the contest's end has moved, if it has."""
     old, new = saved.plan.before.closes_at, saved.plan.after.closes_at
+    if has_ended(saved.plan.after, at=saved.plan.now):
+        return ", and the contest stays over"
     if old is None or new is None or old == new:
         return ""
     return f", and the contest ends {'later' if new > old else 'sooner'}"
@@ -363,7 +366,10 @@ class ActivityAdmin(PoolFieldsMixin, BaseAdmin):
     )
     def reveal(self, request: HttpRequest, contest: Activity, form: RevealForm) -> str:
         form.save()
-        return worded(f"{who_sees_the_scoreboard(contest, at=database_now())} the final scoreboard now.", contest)
+        who_sees = worded(who_sees_the_scoreboard(contest, at=database_now()), contest)
+        if unjudged := without_verdict(contest.id):
+            return f"{who_sees} the scoreboard now. {unjudged}"
+        return f"{who_sees} the final scoreboard now."
 
     @dialog_action(
         description="Make it public",

@@ -1,6 +1,6 @@
 """The dialogs about interruptions of a contest."""
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from typing import Any
 
 from django import forms
@@ -12,39 +12,73 @@ from config.shared.admin.forms import ReasonForm
 from config.shared.admin.time_fields import MomentField
 from config.shared.database import database_now
 from contests.access import has_ended
-from contests.admin.shared.time_change import TimeChangeForm, switch
+from contests.admin.shared.time_change import SavedChange, TimeChangeForm, switch
 from contests.models import Interruption
 from contests.schedule.clock_changes import GoOn, Interrupt, TakeBack
+from contests.schedule.plan import Consent, Plan
 from contests.schedule.values import Change
+from judging.errors import Refusal
 
 
-class AddInterruptionForm(TimeChangeForm, ReasonForm):
+class MovingEndForm(TimeChangeForm, ReasonForm):
+    """A dialog with a switch that gives an interruption's time back. After the end, that switch starts off."""
+
+    switch_name: str
+    offers_counting = True
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        self.is_over = has_ended(kwargs["obj"], at=database_now())
+        super().__init__(*args, **kwargs)
+        if self.is_over:
+            self.fields[self.switch_name].initial = False
+            self.fields[self.switch_name].help_text = "The end has passed. With this switch, the time goes on if the new end has not."
+
+    def reopening(self) -> dict[str, bool]:
+        """Return what the change must know to move an end that has passed. A program reopens nothing."""
+        if not self.is_from_person:
+            return {}
+        return {"may_reopen": True, "is_published": self.contest.publications.filter(withdrawal=None).exists()}
+
+    def save(self, write: Callable[[Consent], Plan] | None = None) -> SavedChange:
+        """If only the moving is refused, show the dialog with the switch off, so that the next click saves the rest."""
+        try:
+            return super().save(write)
+        except Refusal:
+            if self.has_error(self.switch_name):
+                self.data = self.data.copy()
+                self.data.pop(self.switch_name)
+                self.described = self.describe(self.cleaned_data)
+            raise
+
+
+class AddInterruptionForm(MovingEndForm):
     """From when to when, and whether the contest ends later."""
 
     starts_at = MomentField(label="From")
     ends_at = MomentField(label="To")
     ends_later = switch("The $contest and its remaining $parts end later by as much", initial=True)
     reason = forms.CharField(max_length=200, widget=UnfoldAdminTextInputWidget, help_text="Everybody who checks the results can read it.")
-    offers_counting = True
+    switch_name = "ends_later"
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.initial["starts_at"] = self.initial["ends_at"] = database_now().replace(second=0, microsecond=0)
         self.fields["ends_at"].help_text = f"{html.zone_name()}. If it is not over yet, enter when it may end. You can change that later."
-        if not self.obj.closes_at or has_ended(self.obj, at=database_now()):
-            del self.fields["ends_later"]  # or a contest that is over would begin again
+        if not self.obj.closes_at:
+            del self.fields["ends_later"]
 
     def describe(self, cleaned_data: dict[str, Any]) -> Change:
         start, end = cleaned_data["starts_at"], cleaned_data["ends_at"]
-        return Interrupt(start, end, cleaned_data.get("reason", ""), ends_later=cleaned_data.get("ends_later", False))
+        ends_later = cleaned_data.get("ends_later", False)
+        return Interrupt(start, end, cleaned_data.get("reason", ""), ends_later=ends_later, **self.reopening())
 
 
-class EndInterruptionForm(TimeChangeForm, ReasonForm):
+class EndInterruptionForm(MovingEndForm):
     """When the clock goes on that is stopped now."""
 
     ends_at = MomentField(label="The clock goes on at")
     moves_end = switch("The $contest's end moves with it", initial=True)
-    offers_counting = True
+    switch_name = "moves_end"
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -57,10 +91,10 @@ class EndInterruptionForm(TimeChangeForm, ReasonForm):
             yield format_html("Stopped at {}, until {}: {}", html.minute(cut.starts_at), html.minute(cut.ends_at), cut.reason)
 
     def proposed(self) -> Change:
-        return GoOn(database_now().replace(second=0, microsecond=0), moves_end=True)
+        return GoOn(database_now().replace(second=0, microsecond=0), moves_end=not self.is_over)
 
     def describe(self, cleaned_data: dict[str, Any]) -> Change:
-        return GoOn(cleaned_data["ends_at"], moves_end=cleaned_data["moves_end"])
+        return GoOn(cleaned_data["ends_at"], moves_end=cleaned_data.get("moves_end", False), **self.reopening())
 
 
 class RemoveInterruptionForm(TimeChangeForm, ReasonForm):

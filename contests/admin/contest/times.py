@@ -274,7 +274,7 @@ def _shorter_ways(obj: Activity) -> Iterator[SafeString]:
     ways = {
         "start_now": ("Start now", not begun),
         "extend": ("Add minutes", begun and not over and obj.closes_at is not None),
-        "interrupt": ("Stop the clock", begun and not over),
+        "interrupt": ("Stop the clock", begun),
         "end_now": ("End now", begun and not over),
     }
     for name, (words, fits) in ways.items():

@@ -2,14 +2,16 @@
 
 from collections.abc import Iterable, Iterator, Sequence
 from datetime import datetime
+from uuid import UUID
 
 from django.utils.html import format_html, format_html_join
 
 from config.shared.admin import html
 from contests.access import clock_start, has_ended, has_started
 from contests.admin.shared.late_work import effects_on_results, terms_of_late_work
+from contests.admin.shared.reopening import reopening_in_words
 from contests.changes.effects import Topic
-from contests.models import Activity, Participant
+from contests.models import Activity, ContestSubmission, Participant
 from contests.schedule.consequences import Exposure, PartChange, ProblemChange, WindowChange, frozen_since
 from contests.schedule.contest_changes import AddMinutes, EndNow
 from contests.schedule.part_changes import AddProblems, GiveExtraTime, MoveProblem, new_long_windows
@@ -22,6 +24,7 @@ from judging.text import many
 
 MOST_NAMED = 5
 """More teams or parts than these are counted, not listed."""
+MOST_NUMBERS = 20
 FREEZE_IGNORES_WINDOWS = (
     "The freeze is not on each team's clock: it begins for all teams at one moment. "
     "A team that starts early never meets it, and one that starts late plays wholly in it."
@@ -35,6 +38,8 @@ def consequences_of(plan: Plan, *, is_saved: bool = False, contest: Activity | N
     yield from effects_on_results(plan)
     if not is_saved:
         yield from _contest(plan, contest)
+    if contest and not is_saved:
+        yield from reopening_in_words(plan, contest)
     yield from _parts(plan)
     yield from terms_of_late_work(plan)
     yield from _windows(plan)
@@ -255,6 +260,8 @@ def _freeze(plan: Plan) -> Iterator[str]:
     before, after, now = plan.before, plan.after, plan.now
     if plan.ends_freeze:
         yield f"The freeze ends now, and reveals the results of {many(plan.results_revealed, 'submission')}."
+        if unjudged := without_verdict(after.id):
+            yield unjudged
     elif frozen_since(before, now):
         yield format_html("The scoreboard stays frozen until {}.", _reveal(after))
     elif frozen_since(after, now):
@@ -265,6 +272,19 @@ def _freeze(plan: Plan) -> Iterator[str]:
             yield format_html("The scoreboard freezes at {}. It is frozen until {}.", html.minute(after.freeze_at), _reveal(after))
     elif before.freeze_at and before.freeze_at > now:
         yield "The scoreboard will not freeze: no result is held back."
+
+
+def without_verdict(contest: UUID) -> str:
+    """Return the sentence that names the submissions which count and have no verdict; empty if there are none."""
+    counting = ContestSubmission.objects.filter(contest=contest, team__disqualification=None).counting()
+    numbers = list(counting.filter(verdict=None).order_by("number").values_list("number", flat=True))
+    if not numbers:
+        return ""
+    named = ", ".join(f"s{number}" for number in numbers[:MOST_NUMBERS])
+    if others := len(numbers[MOST_NUMBERS:]):
+        named += f" and {others} more"
+    verb = "has" if len(numbers) == 1 else "have"
+    return f"{many(len(numbers), 'submission')} {verb} no verdict yet, so places can still change: {named}."
 
 
 def _reveal(schedule: Schedule) -> str:

@@ -1,8 +1,10 @@
 """The base of every dialog that changes times: it describes a change, shows its plan, and saves what was confirmed."""
 
+import secrets
 from collections.abc import Callable, Iterable, Iterator
-from dataclasses import dataclass
-from functools import partial
+from dataclasses import dataclass, replace
+from datetime import datetime
+from functools import cached_property, partial
 from typing import Any
 
 from django import forms
@@ -15,26 +17,34 @@ from unfold.widgets import UnfoldBooleanSwitchWidget
 
 from config.shared.admin import html
 from config.shared.admin.forms import ActionForm
-from config.shared.admin.merging import refusal_of
+from config.shared.admin.merging import FORM_TOKEN, GONE_MEANWHILE, NOT_STORED, UNREADABLE, refusal_of
+from config.shared.confirmation import digest_of
+from config.shared.database import Clock
 from config.shared.pages.not_done import note_question
 from config.shared.signing import actor
 from contests.admin.shared.consequences import consequences_of, late_but_in_time, topics_of
+from contests.admin.shared.opened_dialog import Moment, OpenedDialog, present_moment, read_opened, who_changed_what
 from contests.changes.path import current_attempt
 from contests.errors import TimesRefused
 from contests.models import Activity, Round
 from contests.models.options import is_class
 from contests.schedule import store
+from contests.schedule.outcomes import ends_alike, outcome_of, without_other_teams
 from contests.schedule.part_changes import KeepTimes
 from contests.schedule.plan import Consent, Plan
-from contests.schedule.values import Change
+from contests.schedule.values import Change, Schedule
 from contests.site.wording import worded
 from judging.errors import Refusal
+from judging.models import KeptAnswer
 from judging.text import many
 
 COUNT_PERMISSION = "judging.exclude_submission"
 COUNT_REASON = "The deadline was extended."
 NO_PLAN = "none"
 """The mark of a dialog that has shown no consequences."""
+SAVED_ALREADY = "This was saved already. Reload the page to see it."
+TIME_HAS_PASSED = "Since you opened this dialog, a deadline, the freeze or the reveal has come."
+READ_AGAIN = "Read the new result below, and save again if you still want it."
 
 
 @dataclass(frozen=True, slots=True)
@@ -73,8 +83,11 @@ class TimeChangeForm(ActionForm):
     """A dialog that changes times. Its action calls `form.save()`, which returns a SavedChange.
 
     The consequences follow what is typed. Those that can do harm are shown once more before saving, unless the dialog opened with them.
+    If a colleague has changed the result since then, the dialog says so and asks again. Sent twice, it saves once.
     """
 
+    opened = forms.CharField(required=False, widget=forms.HiddenInput)
+    """A signed `OpenedDialog`."""
     seen = forms.CharField(required=False, max_length=100, widget=forms.HiddenInput)
     """The mark of the plan whose warnings the dialog has shown."""
     offers_counting = False
@@ -86,8 +99,12 @@ class TimeChangeForm(ActionForm):
         self.described: Change | None = None
         self.shown: Plan | None = None
         if not self.is_bound:
+            moment = present_moment(self.contest)
             self.shown = self._plan_or_none(self.proposed())
             self.initial["seen"] = self.shown.mark if self.shown else NO_PLAN
+            schedule = self.shown.before if self.shown else store.schedule_of(self.contest)
+            # Django calls it when the dialog is rendered, and subclasses have settled their fields by then.
+            self.initial["opened"] = partial(self._stamp, secrets.token_hex(16), schedule, moment)
         if self.offers_counting and self.request.user.has_perm(COUNT_PERMISSION):
             self._offer_counting()
 
@@ -96,6 +113,15 @@ class TimeChangeForm(ActionForm):
         """Return the contest whose times change."""
         contest: Activity = self.obj
         return contest
+
+    @property
+    def team(self) -> str | None:
+        """Return the id of the team whose own time changes, if the dialog is about one."""
+        return None
+
+    @property
+    def is_from_person(self) -> bool:
+        return FORM_TOKEN in self.data
 
     def describe(self, cleaned_data: dict[str, Any]) -> Change:
         """Return the change that valid fields ask for."""
@@ -149,6 +175,115 @@ class TimeChangeForm(ActionForm):
             self._ask_again(plan)
         return cleaned_data
 
+    def _stamp(self, key: str, schedule: Schedule, moment: Moment) -> str:
+        """Return the value of the field `opened` for a dialog that shows this schedule."""
+        offered = {field.name: str(field.label) for field in self.visible_fields()}
+        shown = without_other_teams(schedule, self.team)
+        return OpenedDialog(key, self.request.path, moment, shown, offered).signed()
+
+    @cached_property
+    def _is_stamped(self) -> bool:
+        """Return True if the request sends back a dialog that was opened. A program's own call has opened none."""
+        return self.request.method == "POST" and self.is_from_person and bool(self.data.get("opened"))
+
+    @cached_property
+    def _opened(self) -> OpenedDialog | None:
+        opened = read_opened(self.data["opened"]) if self._is_stamped else None
+        return opened if opened and opened.address == self.request.path else None
+
+    @cached_property
+    def _receipt(self) -> str:
+        """Return what is the same when this dialog is sent again with the same values, whatever it has confirmed."""
+        if self._opened is None:
+            return ""
+        # Not by the present fields: the first saving may have taken some of them away.
+        names = sorted(self._opened.offered.keys() - NOT_STORED)
+        return digest_of([self._opened.key, [(name, self.request.POST.getlist(name)) for name in names]])
+
+    @cached_property
+    def _was_saved(self) -> bool:
+        return bool(self._receipt) and KeptAnswer.objects.filter(digest=self._receipt).exists()
+
+    def get_refusal(self) -> str:
+        return SAVED_ALREADY if self._was_saved else ""
+
+    def full_clean(self) -> None:
+        """Compare with the dialog as it was opened. The caller holds the contest's turn, so no colleague can save meanwhile."""
+        super().full_clean()
+        if not self._is_stamped:
+            return
+        if self._was_saved:
+            note_question(self.request)
+            self.add_error(None, SAVED_ALREADY)
+            return
+        moment = present_moment(self.contest)
+        schedule = self._present_schedule(moment.last_record)
+        if self._opened:
+            news = self._news(self._opened, without_other_teams(schedule, self.team), moment.at)
+        elif read_opened(self.data["opened"]):
+            # A program has taken the hidden fields of another dialog.
+            return
+        else:
+            news = [UNREADABLE]
+        if not news:
+            return
+        if plan := self._plan_or_none(self.described):
+            self._ask_again(plan)
+            news.append(READ_AGAIN)
+        for sentence in news:
+            self.add_error(None, sentence)
+        self.data = self.data.copy()
+        self.data["opened"] = self._stamp(self._opened.key if self._opened else secrets.token_hex(16), schedule, moment)
+
+    def _present_schedule(self, last_record: int) -> Schedule:
+        """Every change of times has a record in the ledger. Without a new one, the schedule need not be read."""
+        if self._opened is None or self._opened.moment.last_record != last_record:
+            return store.schedule_of(self.contest)
+        # The dialog had read the contest's row before the ledger, so that row can be newer than it knew.
+        return replace(self._opened.schedule, **{name: getattr(self.contest, name) for name in store.CONTEST_COLUMNS})
+
+    def _news(self, opened: OpenedDialog, present: Schedule, now: datetime) -> list[str]:
+        """Return a sentence for each reason why the dialog would not save what it showed."""
+        news: list[str] = []
+        # The team's own start is no colleague's change.
+        earlier = replace(opened.schedule, starts=present.starts)
+        if not self._has_same_result(earlier, present, now):
+            if changed := who_changed_what(self.contest, opened, present, team=self.team):
+                news.append(format_html("Nothing was saved. {}", changed))
+                news += self._refusal_of_change()
+        elif self._has_time_passed(earlier, since=opened.moment.at, now=now):
+            news.append(f"Nothing was saved. {TIME_HAS_PASSED}")
+        if not self.shows_stored_values:
+            # A form that merges reports such fields itself.
+            dropped = [label for name, label in opened.offered.items() if name not in self.fields and self.data.get(name)]
+            news += [GONE_MEANWHILE.format(label) for label in dropped]
+        return news
+
+    def _has_same_result(self, earlier: Schedule, present: Schedule, now: datetime) -> bool:
+        if self.described is None or set(self.errors) - {"reason", NON_FIELD_ERRORS}:
+            # A colleague's change can be the cause of a field's error.
+            return False
+        if self.shows_stored_values:
+            return ends_alike(self.described, earlier, present, now=now)
+        shown, result = (outcome_of(self.described, one, team=self.team, now=now) for one in (earlier, present))
+        return result is not None and result == shown
+
+    def _has_time_passed(self, schedule: Schedule, *, since: datetime, now: datetime) -> bool:
+        """Return True if the change alters other times than when the dialog was opened, such as a freeze that has begun."""
+        if self.described is None or self.shows_stored_values:
+            return False
+        shown, result = (outcome_of(self.described, schedule, team=self.team, now=at) for at in (since, now))
+        return shown is not None and result is not None and shown.keys() != result.keys()
+
+    def _refusal_of_change(self) -> list[str]:
+        """Return why the change cannot be made any more, if it cannot."""
+        try:
+            if self.described:
+                store.preview(self.contest, self.described)
+        except Refusal as refusal:
+            return [refusal_text(refusal, self.contest)]
+        return []
+
     def save(self, write: Callable[[Consent], Plan] | None = None) -> SavedChange:
         """Save the change, or `write` it where more belongs into its transaction. Raises a Refusal, which the dialog shows."""
         assert self.described is not None
@@ -160,6 +295,8 @@ class TimeChangeForm(ActionForm):
                 raise
             self.add_error(refusal.field, refusal_text(refusal, self.contest))
             raise Refusal("Nothing was saved.") from refusal
+        if self._receipt:
+            KeptAnswer.objects.create(digest=self._receipt, encrypted=b"", contests=[self.contest.id], created_at=Clock())
         if not self.cleaned_data.get("count_late"):
             return SavedChange(plan)
         reason = self.cleaned_data.get("reason") or COUNT_REASON
@@ -228,7 +365,7 @@ def _preview_attributes(address: str) -> dict[str, str]:
         "hx-get": f"{address}?preview=1",
         "hx-trigger": "input delay:400ms",
         "hx-include": "closest form",
-        "hx-params": "not csrfmiddlewaretoken,reason",
+        "hx-params": "not csrfmiddlewaretoken,reason,opened",
         "hx-target": "#consequences",
         "hx-select": "#consequences > *",
         "hx-swap": "innerHTML",

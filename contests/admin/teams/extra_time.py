@@ -76,6 +76,10 @@ class ExtraTimeForm(TimeChangeForm, ReasonForm):
         contest: Activity = self.obj.activity
         return contest
 
+    @property
+    def team(self) -> str | None:
+        return str(self.obj.id)
+
     def proposed(self) -> Change | None:
         return None
 

@@ -125,13 +125,17 @@ def add_minutes(session: Session) -> None:
     change.finish()
 
 
-def _expect_later(change: Change, added: timedelta) -> None:
-    """The end, each deadline that has not passed, and a freeze that has not begun come later."""
+def _expect_later(change: Change, added: timedelta, stop: tuple | None = None) -> None:
+    """The end, each deadline that has not passed, and a freeze that has not begun come later.
+
+    So does a deadline that passed during the interruption `stop`, or after it if teams then get some of the time.
+    """
     before, times, now = change.before, change.session.contest.times, change.session.now
     change.expect("The end", times.end, before.end + added)
     for key, part in times.parts.items():
         deadline = before.deadline(key)
-        change.expect(f"The deadline of {part.title}", times.deadline(key), deadline + added if deadline > now else deadline)
+        was_cut = stop and stop[0] < deadline and (deadline <= stop[1] or deadline + added > now)
+        change.expect(f"The deadline of {part.title}", times.deadline(key), deadline + added if deadline > now or was_cut else deadline)
     change.expect("The freeze", times.freeze, before.freeze + added if before.freeze and before.freeze > now else before.freeze)
 
 
@@ -144,7 +148,7 @@ def interrupt(session: Session) -> None:
     typed = {"starts_at": typed_moment(begin), "ends_at": typed_moment(end), "ends_later": ends_later}
     if change.ask(f"contests/activity/{session.id}/interrupt/", **typed):
         times.stops.append((begin, end))
-        _expect_later(change, end - begin if ends_later else NO_TIME)
+        _expect_later(change, end - begin if ends_later else NO_TIME, (begin, end))
         change.finish()
 
 
@@ -160,7 +164,7 @@ def go_on(session: Session) -> None:
     session.note(f"The clock goes on at {end:%d %H:%M}, and the contest's end moves with it")
     if change.ask(f"contests/activity/{session.id}/go-on/", ends_at=typed_moment(end), moves_end=True):
         times.stops[times.stops.index(stop)] = (begin, end)
-        change.expect("The end", times.end, change.before.end + (end - planned if session.now < change.before.end else NO_TIME))
+        change.expect("The end", times.end, change.before.end + (end - planned))
         change.finish()
 
 

@@ -1,0 +1,70 @@
+"""The sentences about an interruption that moves an end which has passed."""
+
+from collections.abc import Iterator
+from copy import copy
+from dataclasses import replace
+from datetime import datetime
+
+from django.utils.html import format_html
+
+from config.shared.admin import html
+from contests.access import is_open_for_practice
+from contests.changes.disclosures import disclosures
+from contests.changes.effects import Effect, Effects, sentences_of
+from contests.changes.sentences import DISCLOSED
+from contests.models import Activity
+from contests.schedule.plan import Plan
+from contests.site.wording import worded
+from contests.situations.secrets import NOTHING, PUBLIC, TEAMS, readable_by
+from contests.situations.setup import read_setup
+from contests.situations.situation import Difference
+from contests.standings.compute import MINUTE
+from judging.text import many
+
+
+def reopening_in_words(plan: Plan, contest: Activity) -> Iterator[str]:
+    """Yield how long teams can work again, and what they may have seen since their time was over."""
+    if not plan.reopened:
+        return
+    for title, end in plan.reopened:
+        yield _time_left(title, end, plan, contest)
+    yield worded("$Teams have read that their time is over. They may have left, or talked about the problems.", contest)
+    yield from _seen_since(plan, contest)
+
+
+def _time_left(title: str, end: datetime, plan: Plan, contest: Activity) -> str:
+    """Say how much of the time until the new end lies after now, and outside of interruptions."""
+    start, left = plan.now, end - plan.now
+    for stopped, resumed in sorted(plan.after.timetable().stops):
+        if stopped < end and resumed > plan.now:
+            left -= min(resumed, end) - max(stopped, plan.now)
+        if stopped <= start < resumed:
+            start = resumed
+    minutes = many(left // MINUTE, "more minute") if left >= MINUTE else "less than a minute"
+    where = f" in {title}" if title else ""
+    teams = worded("$Teams", contest)
+    return format_html("{} really get {}{}, from {} to {}.", teams, minutes, where, html.minute(start), html.minute(end))
+
+
+def _seen_since(plan: Plan, contest: Activity) -> Iterator[str]:
+    """Yield the secrets that are open now, and that the new times close again."""
+    over = read_setup(contest.id, with_twins=False)
+    if over is None:
+        return
+    moved = copy(over.contest)
+    moved.closes_at, moved.thaw_at = plan.after.closes_at, plan.after.thaw_at
+    running = replace(over, contest=moved, timetable=plan.after.timetable())
+    found = []
+    for reader in (PUBLIC, TEAMS):
+        while_running = readable_by(reader, running, at=plan.now)
+        for lane, readable in readable_by(reader, over, at=plan.now).items():
+            kept = while_running[lane]
+            closed = {secret: until for secret, until in readable.items() if until > kept.get(secret, NOTHING)}
+            found.append(Difference(member="readable", reader=reader, lane=lane, before=kept, after=closed))
+    seen = []
+    for reader, secret, lane in disclosures(over, found):
+        who = "Everybody" if reader == PUBLIC else worded("$Teams", contest)
+        seen.append(Effect(f"{who} may have seen {DISCLOSED[secret]}.", over.problems[lane].slug))
+    yield from sentences_of(Effects(contest, seen), limit=None)
+    if is_open_for_practice(over.contest, over.timetable, at=plan.now):
+        yield "Anybody may have practised on the problems, and got verdicts."
