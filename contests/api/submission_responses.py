@@ -205,7 +205,7 @@ class SubmissionDocument(Judged):
         return lateness
 
     def get_maxPoints(self, sent: ContestSubmission) -> float | None:
-        """Beside `points`: what the problem gives. Absent if it has no highest score."""
+        """Beside `points`: what the problem gives, or what an own judge counted out of. Absent without a highest score."""
         problem = self._problem(sent)
         return None if problem is None else sent.worth(problem)
 

@@ -165,8 +165,8 @@ class ContestSubmission(models.Model):
         return problem.points_of(self.judged)
 
     def worth(self, problem: Problem) -> float | None:
-        """Return the maximum to show beside its points. The ranking may not have this result, but the reader sees it."""
-        return problem.seeing([self.judged]).worth
+        """Return the maximum to show beside its points."""
+        return problem.worth_of(self.judged)
 
     def lateness(self, rules: Rules, start: datetime) -> Lateness | None:
         """Return what it loses if it counts as late work, by the rules of its contest, whose clock began at `start`."""

@@ -1,8 +1,8 @@
 """Read what a ranking is computed from: a contest's problems, its rules, and teams with their submissions."""
 
 import unicodedata
-from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
 from datetime import datetime
 from typing import NamedTuple
 
@@ -11,7 +11,7 @@ from django.db.models import QuerySet
 from config.shared.database import prepared_cursor
 from contests.models import Activity, Assignment
 from contests.scoreboard.clocks import late_work_by_lane, team_clocks
-from contests.scoreboard.submissions import Reading, StoredSubmission, read_submissions
+from contests.scoreboard.submissions import Reading, StoredSubmission, read_submissions, reported_for
 from contests.standings.compute import FREE, MINUTE, Grade, Rules, Scoring, Team
 from contests.standings.points import Judged
 from contests.standings.timetable import Timetable
@@ -47,6 +47,8 @@ class StoredTeam:
     penalty_reason: str
     submissions: Sequence[StoredSubmission]
     grades: Sequence[StoredGrade] = ()
+    overruled: Mapping[str, Judged] = field(default_factory=dict)
+    """By submission: the judge's result below a verdict by hand. The maximum that it named stays that of the problem."""
 
     def timed_grades(self, start: datetime) -> list[Grade]:
         """Return its grades on the contest's clock."""
@@ -57,6 +59,8 @@ class StoredTeam:
         for sent in self.submissions:
             if sent.verdict is not None:
                 yield sent.problem, sent.created_at, sent.result
+            if sent.id in self.overruled:
+                yield sent.problem, sent.created_at, self.overruled[sent.id]
         for grade in self.grades:
             if grade.points is not None:
                 yield grade.problem, grade.given_at, Judged.of_grade(grade.points, grade.max_score, grade.measure)
@@ -89,13 +93,16 @@ def read_teams(activity: Activity, teams: list[str], reading: Reading) -> dict[s
     with prepared_cursor() as cursor:
         cursor.execute(_TEAMS, [",".join(teams), activity.id])
         rows = cursor.fetchall()
+    reported = reported_for([one.id for own in sent.values() for one in own if one.by_hand])
     found = {}
     for id_, name, affiliation, groups, ranked, penalty, reason, graded in rows:
         team = Team(id_, name, frozenset(groups), ranked, penalty * MINUTE)
         grades = tuple(
             StoredGrade(lane, points, most, datetime.fromisoformat(at), measure) for lane, points, most, at, measure in graded or ()
         )
-        found[id_] = StoredTeam(team, (folded(affiliation), folded(name), id_), reason, sent.get(id_, ()), grades)
+        own = sent.get(id_, ())
+        overruled = {one.id: reported[one.id] for one in own if one.id in reported}
+        found[id_] = StoredTeam(team, (folded(affiliation), folded(name), id_), reason, own, grades, overruled)
     return found
 
 

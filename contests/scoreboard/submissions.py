@@ -1,15 +1,16 @@
 """Read some teams' submissions for a ranking, each with the verdict that counts."""
 
 from collections import defaultdict
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import datetime
 from sys import intern
-from typing import NamedTuple, Self
+from typing import Any, NamedTuple, Self
 from uuid import UUID
 
 from django.db.models import F
 
 from config.shared.database import prepared_cursor
+from contests.models import ContestSubmission
 from contests.scoreboard.facts import PresentVersion, version_points
 from contests.standings.compute import Rules, Scoring, Submission
 from contests.standings.points import Judged, Measure, VersionPoints, as_configured, identify_subtasks
@@ -136,9 +137,7 @@ def read_submissions(teams: list[str], reading: Reading) -> dict[str, list[Store
 
 def as_judged_by(submissions: Sequence[StoredSubmission], jobs: Mapping[str, UUID | None], reading: Reading) -> list[StoredSubmission]:
     """Return submissions as if other attempts counted: `jobs` has the job of each, or None for no verdict. A verdict by hand stays."""
-    results = Result.objects.filter(job__in=[job for job in jobs.values() if job]).annotate(version=F("job__version"))
-    results = results.annotate(own_since=F("submission__lane__own_judge__since"), upgraded_at=F("submission__lane__earlier_worth__since"))
-    by_job = {result.job_id: result for result in results}
+    by_job = {result.job_id: result for result in _results_of([job for job in jobs.values() if job])}
     replaced = []
     for sent in submissions:
         if sent.id not in jobs or sent.by_hand:
@@ -149,16 +148,33 @@ def as_judged_by(submissions: Sequence[StoredSubmission], jobs: Mapping[str, UUI
         if result is None:
             replaced.append(ReportedSubtasks(unjudged, (), ""))
             continue
-        judged = unjudged._replace(
-            verdict=result.verdict or None, score=result.score, max_score=result.max_score, version=str(result.version)
-        )
-        if result.own_since and result.created_at >= result.own_since:
-            judged = judged._replace(own_verdict=judged.verdict)
-        if result.upgraded_at and result.created_at < result.upgraded_at:
-            judged = judged._replace(measure=Measure.EARLIER)
+        judged = unjudged._replace(**_judged(result)._asdict())
         replaced.append(ReportedSubtasks(judged, points_of(result.props), str(result.version)))
     by_id = {sent.id: sent for sent in reading.identified(replaced)}
     return [by_id.get(sent.id, sent) for sent in submissions]
+
+
+def reported_for(submissions: Sequence[str]) -> dict[str, Judged]:
+    """Return the runners' result for each of these submissions that has one, also below a verdict by hand."""
+    if not submissions:
+        return {}
+    jobs = ContestSubmission.objects.filter(id__in=submissions, voided=False).values("job")
+    return {str(result.submission_id): _judged(result) for result in _results_of(jobs) if result.verdict}
+
+
+def _results_of(jobs: Iterable[object]) -> Iterable[Any]:
+    """Return the results of these jobs, each with what `_judged` needs."""
+    results = Result.objects.filter(job__in=jobs).annotate(version=F("job__version"))
+    return results.annotate(own_since=F("submission__lane__own_judge__since"), upgraded_at=F("submission__lane__earlier_worth__since"))
+
+
+def _judged(result: Any) -> Judged:
+    judged = Judged(result.verdict or None, result.score, result.max_score, version=str(result.version))
+    if result.own_since and result.created_at >= result.own_since:
+        judged = judged._replace(own_verdict=judged.verdict)
+    if result.upgraded_at and result.created_at < result.upgraded_at:
+        judged = judged._replace(measure=Measure.EARLIER)
+    return judged
 
 
 def points_of(props: str) -> tuple[float, ...]:

@@ -11,6 +11,7 @@ from contests.standings.points import ACCEPTED, DIGITS, Judged, format_points
 from contests.standings.without_facts import ProblemWithoutFacts
 
 MOST_NAMED = 4
+ABOVE_MAXIMUM = "Its judge gave {score} without a maximum, but pages and exports count out of {worth}."
 
 
 class Unfitting(NamedTuple):
@@ -45,27 +46,37 @@ def unfitting_in(contest: Activity) -> list[Unfitting]:
 
 
 def _unfitting(assignment: Assignment, problem: ProblemWithoutFacts, results: Iterable[Judged]) -> Unfitting | None:
-    scored = [result for result in results if problem.points_of(result) is not None]
+    results = list(results)
+    without_maximum = [result for result in results if result.score and result.max_score is None]
     if problem.is_scaled:
-        if not any(result.score and result.max_score is None for result in scored):
+        if not without_maximum:
             return None
         sentence = f"Results are scaled to {format_points(problem.points)}, but a score without a maximum counts as it is."
         return Unfitting(assignment, problem, frozenset([None]), sentence)
 
     of_accepted: set[float] = set()
     of_others: set[float] = set()
-    for result in scored:
-        full = problem.full_points_of(result)
-        if full is not None:
+    for result in results:
+        if maximum := problem.maximum_of(result):
             has_no_numbers = result.verdict == ACCEPTED and result.score is None and result.max_score is None
-            (of_accepted if has_no_numbers else of_others).add(round(full, DIGITS))
-    numbers = of_accepted | of_others
-    if len(numbers) < 2:
-        return None
-    sentence = f"Its results count out of {_listed(numbers)}."
+            (of_accepted if has_no_numbers else of_others).add(round(maximum.points, DIGITS))
+    numbers: set[float | None] = set()
+    sentences = []
+    if len(of_accepted | of_others) > 1:
+        numbers.update(of_accepted, of_others)
+        sentences.append(_on_maxima(of_accepted, of_others))
+    worth = problem.seeing(results).worth
+    highest = max((problem.points_of(result) or 0 for result in without_maximum if not result.by_hand), default=0)
+    if worth is not None and round(highest, DIGITS) > round(worth, DIGITS):
+        numbers.add(None)
+        sentences.append(ABOVE_MAXIMUM.format(score=format_points(highest), worth=format_points(worth)))
+    return Unfitting(assignment, problem, frozenset(numbers), " ".join(sentences)) if sentences else None
+
+
+def _on_maxima(of_accepted: set[float], of_others: set[float]) -> str:
     if of_accepted and of_others - of_accepted:
-        sentence = f"Accepted gives {_listed(of_accepted)}, and other results count out of {_listed(of_others - of_accepted)}."
-    return Unfitting(assignment, problem, frozenset(numbers), sentence)
+        return f"Accepted gives {_listed(of_accepted)}, and other results count out of {_listed(of_others - of_accepted)}."
+    return f"Its results count out of {_listed(of_accepted | of_others)}."
 
 
 def _listed(numbers: set[float]) -> str:

@@ -148,6 +148,10 @@ class Problem:
         """Return it for a reader who sees these results too. That can change the `worth` that is shown, and nothing else."""
         return self
 
+    def worth_of(self, result: Judged) -> float | None:
+        """Return the maximum to show beside a result's points."""
+        return self.worth
+
     def points_of(self, result: Judged) -> float | None:
         """Return what a result gives; None if it tells no points."""
         if result.score is None:

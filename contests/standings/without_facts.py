@@ -48,14 +48,13 @@ class Maximum(NamedTuple):
 
 @dataclass(frozen=True)
 class ProblemWithoutFacts(Problem):
-    """`highest_full` and `highest_given` are those of the results that one reader sees. No result's points depend on them."""
+    """`maxima` are those that judges named in the results that one reader sees. No result's points depend on them."""
 
     is_scaled: bool = False
     recorded: RecordedWorth | None = None
-    highest_full: Maximum | None = None
-    highest_given: float = 0
-    is_unbounded: bool = False
-    """True if the reader sees a result from before the upgrade, and that found no highest score."""
+    maxima: frozenset[Maximum] = frozenset()
+    sees_earlier: bool = False
+    """True if the reader sees points that a judge gave before the upgrade."""
 
     @property
     def has_facts(self) -> bool:
@@ -64,35 +63,43 @@ class ProblemWithoutFacts(Problem):
     @property
     def shown(self) -> Maximum:
         """Return the maximum that this reader is shown."""
-        full = self.highest_full or Maximum(self.points, Measure.POINTS)
-        if self.highest_given > full.points:
-            return Maximum(self.highest_given, Measure.OWN)
-        return full
+        if self.maxima:
+            # Of two equal maxima, that of the problem's points sorts last.
+            return max(self.maxima)
+        if self.sees_earlier and self.as_recorded.worth is not None:
+            return self._earlier_maximum(self.as_recorded.worth)
+        return Maximum(self.points, Measure.POINTS)
 
     @property
     def worth(self) -> float | None:
-        return None if self.is_unbounded else self.shown.points
+        is_unbounded = self.sees_earlier and self.as_recorded.worth is None
+        return None if is_unbounded else self.shown.points
+
+    def worth_of(self, result: Judged) -> float | None:
+        own = self.maximum_of(result)
+        return own.points if own else self.worth
 
     def seeing(self, results: Iterable[Judged]) -> Self:
-        maxima = [self.highest_full] if self.highest_full else []
-        given, is_unbounded = self.highest_given, self.is_unbounded
-        for result in results:
-            points = self.points_of(result)
-            if points is None:
-                continue
-            given = max(given, points)
-            is_unbounded |= self.is_earlier(result) and self.as_recorded.worth is None
-            if maximum := self._shown_for(result):
-                maxima.append(maximum)
-        # Of two equal maxima, that of the problem's points sorts last.
-        return replace(self, highest_full=max(maxima, default=None), highest_given=given, is_unbounded=is_unbounded)
+        of_judges = [result for result in results if not result.by_hand]
+        maxima = self.maxima.union(filter(None, map(self.maximum_of, of_judges)))
+        sees_earlier = any(self.is_earlier(result) and self.points_of(result) is not None for result in of_judges)
+        return replace(self, maxima=maxima, sees_earlier=self.sees_earlier or sees_earlier)
 
-    def _shown_for(self, result: Judged) -> Maximum | None:
-        if earlier := self._earlier_problem(result):
-            if earlier.worth is None:
-                return None
-            return Maximum(earlier.worth, Measure.POINTS if earlier.is_pass_fail else Measure.OWN)
-        return self._maximum_of(result)
+    def maximum_of(self, result: Judged) -> Maximum | None:
+        """Return a result's own maximum, as points. None if it names none."""
+        has_no_numbers = result.score is None and result.max_score is None
+        # Judges of any scale give this to a program that does not compile.
+        has_nothing_of_one = result.max_score == PASS_FAIL and not result.score
+        if result.verdict != ACCEPTED and not result.by_hand and (has_no_numbers or has_nothing_of_one):
+            return None
+        if not self.is_earlier(result):
+            return self._maximum_of(result)
+        full = self.full_points_of(result)
+        return None if full is None else self._earlier_maximum(full)
+
+    def _earlier_maximum(self, full: float) -> Maximum:
+        is_share = self.as_recorded.is_pass_fail and full == self.points
+        return Maximum(full, Measure.POINTS if is_share else Measure.OWN)
 
     def reported(self, result: Judged, at: datetime) -> Judged:
         is_earlier = self.recorded is not None and at < self.recorded.since

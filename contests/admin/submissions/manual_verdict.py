@@ -1,7 +1,6 @@
 """The dialog that sets a verdict by hand."""
 
 import math
-import re
 from collections.abc import Iterator
 from typing import Any
 from uuid import UUID
@@ -14,12 +13,12 @@ from config.shared.admin import html
 from config.shared.admin.forms import ReasonForm
 from config.shared.database import database_now
 from contests.access import EVERYTHING
-from contests.admin.submissions.shown_maximum import FIELD, keep_maximum, out_of
+from contests.admin.submissions.shown_maximum import FIELD, NUMBER, OUT_OF, keep_maximum, out_of
 from contests.models import ContestSubmission
 from contests.registry import GRADEBOOK
 from contests.scoreboard.board import board_of
 from contests.scoreboard.facts import present_points, version_points
-from contests.scoreboard.submissions import points_of
+from contests.scoreboard.submissions import points_of, reported_for
 from contests.site.submissions import VERDICTS
 from contests.standings.compute import ACCEPTED, FREE, Scoring
 from contests.standings.points import PASS_FAIL, format_points
@@ -27,7 +26,6 @@ from judging.models import Result, Submission
 from runners.agent.rules.verdicts import SKIPPED
 
 PARTIAL = "Partial"
-_NUMBER = re.compile(r"[0-9]{1,12}([.,][0-9]{1,2})?")
 
 
 def can_be_overruled(row: Submission) -> bool:
@@ -43,7 +41,7 @@ class SetVerdictForm(ReasonForm):
         choices=[("", "Choose one"), *((word, word) for word in (ACCEPTED, *VERDICTS) if word != SKIPPED)], widget=UnfoldAdminSelectWidget
     )
     points = forms.CharField(required=False, max_length=2000, widget=UnfoldAdminTextInputWidget)
-    field_order = ("verdict", "points", "reason")
+    field_order = ("verdict", "points", OUT_OF, "reason")
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -53,12 +51,15 @@ class SetVerdictForm(ReasonForm):
         board = board_of(self.obj.lane.assignment.round.activity, EVERYTHING, now=database_now())
         lane = str(self.obj.lane_id)
         self.problem = board.problems[lane]
-        self.maximum = keep_maximum(self, self.problem)
+        reported = None if self.problem.has_facts else reported_for([str(self.obj.id)]).get(str(self.obj.id))
+        self.maximum = keep_maximum(self, self.problem, reported=reported)
+        self.order_fields(self.field_order)
         self.version = present_points([self.obj.lane.assignment])[lane]
         self.subtasks = self._subtask_points() if board.scoring is Scoring.SUBTASKS else []
         self.fields["points"].help_text = self._help()
         if not board.has_points:
             del self.fields["points"]
+            self.fields.pop(OUT_OF, None)
 
     def _way_to_grade(self) -> Iterator[object]:
         """Point to the grade by hand, which a teacher who sets points most often means."""
@@ -97,7 +98,7 @@ class SetVerdictForm(ReasonForm):
 
     def _help(self) -> str:
         if self.maximum:
-            total = f"{out_of(self.maximum)} Empty: all for Accepted, none for a rejection."
+            total = f"{out_of(self, self.maximum)} Empty: all for Accepted, none for a rejection."
         elif self.problem.worth is None:
             total = "This problem has no highest score. Empty: none for a rejection."
         else:
@@ -128,7 +129,7 @@ class SetVerdictForm(ReasonForm):
         """Return the total, or the points of each subtask; nothing for an empty field."""
         text = self.cleaned_data["points"]
         parts = [part.strip() for part in text.split("+")] if text else []
-        if not all(map(_NUMBER.fullmatch, parts)):
+        if not all(map(NUMBER.fullmatch, parts)):
             raise forms.ValidationError("Write a number with at most two decimals, such as 40 or 12.5.")
         points = [float(part.replace(",", ".")) for part in parts]
         if len(points) > 1:
@@ -136,8 +137,6 @@ class SetVerdictForm(ReasonForm):
         total = math.fsum(points)
         if self.maximum is None:
             total = _within(total, self.problem.worth, "This problem")
-        elif format_points(total) == format_points(self.maximum.points):
-            total = self.maximum.points
         return [total] if len(points) == 1 else points
 
     def _within_subtasks(self, points: list[float]) -> list[float]:
@@ -159,15 +158,17 @@ class SetVerdictForm(ReasonForm):
         if cleaned_data.get("points") == []:
             if cleaned_data.get("verdict") == PARTIAL:
                 self.add_error("points", "Say how many points this partial solution gets.")
-            elif is_accepted and self.problem.worth is None:
+            elif is_accepted and self.maximum is None and self.problem.worth is None:
                 self.add_error("points", "This problem has no highest score. Say how many points the solution gets.")
         cleaned_data.pop(FIELD, None)
-        max_score, measure = self.maximum or (self.problem.worth, "")
+        max_score, measure = cleaned_data.pop(OUT_OF, None) or self.maximum or (self.problem.worth, "")
         if max_score == 0 and not (self.maximum and any(cleaned_data.get("points") or ())):
             # No share can be kept of nothing, so a problem of 0 points counts as pass-fail.
             max_score = PASS_FAIL
         usual = max_score if is_accepted and max_score else 0.0
         points = cleaned_data.get("points") or [usual]
+        if max_score and list(map(format_points, points)) == [format_points(max_score)]:
+            points = [max_score]
         return cleaned_data | {"points": points, "max_score": max_score, "measure": measure, "version": self._version_id}
 
 

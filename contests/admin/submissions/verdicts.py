@@ -109,7 +109,7 @@ def _part_of_points(judged: Judged, problem: Problem | None, points: float | Non
         return ""
     if problem is None or points is None:
         return points_of(score, max_score) if max_score and score != max_score else ""
-    worth = problem.seeing([judged]).worth
+    worth = problem.worth_of(judged)
     return "" if points == worth else points_of(points, worth)
 
 

@@ -1,6 +1,5 @@
 """The forms that grade one cell of Progress, and that take its grade back."""
 
-import re
 from collections.abc import Iterator
 from dataclasses import dataclass
 from functools import cached_property
@@ -15,12 +14,13 @@ from config.shared.admin import html
 from config.shared.admin.forms import ActionForm
 from config.shared.database import database_now
 from contests.access import is_frozen
-from contests.admin.submissions.shown_maximum import keep_maximum, out_of
+from contests.admin.submissions.shown_maximum import NUMBER, OUT_OF, keep_maximum, out_of
 from contests.models import Activity, Assignment, ManualGrade, Participant
 from contests.models.options import is_class
 from contests.schedule.prepare import ONLY_PART
 from contests.scoreboard.board import assignments_of
 from contests.standings.points import DIGITS, Judged, Problem, format_points
+from contests.standings.without_facts import Maximum
 from judging.text import many
 
 MOST_CHARACTERS = 1000
@@ -28,7 +28,6 @@ LEAVES_FROZEN_SCOREBOARD = (
     "The frozen scoreboard shows this grade. If you change it or take it back, "
     "that cell shows the submissions from before the freeze instead."
 )
-_POINTS = re.compile(r"[0-9]{1,12}([.,][0-9]{1,2})?")
 
 
 @dataclass(frozen=True, slots=True)
@@ -102,16 +101,17 @@ class GradeForm(CellForm):
         if not (has_weeks and self.obj.others_without_grade()):
             del self.fields["whole_part"]
         problem, grade = self.obj.problem, self.grade
-        self.maximum = keep_maximum(self, problem)
+        given = Judged.of_grade(grade.points, grade.max_score, grade.measure) if grade and grade.points is not None else None
+        self.maximum = keep_maximum(self, problem, given=given)
+        self.order_fields(["points", OUT_OF])
         if self.maximum:
-            self.fields["points"].help_text = f"{out_of(self.maximum)} Nothing is deducted from them for late work."
+            self.fields["points"].help_text = f"{out_of(self, self.maximum)} Nothing is deducted from them for late work."
         elif problem.worth is not None:
             self.fields["points"].help_text = f"0 to {format_points(problem.worth)}. Nothing is deducted from them for late work."
         if grade is None:
             return
         self.initial.update(excused=grade.points is None, note=grade.note)
-        if grade.points is not None:
-            given = Judged.of_grade(grade.points, grade.max_score, grade.measure)
+        if given:
             self.initial["points"] = format_points(problem.points_of(given) or 0)
 
     def get_refusal(self) -> str:
@@ -141,7 +141,7 @@ class GradeForm(CellForm):
         text, worth = self.cleaned_data["points"], self.obj.problem.worth
         if not text:
             return None
-        if not _POINTS.fullmatch(text):
+        if not NUMBER.fullmatch(text):
             raise forms.ValidationError("Give a number such as 80 or 7.5, with at most two decimals.")
         points = float(text.replace(",", "."))
         if self.maximum is None and worth is not None and points > round(worth, DIGITS):
@@ -159,14 +159,15 @@ class GradeForm(CellForm):
             self.add_error("points", "Empty this field, or switch off Excused.")
         elif not cleaned_data["excused"] and cleaned_data["points"] is None:
             self.add_error("points", "Give points, or switch on Excused.")
-        return cleaned_data | {"grade": self._to_store(cleaned_data.get("points"))}
+        return cleaned_data | {"grade": self._to_store(cleaned_data.get("points"), cleaned_data.get(OUT_OF))}
 
-    def _to_store(self, points: float | None) -> dict[str, Any]:
+    def _to_store(self, points: float | None, answer: Maximum | None) -> dict[str, Any]:
         """Return points and highest score. Untouched points stay as stored, also if the problem's worth has changed since."""
         typed = None if points is None else format_points(points)
-        if self.grade and typed == self.initial.get("points"):
+        has_same_maximum = answer is None or format_points(answer.points) == self.initial[OUT_OF]
+        if self.grade and typed == self.initial.get("points") and has_same_maximum:
             return {"points": self.grade.points, "max_score": self.grade.max_score, "measure": self.grade.measure}
-        max_score, measure = self.maximum or (self.obj.problem.worth, "")
+        max_score, measure = answer or self.maximum or (self.obj.problem.worth, "")
         return {"points": points, "max_score": max_score, "measure": measure}
 
 

@@ -84,6 +84,7 @@ class Play:
         self.course = Course(scoring=scoring)
         self.course.add()
         self.contest = self.course.contest
+        self.own_problem = Assignment.objects.get()
         packages.add(self.contest, io.BytesIO(echo_package(points=70)), name="echo.zip")
         self.reader = self.contest.participants.get()
         self.rival = factories.ParticipantFactory(activity=self.contest)
@@ -134,3 +135,62 @@ def test_a_rival_changes_neither_a_teams_cells_nor_what_it_reads_in_the_freeze(d
 
     rulings.disqualify(play.rival.id, by="user:1", reason="Copied")
     assert play.cells() == cells
+
+
+def by_hand(play, rng, sent):
+    """Let the teacher give the rival a grade or a verdict, which can be a bonus. Return what was posted."""
+    typed = {"points": str(rng.choice([0, 7, 20, 25, 130, 900]))}
+    if rng.random() < 0.5:
+        address = reverse("jury_grade", args=["course", play.rival.id, play.own_problem.lane_id])
+    else:
+        address = reverse("admin:judging_submission_set_verdict", args=[rng.choice(sent)])
+        typed = rng.choice([typed, {}]) | {"verdict": rng.choice(["Accepted", "Wrong answer"]), "reason": "Read again"}
+    answer = play.course.jury.post(address, typed)
+    assert answer.status_code == 302, words(answer)
+    return typed
+
+
+def as_others_are_graded(play, own):
+    """Return the reader's cells, scores, submissions and rows of the exports, with their headings."""
+    course = play.course
+    tables = [course.jury.get(f"/admin/contest/course/grades.csv{query}").getvalue().decode() for query in ("", "?layout=canvas")]
+    rows = [row for table in tables for row in table.splitlines() if play.rival.name not in row]
+    scores = course.script.get(f"{API}/teams/{play.reader.id}/scores").json()["scores"]
+    told = course.team.get(f"{API}/submissions/{own}").json()
+    return play.cells(), rows, scores, told.get("points"), told.get("maxPoints")
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("seed", range(12))
+def test_while_the_judges_maxima_agree_points_by_hand_change_nothing_for_others(transactional_db, seed):
+    rng = random.Random(seed)
+    play = Play(rng.choice([Scoring.BEST, Scoring.SUBTASKS]))
+    most = [20, None, 1, 400][seed % 4]
+    full = most or 100
+    nothing = [("Compilation error", 0, 1), ("Wrong answer", None, None), ("Wrong answer", 0, None)]
+    scored = [("Accepted", full, most), ("Wrong answer", full / 2, most)]
+    own = play.send(play.reader, play.own_problem, rng.choice(scored if seed < 8 else nothing))
+    sent = [play.send(play.rival, play.own_problem, rng.choice(results)) for results in (scored, nothing)]
+    before = as_others_are_graded(play, own)
+
+    for _ in range(6):
+        typed = by_hand(play, rng, sent)
+        assert as_others_are_graded(play, own) == before, typed
+    play.send(play.rival, play.own_problem, ("Accepted", full + 30, None))
+    assert as_others_are_graded(play, own) == before
+
+
+@pytest.mark.exhaustive
+def test_a_bonus_leaves_the_exported_maximum_and_lets_full_points_solve(transactional_db):
+    play = Play(Scoring.BEST)
+    third = factories.ParticipantFactory(activity=play.contest)
+    for team in (play.reader, play.rival):
+        play.send(team, play.own_problem, ("Accepted", 20, 20))
+
+    for team, points in ((play.rival, 25), (third, 20)):
+        play.course.jury.post(reverse("jury_grade", args=["course", team.id, play.own_problem.lane_id]), {"points": points})
+
+    board = board_of(play.contest, EVERYTHING, now=database_now())
+    cells = [board.row_of(team.id).cells[str(play.own_problem.lane_id)] for team in (play.reader, play.rival, third)]
+    assert [(cell.score, cell.solved) for cell in cells] == [(20, True), (25, True), (20, True)]
+    assert "Golf (20)" in play.course.jury.get("/admin/contest/course/grades.csv").getvalue().decode()

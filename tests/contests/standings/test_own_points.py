@@ -9,7 +9,7 @@ from django.urls import reverse
 
 from config.shared.database import database_now
 from contests.access import EVERYTHING
-from contests.models import Activity, Assignment, ManualGrade
+from contests.models import Activity, Assignment, ManualGrade, ManualVerdict
 from contests.models.problems import OwnJudge
 from contests.scoreboard.board import board_of
 from contests.scoreboard.earlier_worth import record_worth
@@ -87,11 +87,17 @@ def test_our_rejections_are_the_runners():
         ([(WRONG, 0, 3), (OK, None, None)], (100, Measure.POINTS)),
         ([(WRONG, 0, 100), (OK, None, None)], (100, Measure.POINTS)),
         ([(WRONG, 0, 0), (OK, 7, None)], (100, Measure.POINTS)),
-        ([(WRONG, 0, 20), (OK, 500, None)], (500, Measure.OWN)),
+        ([(WRONG, 0, 20), (OK, 500, None)], (20, Measure.OWN)),
+        ([(OK, 130, None), (OK, 100, None)], (100, Measure.POINTS)),
+        ([(OK, 20, 20), (WRONG, 0, 1), ("Compilation error", None, 1)], (20, Measure.OWN)),
+        ([(OK, 20, 20), (WRONG, 0.5, 1)], (100, Measure.POINTS)),
+        ([(WRONG, None, 20)], (20, Measure.OWN)),
+        ([(OK, 20, 20), (OK, 25, 20, True, "", None, Measure.OWN)], (20, Measure.OWN)),
+        ([(OK, 20, 20), (OK, 80, 100, True, "", None, Measure.POINTS)], (20, Measure.OWN)),
         ([(OK, 5, 20), (WRONG, None, None), (WRONG, 0, 3)], (20, Measure.OWN)),
     ],
 )
-def test_the_shown_maximum_is_the_highest_that_was_seen(results, shown):
+def test_the_shown_maximum_is_the_highest_that_a_judge_named(results, shown):
     one_by_one = PLAIN
     for one in results:
         one_by_one = one_by_one.seeing([Judged(*one)])
@@ -284,8 +290,7 @@ def test_a_grade_keeps_the_maximum_that_its_form_showed(course, tmp_path):
 
     assert ManualGrade.objects.values_list("points", "max_score").get() == (3, 4)
     assert points(course) == 3
-    heading = next(csv.reader(io.StringIO(course.jury.get("/admin/contest/course/grades.csv").getvalue().decode())))
-    assert "Golf (20)" in heading
+    assert "Golf (20)" in exported_heading(course)
     course.act("adjust", letter="A", color="#000000", points=10, is_scaled="on", reason="Less")
     assert points(course) == 7.5
     assert checked(publish(course.contest), tmp_path).startswith("equal")
@@ -314,6 +319,112 @@ def test_a_verdict_out_of_the_points_keeps_its_share_and_has_no_limit(course, tm
 
     assert points(course) == 12
     assert checked(publish(course.contest), tmp_path).startswith("equal")
+
+
+def verdict_address(sent):
+    return reverse("admin:judging_submission_set_verdict", args=[sent])
+
+
+def exported_heading(course):
+    return next(csv.reader(io.StringIO(course.jury.get("/admin/contest/course/grades.csv").getvalue().decode())))
+
+
+@pytest.mark.exhaustive
+def test_a_submission_is_shown_and_accepted_out_of_its_own_maximum(course, tmp_path):
+    sent = course.judge(WRONG, score=2, maxScore=3)["submissionId"]
+    rival_gets(course, WRONG, score=1, maxScore=700)
+    assert "2 of 3 points" in words(course.team.get(reverse("submission_page", args=["course", sent])))
+    assert "2 of 3" in words(course.jury.get(reverse("jury_submissions", args=["course"])))
+
+    for verdict, given in ((WRONG, 0), (OK, 3)):
+        fields = opened(course, verdict_address(sent))
+        assert "out_of" not in fields
+        course.jury.post(verdict_address(sent), fields | {"verdict": verdict, "reason": "Read again"})
+        told = course.team.get(f"{API}/submissions/{sent}").json()
+        assert (told["points"], told["maxPoints"]) == (given, 3)
+
+    assert points(course) == 3
+    assert checked(publish(course.contest), tmp_path).startswith("equal")
+
+
+@pytest.mark.exhaustive
+def test_a_rivals_score_in_the_freeze_gives_no_points_by_hand(course):
+    sent = course.judge(WRONG, score=0)["submissionId"]
+    Activity.objects.update(freeze_at=database_now(), closes_at=database_now() + timedelta(hours=1))
+    rival_gets(course, OK, score=730)
+
+    course.jury.post(verdict_address(sent), opened(course, verdict_address(sent)) | {"verdict": OK, "reason": "Read again"})
+
+    assert points(course) == 100
+    assert "730" not in words(course.team.get(reverse("scoreboard", args=["course"])))
+
+
+@pytest.mark.exhaustive
+def test_nothing_of_one_asks_no_question_and_leaves_a_grade_out_of_the_judges_maximum(course):
+    course.judge("Compilation error", score=0, maxScore=1)
+    rival_gets(course, OK, score=20, maxScore=20)
+    fields = opened(course, grade_address(course))
+    assert "out_of" not in fields
+
+    course.jury.post(grade_address(course), fields | {"points": "18"})
+
+    assert "do not fit" not in overview(course)
+    assert "Golf (20)" in exported_heading(course)
+    course.act("adjust", letter="A", color="#000000", points=20, reason="As the judge")
+    assert points(course) == 18
+
+
+@pytest.mark.exhaustive
+def test_a_verdict_by_hand_does_not_take_away_the_maximum_that_the_judge_named(course):
+    sent = course.judge(WRONG, score=3, maxScore=20)["submissionId"]
+
+    course.jury.post(verdict_address(sent), {"verdict": OK, "points": "25", "reason": "A bonus"})
+
+    assert course.cell() == (25, True)
+    assert "Golf (20)" in exported_heading(course)
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize(
+    ("answer", "stored"),
+    [({"out_of": "3"}, (3, "own")), ({"out_of": "7,5"}, (7.5, "own")), ({"out_of": ""}, (100, "points")), ({}, (100, "points"))],
+)
+def test_the_forms_ask_out_of_how_many_if_the_judges_maxima_differ(course, answer, stored):
+    sent = course.judge(WRONG)["submissionId"]
+    rival_gets(course, OK, score=3, maxScore=3)
+    rival_gets(course, WRONG, score=1, maxScore=700)
+
+    for address, typed in ((verdict_address(sent), {"verdict": OK, "reason": "Read again"}), (grade_address(course), {"points": "2"})):
+        assert "Out of how many? " in words(course.jury.get(address))
+        fields = opened(course, address)
+        assert fields.pop("out_of") in ("100", ["100"])
+        assert "Give a number above 0" in words(course.jury.post(address, fields | typed | {"out_of": "0"}))
+        course.jury.post(address, fields | typed | answer)
+
+    assert ManualVerdict.objects.values_list("score", "max_score", "measure").get() == (stored[0], *stored)
+    assert ManualGrade.objects.values_list("points", "max_score", "measure").get() == (2, *stored)
+    course.jury.post(grade_address(course), opened(course, grade_address(course)) | {"note": "Well done"})
+    assert ManualGrade.objects.values_list("max_score", "measure", "note").get() == (*stored, "Well done")
+    course.jury.post(grade_address(course), opened(course, grade_address(course)) | {"out_of": "2"})
+    assert ManualGrade.objects.values_list("points", "max_score").get() == (2, 2)
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize(("answer", "given", "maximum"), [("set", 150, 150), ("leave", 100, 100)])
+def test_a_score_above_the_problems_maximum_raises_a_question_and_no_maximum(course, answer, given, maximum):
+    course.judge(score=100)
+    assert "do not fit" not in overview(course)
+    rival_gets(course, OK, score=130)
+    warning = "Its judge gave 130 without a maximum, but pages and exports count out of 100."
+    assert warning in overview(course)
+    assert warning in words(course.jury.get(reverse("jury_progress", args=["course"])))
+    assert "Golf (100)" in exported_heading(course)
+
+    course.act("fit_points", answer=answer, points=given)
+
+    assert "do not fit" not in overview(course)
+    assert f"Golf ({maximum})" in exported_heading(course)
+    assert points(course) == 100
 
 
 @pytest.mark.exhaustive
@@ -369,7 +480,10 @@ def test_a_hidden_scoreboard_tells_no_other_teams_maximum(course):
 
     assert course.team.get(f"{API}/submissions/{sent}").json()["maxPoints"] == 4
     assert "1 of 4 points" in words(course.team.get(reverse("submission_page", args=["course", sent])))
-    assert course.script.get(f"{API}/submissions/{sent}").json()["maxPoints"] == 30
+    course.send("b+")
+    without_maximum = course.judge(WRONG, score=2)["submissionId"]
+    assert course.team.get(f"{API}/submissions/{without_maximum}").json()["maxPoints"] == 4
+    assert course.script.get(f"{API}/submissions/{without_maximum}").json()["maxPoints"] == 30
 
 
 @pytest.mark.exhaustive
