@@ -7,7 +7,7 @@ from typing import Any
 from uuid import UUID
 
 from judging.ledger.replay import format_1
-from judging.rules.failures import FOR_OWN_RUNNERS, OUT_OF_TIME
+from judging.rules.failures import FOR_OWN_RUNNERS, LOST_FILE, OUT_OF_TIME
 from judging.rules.job import Illegal, JobRow, Move, Scalar
 from judging.rules.states import Cause, JobState, RecordType
 from judging.rules.wording import reworded
@@ -143,6 +143,8 @@ _WHY = {
 
 
 def _report(data: Mapping[str, Scalar]) -> str:
+    if data.get("reason") == LOST_FILE:
+        return "The server could not deliver a submitted file."
     if data.get("unjudgeable"):
         return "Reported that no runner can judge it."
     return f"Reported: {data.get('verdict')}." if data.get("judged") else "Reported an infrastructure failure."

@@ -36,6 +36,6 @@ def open_sent_file(file: StoredFile, *, job: UUID, runner: UUID) -> IO[bytes]:
         locked = lock_job(job)
         row = locked.jobs[job]
         if row.state is JobState.RUNNING and row.runner == runner and row.outcome is None:
-            give_up(locked, row, said, reason=LOST_FILE)
+            give_up(locked, row, said, reason=LOST_FILE, actor="system")
             locked.write()
     raise NotFound(LOST_FILE)

@@ -276,7 +276,7 @@ def judge(locked: LockedThread, row: JobRow, said: Report) -> Reported:
     verdict = verdict_in(said)
     _attach_all(locked, row, said)
     result = result_of(locked, row, said, verdict=verdict)
-    after = _finish(locked, row, result, said, judged=True, reason=None)
+    after = _finish(locked, row, result, said, judged=True, reason=None, actor=f"runner:{row.runner}")
     store(locked, result)
     # Now and not with the write, which locks the lane: the runner comes first, as in report.sql.
     with prepared_cursor() as cursor:
@@ -325,22 +325,22 @@ def _fail(locked: LockedThread, row: JobRow, said: Report) -> Reported:
         cause = Cause.INFRASTRUCTURE
         locked.move(row.id, RecordType.REQUEUED, actor=actor, cause=cause, token=str(row.token), reason=reason)
         return Reported(None, locked.returned(row.id, actor=actor).state, duplicate=False)
-    return give_up(locked, row, said, reason=reason)
+    return give_up(locked, row, said, reason=reason, actor=actor)
 
 
-def give_up(locked: LockedThread, row: JobRow, said: Report, *, reason: str) -> Reported:
+def give_up(locked: LockedThread, row: JobRow, said: Report, *, reason: str, actor: str) -> Reported:
     """End a held job with a result that has neither verdict nor score."""
     result = result_of(locked, row, said, verdict="")
-    after = _finish(locked, row, result, said, judged=False, reason=reason)
+    after = _finish(locked, row, result, said, judged=False, reason=reason, actor=actor)
     store(locked, result)
     return Reported(result.id, after.state, duplicate=False)
 
 
-def _finish(locked: LockedThread, row: JobRow, result: Result, said: Report, *, judged: bool, reason: str | None) -> JobRow:
+def _finish(locked: LockedThread, row: JobRow, result: Result, said: Report, *, judged: bool, reason: str | None, actor: str) -> JobRow:
     """The record that ends the job."""
     assert row.token is not None
     data = data_of(said, token=row.token, result=result.id, salt=result.salt, verdict=result.verdict, judged=judged, reason=reason)
-    return locked.move(row.id, RecordType.REPORTED, actor=f"runner:{row.runner}", **data)
+    return locked.move(row.id, RecordType.REPORTED, actor=actor, **data)
 
 
 def _attach_all(locked: LockedThread, row: JobRow, said: Report) -> None:

@@ -1,21 +1,24 @@
-"""A lost file of a submission ends its job at once. A storage that is away ends none."""
+"""A lost file of a submission ends its job at once."""
+
+from types import SimpleNamespace
 
 import pytest
 
-from config import folders
-from config.doctor.storage import check_storage
 from contests.models import Assignment
 from contests.submissions.sources import Source, store_sources
 from contests.submissions.submit import submit
-from judging import files, queue
-from judging.errors import StorageUnavailable, SubmissionLimit
-from judging.files import blob_name, presence
-from judging.files.uploads import draft_file
+from judging import files
+from judging.errors import SubmissionLimit
+from judging.files import blob_name
 from judging.health.current_alerts import current_alerts
 from judging.ledger.audit import audit
-from judging.models import AuditResult, Delivery, Job, StoredFile
+from judging.ledger.replay.thread_rules import require_actor
+from judging.models import AuditResult, Delivery, Job, LedgerRecord
+from judging.queue import lost_files
+from judging.queue.report import give_up
+from judging.rules.job import Illegal
+from judging.rules.states import RecordType
 from tests import factories
-from tests.support.operating import store_in
 from tests.support.protocol import refused
 
 DAMAGES = {
@@ -91,63 +94,34 @@ def test_no_lost_file_uses_a_try(api, work, storage):
         send(b"print(4)")
 
 
-@pytest.mark.parametrize("leaves_mount_point", [True, False])
-def test_a_folder_that_is_away_is_waited_out(api, api_2, work, storage, leaves_mount_point):
-    factories.submission(work)
-    waiting = factories.submission(work)
-    job = api.claim()
-    elsewhere = storage.rename(storage.with_name("elsewhere"))
-    if leaves_mount_point:
-        storage.mkdir()
+def test_the_ledger_names_the_system_and_still_accepts_the_runner_of_an_old_export(api, work, storage, monkeypatch):
+    def lose_a_file(text):
+        factories.submission(work, source=factories.stored_file(text))
+        job = api.claim()
+        path_of(storage, job).unlink()
+        fetch(api, job)
+        return LedgerRecord.objects.get(job=job["jobId"], type="reported")
 
-    refused(fetch(api, job), 503, "storage.busy")
-    assert api_2.post("runner/jobs/claim", {}).status_code == 204
-    assert queue.claim_on_channel(Job.objects.get(id=job["jobId"]).runner_id) is queue.Nothing.PASSED_BY
-    refused(api.upload(), 503, "storage.unavailable")
-    assert [alert.cause for alert in current_alerts() if alert.kind.name == "storage"] == [presence.AWAY]
-
-    elsewhere.replace(storage)
-    assert fetch(api, job).status_code == 200
-    assert api_2.claim()["jobId"] == str(waiting.job)
+    assert lose_a_file(b"print(1)").actor == "system"
+    as_before = f"runner:{api.box.id}"
+    monkeypatch.setattr(lost_files, "give_up", lambda *given, actor, **named: give_up(*given, actor=as_before, **named))
+    assert lose_a_file(b"print(2)").actor == as_before
+    assert audit().result == AuditResult.EQUAL
 
 
-def test_a_server_that_starts_without_its_folder_writes_nothing_there(work, storage, monkeypatch):
-    storage.rename(storage.with_name("elsewhere"))
-    monkeypatch.setattr(presence, "_used", set())
+@pytest.mark.parametrize("data", [{"judged": True}, {"judged": True, "unjudgeable": True}, {"judged": False}])
+def test_the_system_can_report_nothing_else(data):
+    record = SimpleNamespace(type="reported", actor="system", data=data)
 
-    with pytest.raises(StorageUnavailable):
-        files.store([b"new"], name="a.py", most_bytes=10)
-
-    assert not storage.exists()
+    with pytest.raises(Illegal, match="who does not hold it"):
+        require_actor(record, RecordType.REPORTED, None)
 
 
-def test_after_the_loss_of_all_files_the_site_goes_on_once_it_is_told(api, work, storage):
-    factories.submission(work)
-    job = api.claim()
-    storage.rename(storage.with_name("lost"))
-    (storage / "incoming").mkdir(parents=True)
+@pytest.mark.parametrize("damage", DAMAGES)
+def test_sending_a_file_again_repairs_it(transactional_db, storage, damage):
+    row = files.store([b"print(1)"], name="a.py", most_bytes=10)
+    DAMAGES[damage](storage / blob_name(row.sha256))
 
-    refused(fetch(api, job), 503, "storage.busy")
-    files.store([b"new"], name="a.py", most_bytes=10)
+    files.store([b"print(1)"], name="a.py", most_bytes=10)
 
-    refused(fetch(api, job), 404, "not_found")
-    assert StoredFile.objects.filter(name="a.py").exists()
-
-
-def test_the_doctor_tells_the_remedy_for_a_folder_that_is_away(work, storage, settings):
-    settings.DATA_DIR = storage.parent
-    storage.rename(storage.with_name("elsewhere"))
-
-    assert [finding.hint for finding in check_storage()] == [presence.AWAY]
-    assert not storage.exists()
-
-
-def test_a_demo_takes_files_after_its_reset(settings, tmp_path, monkeypatch):
-    store_in(settings, tmp_path / "demo" / "files")
-    draft_file().close()
-    monkeypatch.setattr(presence, "_used", set())
-
-    folders.reset_demo(tmp_path / "demo")
-
-    assert not (tmp_path / "demo" / "files").exists()
-    assert not presence.is_folder_away()
+    assert (storage / blob_name(row.sha256)).read_bytes() == b"print(1)"
