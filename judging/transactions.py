@@ -10,8 +10,9 @@ from django.db import IntegrityError, InterfaceError, OperationalError, connecti
 from django.db.models import Model, ProtectedError, QuerySet
 
 from config.db_backend.call import Unanswered, limited
-from config.db_backend.sqlstate import BUSY, DUPLICATE, cause_of, sqlstate_of
+from config.db_backend.sqlstate import BUSY, DISK_FULL, DUPLICATE, cause_of, sqlstate_of
 from config.shared.atomic import IS_JOINT, atomic, joint
+from config.shared.errors import NotStored
 from config.shared.signing import sign, signer
 from judging.errors import StillUsed, StorageBusy, StorageUnavailable
 
@@ -127,6 +128,8 @@ def storage_refusal(error: Exception) -> StorageBusy | StorageUnavailable:
         return StorageUnavailable(UNANSWERED)
     if sqlstate_of(error) in BUSY:
         return StorageBusy(f"{cause_of(error)}; nothing was changed, try again.")
+    if sqlstate_of(error) == DISK_FULL:
+        return NotStored(f"{cause_of(error)}, so this was not stored; send it again later.")
     return StorageUnavailable(f"{cause_of(error)}; try again.")
 
 

@@ -6,13 +6,16 @@ would keep everybody else waiting, and each session they leave behind would hold
 
 import os
 import threading
-from contextlib import closing
+from contextlib import closing, suppress
+from pathlib import Path
 from time import monotonic, sleep
 from typing import Any, NamedTuple
 
 import psycopg
 import structlog
+from django.conf import settings
 from django.db import connections
+from psycopg.errors import DiskFull, UndefinedTable
 
 from config.db_backend import call
 from config.db_backend.call import ReadOnly, Unanswered
@@ -39,11 +42,21 @@ class Trouble(NamedTuple):
 SILENT = Trouble("The database does not answer.", reading=False)
 UNCONFIRMED = Trouble("The database confirms no write: its disk, or the standby that must have each write, does not answer.", reading=True)
 READ_ONLY = Trouble("The database takes no writes: it is a standby, or read-only, as some are when their disk is full.", reading=True)
-_OF_ERROR: dict[type[Exception], Trouble] = {Unanswered: UNCONFIRMED, ReadOnly: READ_ONLY}
+FULL = Trouble("The database is full: its disk has no room, or it has reached its size limit.", reading=True)
+_OF_ERROR: dict[type[Exception], Trouble] = {Unanswered: UNCONFIRMED, ReadOnly: READ_ONLY, DiskFull: FULL}
 
 # A logical message is allowed in a read-only transaction, so it proves too little.
 _IS_READ_ONLY = """
 SELECT current_setting('transaction_read_only')::boolean OR NOT has_table_privilege(to_regclass('judging_ledgerrecord'), 'INSERT')
+"""
+
+# Every submission writes to this table, and the site's role can make none of its own. The record is never committed.
+# PostgreSQL cannot compress its 64 kB.
+_SIZE = "SELECT pg_table_size('judging_ledgerrecord')"
+_LARGE_RECORD = """
+INSERT INTO judging_ledgerrecord (id, thread, n, at, v, type, job, actor, data, after, hash)
+SELECT -pg_backend_pid(), gen_random_uuid(), 1, now(), 1, '', gen_random_uuid(), '', '{}', '', string_agg(uuid_send(gen_random_uuid()), '')
+FROM generate_series(1, 4096)
 """
 
 
@@ -56,6 +69,7 @@ class _Known:
 
     changed = threading.Condition()
     proving = False
+    may_be_full = False
     connecting: float | None = None
     of_writes: Trouble | None = None
     answered = 0.0
@@ -104,6 +118,28 @@ def suspect() -> None:
             threading.Thread(target=_prove_until_it_holds, name="availability", daemon=True).start()
 
 
+def suspect_full() -> None:
+    """Call this after the database has refused something for lack of room. The proof then needs a new page."""
+    _Known.may_be_full = True
+    # The machine's other processes may write nothing for a while, and must not say that all is well.
+    with suppress(OSError):
+        _full_note().touch()
+    suspect()
+
+
+def _full_note() -> Path:
+    return settings.DATA_DIR / "database-full"
+
+
+def _may_be_full() -> bool:
+    return _Known.may_be_full or os.path.exists(_full_note())  # noqa: PTH110 - `Path.exists` raises if the folder fails
+
+
+def is_full(*, within: float) -> bool:
+    """Return True if the database is full. That costs nothing unless it has refused a write on this machine."""
+    return _may_be_full() and ask(within=within) is FULL
+
+
 def ask(*, within: float) -> Trouble | None:
     """Return what is wrong, None when a write has just been proven. Answers within so many seconds."""
     suspect()
@@ -115,8 +151,8 @@ def ask(*, within: float) -> Trouble | None:
 def must_answer() -> None:
     """Refuse a call at once while the database is known to be away. Raises OperationalError."""
     wrong = trouble()
-    # A read-only database refuses a write at once by itself, and a backup must still read it.
-    if wrong is not None and wrong is not READ_ONLY and not (wrong.reading and call.current().reads):
+    # A read-only database refuses a write at once by itself, and a backup must still read it. A full one still takes many writes.
+    if wrong is not None and wrong not in {READ_ONLY, FULL} and not (wrong.reading and call.current().reads):
         raise psycopg.OperationalError(wrong.sentence)
 
 
@@ -146,7 +182,7 @@ def _note(*, proving: bool, of_writes: Trouble | None) -> None:
 def _prove() -> None:
     """Connect anew and write a word into the database's log, which a standby must confirm as it must any other.
 
-    Raises Unanswered when it was written and not confirmed, ReadOnly, and what connecting raises.
+    Raises Unanswered when it was written and not confirmed, ReadOnly, DiskFull, and what connecting raises.
     """
     _Known.connecting = _Known.connecting or monotonic()
     with closing(connections["default"].connect_beside_pool()) as connection, call.limited(CONFIRMATION_SECONDS):  # type: ignore[attr-defined]
@@ -156,7 +192,30 @@ def _prove() -> None:
         connection.harmless = True
         if connection.execute(_IS_READ_ONLY).fetchone()[0]:
             raise ReadOnly("the database takes no writes")
+        if _may_be_full():
+            _prove_room(connection)
         connection.execute("SELECT pg_logical_emit_message(true, 'assize', 'available')")
+
+
+def _prove_room(connection: psycopg.Connection[Any]) -> None:
+    """Raises DiskFull if two writes in a row fail. A sort that has filled the disk frees it in between."""
+    try:
+        _add_page(connection)
+    except DiskFull:
+        sleep(PAUSE_SECONDS)
+        _add_page(connection)
+    _Known.may_be_full = False
+    with suppress(OSError):
+        _full_note().unlink()
+
+
+def _add_page(connection: psycopg.Connection[Any]) -> None:
+    """Write until the table has grown, because a full database still fills the gaps in its pages. Raises DiskFull."""
+    with suppress(UndefinedTable):
+        size = connection.execute(_SIZE).fetchall()
+        while connection.execute(_SIZE).fetchall() == size:
+            with connection.transaction(force_rollback=True):
+                connection.execute(_LARGE_RECORD)
 
 
 def _note_return(connection: psycopg.Connection[Any]) -> None:

@@ -10,7 +10,7 @@ from time import monotonic
 from typing import Any, ClassVar, Self
 
 import psycopg
-from psycopg.errors import InsufficientPrivilege, ReadOnlySqlTransaction
+from psycopg.errors import DiskFull, InsufficientPrivilege, ReadOnlySqlTransaction
 from psycopg.pq import TransactionStatus
 
 from config.db_backend import availability, call
@@ -81,6 +81,9 @@ class Connection(psycopg.Connection[Any]):
         except ReadOnlySqlTransaction as error:
             availability.suspect()
             raise self._refused(error) from error
+        except DiskFull:
+            availability.suspect_full()
+            raise
         except InsufficientPrivilege as error:
             # Some hosts stop writes by taking the role's rights. The proof's own connection must not wait for the proof.
             if self.harmless or availability.ask(within=SUSPICIOUS_SECONDS) is not availability.READ_ONLY:

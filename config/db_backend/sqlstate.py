@@ -5,6 +5,7 @@ UNDEFINED = {"42P01", "42703", "42883"}
 DUPLICATE = "23505"
 FOREIGN_KEY = "23503"
 READ_ONLY = "25006"
+DISK_FULL = "53100"
 GUARDED = {"AZ002", "AZ003", "55000"}
 """One of the ledger's triggers refused a write, or the view of submissions did."""
 BUSY = {
@@ -37,4 +38,6 @@ def cause_of(error: Exception) -> str:
         return "Something that this refers to was deleted, or is still in use"
     if sqlstate_of(error) == READ_ONLY:
         return "The database takes no writes now"
+    if sqlstate_of(error) == DISK_FULL:
+        return "The database has no room"
     return BUSY.get(sqlstate_of(error), f"The database reports the error {type(error.__cause__).__name__}")

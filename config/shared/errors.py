@@ -61,6 +61,10 @@ class StorageUnavailable(Refusal, code="storage.unavailable", status=HTTPStatus.
     retry_after = 2
 
 
+class NotStored(StorageUnavailable):
+    """It is certain that this was not stored; send it again."""
+
+
 class StorageBusy(Refusal, code="storage.busy", status=HTTPStatus.SERVICE_UNAVAILABLE):
     """The site is busy; nothing was changed, try again."""
 

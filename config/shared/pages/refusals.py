@@ -14,8 +14,8 @@ from django.template.loader import render_to_string
 from django.urls import reverse
 from django.utils.translation import gettext as _
 
-from config.db_backend.sqlstate import BUSY, cause_of, sqlstate_of
-from config.shared.errors import Refusal, ServerBusy, StorageBusy, StorageUnavailable
+from config.db_backend.sqlstate import BUSY, DISK_FULL, cause_of, sqlstate_of
+from config.shared.errors import NotStored, Refusal, ServerBusy, StorageBusy, StorageUnavailable
 
 log = structlog.get_logger(__name__)
 
@@ -55,17 +55,21 @@ def is_passing(refusal: Refusal) -> bool:
 
 def words_for_teams(refusal: Refusal) -> str:
     """Return why a form was refused. A team can do nothing about the database, and needs to know only that it can try again."""
+    if isinstance(refusal, NotStored):
+        return _("The site could not store this. Send it again in a few minutes.")
     if isinstance(refusal, StorageUnavailable):
         return _("The site cannot use its storage. Try again in a moment.")
     return _("The site is busy. Try again in a moment.") if is_passing(refusal) else refusal.detail
 
 
-def _try_again(request: HttpRequest, cause: str, *, has_failed: bool) -> HttpResponse:
+def _try_again(request: HttpRequest, cause: str, *, has_failed: bool, is_unstored: bool) -> HttpResponse:
     # Rendered without the request, whose user would need the database.
     page = render_to_string("busy.html", {"text": typed_in(request), "cause": cause, "has_failed": has_failed})
     headers = {"Retry-After": str(ServerBusy.retry_after)}
     if not has_failed:
         headers["X-Busy"] = "1"  # for polls.js
+    if is_unstored:
+        headers["X-Not-Stored"] = "1"  # for submit.js
     # The answer to a form must stay: it has what was typed.
     if request.method == "GET":
         headers["Refresh"] = str(ServerBusy.seconds_until_reload())
@@ -90,7 +94,8 @@ class RefusalPages:
         """Return the page for a refusal or for a database that did not answer, None for any other error."""
         if isinstance(exception, OperationalError | InterfaceError):
             log.warning("page_without_database", error=str(exception))
-            return _try_again(request, f"{cause_of(exception)}.", has_failed=sqlstate_of(exception) not in BUSY)
+            state = sqlstate_of(exception)
+            return _try_again(request, f"{cause_of(exception)}.", has_failed=state not in BUSY, is_unstored=state == DISK_FULL)
         if isinstance(exception, LoginNeeded) and request.method in {"GET", "HEAD"}:
             return redirect_to_login(request.get_full_path(), "login")
         if not isinstance(exception, Refusal):
@@ -98,5 +103,6 @@ class RefusalPages:
         # Operators must learn what has failed.
         if is_passing(exception) and not request.path.startswith("/admin/"):
             log.warning("page_without_storage", error=exception.detail)
-            return _try_again(request, exception.detail, has_failed=isinstance(exception, StorageUnavailable))
+            has_failed = isinstance(exception, StorageUnavailable)
+            return _try_again(request, exception.detail, has_failed=has_failed, is_unstored=isinstance(exception, NotStored))
         return render(request, "refused.html", {"detail": exception.detail}, status=exception.status)

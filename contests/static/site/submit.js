@@ -315,6 +315,7 @@ document.addEventListener("DOMContentLoaded", () => {
     if (typeof text !== "string") tell("connection");
     else if (answer.status === 201) showSent(JSON.parse(text), sent);
     else if (answer.status === 422) showRefusal(formIn(text));
+    else if (answer.headers.has("X-Not-Stored")) tell("storage");
     else if (TRY_AGAIN.includes(answer.status)) tell(polls.isBusy(answer) ? "time" : "answer");
     else if (answer.status !== 403) form.submit();
     else if (mayRenew && (await renewToken())) send({ mayRenew: false });

@@ -11,6 +11,7 @@ from django.test import Client
 
 from config import launch
 from config.command_line import CommandLine
+from config.shared.errors import NotStored
 from judging import queue
 from judging.errors import Refusal, StorageBusy, StorageUnavailable
 from judging.transactions import other_cause, storage_refusal
@@ -32,7 +33,8 @@ def error_of(condition):
     [
         ("lock_not_available", StorageBusy, "held a lock"),
         ("deadlock_detected", StorageBusy, "waited for each other"),
-        ("disk_full", StorageUnavailable, "DiskFull"),
+        ("disk_full", NotStored, "no room, so this was not stored"),
+        ("out_of_memory", StorageUnavailable, "OutOfMemory"),
         ("admin_shutdown", StorageUnavailable, "does not answer"),
     ],
 )

@@ -3,6 +3,7 @@
 import pytest
 from django.db import OperationalError
 
+from config.shared.errors import NotStored
 from contests.access import Role
 from contests.clarifications import site as clarifications
 from contests.site import contest
@@ -14,6 +15,7 @@ pytestmark = pytest.mark.quick
 
 BUSY = "The site is busy. Try again in a moment."
 FAILED = "The site cannot use its storage. Try again in a moment."
+NOT_STORED = "The site could not store this. Send it again in a few minutes."
 PROGRAM = {"code": "print(17)", "problem": "A", "language": "python3", "key": "k"}
 
 
@@ -25,7 +27,7 @@ def raising(error):
 
 
 @pytest.mark.gate
-@pytest.mark.parametrize(("refusal", "sentence"), [(StorageBusy, BUSY), (StorageUnavailable, FAILED)])
+@pytest.mark.parametrize(("refusal", "sentence"), [(StorageBusy, BUSY), (StorageUnavailable, FAILED), (NotStored, NOT_STORED)])
 def test_a_submission_is_refused_so_that_it_can_be_sent_again(cup, monkeypatch, refusal, sentence):
     cup.at("running")
     team = cup.browser(Role.TEAM)
@@ -35,6 +37,7 @@ def test_a_submission_is_refused_so_that_it_can_be_sent_again(cup, monkeypatch, 
 
     assert (by_script.status_code, by_script["Retry-After"]) == (503, "5")
     assert ("X-Busy" in by_script) == (refusal is StorageBusy)
+    assert ("X-Not-Stored" in by_script) == (refusal is NotStored)
     assert sentence in texts(plain, ".error")
     assert texts(plain, "#id_code") == ["print(17)"]
 

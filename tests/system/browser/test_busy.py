@@ -3,6 +3,7 @@
 import pytest
 from playwright.sync_api import expect
 
+from config.shared.errors import NotStored
 from tests.support.browser import PHONE, contest, log_in
 
 __all__ = ["contest"]
@@ -85,6 +86,19 @@ def test_a_server_that_fails_is_not_called_busy(page, shoot):
     expect(page.locator("#offline")).to_be_visible(timeout=60_000)
     expect(page.locator("#offline").get_by_text("The site is busy.")).to_be_hidden()
     shoot(page, "failing-phone")
+
+
+def test_a_team_reads_that_its_submission_was_not_stored(page, shoot, monkeypatch):
+    def refuse(*_, **__):
+        raise NotStored
+
+    monkeypatch.setattr("contests.site.contest.submit_form", refuse)
+    page.locator("#id_file").set_input_files({"name": "A.py", "mimeType": "text/plain", "buffer": b"print(1)"})
+
+    page.get_by_role("button", name="Submit to A").click()
+
+    expect(page.get_by_text("Your submission was not stored. Send it again")).to_be_visible(timeout=60_000)
+    shoot(page, "not-stored-phone")
 
 
 def test_a_part_that_replaces_itself_forgets_its_failures_with_the_next_answer(page):
