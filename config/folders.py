@@ -116,8 +116,6 @@ def reset_demo(folder: Path) -> None:
     for path in ours:
         path.unlink()
     if ours == stored:
-        # With this note, judging/files/presence.py would take the deleted folder for one that is not mounted.
-        (folder / ".files-used").unlink(missing_ok=True)
         shutil.rmtree(folder / "files", ignore_errors=True)
 
 

@@ -6,9 +6,10 @@ from config.shared.admin.side_bar import MENU, Group, MenuEntry
 from config.shared.loop import Loop
 from config.shared.registry import COMPANIONS
 from judging.admin.dashboard import health_mark
-from judging.health.watch import EVERY, Watcher, show_life
+from judging.health.watch import EVERY, Watcher, check_storage, show_life
 from judging.models import Delivery, Installation, Job, Lane, LedgerRecord
 
+COMPANIONS.add(Loop("storage", EVERY.seconds, check_storage, begins_at_once=True))
 # The runners' own server leaves this to the site and to cron.
 if not settings.FOR_RUNNERS:
     # At once, or this server's own pages would say that none answers.

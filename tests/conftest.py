@@ -246,6 +246,14 @@ def _no_recent_answers(monkeypatch):
 
 
 @pytest.fixture(autouse=True)
+def _nothing_known_of_the_storage():
+    """An earlier test may have left this process without its storage."""
+    from judging.files import presence
+
+    presence._known = presence.Known()
+
+
+@pytest.fixture(autouse=True)
 def _no_recent_restart(monkeypatch):
     """All tests share the data folder, so another test's server would look like a restart of this one's site."""
     name = f"worker-{uuid4().hex}.lock"

@@ -59,10 +59,10 @@ def put(name: str, content: File) -> None:
             path.chmod(0o600)  # as an upload is
         with path.open("rb") as written:
             os.fsync(written.fileno())
-        _give_to_site([path, *path.parents[: len(PurePosixPath(name).parts)]])
+        give_to_site([path, *path.parents[: len(PurePosixPath(name).parts)]])
 
 
-def _give_to_site(paths: Iterable[Path]) -> None:
+def give_to_site(paths: Iterable[Path]) -> None:
     """Give what root wrote to the owner of the data folder, or the site could not add files beside it."""
     if os.geteuid() == 0 and settings.DATA_DIR.exists() and (owner := settings.DATA_DIR.stat()).st_uid != 0:
         for path in paths:

@@ -9,14 +9,16 @@ from django.conf import settings
 from django.core import checks
 from django.core.files.base import ContentFile
 from django.core.files.storage import default_storage
+from django.db import ProgrammingError
 from django.template.defaultfilters import filesizeformat
 from django.utils import timezone
 
 from config.backup import history, stored
 from config.disk import least_room
 from config.doctor.judging import finding_of
+from judging.errors import Refusal
 from judging.files.blobs import blob_name, local_path
-from judging.files.presence import AWAY, is_folder_away
+from judging.files.presence import MARKER, REMEDY, UNREADABLE, why_away
 from judging.health.server_alerts import disk_alerts
 from judging.health.survey import Survey
 from judging.models import StoredFile
@@ -39,9 +41,13 @@ def check_storage() -> Iterator[checks.CheckMessage]:
         # The test below would make it.
         yield checks.Error(f"There is no folder {settings.DATA_DIR}.", "Correct ASSIZE_DATA, or mount the folder.", id="assize.storage")
         return
-    if is_folder_away():
-        yield checks.Error("The file storage takes no upload.", AWAY, id="assize.storage")
-        return
+    # Other checks name a database that is away or not migrated.
+    with suppress(Refusal, ProgrammingError):
+        if cause := why_away():
+            yield checks.Error(f"This server does not have the site's files. {cause}", REMEDY, id="assize.storage")
+            if cause == UNREADABLE:
+                yield from _read_marker()
+            return
     name = f"doctor-{uuid4()}"
     try:
         stored.put(name, ContentFile(b"?"))
@@ -58,8 +64,17 @@ def check_storage() -> Iterator[checks.CheckMessage]:
         yield checks.Error(f"A file cannot be written, read and deleted: {error}", remedy, id="assize.storage")
 
 
+def _read_marker() -> Iterator[checks.CheckMessage]:
+    """Quote the storage's own error. The alert does not, because anybody can read `health`."""
+    try:
+        with default_storage.open(MARKER) as stream:
+            stream.read(1)
+    except Exception as error:
+        yield checks.Error(f"The file {MARKER} cannot be read: {error}", "Remove this cause.", id="assize.storage")
+
+
 def check_files() -> Iterator[checks.CheckMessage]:
-    """Look for the oldest and the newest files, which reveals a wrong folder or bucket. `backup` reads all files."""
+    """Look for the oldest and the newest files, which reveals an incomplete copy. `backup` reads all files."""
     rows = StoredFile.objects.order_by("created_at").values_list("sha256", flat=True)
     names = {blob_name(sha256) for sha256 in [*rows[:SAMPLE], *rows.reverse()[:SAMPLE]]}
     if missing := [name for name in names if not default_storage.exists(name)]:

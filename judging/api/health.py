@@ -14,8 +14,8 @@ from judging.errors import JudgingStopped, StorageUnavailable
 from judging.health.current_alerts import RECENT_ALERTS
 from judging.models import Installation, Maintenance
 
-DATABASE_SECONDS, STORAGE_SECONDS = 0.5, 0.25
-"""The time limit of each check: together well below the second in which health answers."""
+DATABASE_SECONDS, STORAGE_SECONDS = 0.5, 0.4
+"""The time limit of each check: together below the second in which health answers."""
 
 PROOF_SECONDS = 1.5
 
@@ -30,11 +30,14 @@ class HealthViewSet(ApiViewSet):
     @extend_schema(operation_id="readHealth", responses=HealthSerializer)
     def list(self, request: Request) -> Response:
         """Return whether files can be kept and the database answers, and what maintenance is under way. Answers within a second."""
+        if availability.is_full(within=DATABASE_SECONDS):
+            raise StorageUnavailable(availability.FULL.sentence)
         if trouble := availability.trouble():
             raise StorageUnavailable(trouble.sentence)
         with limited(DATABASE_SECONDS):
             site = Installation.read()
-        if sentence := files.storage_trouble(within=STORAGE_SECONDS):
+            sentence = files.storage_trouble(within=STORAGE_SECONDS)
+        if sentence:
             raise StorageUnavailable(sentence)
         health: dict[str, object] = {"status": "ok", "storage": "ok"}
         if site.level != Maintenance.OPEN:

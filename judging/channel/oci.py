@@ -8,15 +8,15 @@ import msgspec
 from django.http import FileResponse, HttpRequest, HttpResponse, HttpResponseBase, StreamingHttpResponse
 from django.views.decorators.csrf import csrf_exempt
 
-from judging import files
 from judging.api.authentication import bearer_text
 from judging.channel import oci_push
 from judging.channel.oci_image import CONFIG, package_manifest
 from judging.channel.oci_push import refused
 from judging.channel.tokens import AUDIENCE, Pull, Push, pull_of, push_of
-from judging.errors import Refusal, StorageUnavailable
+from judging.errors import Refusal, StorageBusy, StorageUnavailable
 from judging.files.images.job_image import JobImage, image_for
 from judging.files.images.manifest import OCI_MANIFEST, digest_of
+from judging.files.presence import open_for_runner
 from judging.files.uploads import OCTETS
 from judging.models import Job, StoredFile
 from judging.text import identifier
@@ -36,7 +36,7 @@ def _answered(view: View) -> View:
         who = pull_of(token) or push_of(token)
         try:
             response = _challenge(request) if who is None else view(request, who, **path)
-        except StorageUnavailable as away:
+        except (StorageBusy, StorageUnavailable) as away:
             response = refused(HTTPStatus.SERVICE_UNAVAILABLE, "UNAVAILABLE", away.detail)
         except Refusal as refusal:
             response = refused(HTTPStatus(refusal.status), "UNSUPPORTED", refusal.detail)
@@ -144,7 +144,7 @@ def _file_of_job(job: Job, digest: str) -> HttpResponseBase:
 
 
 def _file(stored: StoredFile, digest: str) -> HttpResponseBase:
-    opened = files.open_file(stored)
+    opened = open_for_runner(stored)
     let_go()
     response = FileResponse(opened, content_type=OCTETS)
     response["Content-Length"] = str(stored.size_bytes)

@@ -2,6 +2,8 @@
 
 import errno
 import os
+import shutil
+import tempfile
 from collections.abc import Iterator
 from contextlib import contextmanager
 from datetime import timedelta
@@ -10,6 +12,7 @@ from typing import IO
 from uuid import UUID
 
 import structlog
+from django.core.files import File
 from django.core.files.storage import FileSystemStorage, default_storage
 from django.db.models import Exists, F, OuterRef, Q, QuerySet, Subquery
 
@@ -32,6 +35,28 @@ def open_file(stored: StoredFile) -> IO[bytes]:
     """The content, to be closed by the caller. Raises StorageUnavailable."""
     with storage():
         return default_storage.open(blob_name(stored.sha256))
+
+
+def overwrite(name: str, content: File) -> None:
+    """Store content under exactly this name. If that fails, a folder or a bucket keeps what it had."""
+    path = local_path(name)
+    if path is None:
+        # A bucket overwrites. Other kinds of storage would choose another name.
+        if default_storage.get_available_name(name) != name:
+            default_storage.delete(name)
+        default_storage.save(name, content)
+        return
+    path.parent.mkdir(parents=True, exist_ok=True)
+    with tempfile.NamedTemporaryFile(dir=path.parent, prefix=".", delete=False) as draft:
+        try:
+            shutil.copyfileobj(content, draft)
+            draft.flush()
+            os.fchmod(draft.fileno(), 0o644)  # The site must read it also if root's command wrote it.
+            os.fsync(draft.fileno())
+            Path(draft.name).replace(path)
+        finally:
+            Path(draft.name).unlink(missing_ok=True)
+    sync_folder(path.parent)
 
 
 def remove_unless_referred_to(sha256: str) -> None:

@@ -12,6 +12,7 @@ from django.db.models import Exists, ForeignObjectRel, OuterRef, ProtectedError,
 from config.shared.database import Clock
 from judging.errors import StorageUnavailable
 from judging.files.blobs import remove_unless_referred_to
+from judging.files.presence import require_storage
 from judging.files.uploads import drafts_folder
 from judging.models import ImageBlob, StoredFile
 from judging.transactions import one_transaction
@@ -44,6 +45,8 @@ def _unreferred_to() -> QuerySet[StoredFile]:
 
 def remove_unattached(file: UUID) -> bool:
     """Remove one file, unless another transaction has attached it or is about to. Lock it first, then check again."""
+    # Otherwise the row would go, and the content would stay in the site's storage for ever.
+    require_storage()
     with one_transaction():
         row = StoredFile.objects.select_for_update(skip_locked=True).filter(id=file).first()
         if row is None:

@@ -7,7 +7,8 @@ from uuid import UUID
 from django.core.files.base import ContentFile
 from django.core.files.storage import default_storage
 
-from judging.files.blobs import local_path, storage, sync_folder
+from judging.files.blobs import local_path, overwrite, storage, sync_folder
+from judging.files.presence import require_storage
 from judging.files.uploads import draft_file
 from judging.models import Outcome
 
@@ -30,18 +31,20 @@ def keep(problem: UUID, job: UUID, document: bytes) -> None:
             _replace(local, document)
             sync_folder(local.parent)
             return
-        default_storage.delete(name)
-        default_storage.save(name, ContentFile(document))
+    require_storage()
+    with storage():
+        overwrite(name, ContentFile(document))
 
 
 def read(problem: UUID, job: UUID) -> bytes | None:
     """The output of a job, None when there is none. Raises StorageUnavailable."""
     name = name_of(problem, job)
     with storage():
-        if not default_storage.exists(name):
-            return None
-        with default_storage.open(name) as document:
-            return document.read()
+        if default_storage.exists(name):
+            with default_storage.open(name) as document:
+                return document.read()
+    require_storage()
+    return None
 
 
 def of_job(job: UUID) -> bytes | None:
@@ -52,15 +55,16 @@ def of_job(job: UUID) -> bytes | None:
 
 def remove(problem: UUID, job: UUID) -> None:
     """Forget the output of a job. Raises StorageUnavailable."""
+    require_storage()
     with storage():
         default_storage.delete(name_of(problem, job))
 
 
 def _replace(place: Path, document: bytes) -> None:
     """By a rename, so that no reader sees a part, nor a crash leaves one."""
-    place.parent.mkdir(parents=True, exist_ok=True)
     with draft_file() as draft:
         try:
+            place.parent.mkdir(parents=True, exist_ok=True)
             draft.write(document)
             draft.flush()
             os.fsync(draft.fileno())

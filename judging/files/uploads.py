@@ -5,9 +5,9 @@ import os
 import re
 import tempfile
 from collections.abc import Iterable, Iterator, Mapping
-from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from pathlib import Path
+from time import monotonic
 from types import TracebackType
 from typing import IO, Protocol, Self
 from uuid import UUID
@@ -18,8 +18,8 @@ from django.core.files.storage import default_storage
 
 from config.shared.database import Clock
 from judging.errors import ChecksumMismatch, FileRequired, PayloadTooLarge, Refusal, StorageUnavailable
-from judging.files.blobs import blob_name, local_path, lock, remove_unless_referred_to, storage, sync_folder
-from judging.files.presence import AWAY, FOLDER, is_folder_away, note_use
+from judging.files.blobs import blob_name, local_path, lock, overwrite, remove_unless_referred_to, storage, sync_folder
+from judging.files.presence import FOLDER, in_time, last_known, open_checked, require_storage, require_storage_for_rows, why_away
 from judging.models import StoredFile
 from judging.text import storable
 from judging.transactions import one_transaction
@@ -30,10 +30,6 @@ NAME_LENGTH = 255
 
 _MEDIA_TYPE = re.compile(r"[a-z0-9][a-z0-9.+-]*/[a-z0-9][a-z0-9.+-]*", re.IGNORECASE | re.ASCII)
 _MEDIA_TYPE_LENGTH = 127
-
-
-class FolderAway(StorageUnavailable):
-    """The file storage is away; nothing was kept, try again."""
 
 
 class Readable(Protocol):
@@ -107,11 +103,26 @@ class Draft:
             if local is not None:
                 os.fsync(self._file.fileno())
                 local.parent.mkdir(parents=True, exist_ok=True)
+                if local.is_dir():
+                    local.rmdir()  # A broken copy can leave one in the file's place.
                 Path(self._file.name).replace(local)
                 sync_folder(local.parent)
             elif not default_storage.exists(blob_name(sha256)):
-                self._file.seek(0)
-                default_storage.save(blob_name(sha256), File(self._file))
+                self._upload()
+
+    def _upload_unless_whole(self) -> None:
+        """Send the content to a storage elsewhere. That also repairs a damaged or unreadable copy."""
+        self.flush()
+        with suppress(Exception):
+            if content := open_checked(self.sha256):
+                content.close()
+                return
+        with storage():
+            self._upload()
+
+    def _upload(self) -> None:
+        self._file.seek(0)
+        overwrite(blob_name(self.sha256), File(self._file))
 
     def flush(self) -> None:
         """Write what is still in memory: only then does a full disk refuse it. Raises StorageUnavailable."""
@@ -131,11 +142,13 @@ def keep_all(rows: Mapping[Draft, StoredFile]) -> None:
     # Every transaction locks in this order, so that two never wait for each other.
     drafts = sorted(rows, key=lambda draft: draft.sha256)
     if local_path(FOLDER) is None:
+        require_storage()
         # An upload can take longer than a transaction may be idle. Under the lock it is only checked.
         for draft in drafts:
-            draft._move(draft.sha256)
+            draft._upload_unless_whole()
     try:
         with one_transaction():
+            require_storage_for_rows()
             for draft in drafts:
                 lock(draft.sha256)
                 draft._move(draft.sha256)
@@ -163,43 +176,41 @@ def store(
         return draft.keep(name=name, mime_type=mime_type, uploaded_by=uploaded_by, sha256=sha256)
 
 
-_trying = ThreadPoolExecutor(1, thread_name_prefix="storage")
-"""A storage that hangs, as one on a network may, holds this thread and no other."""
-
-
 def storage_works(*, within: float) -> bool:
     """Return whether content can be written and asked for now. A storage that does not answer within so many seconds does not work."""
     return storage_trouble(within=within) is None
 
 
 def storage_trouble(*, within: float) -> str | None:
-    """Say why the storage does not work, or return None."""
-    tried = _trying.submit(_try_storage)
-    try:
-        tried.result(within)
-    except TimeoutError:
-        tried.cancel()
-        return f"The file storage is slow: it did not answer within {within:g} seconds."
-    except FolderAway:
-        return AWAY
-    except StorageUnavailable:
-        if local_path(FOLDER) is None:
-            return "The file storage takes no file: check its address, bucket and keys, and this server's disk."
-        return "The file storage takes no file: its disk may be full."
-    return None
+    """Say why the storage does not work, or return None. Raises StorageBusy or StorageUnavailable if the database does not answer."""
+    until = monotonic() + within
+    with suppress(TimeoutError):
+        if not why_away(within=within):
+            return in_time(_why_unwritable, until)
+    if cause := last_known().away:
+        return f"This server does not have the site's files. {cause}"
+    return f"The file storage is slow: it did not answer within {within:g} seconds."
+
+
+def _why_unwritable() -> str | None:
+    with suppress(StorageUnavailable):
+        _try_storage()
+        return None
+    if local_path(FOLDER) is None:
+        return "The file storage takes no file: check its address, bucket and keys, and this server's disk."
+    return "The file storage takes no file: its disk may be full."
 
 
 def _try_storage() -> None:
     """Raises StorageUnavailable."""
-    with Draft(most_bytes=1) as draft:
-        draft.write(b"?")
-        draft.flush()
-        with storage():
-            if local_path(FOLDER) is not None:
-                default_storage.exists(blob_name(draft.sha256))
-                return
+    with storage():
+        with _new_draft() as draft:
+            Path(draft.name).unlink()
+            draft.write(b"?")
+        # A new site has no marker yet that would show its bucket to be there.
+        if local_path(FOLDER) is None and not last_known().marker:
             with suppress(FileNotFoundError):
-                default_storage.listdir(FOLDER)  # `exists` cannot tell a missing bucket from a missing file
+                default_storage.listdir(FOLDER)
 
 
 def clean_name(text: str) -> str:
@@ -224,12 +235,16 @@ def _chunks(content: Readable | Iterable[bytes]) -> Iterator[bytes]:
 
 
 def draft_file() -> IO[bytes]:
-    """Open a file to be renamed into the storage. After a kill, `collect_unattached` removes it. Raises FolderAway."""
-    if is_folder_away():
-        raise FolderAway
+    """Open a file to be renamed into the storage. After a kill, `collect_unattached` removes it. Raises StorageUnavailable."""
+    if local_path(FOLDER) is not None:
+        # What went into a bare mount point would vanish at the next mount.
+        require_storage()
+    return _new_draft()
+
+
+def _new_draft() -> IO[bytes]:
     folder = drafts_folder()
     folder.mkdir(parents=True, exist_ok=True)
-    note_use()
     return tempfile.NamedTemporaryFile(dir=folder, delete=False)
 
 

@@ -10,6 +10,7 @@ from django.db import transaction
 from django.db.models.functions import Coalesce
 
 from config.shared.database import Clock, database_now
+from judging.files.presence import this_server
 from judging.health.alert_periods import note_gap, note_periods
 from judging.health.alerts import NO_PROOF, SWEEP_LATE, Alert, subject_of
 from judging.health.current_alerts import kind_for
@@ -72,20 +73,33 @@ def record(alerts: Sequence[Alert]) -> None:
         known = Incident.objects.in_bulk()
         if not known and not alerts:
             return
-        now, own_hosts = database_now(), ["", this_host()]
+        now, own_hosts = database_now(), ["", this_host(), this_server()]
         stored = {key: incident for key, incident in known.items() if incident.host in own_hosts}
         found = {alert.key: alert for alert in alerts if alert.host in own_hosts}
         Incident.objects.filter(key__in=stored.keys() - found.keys()).delete()
 
-        changed = [_incident(alert, stored.get(key), now) for key, alert in found.items() if _differs(alert, stored.get(key))]
-        updated = [*COLUMNS, "began_at", "seen_at"]
-        Incident.objects.bulk_create(changed, update_conflicts=True, unique_fields=["key"], update_fields=updated)
+        _store([_incident(alert, stored.get(key), now) for key, alert in found.items() if _differs(alert, stored.get(key))])
 
         of_others = Incident.objects.exclude(host__in=own_hosts)
         of_others.filter(seen_at__lt=now - HOST_GONE).delete()
         of_others.filter(seen_at__lt=now - HOST_SILENT, red=True).update(red=False, stops_contest=False)
         if any(alert.red for alert in alerts) or any(one.red for one in known.values()):
             note_periods(found, now)
+
+
+def record_storage(alert: Alert | None) -> None:
+    """Store or end the alert that this server's storage is away, and leave all others."""
+    with one_transaction():
+        known = Incident.objects.filter(host=this_server()).first()
+        if alert:
+            _store([_incident(alert, known, database_now())])
+        elif known:
+            known.delete()
+
+
+def _store(incidents: Sequence[Incident]) -> None:
+    updated = [*COLUMNS, "began_at", "seen_at"]
+    Incident.objects.bulk_create(incidents, update_conflicts=True, unique_fields=["key"], update_fields=updated)
 
 
 def _differs(alert: Alert, known: Incident | None) -> bool:

@@ -1,4 +1,4 @@
-"""Tell the receivers that the database is away, without the database.
+"""Tell the receivers that the database is away or full, without the database.
 
 What was seen and told is noted in empty files of the data folder, so that a machine's processes and cron send one message.
 """
@@ -14,7 +14,7 @@ from judging.health import receivers
 from judging.health.incidents import News
 from judging.health.messages import message_of
 from judging.health.receivers import Reached
-from judging.health.server_alerts import DATABASE, disk_alerts
+from judging.health.server_alerts import DATABASE, FULL_DATABASE, PROOF_SECONDS, disk_alerts
 from judging.models import Incident, Receiver
 from judging.transactions import one_transaction
 
@@ -22,14 +22,13 @@ HEADLINE = "The database is away, so nobody can submit and nothing is judged."
 REMEDY = "Check the database's server, and its log."
 PATIENCE_SECONDS = 50
 """A restart is over sooner. Cron's next run comes later."""
-PROOF_SECONDS = 3
 
 _marks_in_memory: dict[str, float] = {}
 """For a disk that takes not even an empty file."""
 
 
 def tell_if_lasting() -> None:
-    """Call this after the database has failed to answer."""
+    """Call this after the database has failed to answer, or is full."""
     trouble = availability.ask(within=PROOF_SECONDS)
     if trouble is None:
         return
@@ -37,8 +36,12 @@ def tell_if_lasting() -> None:
     if _age_of("seen") < PATIENCE_SECONDS:
         return
 
+    headline, remedy = HEADLINE, REMEDY
+    if trouble is availability.FULL:
+        headline, remedy = FULL_DATABASE.headline, FULL_DATABASE.remedy
+        _mark("full")
     cause = " ".join([trouble.sentence, *(alert.words for alert in disk_alerts())])
-    incident = Incident(key=DATABASE.key(), words=f"{HEADLINE} {cause}", cause=cause, remedy=REMEDY)
+    incident = Incident(key=DATABASE.key(), words=f"{headline} {cause}", cause=cause, remedy=remedy)
     message = message_of(News([incident], []))
     untold = [address for address in receivers.addresses() if _mark(address.digest)]
     for address, reached in receivers.send_all(dict.fromkeys(untold, message)).items():
@@ -53,13 +56,14 @@ def note_return() -> None:
         if availability.ask(within=PROOF_SECONDS) is not None:
             return
         _unmark("seen")
+    ending = "The database has room again." if _unmark("full") else "The database answers again."
     for address in receivers.addresses():
         if not _is_marked(address.digest):
             continue
         with one_transaction():
             receiver, _ = Receiver.objects.select_for_update().get_or_create(digest=address.digest)
             if _unmark(address.digest):
-                receiver.unsure[DATABASE.key()] = "The database answers again."
+                receiver.unsure[DATABASE.key()] = ending
                 receiver.save(update_fields=["unsure"])
 
 

@@ -6,6 +6,7 @@ import structlog
 from django.conf import settings
 from django.db.models import Exists, Q
 
+from config.db_backend import availability
 from config.shared.database import Clock
 from judging.health.alerts import SWEEP_LATE
 from judging.models import Incident, Installation
@@ -19,7 +20,7 @@ SECONDS = 10
 
 def ping_if_due() -> None:
     """Of any number of servers and cron, one calls."""
-    if not settings.PING_URL:
+    if not settings.PING_URL or availability.is_full(within=SECONDS):
         return
     is_due = Q(last_ping_at=None) | Q(last_ping_at__lte=Clock() - EVERY)
     can_judge = ~Exists(Incident.objects.filter(stops_contest=True)) & Q(last_watch_at__gt=Clock() - SWEEP_LATE)

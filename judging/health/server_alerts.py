@@ -1,14 +1,16 @@
-"""The alerts about the servers themselves: none answers, a disk fills up, or the storage takes no file."""
+"""The alerts about the servers themselves: none answers, a disk fills up, or the storage is away or takes no file."""
 
 import socket
 from collections.abc import Iterator
+from contextlib import suppress
 from datetime import timedelta
 
 from django.conf import settings
 
+from config.db_backend import availability
 from config.disk import MIB, NEARLY_FULL_BYTES, least_room
 from config.shared.database import Clock
-from judging.files.presence import is_folder_away
+from judging.files.presence import REMEDY, last_known, this_server, why_away
 from judging.files.uploads import drafts_folder, storage_trouble
 from judging.health import receivers
 from judging.health.alerts import Alert, Kind, Mend, known_alerts, measured_again, source
@@ -20,13 +22,20 @@ SERVER_LATE = timedelta(seconds=45)
 """Each server notes every ten seconds that it lives. Its runners take longer than this to seem dead for sure."""
 RELIEF = 2
 """A disk's alert ends at this many times its limit. Free space goes up and down by itself."""
-STORAGE_SECONDS = 3
+STORAGE_SECONDS = PROOF_SECONDS = 3
 
 NO_SERVER = Kind("server", Mend.SERVER, "the-server-is-in-trouble", measured_again)
 DATABASE = Kind("database", Mend.SERVER, "the-server-is-in-trouble", measured_again)
 DISK = Kind("disk", Mend.SERVER, "the-server-is-in-trouble", measured_again)
 STORAGE = Kind("storage", Mend.SERVER, "the-server-is-in-trouble", measured_again)
 RECEIVER = Kind("receiver", Mend.HEALTH, "alerts-do-not-arrive")
+FULL_DATABASE = Alert(
+    DATABASE,
+    "Submissions are not stored.",
+    "Make room for the database, or raise its limit. The site then goes on by itself, and teams must send again what was refused.",
+    stops_contest=True,
+    cause=availability.FULL.sentence,
+)
 
 
 def this_host() -> str:
@@ -53,15 +62,37 @@ def of_servers(survey: Survey) -> Iterator[Alert]:
         since = survey.installation.last_server_at
         yield Alert(NO_SERVER, "No server answers, so nobody can submit.", remedy, since=since, stops_contest=True)
 
+    if availability.is_full(within=PROOF_SECONDS):
+        yield FULL_DATABASE
+
     host = this_host()
     yield from disk_alerts(is_known=DISK.key(host) in survey.incidents)
-    is_worth_trying = STORAGE.key(host) in survey.incidents or _was_storage_used() or is_folder_away()
-    if is_worth_trying and (trouble := storage_trouble(within=STORAGE_SECONDS)):
-        headline = f"Teams cannot submit to the server {host}."
-        remedy = "Make room there, or repair it. The site goes on by itself."
+    if alert := _storage_alert(survey):
         survey.has_storage = False
-        yield Alert(STORAGE, headline, remedy, host, stops_contest=True, cause=trouble, host=host)
-    yield from (alert for alert in known_alerts(survey, DISK, STORAGE) if alert.host != host)
+        yield alert
+    yield from (alert for alert in known_alerts(survey, DISK, STORAGE) if alert.host not in {host, this_server()})
+
+
+def _storage_alert(survey: Survey) -> Alert | None:
+    host = this_host()
+    if STORAGE.key(host) in survey.incidents or _was_storage_used():
+        trouble = storage_trouble(within=STORAGE_SECONDS)
+    else:
+        trouble = None
+        with suppress(TimeoutError):
+            why_away(within=STORAGE_SECONDS)
+    if cause := last_known().away:
+        return away_alert(cause)
+    if trouble is None:
+        return None
+    remedy = "Make room there, or repair it. Verdicts over the channel wait meanwhile. The site goes on by itself."
+    return Alert(STORAGE, f"Teams cannot submit to the server {host}.", remedy, host, stops_contest=True, cause=trouble, host=host)
+
+
+def away_alert(cause: str) -> Alert:
+    server = this_server()
+    headline = f"Teams cannot submit to the server {server}, and it hands out no job."
+    return Alert(STORAGE, headline, REMEDY, server, stops_contest=True, cause=cause, host=server)
 
 
 @source("the addresses for alerts", RECEIVER)

@@ -6,17 +6,19 @@ from datetime import timedelta
 import structlog
 from django.db.models import Q
 
+from config.db_backend import availability
 from config.db_backend.call import limited
 from config.shared.database import Clock
 from config.shared.registry import Every
 from judging.errors import StorageBusy, StorageUnavailable
+from judging.files.presence import why_away
 from judging.health import incidents, lost_database, receivers
 from judging.health.absences import note_absences
 from judging.health.current_alerts import current_alerts
 from judging.health.incidents import News
 from judging.health.messages import message_of
 from judging.health.receivers import Address, Reached
-from judging.health.server_alerts import note_server
+from judging.health.server_alerts import DATABASE, away_alert, note_server
 from judging.health.survey import Survey
 from judging.models import Receiver
 from judging.queue.periodic import FINDING_ALERTS, run_periodic, take_turn
@@ -42,7 +44,8 @@ def note_alerts() -> None:
     with one_read():
         survey = Survey()
         alerts = current_alerts(survey)
-    incidents.record(alerts)
+    # `lost_database` tells of the database, because this write may fail.
+    incidents.record([alert for alert in alerts if alert.kind is not DATABASE])
     note_absences(survey, alerts)
 
 
@@ -92,6 +95,15 @@ def show_life() -> None:
     except (StorageBusy, StorageUnavailable):
         lost_database.tell_if_lasting()
         raise
+    # That write needs no new page.
+    if availability.is_full(within=ANSWER_SECONDS):
+        lost_database.tell_if_lasting()
+
+
+def check_storage() -> None:
+    """Renew what this process's claims know of the storage. The runners' server has no other way to raise its alert."""
+    cause = why_away()
+    incidents.record_storage(away_alert(cause) if cause else None)
 
 
 class Watcher:

@@ -47,6 +47,22 @@ class Installation(models.Model):
         return cls.objects.filter(id=1).first() or cls(id=1)
 
 
+class StorageMarker(models.Model):
+    """The id that the site's file storage has in its marker file. One row, made with the first stored file.
+
+    It is no column of the installation, whose row a long import would then keep locked.
+    """
+
+    id = models.SmallIntegerField(primary_key=True, default=1, editable=False)
+    text = models.TextField()
+
+    class Meta:
+        default_permissions = ()
+
+    def __str__(self) -> str:
+        return self.text
+
+
 class ReaperStep(models.Model):
     """The last success, the last work and the last error of one periodic step."""
 

@@ -13,7 +13,7 @@ from django.conf import settings
 from config.shared.database import prepared_cursor
 from judging.errors import NotFound, RunnerNotApproved
 from judging.files.generations import read_generation
-from judging.files.presence import is_folder_still_away
+from judging.files.presence import is_known_away
 from judging.notify import Fits
 from judging.queue.lock import COLUMNS, LockedThread, lock_job, read
 from judging.queue.reap import expire_running
@@ -128,7 +128,7 @@ def claim_on_channel(runner: UUID) -> ClaimedJob | Nothing:
 def claim_on(runner: UUID, terms: Terms) -> ClaimedJob | Nothing:
     """Claim on these terms. Raises RunnerNotApproved."""
     # No runner could fetch a job's files, and some would use up its leases in a second.
-    if is_folder_still_away():
+    if is_known_away():
         return Nothing.PASSED_BY
     for _ in range(_LOOKS):
         answer = _look(runner, terms)

@@ -14,6 +14,10 @@ from datetime import datetime, timedelta
 from typing import Any
 from uuid import UUID, uuid4
 
+from django.core.files.base import ContentFile
+from django.core.files.storage import Storage, default_storage
+
+from judging.files import blob_name
 from judging.ledger.records import documents_digest
 from judging.models import Lane, Problem, ProblemVersion, StoredFile
 from judging.rules.states import Priority, RecordType
@@ -32,7 +36,8 @@ INSERT INTO runners_bearertoken (digest, runner_id, created_at, expires_at) VALU
 # Loaded jobs go before those that are sent in later: numbers in the queue are drawn from one up.
 _places = itertools.count(-(10**12))
 _PROPS = hashlib.sha256(PROPS.encode()).hexdigest()
-_SOURCE = hashlib.sha256(b"print(input())\n").hexdigest()
+_PROGRAM = b"print(input())\n"
+_SOURCE = hashlib.sha256(_PROGRAM).hexdigest()
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,12 +48,19 @@ class Machine:
     token: str
 
 
+def put_source(storage: Storage) -> None:
+    """Store the library's oldest file. A server that lacks it would take its storage for another site's."""
+    if not storage.exists(blob_name(_SOURCE)):
+        storage.save(blob_name(_SOURCE), ContentFile(_PROGRAM))
+
+
 def library(*, lanes: int, package_bytes: int = 1 << 20) -> Library:
     """One problem with a package, and so many lanes in the default pool."""
     problem = Problem.objects.create(slug=f"bench-{uuid4().hex[:8]}", title="Bench", problem_type=TYPE)
+    put_source(default_storage)
+    source = StoredFile.objects.create(sha256=_SOURCE, size_bytes=len(_PROGRAM), name="main.py")
     package = StoredFile.objects.create(sha256="0" * 64, size_bytes=package_bytes, name="package.zip")
     version = ProblemVersion.objects.create(problem=problem, number=1, package=package, props='{"time":1}')
-    source = StoredFile.objects.create(sha256=_SOURCE, size_bytes=15, name="main.py")
     config = '{"type":"bench@1","languages":["python3"],"limits":{"timeMs":1000}}'
     rows = [Lane(problem=problem, problem_type=TYPE, pools=["default"], config=config, active=True) for _ in range(lanes)]
     return Library(version.id, source.id, [lane.id for lane in Lane.objects.bulk_create(rows)])

@@ -22,6 +22,7 @@ from django.contrib.auth import BACKEND_SESSION_KEY, HASH_SESSION_KEY, SESSION_K
 from django.contrib.auth.models import User
 from django.contrib.sessions.backends.db import SessionStore
 from django.contrib.sessions.models import Session
+from django.core.files.storage import default_storage
 from django.middleware.csrf import CSRF_SECRET_LENGTH
 from django.test import override_settings
 
@@ -143,6 +144,7 @@ def stored_in(data: Path) -> Iterator[None]:
     """Let this process keep packages where the server to be measured looks for them."""
     storage = {"BACKEND": "django.core.files.storage.FileSystemStorage", "OPTIONS": {"location": data / "files"}}
     with override_settings(STORAGES=settings.STORAGES | {"default": storage}):
+        load.put_source(default_storage)
         yield
 
 

@@ -13,6 +13,9 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from django.conf import settings
+from django.core.files.storage import FileSystemStorage
+
+from tests.benchmarks.load import put_source
 
 _UP_SECONDS = 60
 _END_SECONDS = 15
@@ -73,6 +76,8 @@ def serving(address: str, application: str = SITE, *, processes: int = 1, **envi
     command = [sys.executable, "-m", "gunicorn", "-c", "config/gunicorn.py", "--log-level", "critical"]
     command += ["--bind", f"127.0.0.1:{port}", "--workers", str(processes), application]
     ours = {"DATABASE_URL": address, "ASSIZE_EMBEDDED": "1", "ASSIZE_LOG_LEVEL": "ERROR", **environment}
+    if data := environment.get("ASSIZE_DATA"):
+        put_source(FileSystemStorage(Path(data, "files")))
     server = Server(port, subprocess.Popen(command, cwd=settings.BASE_DIR, env={**os.environ, **ours}))
     try:
         _come_up(server)

@@ -14,6 +14,7 @@ from config.backup.restore import restore_backup
 from config.backup.stored import note_backup
 from config.launch import add_data_option
 from config.shared.registry import AFTER_RESTORE
+from judging.files.presence import adopt_storage, why_away
 from judging.text import many
 
 
@@ -38,6 +39,9 @@ class Command(BaseCommand):
         made = f"{manifest.made_at.astimezone(UTC):%Y-%m-%d %H:%M} UTC"
         self.stdout.write(f"Loaded the database of {made} and {many(len(manifest.files), 'file')}.")
         call_command("migrate", verbosity=0, stdout=self.stdout, stderr=self.stderr)
+        # A backup has no marker, and the site's oldest files may have been lost before it was made.
+        if why_away() and manifest.files:
+            adopt_storage()
         # Before the audit, which can end the process.
         for work in AFTER_RESTORE:
             if words := work():

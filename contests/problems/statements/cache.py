@@ -101,9 +101,9 @@ def _write(path: str, content: IO[bytes]) -> None:
     if local is None:
         default_storage.save(path, File(content))
         return
-    local.parent.mkdir(parents=True, exist_ok=True)
     with draft_file() as draft:
         try:
+            local.parent.mkdir(parents=True, exist_ok=True)
             shutil.copyfileobj(content, draft)
             draft.flush()
             os.fsync(draft.fileno())

@@ -53,6 +53,7 @@ def test_a_large_package_is_read_in_parts(s3, transactional_db):
 
 
 def test_content_is_uploaded_once_and_outside_a_transaction(s3, transactional_db):
+    keep(b"the first file, which writes the marker")
     in_transaction = []
     save = default_storage.save
     default_storage.save = lambda *given: (in_transaction.append(connection.in_atomic_block), save(*given))
@@ -70,6 +71,7 @@ def test_a_full_batch_is_uploaded_without_holding_a_connection(s3, transactional
     job = api.claim()
     sent = {"log": bytes(BATCH_BYTES - 2), "details": b"{}"}
     batch = [{"name": role, "sha256": hashlib.sha256(data).hexdigest(), "content": b64encode(data).decode()} for role, data in sent.items()]
+    assert files.storage_works(within=60)  # which writes the marker
     held = []
     save = default_storage.save
     default_storage.save = lambda *given: (held.append(connection.connection), save(*given))
@@ -91,7 +93,7 @@ def test_an_outage_is_not_taken_for_a_damaged_file_and_nothing_is_accepted(s3, t
     assert StoredFile.objects.count() == 1
 
 
-def test_health_notices_a_wrong_bucket_or_key(s3):
+def test_health_notices_a_wrong_bucket_or_key(s3, db):
     assert files.storage_trouble(within=60) is None
     for mistake in ("bucket_name", "secret_key"):
         s3.use(**{mistake: "wrong"})
@@ -99,7 +101,7 @@ def test_health_notices_a_wrong_bucket_or_key(s3):
 
 
 @pytest.mark.quick
-def test_a_slow_storage_is_called_slow(monkeypatch):
+def test_a_slow_storage_is_called_slow(db, monkeypatch):
     answer = threading.Event()
     monkeypatch.setattr(uploads, "_try_storage", answer.wait)
     try:

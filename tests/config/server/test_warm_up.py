@@ -107,7 +107,7 @@ def test_the_largest_running_contests_are_read(db, monkeypatch):
 
 
 @pytest.mark.exhaustive
-@pytest.mark.parametrize(("for_runners", "companions"), [("0", "4"), ("1", "0")])
+@pytest.mark.parametrize(("for_runners", "companions"), [("0", "5"), ("1", "1")])
 def test_the_runners_server_starts_no_background_worker(for_runners, companions):
     code = "import config.wsgi as site; print(len(list(site.COMPANIONS)))"
     env = os.environ | {"ASSIZE_FOR_RUNNERS": for_runners}

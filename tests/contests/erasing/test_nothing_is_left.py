@@ -289,6 +289,7 @@ def test_an_expired_run_leaves_only_its_records(lesson, clock, data, command):
         "judging_incident",
         "judging_alertperiod",
         "judging_reaperstep",
+        "judging_storagemarker",
     }
     assert StoredFile.objects.count() == 1
     connected()

@@ -11,6 +11,8 @@ import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 
 from judging import files, queue
+from judging.files import blob_name
+from judging.files.presence import MARKER
 from judging.models import Attachment, Job, RunnerAttachment, StoredFile
 from tests import factories
 from tests.support.protocol import refused
@@ -22,7 +24,7 @@ BASE64 = 'name="file"; filename="a"\r\nContent-Transfer-Encoding: base64'
 
 def kept(storage) -> list[str]:
     """Every file in the storage, drafts included."""
-    return sorted(path.name for path in storage.rglob("*") if path.is_file())
+    return sorted(path.name for path in storage.rglob("*") if path.is_file() and path.name != MARKER)
 
 
 def multipart(*parts: tuple[str, bytes]) -> bytes:
@@ -387,9 +389,7 @@ def test_a_file_about_the_runner_replaces_the_one_of_that_name(api):
 
 
 def test_a_lost_blob_is_the_storages_failure(api, job, storage):
-    for path in storage.rglob("*"):
-        if path.is_file():
-            path.unlink()
+    (storage / blob_name(job["packageSha256"])).unlink()
 
     answer = api.get(f"runner/files/{job['packageFileId']}")
 

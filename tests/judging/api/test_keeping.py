@@ -12,6 +12,7 @@ from django.db import connection
 from config.db_backend.call import unlimited
 from judging import files
 from judging.errors import ChecksumMismatch, FileRequired, PayloadTooLarge, StorageUnavailable
+from judging.files.presence import MARKER
 from judging.models import StoredFile
 from tests import factories
 
@@ -21,7 +22,7 @@ DAY = 24 * 3600
 
 
 def blobs(storage) -> list[str]:
-    return sorted(path.name for path in storage.rglob("*") if path.is_file())
+    return sorted(path.name for path in storage.rglob("*") if path.is_file() and path.name != MARKER)
 
 
 def keep(content: bytes = b"abc", **more) -> StoredFile:
@@ -63,6 +64,7 @@ class TestKeeping:
             assert opened.read() == b"abc"
 
     @pytest.mark.gate
+    @pytest.mark.exhaustive
     def test_fifty_equal_uploads_at_once_are_one_blob_and_fifty_references(self, storage):
         results = at_once(50, keep)
 

@@ -8,6 +8,7 @@ import pytest
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 from django.contrib.auth.models import User
 from django.contrib.sessions.models import Session
+from django.core.files.storage import default_storage
 from django.core.management import call_command
 from django.test import Client
 
@@ -15,11 +16,12 @@ from contests import publishing
 from contests.models import Publication
 from contests.standings import __main__ as standings
 from judging import queue, rejudging
+from judging.files.presence import MARKER, why_away
 from judging.ledger.audit import audit
 from judging.ledger.audit.explain import history_of
 from judging.ledger.replay import Divergence, replay
 from judging.ledger.replay.export_file import read_anchors
-from judging.models import AuditResult, Job, Rejudging, Submission
+from judging.models import AuditResult, Job, Rejudging, StorageMarker, Submission
 from runners import channel_keys
 from runners.agent.running import RUN_TYPE
 from runners.models import Pool
@@ -77,6 +79,13 @@ def test_the_audit_meets_the_old_anchors_and_still_sees_damage(release):
     damage("UPDATE judging_submission SET created_at = created_at - interval '1 hour' WHERE id = %s", release.rejudged)
 
     assert diverged().difference.column == "submission.created_at"
+
+
+@oldest_and_newest_in_gate(*RELEASES, *BACKUPS)
+def test_the_site_finds_its_storage_and_marks_it():
+    assert why_away() is None
+    with default_storage.open(MARKER) as marker:
+        assert marker.read().decode().strip() == StorageMarker.objects.get().text
 
 
 @oldest_and_newest_in_gate(*RELEASES, *BACKUPS)

@@ -1,0 +1,418 @@
+"""A folder and a bucket get the same faults. Only a storage that is away stops the work, and it ends no job."""
+
+import errno
+import shutil
+import threading
+import time
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack, contextmanager
+from pathlib import Path
+
+import pytest
+from django.core.files.storage import FileSystemStorage
+from django.db import connections
+
+from config import folders
+from config.doctor.storage import check_storage
+from judging import files, queue
+from judging.errors import StorageUnavailable
+from judging.files import blob_name, presence, run_outputs
+from judging.files.presence import EMPTY, FOREIGN, MARKER, UNMARKED, UNREADABLE, why_away
+from judging.health.server_alerts import STORAGE, of_servers
+from judging.health.survey import Survey
+from judging.health.watch import check_storage as periodic_check
+from judging.health.watch import note_alerts
+from judging.models import Incident, Job, StorageMarker, StoredFile
+from tests import factories
+from tests.support.bucket import serving_bucket
+from tests.support.operating import run, store_in
+
+FORBIDDEN, MISSING, BROKEN = 403, 404, 500
+
+
+class Folder:
+    """The storage of this process. `path` has its files."""
+
+    def __init__(self, path, monkeypatch):
+        self.path = path
+        self.refuse = lambda name: None
+        self.touches = []
+        opened = FileSystemStorage._open
+
+        def open_or_fail(storage, name, mode):
+            self.touches.append(name)
+            if status := self.refuse(name):
+                code = {FORBIDDEN: errno.EPERM, MISSING: errno.ENOENT, BROKEN: errno.ESTALE}[status]
+                raise OSError(code, "refused")
+            return opened(storage, name, mode)
+
+        monkeypatch.setattr(FileSystemStorage, "_open", open_or_fail)
+
+
+class Bucket:
+    def __init__(self, path, server):
+        self.path = path
+        self.refuse = lambda name: None
+        self.touches = server.requests
+        server.refuse = lambda method, key: self.refuse(key)
+
+
+@pytest.fixture(params=["folder", "bucket"])
+def place(request, storage, settings, monkeypatch, transactional_db):
+    settings.DATA_DIR = storage.parent
+    if request.param == "folder":
+        yield Folder(storage, monkeypatch)
+        return
+    pytest.importorskip("storages")
+    monkeypatch.setattr("botocore.retries.standard.ExponentialBackoff.delay_amount", lambda *_: 0)
+    with serving_bucket(storage) as server:
+        settings.STORAGES = settings.STORAGES | {"default": server.storage}
+        yield Bucket(storage, server)
+
+
+only_a_folder = pytest.mark.parametrize("place", ["folder"], indirect=True)
+
+
+def store(content):
+    return files.store([content], name="a.py", most_bytes=100)
+
+
+def restart():
+    presence._known = presence.Known()
+
+
+def causes():
+    return [alert.cause for alert in of_servers.find(Survey()) if alert.kind is STORAGE]
+
+
+@contextmanager
+def another_storage(place):
+    """Put an empty storage in the place of the site's."""
+    aside = place.path.with_name("aside")
+    place.path.mkdir(exist_ok=True)
+    place.path.rename(aside)
+    place.path.mkdir()
+    yield
+    shutil.rmtree(place.path, ignore_errors=True)
+    aside.rename(place.path)
+
+
+@contextmanager
+def refusing(place, refuse):
+    place.refuse = refuse
+    yield
+    place.refuse = lambda name: None
+
+
+def name_of(content):
+    return blob_name(StoredFile.objects.filter(size_bytes=len(content)).first().sha256)
+
+
+PACKAGE, SENT, WAITING = b"PK package", b"print(1)", b"print(22)"
+
+
+def lose(place, _stack):
+    (place.path / name_of(SENT)).unlink()
+
+
+def damage(place, _stack):
+    (place.path / name_of(SENT)).write_bytes(SENT.upper())
+
+
+def forbid_oldest(place, stack):
+    oldest = name_of(PACKAGE)
+    stack.enter_context(refusing(place, lambda name: name == oldest and FORBIDDEN))
+
+
+def forbid_sent(place, stack):
+    sent = name_of(SENT)
+    stack.enter_context(refusing(place, lambda name: name == sent and FORBIDDEN))
+
+
+def drop_marker(place, _stack):
+    (place.path / MARKER).unlink()
+
+
+def take_away(place, stack):
+    stack.enter_context(another_storage(place))
+
+
+def mark_as_foreign(place, _stack):
+    (place.path / MARKER).write_text("0123\n")
+
+
+def answer_all(status):
+    return lambda place, stack: stack.enter_context(refusing(place, lambda name: status))
+
+
+def leave_drafts(place, _stack):
+    (place.path / "incoming").mkdir()
+
+
+# What the runner gets for a submitted file, the state of its job, and whether claims and uploads go on.
+WORKS = ("200", "running", True)
+GIVEN_UP = ("404 not_found", "failed", True)
+RETRIED = ("503 storage.unavailable", "running", True)
+AWAY = ("503 storage.busy", "running", False)
+FAULTS = {
+    # name: the faults, what happens, and the alert's cause for a folder and for a bucket
+    "one file lost": ([lose], GIVEN_UP, None, None),
+    "one file damaged": ([damage], GIVEN_UP, None, None),
+    "one file unreadable": ([forbid_sent], RETRIED, None, None),
+    "the oldest unreadable": ([forbid_oldest], WORKS, None, None),
+    "the oldest unreadable, one lost": ([forbid_oldest, lose], GIVEN_UP, None, None),
+    "the oldest unreadable, one lost, no marker": ([forbid_oldest, lose, drop_marker], GIVEN_UP, None, None),
+    "only the marker lost": ([drop_marker], WORKS, None, None),
+    "only the marker foreign": ([mark_as_foreign], WORKS, None, None),
+    "everything away": ([take_away], AWAY, EMPTY, UNMARKED),
+    "everything answers 403": ([answer_all(FORBIDDEN)], AWAY, UNREADABLE, UNREADABLE),
+    "everything answers 404": ([answer_all(MISSING)], AWAY, UNMARKED, UNMARKED),
+    "everything answers 500": ([answer_all(BROKEN)], AWAY, UNREADABLE, UNREADABLE),
+    "a second server with its own storage": ([take_away, leave_drafts], AWAY, UNMARKED, UNMARKED),
+    "the storage of another site": ([take_away, mark_as_foreign], AWAY, FOREIGN, FOREIGN),
+}
+
+
+def download(api, file):
+    answer = api.get(f"runner/files/{file}")
+    return "200" if answer.status_code == 200 else f"{answer.status_code} {answer.json()['code']}"
+
+
+def listing(place):
+    return sorted(place.path.rglob("*"))
+
+
+@pytest.mark.parametrize("name", FAULTS)
+def test_what_a_fault_does_to_jobs_uploads_and_the_alert(place, api, api_2, name):
+    faults, (answer, state, goes_on), *of_each_kind = FAULTS[name]
+    cause = of_each_kind[isinstance(place, Bucket)]
+    work = factories.work(package=store(PACKAGE))
+    for content in (SENT, WAITING):
+        factories.submission(work, source=store(content))
+    job = api.claim()
+    sent = job["files"][0]["fileId"]
+
+    with ExitStack() as stack:
+        for fault in faults:
+            fault(place, stack)
+        before = listing(place)
+
+        assert download(api, sent) == answer
+        assert Job.objects.get(id=job["jobId"]).state == state
+        place.touches.clear()
+        assert api_2.post("runner/jobs/claim", {}).status_code == (200 if goes_on else 204)
+        assert place.touches == []
+        assert api.upload().status_code == (201 if goes_on else 503)
+        assert api.get("health").status_code == (200 if goes_on else 503)
+        assert causes() == ([cause] if cause else [])
+        assert bool(list(check_storage())) == (not goes_on)
+        if not goes_on:
+            assert download(api, job["packageFileId"]) == answer
+            assert queue.claim_on_channel(api_2.box.id) is queue.Nothing.PASSED_BY
+            assert listing(place) == before
+
+    periodic_check()
+    assert causes() == []
+    if not goes_on:
+        assert download(api, sent) == "200"
+        api_2.claim()
+    store(SENT)
+    assert (place.path / name_of(SENT)).read_bytes() == SENT
+
+
+def test_on_a_new_site_only_the_server_of_the_first_file_has_the_storage(place):
+    second = place.path.with_name("second")
+    with another_storage(place):
+        assert files.storage_works(within=30)
+        shutil.copytree(place.path, second)
+    store(PACKAGE)
+    restart()
+
+    with another_storage(place):
+        shutil.copytree(second, place.path, dirs_exist_ok=True)
+        for content in (SENT, PACKAGE):
+            with pytest.raises(StorageUnavailable, match="not stored"):
+                store(content)
+            periodic_check()
+        assert causes() == [UNMARKED]
+    assert causes() == []
+
+
+def test_an_upload_that_began_before_the_first_file_of_another_server_is_refused(place):
+    with files.Draft(most_bytes=100) as draft:
+        draft.write(SENT)
+        with another_storage(place):
+            store(PACKAGE)
+        restart()
+
+        with pytest.raises(StorageUnavailable):
+            draft.keep(name="a.py")
+
+    assert StoredFile.objects.count() == 1
+
+
+def test_first_files_that_come_together_agree_on_one_id(place):
+    start = threading.Barrier(4)
+
+    def send(number):
+        start.wait()
+        store(b"%d" % number)
+        connections.close_all()
+
+    with ThreadPoolExecutor(4) as threads:
+        list(threads.map(send, range(4)))
+
+    assert (place.path / MARKER).read_text().strip() == StorageMarker.objects.get().text
+
+
+def test_a_site_without_files_ignores_what_an_earlier_site_has_left(place):
+    place.path.mkdir()
+    place.path.with_name(".files-used").touch()
+    (place.path / MARKER).write_text("0123\n")
+
+    assert causes() == []
+    store(PACKAGE)
+
+    assert (place.path / MARKER).read_text().strip() == StorageMarker.objects.get().text != "0123"
+
+
+def test_on_an_upgrade_any_file_proves_the_storage_and_later_only_the_oldest(place):
+    rows = [factories.stored_file(b"%d" % number) for number in range(2 * presence.OLDEST + 1)]
+    kept = rows.pop(presence.OLDEST)
+    for row in rows:
+        (place.path / blob_name(row.sha256)).unlink()
+    with another_storage(place):
+        assert why_away()
+        assert not StorageMarker.objects.exists()
+
+    assert why_away() is None
+    assert (place.path / MARKER).read_text().strip() == StorageMarker.objects.get().text
+
+    (place.path / MARKER).unlink()
+    assert (place.path / blob_name(kept.sha256)).exists()
+    assert why_away() == UNMARKED
+
+
+def test_a_storage_that_is_too_full_for_its_marker_stops_no_claim(place, api, monkeypatch):
+    def full(*_):
+        raise OSError(errno.ENOSPC, "No space left on device")
+
+    factories.submission()
+    monkeypatch.setattr(presence, "overwrite", full)
+
+    periodic_check()
+
+    assert not StorageMarker.objects.exists()
+    api.claim()
+
+
+def test_a_slow_storage_stops_no_claim(place, api):
+    factories.submission(factories.work(package=store(PACKAGE)))
+    answer = threading.Event()
+    place.refuse = lambda name: answer.wait(30) and None
+    try:
+        assert "is slow" in files.storage_trouble(within=0.05)
+        api.claim()
+    finally:
+        answer.set()
+
+
+def test_after_the_loss_of_all_files_the_operator_goes_on_with_one_command(place, api):
+    factories.submission(source=store(SENT))
+    job = api.claim()
+    assert "Nothing was changed" in run("adopt_storage")
+    shutil.rmtree(place.path)
+    assert download(api, job["files"][0]["fileId"]) == "503 storage.busy"
+
+    assert "now the site's" in run("adopt_storage")
+
+    assert download(api, job["files"][0]["fileId"]) == "404 not_found"
+    assert api.upload().status_code == 201
+    assert causes() == []
+
+
+@only_a_folder
+@pytest.mark.parametrize("is_restarted", [False, True])
+def test_the_folder_of_drafts_counts_if_it_appears_while_the_alert_stands(place, is_restarted):
+    store(PACKAGE)
+    shutil.rmtree(place.path)
+    periodic_check()
+    assert not files.storage_works(within=30)
+    assert not place.path.exists()
+
+    if is_restarted:
+        restart()
+    (place.path / "incoming").mkdir(parents=True)
+    periodic_check()
+
+    assert not Incident.objects.exists()
+    store(SENT)
+
+
+@only_a_folder
+def test_a_wrong_folder_that_is_mounted_while_the_alert_stands_does_not_count(place):
+    store(PACKAGE)
+    shutil.rmtree(place.path)
+    periodic_check()
+
+    for name in ("incoming", "ab"):
+        (place.path / name).mkdir(parents=True)
+
+    assert why_away() == UNMARKED
+
+
+@only_a_folder
+def test_another_server_of_the_machine_shows_the_alert_and_does_not_end_it(place, settings):
+    store(PACKAGE)
+    own, settings.DATA_DIR = settings.DATA_DIR, Path("/srv/second")
+    with another_storage(place):
+        periodic_check()
+
+    settings.DATA_DIR = own
+    periodic_check()
+    note_alerts()
+
+    assert causes() == [EMPTY]
+    assert "(/srv/second), and it hands out no job" in Incident.objects.get(cause=EMPTY).words
+
+
+@only_a_folder
+def test_without_periodic_work_a_claim_notices_that_the_storage_is_back(place, api, monkeypatch):
+    factories.submission()
+    with another_storage(place):
+        assert why_away()
+    assert api.post("runner/jobs/claim", {}).status_code == 204
+
+    monkeypatch.setattr(presence, "monotonic", lambda: time.monotonic() + presence.OUTDATED_SECONDS)
+
+    api.claim()
+
+
+def test_a_server_without_the_storage_calls_nothing_missing_or_removed(place):
+    row = store(PACKAGE)
+    job = (row.id, row.id)
+    run_outputs.keep(*job, b"{}")
+    acts = [
+        lambda: run_outputs.read(*job),
+        lambda: run_outputs.keep(*job, b"[]"),
+        lambda: run_outputs.remove(*job),
+        lambda: files.remove_unattached(row.id),
+    ]
+
+    with another_storage(place):
+        for act in acts:
+            with pytest.raises(StorageUnavailable):
+                act()
+        assert listing(place) == []
+
+    assert run_outputs.read(*job) == b"{}"
+    assert StoredFile.objects.get() == row
+
+
+def test_the_reset_of_a_demo_removes_its_marker(transactional_db, settings, tmp_path):
+    store_in(settings, tmp_path / "demo" / "files")
+    presence.adopt_storage()
+
+    folders.reset_demo(tmp_path / "demo")
+
+    assert not (tmp_path / "demo" / "files").exists()
