@@ -87,6 +87,11 @@ class ProblemReview(Document):
         source="proposal.seconds",
         help_text="The time limit that the jury's solutions suggest.",
     )
+    proposedLanguage = serializers.CharField(
+        source="proposal.slowest.language",
+        default=None,
+        help_text="The language of the slowest correct solution, whose time gave `proposedSeconds`.",
+    )
     fault = serializers.SerializerMethodField()
     attention = serializers.SerializerMethodField()
     warnings = serializers.ListField(source="urgent_notes", child=serializers.CharField())

@@ -149,6 +149,8 @@ class CheckedWarnings(models.Model):
     digests = ArrayField(models.CharField(max_length=64), default=list)
     left_points = ArrayField(models.FloatField(null=True), default=list, db_default=[])
     """The full points that do not fit together, and that a director has left so. None stands for a score without a maximum."""
+    is_python_left = models.BooleanField(default=False, db_default=False)
+    """True if a director knows that its solutions ran only under PyPy, and leaves Python 3 as it is."""
 
     class Meta:
         default_permissions = ()

@@ -72,5 +72,14 @@ def other_limits(statement: Statement, config: Mapping[str, Any], among: Iterabl
     return found
 
 
+def has_more_time(statement: Statement, config: Mapping[str, Any], language: Language) -> bool:
+    """Return True if a language gets more than the problem's general time limit, or will once there is one."""
+    allowance = _allowance(statement, config)
+    own_ms = allowance.own_limits(language).get("timeMs")
+    if own_ms is not None:
+        return bool(own_ms > (statement.time_ms or 0))
+    return statement.own_factors.get(language.family, allowance.factor_of(language)) > 1
+
+
 def _allowance(statement: Statement, config: Mapping[str, Any]) -> Allowance:
     return read_allowance(overlay({"overrideLimits": statement.override_limits}, config), Reading())

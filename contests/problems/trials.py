@@ -16,13 +16,14 @@ from contests.problems.statements import Statement, statement_of
 from judging import queue, verification
 from judging.errors import Refusal
 from judging.json_documents import read_object
-from judging.models import ProblemVersion, PromiseState, Verification, VerificationState, present_version
+from judging.models import ProblemVersion, PromiseState, Verification, VerificationItem, VerificationState, present_version
 from judging.models.facts import lacks_tests
 from judging.verification.expected import may_lose_points
 from judging.verification.progress import Row
 from runners.agent.packages.expected import AC, TLE, Demand
 from runners.agent.rules.findings import Finding
 from runners.agent.rules.harmless_settings import MAX_SECONDS
+from runners.agent.rules.language_table import find_language
 from runners.agent.rules.limits import FACTORS
 from runners.agent.rules.verdicts import Verdict
 
@@ -45,6 +46,13 @@ class Timing:
     """Also true if the package's grader accepts it with a part of the points."""
 
     is_skipped: bool = False
+    language: str = ""
+    """The id of the language that it ran in."""
+
+    @property
+    def language_title(self) -> str:
+        known = find_language(self.language)
+        return known.title if known else self.language
 
     @property
     def timed_out(self) -> bool:
@@ -59,6 +67,8 @@ class Proposal:
     reason: str
     is_certain: bool = False
     """True if the correct solutions were timed, and none that should be too slow would pass."""
+    slowest: Timing | None = None
+    """The solution whose time gave the limit."""
 
 
 USUAL_SECONDS = 2
@@ -154,6 +164,15 @@ def timings(batch: Verification) -> list[Timing]:
     return sorted(map(_timing, solutions), key=lambda one: (not one.must_pass, one.seconds or 0, one.name))
 
 
+def accepted_in(items: Iterable[VerificationItem]) -> set[str]:
+    """Return the languages in which these solutions were accepted; none while one of them is still being judged."""
+    found = [_timing(Row(item, expected="", now="", result=None)) for item in items]
+    wanted = [one for one in found if not one.must_time_out]
+    if any(one.is_open for one in wanted):
+        return set()
+    return {one.language for one in wanted if one.is_accepted}
+
+
 def _timing(row: Row) -> Timing:
     demands = [Demand.read(document) for document in json.loads(row.item.promise)["demands"]]
     spent = read_object(row.result.props).get("timeMs") if row.result else None
@@ -167,6 +186,7 @@ def _timing(row: Row) -> Timing:
         must_time_out=any(one.results == {Verdict.TIME_LIMIT} or one.required == {TLE} for one in demands),
         is_accepted=row.item.found == Verdict.ACCEPTED or (row.item.state == PromiseState.KEPT and may_lose_points(row.item.promise)),
         is_skipped=row.item.state == PromiseState.SKIPPED,
+        language=row.item.language,
     )
 
 
@@ -178,17 +198,19 @@ def propose(found: list[Timing], statement: Statement) -> Proposal:
     """Apply the package's own rule: the slowest correct solution times a factor, rounded up."""
     marked = [one for one in found if one.must_pass]
     correct = marked or [one for one in found if not one.must_time_out and (one.is_open or one.is_accepted)]
-    times = [one.seconds for one in correct if one.seconds is not None and one.is_accepted]
+    times = {one: one.seconds for one in correct if one.seconds is not None and one.is_accepted}
     if any(one.is_open for one in correct):
         return Proposal(None, f"Measuring on this contest's runners: {sum(not one.is_open for one in found)} of {len(found)} done.")
     if any(one.timed_out for one in correct):
         return Proposal(None, f"A correct solution ran out of time. Measure again, with {LONG_SECONDS} s a test, or type a limit.")
     if not times:
         return Proposal(None, "No correct solution was accepted and timed.")
-    steps = math.ceil(min(max(times) * statement.time_factor, MAX_SECONDS) / statement.time_step - 1e-9)
+    slowest = max(times, key=times.__getitem__)
+    steps = math.ceil(min(times[slowest] * statement.time_factor, MAX_SECONDS) / statement.time_step - 1e-9)
     seconds = round(min(max(max(steps, 1) * statement.time_step, 0.1), MAX_SECONDS), 3)
     reason = (
-        f"Proposed: {seconds:g} s. That is the slowest correct solution's {max(times):g} s times {statement.time_factor:g}, rounded up."
+        f"Proposed: {seconds:g} s. That is the slowest correct solution's {times[slowest]:g} s in {slowest.language_title}, "
+        f"times {statement.time_factor:g}, rounded up."
     )
     if not marked:
         reason += " No solution is marked as correct, so those that were accepted count."
@@ -199,17 +221,17 @@ def propose(found: list[Timing], statement: Statement) -> Proposal:
     # A slow solution that is not marked as correct may be meant to fail.
     are_known_correct = bool(marked) or seconds <= USUAL_SECONDS
     is_certain = are_known_correct and _covers_languages(correct) and not passing
-    return Proposal(seconds, reason, is_certain)
+    return Proposal(seconds, reason, is_certain, slowest)
 
 
 def with_suggestion(own: Proposal, suggestion: Finding) -> Proposal:
     """Propose what a statement's line suggests, unless the jury's solutions may need more."""
     measured = None if own is WITHOUT_SOLUTIONS else own.seconds
     if own.seconds is None or not suggestion.amount or suggestion.amount <= (measured or 0):
-        return Proposal(own.seconds, f"{own.reason} The statement says: {suggestion.detail}.")
+        return Proposal(own.seconds, f"{own.reason} The statement says: {suggestion.detail}.", slowest=own.slowest)
     reason = f"Proposed: {suggestion.amount:g} s, since its statement says: {suggestion.detail}."
-    if measured:
-        reason += f" The jury's solutions would get {measured:g} s."
+    if measured and own.slowest:
+        reason += f" The jury's solutions would get {measured:g} s. The slowest ran in {own.slowest.language_title}."
     return Proposal(suggestion.amount, f"{reason} Check that it is meant for programs.")
 
 

@@ -12,6 +12,7 @@ from django.utils.html import format_html
 from config.shared.admin import html
 from contests.access import is_frozen, who_sees_the_scoreboard, window_of
 from contests.admin.overview.attention import serves
+from contests.admin.problems.python_limits import python_checks
 from contests.admin.problems.rows import Row, tried, unused_points
 from contests.admin.submissions.downloads import READ_SOURCE
 from contests.matters import BUSY, DONE, TO_DO, WARNING, WRONG, Check
@@ -48,6 +49,7 @@ def before_start(viewer: Viewer, rows: Sequence[Row], *, doubt: str = "") -> lis
         *_problems(viewer.contest, rows, steps),
         *_scoring(viewer.contest, rows),
         *_solutions(viewer.contest, rows),
+        *python_checks(viewer.contest, rows),
         *_teams(viewer.contest, steps),
         machines,
         *_languages(viewer.contest),

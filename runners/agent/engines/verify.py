@@ -95,6 +95,7 @@ class Verification:
     out: TextIO
     all_tests: bool = False
     slowest_ms: int = 0
+    slowest_language: str = ""
     skipped: int = 0
 
     def all(self, promised: list[Promised]) -> int:
@@ -106,7 +107,8 @@ class Verification:
         different = self._each(accepted, {"limits": {"timeMs": GENEROUS_MS}} if unlimited else over)
         if unlimited and isinstance(self.package, IcpcPackage):
             found = self.package.limits.inferred_ms(self.slowest_ms)
-            self.out.write(f"note: no time limit is said; {found} ms by the slowest accepted submission, of {self.slowest_ms} ms\n")
+            slowest = f"{self.slowest_ms} ms in {self.slowest_language}" if self.slowest_language else f"{self.slowest_ms} ms"
+            self.out.write(f"note: no time limit is said; {found} ms by the slowest accepted submission, of {slowest}\n")
             over = {"limits": {"timeMs": found}}
         different += self._each(others, over)
         faults += self._bad(rude_programs.not_borne(self.executor, self.package, self.problem_type, over))
@@ -167,7 +169,8 @@ class Verification:
         limits, limit_ms = self.package.limits, judgement.limits.time_ms
         slowest = max((one.time_ms for one in judgement.tests if one.verdict is not Verdict.TIME_LIMIT), default=0)
         if promise.accepted and slowest * limits.multiplier > limit_ms:
-            yield f"takes {slowest} ms, which leaves no margin of {limits.multiplier:g} below the time limit of {limit_ms} ms"
+            takes = f"takes {slowest} ms in {promise.language}"
+            yield f"{takes}, which leaves no margin of {limits.multiplier:g} below the time limit of {limit_ms} ms"
         longer_ms = min(round(limit_ms * limits.slow_multiplier), MAX_TIME_MS)
         if promise.too_slow and longer_ms > limit_ms:
             again = self._decided(promise, {"limits": {"timeMs": longer_ms}})
@@ -185,9 +188,9 @@ class Verification:
     def _say(self, promise: Promised, judgement: Judgement) -> bool:
         broken = promise.check(judgement)
         slowest = max((one.time_ms for one in judgement.tests), default=0)
-        if promise.accepted:
-            self.slowest_ms = max(self.slowest_ms, slowest)
-        said = f"{judgement.verdict}, {judgement.score:g} of {judgement.max_score:g}, {slowest} ms"
+        if promise.accepted and slowest >= self.slowest_ms:
+            self.slowest_ms, self.slowest_language = slowest, str(promise.language)
+        said = f"{judgement.verdict}, {judgement.score:g} of {judgement.max_score:g}, {slowest} ms in {promise.language}"
         self.out.write(f"{'BAD ' if broken else 'ok  '} {promise.name}: {said}{''.join(f'; {one}' for one in broken)}\n")
         if any(UNREAD in one.log for one in judgement.tests):
             self.out.write(f"warning: {promise.name}: {UNREAD}\n")

@@ -132,6 +132,7 @@ ACTS = {
         "add_own_type": "AC",
         "add_part": "AC",
         "add_week": "AC",
+        "leave_python": "AC",
         "print_passwords": "AC",
         "reveal": "AC",
         "publish": "AC",

@@ -241,6 +241,7 @@ def _teams(jury: Operating) -> None:
     jury.send("contests_participant_change", otters, query="?edit", number=7)
     jury.send("contests_participant_new_password", otters)
     jury.send("contests_activity_print_passwords", jury.contest)
+    jury.send("contests_activity_leave_python", jury.contest)
     jury.send("contests_participant_add", activity=jury.contest.id, user=factories.UserFactory().id, name="Voles")
     jury.send("contests_participant_remove", Participant.objects.get(name="Voles"))
 
