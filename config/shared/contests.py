@@ -1,6 +1,6 @@
 """What the operators' pages and the login ask about contests, and the answers of a site that has none."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from typing import Any, TypeVar
 from uuid import UUID
 
@@ -81,6 +81,10 @@ class Contests:
     def contest_ids(self) -> dict[str, UUID]:
         """Return the id of every contest by its slug."""
         return {}
+
+    def problems_page(self, lanes: Collection[UUID]) -> str:
+        """Return the address of the list of problems that has all these lanes; empty if there is no such list."""
+        return ""
 
     def is_slug_of(self, contest: UUID, slug: str) -> bool:
         return False

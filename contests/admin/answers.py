@@ -1,6 +1,6 @@
 """What the shared pages and the login learn about contests."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from contextlib import suppress
 from typing import Any, TypeVar
 from uuid import UUID
@@ -8,6 +8,7 @@ from uuid import UUID
 from django import forms
 from django.core.exceptions import ValidationError
 from django.http import HttpRequest
+from django.urls import reverse
 from unfold.dataclasses import SearchResult
 
 from config.shared.contests import Contests, MenuGroup
@@ -91,6 +92,10 @@ class WithContests(Contests):
 
     def contest_ids(self) -> dict[str, UUID]:
         return dict(Activity.objects.values_list("slug", "id"))
+
+    def problems_page(self, lanes: Collection[UUID]) -> str:
+        slugs = set(Activity.objects.filter(rounds__assignments__lane__in=lanes).values_list("slug", flat=True))
+        return reverse("jury_problems", args=[*slugs]) if len(slugs) == 1 else ""
 
     def is_slug_of(self, contest: UUID, slug: str) -> bool:
         return Activity.objects.filter(id=contest, slug=slug).exists()

@@ -65,7 +65,7 @@ class SubtaskDocument(Document):
 
     number = serializers.IntegerField(source="no")
     verdict = serializers.CharField(source="status", help_text="Empty if the jury gave its points.")
-    score = serializers.FloatField()
+    score = serializers.FloatField(help_text="Its points, out of `maxScore`.")
     maxScore = serializers.FloatField(source="max_score")
 
 
@@ -73,7 +73,7 @@ class TestDocument(Document):
     """One test that ran."""
 
     number = serializers.IntegerField(source="no")
-    verdict = serializers.CharField(source="status")
+    verdict = serializers.CharField(source="status", help_text="The result of this test, such as `Wrong answer`.")
     sample = serializers.BooleanField(source="is_sample")
     subtask = serializers.IntegerField()
     timeMs = serializers.IntegerField(source="time_ms")

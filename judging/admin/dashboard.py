@@ -2,10 +2,11 @@
 
 from collections import defaultdict
 from collections.abc import Callable, Iterator
+from dataclasses import replace
 from datetime import timedelta
 from functools import partial
 from typing import Any, TypeVar
-from uuid import uuid4
+from uuid import UUID, uuid4
 
 import structlog
 from django.contrib import admin, messages
@@ -15,6 +16,7 @@ from django.template.response import TemplateResponse
 from django.urls import path, reverse
 
 from config.shared.admin.side_bar import Mark
+from config.shared.contests import contests
 from config.shared.database import database_now
 from judging.admin import reaper
 from judging.admin.banners import folded
@@ -26,6 +28,7 @@ from judging.health.current_alerts import current_alerts
 from judging.health.history import ALL_POOLS, History, histories
 from judging.health.recent import Recent
 from judging.health.survey import Survey
+from judging.health.why_waiting import WAITS_FOR, WaitsFor
 from judging.models import Installation, Problem
 from judging.text import many
 from judging.transactions import one_read, require_database
@@ -141,8 +144,17 @@ def _banners(causes: list[list[Alert]]) -> Iterator[tuple[Alert, str, list[tuple
     """Yield each cause's first alert and some others with their addresses, and the number of the rest."""
     others = {first.key: rest for first, *rest in causes}
     for alert, more in first_of_each_kind([alike[0] for alike in causes], MOST_OF_A_KIND):
-        named = [(other, address_of(other)) for other in others[alert.key][: MOST_OF_A_KIND - 1]]
-        yield alert, address_of(alert), named, more + len(others[alert.key]) - len(named)
+        first, *rest = map(_leading_to_problems, [alert, *others[alert.key][: MOST_OF_A_KIND - 1]])
+        named = [(other, address_of(other)) for other in rest]
+        yield first, address_of(first), named, more + len(others[alert.key]) - len(named)
+
+
+def _leading_to_problems(alert: Alert) -> Alert:
+    """A missing time limit and missing tests are mended in a contest's list of problems, and not among the jobs that wait."""
+    if alert.obstacle is None or WAITS_FOR.get(alert.obstacle) is not WaitsFor.PROBLEM:
+        return alert
+    address = contests().problems_page([lane for lane in alert.concerns if isinstance(lane, UUID)])
+    return replace(alert, page=Mend.CONTEST, address=address) if address else alert
 
 
 def address_of(alert: Alert) -> str:

@@ -45,6 +45,11 @@ MAX_TESTS, MAX_RUNS, MAX_STATUS_LENGTH, MAX_RUN_MS = 1_000_000, 2000, 64, 10**9
 MACHINE_BYTES = 16 * 1024
 SHA256_DIGITS = 64
 MAX_BATCH_FILES = 8
+ABOUT_FINGERPRINT = "The SHA-256 of the raw 32-byte public key, as 64 hexadecimal digits in lower case."
+ABOUT_PROBLEM_TYPES = (
+    "The types of problems that this runner judges. It gets only jobs of these types, so every claim is answered with 204 if none fits. "
+    "The problem of **Judge the example** has the type `icpc@1`, and the demo's problems have `standard-io@1`."
+)
 
 
 class RequestSerializer(serializers.Serializer):
@@ -123,6 +128,7 @@ class RegistrationSerializer(RequestSerializer):
         each=128,
         max_length=256,
         error_messages={"max_length": "At most 256 types of at most 128 characters."},
+        help_text=ABOUT_PROBLEM_TYPES,
     )
     external = Flag(default=False)
     tags = Texts(default=tuple)
@@ -147,7 +153,7 @@ class RegisteredSerializer(AnswerSerializer):
     """A runner's row after its registration."""
 
     runnerId = serializers.UUIDField(source="runner.id")
-    fingerprint = Sha256(source="runner.fingerprint")
+    fingerprint = Sha256(source="runner.fingerprint", help_text=ABOUT_FINGERPRINT)
     state = serializers.ChoiceField(RunnerState.values, source="runner.state")
     channelKey = serializers.CharField(source="channel_key", required=False)
 
@@ -155,7 +161,7 @@ class RegisteredSerializer(AnswerSerializer):
 class FingerprintSerializer(RequestSerializer):
     """The key that will sign the challenge."""
 
-    fingerprint = Text()
+    fingerprint = Text(help_text=ABOUT_FINGERPRINT)
 
 
 class ChallengeSerializer(AnswerSerializer):
@@ -340,9 +346,9 @@ class ReportSerializer(HeldLeaseSerializer):
         default=None,
         help_text="Of a failure: the job needs more memory than this, so a larger runner gets it.",
     )
-    score = Number(default=None, validators=[finite])
-    maxScore = Number(source="max_score", default=None, validators=[finite])
-    verdict = Text(default="")
+    score = Number(default=None, validators=[finite], help_text="The points that the submission has earned, out of `maxScore`.")
+    maxScore = Number(source="max_score", default=None, validators=[finite], help_text="The points of a full solution.")
+    verdict = Text(default="", help_text="The result in words, such as `Wrong answer`. Only `Accepted` solves a problem.")
     runnerVersion = StorableText(source="runner_version", max_length=64, default="")
     judgeDigest = LenientText(
         default="",

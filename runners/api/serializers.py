@@ -5,6 +5,7 @@ from rest_framework import serializers
 
 from judging.api.documents import Document, TagsSerializer, WithReasonSerializer
 from judging.api.fields import Instant
+from judging.api.serializers import ABOUT_FINGERPRINT, ABOUT_PROBLEM_TYPES
 from judging.api.strict import ConfirmMember, StrictSerializer
 from judging.health.queries import answers
 from judging.health.runner_states import state_of
@@ -15,11 +16,11 @@ class RunnerDocument(Document):
     """A machine, for operators."""
 
     id = serializers.UUIDField()
-    fingerprint = serializers.CharField()
+    fingerprint = serializers.CharField(help_text=ABOUT_FINGERPRINT)
     name = serializers.CharField()
     product = serializers.CharField()
     version = serializers.CharField()
-    problemTypes = serializers.ListField(source="problem_types", child=serializers.CharField())
+    problemTypes = serializers.ListField(source="problem_types", child=serializers.CharField(), help_text=ABOUT_PROBLEM_TYPES)
     external = serializers.BooleanField()
     tags = serializers.ListField(child=serializers.CharField())
     state = serializers.CharField()

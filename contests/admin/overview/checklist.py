@@ -104,7 +104,7 @@ def _solutions(contest: Activity, rows: Sequence[Row]) -> Iterator[Check]:
     again = ("Try all", reverse("jury_try", args=[contest.slug]), "post", "judging.verify_problemversion")
     if tally.open:
         yield Check(BUSY, worded(f"$Jury solutions: {tally.over} of {tally.total} tried", contest))
-    elif untried:
+    elif any(not row.is_being_tried for row in untried):
         yield Check(TO_DO, worded("$Jury solutions not tried yet", contest), *again)
     for row in with_some:
         yield from _surprises(contest, row)

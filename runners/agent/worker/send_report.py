@@ -29,7 +29,7 @@ REPORT_REPEATS = 13
 class Delivered(StrEnum):
     """The fate of a result."""
 
-    ACCEPTED = "accepted"
+    REPORTED = "reported"
     """The server has it, now or since an earlier attempt."""
 
     DROPPED = "dropped"
@@ -135,7 +135,7 @@ class Courier:
         except Blocked:
             # The lease now runs out, so another runner gets the job unless the kept result arrives first.
             return Delivered.KEPT
-        return Delivered.ACCEPTED if is_sent else Delivered.KEPT
+        return Delivered.REPORTED if is_sent else Delivered.KEPT
 
     def _insisting(self, job: Claim | Finished, send: Callable[[], object], *, repeats: int) -> bool:
         """Until it is done (True) or the time is over (False). Raises Refused, Blocked."""

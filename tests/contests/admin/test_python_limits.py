@@ -5,7 +5,7 @@ import json
 import pytest
 
 from config.shared.database import database_now
-from contests.models import ContestOptions
+from contests.models import Activity, ContestOptions
 from contests.pools.routing import set_time_factors
 from judging import queue
 from runners.models import Runner
@@ -69,11 +69,12 @@ def test_a_contest_without_pypy_gets_no_entry(tried):
         (["python3"], {}, False),
     ],
 )
-def test_only_a_remedy_takes_the_entry_away(tried, client, cup, languages, factors, is_gone):
+def test_only_a_remedy_takes_the_entry_away(tried, client, languages, factors, is_gone):
     tried(B=PLAIN)
+    contest = Activity.objects.get()
 
-    ContestOptions.objects.update_or_create(activity=cup.activity, defaults={"languages": languages})
-    set_time_factors(cup.activity.id, factors)
+    ContestOptions.objects.update_or_create(activity=contest, defaults={"languages": languages})
+    set_time_factors(contest.id, factors)
 
     assert (ENTRY not in words(client.get(OVERVIEW))) is is_gone
 

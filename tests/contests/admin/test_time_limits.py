@@ -4,6 +4,7 @@ import json
 from datetime import timedelta
 
 import pytest
+from django.urls import reverse
 from django.utils import timezone
 
 from contests.admin.problems.rows import MEASURED_LIMIT, rows_of
@@ -59,6 +60,13 @@ def fields(page):
 
 def running_limits():
     return sorted(json.loads(one.lane.config)["limits"]["timeMs"] for one in Verification.objects.filter(state="working"))
+
+
+def test_solutions_that_are_being_timed_are_not_called_untried(client, judge):
+    page = judge(fast=20, fair=None, slow=None)
+
+    assert words(page).count("3, being timed") == 2
+    assert "not tried" not in words(page) + words(client.get("/admin/contest/cup/"))
 
 
 def test_a_limit_beyond_doubt_is_set_and_tried_without_a_click(client, judge):
@@ -180,7 +188,7 @@ def test_accepted_solutions_count_if_none_is_marked_as_correct(client, judge):
 
     page = words(judge(fast=20, fair=700, slow=900))
 
-    assert "0.9 s times 5, rounded up. No solution is marked as correct" in page
+    assert "0.9 s in Python 3, times 5, rounded up. No solution is marked as correct" in page
 
 
 @pytest.mark.gate
@@ -214,11 +222,11 @@ def test_the_overview_of_a_running_contest_names_a_missing_limit_until_it_is_set
     contest = factories.ActivityFactory(slug="cup", opens_at=timezone.now() - timedelta(hours=1), enrolment_open=True)
     drop(client, contest, A=problem("Oak"), B=problem("Elm", ""))
 
-    page = client.get("/admin/contest/cup/")
+    page, health = client.get("/admin/contest/cup/"), client.get(reverse("live"))
     set_time_limit(assignments_of(contest).get(slug="B"), 2)
 
     assert f"No time limit for B of {contest.title}." in words(page)
-    assert links(page, "Open problems") == [PAGE]
+    assert links(page, "Open problems") == links(health, "Open problems") == [PAGE]
     assert "No time limit" not in words(client.get("/admin/contest/cup/"))
 
 

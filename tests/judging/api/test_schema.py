@@ -244,3 +244,16 @@ def test_every_call_of_the_table_is_described(schema):
 
 def test_an_empty_body_is_an_object_without_members(api):
     assert api.send("POST", "runner/jobs/claim", b"").status_code == 204
+
+
+def test_the_members_that_a_first_runner_needs_are_described(schema):
+    components = schema["components"]["schemas"]
+    undescribed = [
+        f"{name}.{member}"
+        for name, component in components.items()
+        for member, about in component.get("properties", {}).items()
+        if member in {"fingerprint", "verdict", "score", "problemTypes"} and not about.get("description")
+    ]
+
+    assert undescribed == []
+    assert "`icpc@1`" in json.dumps(components)
