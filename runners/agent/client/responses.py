@@ -13,8 +13,9 @@ MAX_RETRY_AFTER_S = 3600
 class Unreachable(AgentError):
     """No usable answer: a broken connection, 5xx, 429, or bytes that say nothing. Ask again later; never a verdict."""
 
-    def __init__(self, reason: str, retry_after_s: float | None = None, *, code: str = "") -> None:
+    def __init__(self, reason: str, retry_after_s: float | None = None, *, code: str = "", status: int | None = None) -> None:
         super().__init__(reason)
+        self.status = status
         self.retry_after_s = retry_after_s
         self.code = code
 
@@ -72,7 +73,7 @@ def read(answer: Answer, *, about_job: bool = False) -> dict[str, Any]:
         return _document(answer)
     if answer.status >= 500 or answer.status == 429:
         code, _ = problem_of(answer)
-        raise Unreachable(f"{answer.status} {code}", retry_after_s(answer.retry_after), code=code)
+        raise Unreachable(f"{answer.status} {code}", retry_after_s(answer.retry_after), code=code, status=answer.status)
     if answer.status < 400:
         raise Unreachable(f"unexpected status {answer.status}")
     raise _refusal(answer, about_job=about_job)

@@ -11,10 +11,12 @@ import threading
 import time
 from collections.abc import Callable, Mapping
 from dataclasses import replace
+from http import HTTPStatus
 from pathlib import Path
 from typing import Any
 
 from websockets.exceptions import ConnectionClosed, InvalidHandshake, InvalidProxy, InvalidStatus, InvalidURI
+from websockets.frames import CloseCode
 from websockets.sync.client import ClientConnection, connect
 
 from runners.agent import PRODUCT, VERSION
@@ -203,7 +205,7 @@ class ChannelApi(Api):
             except (ConnectionClosed, TimeoutError, OSError, ValueError) as error:
                 # An answer that comes late would be taken for the next one's.
                 self._hang_up()
-                raise Unreachable(f"the channel: {type(error).__name__}: {error}"[:300]) from error
+                raise Unreachable(f"the channel: {type(error).__name__}: {error}"[:300], status=_status_of(error)) from error
 
     def _connect(self, *, is_idle: bool) -> ClientConnection:
         """Open the line. Raises Refused when the key is not accepted, Unreachable."""
@@ -228,7 +230,8 @@ class ChannelApi(Api):
             code, _ = problem_of(Answer(response.status_code, bytes(response.body or b"")))
             # A bare refusal may be a proxy's, so it is believed only while no job or result is at stake.
             if response.status_code not in (401, 403) or not (is_idle or code == "unauthenticated"):
-                raise Unreachable(f"the channel: {response.status_code}", retry_after_s(response.headers.get("Retry-After"))) from error
+                status, wait_s = response.status_code, retry_after_s(response.headers.get("Retry-After"))
+                raise Unreachable(f"the channel: {status}", wait_s, status=status) from error
             if self._key is None:
                 # The first refusal makes the worker pause. Otherwise a proxy that refuses WebSockets would have it register in a loop.
                 if self._refused_key == self._given_key:
@@ -255,6 +258,14 @@ class ChannelApi(Api):
         self._line = None
         with contextlib.suppress(OSError):
             self._open.close()
+
+
+def _status_of(error: Exception) -> int | None:
+    """Return 503 if the server closed the connection to say "try again later"."""
+    closing = error.rcvd if isinstance(error, ConnectionClosed) else None
+    if closing and closing.code == CloseCode.TRY_AGAIN_LATER:
+        return HTTPStatus.SERVICE_UNAVAILABLE
+    return None
 
 
 def _receive(line: ClientConnection, silence_s: float, cancelled: Cancelled) -> str | bytes:

@@ -39,6 +39,7 @@ class Declaration:
             self._is_doubted = not self._api.heartbeat(name, self.document)
         except (Refused, Unreachable):
             self._is_doubted = True
+            self.troubles.note_server_away()
             raise
         self.tell(enrolments=enrolments)
 

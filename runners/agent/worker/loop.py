@@ -8,6 +8,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass, replace
 from enum import StrEnum
 from functools import partial
+from http import HTTPStatus
 from pathlib import Path
 
 from runners.agent.client.api import Api
@@ -184,15 +185,21 @@ class Worker:
             return None
         except Unreachable as error:
             log.warning("no claim: %s", error)
+            if error.status == HTTPStatus.SERVICE_UNAVAILABLE:
+                self._troubles.note_server_away()
+            else:
+                self._troubles.note_claim_failed(str(error))
             self._drain.wait(self._backoff.delay_s(error.retry_after_s))
             if isinstance(error, MaybeForgotten):
                 raise NotEnrolled from error
             return None
         except Refused as error:
             log.error("claim refused: %s", error)
+            self._troubles.note_claim_failed(str(error))
             self._drain.wait(self._backoff.delay_s())
             return None
         self.has_claimed = True
+        self._troubles.note_claim_answered()
         if claim is None:
             self._rest(time.monotonic() - began)
         return claim
