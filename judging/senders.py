@@ -12,25 +12,12 @@ from django.db.models import QuerySet
 from config.shared.atomic import Step, before_commit
 from config.shared.database import prepared_cursor
 from judging.models import Lane
-from judging.transactions import one_read
 
-_WAKE = "UPDATE judging_lane SET active = true WHERE id = %s AND NOT active"
-# The row's lock comes last, and keeps the sweep from marking the lane idle again.
 _HOLD = """
 SELECT FROM judging_lane l, pg_advisory_xact_lock_shared(hashtextextended('terms ' || l.id, 0))
 WHERE l.id = %s FOR KEY SHARE OF l
 """
 _WAIT = "SELECT pg_advisory_xact_lock(hashtextextended('terms ' || lane, 0)) FROM unnest(%s::uuid[]) lane"
-
-
-@one_read()
-def wake_lane(lane: UUID) -> None:
-    """Mark a lane as active, before the transaction that calls `hold_lane`.
-
-    In there a sender would wait for a change that has written the lane's row, while that change waits for the sender.
-    """
-    with prepared_cursor() as cursor:
-        cursor.execute(_WAKE, [lane])
 
 
 def hold_lane(lane: UUID) -> None:

@@ -23,7 +23,6 @@ from contests.submissions.sources import Source, main_first, store_sources
 from judging.models import present_version
 from judging.queue.exclude import exclude, include
 from judging.queue.submit import NewSubmission, submit_within
-from judging.senders import wake_lane
 from judging.transactions import one_transaction
 from runners.agent.packages.output_only import LANGUAGE
 from runners.agent.rules.language_table import find_language
@@ -113,7 +112,6 @@ class SubmissionFollower:
     def _submit(self, row: ShadowObject, target: Target, sources: list[Source]) -> None:
         _wait_for(target.at)
         files = store_sources(sources, team=target.team)
-        wake_lane(target.task.lane_id)
         with one_transaction():
             # The lock keeps the team from being erased meanwhile. The guard keeps a second process from submitting it too.
             team = Participant.objects.select_for_update(no_key=True).filter(id=target.team).order_by("id").first()

@@ -37,7 +37,7 @@ def hold_place(team: Participant) -> None:
 
 
 def hold_problem(assignment: Assignment) -> Assignment:
-    """Keep a problem's version and times as they are, and return it with its contest as both are now. Call `wake_lane` before.
+    """Keep a problem's version and times as they are, and return it with its contest as both are now.
 
     Raises ProblemUnknown if it was removed meanwhile.
     """

@@ -26,7 +26,6 @@ from judging.errors import NotFound, RateLimited, SubmissionLimit
 from judging.models import present_version
 from judging.queue import NewSubmission, Receipt, SourceFile
 from judging.queue.submit import submit_described
-from judging.senders import wake_lane
 
 MOST_RIVALS = 50
 """How many others pass between two waiting submissions of one participant at most. In a larger contest each of the others
@@ -121,7 +120,6 @@ def submit(
         present = hold_problem(assignment)
         return _described(participant, present, files=files, props=props, key=key, at=arrived)
 
-    wake_lane(assignment.lane_id)
     return submit_described(describe, actor=by or f"user:{participant.user_id}")
 
 

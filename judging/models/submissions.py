@@ -25,8 +25,8 @@ class Lane(models.Model):
     """How a stream of work is routed. `pools` are the effective ones, never empty.
 
     `config` is compact JSON or empty, passed to runners verbatim. `version` pins what rejudges judge by; None: the
-    newest. `active` says claimable work may be here: set with the work, cleared by the sweep; it may be true in vain,
-    never false in vain.
+    newest. `active` says claimable work may be here: set with the work, cleared by the sweep; it may be true in vain.
+    It is false in vain only until the next sweep, if the work came while a change had locked the lane.
     """
 
     id = models.UUIDField(primary_key=True, default=new_id, editable=False)

@@ -86,9 +86,7 @@ BEGIN
     submission := r.submission_id;
     fresh := r.more;
     IF fresh THEN
-        -- The sweep takes FOR UPDATE before it clears `active`, so it cannot overlook what has just become claimable.
-        PERFORM 1 FROM judging_lane l WHERE l.id = held.lane_id FOR KEY SHARE;
-        UPDATE judging_lane l SET active = true WHERE l.id = held.lane_id AND NOT l.active;
+        PERFORM judge_wake_lane(held.lane_id);
         SELECT l.problem_type, l.external, l.pools INTO problem_type, external, pools FROM judging_lane l WHERE l.id = held.lane_id;
     END IF;
     RETURN NEXT;

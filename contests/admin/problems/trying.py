@@ -19,7 +19,6 @@ from contests.submissions.locks import hold_problem
 from contests.submissions.sources import MAX_FILES, Source, main_first, store_sources
 from judging import queue
 from judging.models import present_version
-from judging.senders import wake_lane
 
 
 def can_try_solution(assignment: Assignment) -> bool:
@@ -67,5 +66,4 @@ class TrySolutionForm(ActionForm):
             organization=self.obj.round.activity.organization_id,
             props=json.dumps(props, separators=(",", ":")),
         )
-        wake_lane(self.obj.lane_id)
         return queue.submit(new, actor=by, admit=lambda: hold_problem(self.obj)).submission

@@ -102,7 +102,7 @@ def test_what_a_report_uncovers_is_what_its_thread_holds_after_the_lock(hall, bo
 
 
 @pytest.mark.parametrize("meets_at", ["early", "late"])
-def test_a_sweep_and_a_rerouting_of_the_same_resting_lanes_never_wait_for_each_other_crosswise(hall, box_1, clock, monkeypatch, meets_at):
+def test_a_sweep_waits_for_no_rerouting_of_resting_lanes_and_the_next_one_wakes_them(hall, box_1, clock, monkeypatch, meets_at):
     """The lease that expired first is in the lane that a rerouting takes last, though it is first in its table."""
     early, late = hall.other_lane(id=UUID(int=1)), hall.lane
     for lane in (late, early):
@@ -122,11 +122,11 @@ def test_a_sweep_and_a_rerouting_of_the_same_resting_lanes_never_wait_for_each_o
             Lane.objects.select_for_update(no_key=True).get(id={"early": early, "late": late}[meets_at])
             rerouting = pool.submit(in_threads, lambda: queue.reroute([late, early], pools=["finals"]))
             until_waiting(1)
-            sweeping = pool.submit(in_threads, queue.sweep)
-            until_waiting(2)
-        [rerouted], [swept] = rerouting.result(60), sweeping.result(60)
+            [swept] = pool.submit(in_threads, queue.sweep).result(60)
+        [rerouted] = rerouting.result(60)
 
     assert (rerouted, swept.lapsed, swept.bad, alone) == (2, 2, 0, [])
+    queue.sweep()
     assert Lane.objects.filter(active=True, pools=["finals"]).count() == 2
 
 

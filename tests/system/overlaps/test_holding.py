@@ -18,7 +18,7 @@ from contests.schedule.contest_changes import EndNow, SetTimes
 from contests.schedule.store import Unconfirmed, change_times, count_late
 from judging import queue
 from judging.errors import Refusal
-from judging.models import Job, present_version
+from judging.models import Job, Lane, present_version
 from judging.senders import after_senders
 from judging.transactions import joint_transaction
 from runners.models import Pool, Runner
@@ -144,7 +144,8 @@ def test_twenty_runners_take_as_many_statements_as_two(desk, way):
     assert statements(20) == statements(2)
 
 
-def test_a_change_holds_no_sender_before_its_commit_and_a_trial_never(cup):
+@pytest.mark.parametrize("is_idle", [True, False])
+def test_a_change_holds_no_sender_before_its_commit_and_a_trial_never(cup, is_idle):
     problem = Assignment.objects.get()
 
     def change():
@@ -152,11 +153,15 @@ def test_a_change_holds_no_sender_before_its_commit_and_a_trial_never(cup):
         change_times(cup.activity.id, SetTimes(cup.activity.opens_at, cup.activity.closes_at + timedelta(minutes=1)))
         sent.append(elsewhere(impatient, lambda: cup.sent(cup.otters)))
 
-    sent = [cup.sent(cup.otters)]
+    sent = [] if is_idle else [cup.sent(cup.otters)]
+    assert Lane.objects.get().active is not is_idle
     find_effects([cup.activity.id], change)
     make_change([cup.activity.id], change)
 
-    assert len(sent) == 3
+    assert len(sent) == 3 - is_idle
+    assert factories.claimed(factories.box()).row.submission == sent[0].id
+    queue.sweep()
+    assert Lane.objects.get().active
 
 
 def test_a_submission_that_waits_for_a_change_keeps_its_time(cup):
