@@ -7,6 +7,7 @@ from django.core.management import call_command
 from config.shared.registry import HASH_RENEWED, PERIODIC, Every, Periodic
 from config.shared.scratch_folders import tidy_data_folder
 from judging.files import collect_unattached
+from judging.health.clock import correct_future_times
 from judging.health.fleets import time_starts
 from judging.health.ping import ping_if_due
 from judging.health.watch import note_alerts, tell_receivers
@@ -42,6 +43,7 @@ PERIODIC.add(Periodic(Every.SWEEP, forget_gone, "forgetting gone members of flee
 PERIODIC.add(Periodic(Every.SWEEP, learn_abilities, "noting what fleets can judge"))
 PERIODIC.add(Periodic(Every.SWEEP, time_starts, "timing the starts of fleets"))
 PERIODIC.add(Periodic(Every.REAP, _remove_uploads, "removing unused uploads"))
+PERIODIC.add(Periodic(Every.WATCH, correct_future_times, "correcting times in the future"))
 PERIODIC.add(Periodic(Every.WATCH, note_alerts, FINDING_ALERTS))
 PERIODIC.add(Periodic(Every.WATCH, tell_receivers, "sending alerts"))
 PERIODIC.add(Periodic(Every.WATCH, ping_if_due, "sending the ping"))

@@ -7,7 +7,7 @@ from uuid import UUID
 from django.conf import settings
 from django.db import connection
 
-from config.shared.database import Clock, prepared_cursor
+from config.shared.database import CLOCK_SLACK, Clock, prepared_cursor
 from runners import keys
 from runners.errors import NonceExpired, NonceMismatch, NonceUnknown, NotFound, RunnerNotApproved, SignatureWrong
 from runners.models import BearerToken, Nonce, Runner, RunnerState
@@ -120,6 +120,6 @@ class Bearer:
 
 def seen(who: Bearer, *, address: str | None) -> None:
     """Note that a runner spoke, at most once a period, so that chatter costs no writes."""
-    if who.unseen is None or who.unseen >= settings.LIMITS.seen_every:
+    if who.unseen is None or not -CLOCK_SLACK <= who.unseen < settings.LIMITS.seen_every:
         with prepared_cursor() as cursor:
             cursor.execute(_SEEN, {"within": str(settings.LIMITS.connected_within), "address": address, "runner": who.runner.id})

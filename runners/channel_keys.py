@@ -25,8 +25,8 @@ _MINUTE = timedelta(minutes=1)
 # Counted in the key's row, so that all processes of all machines count together.
 _ATTEMPT = """
 UPDATE runners_channelkey SET
-    attempts = CASE WHEN counted_from > judge_now() - %s::interval THEN attempts + 1 ELSE 1 END,
-    counted_from = CASE WHEN counted_from > judge_now() - %s::interval THEN counted_from ELSE judge_now() END
+    attempts = CASE WHEN judge_is_recent(counted_from, %s::interval, judge_now()) THEN attempts + 1 ELSE 1 END,
+    counted_from = CASE WHEN judge_is_recent(counted_from, %s::interval, judge_now()) THEN counted_from ELSE judge_now() END
 WHERE digest = %s RETURNING attempts
 """
 
@@ -34,7 +34,7 @@ WHERE digest = %s RETURNING attempts
 # have ended.
 _STANDING = """
 WITH holder AS (
-    SELECT r.id, k.line, k.line_token, coalesce(r.last_seen_at < judge_now() - %s::interval, true) AS unseen
+    SELECT r.id, k.line, k.line_token, judge_is_recent(r.last_seen_at, %s::interval, judge_now()) IS NOT TRUE AS unseen
     FROM runners_channelkey k JOIN runners_runner r ON r.id = k.runner_id
     WHERE k.digest = %s AND r.id = %s AND r.state = 'approved'
 ), seen AS (

@@ -5,7 +5,7 @@ from uuid import UUID
 
 from django.db.models import Case, F, TextField, Value, When
 
-from config.shared.database import Clock, prepared_cursor
+from config.shared.database import Clock, prepared_cursor, recent
 from runners.models import Runner
 
 TRAVEL_S = 5
@@ -27,7 +27,7 @@ def note_process(runner: UUID, *, process_id: str, name: str, uptime_s: float, a
     The key is shared if another process was heard while this one ran. After a restart, the other was heard only before that.
     """
     running_for = timedelta(seconds=max(min(uptime_s, LONGEST_UPTIME_S) - TRAVEL_S, 0))
-    ran_beside = When(process_heard_at__gt=Clock() - running_for, then=F("process_name"))
+    ran_beside = When(recent("process_heard_at", running_for), then=F("process_name"))
     Runner.objects.filter(id=runner).exclude(process_id=process_id).update(
         shared_with=Case(ran_beside, default=Value(""), output_field=TextField()),
         process_id=process_id,

@@ -4,6 +4,7 @@ from datetime import datetime, timedelta
 
 from django.conf import settings
 
+from config.shared.database import is_recent
 from runners.agent import PRODUCT
 from runners.models import Runner, RunnerState
 
@@ -21,4 +22,4 @@ def is_silent(runner: Runner, *, now: datetime, granted: int | None = None) -> b
     usual = settings.LIMITS.silent_after
     if runner.product != PRODUCT:
         usual = settings.LIMITS.connected_within if granted is None else max(usual, timedelta(seconds=granted / 2))
-    return now - seen > usual
+    return not is_recent(seen, usual, now=now)

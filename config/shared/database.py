@@ -5,16 +5,19 @@ claim. psycopg forgets all of them when a transaction is rolled back. Use this o
 whose parameters keep their types: None, or a longer integer, makes another prepared statement.
 """
 
-from datetime import datetime
+from datetime import datetime, timedelta
 from typing import Any, Self
 
 import psycopg
 from django.db import DEFAULT_DB_ALIAS, connections
 from django.db.backends.utils import CursorWrapper
-from django.db.models import DateTimeField, Func
+from django.db.models import DateTimeField, Func, Q
 from psycopg import errors
 from psycopg.abc import Params, QueryNoTemplate
 from psycopg.pq import TransactionStatus
+
+CLOCK_SLACK = timedelta(minutes=1)
+"""A stored time that lies further in the future is from before the clock was set back. Nobody knows how old it is."""
 
 
 class Clock(Func):
@@ -23,6 +26,17 @@ class Clock(Func):
     function = "judge_now"
     template = "judge_now()"
     output_field = DateTimeField()
+
+
+def is_recent(at: datetime | None, span: timedelta, *, now: datetime) -> bool:
+    """Return True if a stored time lies within this span before now. judging/sql/is_recent.sql is the same rule."""
+    return at is not None and now - span <= at <= now + CLOCK_SLACK
+
+
+def recent(field: str, span: timedelta, *, now: datetime | Clock | None = None) -> Q:
+    """Return `is_recent` as a condition for a query."""
+    now = now or Clock()
+    return Q(**{f"{field}__range": (now - span, now + CLOCK_SLACK)})
 
 
 class Forgotten(psycopg.OperationalError):

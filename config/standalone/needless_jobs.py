@@ -5,7 +5,7 @@ from datetime import timedelta
 from django.db import connection
 
 from config.db_backend.call import limited
-from config.shared.database import Clock
+from config.shared.database import recent
 from config.shared.registry import PERIODIC, Every
 from judging.errors import StorageBusy, StorageUnavailable
 from judging.ledger.audit import Scope, newest_mark
@@ -31,8 +31,8 @@ def is_needless(job: str) -> bool:
 def _servers_are_on_time() -> bool:
     if failing_steps(step for step in PERIODIC if step.every is not Every.DAY):
         return False
-    since = Clock() - LATELY
-    return Installation.objects.filter(last_server_at__gt=since, last_sweep_at__gt=since, last_watch_at__gt=since).exists()
+    on_time = [recent(column, LATELY) for column in ("last_server_at", "last_sweep_at", "last_watch_at")]
+    return Installation.objects.filter(*on_time).exists()
 
 
 def _ledger_is_as_audited() -> bool:

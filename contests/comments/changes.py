@@ -8,7 +8,7 @@ from uuid import UUID
 from django.db.models import QuerySet
 from django.utils.translation import gettext as _
 
-from config.shared.database import database_now
+from config.shared.database import database_now, recent
 from contests.comments.threads import BY_JURY, BY_TEAM
 from contests.errors import NothingSaid
 from contests.lines import Place, sharing
@@ -112,6 +112,6 @@ def _add(sent: ContestSubmission, team: UUID, place: Place, typed: str, *, by: s
     of_this_side = LineComment.objects.filter(BY_JURY if by else BY_TEAM, team=team)
     if of_this_side.filter(submission=sent.id).count() >= MAX_AT_A_SUBMISSION:
         raise Unprocessable(_("You cannot write more than %(most)d times at one submission.") % {"most": MAX_AT_A_SUBMISSION})
-    if of_this_side.filter(written_at__gt=now - timedelta(minutes=1)).count() >= MAX_A_MINUTE:
+    if of_this_side.filter(recent("written_at", timedelta(minutes=1), now=now)).count() >= MAX_A_MINUTE:
         raise RateLimited(_("You have written too often. Wait a minute, then send this once more."))
     LineComment.objects.create(submission_id=sent.id, team_id=team, file=place.file, line=place.line, text=text, by=by, written_at=now)

@@ -11,9 +11,9 @@ from uuid import UUID, uuid4
 
 import structlog
 from django.db import connections
-from django.db.models import Exists, QuerySet
+from django.db.models import Exists, Q, QuerySet
 
-from config.shared.database import Clock
+from config.shared.database import CLOCK_SLACK, Clock
 from config.shared.errors import Refusal
 from config.shared.loop import Loop
 from contests.models import Webhook
@@ -55,7 +55,9 @@ class Sender:
 
     def _take_free(self) -> None:
         self._threads = {id_: thread for id_, thread in self._threads.items() if thread.is_alive()}
-        free = _while_open().filter(held_until__lte=Clock()).exclude(id__in=list(self._threads))
+        # A lease that ends later than any can is from before the clock was set back.
+        is_held = Q(held_until__gt=Clock(), held_until__lte=Clock() + LEASE + CLOCK_SLACK)
+        free = _while_open().exclude(is_held).exclude(id__in=list(self._threads))
         with one_read():
             found = list(free.values_list("id", flat=True))
         for webhook in found:

@@ -10,7 +10,7 @@ from django.core.exceptions import PermissionDenied
 from django.http import HttpRequest, HttpResponse
 from django.template.response import TemplateResponse
 
-from config.shared.database import database_now
+from config.shared.database import database_now, is_recent
 from config.shared.registry import Every
 from judging.health.alerts import SWEEP_LATE
 from judging.models import Delivery, Installation, Job
@@ -44,7 +44,7 @@ def page(request: HttpRequest) -> HttpResponse:
         "title": "Reaper",
         "installation": installation,
         "now": now,
-        "is_late": last_run is None or now - last_run > SWEEP_LATE,
+        "is_late": not is_recent(last_run, SWEEP_LATE, now=now),
         "overdue": overdue.count(),
         "not_ended": list(overdue.select_related("lane__problem", "submission", "runner").order_by("lease_until")[:MOST_EXPIRED]),
         "expired": list(expired.order_by("-ended_at")[:MOST_EXPIRED]),

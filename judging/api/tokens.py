@@ -9,7 +9,7 @@ from uuid import UUID
 from django.contrib.auth.models import User
 from django.db.models import QuerySet
 
-from config.shared.database import Clock, database_now
+from config.shared.database import Clock, database_now, is_recent
 from config.shared.prepared import Parameter, prepared
 from judging.errors import Refusal
 from judging.models.tokens import NAME_LENGTH, ApiToken, password_mark_of
@@ -112,5 +112,5 @@ def _with_digest(digest: Parameter) -> QuerySet[ApiToken]:
 
 def note_use(token: ApiToken, now: datetime) -> None:
     """Store the time of use. A script that polls must not write with every call."""
-    if token.last_used_at is None or now - token.last_used_at >= USE_NOTED_EVERY:
+    if not is_recent(token.last_used_at, USE_NOTED_EVERY, now=now):
         ApiToken.objects.filter(id=token.id).update(last_used_at=now)

@@ -6,7 +6,17 @@ from dataclasses import replace
 import structlog
 
 from config.db_backend import call
-from judging.health import late_jobs, queue_alerts, runner_alerts, sandboxes, server_alerts, stalled_jobs, unequal_judges, work_alerts
+from judging.health import (
+    clock,
+    late_jobs,
+    queue_alerts,
+    runner_alerts,
+    sandboxes,
+    server_alerts,
+    stalled_jobs,
+    unequal_judges,
+    work_alerts,
+)
 from judging.health.alerts import ALERTS, Alert, Kind, Mend, Source, kind_of, known_alerts, measured_again
 from judging.health.recent import Recent
 from judging.health.survey import Survey
@@ -24,6 +34,7 @@ SOURCES = (
     sandboxes.of_sandboxes,
     late_jobs.of_late_jobs,
     stalled_jobs.of_stalled_jobs,
+    clock.of_the_clock,
     queue_alerts.of_the_ledger,
     queue_alerts.of_the_reaper,
     queue_alerts.of_failures,

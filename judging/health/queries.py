@@ -13,7 +13,7 @@ from django.db import connection
 from django.db.models import BooleanField, Case, Count, Exists, F, Func, IntegerField, OuterRef, Q, QuerySet, Subquery, Value, When
 from django.db.models.functions import Coalesce
 
-from config.shared.database import Clock, database_now
+from config.shared.database import Clock, database_now, recent
 from judging.health.why_waiting import Need, Squad
 from judging.models import Delivery, Job, Lane
 from judging.models.submissions import PRIVATE_WORK
@@ -266,5 +266,5 @@ def need_of(lane: Lane) -> Need:
 def silent_machines(now: datetime) -> int:
     """Return how many machines hold a job and do not answer."""
     held = Job.objects.filter(state=JobState.RUNNING).select_related("runner")
-    held = held.exclude(runner__state=RunnerState.APPROVED, runner__last_seen_at__gt=now - settings.LIMITS.silent_after)
+    held = held.exclude(recent("runner__last_seen_at", settings.LIMITS.silent_after, now=now), runner__state=RunnerState.APPROVED)
     return len({job.runner_id for job in held if job.runner and is_silent(job.runner, now=now, granted=job.granted)})

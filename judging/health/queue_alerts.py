@@ -8,6 +8,7 @@ from django.conf import settings
 from django.db.models import F, Min, Q
 from django.utils.text import capfirst
 
+from config.shared.database import is_recent
 from config.shared.registry import Every
 from judging.health.alerts import AUDIT_LATE, FRESH, SWEEP_LATE, Alert, Kind, Mend, as_sentence, measured_again, shortened, source
 from judging.health.given_up import given_up, given_up_lately, lost_files
@@ -66,8 +67,7 @@ def of_the_ledger(survey: Survey) -> Iterator[Alert]:
 
 
 def _has_swept(survey: Survey) -> bool:
-    last = survey.installation.last_sweep_at
-    return last is not None and survey.now - last <= SWEEP_LATE
+    return is_recent(survey.installation.last_sweep_at, SWEEP_LATE, now=survey.now)
 
 
 @source("the reaper", REAPER, OVERDUE)

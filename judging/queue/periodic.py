@@ -12,7 +12,7 @@ from queue import Empty, SimpleQueue
 import structlog
 from django.db import connections
 
-from config.shared.database import Clock
+from config.shared.database import Clock, recent
 from config.shared.registry import PERIODIC, Every, Periodic
 from judging.errors import StorageBusy, StorageUnavailable
 from judging.models import Installation, ReaperStep
@@ -131,7 +131,7 @@ def take_turn(step_name: str, period: timedelta) -> bool:
     """
     step = ReaperStep.objects.filter(name=step_name)
     with suppress(StorageBusy), one_read():
-        is_taken = step.filter(tried_at__lt=Clock() - period).update(tried_at=Clock())
+        is_taken = step.exclude(recent("tried_at", period)).update(tried_at=Clock())
         return bool(is_taken) or not step.exists()
     return True
 

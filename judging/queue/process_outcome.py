@@ -6,7 +6,7 @@ from uuid import UUID
 
 from django.conf import settings
 
-from config.shared.database import Clock
+from config.shared.database import Clock, recent
 from judging.errors import NotFound, Refusal
 from judging.files import run_outputs
 from judging.models import Outcome, OutcomeKind, Problem, Submission
@@ -43,7 +43,7 @@ def process(outcome: UUID) -> bool:
 @one_read()
 def left_over() -> list[UUID]:
     """Return the outcomes that were stored and never processed, the oldest first."""
-    late = Outcome.objects.filter(processed_at=None, created_at__lte=Clock() - LEFT_OVER).order_by("created_at")
+    late = Outcome.objects.filter(~recent("created_at", LEFT_OVER), processed_at=None).order_by("created_at")
     return list(late.values_list("id", flat=True)[:_BATCH])
 
 

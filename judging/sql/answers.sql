@@ -6,15 +6,17 @@ RETURNS boolean LANGUAGE plpgsql STABLE AS $$
 DECLARE
     usual interval := p_silent;
     granted integer;
+    moment timestamptz := judge_now();
 BEGIN
     IF p_product <> 'assize-agent' THEN
         SELECT max(j.granted) INTO granted FROM judging_job j WHERE j.runner_id = p_runner AND j.state = 'running';
         usual := CASE WHEN granted IS NULL THEN p_connected ELSE greatest(p_silent, make_interval(secs => granted / 2.0)) END;
     END IF;
-    IF p_seen IS NULL OR judge_now() - p_seen > usual THEN
+    IF judge_is_recent(p_seen, usual, moment) IS NOT TRUE THEN
         RETURN false;
     END IF;
     RETURN NOT EXISTS (SELECT 1 FROM judging_delivery d
-        WHERE d.runner_id = p_runner AND d.failure = 'the lease ran out' AND d.ended_at > p_seen);
+        WHERE d.runner_id = p_runner AND d.failure = 'the lease ran out' AND d.ended_at > p_seen
+            AND judge_is_recent(d.ended_at, usual, moment));
 END
 $$;

@@ -1,9 +1,12 @@
--- Whether another runner can take this work. One that is held back from it cannot, so runners never wait for each other.
+-- Whether another runner of the lane's own pools can take this work. One that is held back from it cannot, so runners never
+-- wait for each other. A fallback does not count, because it takes only some jobs (left_to_fallback.sql).
 CREATE OR REPLACE FUNCTION judge_has_stand_in(p_runner uuid, p_lane uuid, p_needs text, p_seen interval) RETURNS boolean
 LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    moment timestamptz := judge_now();
 BEGIN
     RETURN EXISTS (SELECT FROM judge_runners_for(p_lane, p_needs) u
-        WHERE u.approved AND NOT u.paused AND NOT u.can_start AND u.seen_at > judge_now() - p_seen AND u.id <> p_runner
+        WHERE u.approved AND NOT u.paused AND NOT u.can_start AND judge_is_recent(u.seen_at, p_seen, moment) AND u.id <> p_runner
             AND u.fits IN ('yes', 'unread') AND split_part(p_needs, ' ', 1) <> ALL (judge_held_back(u.id)));
 END
 $$;
