@@ -9,9 +9,10 @@ from django.conf import settings
 from django.db import connection
 
 HINDRANCES = {
-    "class": "it takes no rejudging, no jury solution and no run",
-    "last lease": "a job's last lease is left to the pool's own runners",
+    "class": "it takes no ordinary rejudging, no jury solution and no run",
+    "one lease": "the problem allows only one lease",
     "failed": "its runners have failed at this work",
+    "out of tries": "its runners have had all their tries, so this work waits for its own pool",
     "away": "its runners are away, paused or unwell",
     "no sandbox": "its runners have no sandbox",
     "no runner": "it has no runner for this work",
@@ -21,11 +22,12 @@ _ONE_END = """
 SELECT t.head FROM judging_thread t WHERE t.lane_id = w.lane AND t.claimable AND t.head_needs BETWEEN w.needs AND w.needs
 ORDER BY t.head_needs {order}, t.head_priority {order}, t.head_place {order}, t.head {order} LIMIT 1
 """
+BOTH_ENDS = f"({_ONE_END.format(order='ASC')}) UNION ({_ONE_END.format(order='DESC')})"
 # The first and the last waiting job stand for all. If none waits, the answer is for a team's next submission.
 _OF_WORKS = f"""
 SELECT DISTINCT w.lane, w.needs, f.pool, f.hindrance
 FROM unnest(%s::uuid[], %s::text[]) w (lane, needs)
-LEFT JOIN LATERAL (({_ONE_END.format(order="ASC")}) UNION ({_ONE_END.format(order="DESC")})) ends ON true,
+LEFT JOIN LATERAL ({BOTH_ENDS}) ends ON true,
     judge_fallbacks_for(w.lane, w.needs, %s, %s, ends.head) f
 """
 _OF_JOBS = """

@@ -15,7 +15,7 @@ from django.db import connection
 from django.db.backends.utils import CursorWrapper
 
 from config.shared.database import prepared_cursor
-from judging.ledger.records import NO_ROW, VERSION, Record, row_digest, row_document
+from judging.ledger.records import NO_ROW, Record, row_digest, row_document, version_of
 from judging.rules.failures import failure_of
 from judging.rules.job import JobRow, Move, column_of
 from judging.rules.limits import Head
@@ -129,7 +129,7 @@ def _chain(thread: ThreadRow, changes: Sequence[Change]) -> list[Record]:
         n += 1
         move = change.move
         after = row_digest(change.after) if change.after else NO_ROW
-        record = Record(thread.id, n, move.at, VERSION, move.type, move.job, change.actor, move.data, after)
+        record = Record(thread.id, n, move.at, version_of(move, change.actor), move.type, move.job, change.actor, move.data, after)
         tail = record.chained(tail)
         records.append(record._replace(hash=tail))
     return records

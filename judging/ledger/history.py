@@ -125,7 +125,7 @@ def _words(record: Told, before: JobRow | None, after: JobRow | None) -> Iterato
             yield _change(data)
         case _:
             yield _PLAIN.get(record.type, f"{record.type}: a record this version does not know.")
-    yield from _consequence(before, after)
+    yield from _consequence(before, after, is_fallback=bool(data.get("fallback")))
 
 
 def _requeued(data: Mapping[str, Any]) -> str:
@@ -170,12 +170,14 @@ def _cause(data: Mapping[str, Scalar]) -> Cause:
     return Cause(word) if word in set(Cause) else format_1.CAUSES.get(word, Cause.OPERATOR)
 
 
-def _consequence(before: JobRow | None, after: JobRow | None) -> Iterator[str]:
+def _consequence(before: JobRow | None, after: JobRow | None, *, is_fallback: bool) -> Iterator[str]:
     """Yield what a move out of running did to the delivery and the job."""
     if before is None or after is None:
         return
     if after.state is JobState.FAILED and before.state is not JobState.FAILED:
         yield reworded(after.reason) or "Given up."
+    elif is_fallback:
+        yield "Back in the queue; this lease does not count, because it was a fallback's."
     elif before.state is JobState.RUNNING and after.state is JobState.QUEUED:
         given_back = after.deliveries < before.deliveries
         yield "Back in the queue;"

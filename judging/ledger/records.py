@@ -14,12 +14,14 @@ from typing import Any, NamedTuple
 from uuid import UUID
 
 from judging.rules.ids import Id, id_text
-from judging.rules.job import ADDED, JobRow, Scalar
-from judging.rules.states import JobState
+from judging.rules.job import ADDED, JobRow, Move, Scalar
+from judging.rules.states import JobState, RecordType
 from judging.text import instant
 
 VERSION = max(ADDED, default=1)
-"""Of the records that are written in Python. It says which columns of the job's row `after` is taken over, for ever."""
+"""The newest version of a record. A version says which columns of the job's row `after` is taken over, for ever."""
+USUAL_VERSION = max([2, *(version for version, columns in ADDED.items() if columns)])
+"""The oldest version that has salted digests and covers all columns."""
 NO_ROW = bytes(32)
 """The value of `after` when the record leaves no row (`reclaimed`)."""
 DOCUMENTS = ("failure_reason", "runner_version", "extra", "props")
@@ -29,6 +31,14 @@ BLANK_DOCUMENTS = ("Erased.", "", "", "")
 
 
 _ENCODED = json.JSONEncoder(sort_keys=True, separators=(",", ":"), ensure_ascii=False, allow_nan=False).encode
+
+
+def version_of(move: Move, actor: str) -> int:
+    """Return the version of a new record. An older reader skips a newer version, so only a record that it would misread gets one."""
+    is_report_of_system = move.type is RecordType.REPORTED and actor == "system"
+    if move.data.get("fallback") or is_report_of_system:
+        return VERSION
+    return USUAL_VERSION
 
 
 def scalar(value: object) -> Scalar:

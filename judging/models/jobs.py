@@ -227,7 +227,7 @@ class Delivery(models.Model):
     `runner` has no constraint in the database: a forgotten runner's history stays. Nor has `job`: it would cost every
     claim a look, and the audit of everything compares each delivery with the ledger. judging/rules/failures.py decides `failure`.
     `tests_done`, `tests`, `tested_at` and `runs` follow from no record (judging/queue/tests_done.py). Giving way sets `tested_at` too.
-    Nor does `is_fallback`, because the ledger knows no pools.
+    Nor do `is_fallback` and `fallback_fleet`, because the ledger knows no pools.
     """
 
     token = models.UUIDField(
@@ -286,6 +286,11 @@ class Delivery(models.Model):
         default=False,
         db_default=False,
         help_text="Whether the runner got the job only because it serves the fallback of the job's pool.",
+    )
+    fallback_fleet = models.UUIDField(
+        null=True,
+        editable=False,
+        help_text="The fleet of a fallback's runner. Its tries at the job still count when that member has left.",
     )
 
     class Meta:

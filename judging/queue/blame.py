@@ -15,7 +15,7 @@ from judging.rules.failures import LEASE_RAN_OUT
 
 _FAILED = """
 SELECT d.runner_id, l.problem_id, j.version_id, s.id, s.author, d.ended_at, d.failure,
-    d.ending IN ('requeued', 'reported') AND d.failure <> %s, d.claimed_at
+    d.ending IN ('requeued', 'reported') AND d.failure <> %s, d.claimed_at, d.is_fallback
 FROM judging_delivery d JOIN judging_job j ON j.id = d.job_id JOIN judging_lane l ON l.id = j.lane_id
     JOIN judging_submission s ON s.id = j.submission_id LEFT JOIN runners_runner u ON u.id = d.runner_id
 WHERE judge_is_fault(d.failure) AND d.ended_at > (SELECT judge_now()) - interval '1 hour' AND (d.ended_at < u.resumed_at) IS NOT TRUE
@@ -93,7 +93,7 @@ def _since_last_verdict(own: Sequence[EndedLease]) -> list[EndedLease]:
 def blamed_problems(leases: Sequence[EndedLease]) -> dict[UUID, Blamed]:
     """Return the problems that fail on several runners, or on the only one that tried, which judges others."""
     at_fault = {runner for runner, blame in blamed_runners(leases).items() if blame.others_do_better}
-    sound = [lease for lease in leases if lease.runner not in at_fault]
+    sound = [lease for lease in leases if lease.runner not in at_fault and not lease.is_fallback]
     blamed = {}
     for problem, own in _by("problem", sound).items():
         judged = {lease.program for lease in own if not lease.failure}

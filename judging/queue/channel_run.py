@@ -13,8 +13,8 @@ from config.shared.database import Clock
 from judging.errors import JobStateWrong, LeaseForeign, LeaseStale, NotFound, NotStarted
 from judging.files import run_outputs
 from judging.models import Delivery, Job, LedgerRecord, Outcome, OutcomeKind, ProblemVersion
-from judging.queue.fallback_leases import is_of_fallback, return_from_fallback
-from judging.queue.lock import LockedThread, lock_job
+from judging.queue.fallback_leases import return_from_fallback
+from judging.queue.lock import LockedThread, is_of_fallback, lock_job
 from judging.queue.process_outcome import NO_RESULT, is_live, report_in
 from judging.queue.public_reasons import public_reason
 from judging.queue.reap import cancel_over_limit, end_overdue
@@ -306,8 +306,7 @@ def lose(job: UUID, *, token: UUID) -> Silence:
             cancel_over_limit(locked, row, actor="system")
         elif in_hand and not _heard_elsewhere(locked, row):
             free = settings.LIMITS.free_refunds
-            locked.move(job, RecordType.REQUEUED, actor="system", cause=Cause.SILENT, token=str(token), free=free)
-            locked.returned(job, actor="system")
+            locked.end_lease(job, RecordType.REQUEUED, actor="system", cause=Cause.SILENT, free=free)
         locked.write()
         return Silence.JOB_TIMEOUT_EXCEEDED if _ended_by_limit(locked.jobs[job], token) else Silence.HEARTBEAT_TIMEOUT
 

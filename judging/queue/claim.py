@@ -211,6 +211,5 @@ def undo_delivery(job: UUID, *, token: UUID) -> None:
         if row.state is not JobState.RUNNING or row.token != token or row.heard:
             return
         free = settings.LIMITS.free_refunds
-        locked.move(job, RecordType.REQUEUED, actor="system", cause=Cause.UNDONE, token=str(token), free=free)
-        locked.returned(job, actor="system")
+        locked.end_lease(job, RecordType.REQUEUED, actor="system", cause=Cause.UNDONE, free=free)
         locked.write()

@@ -17,6 +17,7 @@ from judging.errors import JobStateWrong, LeaseForeign, LeaseStale, NotFound
 from judging.ledger.append import Change, Outcome, Route, Statement, ThreadRow, append, append_all
 from judging.ledger.covered import SUBMISSION, TICKET
 from judging.ledger.records import row_document
+from judging.models import Delivery
 from judging.notify import Event, Judged, Work, announce
 from judging.rules.job import Illegal, JobRow, Move, Scalar, column_of
 from judging.rules.limits import displaced_on_return, head_of
@@ -93,9 +94,15 @@ class LockedThread:
             cursor.execute(JOBS_OF, [self.thread.id, list(submissions)])
             return [_job(row) for row in cursor.fetchall()]
 
-    def returned(self, job: UUID, *, actor: str) -> JobRow:
-        """After a job came back: let an urgent one give way to a newer urgent attempt at the same submission that waits."""
-        row = self.jobs[job]
+    def end_lease(self, job: UUID, kind: RecordType, *, actor: str, **data: Scalar) -> JobRow:
+        """End a lease that brought no verdict. That of a fallback is not counted, and its record says so.
+
+        An urgent job that comes back gives way to a newer urgent attempt at the same submission that waits.
+        """
+        token = self.jobs[job].token
+        if is_of_fallback(token):
+            data["fallback"] = True
+        row = self.move(job, kind, actor=actor, token=str(token), **data)
         heir = displaced_on_return(row, self.jobs.values())
         if heir is None:
             return row
@@ -142,6 +149,11 @@ class LockedThread:
         return row
 
 
+def is_of_fallback(token: UUID | None) -> bool:
+    """Return True if the runner got this lease only as a fallback."""
+    return token is not None and Delivery.objects.filter(token=token, is_fallback=True).exists()
+
+
 def work_of(route: Route) -> Work:
     """Return what waiting runners are told of work that became claimable."""
     return Work(route.problem_type, route.external, route.pools, route.failed)
@@ -152,8 +164,7 @@ def write_all(threads: Sequence[LockedThread]) -> None:
 
     Announcements and other additions belong to a single lock, and must be empty here.
     """
-    # By lane, as `reroute` takes them: writing may wake a lane that rests, and two transactions must not wait for each other.
-    moved = sorted((locked for locked in threads if locked.changes), key=lambda locked: locked.thread.lane)
+    moved = [locked for locked in threads if locked.changes]
     if not moved:
         return
     routes = append_all([locked._outcome() for locked in moved])

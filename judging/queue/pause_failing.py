@@ -29,7 +29,8 @@ WHERE judge_held_back(u.id) <> '{}' ORDER BY u.id
 _LEAVES_WORK = f"""
 SELECT id, name FROM ({_HELD_BACK}) u, judge_held_back(u.id) versions WHERE EXISTS (
     SELECT FROM (SELECT DISTINCT lane_id, head_needs FROM judging_thread WHERE claimable OFFSET 0) work
-    WHERE split_part(head_needs, ' ', 1) = ANY (versions) AND judge_has_stand_in(u.id, lane_id, head_needs, %s::interval))
+    WHERE split_part(head_needs, ' ', 1) = ANY (versions) AND judge_has_stand_in(u.id, lane_id, head_needs, %(seen)s::interval))
+    OR judge_left_to_fallback(versions, %(silent)s::interval, %(seen)s::interval) <> '{{}}'
 """
 # Half of the connected runners go on, because a fault that most show is not that of one machine.
 # Its work is every lane that it serves, what waits for it now, and what it has lately claimed.
@@ -83,8 +84,9 @@ def _at_fault() -> Iterator[tuple[UUID, str, str]]:
 
 def held_back_runners() -> dict[UUID, str]:
     """Return the names of the runners that leave waiting jobs to others now."""
+    limits = settings.LIMITS
     with connection.cursor() as cursor:
-        cursor.execute(_LEAVES_WORK, [str(settings.LIMITS.connected_within)])
+        cursor.execute(_LEAVES_WORK, {"silent": limits.silent_after, "seen": limits.connected_within})
         return dict(cursor.fetchall())
 
 

@@ -11,8 +11,8 @@ from django.db import connection
 
 from judging.models import Delivery, Job, Lane
 from judging.queue.batches import note_failure
-from judging.queue.fallback_leases import is_of_fallback, return_from_fallback
-from judging.queue.lock import LockedThread, lock_free_jobs, write_all
+from judging.queue.fallback_leases import return_from_fallback
+from judging.queue.lock import LockedThread, is_of_fallback, lock_free_jobs, write_all
 from judging.queue.long_jobs import gives_way
 from judging.rules.failures import OUT_OF_TIME, OVER_LIMIT
 from judging.rules.job import JobRow
@@ -115,8 +115,7 @@ def expire_running(locked: LockedThread, *, actor: str) -> JobState | None:
 
 def expire(locked: LockedThread, row: JobRow, *, actor: str) -> JobRow:
     """End a lapsed lease; the row it leaves."""
-    locked.move(row.id, RecordType.EXPIRED, actor=actor, token=str(row.token), free=settings.LIMITS.free_refunds)
-    return locked.returned(row.id, actor=actor)
+    return locked.end_lease(row.id, RecordType.EXPIRED, actor=actor, free=settings.LIMITS.free_refunds)
 
 
 def end_overdue(locked: LockedThread, row: JobRow, *, actor: str) -> JobRow | None:
@@ -133,8 +132,7 @@ def cancel_over_limit(locked: LockedThread, row: JobRow, *, actor: str) -> JobRo
     """Cancel a held run with its hard limit as the reason. One that gave way, or that a fallback holds, returns to the queue."""
     if _gave_way(row):
         # As when an operator returns it: that never fails the job.
-        locked.move(row.id, RecordType.REQUEUED, actor=actor, cause=Cause.OPERATOR, token=str(row.token), reason=OUT_OF_TIME)
-        return locked.returned(row.id, actor=actor)
+        return locked.end_lease(row.id, RecordType.REQUEUED, actor=actor, cause=Cause.OPERATOR, reason=OUT_OF_TIME)
     limit = settings.LIMITS.hard_limit(row.timeout)
     reason = f"{OVER_LIMIT} of {limit} seconds"
     if is_of_fallback(row.token):
@@ -226,5 +224,5 @@ def _take_back(locked: LockedThread, job: UUID) -> Ended | None:
     row = locked.jobs[job]
     if row.runner is None or row.outcome is not None or Runner.objects.filter(id=row.runner, state=RunnerState.APPROVED).exists():
         return None
-    locked.move(job, RecordType.REQUEUED, actor="reaper", cause=Cause.REVOKED, token=str(row.token))
-    return Ended(row, locked.returned(job, actor="reaper").state, orphaned=True)
+    returned = locked.end_lease(job, RecordType.REQUEUED, actor="reaper", cause=Cause.REVOKED)
+    return Ended(row, returned.state, orphaned=True)

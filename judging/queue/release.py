@@ -21,6 +21,5 @@ def release(job: UUID, *, token: UUID | None, runner: UUID) -> None:
         if Runner.objects.filter(id=runner, withdrawn__contains=[str(row.version)]).exists():
             # It does not get the job again, so this cannot loop. Each runner of a pool may have to find a lost package by itself.
             free = max(free, row.releases + 1)
-        locked.move(job, RecordType.RELEASED, actor=actor, token=str(row.token), free=free)
-        locked.returned(job, actor=actor)
+        locked.end_lease(job, RecordType.RELEASED, actor=actor, free=free)
         locked.write()

@@ -16,9 +16,9 @@ from judging.ledger.salts import new_salt, public_documents
 from judging.models import Result
 from judging.notify import Judged, Work, announce
 from judging.queue.attach import attach_held
-from judging.queue.fallback_leases import is_of_fallback, return_from_fallback
+from judging.queue.fallback_leases import return_from_fallback
 from judging.queue.larger_runner import ask_for_larger_runner
-from judging.queue.lock import LockedThread
+from judging.queue.lock import LockedThread, is_of_fallback
 from judging.queue.public_reasons import public_reason
 from judging.queue.refusals import lock_by_lease
 from judging.queue.renew import hear
@@ -285,11 +285,11 @@ def judge(locked: LockedThread, row: JobRow, said: Report) -> Reported:
 
 
 # A runner's version stands for what it knows, such as its languages. others_first.sql then leaves the job to that runner.
+# What a fallback's runner could not judge, one of the pool's own still tries, whatever its version.
 _OTHER_VERSION = """
-SELECT EXISTS (SELECT FROM judge_runners_for(%(lane)s, judge_needs(%(job)s)) m JOIN runners_runner u ON u.id = m.id
-    WHERE m.approved AND NOT m.paused AND m.fits IN ('yes', 'unread') AND m.seen_at > judge_now() - %(seen)s::interval
-        AND NOT EXISTS (SELECT FROM judging_delivery d JOIN runners_runner h ON h.id = d.runner_id
-            WHERE d.job_id = %(job)s AND h.version = u.version AND NOT d.is_fallback))
+SELECT EXISTS (SELECT FROM judge_takers(%(job)s, %(silent)s, %(connected)s) m JOIN runners_runner u ON u.id = m.id
+    WHERE NOT EXISTS (SELECT FROM judging_delivery d JOIN runners_runner h ON h.id = d.runner_id
+        WHERE d.job_id = %(job)s AND h.version = u.version AND (m.is_fallback OR NOT d.is_fallback)))
 """
 
 
@@ -299,8 +299,9 @@ def _is_final(row: JobRow, said: Report) -> bool:
         return True
     if not said.unjudgeable:
         return False
+    limits = settings.LIMITS
     with connection.cursor() as cursor:
-        cursor.execute(_OTHER_VERSION, {"lane": row.lane, "job": row.id, "seen": str(settings.LIMITS.connected_within)})
+        cursor.execute(_OTHER_VERSION, {"job": row.id, "silent": limits.silent_after, "connected": limits.connected_within})
         return not cursor.fetchone()[0]
 
 
@@ -317,14 +318,14 @@ def _fail(locked: LockedThread, row: JobRow, said: Report) -> Reported:
         is_final = not has_larger or row.deliveries >= row.cap
         said = replace(said, unjudgeable=True, failure_reason=reason)
     reason = said.public_reason or reason
-    if said.unjudgeable and is_of_fallback(row.token):
+    is_fallback = is_of_fallback(row.token)
+    if said.unjudgeable and is_fallback:
         return Reported(None, return_from_fallback(locked, row, actor=actor, reason=reason).state, duplicate=False)
-    if not is_final:
+    if is_fallback or not is_final:
         if said.unjudgeable and said.room_mib is None:
             reason = cut(FOR_ANOTHER_VERSION + reason, settings.LIMITS.reason_bytes)
-        cause = Cause.INFRASTRUCTURE
-        locked.move(row.id, RecordType.REQUEUED, actor=actor, cause=cause, token=str(row.token), reason=reason)
-        return Reported(None, locked.returned(row.id, actor=actor).state, duplicate=False)
+        returned = locked.end_lease(row.id, RecordType.REQUEUED, actor=actor, cause=Cause.INFRASTRUCTURE, reason=reason)
+        return Reported(None, returned.state, duplicate=False)
     return give_up(locked, row, said, reason=reason, actor=actor)
 
 

@@ -20,6 +20,5 @@ def give_back(job: UUID, *, by: str, reason: str) -> None:
         if row.state is not JobState.RUNNING or row.outcome is not None:
             raise JobStateWrong("No runner holds this job.")
         words = storable(reason) or None
-        locked.move(job, RecordType.REQUEUED, actor=by, cause=Cause.OPERATOR, token=str(row.token), reason=words)
-        locked.returned(job, actor=by)
+        locked.end_lease(job, RecordType.REQUEUED, actor=by, cause=Cause.OPERATOR, reason=words)
         locked.write()

@@ -142,8 +142,7 @@ def _take_back(job: UUID, *, token: UUID | None, by: str, cause: Cause) -> bool:
         # A report that was committed before stays: the first commit decides.
         if row.token != token or row.outcome is not None:
             return False
-        locked.move(job, RecordType.REQUEUED, actor=by, cause=cause, token=str(token))
-        locked.returned(job, actor=by)
+        locked.end_lease(job, RecordType.REQUEUED, actor=by, cause=cause)
         locked.write()
     return True
 

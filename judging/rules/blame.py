@@ -50,6 +50,8 @@ class EndedLease(NamedTuple):
     """Its runner reported the failure in a way that lets another runner try the program."""
     claimed_at: datetime | None = None
     """Known only for a failure."""
+    is_fallback: bool = False
+    """Known only for a failure. A fallback's machines may differ, so that says nothing about the problem."""
 
 
 def count_programs(leases: Iterable[EndedLease]) -> int:

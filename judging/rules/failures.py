@@ -18,7 +18,6 @@ GIVEN_UP_FOR_LOST_FILE = f"Cannot be judged: {LOST_FILE}"
 """The job's reason."""
 MORE_MEMORY = "Give a runner more memory, or lower the memory limit in the problem's package"
 LONGEST = 500
-_LOST = {Cause.INFRASTRUCTURE, Cause.SILENT, Cause.UNDONE}
 _BEFORE_A_QUOTE = re.compile(
     r" raised \w+(?=: )"
     r"|podman run failed(?=: )"
@@ -46,7 +45,8 @@ def failure_of(move: Move, before: JobRow, after: JobRow) -> str:
     """Return why the delivery that this move ended brought no verdict.
 
     Empty if it brought one, if it was given back at no cost, if an operator or an author ended it, or if no runner can judge
-    the job: none of these says anything about the runner. A lease that ran out always does, even when the delivery is given back.
+    the job: none of these says anything about the runner. A lease that ran out or a reported failure always does,
+    even when the delivery is given back.
     """
     if after.state in {JobState.COMPLETED, JobState.CANCELLED} or move.data.get("unjudgeable"):
         return ""
@@ -55,10 +55,12 @@ def failure_of(move: Move, before: JobRow, after: JobRow) -> str:
     cause = move.data.get("cause")
     if move.type is RecordType.EXPIRED or cause == Cause.SILENT:
         return LEASE_RAN_OUT
-    is_lost = cause in _LOST or str(move.data.get("reason")).startswith(FOR_OWN_RUNNERS)
-    if after.deliveries < before.deliveries or (move.type is RecordType.REQUEUED and not is_lost):
+    reason = str(move.data.get("reason") or cause or move.type)
+    if cause == Cause.INFRASTRUCTURE or reason.startswith(FOR_OWN_RUNNERS):
+        return reason[:LONGEST]
+    if after.deliveries < before.deliveries or (move.type is RecordType.REQUEUED and cause != Cause.UNDONE):
         return ""
-    return str(move.data.get("reason") or cause or move.type)[:LONGEST]
+    return reason[:LONGEST]
 
 
 def _has_run(move: Move, before: JobRow) -> bool:

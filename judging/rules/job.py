@@ -67,10 +67,11 @@ class JobRow(NamedTuple):
         return self.deliveries > 0 or self.admitted
 
 
-ADDED: dict[int, tuple[str, ...]] = {2: ()}
+ADDED: dict[int, tuple[str, ...]] = {2: (), 3: ()}
 """The columns that came later, by the version of the ledger's records that covers them first. Records of version 1 cover all others.
 
-Version 2 adds none: it salts the digests of people's texts. docs/develop/recipes.md says how to add a column.
+Version 2 adds none: it salts the digests of people's texts. Version 3 adds none either: see `version_of` in the ledger's records.
+docs/develop/recipes.md says how to add a column.
 """
 
 _PLACES = {name: place for place, name in enumerate(JobRow._fields)}

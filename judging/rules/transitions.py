@@ -93,6 +93,7 @@ def voided(row: JobRow, move: Move) -> JobRow:
 
 
 _QUEUED, _RUNNING = JobState.QUEUED, JobState.RUNNING
+_RETURNS = frozenset({RecordType.RELEASED, RecordType.EXPIRED, RecordType.REQUEUED})
 
 
 def leased(row: JobRow, move: Move) -> JobRow:
@@ -276,6 +277,15 @@ def requeued(row: JobRow, move: Move) -> JobRow:
     return let_go(row)._replace(state=JobState.QUEUED, reason=words)
 
 
+def _returned_by_fallback(row: JobRow, move: Move) -> JobRow:
+    """A fallback's lease ends as any other, but uses up nothing: no lease, no free release and no refund."""
+    require(move.type in _RETURNS, f"{move.type} is no way for a fallback to return a job")
+    require_lease(row, move)
+    below_cap = row._replace(cap=row.deliveries + 1)
+    returned = _APPLY[move.type](below_cap, move)
+    return returned._replace(cap=row.cap, deliveries=row.deliveries - 1, releases=row.releases, refunds=row.refunds)
+
+
 def reported(row: JobRow, move: Move) -> JobRow:
     """A judged result completes the job. An infrastructure failure ends it only at the cap, unless no runner can ever judge it."""
     if row.outcome is not None:
@@ -368,7 +378,8 @@ def apply(row: JobRow | None, move: Move) -> JobRow:
         return baseline(row, move)
     if row is None:
         raise Illegal(f"{move.type} of an unknown job")
-    after = _APPLY[move.type](row, move)
+    rule = _returned_by_fallback if move.data.get("fallback") else _APPLY[move.type]
+    after = rule(row, move)
     if after.state is row.state:
         return after
     if after.state not in MOVES[row.state]:

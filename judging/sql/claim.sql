@@ -16,7 +16,7 @@
 -- This asks them for one runner and many lanes, with the runner's row read once. fallback_jobs.sql adds the work of other pools.
 --
 -- With p_granted NULL nothing is leased: the answer says what a claim would find, and `ready` names the thread.
--- p_seen is how recently a runner must have been seen for others_first.sql to leave a job to it.
+-- p_seen is how recently a runner must have been seen for this one to leave a job to it (takers.sql).
 -- A runner that gives way gets nothing of a class after p_last_class, and none of the jobs in p_passed_over.
 --
 -- The rules are those of `leased` in the Python rules and of `canonical` in the ledger's records; a test and every audit
@@ -30,10 +30,12 @@ RETURNS TABLE (answer text, thread uuid, leased text, problem_type varchar, pack
     version_props text, config text)
 LANGUAGE plpgsql VOLATILE SET enable_seqscan = off SET jit = off AS $$
 DECLARE
+    -- The limit `silent_after`. A test compares them.
+    silent constant interval := '45 seconds';
     held record;
     who record;
     switches record;
-    others_first uuid[];
+    others_first uuid[] := p_passed_over;
     held_back text[] := '{}';
     candidate record;
     passed boolean := false;
@@ -51,7 +53,7 @@ BEGIN
     -- who wait. The statement reads nothing, because only later ones see all that was committed during the wait.
     PERFORM FROM runners_runner u WHERE u.id = p_runner FOR NO KEY UPDATE;
     SELECT u.state, u.paused_at, u.external, u.problem_types, u.tags,
-            u.generation, u.features, u.languages, u.missing_languages, u.fault, u.withdrawn, u.room_mib,
+            u.generation, u.features, u.languages, u.missing_languages, u.fault, u.withdrawn, u.room_mib, u.fleet_id,
             EXISTS (SELECT 1 FROM judging_delivery d
                 WHERE d.runner_id = p_runner AND d.failure <> '' AND d.ended_at > now() - interval '10 minutes') AS has_failed,
             EXISTS (SELECT 1 FROM runners_pool p WHERE p.fallback_id IS NOT NULL) AS may_help INTO who
@@ -66,9 +68,12 @@ BEGIN
         RETURN NEXT;
         RETURN;
     END IF;
-    others_first := CASE WHEN who.has_failed THEN judge_others_first(p_runner, p_seen) || p_passed_over ELSE p_passed_over END;
     IF who.has_failed THEN
+        others_first := others_first || judge_others_first(p_runner, silent, p_seen);
         held_back := judge_held_back(p_runner);
+        IF held_back <> '{}' AND who.may_help THEN
+            others_first := others_first || judge_left_to_fallback(held_back, silent, p_seen);
+        END IF;
     END IF;
 
     -- Try the 16 oldest waiting threads in strict order, which is almost always enough. The lane is checked before the
@@ -132,10 +137,11 @@ BEGIN
     -- The class decides first, and within a class the runner's own work. A few of each kind are enough, since others may lock some.
     IF who.may_help AND held.head_priority IS DISTINCT FROM 0 THEN
         FOR candidate IN
-            SELECT * FROM judge_fallback_jobs(p_runner, 4, least(held.head_priority - 1, 2)) o
-            WHERE o.job <> ALL (others_first) AND split_part(o.needs, ' ', 1) <> ALL (held_back)
+            SELECT * FROM judge_fallback_jobs(p_runner, 4, least(held.head_priority - 1, 2), others_first) o
             ORDER BY o.priority, o.place, o.job
         LOOP
+            CONTINUE WHEN split_part(candidate.needs, ' ', 1) = ANY (held_back)
+                AND judge_has_stand_in(p_runner, candidate.lane_id, candidate.needs, p_seen);
             -- With the same number of records, the job is still what was offered.
             SELECT t.id, t.n, t.tail, t.last_at, t.head, t.head_priority, t.head_needs, l.problem_type, l.config INTO helped
                 FROM judging_thread t JOIN judging_lane l ON l.id = t.lane_id
@@ -218,8 +224,8 @@ BEGIN
     IF NOT FOUND THEN
         RAISE EXCEPTION 'job % is not what it was under the lock', r.id USING ERRCODE = 'AZ001';
     END IF;
-    INSERT INTO judging_delivery (token, job_id, fence, runner_id, claimed_at, ending, is_fallback)
-        VALUES (r.token, r.id, r.fence, p_runner, moment, '', is_fallback);
+    INSERT INTO judging_delivery (token, job_id, fence, runner_id, claimed_at, ending, is_fallback, fallback_fleet)
+        VALUES (r.token, r.id, r.fence, p_runner, moment, '', is_fallback, CASE WHEN is_fallback THEN who.fleet_id END);
     IF r.more THEN
         SELECT j.id, j.priority, j.created_at, j.place INTO next.head, next.head_priority, next.head_created_at, next.head_place
             FROM judging_job j

@@ -1,12 +1,13 @@
 -- The waiting jobs that a runner or a fleet is offered as a fallback: up to p_most of each lane, version and language.
 --
--- They have waited for a minute, and have no class after p_last_class. The caller checks the runner's approval and pause, and maintenance.
+-- They have waited for a minute, have no class after p_last_class, and are not in p_but.
+-- The caller checks the runner's approval and pause, and maintenance.
 -- A lane without such a job costs one step in an index, however many rejudgings wait in it.
-CREATE OR REPLACE FUNCTION judge_fallback_jobs(p_runner uuid, p_most integer, p_last_class integer DEFAULT 2)
-RETURNS TABLE (thread uuid, n bigint, job uuid, priority smallint, place bigint, needs text, config text)
+CREATE OR REPLACE FUNCTION judge_fallback_jobs(p_runner uuid, p_most integer, p_last_class integer DEFAULT 2, p_but uuid[] DEFAULT '{}')
+RETURNS TABLE (thread uuid, n bigint, job uuid, priority smallint, place bigint, lane_id uuid, needs text, config text)
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    opened_by timestamptz := judge_now() - interval '1 minute';
+    moment timestamptz := judge_now();
     lane record;
     heap record;
 BEGIN
@@ -20,14 +21,14 @@ BEGIN
     LOOP
         FOR heap IN SELECT w.needs FROM judge_waiting_needs(lane.id) w WHERE w.priority <= p_last_class LOOP
             -- BETWEEN, as in claim.sql.
-            RETURN QUERY SELECT t.id, t.n, t.head, t.head_priority, t.head_place, t.head_needs, lane.config
-                FROM judging_thread t, LATERAL (SELECT o.fence, o.cap - o.deliveries AS leases_left FROM judging_job o
-                    WHERE o.id = t.head OFFSET 0) j
+            RETURN QUERY SELECT t.id, t.n, t.head, t.head_priority, t.head_place, lane.id, t.head_needs, lane.config
+                FROM judging_thread t, LATERAL (SELECT o.fence, o.cap FROM judging_job o WHERE o.id = t.head OFFSET 0) j
                 WHERE t.lane_id = lane.id AND t.claimable AND t.head_needs BETWEEN heap.needs AND heap.needs
-                    AND t.head_priority <= p_last_class AND t.head_created_at <= opened_by
-                    AND judge_kept_from_fallback(lane.problem_type, t.head_priority, j.leases_left) = ''
-                    -- A fleet has failed at a job if all its present members have.
-                    AND (j.fence = 0 OR NOT judge_failed_at(t.head) @> (SELECT coalesce(array_agg(m.id), ARRAY[p_runner])
+                    AND t.head_priority <= p_last_class AND NOT judge_is_recent(t.head_created_at, '1 minute', moment)
+                    AND t.head <> ALL (p_but)
+                    AND judge_kept_from_fallback(lane.problem_type, t.head_priority, j.cap) = ''
+                    -- A fleet can do nothing for a job while none of its present members has a try left.
+                    AND (j.fence < 2 OR NOT judge_out_of_tries(t.head) @> (SELECT coalesce(array_agg(m.id), ARRAY[p_runner])
                         FROM runners_runner m WHERE m.fleet_id = p_runner AND m.state = 'approved'))
                     AND EXISTS (SELECT FROM judge_helpers_for(lane.id, heap.needs) h WHERE h.id = p_runner AND h.fits IN ('yes', 'unread'))
                 ORDER BY t.head_needs, t.head_priority, t.head_place, t.head LIMIT p_most;

@@ -6,11 +6,12 @@ CREATE OR REPLACE FUNCTION judge_fallbacks_for(p_lane uuid, p_needs text, p_sile
 RETURNS TABLE (pool text, hindrance text) LANGUAGE plpgsql STABLE AS $$
 DECLARE
     kept text;
-    failed uuid[];
+    out_of_tries uuid[];
+    held_back uuid[];
     room integer := judge_wanted_room(p_needs);
 BEGIN
     FOR pool, kept IN
-        SELECT DISTINCT f.name, judge_kept_from_fallback(l.problem_type, j.priority, coalesce(j.cap - j.deliveries, o.max_deliveries))
+        SELECT DISTINCT f.name, judge_kept_from_fallback(l.problem_type, j.priority, coalesce(j.cap, o.max_deliveries))
         FROM judging_lane l
         JOIN judging_problem o ON o.id = l.problem_id
         JOIN runners_pool p ON p.name = ANY (l.pools)
@@ -20,8 +21,9 @@ BEGIN
     LOOP
         hindrance := kept;
         IF kept = '' THEN
+            out_of_tries := judge_out_of_tries(p_job);
             -- held_back.sql names a runner only within five minutes of a failure.
-            failed := judge_failed_at(p_job) || ARRAY(
+            held_back := ARRAY(
                 SELECT d.runner_id FROM (SELECT DISTINCT runner_id FROM judging_delivery
                     WHERE failure <> '' AND is_fallback AND ended_at > (SELECT judge_now()) - interval '5 minutes' OFFSET 0) d
                 WHERE split_part(p_needs, ' ', 1) = ANY (judge_held_back(d.runner_id)));
@@ -30,15 +32,17 @@ BEGIN
                     WHEN h.fits = 'no sandbox' THEN h.fits
                     WHEN h.fits NOT IN ('yes', 'unread', 'unwell') THEN 'no runner'
                     WHEN h.paused OR h.fits = 'unwell' THEN 'away'
+                    WHEN h.can_start AND h.id = ANY (out_of_tries) THEN 'out of tries'
                     -- As in obstacles.sql, a fleet that has members is as good as they are.
                     WHEN h.can_start THEN CASE WHEN judge_members(h.id, p_silent, p_connected, 1) = 0 THEN '' ELSE 'no runner' END
-                    WHEN judge_kind_answers(k.kind, room, p_silent, p_connected, failed) THEN ''
-                    WHEN failed <> '{}' AND judge_kind_answers(k.kind, room, p_silent, p_connected) THEN 'failed'
+                    WHEN judge_kind_answers(k.kind, room, p_silent, p_connected, out_of_tries || held_back) THEN ''
+                    WHEN held_back <> '{}' AND judge_kind_answers(k.kind, room, p_silent, p_connected, out_of_tries) THEN 'failed'
+                    WHEN out_of_tries <> '{}' AND judge_kind_answers(k.kind, room, p_silent, p_connected) THEN 'out of tries'
                     ELSE 'away' END AS answer
                 FROM judge_kinds() k, LATERAL (SELECT * FROM judge_helpers_for(p_lane, p_needs) m
                     WHERE m.id = k.id AND m.pool = judge_fallbacks_for.pool OFFSET 0) h
                 UNION ALL SELECT 'no runner') answers
-            ORDER BY array_position(ARRAY['', 'failed', 'away', 'no sandbox', 'no runner'], answer) LIMIT 1;
+            ORDER BY array_position(ARRAY['', 'failed', 'out of tries', 'away', 'no sandbox', 'no runner'], answer) LIMIT 1;
         END IF;
         RETURN NEXT;
     END LOOP;

@@ -1,7 +1,7 @@
 -- The runners that serve the fallback of one of a lane's pools, and none of its pools. The other columns are those of runners_for.sql.
 --
 -- `fits` is 'no sandbox' for one that would fit otherwise. Nobody chose it for this work, so it never helps.
--- One with less memory than the job asks for is left out even if no runner of the pool has more: it would only use up a lease.
+-- One with less memory than the job asks for is left out even if no runner of the pool has more: it would only fail.
 --
 -- One SELECT, as runners_for.sql is.
 CREATE OR REPLACE FUNCTION judge_helpers_for(p_lane uuid, p_needs text)

@@ -1,11 +1,11 @@
 -- Why a job is never offered to a fallback. The answer is empty if it is, once it has waited for a minute (fallback_jobs.sql).
 --
 -- Answers:
---   class       it is a run, or its class is rejudge or jury
---   last lease  only the pool's own runners get that, so no lease of a fallback ends a job by the cap
+--   class      it is a run, or its class is rejudge or jury
+--   one lease  its problem allows only one lease, so it must not be started twice
 --
 -- One expression, as in matches.sql.
-CREATE OR REPLACE FUNCTION judge_kept_from_fallback(p_type text, p_priority integer, p_leases_left integer)
+CREATE OR REPLACE FUNCTION judge_kept_from_fallback(p_type text, p_priority integer, p_cap integer)
 RETURNS text LANGUAGE sql IMMUTABLE AS $$
-SELECT CASE WHEN p_type = 'run@1' OR p_priority > 2 THEN 'class' WHEN p_leases_left <= 1 THEN 'last lease' ELSE '' END
+SELECT CASE WHEN p_type = 'run@1' OR p_priority > 2 THEN 'class' WHEN p_cap = 1 THEN 'one lease' ELSE '' END
 $$;

@@ -50,7 +50,7 @@ BEGIN
     IF p_handed <> '[]'::jsonb THEN
         INSERT INTO judging_delivery SELECT * FROM jsonb_populate_recordset(NULL::judging_delivery, p_handed);
         -- Only a late result is leased here, to the runner that lost the job. A fallback stays one.
-        UPDATE judging_delivery d SET is_fallback = true FROM judging_delivery lost
+        UPDATE judging_delivery d SET is_fallback = true, fallback_fleet = lost.fallback_fleet FROM judging_delivery lost
             WHERE d.token = (p_handed->0->>'token')::uuid AND lost.job_id = d.job_id AND lost.fence = d.fence - 1 AND lost.is_fallback;
     END IF;
     SELECT t.* INTO was FROM judging_thread t WHERE t.id = p_thread;
@@ -64,9 +64,7 @@ BEGIN
     END IF;
     fresh := p_head IS NOT NULL AND p_running IS NULL AND NOT (was.claimable AND was.head = p_head);
     IF fresh THEN
-        -- The sweep takes FOR UPDATE before it clears `active`, so it cannot overlook what has just become claimable.
-        PERFORM 1 FROM judging_lane l WHERE l.id = was.lane_id FOR KEY SHARE;
-        UPDATE judging_lane l SET active = true WHERE l.id = was.lane_id AND NOT l.active;
+        PERFORM judge_wake_lane(was.lane_id);
         SELECT l.problem_type, l.external, l.pools INTO problem_type, external, pools FROM judging_lane l WHERE l.id = was.lane_id;
         IF p_ended <> '[]'::jsonb THEN
             failed := (SELECT array_agg(d.runner_id) FROM judging_delivery d WHERE d.job_id = p_head AND d.failure <> '');

@@ -122,6 +122,12 @@ def _(log):
     log.forge(T.EXPIRED, job(1), **TOKEN, free=3)
 
 
+@refused("is no way for a fallback to return a job")
+def _(log):
+    held(log)
+    log.forge(T.CANCELLED, job(1), **TOKEN, reason="no", fallback=True)
+
+
 @refused("given up with deliveries left")
 def _(log):
     waiting(log)

@@ -1,18 +1,25 @@
 """A pool's fallback gets jobs that have waited, and its failures end none."""
 
 import json
+from uuid import uuid4
 
 import pytest
+from django.conf import settings
 
+from config.shared.database import Clock
 from judging import queue
+from judging.ledger.audit.explain import history_of
 from judging.models import Delivery, Lane, Maintenance, Problem
 from judging.queue import ClaimedJob, Nothing, Report
 from judging.queue.blame import recent_leases
+from judging.queue.pause_failing import held_back_runners
 from judging.queue.reap import end_expired_leases
 from judging.rules.states import Priority
+from runners.agent import PRODUCT
 from runners.agent.running import RUN_TYPE
+from runners.models import Runner
 from runners.registration import note_pools
-from tests.support.ledger import equal
+from tests.support.ledger import equal, records
 from tests.support.queue import BROKEN, claimed, release, report, stored
 
 ACCEPTED = json.dumps({"results": [{"exit_code": 0, "stdout": '{"verdict": "Accepted"}'}]}).encode()
@@ -140,11 +147,21 @@ def _falls_silent(runner, clock):
     end_expired_leases()
 
 
+def _never_answers(runner, clock):
+    claimed(runner)
+    clock.forward(seconds=601)
+    end_expired_leases()
+
+
 FAILURES = {
     "reported": lambda runner, _: report(claimed(runner), BROKEN),
     "unjudgeable": lambda runner, _: report(claimed(runner), Report(infrastructure_failure=True, unjudgeable=True, failure_reason="no")),
     "no room": lambda runner, _: report(claimed(runner), Report(infrastructure_failure=True, failure_reason="no room", room_mib=64)),
     "silent": _falls_silent,
+    "never heard": _never_answers,
+    "answer lost": lambda runner, _: queue.undo_delivery((row := claimed(runner).row).id, token=row.token),
+    "released": lambda runner, _: release(claimed(runner)),
+    "returned": lambda runner, _: queue.give_back(claimed(runner).row.id, by="user:1", reason="it hangs"),
     "failed": _on_channel(lambda row, _: queue.fail(row.id, runner=row.runner, token=row.token, output=b"{}", error="no image")),
     "cancelled": _on_channel(lambda row, _: queue.abandon(row.id, runner=row.runner, token=row.token)),
     "unreadable": _on_channel(lambda row, _: queue.finish(row.id, runner=row.runner, token=row.token, output=b'{"results": []}')),
@@ -154,14 +171,17 @@ FAILURES = {
 
 
 @pytest.mark.parametrize("failure", FAILURES)
-def test_a_fallbacks_failure_ends_no_job_and_that_runner_does_not_get_it_again(hall, spare, clock, failure):
-    Problem.objects.update(timeout_seconds=10)
+def test_a_fallbacks_failure_costs_the_job_nothing_and_that_runner_gets_it_twice(hall, box_1, spare, clock, failure):
+    Problem.objects.update(timeout_seconds=10, max_deliveries=2)
     job = hall.submit().job
-    clock.forward(seconds=60)
+    report(claimed(box_1), BROKEN)
+    clock.forward(minutes=3)
 
-    FAILURES[failure](spare, clock)
+    for _ in range(2):
+        FAILURES[failure](spare, clock)
 
-    assert stored(job).state == "queued"
+    row = stored(job)
+    assert (row.state, row.deliveries, row.releases, row.refunds) == ("queued", 1, 0, 0)
     clock.forward(minutes=11)
     assert queue.claim(spare) is Nothing.WANT_OF_WORK
     assert report(claimed(hall.runner("spare-2", tags=["spare"]))).state == "completed"
@@ -192,14 +212,109 @@ def test_a_fallback_that_only_stopped_gets_the_job_again(spare, waited):
     assert claimed(spare).row.id == waited
 
 
-def test_the_last_lease_is_left_to_the_pools_own_runners(hall, box_1, spare, clock):
-    Problem.objects.update(max_deliveries=2)
+def test_a_problem_with_one_lease_gets_no_help(hall, box_1, spare, clock):
+    Problem.objects.update(max_deliveries=1)
     job = hall.submit().job
     clock.forward(seconds=60)
+
+    assert queue.claim(spare) is Nothing.WANT_OF_WORK
+    assert claimed(box_1).row.id == job
+
+
+def test_the_ledger_says_why_the_lease_was_given_back_in_a_version_that_older_readers_skip(spare, waited):
     report(claimed(spare), BROKEN)
 
-    assert queue.claim(hall.runner("spare-2", tags=["spare"])) is Nothing.WANT_OF_WORK
+    *earlier, returned = records(stored(waited).thread_id)
+    assert (returned.type, returned.v, returned.data["fallback"]) == ("requeued", 3, True)
+    assert {record.v for record in earlier} == {1, 2}
+    assert "this lease does not count, because it was a fallback's." in " ".join(history_of(returned.thread))
+
+
+def seen(*runners):
+    Runner.objects.filter(id__in=runners).update(last_seen_at=Clock())
+
+
+def test_a_spare_that_has_failed_less_goes_first_and_hides_no_later_job(hall, spare, clock):
+    other = hall.runner("spare-2", tags=["spare"])
+    jobs = [hall.submit().job for _ in range(6)]
+    clock.forward(seconds=60)
+    seen(other)
+
+    for job in jobs:
+        failing = claimed(spare)
+        assert failing.row.id == job
+        report(failing, BROKEN)
+
+    assert queue.claim(spare) is Nothing.WANT_OF_WORK
+    assert claimed(other).row.id == jobs[0]
+
+
+def test_a_broken_runner_of_the_pool_leaves_a_job_to_a_spare_also_in_its_first_minute(hall, box_1, spare, clock):
+    job = hall.submit().job
+    seen(spare)
+    report(claimed(box_1), BROKEN)
+
+    assert queue.claim(box_1) is Nothing.WANT_OF_WORK
+    clock.forward(seconds=60)
+    assert claimed(spare).row.id == job
+
+
+@pytest.mark.parametrize("why_not", ["class", "silent", "tries"])
+def test_a_job_is_not_left_to_a_spare_that_would_not_take_it(hall, box_1, spare, clock, why_not):
+    job = hall.submit().job
+    clock.forward(seconds=60)
+    if why_not == "class":
+        queue.prioritise(job, Priority.REJUDGE, by="user:1", reason="later")
+    for _ in range(2 if why_not == "tries" else 0):
+        release(claimed(spare))
+    Runner.objects.filter(id=spare).update(product=PRODUCT, last_seen_at=Clock())
+    clock.forward(seconds=settings.LIMITS.silent_after.seconds + 1 if why_not == "silent" else 0)
+
+    report(claimed(box_1), BROKEN)
+
     assert claimed(box_1).row.id == job
+
+
+def _fail_for_three_teams(hall, runner, clock):
+    jobs = [hall.submit(author=uuid4()).job for _ in range(3)]
+    clock.forward(seconds=60)
+    for job in jobs:
+        report(claimed(runner), BROKEN)
+        queue.cancel(job, by="user:1", reason="enough")
+
+
+def test_a_runner_that_is_held_back_leaves_to_a_spare_only_what_that_takes(hall, box_1, spare, clock):
+    _fail_for_three_teams(hall, box_1, clock)
+    hall.submit()
+    rejudging = hall.submit().job
+    queue.prioritise(rejudging, Priority.REJUDGE, by="user:1", reason="later")
+    seen(spare)
+
+    assert claimed(box_1).row.id == rejudging
+    assert queue.claim(box_1) is Nothing.HELD_BACK
+    assert list(held_back_runners()) == [box_1]
+
+
+@pytest.mark.parametrize("tags", [["spare"], []])
+def test_a_failing_spare_is_held_back_only_while_another_runner_can_take_over(hall, spare, clock, tags):
+    _fail_for_three_teams(hall, spare, clock)
+    jobs = [hall.submit().job for _ in range(2)]
+    clock.forward(seconds=60)
+    assert claimed(spare).row.id == jobs[0]
+
+    seen(hall.runner("other", tags=tags))
+
+    assert queue.claim(spare) is Nothing.HELD_BACK
+
+
+def test_a_spare_does_not_wait_for_a_runner_that_is_held_back(hall, box_1, spare, clock):
+    _fail_for_three_teams(hall, box_1, clock)
+    job = hall.submit().job
+    clock.forward(seconds=60)
+    seen(box_1, spare)
+    report(claimed(spare), BROKEN)
+
+    assert claimed(spare).row.id == job
 
 
 def test_a_late_result_on_the_channel_is_still_the_fallbacks(spare, waited, clock):
