@@ -31,12 +31,14 @@ def reserve(activity: UUID, *, runners: Sequence[UUID], pool: str, fallback: str
     if not names or not runners:
         raise MalformedRequest("A reservation has a name and at least one runner.")
     with runners_lock():
+        is_new = not Reservation.objects.filter(activity=activity).exists()
         reservation = _reservation(activity, names[0])
         _note(reservation, runners)
         kept = _current(reservation.runners.values_list("runner", flat=True))
         retag_runners(dict.fromkeys(kept, names))
         retag_activity(activity, pools=names)
-        if fallback:
+        # An unused pool of this name can still have a fallback from earlier.
+        if fallback or is_new:
             name_fallback(names[0], fallback)
     return reservation
 

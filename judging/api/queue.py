@@ -70,7 +70,7 @@ class JobFilter(filters.FilterSet):
     pool = filters.CharFilter(method="in_pool", help_text="A pool that judges its problem now.")
 
     def in_pool(self, jobs: QuerySet[Job], _name: str, pool: str) -> QuerySet[Job]:
-        return jobs.filter(lane__pools__contains=[pool])
+        return jobs.filter(lane__pools__contains=[pool.lower()])
 
 
 class QueuedJobViewSet(Paged, ListModelMixin, PeopleViewSet):

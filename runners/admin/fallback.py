@@ -1,6 +1,6 @@
 """The dialog that names a pool's fallback."""
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from typing import Any
 
 from django import forms
@@ -10,9 +10,12 @@ from config.shared.admin.confirmation import ConfirmWarningsMixin
 from config.shared.admin.forms import NoteForm
 from config.shared.contests import contests
 from judging.health.runner_alerts import unequal_to_fallback
-from judging.queue.fallbacks import name_fallback
+from judging.queue.fallbacks import fallback_names, name_fallback
 from runners.admin.pool_choice import pool_choices
 from runners.admin.stranding import RunnersLockMixin
+from runners.models import Pool, Runner, RunnerState, serves
+
+READS_THE_TESTS = "Its runners will read the tests and the teams' programs."
 
 
 class FallbackForm(RunnersLockMixin, ConfirmWarningsMixin, NoteForm):
@@ -21,7 +24,7 @@ class FallbackForm(RunnersLockMixin, ConfirmWarningsMixin, NoteForm):
         required=False,
         empty_value=None,
         widget=UnfoldAdminSelectWidget,
-        help_text="Its runners will read the tests and the teams' programs.",
+        help_text=READS_THE_TESTS,
     )
     field_order = ("fallback", "anyway")
     shows_stored_values = True
@@ -34,7 +37,8 @@ class FallbackForm(RunnersLockMixin, ConfirmWarningsMixin, NoteForm):
         field.choices = [("", "None"), *(choice for choice in pool_choices() if choice[0] not in unfit)]
 
     def get_summary(self) -> Iterable[object]:
-        yield "The fallback's own work goes first. It takes no rejudging and no run, and its failures cost no submission."
+        yield "The fallback's own work goes first. When one of its runners fails, that is not counted against the job."
+        yield "It takes no run, and a rejudging only if that is urgent or a team's later submission waits for it."
 
     def get_consequences(self) -> list[str]:
         if "fallback" not in self.cleaned_data:
@@ -46,6 +50,29 @@ class FallbackForm(RunnersLockMixin, ConfirmWarningsMixin, NoteForm):
         fallback = self.cleaned_data["fallback"]
         name_fallback(self.obj.name, fallback)
         return fallback_named(self.obj.name, fallback)
+
+
+def fallbacks_changed_by_merge(pool: Pool, *, into: str) -> Iterator[str]:
+    """Yield who helps whom differently if a pool gets the name of another. The other pool's fallback stays."""
+    if into == pool.name or not Pool.objects.filter(name=into).exists():
+        return
+    merged = {pool.name, into}
+    names = fallback_names()
+    # A fallback that is one of the two becomes part of the pool itself.
+    lost, kept = (None if names.get(name) in merged else names.get(name) for name in (pool.name, into))
+    if lost and lost != kept:
+        yield f"The work of {pool.name} loses its fallback {lost}."
+    if kept and kept != lost:
+        yield f"The work of {pool.name} gets the fallback {kept}. {READS_THE_TESTS}"
+        yield from unequal_to_fallback(Pool(name=pool.name), kept)
+
+    for helped, fallback in sorted(names.items()):
+        if fallback not in merged or helped in merged:
+            continue
+        [joining] = merged - {fallback}
+        if Runner.objects.filter(serves(joining)).exclude(state=RunnerState.REVOKED).exists():
+            yield f"{joining} becomes part of the fallback of {helped}. {READS_THE_TESTS}"
+            yield from unequal_to_fallback(Pool(name=helped), joining)
 
 
 def fallback_named(pool: str, fallback: str | None) -> str:

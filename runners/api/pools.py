@@ -85,7 +85,7 @@ class PoolChangeSerializer(StrictSerializer):
 
 
 class PoolFilter(filters.FilterSet):
-    name = filters.CharFilter()
+    name = filters.CharFilter(lookup_expr="iexact")
 
 
 class PoolViewSet(Paged, ListModelMixin, PeopleViewSet):

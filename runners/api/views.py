@@ -51,7 +51,7 @@ class RunnerFilter(filters.FilterSet):
         return runners.filter(fingerprint="".join(typed.lower().split()))
 
     def in_pool(self, runners: QuerySet[Runner], _name: str, pool: str) -> QuerySet[Runner]:
-        return runners.filter(serves(pool))
+        return runners.filter(serves(pool.lower()))
 
 
 class ActsViewSet(Paged, PeopleViewSet):

@@ -1,6 +1,7 @@
 """What contests add to the pages of pools: which are judged in each, and renaming one everywhere."""
 
 from collections.abc import Iterable
+from functools import cached_property
 from typing import Any
 
 from django import forms
@@ -8,12 +9,14 @@ from django.http import HttpRequest
 from django.template import Context
 from unfold.widgets import UnfoldAdminTextInputWidget
 
+from config.shared.admin.confirmation import ConfirmWarningsMixin
 from config.shared.admin.decorators import column, dialog_action
 from config.shared.admin.extensions import AdminExtension, register_extension
 from config.shared.admin.forms import NoteForm
 from contests.models import Activity, Reservation, ReservedRunner, Round
 from contests.pools import usage
 from judging.text import many
+from runners.admin.fallback import fallbacks_changed_by_merge
 from runners.admin.pool_choice import pool_name
 from runners.admin.pool_members import POOL_NOTES
 from runners.admin.stranding import RunnersLockMixin
@@ -22,10 +25,11 @@ from runners.models import DEFAULT_POOL, Pool, Runner
 MOST_LISTED = 100
 
 
-class RenamePoolForm(RunnersLockMixin, NoteForm):
+class RenamePoolForm(RunnersLockMixin, ConfirmWarningsMixin, NoteForm):
     """Another name, and what carries the old one."""
 
     name = forms.CharField(label="New name", max_length=64, widget=UnfoldAdminTextInputWidget)
+    field_order = ("name", "anyway")
 
     def clean_name(self) -> str:
         """Return the name in lower case. One that could not be typed as a tag is refused."""
@@ -35,8 +39,16 @@ class RenamePoolForm(RunnersLockMixin, NoteForm):
         use = usage.use().get(self.obj.name, usage.Use())
         yield f"{many(use.runners, 'runner')}, {many(use.activities, 'contest')} and {many(use.rounds, 'part')} carry the name now."
         yield "If the new name is in use already, the two pools become one. That cannot be told apart again."
+        yield "The timelines of two pools are not merged: the one that has the new name keeps its own."
         if (room := Reservation.objects.filter(pool=self.obj.name).select_related("activity").first()) is not None:
             yield f"It is the room reserved for {room.activity}, which keeps it under the new name; that must be nobody else's."
+
+    @cached_property
+    def fallback_changes(self) -> list[str]:
+        return list(fallbacks_changed_by_merge(self.obj, into=self.cleaned_data["name"]))
+
+    def get_consequences(self) -> list[str]:
+        return self.fallback_changes if self.is_from_person and "name" in self.cleaned_data else []
 
 
 def judged_in_pool(page: Context) -> dict[str, Any]:
@@ -87,5 +99,8 @@ class ContestPoolExtension(AdminExtension):
         redirect_to="changelist",
     )
     def rename(self, request: HttpRequest, pool: Pool, form: RenamePoolForm) -> str:
-        changed = usage.rename(pool.name, to=form.cleaned_data["name"])
-        return f"{pool.name} is {form.cleaned_data['name']} now, on {many(changed.runners, 'runner')}."
+        name = form.cleaned_data["name"]
+        # A program was not asked, so it reads this afterwards.
+        unasked = [] if form.is_from_person else form.fallback_changes
+        changed = usage.rename(pool.name, to=name)
+        return " ".join([f"{pool.name} is {name} now, on {many(changed.runners, 'runner')}.", *unasked])

@@ -1,7 +1,7 @@
 """The dialogs that set runners apart for an activity and give them back."""
 
 from collections import defaultdict
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from datetime import timedelta
 from functools import partial
 from typing import Any
@@ -31,6 +31,11 @@ LASTS = timedelta(days=3650)
 def has_room(row: Activity) -> bool:
     """Return whether runners are set apart for it."""
     return hasattr(row, "reservation")
+
+
+def _fallbacks_of(pools: Iterable[str]) -> list[str]:
+    names = fallback_names()
+    return sorted({names[pool] for pool in pools_of(pools) if pool in names})
 
 
 class ReserveRunnersForm(StrandingMixin, NoteForm):
@@ -64,7 +69,7 @@ class ReserveRunnersForm(StrandingMixin, NoteForm):
 
     def _offer_fallback(self) -> None:
         """Without this, the contest would lose the fallback of its present pool unnoticed."""
-        present = sorted({name for pool, name in fallback_names().items() if pool in pools_of(self.obj.pools)})
+        present = _fallbacks_of(self.obj.pools)
         if not present or not self.request.user.has_perm("runners.retag_runner"):
             del self.fields["fallback"]
             return
@@ -92,7 +97,18 @@ class ReserveRunnersForm(StrandingMixin, NoteForm):
         if not runners or pool is None:
             return []
         unequal = unequal_to_fallback(Pool(name=pool), self.cleaned_data.get("fallback"), members=Q(id__in=runners))
-        return [*self.get_stranded(self.reserve, within=LASTS, counts_workers=True), *unequal]
+        return [*self.get_stranded(self.reserve, within=LASTS, counts_workers=True), *unequal, *self._lost_help(runners)]
+
+    def _lost_help(self, runners: list[UUID]) -> Iterator[str]:
+        """Yield the changes to fallbacks that the operator has not chosen in the field."""
+        if not self.is_from_person:
+            return
+        if "fallback" not in self.fields and (present := _fallbacks_of(self.obj.pools)):
+            yield f"{self.obj} loses its fallback {listed(present)}. To keep one, you need the right to retag runners."
+        for pool, fallback in sorted(fallback_names().items()):
+            leaving = [self.machines[runner].name for runner in runners if fallback in self.machines[runner].pools]
+            if leaving:
+                yield f"The fallback of {pool} loses {listed(leaving)}."
 
 
 class GiveRunnersBackForm(GiveBackForm):
@@ -123,4 +139,7 @@ def reserved_as(pool: str) -> Reserved | None:
     if room.activity.pools == [pool]:
         returning[", ".join(pools_of(room.pools_before))].append(room.activity.title)
     summary = [f"Back to {pools}: {listed(names, most=MOST_MACHINES)}." for pools, names in returning.items()]
+    if room.activity.pools == [pool] and (helpers := _fallbacks_of(room.pools_before)) != _fallbacks_of([pool]):
+        fallback = f"the fallback {listed(helpers)}" if helpers else "no fallback"
+        summary.append(f"{room.activity.title} then has {fallback}.")
     return Reserved(room.activity, runners, summary, partial(reservation.give_back, room.activity_id))

@@ -96,13 +96,14 @@ def test_a_job_says_why_just_it_is_not_helped(lesson, hall_1, spare_1, clock):
     queue.prioritise(rejudged, Priority.REJUDGE, by="user:1", reason="later")
     clock.forward(minutes=3)
     Runner.objects.filter(id=spare_1.box.id).update(last_seen_at=clock.now())
-    report(claimed(spare_1.box.id), BROKEN)
+    for _ in range(2):
+        report(claimed(spare_1.box.id), BROKEN)
 
     why = waits.why(Job.objects.all())
 
-    assert why[failed][0].words.endswith("cannot help: its runners have failed at this work.")
-    assert why[rejudged][0].words.endswith("cannot help: it takes no rejudging, no jury solution and no run.")
-    assert "judges a part meanwhile. The rest waits: it takes no rejudging" in told_of(failed)[0]
+    assert why[failed][0].words.endswith("cannot help: its runners have had all their tries, so this work waits for its own pool.")
+    assert why[rejudged][0].words.endswith("cannot help: it takes no ordinary rejudging, no jury solution and no run.")
+    assert "judges a part meanwhile. The rest waits: it takes no ordinary rejudging" in told_of(failed)[0]
 
 
 def test_a_problem_with_one_lease_is_promised_no_help(hall_1, spare_1):
@@ -111,7 +112,7 @@ def test_a_problem_with_one_lease_is_promised_no_help(hall_1, spare_1):
 
     [alert] = [alert for alert in current_alerts() if alert.kind.name == "contest"]
 
-    assert alert.cause.endswith("cannot help: a job's last lease is left to the pool's own runners.")
+    assert alert.cause.endswith("cannot help: the problem allows only one lease.")
 
 
 def test_a_spare_that_is_held_back_is_promised_to_no_team(lesson, hall_1, spare_1, clock):
@@ -119,10 +120,9 @@ def test_a_spare_that_is_held_back_is_promised_to_no_team(lesson, hall_1, spare_
     *_, untried = (factories.submission(work, author=uuid4()).job for _ in range(4))
     clock.forward(minutes=3)
     Runner.objects.filter(id=spare_1.box.id).update(last_seen_at=clock.now())
-    for _ in range(3):
+    for _ in range(5):
         report(claimed(spare_1.box.id), BROKEN)
 
-    assert queue.claim(spare_1.box.id) is queue.Nothing.HELD_BACK
     assert waiting(Job.objects.get(id=untried)).obstacle is Obstacle.NONE_CONNECTED
 
 
@@ -131,7 +131,7 @@ def test_the_guard_promises_no_help_with_a_rejudging(lesson, hall_1, spare_1, op
     Activity.objects.update(opens_at=clock.now() + timedelta(days=1))
     dialog = OpenForm(operator, reverse("admin:runners_runner_pause", args=[hall_1.box.id]))
 
-    assert "The fallback pool spare cannot help: it takes no rejudging" in dialog.form.get_text()
+    assert "The fallback pool spare cannot help: it takes no ordinary rejudging" in dialog.form.get_text()
 
 
 def test_pausing_the_pools_last_runner_still_asks_and_names_the_fallback(hall_1, spare_1, operator):
@@ -267,6 +267,68 @@ def test_reserving_offers_the_old_pools_fallback(lesson, hall_1, spare_1, operat
     assert fallback_names() == {"default": "spare", "room": "spare"}
 
 
+def test_reserving_with_no_fallback_drops_that_of_an_unused_pool(lesson, hall_1, spare_1, operator):
+    note_pools(["finals"])
+    queue.name_fallback("finals", "spare")
+    dialog = OpenForm(operator, reverse("admin:contests_activity_reserve", args=[lesson.contest.id]))
+
+    assert dialog.send(pool="finals", runners=[hall_1.box.id], fallback=""), dialog.errors
+
+    assert fallback_names() == {"default": "spare"}
+
+
+def test_reserving_a_fallbacks_runner_asks(lesson, hall_1, spare_1, operator):
+    dialog = OpenForm(operator, reverse("admin:contests_activity_reserve", args=[lesson.contest.id]))
+
+    assert not dialog.send(pool="room", runners=[spare_1.box.id], fallback="")
+
+    assert "The fallback of default loses spare-1." in dialog.errors
+
+
+@pytest.mark.parametrize(
+    ("pool", "name", "warning"),
+    [
+        ("exam", "lab", "The work of exam gets the fallback spare. Its runners will read the tests"),
+        ("exam", "lab", "The compilers of spare-1 are not known"),
+        ("lab", "unused", "The work of lab loses its fallback spare."),
+        ("exam", "spare", "exam becomes part of the fallback of lab. Its runners will read the tests"),
+        ("spare", "exam", "exam becomes part of the fallback of lab. Its runners will read the tests"),
+        ("lab", "aula", None),
+        ("exam", "unused", None),
+    ],
+)
+def test_a_merge_that_changes_who_helps_asks_first(spare_1, operator, pool, name, warning):
+    reference_runner("exam-1", tags=["exam"])
+    note_pools(["lab", "unused"])
+    queue.name_fallback("lab", "spare")
+    dialog = OpenForm(operator, pool_page(pool, "rename"))
+
+    if warning:
+        assert not dialog.send(name=name)
+        assert warning in dialog.errors
+        assert Pool.objects.filter(name=pool).exists()
+
+    assert dialog.send(name=name, anyway="on" if warning else False), dialog.errors
+
+
+def test_a_script_that_merges_is_not_asked_but_told(spare_1, operator):
+    note_pools(["lab", "unused"])
+    queue.name_fallback("lab", "spare")
+
+    answer = operator.post(pool_page("lab", "rename"), {"name": "unused"}, follow=True)
+
+    assert "lab is unused now, on 0 runners. The work of lab loses its fallback spare." in words(answer)
+
+
+@pytest.mark.parametrize("path", ["jobs?pool=%20DEFAULT", "runners?pool=Spare", "pools?name=SPARE%20"])
+def test_a_filter_reads_a_pools_name_as_a_tag_is_read(lesson, spare_1, path):
+    send(lesson.problem)
+    script = program_of(factories.UserFactory(superuser=True))
+
+    [rows] = [value for value in script.get(f"/api/v1/{path}").json().values() if isinstance(value, list)]
+    assert len(rows) == 1
+
+
 def test_a_pool_is_compared_together_with_its_fallback(hall_1, spare_1, clock):
     describe(hall_1, **GCC_12)
     describe(spare_1, **GCC_13)
@@ -301,13 +363,15 @@ def test_a_fleet_at_zero_starts_a_member_when_the_hall_dies_and_then_one_for_eac
     assert demand() == 3
 
 
-def test_a_job_at_which_all_members_have_failed_is_no_demand(lesson, cloud, clock):
+def test_a_job_at_which_no_member_has_a_try_left_is_no_demand(lesson, cloud, clock):
     member = cloud.join()
     Activity.objects.update(opens_at=clock.now() + timedelta(days=1))
     send(lesson.problem)
-    clock.forward(minutes=1)
+    clock.forward(minutes=3)
     assert demand() == 1
 
+    report(claimed(member.box.id), BROKEN)
+    assert demand() == 1
     report(claimed(member.box.id), BROKEN)
 
     assert demand() == 0
