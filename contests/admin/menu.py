@@ -18,8 +18,7 @@ from contests.models import Activity, ContestOptions, Participant
 from contests.models.options import ContestKind, is_class
 from contests.registry import CONTEST_MENU, ContestPage
 from contests.site.wording import worded
-from judging.health import queries
-from judging.health.why_waiting import strength
+from judging.health.coverage import readiness_of
 from judging.models import Installation, Job, Lane, Maintenance
 from judging.text import identifier
 
@@ -73,9 +72,8 @@ def _can_judge(contest: Activity) -> bool:
     """Return True if the site takes work, and a runner is there for each of the contest's problems."""
     if Installation.read().level != Maintenance.OPEN:
         return False
-    squads = queries.squads()
-    lanes = Lane.objects.filter(assignment__round__activity=contest)
-    return all(strength(queries.need_of(lane), squads).available for lane in lanes)
+    lanes = Lane.objects.filter(assignment__round__activity=contest).values_list("id", flat=True)
+    return all(found.has_own_runner for found in readiness_of(lanes).values())
 
 
 def home(request: HttpRequest) -> str | None:

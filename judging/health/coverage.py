@@ -1,5 +1,6 @@
 """Whether runners are there for the work that contests are about to bring, by the claim's own rule."""
 
+from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass
 from datetime import datetime, timedelta
@@ -9,7 +10,8 @@ from uuid import UUID
 from django.db import connection
 
 from config.shared.hooks import StartupHook
-from judging.health.waits import AWAY, Work, silence_limits
+from judging.health.fallbacks import help_with, is_helped
+from judging.health.waits import AWAY, Work, explain, silence_limits
 from judging.health.why_waiting import Obstacle
 from judging.models import Lane, VersionFacts
 from judging.models.present import HAS_TIME_LIMIT, present_version_id
@@ -140,6 +142,34 @@ def ask(works: Iterable[Work]) -> dict[Work, Cover]:
         work = Work(lane, needs)
         covers[work] = Cover(work, tuple(map(Obstacle, causes)), is_offered)
     return covers
+
+
+class Readiness(NamedTuple):
+    """Who would judge a lane's next submission. The fallback is asked only if the pool's own runners cannot."""
+
+    connected: int
+    at_zero: int
+    is_helped: bool = False
+
+    @property
+    def has_own_runner(self) -> bool:
+        return bool(self.connected or self.at_zero)
+
+
+def readiness_of(lanes: Collection[UUID]) -> dict[UUID, Readiness]:
+    """Return it for each lane that has a version. A lacking time limit or lacking tests are not the runners' fault."""
+    samples = samples_of(lanes)
+    found = {}
+    for work, wait in explain(sample.work for sample in samples.values()).items():
+        counts: Counter[str] = Counter()
+        for candidate in wait.candidates:
+            if candidate.is_able or candidate.fits in {"no limit", "no tests"}:
+                counts.update(dict.fromkeys(candidate.counted, len(candidate.ids)))
+        found[work] = Readiness(counts["connected"], counts["at_zero"])
+    lacking = [work for work, readiness in found.items() if not readiness.has_own_runner]
+    for (lane, needs), helps in help_with(lacking).items():
+        found[Work(lane, needs)] = Readiness(0, 0, is_helped(helps))
+    return {lane: found[sample.work] for lane, sample in samples.items() if sample.work in found}
 
 
 def able_kinds(

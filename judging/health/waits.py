@@ -10,7 +10,7 @@ from uuid import UUID
 from django.conf import settings
 from django.db import connection
 
-from judging.health.fallbacks import fallback_words, help_with_jobs
+from judging.health.fallbacks import BOTH_ENDS, fallback_words, help_with_jobs
 from judging.health.queries import DEPTH_CAP, RunnerGroup, counted_as, has_stopped_asking, runner_groups
 from judging.health.why_waiting import LACK_OF_RUNNERS, NO_TESTS_YET, Candidate, Need, Obstacle, Strength, Wait, Why
 from judging.models import ItemState, Job, Rejudging, RejudgingState
@@ -48,6 +48,20 @@ SELECT l.id, w.needs, h.depth, h.oldest, h.oldest_of_teams FROM judging_lane l, 
         ORDER BY t.head_needs, t.head_priority, t.head_place, t.head LIMIT {DEPTH_CAP} + 1) o) h
 WHERE l.active AND (%(lanes)s::uuid[] IS NULL OR l.id = ANY (%(lanes)s::uuid[]))
 ORDER BY h.oldest LIMIT {MOST_HEAPS}
+"""
+# A fallback takes only some classes. The first and the last waiting job stand for all.
+_TAKEN_BY = f"""
+SELECT w.lane, w.needs, bool_and(taken.is_taken)
+FROM unnest(%(lanes)s::uuid[], %(needs)s::text[]) w (lane, needs) JOIN judging_lane l ON l.id = w.lane,
+    LATERAL ({BOTH_ENDS}) ends JOIN judging_job j ON j.id = ends.head,
+    LATERAL (SELECT EXISTS (
+        SELECT FROM judge_runners_for(w.lane, w.needs)
+            WHERE id = ANY (%(runners)s::uuid[]) AND NOT paused AND fits IN ('yes', 'unread')
+        UNION ALL
+        SELECT FROM judge_helpers_for(w.lane, w.needs)
+            WHERE id = ANY (%(runners)s::uuid[]) AND NOT paused AND fits IN ('yes', 'unread')
+                AND judge_kept_from_fallback(l.problem_type, j.priority, j.cap) = '') AS is_taken) taken
+GROUP BY w.lane, w.needs HAVING bool_or(taken.is_taken)
 """
 
 
@@ -215,6 +229,22 @@ def waits_of(jobs: Iterable[Job]) -> dict[UUID, Wait]:
         wait, before = waits[own[job.id]], waits[of_head[job.id]]
         found[job.id] = before if before.lasting and not wait.lasting else wait
     return found
+
+
+def takers_of(job: Job) -> Strength:
+    """Return the runners of its own pools that could take a job if it waited."""
+    with connection.cursor() as cursor:
+        cursor.execute(_NEEDS, [[job.id]])
+        work = Work(job.lane_id, cursor.fetchone()[1])
+    return explain([work])[work].able
+
+
+def taken_by(runners: Iterable[UUID], waiting: Sequence[Heap]) -> dict[Work, bool]:
+    """Return the work of which these runners could take some once they are approved, and whether they could take all of it."""
+    values = {"runners": list(runners), "lanes": [heap.lane for heap in waiting], "needs": [heap.needs for heap in waiting]}
+    with connection.cursor() as cursor:
+        cursor.execute(_TAKEN_BY, values)
+        return {Work(lane, needs): is_whole for lane, needs, is_whole in cursor.fetchall()}
 
 
 def in_thread(job: Job) -> Obstacle | None:

@@ -14,7 +14,6 @@ from judging.errors import FleetDecides
 from judging.files.images import IMAGE_TYPE
 from judging.health import waits
 from judging.health.sandboxes import sandbox_warning
-from judging.health.why_waiting import Need
 from judging.markup import pieces
 from judging.models import Job
 from judging.queue.runners import FLEET_IS_PAUSED, end_keys, pause_runners, retag_runners
@@ -22,7 +21,6 @@ from judging.rules.states import JobState
 from judging.text import many
 from runners.admin.pool_choice import PoolChoiceMixin, RetagMixin
 from runners.admin.stranding import RunnersLockMixin, StrandingMixin
-from runners.matching import matches
 from runners.models import ChannelKey, Runner
 
 MOST_NAMED = 8
@@ -32,10 +30,6 @@ def held_by(runners: Iterable[Runner]) -> QuerySet[Job]:
     """Return the jobs that these runners hold, and those of the members of these fleets."""
     ids = [runner.id for runner in runners]
     return Job.objects.filter(Q(runner__in=ids) | Q(runner__fleet__in=ids), state=JobState.RUNNING)
-
-
-def _takes_any(runners: Iterable[Runner], need: Need) -> bool:
-    return any(matches(runner, need) for runner in runners)
 
 
 class RunnerNameMixin(RunnersLockMixin):
@@ -59,17 +53,20 @@ class ApproveRunnerForm(RunnerNameMixin):
             yield html.part("runners/name_cell", row=runner, whole_key=True)
         if unsafe := [runner.name for runner in self.objects if runner.lacks_sandbox]:
             yield format_html('<strong class="az-bad">{}</strong>', sandbox_warning(unsafe))
-        waiting = waits.kinds()
-        fitting = sum(_takes_any(self.objects, kind.need) for kind in waiting)
-        if waiting:
-            yield f"May take {_share(fitting, len(waiting))} now."
+        if waiting := waits.heaps():
+            yield f"May take {_share(self.objects, waiting)} now."
 
 
-def _share(fitting: int, kinds: int) -> str:
-    """Return how many of the kinds of waiting work these are, in words."""
-    if fitting == kinds:
+def _share(runners: Iterable[Runner], waiting: list[waits.Heap]) -> str:
+    """Return how much of the waiting work these runners could take, in words."""
+    taken = waits.taken_by([runner.id for runner in runners], waiting)
+    if not taken:
+        return "none of the work that waits"
+    if len(taken) == len(waiting) and all(taken.values()):
         return "all the work that waits"
-    return f"{fitting} of the {kinds} kinds of work that wait" if fitting else "none of the work that waits"
+    kinds = len(waits.kinds(waiting))
+    fitting = len(waits.kinds([heap for heap in waiting if waits.Work(heap.lane, heap.needs) in taken]))
+    return f"{fitting} of the {kinds} kinds of work that wait" if fitting < kinds else "a part of the work that waits"
 
 
 class PauseRunnerForm(StrandingMixin, RunnerNameMixin, NoteForm):
@@ -163,10 +160,8 @@ class RetagRunnerForm(RetagMixin, RunnerNameMixin, NoteForm):
         """Yield how many runners, what they hold, and how much of what waits they may take now."""
         held = held_by(self.objects).count()
         yield f"{many(len(self.objects), 'runner')}; {many(held, 'job')} being judged now, to be finished first."
-        waiting = waits.kinds()
-        fitting = sum(_takes_any(self.objects, kind.need) for kind in waiting)
-        if waiting:
-            yield f"With their present pools they can take {_share(fitting, len(waiting))}."
+        if waiting := waits.heaps():
+            yield f"With their present pools they can take {_share(self.objects, waiting)}."
 
     def get_current_pools(self) -> list[str]:
         shared = set(self.get_pools_in_use()).intersection(*(runner.pools for runner in self.objects))

@@ -28,9 +28,9 @@ from contests.site.viewer import Viewer
 from contests.site.wording import worded
 from contests.submissions.rejudgings import held_rejudgings
 from judging.health import queries
-from judging.health.why_waiting import Need, strength
+from judging.health.coverage import readiness_of
 from judging.text import many
-from runners.models import IS_FLEET, Runner, RunnerState
+from runners.models import IS_FLEET, Runner, RunnerState, pools_of
 
 
 def allowed(checks: Iterable[Check], user: Any) -> list[Check]:
@@ -146,20 +146,32 @@ def _teams(contest: Activity, steps: str) -> Iterator[Check]:
 
 def _machines(contest: Activity, rows: Sequence[Row]) -> Check:
     """Return how many machines are free for every problem, or which problem no machine can judge."""
-    machines, fleet = reverse("admin:runners_runner_changelist"), queries.squads()
-    able = {}
-    for row in rows:
-        lane = row.task.lane
-        able[row.balloon.letter] = strength(Need(lane.problem_type, lane.external, frozenset(lane.pools)), fleet)
-    lacking = [letter for letter, found in able.items() if not found.available]
+    machines = reverse("admin:runners_runner_changelist")
+    readiness = readiness_of([row.task.lane_id for row in rows])
+    able = {row.balloon.letter: readiness[row.task.lane_id] for row in rows if row.task.lane_id in readiness}
+    if not able:
+        return _answering(contest, machines)
+
+    lacking = [letter for letter, found in able.items() if not found.has_own_runner]
     if lacking:
-        what = worded("this $contest", contest) if len(lacking) == len(able) else ", ".join(lacking)
-        return Check(WRONG, f"No runner that answers can judge {what}", "Runners", machines)
-    connected = min((found.connected for found in able.values()), default=sum(squad.connected for squad in fleet))
-    if not connected and (rows or any(squad.at_zero for squad in fleet)):
-        return _at_zero(serves(contest) if rows else Q(), machines)
-    words = f"{many(connected, 'runner')} {'can judge every problem' if rows else 'answers' if connected == 1 else 'answer'}"
-    return Check(DONE if connected else WRONG, words, "" if connected else "Runners", machines)
+        unjudged = [letter for letter in lacking if not able[letter].is_helped]
+        who, letters = ("No runner that answers", unjudged) if unjudged else ("Only the fallback pool", lacking)
+        what = worded("this $contest", contest) if len(letters) == len(able) else ", ".join(letters)
+        return Check(WRONG, f"{who} can judge {what}", "Runners", machines)
+    connected = min(found.connected for found in able.values())
+    if not connected:
+        return _at_zero(serves(contest), machines)
+    return Check(DONE, f"{many(connected, 'runner')} can judge every problem", "", machines)
+
+
+def _answering(contest: Activity, address: str) -> Check:
+    """Return the line for a contest that has no problem yet."""
+    in_pools = [squad for squad in queries.squads() if not squad.pools.isdisjoint(pools_of(contest.pools))]
+    connected = sum(squad.connected for squad in in_pools)
+    if not connected and any(squad.at_zero for squad in in_pools):
+        return _at_zero(Q(), address)
+    words = f"{many(connected, 'runner')} {'answers' if connected == 1 else 'answer'}"
+    return Check(DONE if connected else WRONG, words, "" if connected else "Runners", address)
 
 
 def _at_zero(in_its_pools: Q, address: str) -> Check:

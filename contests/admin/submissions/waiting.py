@@ -16,11 +16,11 @@ from contests.admin.submissions.verdicts import length
 from judging.health import queries
 from judging.health.fallbacks import fallback_words, help_with_jobs, is_helped
 from judging.health.place_in_queue import waiting
-from judging.health.queries import need_of
-from judging.health.waits import in_thread, waits_of
-from judging.health.why_waiting import ABOUT_RUNNERS, STEPPED_OVER, WAITS_FOR, Obstacle, WaitsFor, strength
+from judging.health.waits import in_thread, takers_of, waits_of
+from judging.health.why_waiting import ABOUT_RUNNERS, STEPPED_OVER, WAITS_FOR, Obstacle, WaitsFor
 from judging.models import Delivery, Job, Lane, Submission
 from judging.models.carried import was_carried_over
+from judging.queue.lock import is_of_fallback
 from judging.rules.failures import LEASE_RAN_OUT
 from judging.rules.states import JobState, RecordType
 from judging.rules.wording import reworded
@@ -29,6 +29,7 @@ from runners.models import Runner, RunnerState
 from runners.silence import is_silent
 
 RUNNERS, MAINTENANCE = "admin:runners_runner_changelist", "admin:judging_installation_changelist"
+NO_OTHER_RUNNER = "No other runner can judge this problem now: start one, or mend this one."
 
 
 @dataclass(frozen=True, slots=True)
@@ -79,11 +80,12 @@ def why(job: Job, *, now: datetime) -> Why:
     if not is_silent(job.runner, now=now, granted=job.granted):
         return Why(f"{name} is judging it, since {length(now - job.claimed_at)}.", "You do not have to do anything.", (open_runner,))
     seen = job.runner.last_seen_at
-    since = f"{length(now - seen)} ago " if seen else ""
+    since = f"{length(now - seen)} ago " if seen and seen < now else ""
     give = Cure("Return it to the queue now", reverse("admin:judging_job_give_back", args=[job.id]), "judging.give_back_job", asks=True)
-    others = strength(need_of(job.lane), queries.squads()).available
-    cures = (give, open_runner) if others else (open_runner,)
-    return Why(f"{name} stopped answering {since}while it judged this submission.", after_silence(job, now=now), cures)
+    next_runner = _next_runner(job, now=now)
+    cures = (give, open_runner) if next_runner else (open_runner,)
+    then = _last_lease(job, now=now) or next_runner or NO_OTHER_RUNNER
+    return Why(f"{name} stopped answering {since}while it judged this submission.", then, cures)
 
 
 def _open(job: Job) -> Cure:
@@ -93,12 +95,22 @@ def _open(job: Job) -> Cure:
 
 def after_silence(job: Job, *, now: datetime) -> str | SafeString:
     """Return what happens to a held job if its machine stays silent."""
+    return _last_lease(job, now=now) or _next_runner(job, now=now) or NO_OTHER_RUNNER
+
+
+def _last_lease(job: Job, *, now: datetime) -> str | SafeString:
+    """Return a sentence if the end of this lease ends the job."""
     assert job.lease_until is not None
-    if job.heard and job.deliveries >= job.cap:
-        last = "If it stays silent, judging ends {} without a verdict: {} runners were lost with this submission."
-        return format_html(last, _when(job.lease_until, now), job.deliveries)
-    need = need_of(job.lane)
-    able = strength(need, queries.squads())
+    if not job.heard or job.deliveries < job.cap or is_of_fallback(job.token):
+        return ""
+    last = "If it stays silent, judging ends {} without a verdict: {} runners were lost with this submission."
+    return format_html(last, _when(job.lease_until, now), job.deliveries)
+
+
+def _next_runner(job: Job, *, now: datetime) -> str | SafeString:
+    """Return a sentence if another runner could take a held job."""
+    assert job.lease_until is not None
+    able = takers_of(job)
     if able.idle:
         idle = f"{many(able.idle, 'other runner')} {'is' if able.idle == 1 else 'are'} idle."
         again = "If it stays silent, another runner starts again {}. You do not have to do anything. {}"
@@ -108,7 +120,11 @@ def after_silence(job: Job, *, now: datetime) -> str | SafeString:
         return format_html(again, _when(job.lease_until, now), f"Now {many(able.connected, 'other runner')} can judge it, all busy.")
     if able.at_zero:
         return format_html("If it stays silent, a new member of a fleet starts again, {} at the earliest.", _when(job.lease_until, now))
-    return "No other runner can judge this problem now: start one, or mend this one."
+    if is_helped(help_with_jobs([job.id])[job.id]):
+        return format_html(
+            "If it stays silent, a runner of the fallback pool starts again, {} at the earliest.", _when(job.lease_until, now)
+        )
+    return ""
 
 
 def _when(at: datetime, now: datetime) -> SafeString:

@@ -2,13 +2,17 @@
 
 import json
 from dataclasses import dataclass
+from types import SimpleNamespace
 from typing import Any
 from uuid import UUID, uuid4
 
 import pytest
 from django.db import connection
+from django.test import RequestFactory
 
 from config.shared.database import Clock
+from contests.admin.overview import checklist
+from contests.admin.submissions.waiting import why
 from contests.api.packages import versions_for
 from contests.models import Assignment
 from judging import queue
@@ -19,6 +23,7 @@ from judging.health.why_waiting import strength
 from judging.models import Job
 from judging.queue import ClaimedJob, Report
 from judging.queue.blame import recent_leases
+from runners.admin.forms import ApproveRunnerForm
 from runners.agent import GENERATION
 from runners.agent.packages.features import FEATURES
 from runners.models import Runner, RunnerState
@@ -49,13 +54,14 @@ REASONS = {
 """The columns in which the runner differs from a sound one."""
 
 OF_ONE_JOB = {"language", "broken compiler", "feature", "withheld version", "memory"}
+OF_ONE_TEAM = {"language", "broken compiler", "memory"}
 DIFFERENCES = {
     "a fleet replaces a member that is unwell": ("fleet's demand", {"fault", "broken compiler", "withheld version"}),
     "a package is fetched before any job is known, and while a runner is mended": ("packages", {"fault", *OF_ONE_JOB}),
     "only an approved runner has a token to ask for packages": ("packages", {"approval"}),
     "a pool's numbers are about no single job": ("pool's numbers", OF_ONE_JOB),
-    "a fallback gets a job that has waited": ("claim", {"only a fallback"}),
-    "a fleet grows for what it gets as a fallback": ("fleet's demand", {"only a fallback"}),
+    "Approve says what a runner may take once it is approved": ("Approve", {"approval"}),
+    "the list before the start is about problems, and has another line for languages": ("before the start", OF_ONE_TEAM),
 }
 """These askers count the runner on purpose, although the others do not."""
 
@@ -111,6 +117,35 @@ def by_stand_ins(scene, job):
     return ask("SELECT judge_has_stand_in(%s, %s, judge_needs(%s), '2 minutes')", scene.sound, scene.work.lane.id, job)
 
 
+def by_holding_back(scene, job):
+    """A runner that is held back asks both."""
+    left = ask("SELECT judge_left_to_fallback(%s, '45 seconds', '2 minutes')", [str(scene.work.version.id)])
+    return job in left or by_stand_ins(scene, job)
+
+
+def by_why_it_waits(scene, job):
+    return by_obstacles(scene, job) or is_helped(help_with_jobs([job])[job])
+
+
+def by_approve(scene, job):
+    form = ApproveRunnerForm(request=RequestFactory().get("/"), obj=Runner.objects.get(id=scene.runner))
+    return "May take all the work that waits now." in list(form.get_summary())
+
+
+def by_the_silent_runners_page(scene, job):
+    claimed(scene.sound)
+    page = why(Job.objects.get(id=job), now=scene.clock.now())
+    is_promised = "starts again" in page.then
+    assert is_promised == ("Return it to the queue now" in [cure.words for cure in page.cures])
+    return is_promised
+
+
+def by_the_list_before_the_start(scene, job):
+    problem = Assignment.objects.get()
+    row = SimpleNamespace(task=problem, balloon=SimpleNamespace(letter="A"))
+    return not checklist._machines(problem.round.activity, [row]).words.startswith("No runner")
+
+
 def by_others_first(scene, job):
     report(claimed(scene.sound), Report(infrastructure_failure=True, failure_reason="broken"))
     return not isinstance(queue.claim(scene.sound), ClaimedJob)
@@ -141,34 +176,41 @@ def by_fleets_demand(scene, job):
 
 ASKERS = {
     "claim": by_the_claim,
-    "obstacles": by_obstacles,
-    "stand-ins": by_stand_ins,
+    "why it waits": by_why_it_waits,
+    "holding back": by_holding_back,
     "others first": by_others_first,
     "another version": by_another_version,
+    "Approve": by_approve,
+    "a silent runner's job": by_the_silent_runners_page,
+    "before the start": by_the_list_before_the_start,
+    "obstacles": by_obstacles,
+    "pausing": by_stand_ins,
     "packages": by_packages,
     "pool's numbers": by_pools_numbers,
     "fleet's demand": by_fleets_demand,
 }
-FALLBACKS_ASKERS = {
-    "claim": by_the_claim,
-    "why it waits": lambda scene, job: is_helped(help_with_jobs([job])[job]),
-    "fleet's demand": by_fleets_demand,
-}
+ONLY_OWN_RUNNERS = {"obstacles", "pausing", "packages", "pool's numbers"}
+"""These promise nothing about a job. They name what the pool itself lacks, or keep work that no fallback takes from being stranded."""
+FALLBACKS_ASKERS = {name: asker for name, asker in ASKERS.items() if name not in ONLY_OWN_RUNNERS}
 
 
-@pytest.mark.parametrize("reason", REASONS)
-def test_all_who_ask_agree_on_whether_a_runner_can_take_a_job(reason, clock):
-    scene = make_scene(reason, clock)
+def who_counts_the_runner(scene, askers):
     counted = set()
-    for name, asker in ASKERS.items():
+    for name, asker in askers.items():
         job = scene.send()
         if asker(scene, job):
             counted.add(name)
         if Job.objects.filter(id=job, finished_at=None).exists():
             queue.cancel(job, by=OPERATOR, reason="asked")
+    return counted
+
+
+@pytest.mark.parametrize("reason", REASONS)
+def test_all_who_ask_agree_on_whether_a_runner_can_take_a_job(reason, clock):
+    counted = who_counts_the_runner(make_scene(reason, clock), ASKERS)
 
     on_purpose = {name for name, reasons in DIFFERENCES.values() if reason in reasons}
-    assert counted == (set(ASKERS) if reason == "none" else on_purpose)
+    assert counted == {"none": set(ASKERS), "only a fallback": set(FALLBACKS_ASKERS)}.get(reason, on_purpose)
 
 
 @pytest.mark.parametrize("reason", REASONS)
@@ -187,12 +229,8 @@ def test_all_other_conditions_hold_for_a_fallback(reason, clock):
     scene = make_scene("none" if reason == "no sandbox" else reason, clock)
     machine = '{"isolated":false}' if reason == "no sandbox" else ""
     Runner.objects.filter(id=scene.runner).update(tags=["spare"], machine=machine)
-    counted = set()
-    for name, asker in FALLBACKS_ASKERS.items():
-        job = scene.send()
-        if asker(scene, job):
-            counted.add(name)
-        queue.cancel(job, by=OPERATOR, reason="asked")
+
+    counted = who_counts_the_runner(scene, FALLBACKS_ASKERS)
 
     on_purpose = {name for name, reasons in DIFFERENCES.values() if reason in reasons}
     assert counted == (set(FALLBACKS_ASKERS) if reason == "none" else on_purpose & FALLBACKS_ASKERS.keys())
