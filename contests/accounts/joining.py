@@ -1,5 +1,6 @@
 """Let an account join a contest: one that anyone may join, or one whose joining code it has."""
 
+from django.conf import settings
 from django.contrib.auth.models import User
 from django.db.models import Max, Q, QuerySet
 from django.utils.translation import gettext as _
@@ -8,6 +9,7 @@ from config.shared.database import database_now
 from config.shared.signing import sign
 from contests.access import ended_now, has_ended
 from contests.accounts.codes import normalized
+from contests.accounts.personal_codes import is_any_awaited
 from contests.errors import EnrolmentClosed
 from contests.models import Activity, Participant
 from contests.registry import LATE_JOINING
@@ -24,6 +26,11 @@ def open_by_code() -> QuerySet[Activity]:
     for late in LATE_JOINING:
         is_open |= Q(id__in=late.contests())
     return Activity.objects.filter(is_open, options__joining_code__gt="")
+
+
+def has_codes() -> bool:
+    """Return True if anybody may have a code to enter: a contest's, or a personal one."""
+    return open_by_code().exists() or (bool(settings.OPENID) and is_any_awaited())
 
 
 def contest_with_code(typed: str) -> Activity | None:

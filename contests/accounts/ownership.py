@@ -18,10 +18,12 @@ from django.db.models.functions import Cast, Concat
 from config.shared.limit import Limit
 from contests.models import AccountOwner, Activity, Clarification, Participant, Printout, Registration
 from contests.models.practice import is_practice_for
+from contests.models.teams import CodeState
 from judging.models import LedgerRecord, Submission
 
 OF_AN_OPERATOR = "It is an operator's account: an administrator can change its password."
 BY_OPENID = "It logs in through OpenID."
+BY_CODE = "It only holds a place until its personal code is entered."
 NOT_OURS = "Your organizer did not make this account: an administrator can change its password."
 NOT_ONLY_HERE = "It also belongs somewhere outside your classes: an administrator can change its password."
 USED_ELSEWHERE = "It is in use in a contest of another organizer: an administrator can change its password."
@@ -42,6 +44,8 @@ def protected(accounts: Collection[User], *, only: Limit | None) -> dict[User, s
     `only` is what the operator is limited to.
     """
     vouched = set(Registration.objects.filter(user__in=accounts).exclude(subject="").values_list("user", flat=True))
+    awaited = Participant.objects.filter(user__in=accounts, profile__code_state=CodeState.AWAITED)
+    placeholders = set(awaited.values_list("user", flat=True))
     ours = owned(accounts, only) if only else set()
     used_elsewhere = _used_elsewhere(accounts, only.organization) if only and not only.contests else set()
     reasons = {}
@@ -53,6 +57,8 @@ def protected(accounts: Collection[User], *, only: Limit | None) -> dict[User, s
             reasons[account] = OF_AN_OPERATOR
         elif account.pk in vouched:
             reasons[account] = BY_OPENID
+        elif account.pk in placeholders:
+            reasons[account] = BY_CODE
         elif account.pk in used_elsewhere:
             reasons[account] = USED_ELSEWHERE
     return reasons

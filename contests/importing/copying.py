@@ -8,10 +8,11 @@ from zoneinfo import ZoneInfo
 
 from config.shared.database import database_now
 from contests.access import Role, access_to, clock_start, has_started
+from contests.accounts.personal_codes import new_placeholder
 from contests.models import Activity, Assignment, GroupProfile, Participant, Round, TeamProfile
 from contests.models.external_ids import keep_problem_id, problem_ids
 from contests.models.options import is_class
-from contests.models.teams import SCHOOL_FIELDS
+from contests.models.teams import SCHOOL_FIELDS, CodeState, profile_of
 from contests.pools.routing import assign
 from contests.problems.packages import letter_at
 from contests.schedule.copied_times import AddParts, Shift
@@ -24,7 +25,7 @@ from judging.transactions import one_transaction
 from runners.keys import new_id
 
 PROBLEM_SETTINGS = ("submission_limit", "color", "points")
-PROFILE_COLUMNS = ("external_id", "label", "icpc_id", "country", "logo_id", *SCHOOL_FIELDS)
+PROFILE_COLUMNS = ("external_id", "label", "icpc_id", "country", "logo_id", "code_state", "listed_login", *SCHOOL_FIELDS)
 
 
 def copy_teams(contest: UUID, *, source: Activity) -> int:
@@ -33,13 +34,19 @@ def copy_teams(contest: UUID, *, source: Activity) -> int:
         row = Activity.objects.select_for_update(no_key=True).get(id=contest)
         mine = Participant.objects.filter(activity=row)
         taken = set(mine.values_list("number", flat=True))
-        new = list(source.participants.exclude(user__in=mine.values("user")).order_by("number", "name"))
+        others = source.participants.exclude(user__in=mine.values("user")).select_related("profile").order_by("number", "name")
+        # A place with a personal code can have another account in each contest.
+        listed = {_as_listed(team) for team in mine.filter(profile__code_state__gt="").select_related("profile")}
+        new = [team for team in others if not (profile_of(team).code_state and _as_listed(team) in listed)]
         free = (number for number in count(1) if number not in taken | {team.number for team in new})
         for team in new:
             number = team.number if team.number and team.number not in taken else next(free)
+            profile = TeamProfile.objects.filter(team=team).values(*PROFILE_COLUMNS).first()
+            # A personal code opens one place, so the copy of a place that still waits for its owner needs a code of its own.
+            awaits_code = profile is not None and profile["code_state"] == CodeState.AWAITED
             made = Participant.objects.create(
                 activity=row,
-                user_id=team.user_id,
+                user_id=new_placeholder(row).pk if awaits_code else team.user_id,
                 number=number,
                 name=team.name,
                 affiliation=team.affiliation,
@@ -47,11 +54,15 @@ def copy_teams(contest: UUID, *, source: Activity) -> int:
                 ranked=team.ranked,
                 seat=team.seat,
             )
-            if profile := TeamProfile.objects.filter(team=team).values(*PROFILE_COLUMNS).first():
+            if profile:
                 TeamProfile.objects.create(team=made, **profile)
         groups = source.group_profiles.values("kind", "name", "external_id", "short_name")
         GroupProfile.objects.bulk_create([GroupProfile(activity=row, **group) for group in groups], ignore_conflicts=True)
     return len(new)
+
+
+def _as_listed(team: Participant) -> tuple[str, str, str]:
+    return team.name, team.profile.listed_login, team.profile.school_id
 
 
 def problems_to_copy(contest: Activity, *, source: Activity, part: Round | None = None) -> AddProblems:

@@ -1,6 +1,6 @@
 """A list of participants as a table: read whole, every fault of every line told at once, and taken in whole or not at all.
 
-A new account without a password is given a generated one.
+A new account without a password is given a generated one, unless its people log in through the provider and get personal codes.
 Only a login that the table names joins an account that exists. A login made up here always belongs to a new account.
 """
 
@@ -20,16 +20,16 @@ from config.shared.accounts.passwords import generate, hash_generated
 from config.shared.confirmation import digest_of
 from config.shared.limit import Limit, is_for_single_contests
 from config.shared.turns import take_turn
-from contests.accounts import logins, ownership
+from contests.accounts import logins, ownership, personal_codes
 from contests.accounts.logins import Namesakes
 from contests.errors import RosterMoved
-from contests.importing.team_logins import find_again, known_accounts, make_up_logins, school_ids_in, spell_as_stored
+from contests.importing.team_logins import find_again, follow_codes, known_accounts, make_up_logins, school_ids_in, spell_as_stored
 from contests.importing.teams.columns import TITLES
 from contests.importing.teams.lines import Line, lines_of
 from contests.importing.teams.table import parse
 from contests.models import Activity, GroupProfile, Participant, Registration, TeamProfile
 from contests.models.external_ids import VALID_ID
-from contests.models.teams import SCHOOL_FIELDS, profile_of
+from contests.models.teams import SCHOOL_FIELDS, CodeState, profile_of
 from judging.errors import NotFound
 from judging.transactions import one_transaction, other_cause
 
@@ -37,11 +37,13 @@ MOST_PASSWORDS = 1000
 """In one table: hashing one takes 25 ms of a processor, while the operator waits for the page."""
 
 HASHED_AT_ONCE = 4
+LONGEST_LOGIN = 150
 TEAM_COLUMNS = ("name", "affiliation", "seat", "groups", "ranked")
 PROFILE_COLUMNS = ("external_id", *SCHOOL_FIELDS)
 """Those that a list can change for a team that takes part already."""
 
 NEEDS_PASSWORD = "new account, gets a generated password"
+GETS_CODE = "gets a personal code"
 REGISTERED = "uses an account that somebody registered: check that it is this team's"
 UNTOLD = "joins; gets an account if there is none of this name, else keeps its own password"
 FOUND_LATE = "the account existed already and keeps its password"
@@ -57,14 +59,17 @@ def mark_of(lines: Iterable[Line]) -> str:
     return digest_of([(each, each.password) for each in lines])
 
 
-def check(activity: UUID, lines: list[Line], *, only: Limit | None = None, allow_weak: bool = False) -> None:
+def check(activity: UUID, lines: list[Line], *, only: Limit | None = None, allow_weak: bool = False, with_codes: bool = False) -> None:
     """Add to each line the faults and notes that only the accounts and the activity know. A few queries for any number.
 
     `only` is the limit of whoever asks: of an account that never took part there nothing is told,
-    not even that there is one.
+    not even that there is one. `with_codes`: each new team gets a personal code in place of an account.
     """
     spell_as_stored(lines, only=only)
+    follow_codes(activity, lines, with_codes=with_codes)
     find_again(activity, lines)
+    for line in lines:
+        line.gets_code = with_codes and not line.login
     _number(activity, lines)
     make_up_logins(activity, lines, is_limited=only is not None)
     namesakes = Namesakes(line.login for line in lines)
@@ -79,7 +84,10 @@ def check(activity: UUID, lines: list[Line], *, only: Limit | None = None, allow
             line.faults.append(f"{name} has number {line.number_of_team} already")
     for line in lines:
         user = known.get(line.login)
-        if user is None and is_for_single_contests(only) and namesakes.of(line.login):
+        if line.gets_code:
+            line.faults += _faults_with_code(line)
+            line.note = GETS_CODE
+        elif user is None and is_for_single_contests(only) and namesakes.of(line.login):
             # She could then give that account a new password: see contests/accounts/ownership.py.
             line.faults.append("somebody outside your classes has this login: choose another, or let that pupil join with the code")
         elif user is None:
@@ -92,7 +100,7 @@ def check(activity: UUID, lines: list[Line], *, only: Limit | None = None, allow
             known_as = elsewhere.get(line.login, "this known account")
             line.note = f"uses {known_as} and its password" if line.joins else "takes part already, and stays as it is"
     _check_school_data(activity, lines, there)
-    _mark_second_accounts([line for line in lines if line.login not in known], only)
+    _mark_second_accounts([line for line in lines if line.login not in known and not line.gets_code], only)
     _mark_registered([line for line in lines if line.login not in there], namesakes)
     if sum(bool(line.password) for line in lines) > MOST_PASSWORDS:
         lines[-1].faults.append(f"more than {MOST_PASSWORDS} passwords in one table: divide it")
@@ -165,6 +173,15 @@ def _teams_elsewhere(usernames: list[str], only: Limit | None) -> dict[str, str]
     return {login: f"the account of {name} in {contest}" for login, name, contest in rows}
 
 
+def _faults_with_code(line: Line) -> list[str]:
+    faults = []
+    if line.password:
+        faults.append("it gets a personal code and no password: leave the passwords out")
+    if len(line.listed_login) > LONGEST_LOGIN:
+        faults.append(f"the login has more than {LONGEST_LOGIN} characters")
+    return faults
+
+
 def _faults_of_account(line: Line, *, allow_weak: bool) -> list[str]:
     """Return what Django says against a new account of this name and password."""
     if not line.login:
@@ -185,7 +202,7 @@ def _faults_of_account(line: Line, *, allow_weak: bool) -> list[str]:
 
 @dataclass(frozen=True, slots=True)
 class Accounts:
-    """The accounts that a table names and that exist, the hashed passwords of new ones, and the `generated` passwords, by login name."""
+    """By login name: the accounts of a table that exist, the hashed passwords of new ones, and what was `generated` for slips."""
 
     known: Mapping[str, User]
     hashed: Mapping[str, str]
@@ -195,7 +212,7 @@ class Accounts:
 def take_in(activity: UUID, lines: list[Line], *, only: Limit | None = None) -> tuple[int, dict[str, str]]:
     """Make the accounts and places that are missing, all or none. Raises NotFound, RosterMoved.
 
-    Return how many places are new, and the generated passwords by login name. For `only` see `check`.
+    Return how many places are new, and the generated passwords and personal codes by login name. For `only` see `check`.
     """
     if not Activity.objects.filter(id=activity).exists():
         raise NotFound
@@ -244,11 +261,16 @@ def accounts_of(lines: list[Line], *, only: Limit | None) -> Accounts:
                 raise RosterMoved
             if line.login not in told:
                 line.note = FOUND_LATE
-    new = [line for line in lines if line.login not in known]
+    new = [line for line in lines if line.login not in known and not line.gets_code]
     generated = {line.login: generate() for line in new if not line.password}
     hash_passwords(new)
     hashed = {line.login: line.password_hash for line in new if line.password}
     hashed |= {login: hash_generated(password) for login, password in generated.items()}
+    for line in lines:
+        if line.gets_code:
+            line.login = personal_codes.placeholder_login()
+            generated[line.login] = personal_codes.new_code()
+            hashed[line.login] = make_password(None)
     return Accounts(known, hashed, generated)
 
 
@@ -263,7 +285,7 @@ def add_teams(activity: UUID, lines: list[Line], accounts: Accounts) -> int:
     new = [User(username=login, password=hashed) for login, hashed in accounts.hashed.items()]
     made = User.objects.bulk_create(new)
     users = {**accounts.known, **{account.username: account for account in made}}
-    added = _place(activity, lines, users)
+    added = _place(activity, lines, users, accounts.generated)
     organization = Activity.objects.filter(id=activity).values_list("organization", flat=True).first()
     ownership.set_owner(made, organization)
     logins.claim(made)
@@ -301,7 +323,7 @@ def _number(activity: UUID, lines: list[Line]) -> None:
         line.number_of_team = line.number_of_team or next(free)
 
 
-def _place(activity: UUID, lines: list[Line], users: Mapping[str, User]) -> int:
+def _place(activity: UUID, lines: list[Line], users: Mapping[str, User], generated: Mapping[str, str]) -> int:
     """Give each line's account a place unless it has one, and return how many places are new."""
     there = Participant.objects.filter(activity=activity, user__in=users.values())
     teams = {team.user_id: team for team in there.select_related("profile")}
@@ -319,6 +341,9 @@ def _place(activity: UUID, lines: list[Line], users: Mapping[str, User]) -> int:
             new.append(team)
             profile = TeamProfile()
             changes = {**line.school, **line.profile}
+            if line.gets_code:
+                digest = personal_codes.digest_of_code(generated[line.login])
+                changes |= {"code_state": CodeState.AWAITED, "code_digest": digest, "listed_login": line.listed_login}
         if external_id := line.api.get("external_id"):
             changes["external_id"] = external_id
         if changes:

@@ -47,6 +47,26 @@ def spell_as_stored(lines: list[Line], *, only: Limit | None) -> None:
             line.login = account.username
 
 
+def follow_codes(activity: UUID, lines: list[Line], *, with_codes: bool) -> None:
+    """Let a listed login mean its place here, whichever account has that now.
+
+    `with_codes`: every other line gets a personal code. Its login then names no account, because a stranger may have chosen it.
+    """
+    teams = Participant.objects.filter(activity=activity)
+    rows = list(teams.values_list("user__username", "name", "profile__listed_login", "profile__code_state"))
+    by_listed_login = {key_of(listed): login for login, _, listed, _ in rows if listed}
+    # The organizer has not chosen the login of an account that entered a code, so that login counts only beside the place's name.
+    names = {login: name if code_state else None for login, name, _, code_state in rows}
+    for line in lines:
+        if line.made_up:
+            continue
+        is_here = line.login in names and names[line.login] in (None, line.name)
+        if found := by_listed_login.get(key_of(line.login)):
+            line.listed_login, line.login = line.login, found
+        elif with_codes and not is_here:
+            line.listed_login, line.login = line.login, ""
+
+
 def school_ids_in(activity: UUID) -> dict[str, str]:
     """Return the school's ids of a contest's teams, by login."""
     profiles = TeamProfile.objects.filter(team__activity=activity).exclude(school_id="")
@@ -84,7 +104,7 @@ def make_up_logins(activity: UUID, lines: list[Line], *, is_limited: bool) -> No
 
     A pupil gets one from the name.
     """
-    new = [line for line in lines if line.made_up]
+    new = [line for line in lines if line.made_up and not line.gets_code]
     if not new:
         return
     contest = Activity.objects.select_related("options").filter(id=activity).first()

@@ -53,6 +53,14 @@ SCHOOL_FIELDS = ("first_name", "last_name", "school_id", "email")
 """Those of a profile that a school's list has."""
 
 
+class CodeState(models.TextChoices):
+    """Whether a place gets its account through a personal code (contests/accounts/personal_codes.py)."""
+
+    NONE = "", "has no code"
+    AWAITED = "awaited", "code not entered yet"
+    USED = "used", "code entered"
+
+
 class TeamProfile(models.Model):
     """A team's data from a registration system or a school's list. No result depends on it, so the ledger does not record it."""
 
@@ -67,6 +75,10 @@ class TeamProfile(models.Model):
     school_id = models.CharField("school's id", max_length=64, blank=True, default="", db_default="")
     email = models.CharField("e-mail address", max_length=254, blank=True, default="", db_default="")
     """Only for exports. It is not the account's address, to which a link for a new password would go."""
+    code_state = models.CharField(max_length=8, choices=CodeState.choices, blank=True, default="", db_default="")
+    code_digest = models.CharField(max_length=64, blank=True, default="", db_default="", db_index=True)
+    listed_login = models.CharField(max_length=150, blank=True, default="", db_default="")
+    """The login that the list has for a place with a personal code. It is for exports and later imports, and opens no account."""
 
     class Meta:
         default_permissions = ()
@@ -74,7 +86,19 @@ class TeamProfile(models.Model):
     def __str__(self) -> str:
         return str(self.team)
 
+    @property
+    def awaits_code(self) -> bool:
+        return self.code_state == CodeState.AWAITED
+
 
 def profile_of(team: Participant) -> TeamProfile:
     """Return a team's profile, or an empty one. `select_related("profile")` saves the query."""
     return getattr(team, "profile", None) or TeamProfile()
+
+
+def listed_login_of(team: Participant) -> str:
+    """Return the login by which the organizer's own list knows a team, or else that of its account. A placeholder's means nothing."""
+    profile = profile_of(team)
+    if profile.listed_login or profile.awaits_code:
+        return profile.listed_login
+    return team.user.get_username()

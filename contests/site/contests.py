@@ -42,7 +42,8 @@ def index(request: HttpRequest) -> HttpResponse:
         "past": _with_winners(past, now),
         "problems": assignments_of(top).count() if top else 0,
         "joinable": _joinable(request).exclude(id__in=own),
-        "has_codes": joining.open_by_code().exists(),
+        "has_codes": joining.has_codes(),
+        "lacks_contest": request.user.is_authenticated and not request.user.is_staff and not own,
     }
     return render(request, "site/contests.html", context)
 

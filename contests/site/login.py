@@ -48,7 +48,7 @@ class Login(views.LoginView):
         return super().get_context_data(
             can_register=registration.policy().mode != RegistrationMode.OFF,
             provider=settings.OPENID.get("name"),
-            has_codes=joining.open_by_code().exists(),
+            has_codes=joining.has_codes(),
             **kwargs,
         )
 

@@ -42,6 +42,9 @@ class Secret:
     file_name: str = ""
     holder: str = "team"
     """Who gets a slip."""
+    code_address: str = ""
+    provider: str = ""
+    """Some slips have a personal code. Their holders log in with this provider, and enter it at that address."""
 
     @property
     def file(self) -> str:

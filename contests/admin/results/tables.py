@@ -15,6 +15,7 @@ from contests.admin.shared.page import contest_page
 from contests.admin.teams.team_sheet import teams_of
 from contests.models import Activity, Participant, disqualification_of
 from contests.models.options import ContestKind, kind_of
+from contests.models.teams import listed_login_of
 from contests.problems.same_judging import outdated_cells
 from contests.registry import FINAL_RESULTS
 from contests.scoreboard.board import Board, assignments_of, board_of
@@ -66,17 +67,17 @@ def _table(viewer: Viewer, group: str | None) -> tuple[list[str], list[list[obje
     totals = {Scoring.ICPC: ["solved", "minutes"], Scoring.POINTS_AND_TIME: ["points", "time"]}.get(board.scoring, ["points"])
     everybody = teams_of(viewer.contest).select_related("disqualification")
     teams = {str(team.id): team for team in everybody if group is None or group in team.groups}
+    ranked = [row for row in board.table.rows if row.team.id in teams]
+    disqualified = [key for key, team in teams.items() if disqualification_of(team)]
     rows: list[list[object]] = [
-        [row.rank, *_who(teams[row.team.id]), *_numbers(row, board, columns), _notes(row, columns, marks)]
-        for row in board.table.rows
-        if row.team.id in teams
+        [row.rank, *_who(teams[row.team.id]), *_numbers(row, board, columns), _notes(row, columns, marks)] for row in ranked
     ]
     blanks = [None] * (len(totals) + len(columns))
-    rows += [[None, *_who(team), *blanks, "disqualified"] for team in teams.values() if disqualification_of(team)]
+    rows += [[None, *_who(teams[key]), *blanks, "disqualified"] for key in disqualified]
     headings = ["place", "team", "login", "affiliation", "groups", *totals, *(heading for heading, _ in columns), "notes"]
     if medals := _medals(viewer.contest):
-        by_login = {team.user.get_username(): medals.get(key) for key, team in teams.items()}
-        return [*headings, "medal"], [[*row, by_login[str(row[headings.index("login")])]] for row in rows]
+        in_order = [*(row.team.id for row in ranked), *disqualified]
+        return [*headings, "medal"], [[*row, medals.get(key)] for row, key in zip(rows, in_order, strict=True)]
     return headings, rows
 
 
@@ -116,7 +117,7 @@ def _late_work(contest: Activity, board: Board) -> dict[str, set[str]]:
 
 
 def _who(team: Participant) -> list[str]:
-    return [team.name, team.user.get_username(), team.affiliation, ", ".join(team.groups)]
+    return [team.name, listed_login_of(team), team.affiliation, ", ".join(team.groups)]
 
 
 def _numbers(row: Row, board: Board, columns: Sequence[Column]) -> list[object]:

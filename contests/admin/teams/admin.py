@@ -23,9 +23,10 @@ from contests.admin.shared.with_jury_page import JuryPageMixin
 from contests.admin.teams.changing_team import PROFILE_FIELDS, ChangeTeamForm, refuse_control_characters
 from contests.admin.teams.erasing import ERASED, EraseTeamForm
 from contests.admin.teams.extra_time import ExtraTimeForm, save_extra_time
-from contests.admin.teams.team_sheet import NewPasswordsForm, sheet
+from contests.admin.teams.team_sheet import NewCodeForm, NewPasswordsForm, can_have_code, renew_code, sheet
 from contests.models import Participant, TeamProfile, disqualification_of
 from contests.models.options import is_class
+from contests.models.teams import profile_of
 from contests.schedule.store import require_no_overtime
 from contests.submissions import rulings
 from contests.submissions.erase import erase_participant, remove_team
@@ -77,7 +78,7 @@ class ParticipantAdmin(JuryPageMixin, BaseAdmin):
     ]
     ordering = [F("number").asc(nulls_last=True), "name"]
     when_empty = "Teams are added from a table on the contest's page Teams."
-    actions_detail = ["adjust", "extra_time", "new_password", "disqualify", "reinstate", "remove", "erase"]
+    actions_detail = ["adjust", "extra_time", "new_password", "new_code", "disqualify", "reinstate", "remove", "erase"]
 
     def get_jury_url(self, obj: Participant) -> str:
         return reverse("jury_team", args=[obj.activity.slug, obj.id])
@@ -137,10 +138,22 @@ class ParticipantAdmin(JuryPageMixin, BaseAdmin):
         "to log in again.",
         form_submit_text="Make a new password",
         form_class=NewPasswordsForm,
+        is_available=lambda row: not profile_of(row).code_state,
     )
     def new_password(self, request: HttpRequest, team: Participant, form: NewPasswordsForm) -> ActionResult:
         made = team_passwords.renew([team], only=self.limit(request))
         return sheet(request, team.activity, f"{team.name} has a new password.", {team: made[team.id]})
+
+    @dialog_action(
+        description="New code",
+        permissions=["contests.reset_team_password"],
+        help_text="You see the new personal code once, and an earlier one no longer works. The account that enters it gets this place.",
+        form_submit_text="Make a new code",
+        form_class=NewCodeForm,
+        is_available=can_have_code,
+    )
+    def new_code(self, request: HttpRequest, team: Participant, form: NewCodeForm) -> ActionResult:
+        return renew_code(request, team)
 
     @dialog_action(
         description="Disqualify",

@@ -1,7 +1,10 @@
-"""The sheet that a contest's teams get on their tables: where to log in, with which name and password."""
+"""The sheet that a contest's teams get on their tables: where to log in, with which name and password, or with which personal code."""
 
 from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import replace
+from typing import Any
 
+from django import forms
 from django.conf import settings
 from django.db.models import F, QuerySet
 from django.http import HttpRequest
@@ -9,12 +12,17 @@ from django.urls import reverse
 from django.utils.html import format_html
 
 from config.shared.admin.action_views import Secret
+from config.shared.admin.confirmation import ConfirmSummaryMixin
 from config.shared.admin.forms import ReasonForm
+from config.shared.confirmation import digest_of
+from contests.accounts import personal_codes
 from contests.accounts.ownership import protected
 from contests.accounts.team_passwords import note_sheet, other_contests, renew, why_kept
 from contests.admin.shared.csv_table import csv_table
 from contests.admin.shared.page import limit_in
+from contests.errors import NotATeamsAccount
 from contests.models import Activity, Participant
+from contests.models.teams import listed_login_of, profile_of
 from contests.site.wording import worded
 from judging.text import many
 
@@ -45,6 +53,9 @@ class NewPasswordsForm(ReasonForm):
         if is_one:
             yield f"{self.obj.called}, login {self.obj.user.get_username()}"
         teams = [self.obj] if is_one else list(teams_of(self.obj))
+        if awaited := sum(profile_of(team).awaits_code for team in teams):
+            yield f"Each personal code that has not been entered is replaced too: {awaited} in all."
+        teams = [team for team in teams if not profile_of(team).awaits_code]
         only = limit_in(self.request)
         reasons = protected([team.user for team in teams], only=only)
         for account, reason in list(reasons.items())[:MOST_NAMED]:
@@ -55,11 +66,64 @@ class NewPasswordsForm(ReasonForm):
             yield format_html('<span class="az-warn">The password changes in {} too: the accounts are the same.</span>', contest.title)
 
 
+def can_have_code(team: Participant) -> bool:
+    """A place in a practice contest follows its account, so it gets no code."""
+    is_practice = team.activity.practice_for_id is not None or team.activity.original is not None
+    return bool(profile_of(team).code_state or settings.OPENID) and not is_practice
+
+
+class NewCodeForm(ConfirmSummaryMixin, ReasonForm):
+    """Why a place gets a new personal code. The dialog asks again if somebody has entered the old code meanwhile."""
+
+    def get_refusal(self) -> str:
+        return "" if can_have_code(self.obj) else "Personal codes need an OpenID provider, and a contest that is not for practice."
+
+    def clean(self) -> dict[str, Any]:
+        if refusal := self.get_refusal():
+            raise forms.ValidationError(refusal)
+        return super().clean()
+
+    def get_digest(self) -> str:
+        return digest_of([self.obj.user_id])
+
+    def get_summary(self) -> Iterator[object]:
+        """Yield which account loses the place, and what stays with the place."""
+        team = self.obj
+        if profile_of(team).awaits_code:
+            yield f"{team.called}: no account has this place now."
+        else:
+            login, name = team.user.get_username(), team.user.get_full_name()
+            account = f"{login} ({name})" if name else login
+            yield format_html('<span class="az-warn">The account {} loses the place of {} at once.</span>', account, team.called)
+        if sent := team.submissions.existing().count():
+            yield (
+                f"What was sent stays with the place, and goes on counting: {many(sent, 'submission')}. The next account can read it. "
+                "If it is somebody else's work, open each submission and choose Do not count or Delete."
+            )
+        else:
+            yield "It has no submissions."
+        if team.personal_times.exclude(started_at=None).exists():
+            yield "Its personal window stays started. Extra time can make up for that."
+
+
+def renew_code(request: HttpRequest, team: Participant) -> Secret:
+    code = personal_codes.renew(team)
+    renewed = teams_of(team.activity).get(id=team.id)
+    return sheet(request, team.activity, f"{team.name} has a new personal code.", {renewed: code})
+
+
 def renew_all(request: HttpRequest, contest: Activity) -> Secret:
     """Give a contest's teams new passwords, and return their sheet. It names the protected accounts. Raises NotATeamsAccount."""
+    codes = personal_codes.renew_awaited(contest)
     teams = list(teams_of(contest))
-    made = renew(teams, only=limit_in(request))
-    got = "has a new password" if len(made) == 1 else "have new passwords"
+    try:
+        made = codes | renew(teams, only=limit_in(request))
+    except NotATeamsAccount:
+        if not codes:
+            raise
+        made = codes
+    what = "slip" if codes else "password"
+    got = f"has a new {what}" if len(made) == 1 else f"have new {what}s"
     words = f"{many(len(made), worded('$team', contest))} of {contest.title} {got}."
     kept = [team.user.username for team in teams if team.id not in made]
     if kept:
@@ -74,12 +138,27 @@ def listed_logins(logins: list[str]) -> str:
 
 
 def sheet(request: HttpRequest, contest: Activity, words: str, passwords: Mapping[Participant, str]) -> Secret:
-    """Return the passwords as a table to copy or to save and as slips to print, a team each."""
+    """Return the passwords and personal codes as a table to copy or to save and as slips to print, a team each."""
     if len(passwords) > 1:
         note_sheet(contest.id)
-    page = reverse("contest", args=[contest.slug])
-    address = f"{settings.PUBLIC_URL}{page}" if settings.PUBLIC_URL else request.build_absolute_uri(page)
+    address = _public_address(request, reverse("contest", args=[contest.slug]))
     slips = tuple((team, password) for team, password in passwords.items())
     table = csv_table(("team", "login", "password"), ((team.name, team.user.username, password) for team, password in slips))
     file_name = f"{contest.slug}-passwords.csv"
-    return Secret(words, table, slips=slips, heading=contest.title, address=address, file_name=file_name, holder=worded("$team", contest))
+    secret = Secret(words, table, slips=slips, heading=contest.title, address=address, file_name=file_name, holder=worded("$team", contest))
+    if not any(profile_of(team).awaits_code for team in passwords):
+        return secret
+    rows = []
+    for team, text in slips:
+        password, code = ("", text) if profile_of(team).awaits_code else (text, "")
+        rows.append((team.name, listed_login_of(team), password, code, profile_of(team).school_id))
+    return replace(
+        secret,
+        text=csv_table(("team", "login", "password", "personal code", "student id"), rows),
+        code_address=_public_address(request, reverse("join")),
+        provider=settings.OPENID.get("name", "your own account"),
+    )
+
+
+def _public_address(request: HttpRequest, path: str) -> str:
+    return f"{settings.PUBLIC_URL}{path}" if settings.PUBLIC_URL else request.build_absolute_uri(path)

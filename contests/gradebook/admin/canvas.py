@@ -5,7 +5,7 @@ from collections.abc import Iterable
 
 from contests.admin.results.tables import as_number
 from contests.models import Participant
-from contests.models.teams import profile_of
+from contests.models.teams import listed_login_of, profile_of
 
 WHO = ("Student", "ID", "SIS User ID", "SIS Login ID", "Section")
 EXCUSED = "EX"
@@ -47,5 +47,5 @@ def who(pupil: Participant, *, has_namesake: bool) -> list[object]:
     name = name_of(pupil)
     # By name alone, both rows would go to one student. Canvas asks about a name that it does not know.
     if has_namesake:
-        name += f" ({pupil.user.get_username()})"
+        name += f" ({listed_login_of(pupil) or pupil.number})"
     return [name, None, profile.school_id, profile.email, ", ".join(pupil.groups)]

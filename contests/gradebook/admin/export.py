@@ -18,7 +18,7 @@ from contests.admin.teams.progress import pupils_of
 from contests.gradebook.admin import canvas
 from contests.models import Activity, Assignment, ManualGrade, Participant, Round
 from contests.models.options import is_class
-from contests.models.teams import profile_of
+from contests.models.teams import listed_login_of, profile_of
 from contests.problems.same_judging import outdated_cells
 from contests.scoreboard.board import assignments_of, board_of
 from contests.site.board_pages import group_of
@@ -196,7 +196,7 @@ def _who(pupil: Participant) -> list[str]:
     names = [profile.last_name, profile.first_name]
     if not profile.last_name:
         names = [pupil.name, ""]
-    return [profile.school_id, profile.email, *names, pupil.user.get_username(), ", ".join(pupil.groups)]
+    return [profile.school_id, profile.email, *names, listed_login_of(pupil), ", ".join(pupil.groups)]
 
 
 def _points(score: Score | None, excused: str | None) -> object:

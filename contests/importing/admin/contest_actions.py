@@ -18,6 +18,7 @@ from contests.importing.admin.participant_import import ImportTeamsForm, after_i
 from contests.importing.admin.source import CopyProblemsForm, SourceContestForm, takes_parts
 from contests.importing.drops import contest_reading
 from contests.models import Activity
+from contests.models.teams import CodeState
 from contests.site.wording import worded
 from judging.text import many
 
@@ -72,7 +73,10 @@ class ContestImportExtension(AdminExtension):
     def copy_teams(self, request: HttpRequest, contest: Activity, form: SourceContestForm) -> str:
         """Let the teams of an earlier contest take part."""
         joined = copying.copy_teams(contest.id, source=form.cleaned_data["source"])
-        return f"{many(joined, worded('$team', contest))} joined {contest.title}."
+        words = f"{many(joined, worded('$team', contest))} joined {contest.title}."
+        if lacking := contest.participants.filter(profile__code_state=CodeState.AWAITED, profile__code_digest="").count():
+            words += f" {lacking} of them had not entered a personal code there. Choose New code beside each of those names."
+        return words
 
     @dialog_action(
         description="Copy problems from another $contest",

@@ -5,9 +5,10 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from django import forms
+from django.conf import settings
 from django.http import HttpRequest
 from django.template.loader import render_to_string
-from unfold.widgets import UnfoldAdminFileFieldWidget, UnfoldAdminSelectWidget, UnfoldAdminTextareaWidget
+from unfold.widgets import UnfoldAdminFileFieldWidget, UnfoldAdminSelectWidget, UnfoldAdminTextareaWidget, UnfoldBooleanSwitchWidget
 
 from config.shared.admin.action_views import ActionResult
 from config.shared.admin.forms import ReasonForm
@@ -58,12 +59,17 @@ class ImportTeamsForm(ReasonForm):
         widget=UnfoldAdminFileFieldWidget,
         help_text="Excel, CSV, or the ICPC's TSV, JSON or YAML. Choose its files of $teams, accounts, groups and organizations together.",
     )
+    with_codes = forms.BooleanField(
+        required=False,
+        widget=UnfoldBooleanSwitchWidget,
+        help_text="Each slip then has a personal code in place of a password. Its owner logs in there, and enters the code once.",
+    )
     sure = forms.BooleanField(required=False, widget=forms.HiddenInput)
     seen = forms.CharField(required=False, widget=forms.HiddenInput)
     read_as = forms.CharField(required=False, widget=forms.HiddenInput)
     data: Any
     files: Any
-    field_order = ("table", "file", "reason")
+    field_order = ("table", "file", "with_codes", "reason")
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -78,6 +84,10 @@ class ImportTeamsForm(ReasonForm):
                 "Headings can name other columns, such as login and password."
             )
             self.fields["file"].help_text = "Excel or CSV."
+        if settings.OPENID:
+            self.fields["with_codes"].label = f"They log in with {settings.OPENID['name']}"
+        else:
+            del self.fields["with_codes"]
         # Only teams that compete already could dispute that others join.
         if not has_started(self.obj, at=database_now()) or not Participant.objects.filter(activity=self.obj).exists():
             del self.fields["reason"]
@@ -114,7 +124,7 @@ class ImportTeamsForm(ReasonForm):
         except PackageRefused as refusal:
             self.data["sure"] = ""
             raise forms.ValidationError(refusal.detail) from refusal
-        participant_import.check(self.obj.id, self.lines, only=limit_in(self.request))
+        participant_import.check(self.obj.id, self.lines, only=limit_in(self.request), with_codes=cleaned_data.get("with_codes", False))
         faulty = sum(bool(line.faults) for line in self.lines)
         if not self.lines:
             self.add_error("table", "There is no line in it.")
@@ -218,7 +228,7 @@ class ImportTeamsForm(ReasonForm):
 
 
 def after_import(request: HttpRequest, contest: Activity, words: str, *, lines: list[Line], generated: Mapping[str, str]) -> ActionResult:
-    """Return what an import of teams did, with the sheet of its generated passwords if there are any."""
+    """Return what an import of teams did, with the sheet of its generated passwords and personal codes if there are any."""
     if strangers := found_late(lines):
         words += f" {listed_logins(strangers)}: {FOUND_LATE}. If it is not your team's, delete the team and add it with another login."
     if not generated:

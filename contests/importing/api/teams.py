@@ -3,6 +3,7 @@
 from http import HTTPStatus
 from typing import Any
 
+from django.conf import settings
 from django.db import transaction
 from django.db.models import QuerySet
 from django_filters import rest_framework as filters
@@ -18,6 +19,7 @@ from contests.importing import participant_import
 from contests.importing.teams.lines import Line, lines_of
 from contests.importing.teams.table import Row, Table
 from contests.models import Participant
+from contests.models.teams import profile_of
 from judging.api.documents import Document
 from judging.api.strict import ConfirmMember, Paged, StrictSerializer
 from judging.errors import MalformedRequest
@@ -49,7 +51,16 @@ class NewTeamsSerializer(StrictSerializer):
     """They are added all or none."""
 
     teams = serializers.ListField(child=NewTeamSerializer(), min_length=1, max_length=MOST_TEAMS)
+    personalCodes = serializers.BooleanField(
+        default=False,
+        help_text="These teams log in through the site's OpenID provider. Each new one gets a `code` in place of a password.",
+    )
     confirm = ConfirmMember()
+
+    def validate(self, attrs: dict[str, Any]) -> dict[str, Any]:
+        if attrs["personalCodes"] and not settings.OPENID:
+            raise serializers.ValidationError({"personalCodes": "This site has no OpenID provider."})
+        return attrs
 
 
 class TeamDocument(Document):
@@ -63,10 +74,18 @@ class TeamDocument(Document):
     seat = serializers.CharField()
     groups = serializers.ListField(child=serializers.CharField())
     password = serializers.SerializerMethodField()
+    code = serializers.SerializerMethodField()
     warning = serializers.SerializerMethodField()
 
     def get_password(self, team: Participant) -> str | None:
         """A generated one, only in the answer that adds the team."""
+        return None if profile_of(team).awaits_code else self._generated(team)
+
+    def get_code(self, team: Participant) -> str | None:
+        """Its personal code, only in the answer that adds the team."""
+        return self._generated(team) if profile_of(team).awaits_code else None
+
+    def _generated(self, team: Participant) -> str | None:
         return self.context.get("generated", {}).get(team.user.username)
 
     def get_warning(self, team: Participant) -> str | None:
@@ -100,7 +119,7 @@ class TeamViewSet(Paged, ListModelMixin, ContestViewSet):
         return "contests.add_participant" if self.action == "create" else "contests.view_participant"
 
     def get_queryset(self) -> QuerySet[Participant]:
-        return self.contest.participants.select_related("user")
+        return self.contest.participants.select_related("user", "profile")
 
     @extend_schema(request=NewTeamsSerializer, responses={200: TeamsAdded, 201: TeamsAdded})
     def create(self, request: Request, slug: str) -> Response:
@@ -111,7 +130,7 @@ class TeamViewSet(Paged, ListModelMixin, ContestViewSet):
 
         def lock_and_check(lines: list[Line]) -> None:
             participant_import.lock_teams(contest.id)
-            participant_import.check(contest.id, lines, only=only)
+            participant_import.check(contest.id, lines, only=only, with_codes=validated_data["personalCodes"])
             faults = {f"teams.{line.number - 1}": line.faults for line in lines if line.faults}
             if faults:
                 raise MalformedRequest(errors=faults)

@@ -61,6 +61,10 @@ class Line:
     warnings: list[str] = field(default_factory=list)
     """Warnings about cells that look wrong but may be meant. A team can call itself #REF!."""
     password_hash: str = field(repr=False, default="")
+    gets_code: bool = False
+    """It gets a personal code. Its `login` is empty until a placeholder account is made for it."""
+    listed_login: str = ""
+    """The login that the table has for a place with a personal code."""
 
     @property
     def details(self) -> list[str]:

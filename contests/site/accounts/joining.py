@@ -4,12 +4,13 @@ from http import HTTPStatus
 from typing import Any
 
 from django import forms
+from django.conf import settings
 from django.contrib.auth.decorators import login_required
 from django.http import Http404, HttpRequest, HttpResponse, HttpResponseBase
 from django.shortcuts import redirect
 from django.utils.translation import gettext as _
 
-from contests.accounts import joining
+from contests.accounts import joining, personal_codes
 from contests.accounts.login_addresses import note_login
 from contests.errors import EnrolmentClosed
 from contests.models import Activity
@@ -20,21 +21,39 @@ from judging.transactions import joint_transaction
 
 
 class JoinForm(forms.Form):
-    """A team's name and, unless the contest is known and open to all, a code."""
+    """A team's name and, unless the contest is known and open to all, a code. A personal code needs no name."""
 
     code = code_field()
     name = NameField()
+    personal_code = ""
+    data: Any
 
     def __init__(self, *args: Any, contest: Activity | None, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.contest = contest
         if contest:
             del self.fields["code"]
+        elif settings.OPENID:
+            self.fields["name"].help_text = _("As the results will show it. With a personal code, the name on your slip is used.")
 
     def clean_code(self) -> None:
-        self.contest = joining.contest_with_code(self.cleaned_data["code"])
-        if self.contest is None:
+        typed = self.cleaned_data["code"]
+        self.contest = joining.contest_with_code(typed)
+        if self.contest is None and personal_codes.place_with_code(typed):
+            self.personal_code = typed
+        elif self.contest is None:
             raise forms.ValidationError(WRONG_CODE)
+
+    def clean(self) -> None:
+        """The list of contests sends a code alone. If that needs a name, propose one."""
+        is_code_alone = "name" not in self.data
+        if self.personal_code or is_code_alone:
+            self.errors.pop("name", None)
+        if is_code_alone:
+            self.data = self.data.copy()
+            self.data["name"] = self.initial.get("name", "")
+            if self.contest:
+                self.add_error("name", _("Check your name, and then join."))
 
 
 class Join(AccountPage):
@@ -56,12 +75,14 @@ class Join(AccountPage):
         return super().get_form_kwargs() | {"contest": self.contest, "initial": initial}
 
     def form_valid(self, form: JoinForm) -> HttpResponse:
-        assert form.contest is not None
         try:
-            with joint_transaction():
-                joined = joining.admit(form.contest, self.account, name=form.cleaned_data["name"])
+            if form.contest is None:
+                joined = personal_codes.redeem(form.personal_code, self.account)
+            else:
+                with joint_transaction():
+                    joined = joining.admit(form.contest, self.account, name=form.cleaned_data["name"])
         except EnrolmentClosed as refusal:
-            form.add_error("name", refusal.detail)
+            form.add_error("code" if form.personal_code else "name", refusal.detail)
             return self.form_invalid(form)
         note_login(self.request, self.account, contest=joined)
         return redirect("contest", joined.slug)

@@ -14,7 +14,7 @@ from django.shortcuts import redirect
 from django.utils.crypto import constant_time_compare
 from django.utils.translation import gettext_lazy as _
 
-from contests.accounts import joining, logins, ownership, rate_limits, registration
+from contests.accounts import joining, logins, ownership, personal_codes, rate_limits, registration
 from contests.accounts.codes import normalized
 from contests.errors import EnrolmentClosed
 from contests.models import Activity, RegistrationMode
@@ -22,6 +22,7 @@ from contests.site.accounts.forms import PASSWORD_HELP, AccountPage, NameField, 
 from judging.transactions import joint_transaction, other_cause
 
 WRONG_CODE = _("This code is wrong or no longer valid.")
+LOG_IN_FIRST = _("With a personal code, log in first and enter the code afterwards.")
 
 
 class RegistrationForm(UserCreationForm):
@@ -56,7 +57,7 @@ class RegistrationForm(UserCreationForm):
         code = normalized(self.cleaned_data["code"])
         self.contest = joining.contest_with_code(code)
         if self.contest is None and not constant_time_compare(code, registration.policy().code):
-            raise forms.ValidationError(WRONG_CODE)
+            raise forms.ValidationError(LOG_IN_FIRST if personal_codes.place_with_code(code) else WRONG_CODE)
         return code
 
     def full_clean(self) -> None:
@@ -82,6 +83,8 @@ class Register(RedirectURLMixin, AccountPage):
         if request.user.is_authenticated:
             return HttpResponseRedirect(self.get_success_url())
         self.extra_context = {"title": _("Join with a code") if self.by_code else _("Create an account"), "submit": _("Create an account")}
+        if self.by_code and settings.OPENID and personal_codes.is_any_awaited():
+            self.extra_context["provider"] = settings.OPENID["name"]
         return super().dispatch(request, *args, **kwargs)
 
     def get_form_kwargs(self) -> dict[str, Any]:

@@ -164,6 +164,7 @@ ACTS = {
         "adjust": "AC",
         "extra_time": "AC",
         "new_password": "AC",
+        "new_code": "AC",
         "disqualify": "AC",
         "reinstate": "AC",
         "remove": "AC",

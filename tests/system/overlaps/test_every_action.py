@@ -54,6 +54,7 @@ LEFT_OUT = {
         contests_activity_withdraw_invitation contests_clarification_announce contests_clarification_answer
         contests_clarification_change_category contests_operator_add contests_operator_change contests_operator_delete
         contests_organization_add contests_organization_change contests_participant_message contests_participant_new_password
+        contests_participant_new_code
         contests_webhook_give_up contests_webhook_new_secret contests_webhook_register contests_webhook_remove contests_webhook_resume
         contests_webhook_send_again contests_webhookmessage_give_up contests_webhookmessage_send_again judging_installation_test_alerts
         jury_api_keys jury_balloon jury_comment jury_comment_remove jury_comments_read jury_printout jury_take otp_totp_totpdevice_remove
