@@ -4,6 +4,7 @@ While it is known to be away, calls are refused at once instead of each after it
 would keep everybody else waiting, and each session they leave behind would hold a place among the server's connections.
 """
 
+import errno
 import os
 import threading
 from contextlib import closing, suppress
@@ -185,7 +186,7 @@ def _prove() -> None:
     Raises Unanswered when it was written and not confirmed, ReadOnly, DiskFull, and what connecting raises.
     """
     _Known.connecting = _Known.connecting or monotonic()
-    with closing(connections["default"].connect_beside_pool()) as connection, call.limited(CONFIRMATION_SECONDS):  # type: ignore[attr-defined]
+    with closing(_connect()) as connection, call.limited(CONFIRMATION_SECONDS):
         if trouble() is SILENT:
             _note_return(connection)
         _Known.connecting = None
@@ -195,6 +196,19 @@ def _prove() -> None:
         if _may_be_full():
             _prove_room(connection)
         connection.execute("SELECT pg_logical_emit_message(true, 'assize', 'available')")
+
+
+def _connect() -> Any:
+    """Raises DiskFull if the server has no room for a new session. Its open ones still work, so it does not count as silent."""
+    try:
+        return connections["default"].connect_beside_pool()  # type: ignore[attr-defined]
+    except psycopg.OperationalError as error:
+        # A refused connection has no code. These words are never translated, or come from the system.
+        if "could not write init file" not in str(error) and os.strerror(errno.ENOSPC) not in str(error):
+            raise
+        _Known.connecting = None
+        suspect_full()
+        raise DiskFull(str(error)) from error
 
 
 def _prove_room(connection: psycopg.Connection[Any]) -> None:

@@ -4,11 +4,13 @@ import os
 import time
 from contextlib import contextmanager
 
+import psycopg
 import pytest
 from django.db import OperationalError, connection
 from django.test import Client
 
 from config.db_backend import availability
+from config.db_backend.base import DatabaseWrapper
 from judging.errors import StorageUnavailable
 from judging.health.current_alerts import current_alerts
 from judging.health.watch import note_alerts, show_life, tell_receivers
@@ -81,6 +83,18 @@ def test_a_process_learns_of_it_from_another_one_of_the_machine(settings):
         assert statuses()[:2] == [200, 200]
         (settings.DATA_DIR / "database-full").touch()
         assert statuses()[:2] == [503, 503]
+
+
+def test_a_server_without_room_for_a_new_session_is_full_and_not_silent(monkeypatch):
+    def refuse(_):
+        raise psycopg.OperationalError("connection failed: FATAL:  could not write init file")
+
+    with monkeypatch.context() as patch:
+        patch.setattr(DatabaseWrapper, "connect_beside_pool", refuse)
+        assert availability.ask(within=30) is availability.FULL
+        assert statuses()[:3] == [503, 503, 200]
+
+    until(lambda: statuses()[:3] == [200, 200, 200])
 
 
 def test_a_single_failure_raises_nothing_and_the_test_write_takes_a_new_page():
