@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import hashlib
 import json
 import threading
 from collections.abc import Callable, Iterator
@@ -17,7 +16,7 @@ from django.db import OperationalError, connection, connections, transaction
 from judging import queue
 from judging.errors import Refusal
 from judging.models import Job as JobRow
-from judging.models import Maintenance, Result, StoredFile, Thread
+from judging.models import Maintenance, Result, Thread
 from judging.models import Submission as SubmissionRow
 from judging.queue import ClaimedJob, NewSubmission, Nothing, Report, SourceFile
 from judging.rules.states import Priority
@@ -25,7 +24,7 @@ from queue_contract.interface import CAP, Act, Answer, Client, Delivery, Id, Job
 from runners import keys
 from runners.authentication import Bearer, seen
 from runners.models import Runner
-from tests.factories import LaneFactory, ProblemFactory, ProblemVersionFactory, RunnerFactory
+from tests.factories import LaneFactory, ProblemFactory, ProblemVersionFactory, RunnerFactory, stored_file
 from tests.support.locks import until_waiting
 
 OPERATOR = "user:1"
@@ -175,7 +174,7 @@ class PostgresClient:
             queue.progress(job, token=token, runner=runner, outside_id=outside)
 
     def attach(self, job, token, runner, *, name) -> None:
-        file = StoredFile.objects.create(sha256="0" * 64, size_bytes=1, name=name, uploaded_by=runner)
+        file = stored_file(b"?", name=name, uploaded_by=runner)
         with refusals():
             queue.attach(job, token=token, runner=runner, file=file.id, name=name)
 
@@ -324,6 +323,5 @@ def snapshot(row: JobRow, verdict: str | None) -> Job:
 
 
 def _file(source: str) -> SourceFile:
-    sha256 = hashlib.sha256(source.encode()).hexdigest()
-    stored = StoredFile.objects.create(sha256=sha256, size_bytes=len(source), name="main.py")
-    return SourceFile("source", "main.py", stored.id, sha256)
+    stored = stored_file(source.encode())
+    return SourceFile("source", "main.py", stored.id, stored.sha256)

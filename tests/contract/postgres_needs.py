@@ -29,7 +29,7 @@ from runners.agent.packages.features import TESTS_TO_GENERATE
 from runners.models import Runner
 from tests.contract.postgres import OPERATOR, WHY, handed, refusals
 from tests.contract.postgres_channel import PostgresChannelClient, PostgresChannelStore
-from tests.factories import ParticipantFactory, RoundFactory
+from tests.factories import ParticipantFactory, RoundFactory, stored_file
 
 _CAUSES: dict[Obstacle | None, Cause] = {
     Obstacle.CLOSED: "maintenance",
@@ -76,7 +76,7 @@ class PostgresNeedsStore(PostgresChannelStore):
     @cached_property
     def package(self) -> StoredFile:
         """Return the package of every version. Nothing opens it, since each version comes with its facts."""
-        return StoredFile.objects.create(sha256="1" * 64, size_bytes=1, name="package.zip")
+        return stored_file(b"?", name="package.zip")
 
     @cached_property
     def _round(self) -> Round:

@@ -11,13 +11,13 @@ from django.db import connection, transaction
 from django.db.backends.base.base import BaseDatabaseWrapper
 
 from judging import queue
-from judging.models import Job, Maintenance, Problem, StoredFile
+from judging.models import Job, Maintenance, Problem
 from judging.queue import ClaimedJob, Report, SourceFile
 from judging.queue.process_outcome import process
 from judging.queue.report import check_lease
 from judging.rules.states import Priority
 from runners import registration
-from tests.factories import LaneFactory, ProblemFactory, ProblemVersionFactory
+from tests.factories import LaneFactory, ProblemFactory, ProblemVersionFactory, stored_file
 from tests.support.queue import ACCEPTED, BROKEN, OPERATOR, Hall, claimed, release, renew, report
 from tests.support.versions import generating, next_version
 
@@ -43,10 +43,10 @@ class Scene(Hall):
         return claimed(self.box)
 
     def upload(self) -> UUID:
-        return StoredFile.objects.create(sha256="0" * 64, size_bytes=1, name="log", uploaded_by=self.box).id
+        return stored_file(b"?", name="log", uploaded_by=self.box).id
 
     def submit_call(self) -> Call:
-        source = StoredFile.objects.create(sha256="1" * 64, size_bytes=1, name="main.py")
+        source = stored_file()
         files = (SourceFile("source", "main.py", source.id, source.sha256),)
         return lambda: self.submit(key="k", files=files)
 

@@ -16,6 +16,7 @@ from contests.access import Role
 from contests.models import Assignment
 from contests.problems.statements import background, cache, contents, conversion, extraction
 from contests.problems.statements.upkeep import prepare_statements
+from judging.files.presence import adopt_storage
 from runners.agent.packages.zip_reader import Archive
 from runners.conda_forge import Unavailable
 from tests.support.reading import attributes, elements, links, texts, words
@@ -159,6 +160,7 @@ def test_lost_files_are_made_again(drop):
 
 def test_the_storage_need_not_be_a_folder(drop, settings):
     settings.STORAGES = settings.STORAGES | {"default": {"BACKEND": "django.core.files.storage.InMemoryStorage"}}
+    adopt_storage()
 
     assert first_picture(drop(ILLUSTRATED)) == image()
 
