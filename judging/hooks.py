@@ -4,11 +4,13 @@ from django.conf import settings
 
 from config.shared.admin.side_bar import MENU, Group, MenuEntry
 from config.shared.loop import Loop
-from config.shared.registry import COMPANIONS
+from config.shared.registry import COMPANIONS, EXPLANATIONS
 from judging.admin.dashboard import health_mark
+from judging.files.presence import refusal_if_away
 from judging.health.watch import EVERY, Watcher, check_storage, show_life
 from judging.models import Delivery, Installation, Job, Lane, LedgerRecord
 
+EXPLANATIONS.add(refusal_if_away)
 COMPANIONS.add(Loop("storage", EVERY.seconds, check_storage, begins_at_once=True))
 # The runners' own server leaves this to the site and to cron.
 if not settings.FOR_RUNNERS:

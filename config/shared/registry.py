@@ -13,6 +13,8 @@ from config.shared.hooks import Hook, StartupHook
 if TYPE_CHECKING:
     from prometheus_client.registry import Collector
 
+    from config.shared.errors import Refusal
+
 
 @dataclass(frozen=True, slots=True)
 class Panel:
@@ -102,6 +104,9 @@ class Companion(Protocol):
 
 
 COMPANIONS = Hook[Companion]()
+
+EXPLANATIONS: "Hook[Callable[[Exception], Refusal | None]]" = Hook()
+"""Each gets the unexpected error of a page, and returns a refusal if it knows the cause."""
 
 WARM_UP = Hook[Callable[[], object]]()
 """Functions that fill the memory of a new server process before it serves readers."""

@@ -34,6 +34,7 @@ from judging.errors import (
     Refusal,
     Unauthenticated,
 )
+from judging.files.presence import refusal_if_away
 from judging.text import storable
 from judging.transactions import storage_refusal
 
@@ -110,7 +111,7 @@ def refusal_of(error: Exception, *, path: str = "") -> Refusal:
         if isinstance(error, kinds):
             return refusal()
     log.error("request_failed", path=path, exc_info=error)
-    return InternalError()
+    return refusal_if_away(error) or InternalError()
 
 
 def problem(refusal: Refusal, *, challenge: str | None = None) -> HttpResponse:

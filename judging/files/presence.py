@@ -61,7 +61,7 @@ _trying = ThreadPoolExecutor(1, thread_name_prefix="storage")
 
 
 class StorageAway(NotStored):
-    """The file storage is away, so this was not stored; send it again later."""
+    """The file storage is away, so nothing was stored; try again later."""
 
 
 class _Site(NamedTuple):
@@ -144,6 +144,16 @@ def require_storage_for_rows() -> None:
             return
     if why_away():
         raise StorageAway
+
+
+def refusal_if_away(error: Exception) -> StorageAway | None:
+    """Explain a request's unexpected error, if it can be the storage's and the storage is away."""
+    can_be_storages = isinstance(error, OSError) or type(error).__module__.startswith("botocore")
+    # A check that fails must not hide the error.
+    with suppress(Exception):
+        if can_be_storages and why_away():
+            return StorageAway()
+    return None
 
 
 def adopt_storage() -> None:

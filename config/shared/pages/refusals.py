@@ -16,6 +16,7 @@ from django.utils.translation import gettext as _
 
 from config.db_backend.sqlstate import BUSY, DISK_FULL, cause_of, sqlstate_of
 from config.shared.errors import NotStored, Refusal, ServerBusy, StorageBusy, StorageUnavailable
+from config.shared.registry import EXPLANATIONS
 
 log = structlog.get_logger(__name__)
 
@@ -98,6 +99,8 @@ class RefusalPages:
             return _try_again(request, f"{cause_of(exception)}.", has_failed=state not in BUSY, is_unstored=state == DISK_FULL)
         if isinstance(exception, LoginNeeded) and request.method in {"GET", "HEAD"}:
             return redirect_to_login(request.get_full_path(), "login")
+        for explain in EXPLANATIONS:
+            exception = explain(exception) or exception
         if not isinstance(exception, Refusal):
             return None
         # Operators must learn what has failed.

@@ -14,7 +14,10 @@ from django.db import connections
 
 from config import folders
 from config.doctor.storage import check_storage
+from contests.access import Role
+from contests.problems.statements import contents
 from judging import files, queue
+from judging.api.errors import refusal_of
 from judging.errors import StorageUnavailable
 from judging.files import blob_name, presence, run_outputs
 from judging.files.presence import EMPTY, FOREIGN, MARKER, UNMARKED, UNREADABLE, why_away
@@ -26,6 +29,7 @@ from judging.models import Incident, Job, StorageMarker, StoredFile
 from tests import factories
 from tests.support.bucket import serving_bucket
 from tests.support.operating import run, store_in
+from tests.support.runs import FETCH
 
 FORBIDDEN, MISSING, BROKEN = 403, 404, 500
 
@@ -231,7 +235,7 @@ def test_on_a_new_site_only_the_server_of_the_first_file_has_the_storage(place):
     with another_storage(place):
         shutil.copytree(second, place.path, dirs_exist_ok=True)
         for content in (SENT, PACKAGE):
-            with pytest.raises(StorageUnavailable, match="not stored"):
+            with pytest.raises(StorageUnavailable, match="nothing was stored"):
                 store(content)
             periodic_check()
         assert causes() == [UNMARKED]
@@ -407,6 +411,22 @@ def test_a_server_without_the_storage_calls_nothing_missing_or_removed(place):
 
     assert run_outputs.read(*job) == b"{}"
     assert StoredFile.objects.get() == row
+
+
+@pytest.mark.parametrize("fault", [take_away, answer_all(BROKEN)], ids=["away", "failing"])
+def test_a_team_gets_503_from_a_server_that_has_not_read_the_package_yet(place, cup, fault):
+    cup.at("running")
+    team = cup.browser(Role.TEAM)
+    program = {"code": "print(17)", "problem": "A", "language": "python3", "key": "k"}
+    contents._contents.cache_clear()
+
+    with ExitStack() as stack:
+        fault(place, stack)
+        sent = team.post("/contests/cup/submit", program, headers=FETCH)
+        page = team.get("/contests/cup/problems/A")
+
+    assert (sent.status_code, sent["X-Not-Stored"], page.status_code) == (503, "1", 503)
+    assert refusal_of(FileNotFoundError()).status == 500
 
 
 def test_the_reset_of_a_demo_removes_its_marker(transactional_db, settings, tmp_path):
