@@ -83,7 +83,7 @@ class Contests:
         return {}
 
     def problems_page(self, lanes: Collection[UUID]) -> str:
-        """Return the address of the list of problems that has all these lanes; empty if there is no such list."""
+        """Return the address of the list of problems that has all these lanes; empty if they are not in one contest."""
         return ""
 
     def is_slug_of(self, contest: UUID, slug: str) -> bool:

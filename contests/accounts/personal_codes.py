@@ -30,7 +30,7 @@ def new_code() -> str:
 
 
 def digest_of_code(typed: str) -> str:
-    """Return how a code is stored, whatever its case, blanks and dashes."""
+    """Return the hash that is stored for a code. Case, blanks and dashes make no difference."""
     return hashlib.sha256(normalized(typed).encode()).hexdigest()
 
 
@@ -104,7 +104,7 @@ def renew(team: Participant) -> str:
 
 
 def renew_awaited(contest: Activity) -> dict[UUID, str]:
-    """Replace the codes that nobody has entered yet, and return the new ones by team. No account loses a place."""
+    """Replace the codes that have not been entered yet, and return the new ones by team. No account loses a place."""
     with one_transaction():
         Activity.objects.select_for_update(no_key=True).get(id=contest.id)
         profiles = list(TeamProfile.objects.filter(team__activity=contest, code_state=CodeState.AWAITED))

@@ -54,7 +54,7 @@ SCHOOL_FIELDS = ("first_name", "last_name", "school_id", "email")
 
 
 class CodeState(models.TextChoices):
-    """Whether a place gets its account through a personal code (contests/accounts/personal_codes.py)."""
+    """The state of a place's personal code (contests/accounts/personal_codes.py)."""
 
     NONE = "", "has no code"
     AWAITED = "awaited", "code not entered yet"

@@ -26,7 +26,7 @@ def outcome_of(change: Change, schedule: Schedule, *, team: str | None, now: dat
     """Return what a change does to the times of the contest and of this team; None if it is refused."""
     before = _times(schedule, team)
     if isinstance(change, KeepTimes):
-        # Which late submissions it counts depends on every deadline.
+        # It changes no time, but every deadline decides which late submissions it counts.
         return {part.id: (part.period, part.late) for part in schedule.timetable().parts}
     try:
         after = _times(plan_change(schedule, change, (), now).after, team)

@@ -1,4 +1,4 @@
-"""What a dialog of times knew when it was opened, and the words for what colleagues have changed since."""
+"""Remember the times that a dialog showed when it was opened, and say what colleagues have changed since."""
 
 from collections.abc import Iterator
 from dataclasses import dataclass

@@ -1,7 +1,6 @@
 """The sentences about an interruption that moves an end which has passed."""
 
 from collections.abc import Iterator
-from copy import copy
 from dataclasses import replace
 from datetime import datetime
 
@@ -51,9 +50,7 @@ def _seen_since(plan: Plan, contest: Activity) -> Iterator[str]:
     over = read_setup(contest.id, with_twins=False)
     if over is None:
         return
-    moved = copy(over.contest)
-    moved.closes_at, moved.thaw_at = plan.after.closes_at, plan.after.thaw_at
-    running = replace(over, contest=moved, timetable=plan.after.timetable())
+    running = replace(over, timetable=plan.after.timetable())
     found = []
     for reader in (PUBLIC, TEAMS):
         while_running = readable_by(reader, running, at=plan.now)

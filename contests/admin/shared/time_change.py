@@ -193,7 +193,7 @@ class TimeChangeForm(ActionForm):
 
     @cached_property
     def _receipt(self) -> str:
-        """Return what is the same when this dialog is sent again with the same values, whatever it has confirmed."""
+        """Return a digest of this dialog and of the values that were typed. Its confirmations are left out."""
         if self._opened is None:
             return ""
         # Not by the present fields: the first saving may have taken some of them away.
@@ -245,7 +245,7 @@ class TimeChangeForm(ActionForm):
     def _news(self, opened: OpenedDialog, present: Schedule, now: datetime) -> list[str]:
         """Return a sentence for each reason why the dialog would not save what it showed."""
         news: list[str] = []
-        # The team's own start is no colleague's change.
+        # The team's own start is not a colleague's change.
         earlier = replace(opened.schedule, starts=present.starts)
         if not self._has_same_result(earlier, present, now):
             if changed := who_changed_what(self.contest, opened, present, team=self.team):

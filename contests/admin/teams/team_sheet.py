@@ -73,7 +73,7 @@ def can_have_code(team: Participant) -> bool:
 
 
 class NewCodeForm(ConfirmSummaryMixin, ReasonForm):
-    """Why a place gets a new personal code. The dialog asks again if somebody has entered the old code meanwhile."""
+    """Why a place gets a new personal code. The dialog asks again if an account has entered the old code meanwhile."""
 
     def get_refusal(self) -> str:
         return "" if can_have_code(self.obj) else "Personal codes need an OpenID provider, and a contest that is not for practice."

@@ -10,11 +10,11 @@ from contests.demo.packages import package
 from contests.pools.routing import assign
 from contests.schedule.kinds import KINDS
 from tests import factories
-from tests.contests.site.test_openid import _configured, provider
 from tests.support.browser import LAPTOP, PHONE
+from tests.support.openid_provider import provider, with_provider
 from tests.system.browser.asking import answer, told
 
-__all__ = ["_configured", "provider"]
+__all__ = ["provider", "with_provider"]
 
 pytestmark = [
     pytest.mark.browser,
