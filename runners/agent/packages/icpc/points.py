@@ -81,8 +81,9 @@ def share_out(root: Folder, plans: Mapping[str, Plan], reading: Reading, *, is_d
         elif isinstance(top, Folder):
             most = plans[top.name].most
             _share(top, SECRET_POINTS if most is None else most, shares, plans, is_draft=is_draft)
+    known = shares.keys() | {case.name for case in root.cases}
     for name, share in shares.items():
-        _check(name, share, shares.keys() | {case.name for case in root.cases}, reading, is_validated=is_validated)
+        _check(name, share, known, reading, is_validated=is_validated)
     _check_order(root, shares, set(), reading)
     return Points(shares, is_draft)
 
