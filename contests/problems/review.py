@@ -1,7 +1,7 @@
 """List everything that was dropped, cut or guessed when a problem's package was read."""
 
 import hashlib
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Mapping
 from dataclasses import replace
 
 from contests.access import is_exam
@@ -105,8 +105,8 @@ def warnings_of_trial(items: Iterable[VerificationItem]) -> list[Finding]:
     return warnings
 
 
-def why_unit_tests_are_unproven(statement: Statement, items: Iterable[VerificationItem], failed: list[str]) -> str:
-    """Return what the teacher can do while no program has passed all tests. The model has `failed` those."""
+def why_unit_tests_are_unproven(statement: Statement, items: Iterable[VerificationItem], failed: Mapping[str, str]) -> str:
+    """Return what the teacher can do while no program has passed all tests. `failed` has the model's failed tests, with their messages."""
     judged = [item for item in items if item.found]
     # No test runs for a program that does not compile, as starter code with blanks.
     are_uncompiled = [item.found == Verdict.COMPILATION_ERROR and not _is_solution(item.name) for item in judged]
@@ -115,7 +115,9 @@ def why_unit_tests_are_unproven(statement: Statement, items: Iterable[Verificati
     for item in judged:
         if item.state == PromiseState.BROKEN and _is_solution(item.name):
             # The note outlasts the report, but has only the names of the tests' files.
-            why = f"it fails {listed(failed)}. {ORDER_OF_TESTS}" if failed else f"{item.note}."
+            why = f"it fails {listed(list(failed))}." if failed else f"{item.note}."
+            if any(message.startswith("AssertionError") for message in failed.values()):
+                why = f"{why} {ORDER_OF_TESTS}"
             return f"The model solution does not get all points: {why}"
     return "No program has got all points yet. On the problem's page, choose Try a solution."
 

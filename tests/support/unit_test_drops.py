@@ -31,9 +31,14 @@ def readings(files):
     return Search().readings_of(io.BytesIO(archive(files)), name="week.zip")
 
 
+def confirmed_rows(exercise, answers):
+    """Return the rows as the page sends them: those that the teacher leaves alone keep our reading."""
+    return exercise.answered(exercise.rows, {row.name: row.answer for row in exercise.rows} | (answers or {}))
+
+
 @pytest.fixture
 def dropped(tmp_path):
-    """Returns the package and its notes. Without `answers`, there must be no question."""
+    """Returns the package and its notes. Without `answers`, a script must get no question."""
 
     def drop(files, answers=None):
         shutil.rmtree(tmp_path / "package", ignore_errors=True)
@@ -41,7 +46,7 @@ def dropped(tmp_path):
             assert found.has_doubt == (answers is not None)
             (chosen,) = found.best()
             assert chosen.exercise, chosen.fault
-            rows = chosen.exercise.answered(chosen.exercise.rows, answers or {})
+            rows = confirmed_rows(chosen.exercise, answers)
             assert write_layout(chosen.exercise, rows, chosen.folder)[1] == ""
             notes = [*chosen.notes, *convert(chosen.folder, tmp_path / "package")]
         return read_package(tmp_path / "package"), "\n".join(notes)

@@ -5,7 +5,7 @@ from http import HTTPStatus
 from typing import TypeVar
 
 from django.conf import settings
-from django.core.exceptions import RequestDataTooBig, TooManyFilesSent
+from django.core.exceptions import RequestDataTooBig, TooManyFieldsSent, TooManyFilesSent
 from django.http import HttpRequest, HttpResponse
 from django.template.loader import render_to_string
 from django.utils.translation import gettext as _
@@ -32,6 +32,10 @@ def bad_request(request: HttpRequest, exception: Exception) -> HttpResponse:
     if isinstance(exception, TooManyFilesSent):
         words = _("At most %(most)d files can be sent at once. Make a ZIP of them.")
         return _refused(words % {"most": settings.DATA_UPLOAD_MAX_NUMBER_FILES}, HTTPStatus.BAD_REQUEST)
+    if isinstance(exception, TooManyFieldsSent):
+        # Only operators have forms of that size, and their pages are in English.
+        most = settings.DATA_UPLOAD_MAX_NUMBER_FIELDS
+        return _refused(f"A form can send at most {most:,} fields. Go back, and tick or change fewer at once.", HTTPStatus.BAD_REQUEST)
     return defaults.bad_request(request, exception)
 
 

@@ -154,7 +154,7 @@ class Row:
         if is_own_type(self.task.lane.problem_type) and not self._has_given(Verdict.ACCEPTED):
             return "Its judge has accepted nothing yet. Open the problem, and choose Try a solution."
         if self.statement.runs_unit_tests and not self._has_given(Verdict.ACCEPTED):
-            return why_unit_tests_are_unproven(self.statement, self.items, [test.name for test in self.failed_by_model])
+            return why_unit_tests_are_unproven(self.statement, self.items, {test.name: test.message for test in self.failed_by_model})
         program = self.statement.own_program
         if program and not self._has_given(Verdict.ACCEPTED, Verdict.PARTIAL):
             return f"Its {program} has accepted nothing yet, and may not even compile. Put a correct solution into the package and try it."

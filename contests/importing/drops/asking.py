@@ -29,16 +29,16 @@ NEW_PROBLEM, REPLACE = "add a new problem", "replace that problem"
 READ_BY_PUPILS = (Role.GIVEN, Role.STARTER)
 
 
-def with_earlier_answers(drop: Drop, readings: Readings) -> Readings:
+def with_earlier_answers(drop: Drop, readings: Readings, *, on_page: bool = False) -> Readings:
     """Return the readings, in which unit tests ask only what is still open."""
-    candidates = [answered(drop, found, {}) for found in readings.candidates]
+    candidates = [answered(drop, found, {}, on_page=on_page) for found in readings.candidates]
     # Unit tests that replace unit tests need no other reading.
     certain = [found for found in candidates if found.exercise and not found.doubt]
     settled = {key for found in certain for key in found.excludes}
     return Readings([found for found in candidates if found.key not in settled])
 
 
-def answered(drop: Drop, found: Found, answers: Mapping[str, str]) -> Found:
+def answered(drop: Drop, found: Found, answers: Mapping[str, str], *, on_page: bool = False) -> Found:
     """Return a candidate as the answers make it. It has a doubt if a row is still open."""
     exercise = found.exercise
     if exercise is None:
@@ -58,8 +58,8 @@ def answered(drop: Drop, found: Found, answers: Mapping[str, str]) -> Found:
         ]
         hint = f"Problem {problem.slug} {problem.problem.title} has the name that Assize made up for this one."
         rows.insert(0, Row(SAME_NAME, NEW_PROBLEM, [NEW_PROBLEM, REPLACE], True, hint))
-    if drop.asks_again:
-        rows = [replace(row, is_open=True) for row in rows]
+    if drop.asks_again or on_page or any(row.is_open for row in rows):
+        rows = [replace(row, is_open=drop.asks_again or row.is_open or row.is_unconfirmed) for row in rows]
     rows = exercise.answered(rows, {row.name: answers.get(storable(row.name), "") for row in rows})
 
     if rows[0].name == SAME_NAME and rows[0].answer == NEW_PROBLEM and answers:

@@ -61,7 +61,7 @@ def import_problems_of(drop: Drop, upload: Path, *, for_program: bool = False, t
             for imported in drop.candidates.exclude(assignment=None):
                 _prove(imported, for_program=for_program)
         else:
-            asked = with_earlier_answers(drop, readings)
+            asked = with_earlier_answers(drop, readings, on_page=not (for_program or drop.actor))
             _record(drop, _without_old_questions(asked) if for_program else asked, search)
         by_key = {storable(found.key): found for found in readings.candidates}
         while candidate := _next_or_finish(drop):
@@ -187,7 +187,7 @@ def _next_or_finish(drop: Drop) -> DropCandidate | None:
 def _import(drop: Drop, candidate: DropCandidate, found: Found | None, *, asks: bool) -> None:
     try:
         if found and found.exercise:
-            found = answered(drop, found, answers_of(candidate, found.exercise))
+            found = answered(drop, found, answers_of(candidate, found.exercise), on_page=asks and not drop.actor)
             # The answers may not fit together, or another drop has taken the name since.
             was_told = bool(found.fault) and storable(found.fault) == candidate.reason
             if found.doubt and not was_told:

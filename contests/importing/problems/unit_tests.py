@@ -4,28 +4,19 @@ import filecmp
 import re
 import sys
 from collections import defaultdict
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator, Sequence
 from pathlib import Path, PurePosixPath
 
 import msgspec
 
 from contests.importing.formats import Format
 from contests.importing.formats.source import Unconvertible, files_below, listed, natural
-from contests.importing.formats.unit_tests.layout import (
-    LAYOUT_FILE,
-    STARTER_WORD,
-    Layout,
-    has_role,
-    is_role_folder,
-    is_test_file,
-    layout_among,
-)
+from contests.importing.formats.unit_tests.layout import LAYOUT_FILE, Layout, Role, is_role_folder, is_test_file, layout_among, role_by_name
 from contests.importing.formats.unit_tests.modules import Modules, text_of
 from contests.importing.formats.unit_tests.roles import Exercise, Row
 from contests.importing.problems.places import Place, Workspace, by_name
 from contests.importing.problems.unpacking import target_within
 from contests.problems.packages import GENERIC_NAME
-from contests.submissions.sources import MAX_FILES
 from judging.json_documents import read_object
 from runners.agent.rules.findings import warning
 
@@ -88,13 +79,11 @@ def _with_imports(folder: Path, tests_of: dict[Path, list[Path]], files: list[Pa
 def _with_shared(files: dict[str, Path]) -> dict[str, Path]:
     """Add at the top the tests of `solution/` and `starter/`, and the files that both have alike."""
     copies: defaultdict[str, list[Path]] = defaultdict(list)
-    of_starter = set()
     for name, path in files.items():
         folder, _, inside = name.partition("/")
         if inside and is_role_folder(folder):
             copies[inside].append(path)
-            if has_role(folder, STARTER_WORD):
-                of_starter.add(inside)
+    of_starter = {name.partition("/")[2] for name in files if role_by_name(name.partition("/")[0], "") == Role.STARTER}
     shared = {}
     for name, (first, *others) in copies.items():
         is_alike = others and all(filecmp.cmp(first, other, shallow=False) for other in others)
@@ -131,14 +120,12 @@ def read_exercise(place: Place, files: dict[str, Path], workspace: Workspace) ->
     place.add_doubt(place.question)
 
 
-def write_layout(exercise: Exercise, rows: Iterable[Row], folder: Path) -> tuple[str, str]:
+def write_layout(exercise: Exercise, rows: Sequence[Row], folder: Path) -> tuple[str, str]:
     """Keep the answers among an exercise's files. Return what is still to ask, and their fault."""
     open_rows = [row.name for row in rows if row.is_open]
     question = f"Check these rows: {listed(open_rows)}." if open_rows else ""
     try:
         layout = exercise.layout(rows)
-        if len(layout.expected) > MAX_FILES:
-            raise Unconvertible(f"Pupils would write {len(layout.expected)} files, but can send only {MAX_FILES}.")
     except Unconvertible as error:
         return question or "Say what each file is.", " ".join(error.faults)
     (folder / LAYOUT_FILE).write_bytes(msgspec.json.encode(layout))
@@ -187,11 +174,7 @@ def _notes_on_outer_fixtures(exercise: Place) -> Iterator[str]:
             yield f"{name} is left out: only fixtures in the exercise's own folder are used."
 
 
-def _take_from_exercism(
-    exercise: Place,
-    files: dict[str, Path],
-    workspace: Workspace,
-) -> Layout | None:
+def _take_from_exercism(exercise: Place, files: dict[str, Path], workspace: Workspace) -> Layout | None:
     """Add the solution and the statement from Exercism's hidden folders to `files`."""
     paths = [*exercise.folder.glob(".meta/*"), *exercise.folder.glob(".docs/*")]
     paths = [path for path in paths if path.is_file() and target_within(path, exercise.root)]

@@ -17,6 +17,7 @@ from contests.importing.problems.unit_tests import write_layout
 from runners.agent.packages.icpc.package import read_package
 from tests.support.dropping import archive
 from tests.support.foreign_problems import write_files
+from tests.support.unit_test_drops import confirmed_rows
 
 RIGHT = "def double(n):\n    return 2 * n\n"
 WRONG = "def double(n):\n    return 4\n"
@@ -56,8 +57,118 @@ THROUGH_RATES = "from rates import double\n"
 READS = f"{UNITTEST}{BASE}    n = int(open('number.txt').read())"
 READS_OUTPUT = "print(double(3)); self.assertEqual(sys.stdout.getvalue().split(), ['6'])"
 DISCOVERS = "import unittest\nunittest.defaultTestLoader.discover('unit_tests')"
+THREE_TEST = "def test_three():\n    assert double(3) == 6\n"
+WRITES = "def double(n):\n    open('report.txt', 'w').write(str(2 * n))\n"
+NO_WORK = "def double(n):\n    pass\n"
+SKIPS_SLOW = "import pytest\ndef pytest_runtest_setup(item):\n    if 'slow' in item.keywords: pytest.skip()"
+
+
+def with_settings(file, text, named):
+    return Row("pytest", PYTEST + TWO, named=f"no effect: {named}", differs=True, more=((file, text),))
+
+
+def with_conftest(text, named):
+    return Row("pytest", PYTEST + TWO, ("pytest",), named=f"{named} in conftest.py", differs=True, more=(("conftest.py", text),))
+
 
 TABLE = {
+    "output of the teacher's last run": Row(
+        "pytest",
+        f"{IMPORT}def test_report():\n    double(3)\n    assert open('report.txt').read() == '6'",
+        more=(("twice.py", WRITES), ("report.txt", "6")),
+        answers={"report.txt": "not used"},
+        programs=({"twice.py": WRITES}, {"twice.py": NO_WORK}),
+    ),
+    "query that pupils fill in": Row(
+        "pytest",
+        f"{IMPORT}def test_query(): assert open('query.sql').read() == 'SELECT 1'",
+        more=(("twice.py", RIGHT), ("query.sql", "SELECT 1")),
+        answers={"query.sql": "solution"},
+        programs=({"twice.py": RIGHT, "query.sql": "SELECT 1"}, {"twice.py": RIGHT, "query.sql": "SELECT 2"}),
+    ),
+    "solved package with only variables": Row(
+        "pytest",
+        f"from shop import RATE\n{IMPORT}def test_rate(): assert double(RATE) == 6",
+        more=(("twice.py", RIGHT), ("shop/__init__.py", "RATE = 3")),
+        answers={"shop/__init__.py": "solution"},
+        programs=({"twice.py": RIGHT, "shop/__init__.py": "RATE = 3"}, {"twice.py": RIGHT, "shop/__init__.py": "RATE = 0"}),
+    ),
+    "given module that is named like a solution": Row(
+        "pytest",
+        IMPORT + THREE_TEST,
+        more=(("twice.py", f"import model\n{NO_WORK}"), ("model.py", "FACTOR = 2")),
+        programs=({"twice.py": "import model\ndef double(n): return model.FACTOR * n"}, {"twice.py": f"import model\n{WRONG}"}),
+    ),
+    "solved module that is named like a solution": Row(
+        "pytest",
+        IMPORT + THREE_TEST,
+        more=(("twice.py", "from model import double"), ("model.py", RIGHT)),
+        answers={"twice.py": "solution", "model.py": "solution"},
+        programs=tuple({"twice.py": "from model import double", "model.py": text} for text in (RIGHT, WRONG)),
+    ),
+    "given namesake": Row(
+        "pytest",
+        f"from shop.twice import double\n{THREE_TEST}",
+        more=(("shop/twice.py", f"from shared.twice import FACTOR\n{RIGHT}"), ("shared/twice.py", "FACTOR = 2")),
+        answers={"shared/twice.py": "given"},
+        programs=tuple({"shop/twice.py": f"from shared.twice import FACTOR\n{text}"} for text in (RIGHT, WRONG)),
+    ),
+    **{
+        f"data in {folder}": Row(
+            "pytest",
+            f"import os\n{IMPORT}def test_file(): assert double(int(open('short.txt').read())) == int(open({path}).read())",
+            more=(("short.txt", "3"), (f"{folder}/short.txt", "6")),
+        )
+        for folder, path in (("reference", "'reference/short.txt'"), ("data/answers", "os.path.join('data', 'answers', 'short.txt')"))
+    },
+    "syntax error in another file": Row(
+        "unittest",
+        UNITTEST + CASE,
+        more=(("test_bus.py", "import unittest\nclass Bus(unittest.TestCase):\n    def test_bus(self): import bus"),),
+        programs=({"twice.py": RIGHT, "bus.py": "fare = 2"}, {"twice.py": RIGHT, "bus.py": "fare = ???"}),
+    ),
+    "parametrize on a class": Row(
+        "pytest",
+        f"{PYTEST}@pytest.mark.parametrize('n', [2, 3])\nclass TestN:\n    def test_n(self, n): assert double(n) == n + n",
+        ("pytest",),
+    ),
+    "hook that skips": with_conftest(SKIPS_SLOW, "pytest_runtest_setup"),
+    "hook that chooses": with_conftest("def pytest_collection_modifyitems(items): items.pop()", "pytest_collection_modifyitems"),
+    "collect_ignore": with_conftest("collect_ignore = ['test_old.py']", "collect_ignore"),
+    "fixture cache": Row("pytest", PYTEST + TWO.replace("()", "(cache)"), (FIXTURE + "cache", "pytest"), differs=True),
+    "removed assertion": Row(
+        "unittest",
+        UNITTEST + CASE.replace("assertEqual", "assertEquals"),
+        named="assertEquals (write assertEqual)",
+        differs=True,
+    ),
+    "removed name for an old Python": Row(
+        "unittest",
+        f"{UNITTEST}{CASE}    if not hasattr(unittest.TestCase, 'assertRegex'): assertRegex = unittest.TestCase.assertRegexpMatches",
+    ),
+    "makeSuite": Row("unittest", f"{UNITTEST}{CASE}suite = unittest.makeSuite(Case)", named="makeSuite (write", differs=True),
+    "seeking in the buffer": Row(
+        "unittest",
+        f"import sys\n{UNITTEST}{CASE}    def test_printed(self): sys.stdout.seek(0)",
+        named="sys.stdout.seek in test_twice.py",
+        differs=True,
+    ),
+    "buffer under pytest": Row(
+        "unittest",
+        f"import sys, pytest\n{UNITTEST}pytest.raises{CASE}    def test_printed(self): {READS_OUTPUT}",
+        ("pytest",),
+        named="sys.stdout.getvalue in test_twice.py",
+        differs=True,
+    ),
+    "pytest.toml": with_settings("pytest.toml", '[pytest]\nfilterwarnings = [\n  "error",\n]', "filterwarnings"),
+    "settings in a folder": with_settings("more/pytest.ini", "[pytest]\r\npython_files = check_*.py\r\n", "python_files"),
+    "pyproject.toml": with_settings("pyproject.toml", "[tool.pytest.ini_options]\nnorecursedirs = 'old'\n[a]\nb = 1", "norecursedirs."),
+    "unknown option": with_settings("setup.cfg", "[metadata]\nname = a\n[tool:pytest]\naddopts = --runxfail", "addopts."),
+    "harmless settings": Row(
+        "pytest",
+        IMPORT + THREE_TEST,
+        more=(("pyproject.toml", "[project]\nname = 'a'\n[tool.pytest.ini_options]\naddopts = '-ra -q --tb=short'\npythonpath = ['.']"),),
+    ),
     "solved module": Row(
         "unittest",
         UNITTEST + CASE,
@@ -240,8 +351,7 @@ TABLE = {
 def package_of(folder, files, answers=None):
     with Search().readings_of(io.BytesIO(archive(files)), name="week.zip") as found:
         (chosen,) = found.best()
-        rows = chosen.exercise.answered(chosen.exercise.rows, answers or {})
-        write_layout(chosen.exercise, rows, chosen.folder)
+        assert write_layout(chosen.exercise, confirmed_rows(chosen.exercise, answers), chosen.folder)[1] == ""
         notes = [*chosen.notes, *convert(chosen.folder, folder / "package")]
     return read_package(folder / "package"), "\n".join(notes)
 
@@ -287,11 +397,13 @@ def test_the_same_tests_pass_or_the_drop_names_the_difference(tmp_path, row):
     assert package.cases[0].flags == row.needs
     assert all(words in notes for words in (row.named, *row.needs))
     if row.differs:
-        assert row.needs or re.search(f"warning: .*{row.named}", notes)
+        assert not row.named or re.search(f"warning: .*{re.escape(row.named)}", notes)
         return
     assert "warning" not in notes
     for program in row.programs:
-        at_home = passed_at_home(row.runner, write_files(tmp_path / "home", files | program))
+        shutil.rmtree(tmp_path / "home", ignore_errors=True)
+        kept = {name: text for name, text in files.items() if (row.answers or {}).get(name) != "not used"}
+        at_home = passed_at_home(row.runner, write_files(tmp_path / "home", kept | program))
         assert all(at_home.values()) == (program is row.programs[0])
         assert passed_here(package, program) == at_home
 

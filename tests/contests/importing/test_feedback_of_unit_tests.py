@@ -106,8 +106,8 @@ def test_a_package_that_does_not_ask_is_judged_and_shown_as_before(add):
     assert "Printed:" not in school.page()
 
 
-def test_the_form_asks_for_each_file_and_each_is_compiled(add):
-    school = add(files=("taxi.py", "bus.py"))
+def test_the_form_asks_for_each_file_and_a_package_of_0_9_0_still_compiles_each(add):
+    school = add(files=("taxi.py", "bus.py"), compiles_first=True)
 
     refused = words(send_files(school, {"taxi.py": RIGHT}))
     assert "Missing: bus.py" in refused

@@ -128,3 +128,19 @@ def test_a_teacher_says_what_each_file_of_her_unit_tests_is(visit, log_in, shoot
         # The question's style must not reach the tables of the pages that take a drop.
         page.goto(page.url.partition("/cup/")[0] + "/cup/problems/")
         assert page.locator("table.az-rows").evaluate("table => getComputedStyle(table).display") == "table"
+
+
+def test_a_course_with_more_rows_than_a_form_can_send_is_answered(visit, log_in):
+    ActivityFactory(slug="cup", opens_at=timezone.now() + timedelta(days=1))
+    page = visit(LAPTOP)
+    log_in(page, "/admin/contest/cup/")
+    files = {"test_taxi.py": "from taxi import fare\ndef test_fare():\n    assert fare(2) == 6\n"}
+    files |= {f"scan{number}.dat": "7" for number in range(1100)}
+
+    page.locator("[name=package]").set_input_files(zipped("taxi.zip", files))
+    finish_import(page)
+    page.locator("[data-rows-of] label", has_text="scan1099.dat").locator("select").select_option("given")
+    page.get_by_role("button", name="Import the ticked problems").click()
+    finish_import(page)
+
+    assert "Each submission is tested with your own: scan1099.dat, test_taxi.py." in present_version(Assignment.objects.get()).origin.notes

@@ -102,3 +102,25 @@ def test_a_lacking_library_gives_no_verdict(course):
     course.runner.wait_for(lambda: "that-needs-almanac ended with 1" in course.runner.log)
     assert "Its tests need almanac" in words(course.jury.get(PROBLEMS))
     assert not Job.objects.filter(state="completed").exists()
+
+
+def test_a_syntax_error_costs_only_the_tests_of_its_file(course):
+    files = {"test_leap.py": TESTS, "test_bus.py": "import bus\ndef test_fare(): assert bus.fare == 2", "bus.py": "fare = ???"}
+    drop_from_page(course.jury, course.contest, {name: text.encode() for name, text in files.items()})
+    run_tasks()
+    confirm(course.jury, course.contest)
+    course.wait_for_trial()
+
+    sent = [SimpleUploadedFile("leap.py", MODEL.encode()), SimpleUploadedFile("bus.py", b"fare = ???")]
+    course.send("", file=sent, language="python3")
+
+    assert course.outcome() == "Partial"
+    assert course.cell() == (3, False)
+    assert 'File "bus.py", line 1 fare = ??? ^ SyntaxError' in course.page()
+
+
+def test_a_model_that_cannot_be_imported_does_not_blame_the_order_of_the_tests(course):
+    problems = course.drop_files({"test_leap.py": TESTS, "leap.py": MODEL.replace("is_leap", "leap")})
+
+    assert "it fails test_usual_year" in problems
+    assert "Each test runs alone" not in problems

@@ -10,10 +10,11 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.utils import timezone
 
 from contests.importing.problems.adding import State, drop
+from contests.importing.problems.finding import Search
 from contests.models import Assignment, Drop, DropCandidate
 from judging.files.blobs import open_file
 from judging.models import present_version
-from tests.support.dropping import archive, problem
+from tests.support.dropping import archive, confirm, drop_from_page, problem
 from tests.support.own_types import Course
 from tests.support.reading import attributes, words
 from tests.support.tasks import run_tasks
@@ -92,6 +93,51 @@ def test_the_page_has_a_row_for_each_file_and_takes_the_answers(teacher):
 
     assert teacher.asked() == []
     assert (teacher.layout()["expected"], teacher.layout()["given"]) == (["twice.py"], {"maths.py": "maths.py"})
+
+
+REPORT = {"test_twice.py": TESTS + "    assert open('report.txt').read()", "twice.py": RIGHT, "report.txt": "6"}
+UNASKED = "nobody was asked. If pupils or their programs write one, it must not be given: report.txt."
+
+
+def test_the_page_asks_before_it_gives_a_file(teacher):
+    drop_from_page(teacher.jury, teacher.contest, {"week.zip": archive(REPORT)})
+    run_tasks()
+
+    assert "report.txt If pupils or their programs write it, do not give it." in words(teacher.jury.get(PROBLEMS))
+    assert not teacher.problems()
+    assert "nobody was asked" not in words(confirm(teacher.jury, teacher.contest))
+    assert teacher.layout()["given"] == {"report.txt": "report.txt"}
+
+
+def test_a_script_still_gets_no_question_but_a_warning_until_somebody_has_answered(teacher):
+    for files, fields in ((REPORT, {}), (REPORT | {"README.md": "Double it."}, {"replaces": "A"})):
+        assert teacher.send_zip(files, **fields) == []
+        assert [UNASKED in warning for warning in teacher.candidates[0]["warnings"]] == [True]
+
+    teacher.act("replace", package=SimpleUploadedFile("week.zip", archive(REPORT)), reason="Again", background="1")
+    run_tasks()
+    assert "Check these rows: report.txt." in words(teacher.jury.get(f"{PROBLEMS}A/"))
+    assert open_rows(teacher.send_zip(REPORT, replaces="A", askAgain="true")).keys() == {"twice.py", "report.txt"}
+    teacher.answer()
+    assert not teacher.candidates[0].get("warnings")
+    assert teacher.send_zip(REPORT | {"README.md": "Twice."}, replaces="A") == []
+    assert not teacher.candidates[0].get("warnings")
+
+
+def test_the_command_and_a_search_give_the_file_with_a_warning(teacher):
+    assert [found.fault for found in Search().problems_in(io.BytesIO(archive(REPORT)), name="week.zip")] == [""]
+    assert [one.state for one in drop(teacher.contest, io.BytesIO(archive(REPORT)), name="week.zip")] == [State.ADDED]
+
+    assert UNASKED in words(teacher.jury.get(PROBLEMS))
+
+
+def test_a_form_with_too_many_fields_is_refused_with_the_limit(teacher):
+    teacher.send_zip(PROJECT)
+    [address] = attributes(teacher.jury.get(PROBLEMS), "[data-guesses]", "action")
+
+    answer = teacher.jury.post(address, {f"row-0-{at}": "given" for at in range(1001)})
+
+    assert (answer.status_code, "at most 1,000 fields" in words(answer)) == (400, True)
 
 
 def test_a_script_that_knows_no_rows_confirms_our_reading(teacher):

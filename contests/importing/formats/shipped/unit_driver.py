@@ -51,8 +51,9 @@ def place_files(settings: dict[str, Any]) -> list[str]:
         if not replaces_module and path.name not in settings["ignored"]:
             files[name] = path
     for name in settings["expected"]:
-        # A browser sends files without their folders.
-        if found := submitted.get(name) or submitted.get(Path(name).name):
+        # A browser sends files without their folders, and Windows ignores capitals.
+        alike = [path for path in submitted.values() if path.name.lower() == Path(name).name.lower()]
+        if found := submitted.get(name) or submitted.get(Path(name).name) or min(alike, default=None):
             files[name] = found
     files.update({name: TESTS / name for name in settings["included"]})
     for name, path in files.items():
@@ -97,8 +98,7 @@ def add_stand_ins(*, needs_pytest: bool) -> None:
     utils = "gradescope_utils.autograder_utils"
     decorators = {name: getattr(Marks(), name) for name in DECORATORS.split()}
     add_module(f"{utils}.decorators", **decorators)
-    add_module(f"{utils}.files", check_submitted_files=check_submitted_files)
-    add_module(f"{utils}.files", SUBMISSION_BASE=str(WORK))
+    add_module(f"{utils}.files", check_submitted_files=check_submitted_files, SUBMISSION_BASE=str(WORK))
     add_module(f"{utils}.json_test_runner", JSONTestRunner=None)
     add_module("unittest", main=do_nothing)
     if needs_pytest:

@@ -10,7 +10,6 @@ from pathlib import Path
 
 from contests.importing.formats.source import Source, Unconvertible, listed
 from contests.importing.formats.unit_tests.collecting import (
-    SKIPS_IF,
     UnitTest,
     is_never_collected,
     is_switched_off,
@@ -18,13 +17,7 @@ from contests.importing.formats.unit_tests.collecting import (
     only_serving,
     tests_in,
 )
-from contests.importing.formats.unit_tests.layout import (
-    SOLUTION_WORD,
-    Layout,
-    has_role,
-    is_test_file,
-    lies_apart,
-)
+from contests.importing.formats.unit_tests.layout import SOLUTION_WORD, Layout, has_role, is_test_file, lies_apart
 from contests.importing.formats.unit_tests.modules import Import, Modules, last_name, text_of
 
 MAX_WEIGHT = 1e9
@@ -32,23 +25,36 @@ MAX_NAMED = 100
 HIDES_ALL = re.compile(r"""\bvisibility\s*=\s*["'](?:hidden|after_)""")
 POINTS_WORD = re.compile(r"(?i)point|score|weight|grade|credit|worth|^(?:pts?|marks)$")
 TAKES_OTHER_NUMBER = re.compile(r"(?i)time|limit|number|order|repeat|flaky|retr|seed|task|level|step|part|skip|cache|example|^tags$")
-PYTEST_FILES = ("pytest.ini", "pyproject.toml", "setup.cfg", "tox.ini")
-PYTEST_SETTING = re.compile(r"(?m)^(\w+) *=(.*(?:\n[ \t]+.*)*)")
+PYTEST_FILE = re.compile(r"pytest\.(?:ini|toml)|pyproject\.toml|setup\.cfg|tox\.ini")
+PYTEST_SECTION = re.compile(r"(?ms)^\[(?:tool[.:])?pytest[\w.]*\](.*?)(?=^\[|\Z)")
+PYTEST_SETTING = re.compile(r"(?m)^(\w+) *[=:](.*(?:\n[ \t]+.*)*)")
+ONLY_FOR_REPORT = re.compile(r"minversion|markers|cache_dir|(?:console|log|junit|verbosity)_\w+")
 CHANGES_RESULTS = {
     "python_functions": r"\b(?!test_?\b)\w",
     "python_classes": r"\b(?!Test\b)\w",
-    "usefixtures": r"\w",
+    "testpaths": r"\b(?!tests?\b)\w",
+    "pythonpath": r"\b(?!src\b|lib\b)\w",
     "filterwarnings": r"\berror\b",
-    "timeout": r"\d",
-    "addopts": r"(?<![\w-])-(?:[kmW]|-timeout|-ignore|-deselect|-doctest)",
+    "addopts": r"(?<![\w-])-(?![vqsxl]+\b|r\w|-(?:verbose|quiet|strict|tb|color|cov|durations|maxfail))",
 }
-"""Many courses only repeat pytest's defaults."""
+"""Many courses only repeat pytest's defaults. Any other setting can change results with any value."""
 
+REMOVED_NAMES = """
+    assertEquals:assertEqual assertNotEquals:assertNotEqual assertAlmostEquals:assertAlmostEqual assertNotAlmostEquals:assertNotAlmostEqual
+    assert_:assertTrue failUnless:assertTrue failIf:assertFalse failUnlessEqual:assertEqual failIfEqual:assertNotEqual
+    failUnlessAlmostEqual:assertAlmostEqual failIfAlmostEqual:assertNotAlmostEqual failUnlessRaises:assertRaises
+    assertRegexpMatches:assertRegex assertNotRegexpMatches:assertNotRegex assertRaisesRegexp:assertRaisesRegex
+    assertDictContainsSubset:assertEqual makeSuite:TestLoader().loadTestsFromTestCase findTestCases:TestLoader().loadTestsFromModule
+"""
 NO_TESTS = "These do not count, since they are switched off, or only serve other tests"
 NOT_COLLECTED = "These tests are left out, since pytest takes no class with a constructor"
 NOT_FOR_UNITTEST = "These tests are left out, since unittest runs only a TestCase. To count them, add import pytest to their file"
-LOAD_TESTS = "load_tests is ignored: tests that it leaves out count, and those that it adds do not. It is in"
+LOAD_TESTS = "load_tests is ignored: tests that it leaves out count, and those that it adds do not"
 UNREAD_SETTINGS = "pytest's settings are not read, so these have no effect"
+HOOKS = "pytest's hooks and collect_ignore do not choose the tests here. One that they skip or leave out still counts"
+OUTSIDE = "The tests will not find these, which lie outside the problem's folder. Move them into it"
+BUFFER = "sys.stdout is not a buffer here, so right programs fail. Use contextlib.redirect_stdout in place of these"
+REMOVED = "Python 3.12 or 3.13 has removed these names, so right programs fail on such a runner"
 SKIPPED = "These tests are left out, since they are skipped or expected to fail"
 HIDDEN = "These hidden tests are left out"
 LEADERBOARD = "These tests are left out, since they are for a leaderboard"
@@ -59,7 +65,7 @@ UNREAD_POINTS = "Only @weight gives points. Those of these tests are not read"
 DEPENDENT = "Each test runs alone, so these count even if a test fails that they depend on"
 NO_ASSERTION = "These tests assert nothing, so wrong programs pass them"
 CAUGHT_ASSERTION = "These tests catch their own failed assertion, so wrong programs can pass them"
-ABSOLUTE_PATH = "There is no folder /autograder here. Name the files without it in"
+ABSOLUTE_PATH = "There is no folder /autograder here. Name the files without it"
 LOST_POINTS = {
     PARTIAL: "partial credit",
     UNKNOWN_WEIGHT: "weight",
@@ -90,20 +96,10 @@ def tested_names(modules: Modules, layout: Layout) -> set[str]:
     return {name for name in wanted if name.isidentifier() and not name.startswith("__")}
 
 
-def is_solution(name: str, modules: Modules, layout: Layout) -> bool:
-    """Return True also for any module that defines all that the tests take from pupils' files."""
-    if name in layout.tests:
-        return False
-    wanted = tested_names(modules, layout)
-    defined = modules.defined_in(name)
-    return name in layout.model.values() or bool(wanted - {"main"} and wanted <= defined)
-
-
 def hidden_tests(modules: Modules, layout: Layout) -> list[UnitTest]:
     script = modules.files.get("run_tests.py")
     by_default = bool(script and HIDES_ALL.search(text_of(script)))
-    tests = [test for test, reason in _with_reasons(modules, layout).items() if not reason]
-    return [test for test in tests if test.is_hidden(by_default=by_default)]
+    return [test for test, reason in _with_reasons(modules, layout).items() if not reason and test.is_hidden(by_default=by_default)]
 
 
 def _with_reasons(modules: Modules, layout: Layout) -> dict[UnitTest, str]:
@@ -149,18 +145,14 @@ def _why_left_out(test: UnitTest) -> str:
 def chosen_tests(modules: Modules, layout: Layout, source: Source) -> list[UnitTest]:
     """Return the tests that are judged, and name the others."""
     why_left_out = _with_reasons(modules, layout)
-    found = list(why_left_out)
     hidden = set() if layout.takes_hidden else set(hidden_tests(modules, layout))
-    chosen = []
+    chosen = [test for test, reason in why_left_out.items() if not (reason or test in hidden)]
     left_out: defaultdict[str, list[str]] = defaultdict(list)
-    for test in found:
-        reason = HIDDEN if test in hidden else why_left_out[test]
-        if reason:
+    for test in why_left_out:
+        if reason := HIDDEN if test in hidden else why_left_out[test]:
             # A method of the same name can count in another class.
             left_out[reason].append(test.local_id if reason == NO_TESTS else test.function.name)
-        else:
-            chosen.append(test)
-    for name in _tests_not_found(modules, layout, found):
+    for name in _tests_not_found(modules, layout, list(why_left_out)):
         left_out[NOT_FOUND].append(name)
     for reason, names in left_out.items():
         if reason in LOST_POINTS:
@@ -172,7 +164,6 @@ def chosen_tests(modules: Modules, layout: Layout, source: Source) -> list[UnitT
         raise Unconvertible(" ".join(["It has no test to judge.", *reasons]))
     source.count_tests(len(chosen))
     _warn_of_doubtful_tests(chosen, source)
-    _warn_of_ignored_settings(modules, layout, source)
     return chosen
 
 
@@ -199,15 +190,27 @@ def _differing_tests(modules: Modules, file: str, found: list[UnitTest]) -> list
     return []
 
 
-def _warn_of_ignored_settings(modules: Modules, layout: Layout, source: Source) -> None:
-    for name in code_of_tests(modules, layout)[0]:
-        if any(getattr(line, "name", "") == "load_tests" for line in modules.tree(name).body):
-            source.warn("load_tests", LOAD_TESTS, [name])
-    texts = [text_of(modules.files[name]) for name in PYTEST_FILES if name in modules.files]
-    about_pytest = [text for text in texts if "pytest" in text]
-    stated = [pair for text in about_pytest for pair in PYTEST_SETTING.findall(text)]
-    settings = [key for key, value in stated if key in CHANGES_RESULTS and re.search(CHANGES_RESULTS[key], value)]
-    if settings:
+def warn_of_differences(modules: Modules, code: list[str], source: Source, *, uses_pytest: bool) -> None:
+    """Name what works at home, but not here or not on every runner."""
+    texts = {name: text_of(modules.files[name]) for name in code}
+    # Of unittest's option `buffer`, the driver has only `getvalue`, and only without pytest.
+    methods = "seek|truncate|read|tell|getvalue" if uses_pytest else "seek|truncate|read|tell"
+    inside = "|".join({re.escape(part) for name in modules.files for part in Path(name).parts})
+    for kind, advice, pattern in (
+        ("outer files", OUTSIDE, rf"""(?<=["'])(?:\.\./)+(?!(?:{inside})(?![\w.-]))\w[\w.-]*"""),
+        ("load_tests", LOAD_TESTS, r"(?m)^def (load_tests)\b"),
+        ("hooks", HOOKS, r"(?<=def )pytest_(?!generate_tests)\w+|\bcollect_ignore\w*"),
+        ("absolute path", ABSOLUTE_PATH, r"/autograder/(?:submission|source)"),
+        ("buffered output", BUFFER, rf"(?s)\A(?!.*StringIO).*?(sys\.std(?:out|err)\.(?:{methods}))\("),
+    ):
+        if places := sorted({f"{word} in {name}" for name, text in texts.items() for word in re.findall(pattern, text)}):
+            source.warn(kind, advice, detail=listed(places))
+    called = {word for text in texts.values() for word in re.findall(r"\b\w+(?=\()", text)}
+    if removed := [f"{old} (write {new})" for old, new in re.findall(r"(\w+):(\S+)", REMOVED_NAMES) if old in called]:
+        source.warn("removed names", REMOVED, detail=listed(removed, MAX_NAMED))
+    files = [text_of(path) for path in modules.files.values() if PYTEST_FILE.fullmatch(path.name)]
+    stated = [pair for text in files for section in PYTEST_SECTION.findall(text) for pair in PYTEST_SETTING.findall(section)]
+    if settings := [key for key, value in stated if not ONLY_FOR_REPORT.fullmatch(key) and re.search(CHANGES_RESULTS.get(key, ""), value)]:
         source.warn("pytest's settings", UNREAD_SETTINGS, detail=listed(settings))
 
 
@@ -236,9 +239,5 @@ def _warn_of_doubtful_tests(tests: list[UnitTest], source: Source) -> None:
             doubts["caught assertion", CAUGHT_ASSERTION].append(test.function.name)
     for (kind, text), names in doubts.items():
         source.warn(kind, text, detail=listed(names))
-    names = [test.function.name for test in tests if SKIPS_IF.keys() & test.marks.keys()]
-    if names:
+    if names := [test.function.name for test in tests if test.can_be_skipped]:
         source.notes.append(f"These tests fail whenever they are skipped: {listed(names)}.")
-    for file in sorted({test.file for test in tests}):
-        if re.search("/autograder/(?:submission|source)", text_of(source.file(file))):
-            source.warn("absolute path", ABSOLUTE_PATH, [file])

@@ -57,14 +57,13 @@ class UnitTest:
         marks: list[ast.expr] = []
         for scope in (*self.scopes[:-1], *reversed(self.ancestors)):
             marks += getattr(scope, "decorator_list", [])
-            if shared := _assigned(scope).get("pytestmark"):
+            if shared := _reading(scope).assigned.get("pytestmark"):
                 marks += getattr(shared, "elts", [shared])
         module = self.scopes[0]
         # Gradescope reads no weight of a class.
         marks = [mark for mark in marks if _original_name(mark, module) != "weight"]
         marks += self.function.decorator_list
-        aliases = _assigned(module)
-        marks = [aliases.get(getattr(mark, "id", ""), mark) for mark in marks]
+        marks = [_reading(module).assigned.get(getattr(mark, "id", ""), mark) for mark in marks]
         return [(_original_name(mark, module), mark) for mark in marks]
 
     @cached_property
@@ -75,22 +74,20 @@ class UnitTest:
     @property
     def is_skipped(self) -> bool:
         """True if the teacher skips it for every submission."""
-        for mark, skips in SKIPS_IF.items():
-            match self.marks.get(mark):
-                case [ast.Constant(bool(condition)), *_] if condition is skips:
-                    return True
-        names = set(self.marks)
-        statements = [*self.scopes[0].body, *self.function.body]
-        for name, member in _members(self.ancestors).items():
-            if name in PREPARATIONS:
-                statements += member.body
-        for statement in statements:
-            match statement:
-                case ast.Expr(ast.Call(ast.Attribute(ast.Name("self" | "pytest"), name))):
-                    names.add(name)
-                case ast.Raise(ast.expr() as error):
-                    names.add(last_name(error))
-        return bool(SKIPS & names)
+        if any(getattr(self.marks[mark][0], "value", None) is skips for mark, skips in SKIPS_IF.items() if self.marks.get(mark)):
+            return True
+        members = _members(self.ancestors)
+        functions = [self.function, *(members[name] for name in PREPARATIONS if name in members)]
+        is_skipped_by_code = _reading(self.scopes[0]).skips or any(_skips(one.body) for one in functions)
+        return is_skipped_by_code or not SKIPS.isdisjoint(self.marks)
+
+    @property
+    def can_be_skipped(self) -> bool:
+        """True if it or one of its parameters has a condition for skipping."""
+        rows = [_arguments(mark)[1] for _, mark in self.decorators if parameter_names(mark)]
+        rows = [_reading(self.scopes[0]).assigned.get(getattr(one, "id", ""), one) for one in rows]
+        names = {*self.marks, *(last_name(node) for one in rows for node in ast.walk(one))}
+        return not names.isdisjoint(SKIPS_IF)
 
     @property
     def can_be_called(self) -> bool:
@@ -148,33 +145,62 @@ class UnitTest:
         """NaN if only running the file would tell it."""
         if not self.marks.get("weight"):
             return None
-        constants = _assigned(self.scopes[0]) | _assigned(self.scopes[-1])
+        constants = ChainMap(_reading(self.scopes[-1]).assigned, _reading(self.scopes[0]).assigned)
         try:
             return _number(self.marks["weight"][0], constants)
         except (ArithmeticError, RecursionError):
             return math.nan
 
 
+class _Reading:
+    """What the lines of a module or a class say. `assigned` has the variables that get a value only once."""
+
+    def __init__(self, scope: Scope) -> None:
+        self.members = {line.name: line for line in scope.body if isinstance(line, DEFINITIONS)}
+        self.skips = _skips(scope.body)
+        self.assigned: dict[str, ast.expr] = {}
+        self.aliases: dict[str, str] = {}
+        self.deleted: set[str] = set()
+        self.switched_off: set[str] = set()
+        for line in scope.body:
+            match line:
+                case ast.ImportFrom(_, names):
+                    self.aliases |= {one.asname: one.name for one in names if one.asname}
+                case ast.Delete(targets):
+                    self.deleted.update(map(last_name, targets))
+                case ast.Assign([ast.Attribute(owner, "__test__")], ast.Constant(False)):
+                    self.switched_off.add(last_name(owner))
+                case ast.Assign([ast.Name(name)], value) | ast.AugAssign(ast.Name(name), _, value):
+                    self.assigned[name] = ast.Constant(...) if name in self.assigned else value
+                    if isinstance(value, ast.Name | ast.Attribute):
+                        self.aliases.setdefault(name, last_name(value))
+
+
+def _reading(scope: Scope) -> _Reading:
+    """The node keeps it, because each of a scope's thousands of tests asks."""
+    return vars(scope).get("reading") or vars(scope).setdefault("reading", _Reading(scope))
+
+
+def _skips(lines: list[ast.stmt]) -> bool:
+    for line in lines:
+        match line:
+            case ast.Expr(ast.Call(ast.Attribute(ast.Name("self" | "pytest")) as cause)) | ast.Raise(ast.expr() as cause):
+                if last_name(cause) in SKIPS:
+                    return True
+    return False
+
+
 def parameter_names(mark: ast.expr) -> list[str]:
     """Return the arguments that a `parametrize` gives, if they can be read."""
     match mark:
-        case ast.Call(args=[ast.Constant(str(names)), _, *_]) if last_name(mark) == "parametrize":
-            return names.replace(",", " ").split()
-        case ast.Call(args=[ast.Tuple(names) | ast.List(names), _, *_]) if last_name(mark) == "parametrize":
-            return [text for name in names for text in strings_in(name)]
+        case ast.Call(args=[ast.Constant() | ast.Tuple() | ast.List() as names, _, *_]) if last_name(mark) == "parametrize":
+            return " ".join(strings_in(names)).replace(",", " ").split()
     return []
 
 
 def _original_name(node: ast.expr, module: Scope) -> str:
     """Return `weight` also for `pts`, after `import weight as pts` or `pts = weight`."""
-    name = last_name(node)
-    for line in module.body:
-        match line:
-            case ast.ImportFrom(_, aliases):
-                name = next((one.name for one in aliases if one.asname == name), name)
-            case ast.Assign([ast.Name(alias)], ast.Name() | ast.Attribute() as value) if alias == name:
-                return last_name(value)
-    return name
+    return _reading(module).aliases.get(last_name(node), last_name(node))
 
 
 def _asserts(line: ast.stmt) -> bool:
@@ -189,25 +215,11 @@ def _asserts(line: ast.stmt) -> bool:
 
 
 def _catches_assertion(handler: ast.ExceptHandler) -> bool:
-    if handler.type is None:
-        return True
-    return not CATCHES_ASSERTION.isdisjoint(map(last_name, ast.walk(handler.type)))
+    return handler.type is None or not CATCHES_ASSERTION.isdisjoint(map(last_name, ast.walk(handler.type)))
 
 
 def _arguments(mark: ast.expr) -> list[ast.expr]:
-    if isinstance(mark, ast.Call):
-        return [*mark.args, *(keyword.value for keyword in mark.keywords)]
-    return []
-
-
-def _assigned(scope: Scope) -> dict[str, ast.expr]:
-    """Return the variables that get a value only once."""
-    values: dict[str, ast.expr] = {}
-    for line in scope.body:
-        match line:
-            case ast.Assign([ast.Name(name)], value) | ast.AugAssign(ast.Name(name), _, value):
-                values[name] = ast.Constant(...) if name in values else value
-    return values
+    return [*mark.args, *(keyword.value for keyword in mark.keywords)] if isinstance(mark, ast.Call) else []
 
 
 def _number(node: ast.expr, constants: Mapping[str, ast.expr]) -> float:
@@ -228,26 +240,21 @@ def tests_in(file: str, trees: Trees) -> list[UnitTest]:
     return list(_tests_below(file, (trees[file],), classes))
 
 
-def _tests_below(
-    file: str,
-    scopes: tuple[Scope, ...],
-    classes: Mapping[str, ast.ClassDef],
-) -> Iterator[UnitTest]:
+def _tests_below(file: str, scopes: tuple[Scope, ...], classes: Mapping[str, ast.ClassDef]) -> Iterator[UnitTest]:
     scope = scopes[-1]
     ancestors, base = _ancestors(scope, scopes[0], classes)
     if isinstance(scope, ast.ClassDef) and not (base or scope.name.startswith("Test")):
         return
     for member in _members(ancestors).values():
         if isinstance(member, ast.ClassDef):
-            if member in scope.body and not base:
+            if _reading(scope).members.get(member.name) is member and not base:
                 yield from _tests_below(file, (*scopes, member), classes)
         elif _is_named_as_test(member):
             yield UnitTest(file, scopes, member, base, tuple(ancestors))
 
 
-def _members(ancestors: Sequence[Scope]) -> dict[str, Function | ast.ClassDef]:
-    lines = [line for ancestor in reversed(ancestors) for line in ancestor.body]
-    return {line.name: line for line in lines if isinstance(line, DEFINITIONS)}
+def _members(ancestors: Sequence[Scope]) -> Mapping[str, Function | ast.ClassDef]:
+    return ChainMap(*(_reading(ancestor).members for ancestor in ancestors))
 
 
 def _ancestors(scope: Scope, module: Scope, classes: Mapping[str, ast.ClassDef]) -> tuple[list[Scope], str]:
@@ -266,15 +273,12 @@ def _ancestors(scope: Scope, module: Scope, classes: Mapping[str, ast.ClassDef])
 def is_switched_off(test: UnitTest) -> bool:
     """Return True if the loaded file does not have it any more, or tells pytest that it is none."""
     names = test.local_id.split("::")
-    for line in test.scopes[0].body:
-        match line:
-            case ast.Delete(targets) if any(last_name(one) == names[0] for one in targets):
-                return True
-            case ast.Assign([ast.Attribute(owner, "__test__")], ast.Constant(False)) if last_name(owner) in names:
-                return True
+    module = _reading(test.scopes[0])
+    if names[0] in module.deleted or not module.switched_off.isdisjoint(names):
+        return True
     # unittest does not know `__test__`, so a base must not switch off the classes that use it.
     inherited = test.ancestors[:1] if test.base else test.ancestors
-    settings = ChainMap(*map(_assigned, [*inherited, *reversed(test.scopes)]))
+    settings = ChainMap(*(_reading(scope).assigned for scope in (*inherited, *reversed(test.scopes))))
     replacement = settings.get(test.function.name)
     is_replaced = isinstance(replacement, ast.Constant) and replacement.value is None
     return is_replaced or getattr(settings.get("__test__"), "value", True) is False
@@ -283,6 +287,7 @@ def is_switched_off(test: UnitTest) -> bool:
 def only_serving(tests: list[UnitTest], trees: Trees) -> set[UnitTest]:
     """Return those that are named like tests, but are bases and helpers of the real ones."""
     bases = {scope for test in tests for scope in test.ancestors[1:]}
+    abstract = set(filter(_is_abstract, bases))
     of_unittest = [test for test in tests if test.base]
     mixins = {scope for test in of_unittest for scope in test.ancestors[1:]}
     nodes = [node for tree in trees.values() for node in ast.walk(tree)]
@@ -290,20 +295,14 @@ def only_serving(tests: list[UnitTest], trees: Trees) -> set[UnitTest]:
     serving = set()
     for test in tests:
         scope = test.scopes[-1]
-        if isinstance(scope, ast.Module):
-            is_helper = test.function.name in calls and test.function.args.args and not test.marks
-            # pytest would take its arguments for fixtures.
-            serves = bool(is_helper) and any(one.base for one in tests)
-        elif scope in mixins and not test.base:
-            serves = True
-        else:
-            serves = scope in bases and _is_abstract(scope)
-        if serves:
+        # pytest would take a helper's arguments for fixtures.
+        is_helper = isinstance(scope, ast.Module) and test.function.name in calls and test.function.args.args and not test.marks
+        if (is_helper and of_unittest) or (scope in mixins and not test.base) or scope in abstract:
             serving.add(test)
     return serving
 
 
-def _is_abstract(scope: ast.ClassDef) -> bool:
+def _is_abstract(scope: Scope) -> bool:
     """A base can also skip its own tests while it prepares them."""
     others = [line for line in scope.body if not getattr(line, "name", "").startswith("test")]
     names = {last_name(node) for line in others for node in ast.walk(line)}

@@ -56,6 +56,8 @@ class Layout:
     downloads: list[str] = field(default_factory=list)
     takes_hidden: bool = True
     hidden: Hidden | None = None
+    unconfirmed: list[str] = field(default_factory=list)
+    """The files that were given because a script could not be asked."""
 
     def answers(self) -> dict[str, str]:
         """Return what it says of each file, and of hidden tests."""
@@ -66,7 +68,7 @@ class Layout:
             Role.SOLUTION: self.model.values(),
             Role.STARTER: self.starter.values(),
         }
-        answers: dict[str, str] = {name: role for role, names in files.items() for name in names}
+        answers: dict[str, str] = {name: role for role, names in files.items() for name in names if name not in self.unconfirmed}
         hidden = self.hidden if self.takes_hidden else Hidden.LEFT_OUT
         if hidden:
             answers[HIDDEN_TESTS] = hidden

@@ -7,12 +7,7 @@ from collections.abc import Iterator, Mapping
 
 from contests.importing.formats.shipped.unit_driver import DECORATORS
 from contests.importing.formats.shipped.unit_validator import FIXTURE
-from contests.importing.formats.unit_tests.collecting import (
-    Function,
-    Trees,
-    UnitTest,
-    parameter_names,
-)
+from contests.importing.formats.unit_tests.collecting import Function, Trees, UnitTest, parameter_names
 from contests.importing.formats.unit_tests.layout import STAND_INS
 from contests.importing.formats.unit_tests.modules import FUNCTIONS, Import, last_name, strings_in
 
@@ -24,21 +19,16 @@ PARTS_THAT_CAN_LACK = """
 """Systems ship these apart from Python, or only some versions of Python have them."""
 
 BUILT_IN_FIXTURES = """
-    cache capfd capfdbinary caplog capsys capsysbinary doctest_namespace monkeypatch pytestconfig
-    record_property record_testsuite_property recwarn request tmp_path tmp_path_factory tmpdir
-    tmpdir_factory
+    capfd capfdbinary caplog capsys capsysbinary doctest_namespace monkeypatch pytestconfig record_property
+    record_testsuite_property recwarn request tmp_path tmp_path_factory tmpdir tmpdir_factory
 """
 PLUGINS_OF_FIXTURES = {"mocker": "pytest_mock", "benchmark": "pytest_benchmark"}
-PLUGINS_OF_MARKS = {
+PLUGINS_OF_MARKS = {name: f"pytest_{name}" for name in ("asyncio", "repeat", "timeout", "trio")} | {
     "anyio": "anyio",
-    "asyncio": "pytest_asyncio",
     "django_db": "pytest_django",
     "flaky": "pytest_rerunfailures",
     "freeze_time": "pytest_freezer",
     "limit_memory": "pytest_memray",
-    "repeat": "pytest_repeat",
-    "timeout": "pytest_timeout",
-    "trio": "pytest_trio",
 }
 """Without its plugin, pytest ignores a mark."""
 
@@ -48,13 +38,17 @@ SHARED_HOOKS = frozenset({"setUpModule", "tearDownModule", "setup", "teardown"})
 """pytest also calls these for plain functions, the last two up to its version 7."""
 
 
+def can_lack(absent: list[Import]) -> set[str]:
+    """Return the libraries among the imports that lead to none of the exercise's files."""
+    always_there = sys.stdlib_module_names - set(PARTS_THAT_CAN_LACK.split())
+    return {one.top for one in absent if one.path and not one.is_optional} - always_there - STAND_INS - {"__main__"}
+
+
 def libraries_for(tests: list[UnitTest], trees: Trees, absent: list[Import]) -> list[str]:
     """`trees` are the sources that the tests need, and `absent` their imports of other modules."""
-    always_there = sys.stdlib_module_names - set(PARTS_THAT_CAN_LACK.split())
-    libraries = {one.top for one in absent if one.path and not one.is_optional}
-    libraries -= always_there | STAND_INS | {"__main__"}
-    plugins = set(_plugins_for_fixtures(tests, trees))
+    libraries = can_lack(absent)
     nodes = [node for tree in trees.values() for node in ast.walk(tree)]
+    plugins = set(_plugins_for_fixtures(tests, trees, nodes))
     for node in nodes:
         match node:
             # A mark can also be on a parameter, or come from a helper or a hook.
@@ -112,9 +106,8 @@ def _names_bound_in(scope: ast.AST) -> Iterator[str]:
                 yield from _names_bound_in(node)
 
 
-def _plugins_for_fixtures(tests: list[UnitTest], trees: Trees) -> Iterator[str]:
+def _plugins_for_fixtures(tests: list[UnitTest], trees: Trees, nodes: list[ast.AST]) -> Iterator[str]:
     """Of an unknown plugin, only the fixture can be named."""
-    nodes = [node for tree in trees.values() for node in ast.walk(tree)]
     defined = {name for tree in trees.values() for name in _names_bound_in(tree)}
     defined.update(BUILT_IN_FIXTURES.split())
     fixtures = {}

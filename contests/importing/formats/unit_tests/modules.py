@@ -9,6 +9,7 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import cached_property
 from pathlib import Path, PurePosixPath
+from platform import python_version
 
 from contests.importing.formats.source import Unconvertible
 from runners.agent.rules.source_text import as_utf8
@@ -90,7 +91,7 @@ class Modules:
                 with warnings.catch_warnings(action="ignore"):
                     self._trees[name] = ast.parse(text_of(self.files[name]), name)
             except (SyntaxError, ValueError, RecursionError, MemoryError) as error:
-                raise Unconvertible(f"{name} cannot be read as Python 3: {error}.") from error
+                raise Unconvertible(f"{name} cannot be read as Python {python_version()}, which this server has: {error}.") from error
         return self._trees[name]
 
     def defined_in(self, name: str) -> set[str]:

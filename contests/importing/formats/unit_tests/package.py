@@ -6,27 +6,15 @@ from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 
-from contests.importing.formats.account import (
-    JURY_WORD,
-    has_judging_code,
-    is_like_jury_program,
-)
+from contests.importing.formats.account import JURY_WORD, has_judging_code, is_like_jury_program
 from contests.importing.formats.problem import Files, Group, Problem, Test
 from contests.importing.formats.programs import shipped
 from contests.importing.formats.source import Source, Unconvertible, beginning, files_below, listed
 from contests.importing.formats.statements import SECRET_HEADING, named_statements, statement
-from contests.importing.formats.unit_tests.choosing import chosen_tests, code_of_tests, hidden_tests, tested_names
+from contests.importing.formats.unit_tests.choosing import chosen_tests, code_of_tests, hidden_tests, tested_names, warn_of_differences
 from contests.importing.formats.unit_tests.collecting import UnitTest
-from contests.importing.formats.unit_tests.layout import (
-    LAYOUT_FILE,
-    Hidden,
-    Layout,
-    Role,
-    is_test_file,
-    layout_among,
-    lies_apart,
-)
-from contests.importing.formats.unit_tests.libraries import libraries_for
+from contests.importing.formats.unit_tests.layout import LAYOUT_FILE, Hidden, Layout, Role, is_test_file, layout_among, lies_apart
+from contests.importing.formats.unit_tests.libraries import can_lack, libraries_for
 from contests.importing.formats.unit_tests.modules import Modules, strings_in, text_of
 from contests.importing.formats.unit_tests.roles import Exercise
 from contests.problems.naming_tests import names_of_unit_tests, safe_name
@@ -36,8 +24,8 @@ USUAL_SECONDS = 5
 MAX_INCLUDED = 200
 """Each test's sandbox gets them all."""
 GRADESCOPE_SCRIPTS = ("run_autograder", "make_autograder")
-OUTER_PATH = re.compile(r"(?:\.\./)+(?P<name>\w[\w.-]*)")
-OUTSIDE = "The tests will not find these, which lie outside the problem's folder. Move them into it"
+GIVEN_UNASKED = "Every submission gets these files, but nobody was asked. If pupils or their programs write one, it must not be given"
+UNCHECKED_LIBRARIES = "Given files or starter code import these libraries. If a runner's python3 lacks one, right programs fail"
 INSTRUCTIONS = re.compile(r"(?:readme|instructions?|assignment|exercise)\.(?:md|pdf)", re.IGNORECASE)
 
 
@@ -50,13 +38,13 @@ def read(source: Source) -> Problem:
     modules = layout.modules(files)
     _mark_harmless(modules, layout, source)
     tests = chosen_tests(modules, layout, source)
-    hidden = hidden_tests(modules, layout) if layout.hidden == Hidden.POINTS else []
+    hidden = dict.fromkeys(hidden_tests(modules, layout) if layout.hidden == Hidden.POINTS else ())
     layout = replace(layout, tests=sorted({test.file for test in tests}))
     code, absent = code_of_tests(modules, layout)
     included = sorted({*code, *(layout.given or ())})
-    for_starter = _helpers_of(modules, layout.starter, layout)
-    downloads = [*layout.downloads, *(name for name in for_starter if name in included)]
-    if len(included) > MAX_INCLUDED:
+    downloads = [*layout.downloads, *(name for name in _helpers_of(modules, layout.starter, layout) if name in included)]
+    # A file that lies in two places counts once.
+    if len({modules.files[name] for name in included}) > MAX_INCLUDED:
         raise Unconvertible(f"Its tests come with more than the limit of {MAX_INCLUDED} files.")
 
     libraries = libraries_for(tests, {name: modules.tree(name) for name in code}, absent)
@@ -68,7 +56,8 @@ def read(source: Source) -> Problem:
         "included": included,
         "imported": sorted({one.top for one in absent}),
         "ignored": sorted(taken - {Path(name).name for name in layout.expected}),
-        "compiles_first": True,
+        # A syntax error must not cost the tests of another file.
+        "compiles_first": len(layout.expected) == 1,
         "shows_printed": True,
         "libraries": libraries,
         "hidden": [test.id for test in hidden],
@@ -98,12 +87,10 @@ def read(source: Source) -> Problem:
     problem.other_files[f"output_validator/{validator}.py"] = shipped("unit_validator.py")
     for name, version in layout.starter.items():
         source.used.add(modules.files[version])
-        template = f"attachments/templates/python3/{Path(name).name}"
-        problem.other_files[template] = text_of(modules.files[version])
-    _add_notes(source, layout, included, libraries)
-    _warn_of_outer_files(modules, code, source)
-    if hidden:
-        source.notes.append(f"These tests show only their points: {listed([test.function.name for test in hidden])}.")
+        problem.other_files[f"attachments/templates/python3/{Path(name).name}"] = text_of(modules.files[version])
+    _add_notes(source, layout, included, libraries, [test.function.name for test in hidden])
+    warn_of_differences(modules, code, source, uses_pytest="pytest" in libraries)
+    _warn_of_given_files(modules, layout, libraries, source)
     return problem
 
 
@@ -140,20 +127,22 @@ def _mark_harmless(modules: Modules, layout: Layout, source: Source) -> None:
             source.explained.add(path)
 
 
-def _warn_of_outer_files(modules: Modules, code: list[str], source: Source) -> None:
-    inside = {part for name in modules.files for part in Path(name).parts}
-    paths = [OUTER_PATH.match(text) for name in code for text in strings_in(modules.tree(name))]
-    outside = sorted({path[0] for path in paths if path and path["name"] not in inside})
-    if outside:
-        source.warn("outer files", OUTSIDE, detail=listed(outside))
+def _warn_of_given_files(modules: Modules, layout: Layout, needed: list[str], source: Source) -> None:
+    given = layout.given or {}
+    if layout.unconfirmed:
+        source.warn("given unasked", GIVEN_UNASKED, detail=listed(sorted(set(given.values())), MAX_INCLUDED))
+    sources = [name for name in (*given, *layout.starter.values()) if name.endswith(".py")]
+    _, absent = modules.follow(sources, expected=layout.expected)
+    folders = {part for name in (*modules.files, *layout.expected) for part in Path(name).parts[:-1]}
+    if libraries := sorted(can_lack(absent) - folders - set(needed)):
+        source.warn("libraries of programs", UNCHECKED_LIBRARIES, detail=listed(libraries, MAX_INCLUDED))
 
 
 def _groups(tests: list[UnitTest], source: Source) -> list[Group]:
     has_weights = any(test.weight for test in tests)
     if not has_weights:
         source.notes.append("Each test gives one point.")
-    free = [test.function.name for test in tests if test.weight is None]
-    if has_weights and free:
+    elif free := [test.function.name for test in tests if test.weight is None]:
         source.notes.append(f"These tests have no weight, and give no points: {listed(free)}.")
     names = names_of_unit_tests([test.id for test in tests])
     groups = []
@@ -166,15 +155,15 @@ def _groups(tests: list[UnitTest], source: Source) -> list[Group]:
 
 
 def _own_message(test: UnitTest) -> str:
-    texts = [text for argument in test.marks["hide_errors"] for text in strings_in(argument)]
-    return " ".join(texts) or "The test failed."
+    return " ".join(text for argument in test.marks["hide_errors"] for text in strings_in(argument)) or "The test failed."
 
 
 def _helpers_of(modules: Modules, versions: dict[str, str], layout: Layout) -> list[str]:
     """Return the further files that the starter code or the solution imports."""
     never = {*layout.expected, *layout.model.values(), *layout.starter.values(), *layout.tests}
     reached, _ = modules.follow(versions.values(), expected=never)
-    names = [name.partition("/")[2] if lies_apart(name) else name for name in reached if name not in never]
+    moved = {name: name.partition("/")[2] for name in reached if lies_apart(name) and name.partition("/")[2] in modules.files}
+    names = [moved.get(name, name) for name in reached if name not in never]
     return [name for name in names if name not in never]
 
 
@@ -213,7 +202,7 @@ def _short_statement(modules: Modules, layout: Layout) -> str:
     return f"{text} The tests use {', '.join(names)}." if names else text
 
 
-def _add_notes(source: Source, layout: Layout, included: list[str], libraries: list[str]) -> None:
+def _add_notes(source: Source, layout: Layout, included: list[str], libraries: list[str], hidden: list[str]) -> None:
     lists = {
         "Pupils write": layout.expected,
         "The model solution is": list(layout.model.values()),
@@ -221,5 +210,6 @@ def _add_notes(source: Source, layout: Layout, included: list[str], libraries: l
         "Each submission is tested with your own": included,
         "The runners' python3 needs": libraries,
         "Not run": [name for name in ("setup.sh", "run_autograder") if source.find(name)],
+        "These tests show only their points": hidden,
     }
     source.notes += [f"{words}: {listed(names)}." for words, names in lists.items() if names]

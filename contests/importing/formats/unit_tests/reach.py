@@ -5,9 +5,12 @@ import sys
 from dataclasses import dataclass
 from fnmatch import fnmatchcase
 from functools import cached_property
+from itertools import pairwise
 from pathlib import Path
 
+from contests.importing.formats.account import HARMLESS_NAME
 from contests.importing.formats.unit_tests.autograders import submitted_files, tests_that_run
+from contests.importing.formats.unit_tests.choosing import tested_names
 from contests.importing.formats.unit_tests.layout import (
     LAYOUT_FILE,
     SOLUTION_WORD,
@@ -27,6 +30,7 @@ from contests.importing.formats.unit_tests.modules import Modules, text_of
 USUAL_LIBRARIES = "numpy pandas scipy matplotlib sklearn sympy networkx PIL yaml hypothesis mock"
 """Nobody needs to be asked whether pupils write these."""
 
+NO_DATA = re.compile(r".*\.(?:ipynb|zip|sh|toml|cfg|ini|lock)|[^.]*", re.IGNORECASE)
 COMPUTED_PART = re.compile(r"\{[^{}]*\}|%\d*[ds]|^(?=\.\w+$)")
 """In a file's name: a field of a format, or what comes before a bare ending."""
 
@@ -85,9 +89,11 @@ class Reach:
         path = Path(name)
         if name in self.tests or path.name == "conftest.py" or path.name.startswith("test_"):
             return True
-        folders = {Path(test).parent for test in self.tests} - {Path()}
-        is_in_folder = any(TEST_WORD.search(one.name) for one in folders.intersection(path.parents))
-        return is_in_folder and not self.is_subject(name)
+        return not self._folders_of_tests.isdisjoint(path.parents) and not self.is_subject(name)
+
+    @cached_property
+    def _folders_of_tests(self) -> set[Path]:
+        return {Path(test).parent for test in self.tests if TEST_WORD.search(Path(test).parent.name)}
 
     @cached_property
     def imported(self) -> set[str]:
@@ -118,7 +124,7 @@ class Reach:
     def reached(self) -> list[str]:
         """The sources that run when the solution is tested."""
         files = self._solved.files
-        versions = [name for name in files if not lies_apart(name) and self._original_of(name, self.imported)]
+        versions = [name for name in files if not lies_apart(name) and self._named_after(name, self.imported)]
         reached = list(dict.fromkeys([*self.tests, *versions, *sorted(files.keys() & self.declared[0])]))
         for name in reached:
             above = [str(folder / one) for folder in Path(name).parents for one in ("__init__.py", "conftest.py")]
@@ -131,14 +137,29 @@ class Reach:
     def programs(self) -> set[str]:
         """The files that pupils could be meant to write."""
         others = {name for name in self.reached if not self.is_for_testing(name)}
-        others = {name for name in others if not self._original_of(name, self.imported)}
+        others = {name for name in others if self.is_used_in_place(name) or not self._named_after(name, self.imported)}
         others = {name for name in others if Path(name).name != "__init__.py" or self._solved.defined_in(name)}
         return self.imported | self.declared[0] | others
 
     @cached_property
+    def _text(self) -> str:
+        return "\n".join(text_of(self._solved.files[name]) for name in self.reached)
+
+    @cached_property
     def _strings(self) -> set[str]:
-        text = "\n".join(text_of(self._solved.files[name]) for name in self.reached)
-        return set(re.findall(r"""(?<=["'/])[^"'/\n]+(?=["'/])""", text))
+        return set(re.findall(r"""(?<=["'/])[^"'/\n]+(?=["'/])""", self._text))
+
+    @cached_property
+    def _all_imported(self) -> set[str]:
+        imports = [(name, one) for name in self.reached for one in self._solved.imports(name)]
+        return {file for name, one in imports for file in self._solved.resolve(one, name) if file != name}
+
+    def is_used_in_place(self, name: str) -> bool:
+        """Return True if the code imports this very file, or reads it in a folder such as `reference/`."""
+        if name.endswith(".py"):
+            return name in self._all_imported
+        steps = [map(re.escape, step) for step in pairwise(Path(name).parts) if is_role_folder(step[0])]
+        return any(re.search(rf"""["'/]{folder}(?:/|\W+{inside})""", self._text) for folder, inside in steps)
 
     def is_named(self, name: str) -> bool:
         """Return True if the code names a data file, or a folder around it."""
@@ -155,7 +176,20 @@ class Reach:
         fits = any(fnmatchcase(Path(name).name, pattern) for pattern in self._patterns)
         return self.is_named(name) or (fits and name != LAYOUT_FILE)
 
-    def _original_of(self, name: str, programs: set[str]) -> str:
+    def may_be_data(self, name: str) -> bool:
+        is_other = NO_DATA.fullmatch(Path(name).name) or HARMLESS_NAME.fullmatch(Path(name).name) or name == LAYOUT_FILE
+        return not is_other or self.may_be_read(name)
+
+    def is_oracle(self, name: str) -> bool:
+        """Return True for a solution with which the tests compare the pupils' results."""
+        is_named_so = self.is_for_testing(name) or any(map(SOLUTION_WORD.fullmatch, words_of(name)))
+        return is_named_so and self.solves_it(name)
+
+    def solves_it(self, name: str) -> bool:
+        wanted = tested_names(self.modules, Layout(self.tests, sorted(self.imported - {name})))
+        return bool(wanted - {"main"}) and wanted <= self.modules.defined_in(name)
+
+    def _named_after(self, name: str, programs: set[str]) -> str:
         """Return `leap.py` for `leap.py`, `solution/leap.py` and `leap_old.py`; empty if none fits."""
         folder, _, inside = name.partition("/")
         if name in programs:
@@ -173,15 +207,14 @@ class Reach:
 
     def target(self, name: str, role: str = "") -> str:
         """Return the name under which the tests would get a file."""
-        if role == Role.UNUSED or name not in self.modules.files:
+        if role in (Role.UNUSED, Role.GIVEN) or name not in self.modules.files or self.is_used_in_place(name):
             return name
         versions = [*self.stated.model.items(), *self.stated.starter.items()] if self.stated else []
         target = next((target for target, version in versions if version == name), "")
-        target = target or self._original_of(name, self.programs)
-        if not target and role == Role.SOLUTION and len(self.programs) == 1 and name not in self.reached:
+        # An answer also holds if the program imports further modules, and so is not the only one.
+        target = target or self._named_after(name, self.programs) or (role and self._named_after(name, self.imported))
+        if not target and role == Role.SOLUTION and len(self.programs) == 1 and name.endswith(".py") and name not in self.reached:
             # The teacher knows better than its name.
             (target,) = self.programs
-        target = target or name
-        folder, _, inside = target.partition("/")
-        is_moved = inside and is_role_folder(folder) and target not in self.programs
-        return inside if is_moved else target
+        folder, _, inside = name.partition("/")
+        return target or (inside if inside and is_role_folder(folder) else name)

@@ -2,32 +2,21 @@
 
 import posixpath
 import re
-from collections import defaultdict
-from collections.abc import Iterable, Mapping
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
 
-from contests.importing.formats.account import HARMLESS_NAME
 from contests.importing.formats.source import Unconvertible, listed
-from contests.importing.formats.unit_tests.choosing import code_of_tests, hidden_tests, is_solution
-from contests.importing.formats.unit_tests.layout import (
-    HIDDEN_TESTS,
-    LAYOUT_FILE,
-    SOLUTION_WORD,
-    Hidden,
-    Layout,
-    Role,
-    is_test_file,
-    lies_apart,
-    role_by_name,
-    words_of,
-)
+from contests.importing.formats.unit_tests.choosing import code_of_tests, hidden_tests
+from contests.importing.formats.unit_tests.layout import HIDDEN_TESTS, Hidden, Layout, Role, is_test_file, lies_apart, role_by_name
 from contests.importing.formats.unit_tests.modules import text_of
 from contests.importing.formats.unit_tests.reach import Reach
+from contests.submissions.sources import MAX_FILES
 
 TO_DO = re.compile(r"TODO|FIXME|(?i:your code)")
-NO_DATA = re.compile(r".*\.(?:ipynb|zip|sh|toml|cfg|ini|lock)|[^.]*", re.IGNORECASE)
 MAX_ROWS_OF_FOLDER = 20
+DO_NOT_GIVE = "If pupils or their programs write it, do not give it."
 NO_FILE = (
     "Its tests import no file that pupils could write. Keep the solution in a file of its own, "
     "and import it in the tests, as in: from leap import is_leap."
@@ -43,6 +32,8 @@ class Row:
     choices: list[str]
     is_open: bool
     hint: str = ""
+    is_unconfirmed: bool = False
+    """True if it gives a file without being open. Only a page asks then, because scripts never had to answer."""
 
 
 class Exercise(Reach):
@@ -50,17 +41,17 @@ class Exercise(Reach):
 
     @cached_property
     def rows(self) -> list[Row]:
-        every_file = Layout(self.tests, sorted(self.programs))
-        hidden = [test.function.name for test in hidden_tests(self.modules, every_file)]
+        hidden = [test.function.name for test in hidden_tests(self.modules, Layout(self.tests, sorted(self.programs)))]
         if not self.programs:
             raise Unconvertible(NO_FILE)
-        present = {self.target(name) for name in self.modules.files}
-        rows = [self._absent_row(name) for name in sorted(self.programs - present)]
+        rows = [self._absent_row(name) for name in sorted(self.programs.difference(map(self.target, self.modules.files)))]
         for name, files in self.files_of_rows.items():
             is_code = name.endswith(".py") or self.target(name) in self.programs
             role, is_open = self._read_code(name) if is_code else self._read_data(files)
             choices = [Role.GIVEN, Role.UNUSED] if name.endswith("/") else list(Role)
-            rows.append(Row(name, role, [*choices], is_open, self._hint(name)))
+            # Pupils cannot be meant to write a module that the complete list of their files lacks.
+            is_unconfirmed = role == Role.GIVEN and not (is_open or (name.endswith(".py") and self.declared[1]))
+            rows.append(Row(name, role, [*choices], is_open, self._hint(name, role), is_unconfirmed))
         if hidden:
             hint = f"{listed(hidden, 5)}. A determined pupil can still read a test that counts."
             rows.append(Row(HIDDEN_TESTS, Hidden.POINTS, list(Hidden), True, hint))
@@ -78,10 +69,10 @@ class Exercise(Reach):
         found = []
         for row in rows:
             answer = answers.get(row.name) or answers.get(self.files_of_rows.get(row.name, [""])[0])
-            found.append(replace(row, answer=answer, is_open=False) if answer in row.choices else row)
+            found.append(replace(row, answer=answer, is_open=False, is_unconfirmed=False) if answer in row.choices else row)
         return found
 
-    def layout(self, rows: Iterable[Row]) -> Layout:
+    def layout(self, rows: Sequence[Row]) -> Layout:
         """Return what the answers mean."""
         answers = {row.name: row.answer for row in rows}
         versions: defaultdict[str, dict[str, str]] = defaultdict(dict)
@@ -92,12 +83,12 @@ class Exercise(Reach):
                     raise Unconvertible(f'Both {versions[role][target]} and {name} are "{role}" for {target}.')
         model, starter, given = versions[Role.SOLUTION], versions[Role.STARTER], versions[Role.GIVEN]
         expected = sorted({*versions[Role.PUPILS], *model, *starter})
-        if not expected:
-            raise Unconvertible("Pupils must write at least one file.")
-        if both := sorted(given.keys() & expected):
-            raise Unconvertible(f"Pupils cannot write a file that is given: {listed(both)}.")
+        _require_sendable(expected, given)
+        for name in list(given):
+            # The code can look for `starter/rates.py` as `rates.py`.
+            if self.target(name) not in (*expected, *self.tests):
+                given.setdefault(self.target(name), name)
         hidden = Hidden(answers[HIDDEN_TESTS]) if HIDDEN_TESTS in answers else None
-        downloads = self.stated.downloads if self.stated else []
         layout = Layout(
             self.tests,
             expected,
@@ -105,9 +96,10 @@ class Exercise(Reach):
             starter=starter,
             given=given,
             unused=list(versions[Role.UNUSED]),
-            downloads=[name for name in downloads if name in given],
+            downloads=[name for name in self.stated.downloads if name in given] if self.stated else [],
             takes_hidden=hidden != Hidden.LEFT_OUT,
             hidden=hidden,
+            unconfirmed=[name for row in rows if row.is_unconfirmed for name in self.files_of_rows[row.name]],
         )
         for name in code_of_tests(layout.modules(self.modules.files), layout)[0]:
             if name in answers and name not in given:
@@ -127,7 +119,7 @@ class Exercise(Reach):
             elif name.endswith(".py"):
                 if not self._belongs_to_tests(name):
                     rows[name] = [name]
-            elif self.may_be_read(name) or self._looks_like_data(name) or name in stated:
+            elif name in stated or self.may_be_data(name):
                 data[name.partition("/")[0]].append(name)
         for folder, names in data.items():
             is_large = len(names) > MAX_ROWS_OF_FOLDER
@@ -137,10 +129,10 @@ class Exercise(Reach):
     def _belongs_to_tests(self, name: str) -> bool:
         """Return True for a source about which there is nothing to choose."""
         path = self.modules.files[name]
-        if name in self.tests or path.name == "conftest.py" or name == "run_tests.py":
+        if name in self.tests or path.name == "conftest.py" or (name == "run_tests.py" and name not in self.reached):
             return True
         if path.name == "__init__.py":
-            return not self.modules.defined_in(name)
+            return not text_of(path).strip()
         return is_test_file(path) and lies_apart(name)
 
     @cached_property
@@ -193,7 +185,9 @@ class Exercise(Reach):
         """Return the likeliest role of a source, and True if the teacher must check it."""
         target = self.target(name)
         if target not in self.programs:
-            return self._read_helper(name) if name in self.reached else (Role.UNUSED, False)
+            # The tests need the `__init__.py` above a file that is not in the drop too.
+            is_needed = name in self.reached or any(one.startswith(name.removesuffix("__init__.py")) for one in self.programs)
+            return self._read_helper(name) if is_needed else (Role.UNUSED, False)
         versions = self._versions[target]
         if self._is_alike(target):
             return Role.GIVEN if name == next(iter(versions.values())) else Role.UNUSED, False
@@ -223,43 +217,36 @@ class Exercise(Reach):
             return Role.STARTER if is_starter else Role.UNUSED, not is_starter
         if Role.STARTER in versions:
             return Role.UNUSED if all(gaps) else Role.SOLUTION, is_unfinished
-        is_mostly_empty = 2 * sum(gaps) > len(gaps)
-        return Role.STARTER if is_mostly_empty else Role.SOLUTION, is_unfinished and not all(gaps)
+        is_starter = 2 * sum(gaps) > len(gaps) or (is_unfinished and self._has_empty_program)
+        return Role.STARTER if is_starter else Role.SOLUTION, is_unfinished and not all(gaps)
 
     def _is_probably_given(self, name: str) -> bool:
         declared, is_complete = self.declared
-        if is_complete or self._is_oracle(name):
+        if is_complete or self.is_oracle(name):
             return True
         if self.is_subject(name) or self._is_unfinished(name):
             return False
-        others = [versions for target, versions in self._versions.items() if target != name]
-        is_beside_starter = any(None in one and all(self.modules.gaps(one[None])) for one in others)
-        is_beside_solution = any(Role.SOLUTION in one for one in others)
+        is_beside_solution = any(Role.SOLUTION in one for target, one in self._versions.items() if target != name)
         has_only_data = not self.modules.defined_in(name) and "print(" not in text_of(self.modules.files[name])
-        return bool(declared) or is_beside_starter or is_beside_solution or has_only_data
+        return bool(declared) or self._has_empty_program or is_beside_solution or has_only_data
 
-    def _is_oracle(self, name: str) -> bool:
-        """Return True for a solution with which the tests compare the pupils' results."""
-        is_named_so = self.is_for_testing(name) or any(map(SOLUTION_WORD.fullmatch, words_of(name)))
-        return is_named_so and self._solves_it(name)
-
-    def _solves_it(self, name: str) -> bool:
-        others = Layout(self.tests, sorted(self.imported - {name}))
-        return is_solution(name, self.modules, others)
+    @cached_property
+    def _has_empty_program(self) -> bool:
+        return any(None in one and all(self.modules.gaps(one[None])) for one in self._versions.values())
 
     def _read_helper(self, name: str) -> tuple[Role, bool]:
-        if self._is_oracle(name):
+        if name.endswith("__init__.py") and not self.modules.defined_in(name):
+            return Role.GIVEN, False
+        if self.is_oracle(name):
             return Role.UNUSED, True
         # A module that only the solution imports can be a part of it.
         is_needed = name in self.imported or self.is_for_testing(name)
-        return Role.GIVEN, not (self.declared[1] and is_needed) or self._solves_it(name)
-
-    def _looks_like_data(self, name: str) -> bool:
-        file = posixpath.basename(name)
-        return not (NO_DATA.fullmatch(file) or HARMLESS_NAME.fullmatch(file) or name == LAYOUT_FILE)
+        return Role.GIVEN, not (self.declared[1] and is_needed) or self.solves_it(name)
 
     def _read_data(self, files: list[str]) -> tuple[Role, bool]:
         name = files[0]
+        if self.is_used_in_place(name):
+            return Role.GIVEN, True
         if lies_apart(name):
             return Role.UNUSED, self.is_named(name) and self.target(name) not in self.modules.files
         if all(map(self.is_named, files)):
@@ -268,10 +255,23 @@ class Exercise(Reach):
         is_needed = self.is_for_testing(name) or any(map(self.may_be_read, files))
         return Role.GIVEN if is_needed else Role.UNUSED, True
 
-    def _hint(self, name: str) -> str:
-        if name.endswith("/"):
-            return f"{len(self.files_of_rows[name])} data files."
-        if name in self.reached and self._is_oracle(name):
+    def _hint(self, name: str, role: Role) -> str:
+        if name in self.reached and self.is_oracle(name):
             return "It looks like a solution. Every pupil can import a file that is given."
-        target = self.target(name)
-        return f"A version of {target}." if target != name else ""
+        hint = f"{len(self.files_of_rows[name])} data files." if name.endswith("/") else ""
+        if self.target(name) != name:
+            hint = f"A version of {self.target(name)}."
+        return f"{hint} {DO_NOT_GIVE}".strip() if role == Role.GIVEN else hint
+
+
+def _require_sendable(expected: list[str], given: Mapping[str, str]) -> None:
+    """Raise Unconvertible if no submission could have these files. A browser sends them without their folders."""
+    names = Counter(["__main__.py", *map(posixpath.basename, expected)])
+    if not expected:
+        raise Unconvertible("Pupils must write at least one file.")
+    if len(expected) > MAX_FILES:
+        raise Unconvertible(f"Pupils would write {len(expected)} files, but can send only {MAX_FILES}.")
+    if both := sorted(given.keys() & expected):
+        raise Unconvertible(f"Pupils cannot write a file that is given: {listed(both)}.")
+    if alike := [name for name in expected if names[posixpath.basename(name)] > 1]:
+        raise Unconvertible(f"Each file that pupils send needs a name of its own, other than __main__.py: {listed(alike)}.")
