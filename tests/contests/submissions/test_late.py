@@ -7,6 +7,7 @@ from contextlib import closing
 from datetime import datetime, timedelta
 
 import pytest
+from django.core.files.storage import default_storage
 from django.db.models.functions import Now
 
 from contests import publishing
@@ -31,6 +32,7 @@ SUBMISSIONS = "/admin/judging/submission/"
 
 @pytest.fixture
 def server(transactional_db, tmp_path):
+    (tmp_path / "files").symlink_to(default_storage.location)
     running = Server(tmp_path)
     running.start()
     yield running

@@ -19,15 +19,27 @@ from runners.models import BearerToken, Runner
 from tests import factories
 from tests.factories import Box, UserFactory
 from tests.support.live_server import CountingServer, Waiting
+from tests.support.operating import store_in
 from tests.support.patience import SOON, until
 
 JSON = {"Content-Type": "application/json"}
 
 
 @pytest.fixture(scope="module")
-def running(django_db_setup, tmp_path_factory):
+def data(tmp_path_factory):
+    return tmp_path_factory.mktemp("data")
+
+
+@pytest.fixture(autouse=True)
+def storage(settings, data):
+    """The server takes no work unless it has the files that a test stores."""
+    store_in(settings, data / "files")
+
+
+@pytest.fixture(scope="module")
+def running(django_db_setup, data):
     """One server for this module's tests."""
-    server = CountingServer(tmp_path_factory.mktemp("data"))
+    server = CountingServer(data)
     server.start()
     yield server
     server.end(signal.SIGTERM)
@@ -195,10 +207,9 @@ def test_machines_that_fall_silent_in_an_upload_keep_neither_files_nor_the_datab
 
     factories.submission(source=source)
     claimed = server.post("runner/jobs/claim", box, {}, timeout=15)
-    # There is a slot for it; the missing content does not matter here.
     file = server.http.get(f"{server.url}runner/files/{source.id}", headers=box.bearer, timeout=15)
 
-    assert (claimed.status_code, file.status_code) == (200, 503)
+    assert (claimed.status_code, file.status_code) == (200, 200)
     for line in lines:
         line.close()
 

@@ -108,6 +108,7 @@ def test_the_audits_age_and_result_are_shown(clock):
 
 def test_more_work_costs_no_more_queries(django_assert_num_queries):
     factories.submission()
+    scrape()  # The first look at the storage writes its marker.
     with CaptureQueriesContext(connection) as one:
         scrape()
     expected = len(one)
