@@ -65,14 +65,14 @@ class StorageAway(NotStored):
 
 
 class _Site(NamedTuple):
-    """What the database says. `marker` is empty until a server has set it."""
+    """The database's side of a check. `marker` is empty until a server has set it."""
 
     marker: str
     has_files: bool
 
 
 class Known(NamedTuple):
-    """What a check found: why the storage is away, and the id that a site with files wants in its marker."""
+    """The result of a check: why the storage is away, and the id that a site with files wants in its marker."""
 
     away: str | None = None
     marker: str = ""
@@ -157,7 +157,7 @@ def refusal_if_away(error: Exception) -> StorageAway | None:
 
 
 def adopt_storage() -> None:
-    """Make this server's storage the site's, whatever it lacks. Raises StorageUnavailable, StorageBusy."""
+    """Make this server's storage the site's, even if it lacks files. Raises StorageUnavailable, StorageBusy."""
     with one_transaction():
         take_turn(MARKER)
         if marker := _read_site().marker:

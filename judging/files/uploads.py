@@ -237,7 +237,7 @@ def _chunks(content: Readable | Iterable[bytes]) -> Iterator[bytes]:
 def draft_file() -> IO[bytes]:
     """Open a file to be renamed into the storage. After a kill, `collect_unattached` removes it. Raises StorageUnavailable."""
     if local_path(FOLDER) is not None:
-        # What went into a bare mount point would vanish at the next mount.
+        # A file that went into a bare mount point would vanish at the next mount.
         require_storage()
     return _new_draft()
 

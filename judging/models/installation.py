@@ -50,7 +50,7 @@ class Installation(models.Model):
 class StorageMarker(models.Model):
     """The id that the site's file storage has in its marker file. One row, made with the first stored file.
 
-    It is no column of the installation, whose row a long import would then keep locked.
+    It is not a column of the installation, whose row a long import would then keep locked.
     """
 
     id = models.SmallIntegerField(primary_key=True, default=1, editable=False)

@@ -153,7 +153,7 @@ def leave_drafts(place, _stack):
     (place.path / "incoming").mkdir()
 
 
-# What the runner gets for a submitted file, the state of its job, and whether claims and uploads go on.
+# The answer to the download of a submitted file, the state of its job, and whether claims and uploads go on.
 WORKS = ("200", "running", True)
 GIVEN_UP = ("404 not_found", "failed", True)
 RETRIED = ("503 storage.unavailable", "running", True)
