@@ -23,6 +23,7 @@ from runners.agent.jobs.table import JobKinds
 from runners.agent.machine.checkup import Checkup
 from runners.agent.programs.cache import Cache
 from runners.agent.programs.compilation import Program
+from runners.agent.programs.executor import Executor
 from runners.agent.programs.tools import Tools
 from runners.agent.rules.hidden_code import ERROR_ELSEWHERE
 from runners.agent.rules.language_table import find_language, languages
@@ -281,6 +282,8 @@ def test_a_judge_that_notepad_saved_is_loaded(author_with, tmp_path, name):
 def test_a_broken_compiler_is_not_the_teams_compilation_error(author_with, box):
     author = author_with(box)
     author.file.write_text(HEAD + COMPILING)
+    # The runner keeps this trial program, which would still run after the compiler has broken.
+    Executor(author.tools, lambda: False).prove_running(author.tools.toolchains.languages["c"])
     author.tools.toolchains.paths |= {"gcc": "/usr/bin/false"}
 
     assert "this runner cannot compile" in author.judge(b"int")["failureReason"]
