@@ -6,9 +6,9 @@ from datetime import datetime, timedelta
 from http import HTTPStatus
 
 from django.db import connections
-from django.db.models import Exists
+from django.db.models import Exists, Q
 
-from config.shared.database import Clock, database_now
+from config.shared.database import CLOCK_SLACK, Clock, database_now
 from contests.models import MessageState, Webhook, WebhookMessage
 from contests.models.webhooks import PauseCause
 from contests.webhooks.posting import Outcome, post_all
@@ -39,7 +39,9 @@ def send_due(webhook: Webhook) -> int:
     listening = Webhook.objects.filter(id=webhook.id, paused_because="")
     listening = listening.exclude(quiet_until__gt=Clock())
     waiting = webhook.messages.filter(Exists(listening), state=MessageState.WAITING)
-    due = waiting.filter(due_at__lte=Clock())
+    # A message that has not failed is due at once, also if the clock was set back since it was made.
+    is_from_future = Q(failing_since=None, due_at__gt=Clock() + CLOCK_SLACK)
+    due = waiting.filter(Q(due_at__lte=Clock()) | is_from_future)
     with one_read():
         messages = list(due.order_by("due_at", "id").defer("attempts")[:AT_ONCE])
         if not messages:

@@ -70,8 +70,10 @@ def history_of(job: Job, *, now: datetime) -> History:
         for delivery in _deliveries(job)
     ]
     failures = _failures([each.delivery for each in held])
+    # A fallback's machines may differ, so their failures say nothing about the submission or its problem.
+    of_own_runners = _failures([each.delivery for each in held if not each.delivery.is_fallback])
     entries = [Entry(line, names[line.actor]) for line in _readable(records, lines, held)]
-    return History(held, entries, len(records) > MOST_RECORDS, failures, diagnose(failures))
+    return History(held, entries, len(records) > MOST_RECORDS, failures, diagnose(of_own_runners))
 
 
 def _readable(records: list[Told], lines: list[Line], held: list[Held]) -> Iterator[Line]:

@@ -25,17 +25,24 @@ runners AS (
     FROM clock WHERE u.id IN (
         SELECT id FROM runners_runner WHERE last_seen_at > (SELECT future FROM clock) FOR NO KEY UPDATE SKIP LOCKED)
     RETURNING 1),
+fleets AS (
+    UPDATE runners_runner SET member_due_at = clock.now + %(fleet_start)s FROM clock WHERE id IN (
+        SELECT id FROM runners_runner WHERE max_members IS NOT NULL AND member_due_at > (SELECT future FROM clock) + %(fleet_start)s
+        FOR NO KEY UPDATE SKIP LOCKED)
+    RETURNING 1),
 incidents AS (UPDATE judging_incident SET began_at = clock.now FROM clock WHERE began_at > clock.future RETURNING 1),
 receivers AS (UPDATE judging_receiver SET busy_until = NULL FROM clock WHERE busy_until > clock.future RETURNING 1),
 pings AS (UPDATE judging_installation SET last_ping_at = NULL FROM clock WHERE last_ping_at > clock.future RETURNING 1)
-SELECT count(*) FROM (TABLE runners UNION ALL TABLE incidents UNION ALL TABLE receivers UNION ALL TABLE pings) corrected
+SELECT count(*) FROM (
+    TABLE runners UNION ALL TABLE fleets UNION ALL TABLE incidents UNION ALL TABLE receivers UNION ALL TABLE pings) corrected
 """
 
 
 def correct_future_times() -> str:
-    """Correct the times that would keep a runner from being missed, or an alert or a ping from being sent."""
+    """Correct the times that would keep a runner or a fleet from being missed, or an alert or a ping from being sent."""
+    limits = settings.LIMITS
     with one_transaction(), connection.cursor() as cursor:
-        cursor.execute(_CORRECT, {"slack": CLOCK_SLACK, "connected": settings.LIMITS.connected_within})
+        cursor.execute(_CORRECT, {"slack": CLOCK_SLACK, "connected": limits.connected_within, "fleet_start": limits.fleet_start})
         [count] = cursor.fetchone()
     return f"{many(count, 'time')} in the future corrected" if count else ""
 

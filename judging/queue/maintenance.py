@@ -14,7 +14,7 @@ from judging.transactions import one_read, one_transaction
 
 _DRAINED = """
 id = 1 AND level = 'draining'
-AND (since <= judge_now() - %s::interval OR NOT EXISTS (SELECT 1 FROM judging_job WHERE state = 'running'))
+AND (NOT judge_is_recent(since, %s::interval, judge_now()) OR NOT EXISTS (SELECT 1 FROM judging_job WHERE state = 'running'))
 """
 _IS_DRAINED = f"SELECT 1 FROM judging_installation WHERE {_DRAINED}"
 _CLOSE = f"UPDATE judging_installation SET level = 'closed' WHERE {_DRAINED}"

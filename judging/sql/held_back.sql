@@ -17,7 +17,7 @@ BEGIN
         failing AS (
             SELECT array_agg(version_id::text) AS versions FROM leases
             WHERE judge_is_fault(failure) AND (ended_at <= judged_at) IS NOT TRUE GROUP BY scope
-            HAVING count(DISTINCT team) >= 3 AND max(claimed_at) >= min(ended_at) AND judge_is_recent(max(ended_at), '5 minutes', moment))
+            HAVING count(DISTINCT team) >= 3 AND max(claimed_at) >= min(ended_at) AND max(ended_at) > moment - interval '5 minutes')
         SELECT array_agg(DISTINCT version) FROM failing, unnest(versions) version), '{}');
 END
 $$;

@@ -12,6 +12,7 @@ from django.utils.safestring import SafeString
 from django.utils.translation import override
 
 from config.shared.admin import html
+from config.shared.database import CLOCK_SLACK
 from contests.admin.submissions.verdicts import length
 from judging.health import queries
 from judging.health.fallbacks import fallback_words, help_with_jobs, is_helped
@@ -83,8 +84,8 @@ def why(job: Job, *, now: datetime) -> Why:
     since = f"{length(now - seen)} ago " if seen and seen < now else ""
     give = Cure("Return it to the queue now", reverse("admin:judging_job_give_back", args=[job.id]), "judging.give_back_job", asks=True)
     next_runner = _next_runner(job, now=now)
-    cures = (give, open_runner) if next_runner else (open_runner,)
-    then = _last_lease(job, now=now) or next_runner or NO_OTHER_RUNNER
+    cures = (give, open_runner) if next_runner or _is_from_future(job, now) else (open_runner,)
+    then = _warning(job, now=now) or next_runner or NO_OTHER_RUNNER
     return Why(f"{name} stopped answering {since}while it judged this submission.", then, cures)
 
 
@@ -95,16 +96,22 @@ def _open(job: Job) -> Cure:
 
 def after_silence(job: Job, *, now: datetime) -> str | SafeString:
     """Return what happens to a held job if its machine stays silent."""
-    return _last_lease(job, now=now) or _next_runner(job, now=now) or NO_OTHER_RUNNER
+    return _warning(job, now=now) or _next_runner(job, now=now) or NO_OTHER_RUNNER
 
 
-def _last_lease(job: Job, *, now: datetime) -> str | SafeString:
-    """Return a sentence if the end of this lease ends the job."""
+def _warning(job: Job, *, now: datetime) -> str | SafeString:
+    """Return a sentence if it would be wrong to wait for the end of this lease."""
     assert job.lease_until is not None
+    if _is_from_future(job, now):
+        return "The server's clock was set back, so its lease ends too late. Return it to the queue."
     if not job.heard or job.deliveries < job.cap or is_of_fallback(job.token):
         return ""
     last = "If it stays silent, judging ends {} without a verdict: {} runners were lost with this submission."
     return format_html(last, _when(job.lease_until, now), job.deliveries)
+
+
+def _is_from_future(job: Job, now: datetime) -> bool:
+    return job.thread.last_at is not None and job.thread.last_at > now + CLOCK_SLACK
 
 
 def _next_runner(job: Job, *, now: datetime) -> str | SafeString:

@@ -36,6 +36,10 @@ class Troubles:
         self._unsent: tuple[float, str] | None = None
         self._failing_claims: FailingClaims | None = None
 
+    @property
+    def has_last_claim_failed(self) -> bool:
+        return self._failing_claims is not None
+
     def note_claim_failed(self, reason: str) -> None:
         now = time.monotonic()
         with self._lock:

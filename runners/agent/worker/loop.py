@@ -175,10 +175,12 @@ class Worker:
     def _claim(self) -> Claim | None:
         """A job; or None, having waited as long as is fit before the next asking."""
         began = time.monotonic()
+        # A proxy may cut only the claims that wait. Such a runner gets its jobs, so it must not stay unwell.
+        may_wait = not self._troubles.has_last_claim_failed
         try:
             claim = self._api.claim(
                 lease_s=min(self._habits.lease_s, FIRST_LEASE_S),
-                wait_s=self._habits.wait_s,
+                wait_s=self._habits.wait_s if may_wait else 0,
                 cancelled=self._takes_no_work,
             )
         except Interrupted:
@@ -200,7 +202,7 @@ class Worker:
             return None
         self.has_claimed = True
         self._troubles.note_claim_answered()
-        if claim is None:
+        if claim is None and may_wait:
             self._rest(time.monotonic() - began)
         return claim
 

@@ -7,17 +7,20 @@ from django.db import connection
 
 from config.shared.database import Clock, is_recent, recent
 from config.shared.registry import Every
+from contests.admin.submissions.waiting import why
 from judging import queue
 from judging.health import ping
+from judging.health.clock import correct_future_times
 from judging.health.current_alerts import current_alerts
 from judging.health.watch import watch
-from judging.models import Incident, Installation, Receiver
+from judging.models import Incident, Installation, Job, Maintenance, Receiver
 from judging.queue.periodic import run_periodic, sweep_if_due
 from runners import channel_keys
 from runners.models import ChannelKey, Runner
 from runners.silence import is_silent
+from tests.support.fleets import Fleet
 from tests.support.machines import FULL, describe, reference_runner, send
-from tests.support.queue import claimed
+from tests.support.queue import BROKEN, claimed, report
 
 AHEAD = 30
 
@@ -119,6 +122,31 @@ def test_a_job_from_the_future_has_waited_its_minute_for_the_fallback(lesson, ha
     assert claimed(spare.box.id).row.id == job
 
 
+def test_a_broken_runner_still_leaves_a_job_from_the_future_to_others(lesson, hall_1, clock):
+    clock.forward(minutes=AHEAD)
+    send(lesson.problem)
+    clock.reset()
+    reference_runner("hall-2")
+
+    report(claimed(hall_1.box.id), BROKEN)
+
+    assert queue.claim(hall_1.box.id) is queue.Nothing.WANT_OF_WORK
+
+
+def test_a_drain_ends_and_a_fleet_is_awaited_no_longer_than_usual(lesson, hall_1, clock, settings):
+    fleet = Fleet.add()
+    send(lesson.problem)
+    claimed(hall_1.box.id)
+    queue.switch_maintenance(Maintenance.DRAINING, reason="upgrade")
+    Installation.objects.update(since=Clock() + timedelta(minutes=AHEAD))
+    Runner.objects.filter(id=fleet.id).update(member_due_at=Clock() + timedelta(minutes=AHEAD))
+
+    correct_future_times()
+    assert fleet.row.member_due_at <= clock.now() + settings.LIMITS.fleet_start
+    queue.close_if_drained()
+    assert Installation.read().level == Maintenance.CLOSED
+
+
 def test_a_silent_runner_with_a_lease_from_the_future_is_a_red_alert_that_leads_to_its_job(lesson, hall_1, clock):
     clock.forward(minutes=AHEAD)
     job = send(lesson.problem).job
@@ -133,6 +161,7 @@ def test_a_silent_runner_with_a_lease_from_the_future_is_a_red_alert_that_leads_
     [alert] = red("clock")
     assert alert.headline == "The server's clock was set back, so 1 job would stay too long with a silent runner: hall-1."
     assert alert.row == str(job)
+    assert "clock was set back" in why(Job.objects.get(id=job), now=clock.now()).then
     queue.give_back(job, by="user:1", reason="the clock")
     assert not red("clock")
 

@@ -19,8 +19,10 @@ from runners.agent import PRODUCT
 from runners.agent.running import RUN_TYPE
 from runners.models import Runner
 from runners.registration import note_pools
+from tests import factories
 from tests.support.ledger import equal, records
 from tests.support.queue import BROKEN, claimed, release, report, stored
+from tests.support.reading import words
 
 ACCEPTED = json.dumps({"results": [{"exit_code": 0, "stdout": '{"verdict": "Accepted"}'}]}).encode()
 BLANK = ACCEPTED.replace(b"Accepted", b" ")
@@ -228,6 +230,16 @@ def test_the_ledger_says_why_the_lease_was_given_back_in_a_version_that_older_re
     assert (returned.type, returned.v, returned.data["fallback"]) == ("requeued", 3, True)
     assert {record.v for record in earlier} == {1, 2}
     assert "this lease does not count, because it was a fallback's." in " ".join(history_of(returned.thread))
+
+
+def test_the_jobs_page_lists_a_fallbacks_failures_and_blames_no_problem(hall, spare, waited):
+    for runner in (spare, hall.runner("spare-2", tags=["spare"])):
+        report(claimed(runner), BROKEN)
+
+    page = words(factories.logged_in(factories.UserFactory(superuser=True)).get(f"/admin/judging/job/{waited}/", follow=True))
+
+    assert "the checker crashed" in page
+    assert "lies with the submission" not in page
 
 
 def seen(*runners):

@@ -64,6 +64,26 @@ def test_maintenance_and_a_busy_server_do_not_count(server, start, minute, how):
     assert not any(faults(server))
 
 
+def test_a_proxy_that_cuts_only_waiting_claims_makes_no_runner_unwell(server, start, minute):
+    answer = server._claim
+
+    def cut_if_it_waits(*arguments):
+        if any(isinstance(each, dict) and each.get("waitSeconds") for each in arguments):
+            raise Problem(504, "gateway")
+        return answer(*arguments)
+
+    server._claim = cut_if_it_waits
+    start()
+    for _ in range(2):
+        more_claims(server)
+        minute(40)
+    more_claims(server)
+    server.submit()
+
+    server.until(lambda: server.results)
+    assert not any(faults(server))
+
+
 def test_a_channel_that_says_try_again_counts_as_a_busy_server():
     closings = [ConnectionClosedError(Close(code, ""), None) for code in (1013, 1011)]
 
