@@ -7,24 +7,16 @@ from contextlib import nullcontext
 from dataclasses import dataclass
 from functools import partial
 
-from tests.benchmarks.audits import audits
 from tests.benchmarks.caches import caches
-from tests.benchmarks.channels import channels
 from tests.benchmarks.claims import claims
 from tests.benchmarks.fallback import fallback
-from tests.benchmarks.feeds import feeds
-from tests.benchmarks.fleets import fleets
-from tests.benchmarks.hall import hall
 from tests.benchmarks.holding import retagging, senders
 from tests.benchmarks.idle import idle
 from tests.benchmarks.imports import imports
 from tests.benchmarks.last_hour import last_hour
 from tests.benchmarks.measure import Figure
 from tests.benchmarks.opening import opening
-from tests.benchmarks.opinions import opinions
-from tests.benchmarks.overload import overload
 from tests.benchmarks.own_judges import own_judges
-from tests.benchmarks.pages import pages
 from tests.benchmarks.pairs import pairs
 from tests.benchmarks.previews import large_previews, previews
 from tests.benchmarks.runs import runs
@@ -32,9 +24,7 @@ from tests.benchmarks.scoreboard import scoreboard
 from tests.benchmarks.scratch import scratch_database
 from tests.benchmarks.short_tests import short_tests
 from tests.benchmarks.size import Size
-from tests.benchmarks.stalls import stalls
 from tests.benchmarks.submitting import submitting
-from tests.benchmarks.threads import past, threads
 from tests.benchmarks.verdicts import compiling, judging, rarer_judging
 from tests.benchmarks.waits import waits
 from tests.benchmarks.webhooks import webhooks
@@ -57,19 +47,13 @@ SCENARIOS = {
     "compiling": Scenario("compilers with their precompiled files, against without", compiling, needs_database=False),
     "own-judges": Scenario("a function against a Python submission, and an image against bare Podman", own_judges),
     "runs": Scenario("from Run to the output, alone and for a whole class, against compiling and running bare", runs),
-    "opinions": Scenario("a team's wait for its verdict, and claims with reports, with second opinions against without", opinions),
     "claims": Scenario("the claim as the queue grows, against a bare SKIP LOCKED claim", claims),
     "fallback": Scenario("an empty claim of a fallback's runner, against the same without a fallback", fallback),
     "verdicts": Scenario("a team's submission, all calls of our runner for it, and the team's open page", whole_verdicts),
     "idle": Scenario("the server's share of a core with runners that have no work, against without them", idle),
     "pairs": Scenario("claims and reports over HTTP, against half the rate of a view that only authenticates", pairs),
     "waits": Scenario("waiting claims and work that trickles in, against a raw ASGI handler waiting the same way", waits),
-    "channels": Scenario("channels that poll, and work that fits one of them", channels),
-    "stalls": Scenario("a claim, a submission and a page beside connections that stand still, against the same alone", stalls),
-    "feeds": Scenario("a claim beside a hundred open event feeds of its contest, against the same alone", feeds),
     "webhooks": Scenario("a verdict's way to its webhook, against an open scoreboard; and a claim meanwhile", webhooks),
-    "fleets": Scenario("a claim while a thousand members join a fleet and leave again, against the same alone", fleets),
-    "hall": Scenario("five hundred contestants who log in and submit, alone and beside strangers who log in and hang up", hall),
     "scoreboard": Scenario("the scoreboard and a team's page after a verdict, against a tenth of the teams", scoreboard),
     "caches": Scenario("teams' pages and their streams with each home-made cache switched off, against with it", caches),
     "previews": Scenario("the question about a change in a class of three hundred, against the page Progress", previews),
@@ -78,16 +62,26 @@ SCENARIOS = {
     "senders": Scenario("for how long a change to a contest of ten thousand teams holds submissions", senders),
     "last-hour": Scenario("ten verdicts a second among ten thousand teams, beside thousands of open pages", last_hour),
     "last-hour-2": Scenario("the same with two server processes", partial(last_hour, processes=2)),
-    "overload": Scenario("submissions beside a thousand open pages, while the server has a tenth of a core", overload),
     "submitting": Scenario("from Submit to the verdict on the screen of a browser, against the judging itself", submitting),
     "opening": Scenario("a thousand teams who want the first problem when it opens, beside thousands of scoreboards", opening),
     "imports": Scenario("a dropped contest, against unzipping and zipping it; and a claim meanwhile", imports),
-    "threads": Scenario("the verbs in a queue of ten open jobs a thread, against an empty one beside it", threads),
-    "past": Scenario("the verbs behind all that was judged before, against a new installation beside it", past),
-    "audit": Scenario("the whole of `manage.py audit`, over short threads and long ones", audits),
-    "pages": Scenario("every list, filter, search and chart of the operators' site over a large installation", pages),
 }
-REPLACED = {"enqueue": "hall", "reaper": "claims", "retag": "waits"}
+REPLACED = {
+    "audit": "claims",
+    "channels": "waits",
+    "enqueue": "verdicts",
+    "feeds": "last-hour",
+    "fleets": "retagging",
+    "hall": "opening",
+    "opinions": "verdicts",
+    "overload": "last-hour",
+    "pages": "scoreboard",
+    "past": "claims",
+    "reaper": "claims",
+    "retag": "waits",
+    "stalls": "waits",
+    "threads": "claims",
+}
 """Names of earlier releases, and the scenario that each runs now."""
 
 

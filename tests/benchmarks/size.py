@@ -18,17 +18,10 @@ class Size:
     runners: int
     waiting: tuple[int, ...]
     enqueued: int
-    lapsed: int
-    pairs: int
-    threads: int
-    past: int
     channels: tuple[int, ...]
-    stalled: int
 
 
-SMALL = Size("small", (1_000,), (1, 8), 40, 3, 0.4, 8, (60,), 30, 120, 40, 100, 1_000, (60,), 60)
-MEDIUM = Size("medium", (1_000, 100_000), (1, 8, 32), 200, 5, 2.0, 50, (2_000,), 300, 10_000, 300, 10_000, 100_000, (1_000,), 1_000)
-FULL = Size(
-    "full", (1_000, 100_000, 1_000_000), (1, 8, 32), 200, 5, 3.0, 50, (2_000, 10_000), 500, 10_000, 500, 10_000, 5_000_000, (1_000,), 1_000
-)
+SMALL = Size("small", (1_000,), (1, 8), 40, 3, 0.4, 8, (60,), 30, (60,))
+MEDIUM = Size("medium", (1_000, 100_000), (1, 8, 32), 200, 5, 2.0, 50, (2_000,), 300, (1_000,))
+FULL = Size("full", (1_000, 100_000, 1_000_000), (1, 8, 32), 200, 5, 3.0, 50, (2_000, 10_000), 500, (1_000,))
 SIZES = {size.name: size for size in (SMALL, MEDIUM, FULL)}
