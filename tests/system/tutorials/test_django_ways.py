@@ -148,8 +148,8 @@ def own_postgresql(checkout):
     dev_postgres.release(home)
 
 
-def readme_lines(first_word):
-    block = re.search(rf"(?s)```sh\n({re.escape(first_word)}.*?)```", (PROJECT / "README.md").read_text())
+def readme_lines(first_word, page="README.md"):
+    block = re.search(rf"(?s)```sh\n({re.escape(first_word)}.*?)```", (PROJECT / page).read_text())
     return [line.partition(" #")[0].strip() for line in block[1].splitlines()]
 
 
@@ -187,9 +187,9 @@ def judge_a_program(checkout):
 
 
 @pytest.mark.box
-def test_the_readmes_lines_lead_from_ones_own_postgresql_to_a_verdict(checkout, own_postgresql):
+def test_the_manuals_lines_lead_from_ones_own_postgresql_to_a_verdict(checkout, own_postgresql):
     needs.languages("python3")
-    create_database, copy_example, migrate, create_superuser, runserver = readme_lines("createdb")
+    create_database, copy_example, migrate, create_superuser, runserver = readme_lines("createdb", page="docs/operate/install.md")
 
     checkout.run(create_database)
     checkout.run(copy_example)
@@ -212,7 +212,7 @@ def test_the_readmes_lines_lead_from_ones_own_postgresql_to_a_verdict(checkout, 
 @pytest.mark.browser
 def test_the_guide_leads_from_the_readmes_lines_to_a_verdict(checkout, open_window):
     needs.languages("python3")
-    *_, migrate, create_superuser, runserver = readme_lines("createdb")
+    migrate, create_superuser, runserver = readme_lines("python3 manage.py migrate")
     checkout.run(migrate)
     make_administrator(checkout, create_superuser)
     checkout.serve(f"{runserver} {checkout.port}")
