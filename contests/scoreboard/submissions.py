@@ -162,7 +162,7 @@ def reported_for(submissions: Sequence[str]) -> dict[str, Judged]:
     return {str(result.submission_id): _judged(result) for result in _results_of(jobs) if result.verdict}
 
 
-def _results_of(jobs: Iterable[object]) -> Iterable[Any]:
+def _results_of(jobs: Iterable[Any]) -> Iterable[Any]:
     """Return the results of these jobs, each with what `_judged` needs."""
     results = Result.objects.filter(job__in=jobs).annotate(version=F("job__version"))
     return results.annotate(own_since=F("submission__lane__own_judge__since"), upgraded_at=F("submission__lane__earlier_worth__since"))

@@ -222,7 +222,7 @@ class ClaimedJobSerializer(AnswerSerializer):
     givesWay = serializers.SerializerMethodField(help_text="The runner may pause it for more urgent jobs: see giveWay.")
     allowedLanguages = serializers.SerializerMethodField(help_text="For an own type: the languages that a file's ending may choose.")
 
-    @extend_schema_field(list[str])
+    @extend_schema_field(Texts())
     def get_allowedLanguages(self, job: queue.ClaimedJob) -> list[str] | None:
         return allowed_languages(job) or None
 
