@@ -32,13 +32,24 @@ def browser_of(login):
     return logged_in(User.objects.get(username=login))
 
 
+def corrected(grades):
+    """0.9.0 took one pupil's score of 250 for everybody's maximum. Only that and the possible points change."""
+    heading, *rows = grades
+    if "Unbounded (250)" not in heading:
+        return grades
+    for row in rows:
+        assert row[-2] in ("760", "")
+    heading = [title.replace("Unbounded (250)", "Unbounded (100)") for title in heading]
+    return [heading, *([*row[:-2], row[-2] and "610", row[-1]] for row in rows)]
+
+
 @since(NINTH)
 def test_own_judges_results_give_the_rankings_and_grades_of_the_release(release):
     teacher = browser_of("teacher")
 
     for contest in Activity.objects.filter(slug__in=release.rankings):
         assert ranking_of(contest) == release.rankings[contest.slug]
-        assert grades_of(contest, teacher) == release.grades[contest.slug]
+        assert grades_of(contest, teacher) == corrected(release.grades[contest.slug])
 
     assert release.rankings["studio"]["Kim"]["total"] == (547.2 if release.name == NINTH else 629)
 
