@@ -50,6 +50,11 @@ def refusal(files, answers):
             | under("solution", {"twice.py": RIGHT, "rates.py": "X = 1"}),
             ["rates.py"],
         ),
+        (PLAIN | {"twice.py": "import model\n" + STARTER, "model.py": "def rate(): return 1 + 1"}, ["model.py"]),
+        (
+            SOLVED | {"test_twice.py": TESTS + "    open('reference/short.txt')", "short.txt": "3", "reference/short.txt": "6"},
+            ["reference/short.txt", "short.txt"],
+        ),
         (SOLVED | WITH_RATES | COMPLETE | {"rates.py": "X = 1"}, []),
         (SOLVED | {"conftest.py": "X = 1", "__init__.py": "\n"}, []),
     ],
@@ -86,7 +91,7 @@ def test_a_file_in_two_places_counts_once_for_the_limit(dropped):
 
 
 def test_a_solution_stays_that_of_the_program_beside_a_given_module(dropped):
-    files = PLAIN | {"twice.py": "import model\n" + STARTER, "model.py": "X = 1", "solution.py": RIGHT}
+    files = PLAIN | {"twice.py": "import model\n" + STARTER, "model.py": "X = 1", "solution.py": RIGHT, "grades.csv": ""}
 
     package, _ = dropped(files, {"twice.py": "starter", "model.py": "given", "solution.py": "solution"})
 

@@ -153,7 +153,7 @@ class UnitTest:
 
 
 class _Reading:
-    """What the lines of a module or a class say. `assigned` has the variables that get a value only once."""
+    """The names that a module or a class binds. `assigned` has the variables that get a value only once."""
 
     def __init__(self, scope: Scope) -> None:
         self.members = {line.name: line for line in scope.body if isinstance(line, DEFINITIONS)}

@@ -71,9 +71,9 @@ class Reach:
         """The files, with those of `solution/` and `starter/` where the tests look for them."""
         files = dict(self.modules.files)
         for name, path in self.modules.files.items():
-            folder, _, inside = name.partition("/")
-            is_own = inside and is_role_folder(folder) and inside not in self.tests
-            if is_own and (has_role(folder, SOLUTION_WORD) or inside not in files):
+            inside = self.at_top(name)
+            is_solution = inside != name and has_role(Path(name).parts[0], SOLUTION_WORD)
+            if inside not in self.tests and (is_solution or inside not in files):
                 files[inside] = path
         return Modules(files)
 
@@ -191,12 +191,9 @@ class Reach:
 
     def _named_after(self, name: str, programs: set[str]) -> str:
         """Return `leap.py` for `leap.py`, `solution/leap.py` and `leap_old.py`; empty if none fits."""
-        folder, _, inside = name.partition("/")
-        if name in programs:
-            return name
-        if inside in programs and is_role_folder(folder):
-            return inside
-        if not name.endswith(".py") or is_test_file(self._solved.files[name]):
+        if name in programs or self.at_top(name) in programs:
+            return name if name in programs else self.at_top(name)
+        if not name.endswith(".py") or name not in self._solved.files or is_test_file(self._solved.files[name]):
             return ""
         for program in sorted(programs, key=lambda program: (-len(program), program)):
             is_namesake = set(words_of(Path(program).name)) <= set(words_of(Path(name).name))
@@ -216,5 +213,9 @@ class Reach:
         if not target and role == Role.SOLUTION and len(self.programs) == 1 and name.endswith(".py") and name not in self.reached:
             # The teacher knows better than its name.
             (target,) = self.programs
+        return target or self.at_top(name)
+
+    def at_top(self, name: str) -> str:
+        """Return `leap.py` for `starter/leap.py`."""
         folder, _, inside = name.partition("/")
-        return target or (inside if inside and is_role_folder(folder) else name)
+        return inside if inside and is_role_folder(folder) else name

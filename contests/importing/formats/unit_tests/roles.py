@@ -166,7 +166,7 @@ class Exercise(Reach):
 
     def _is_settled(self, target: str) -> bool:
         """Return True if pupils surely write it."""
-        if target in self.declared[0] or self.programs == {target}:
+        if target in self.declared[0] or all(target in (one, self._named_after(one, self.imported)) for one in self.programs):
             return True
         is_tested_solution = target in self.imported and Role.SOLUTION in self._versions[target]
         return is_tested_solution or self._has_starter_and_solution(target)
@@ -197,11 +197,10 @@ class Exercise(Reach):
             return Role.UNUSED, is_rival and text_of(self.modules.files[name]) not in self._texts(target)
         if role := role_by_name(name, target):
             return role, not self._is_settled(target)
-        is_settled = self._is_settled(target)
-        if not is_settled and self._is_probably_given(name):
+        if not self._is_settled(target) and self._is_probably_given(name):
             return self._read_helper(name)
         role, is_unclear = self._read_program(name, versions)
-        return role, is_unclear or not is_settled
+        return role, is_unclear or not self._is_settled(target)
 
     def _read_program(self, name: str, versions: dict[Role | None, str]) -> tuple[Role, bool]:
         """Tell by its text whether a file that pupils write is the solution or the starter code."""
@@ -239,16 +238,16 @@ class Exercise(Reach):
             return Role.GIVEN, False
         if self.is_oracle(name):
             return Role.UNUSED, True
-        # A module that only the solution imports can be a part of it.
-        is_needed = name in self.imported or self.is_for_testing(name)
-        return Role.GIVEN, not (self.declared[1] and is_needed) or self.solves_it(name)
+        # A module that only the solution imports can be a part of it. Scripts were never asked about one like `model.py`.
+        is_declared = self.declared[1] and (name in self.imported or self.is_for_testing(name))
+        is_namesake = self._named_after(name, self.imported) not in ("", name)
+        return Role.GIVEN, not (is_declared or is_namesake) or self.solves_it(name)
 
     def _read_data(self, files: list[str]) -> tuple[Role, bool]:
         name = files[0]
-        if self.is_used_in_place(name):
-            return Role.GIVEN, True
         if lies_apart(name):
-            return Role.UNUSED, self.is_named(name) and self.target(name) not in self.modules.files
+            role = Role.GIVEN if self.is_used_in_place(name) else Role.UNUSED
+            return role, self.is_named(name) and self.at_top(name) not in self.modules.files
         if all(map(self.is_named, files)):
             # An autograder that copies a whole submission can take this file from there.
             return Role.GIVEN, "run_autograder" in self.modules.files and not self.declared[1]
