@@ -62,10 +62,11 @@ class ProductionServer(Server):
     def __init__(self, data, **variables):
         super().__init__(data)
         data.mkdir()
-        # The servers of a site share their files, here with the test.
-        shared = settings.DATA_DIR / "files"
-        shared.mkdir(exist_ok=True)
-        (data / "files").symlink_to(shared)
+        if "ASSIZE_S3_BUCKET" not in variables:
+            # The servers of a site share their files, here with the test.
+            shared = settings.DATA_DIR / "files"
+            shared.mkdir(exist_ok=True)
+            (data / "files").symlink_to(shared)
         self._environment |= {"ASSIZE_TESTING": "0", "ASSIZE_EMBEDDED": "0", "ASSIZE_HOSTS": "127.0.0.1", "ASSIZE_PROXIES": "1"}
         self._environment |= {"ASSIZE_OPERATOR_2FA": "0", "ASSIZE_DB_CALL_MS": "30000", "ASSIZE_LOG_LEVEL": "ERROR", **variables}
 
