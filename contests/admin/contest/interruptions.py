@@ -33,7 +33,7 @@ class MovingEndForm(TimeChangeForm, ReasonForm):
             self.fields[self.switch_name].initial = False
             self.fields[self.switch_name].help_text = "The end has passed. With this switch, the time goes on if the new end has not."
 
-    def reopening(self) -> dict[str, bool]:
+    def reopening(self) -> dict[str, Any]:
         """Return what the change must know to move an end that has passed. A program reopens nothing."""
         if not self.is_from_person:
             return {}

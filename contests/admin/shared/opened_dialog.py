@@ -93,7 +93,7 @@ def _authors(contest: Activity, last_record: int, *, team: str | None) -> list[s
     is_about_times |= Q(data__table="round", data__now__has_key="id")
     is_about_times |= Q(data__table="assignment", data__was__has_key="round_id", data__now__has_key="round_id")
     if team:
-        own_rows = contest.personal_times.filter(team=team).values("id")
+        own_rows = contest.personal_times.filter(team=UUID(team)).values("id")
         is_own = Q(job__in=own_rows) | Q(data__was__team_id=team)
         # The team's own start makes such a row too.
         had_minutes = Q(data__was__has_key="extra_minutes")
