@@ -17,6 +17,7 @@ from contests.models import Interruption
 from contests.schedule.clock_changes import GoOn, Interrupt, TakeBack
 from contests.schedule.plan import Consent, Plan
 from contests.schedule.values import Change
+from contests.site.wording import worded
 from judging.errors import Refusal
 
 
@@ -31,7 +32,7 @@ class MovingEndForm(TimeChangeForm, ReasonForm):
         super().__init__(*args, **kwargs)
         if self.is_over:
             self.fields[self.switch_name].initial = False
-            self.fields[self.switch_name].help_text = "The end has passed. With this switch, the time goes on if the new end has not."
+            self.fields[self.switch_name].help_text = "The end has passed. With this switch, the time goes on until the new end."
 
     def reopening(self) -> dict[str, Any]:
         """Return what the change must know to move an end that has passed. A program reopens nothing."""
@@ -65,7 +66,15 @@ class AddInterruptionForm(MovingEndForm):
         self.initial["starts_at"] = self.initial["ends_at"] = database_now().replace(second=0, microsecond=0)
         self.fields["ends_at"].help_text = f"{html.zone_name()}. If it is not over yet, enter when it may end. You can change that later."
         if not self.obj.closes_at:
+            self._offer_deadlines()
+
+    def _offer_deadlines(self) -> None:
+        """A contest without an end can still have deadlines, as a class does. A program's call has never moved those."""
+        is_program = self.is_bound and not self.is_from_person
+        if is_program or not self.contest.rounds.exclude(closes_at=None).exists():
             del self.fields["ends_later"]
+        else:
+            self.fields["ends_later"] = switch(worded("The remaining $parts end later by as much", self.contest))
 
     def describe(self, cleaned_data: dict[str, Any]) -> Change:
         start, end = cleaned_data["starts_at"], cleaned_data["ends_at"]

@@ -234,15 +234,17 @@ class Row:
         """Return the checked warnings, and all else that was dropped, cut or guessed."""
         checked = [f"Checked: {warning}" for warning in self.warnings if warning not in self.urgent_notes]
         others = [one.sentence for one in self._findings if one.gravity != "warning"]
-        measured = [MEASURED_LIMIT] if self._has_measured_limit else []
-        return [*checked, *measured, *self.readability.notes, *others]
+        return [*checked, *self._notes_on_limit, *self.readability.notes, *others]
 
     @cached_property
-    def _has_measured_limit(self) -> bool:
+    def _notes_on_limit(self) -> list[str]:
+        """Return where the time limit comes from, if it is the measured one."""
         if self.measurement is None or self.needs_limit:
-            return False
+            return []
         proposal = trials.propose(trials.timings(self.measurement), self.statement)
-        return proposal.seconds == self.limit
+        if proposal.slowest is None or proposal.seconds != self.limit:
+            return []
+        return [MEASURED_LIMIT, f"The time limit follows from {proposal.slowest.name} in {proposal.slowest.language_title}."]
 
     @property
     def notes(self) -> list[str]:

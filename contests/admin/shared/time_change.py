@@ -20,9 +20,10 @@ from config.shared.admin.forms import ActionForm
 from config.shared.admin.merging import FORM_TOKEN, GONE_MEANWHILE, NOT_STORED, UNREADABLE, refusal_of
 from config.shared.confirmation import digest_of
 from config.shared.database import Clock
-from config.shared.pages.not_done import note_question
+from config.shared.pages.not_done import SHOWS_QUESTIONS, note_question
 from config.shared.signing import actor
 from contests.admin.shared.consequences import consequences_of, late_but_in_time, topics_of
+from contests.admin.shared.one_path import EFFECTS_SEEN
 from contests.admin.shared.opened_dialog import Moment, OpenedDialog, present_moment, read_opened, who_changed_what
 from contests.changes.path import current_attempt
 from contests.errors import TimesRefused
@@ -42,6 +43,7 @@ COUNT_PERMISSION = "judging.exclude_submission"
 COUNT_REASON = "The deadline was extended."
 NO_PLAN = "none"
 """The mark of a dialog that has shown no consequences."""
+NOT_TYPED = NOT_STORED | {FORM_TOKEN, EFFECTS_SEEN, SHOWS_QUESTIONS, "csrfmiddlewaretoken"}
 SAVED_ALREADY = "This was saved already. Reload the page to see it."
 TIME_HAS_PASSED = "Since you opened this dialog, a deadline, the freeze or the reveal has come."
 READ_AGAIN = "Read the new result below, and save again if you still want it."
@@ -197,7 +199,7 @@ class TimeChangeForm(ActionForm):
         if self._opened is None:
             return ""
         # Not by the present fields: the first saving may have taken some of them away.
-        names = sorted(self._opened.offered.keys() - NOT_STORED)
+        names = sorted(self.request.POST.keys() - NOT_TYPED)
         return digest_of([self._opened.key, [(name, self.request.POST.getlist(name)) for name in names]])
 
     @cached_property

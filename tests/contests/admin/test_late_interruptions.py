@@ -122,6 +122,18 @@ def test_deadlines_that_passed_during_the_interruption_move_for_a_person(cup, en
     assert stored_end() == end + 80 * MINUTE
 
 
+def test_a_deadline_can_move_in_a_contest_without_an_end(cup, end, client, clock):
+    Activity.objects.update(closes_at=None)
+    Round.objects.update(closes_at=end)
+    clock.forward(minutes=3)
+    form = OpenForm(client, dialog(cup.activity, "interrupt"))
+
+    assert not form.send(**power_cut(end), ends_later="on")
+    assert form.send()
+
+    assert Round.objects.get().closes_at == end + 20 * MINUTE
+
+
 @pytest.mark.exhaustive
 def test_a_later_restart_of_the_clock_can_move_an_end_that_has_passed(cup, end, client, clock):
     assert OpenForm(client, dialog(cup.activity, "interrupt")).send(**power_cut(end), ends_later=False)

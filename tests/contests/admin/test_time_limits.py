@@ -77,6 +77,7 @@ def test_a_limit_beyond_doubt_is_set_and_tried_without_a_click(client, judge):
     assert "Missing time limits" not in words(page)
     assert running_limits() == [2000, 4000]
     assert [MEASURED_LIMIT in row.notes for row in rows_of(Activity.objects.get())] == [True, True]
+    assert "The time limit follows from accepted/fair.py in Python 3." in rows_of(Activity.objects.get())[0].notes
 
 
 @pytest.mark.parametrize(("timed", "is_set"), [("new.py", True), ("new.cpp", False)])

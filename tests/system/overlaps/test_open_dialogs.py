@@ -1,9 +1,11 @@
 """Each dialog that changes times stays open while a colleague changes them. It saves what it showed, and only once."""
 
+from concurrent.futures import ThreadPoolExecutor
 from datetime import timedelta
 
 import pytest
 from django.contrib import admin
+from django.contrib.auth.models import User
 
 from config.shared.admin.action_views import ActionView
 from config.shared.database import database_now
@@ -19,6 +21,7 @@ from contests.schedule.store import change_times, schedule_of, start_window
 from tests import factories
 from tests.contests.changes.scene import dialog, typed
 from tests.support.classes import as_class
+from tests.support.locks import in_own_session
 from tests.support.open_forms import OpenForm, posted
 from tests.support.reading import elements, words
 
@@ -208,6 +211,18 @@ def test_two_operators_who_add_the_same_minutes_read_the_new_end(cup, jury):
     assert "chief changed the end from" in second.errors
     assert f"{end + 2 * QUARTER:%H:%M}" in second.form.select_one("#consequences").get_text()
     assert stored().closes_at == end + QUARTER
+
+
+def test_a_form_that_arrives_twice_at_once_is_saved_once(cup, jury):
+    form = OpenForm(jury, dialog(cup.activity, "extend"))
+    values = posted(form.values | {"reason": "A double click"})
+    browsers = [factories.logged_in(User.objects.get(username="chief")) for _ in range(2)]
+
+    with ThreadPoolExecutor(2) as pool:
+        answers = list(pool.map(lambda browser: in_own_session(browser.post, form.address, values), browsers))
+
+    assert sorted(answer.status_code for answer in answers) == [302, 422]
+    assert stored().closes_at == cup.activity.closes_at + QUARTER
 
 
 def test_starts_other_teams_extra_time_and_other_parts_ask_nothing(cup, jury):
