@@ -17,6 +17,7 @@ from contests.importing.formats.unit_tests.roles import Exercise, Row
 from contests.importing.problems.places import Place, Workspace, by_name
 from contests.importing.problems.unpacking import target_within
 from contests.problems.packages import GENERIC_NAME
+from contests.submissions.sources import MAX_FILES
 from judging.json_documents import read_object
 from runners.agent.rules.findings import warning
 
@@ -126,6 +127,8 @@ def write_layout(exercise: Exercise, rows: Sequence[Row], folder: Path) -> tuple
     question = f"Check these rows: {listed(open_rows)}." if open_rows else ""
     try:
         layout = exercise.layout(rows)
+        if len(layout.expected) > MAX_FILES:
+            raise Unconvertible(f"Pupils would write {len(layout.expected)} files, but can send only {MAX_FILES}.")
     except Unconvertible as error:
         return question or "Say what each file is.", " ".join(error.faults)
     (folder / LAYOUT_FILE).write_bytes(msgspec.json.encode(layout))

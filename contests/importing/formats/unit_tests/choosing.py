@@ -208,7 +208,7 @@ def warn_of_differences(modules: Modules, code: list[str], source: Source, *, us
     called = {word for text in texts.values() for word in re.findall(r"\b\w+(?=\()", text)}
     if removed := [f"{old} (write {new})" for old, new in re.findall(r"(\w+):(\S+)", REMOVED_NAMES) if old in called]:
         source.warn("removed names", REMOVED, detail=listed(removed, MAX_NAMED))
-    files = [text_of(path) for path in modules.files.values() if PYTEST_FILE.fullmatch(path.name)]
+    files = ["\n".join(text_of(path).splitlines()) for path in modules.files.values() if PYTEST_FILE.fullmatch(path.name)]
     stated = [pair for text in files for section in PYTEST_SECTION.findall(text) for pair in PYTEST_SETTING.findall(section)]
     if settings := [key for key, value in stated if not ONLY_FOR_REPORT.fullmatch(key) and re.search(CHANGES_RESULTS.get(key, ""), value)]:
         source.warn("pytest's settings", UNREAD_SETTINGS, detail=listed(settings))

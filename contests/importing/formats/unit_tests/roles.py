@@ -12,7 +12,6 @@ from contests.importing.formats.unit_tests.choosing import code_of_tests, hidden
 from contests.importing.formats.unit_tests.layout import HIDDEN_TESTS, Hidden, Layout, Role, is_test_file, lies_apart, role_by_name
 from contests.importing.formats.unit_tests.modules import text_of
 from contests.importing.formats.unit_tests.reach import Reach
-from contests.submissions.sources import MAX_FILES
 
 TO_DO = re.compile(r"TODO|FIXME|(?i:your code)")
 MAX_ROWS_OF_FOLDER = 20
@@ -268,8 +267,6 @@ def _require_sendable(expected: list[str], given: Mapping[str, str]) -> None:
     names = Counter(["__main__.py", *map(posixpath.basename, expected)])
     if not expected:
         raise Unconvertible("Pupils must write at least one file.")
-    if len(expected) > MAX_FILES:
-        raise Unconvertible(f"Pupils would write {len(expected)} files, but can send only {MAX_FILES}.")
     if both := sorted(given.keys() & expected):
         raise Unconvertible(f"Pupils cannot write a file that is given: {listed(both)}.")
     if alike := [name for name in expected if names[posixpath.basename(name)] > 1]:
