@@ -25,7 +25,7 @@ from config.shared.signing import actor
 from contests.admin.shared.consequences import consequences_of, late_but_in_time, topics_of
 from contests.admin.shared.one_path import EFFECTS_SEEN
 from contests.admin.shared.opened_dialog import Moment, OpenedDialog, present_moment, read_opened, who_changed_what
-from contests.changes.path import current_attempt
+from contests.changes.path import EffectsUnconfirmed, current_attempt
 from contests.errors import TimesRefused
 from contests.models import Activity, Round
 from contests.models.options import is_class
@@ -229,7 +229,15 @@ class TimeChangeForm(ActionForm):
             news = [UNREADABLE]
         if not news:
             return
-        if plan := self._plan_or_none(self.described):
+        plan, attempt = self._plan_or_none(self.described), current_attempt()
+        if plan and attempt.can_ask and not self.errors:
+            # It is written all the same, and rolled back, so that one question has the news and the effects.
+            attempt.must_ask = True
+            return
+        if isinstance(refusal_of(self.request), EffectsUnconfirmed):
+            # The news says more than the general request to confirm.
+            self.errors.pop(NON_FIELD_ERRORS, None)
+        if plan:
             self._ask_again(plan)
             news.append(READ_AGAIN)
         for sentence in news:

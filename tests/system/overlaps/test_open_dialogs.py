@@ -187,10 +187,7 @@ def test_a_dialog_tells_of_a_colleague_s_change_and_saves_once(cup, jury, name):
     assert f"Nothing was saved. Since you opened this dialog, grace changed {changed}" in form.errors
     assert stored() == before
 
-    # The changes of points and secrets can need a confirmation of their own.
-    if not form.send():
-        assert form.effects, form.errors
-        assert form.send()
+    assert form.send(), form.errors
     after = stored()
     assert after != before or name == "activity/count-late"
 
