@@ -1,6 +1,7 @@
 """What follows when the database's clock is set back: stored times are corrected, and leases that cannot be get an alert."""
 
 from collections.abc import Iterator
+from typing import Any
 
 from django.conf import settings
 from django.db import connection
@@ -41,8 +42,9 @@ SELECT count(*) FROM (
 def correct_future_times() -> str:
     """Correct the times that would keep a runner or a fleet from being missed, or an alert or a ping from being sent."""
     limits = settings.LIMITS
+    spans: dict[str, Any] = {"slack": CLOCK_SLACK, "connected": limits.connected_within, "fleet_start": limits.fleet_start}
     with one_transaction(), connection.cursor() as cursor:
-        cursor.execute(_CORRECT, {"slack": CLOCK_SLACK, "connected": limits.connected_within, "fleet_start": limits.fleet_start})
+        cursor.execute(_CORRECT, spans)
         [count] = cursor.fetchone()
     return f"{many(count, 'time')} in the future corrected" if count else ""
 

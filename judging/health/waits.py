@@ -241,7 +241,11 @@ def takers_of(job: Job) -> Strength:
 
 def taken_by(runners: Iterable[UUID], waiting: Sequence[Heap]) -> dict[Work, bool]:
     """Return the work of which these runners could take some once they are approved, and whether they could take all of it."""
-    values = {"runners": list(runners), "lanes": [heap.lane for heap in waiting], "needs": [heap.needs for heap in waiting]}
+    values: dict[str, Any] = {
+        "runners": list(runners),
+        "lanes": [heap.lane for heap in waiting],
+        "needs": [heap.needs for heap in waiting],
+    }
     with connection.cursor() as cursor:
         cursor.execute(_TAKEN_BY, values)
         return {Work(lane, needs): is_whole for lane, needs, is_whole in cursor.fetchall()}

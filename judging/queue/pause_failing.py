@@ -86,7 +86,7 @@ def held_back_runners() -> dict[UUID, str]:
     """Return the names of the runners that leave waiting jobs to others now."""
     limits = settings.LIMITS
     with connection.cursor() as cursor:
-        cursor.execute(_LEAVES_WORK, {"silent": limits.silent_after, "seen": limits.connected_within})
+        cursor.execute(_LEAVES_WORK, {"silent": str(limits.silent_after), "seen": str(limits.connected_within)})
         return dict(cursor.fetchall())
 
 

@@ -300,8 +300,9 @@ def _is_final(row: JobRow, said: Report) -> bool:
     if not said.unjudgeable:
         return False
     limits = settings.LIMITS
+    values: dict[str, Any] = {"job": row.id, "silent": limits.silent_after, "connected": limits.connected_within}
     with connection.cursor() as cursor:
-        cursor.execute(_OTHER_VERSION, {"job": row.id, "silent": limits.silent_after, "connected": limits.connected_within})
+        cursor.execute(_OTHER_VERSION, values)
         return not cursor.fetchone()[0]
 
 
