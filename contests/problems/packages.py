@@ -29,6 +29,7 @@ from contests.problems.stored_findings import records_of
 from contests.standings.points import SCALED, asks_to_scale
 from judging.errors import NotFound
 from judging.files import problem_versions, store
+from judging.files.blobs import has_content
 from judging.json_documents import read_object
 from judging.models import JudgeImage, Lane, Problem, ProblemVersion, StoredFile, Submission, present_version, present_versions
 from judging.notify.announce import announce
@@ -175,7 +176,10 @@ def hide_messages(task: Assignment) -> None:
 def is_unchanged(task: Assignment, package: Package, kept: StoredFile) -> bool:
     """Return True if the problem has these files already, however they were zipped."""
     version = present_version(task)
-    return version is not None and _has_files(version, package, kept)
+    if version is None or not _has_files(version, package, kept):
+        return False
+    # A package that was lost is repaired only by the same bytes. Other bytes must become a new version.
+    return version.package is None or has_content(version.package)
 
 
 def _has_files(version: ProblemVersion, package: Package, kept: StoredFile) -> bool:

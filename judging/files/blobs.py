@@ -37,6 +37,12 @@ def open_file(stored: StoredFile) -> IO[bytes]:
         return default_storage.open(blob_name(stored.sha256))
 
 
+def has_content(stored: StoredFile) -> bool:
+    """Return False if the storage lacks this file. Raises StorageUnavailable."""
+    with storage():
+        return default_storage.exists(blob_name(stored.sha256))
+
+
 def overwrite(name: str, content: File) -> None:
     """Store content under exactly this name. If that fails, a folder or a bucket keeps what it had."""
     path = local_path(name)

@@ -40,6 +40,8 @@ OLDEST = 10
 OUTDATED_SECONDS = 15
 """A server checks every ten seconds. If it runs no periodic work, a claim checks after this time."""
 CLAIM_SECONDS = 2
+FAILING_SECONDS = 0.2
+"""For so long, further old files are tried in a storage whose marker cannot be read."""
 
 EMPTY = "Its folder of files is empty or gone: it is probably not mounted, or not the one that the other servers share."
 UNMARKED = "Its storage has neither the site's marker nor its oldest files: it is probably the wrong folder or bucket."
@@ -134,7 +136,7 @@ def require_storage_for_rows() -> None:
     """Call this in the transaction that adds stored files. The site's first file gets a new id. Raises as `require_storage`."""
     global _known  # noqa: PLW0603
     site = _read_site()
-    if site.has_files and site.marker and site.marker == _known.marker:
+    if site.has_files and site.marker and site.marker == _known.marker and not _known.away:
         return
     if not site.has_files:
         take_turn(MARKER)
@@ -245,12 +247,13 @@ def _start_of(name: str) -> bytes | None:
 
 
 def _has_old_file(site: _Site, until: float, *, is_failing: bool) -> bool:
+    give_up_at = monotonic() + FAILING_SECONDS
     for sha256 in _old_files(site, until):
         start = in_time(partial(_start_of, blob_name(sha256)), until)
         if start:
             return True
-        # A failing bucket takes seconds for each file.
-        if start is None and is_failing:
+        # A failing bucket takes seconds for each file. One that has archived its oldest files refuses those at once.
+        if start is None and is_failing and monotonic() > give_up_at:
             break
     return False
 
@@ -319,7 +322,17 @@ def open_whole(stored: StoredFile) -> IO[bytes] | None:
         content = open_checked(stored.sha256)
     if content is None:
         _wait_if_away()
+        _wait_if_nothing_is_readable(stored)
     return content
+
+
+def _wait_if_nothing_is_readable(stored: StoredFile) -> None:
+    """A file that is there but cannot be read is lost only if others can be. A copy made by root has none for the site's user."""
+    if _start_of(blob_name(stored.sha256)) is not None:
+        return
+    with one_read():
+        if not _has_old_file(_read_site(), math.inf, is_failing=False):
+            raise StorageBusy("The server cannot read its files; try again.")
 
 
 def _wait_if_away() -> None:

@@ -39,12 +39,19 @@ def keep(problem: UUID, job: UUID, document: bytes) -> None:
 def read(problem: UUID, job: UUID) -> bytes | None:
     """The output of a job, None when there is none. Raises StorageUnavailable."""
     name = name_of(problem, job)
-    with storage():
-        if default_storage.exists(name):
-            with default_storage.open(name) as document:
-                return document.read()
+    if (document := _read(name)) is not None:
+        return document
     require_storage()
-    return None
+    # The storage may have come back just now.
+    return _read(name)
+
+
+def _read(name: str) -> bytes | None:
+    with storage():
+        if not default_storage.exists(name):
+            return None
+        with default_storage.open(name) as document:
+            return bytes(document.read())
 
 
 def of_job(job: UUID) -> bytes | None:

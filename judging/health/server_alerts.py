@@ -83,6 +83,9 @@ def _storage_alert(survey: Survey) -> Alert | None:
             why_away(within=STORAGE_SECONDS)
     if cause := last_known().away:
         return away_alert(cause)
+    # A new process, such as cron's, learns nothing from a storage that hangs. What the server has found stands.
+    if not last_known().at and (known := survey.incidents.get(STORAGE.key(this_server()))):
+        return away_alert(known.cause)
     if trouble is None:
         return None
     remedy = "Make room there, or repair it. Verdicts over the channel wait meanwhile. The site goes on by itself."

@@ -9,10 +9,10 @@ from uuid import UUID
 
 import msgspec
 
-from judging import files
 from judging.files.images import PROBLEM_FOLDER
 from judging.files.images.layers import Layer
 from judging.files.images.manifest import LAYERS, OCI_CONFIG, OCI_LAYER, Blob, Manifest, digest_of, read_config, read_manifest, with_layers
+from judging.files.presence import open_for_runner
 from judging.models import Job, JudgeImage, StoredFile, SubmissionFile
 
 _NAME_BYTES, _SHORT_NAME = 255, 50
@@ -34,7 +34,7 @@ def image_of(job: Job, image: JudgeImage) -> JobImage:
     """Return the image that this job is judged by. Raises StorageUnavailable."""
     pushed = read_manifest(image.manifest.encode())
     stored = {f"sha256:{blob.file.sha256}": blob.file for blob in image.blobs.select_related("file")}
-    with files.open_file(stored[pushed.config.digest]) as opened:
+    with open_for_runner(stored[pushed.config.digest]) as opened:
         config = read_config(opened.read(), layers=len(pushed.layers))
     submission = _submission_layer(job)
     written, made_of = {submission.digest: submission}, {submission.digest: "the submission"}

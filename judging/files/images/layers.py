@@ -9,7 +9,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from functools import cached_property
 
-from judging import files
+from judging.files.presence import open_for_runner
 from judging.files.uploads import BLOCK
 from judging.models import StoredFile
 
@@ -70,6 +70,6 @@ def _read(content: StoredFile | bytes) -> Iterator[bytes]:
     if isinstance(content, bytes):
         yield content
         return
-    with files.open_file(content) as opened:
+    with open_for_runner(content) as opened:
         while chunk := opened.read(BLOCK):
             yield chunk

@@ -1,12 +1,14 @@
 """A folder and a bucket get the same faults. Only a storage that is away stops the work, and it ends no job."""
 
 import errno
+import io
 import shutil
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 from django.core.files.storage import FileSystemStorage
@@ -15,6 +17,7 @@ from django.db import connections
 from config import folders
 from config.doctor.storage import check_storage
 from contests.access import Role
+from contests.importing.problems import State, drop
 from contests.problems.statements import contents
 from judging import files, queue
 from judging.api.errors import refusal_of
@@ -25,8 +28,9 @@ from judging.health.server_alerts import STORAGE, of_servers
 from judging.health.survey import Survey
 from judging.health.watch import check_storage as periodic_check
 from judging.health.watch import note_alerts
-from judging.models import Incident, Job, StorageMarker, StoredFile
+from judging.models import Incident, Job, StorageMarker, StoredFile, present_version
 from tests import factories
+from tests.support import dropping
 from tests.support.bucket import serving_bucket
 from tests.support.operating import run, store_in
 from tests.support.runs import FETCH
@@ -133,6 +137,11 @@ def forbid_sent(place, stack):
     stack.enter_context(refusing(place, lambda name: name == sent and FORBIDDEN))
 
 
+def forbid_marker(place, stack):
+    names = {MARKER, name_of(PACKAGE)}
+    stack.enter_context(refusing(place, lambda name: name in names and FORBIDDEN))
+
+
 def drop_marker(place, _stack):
     (place.path / MARKER).unlink()
 
@@ -166,6 +175,7 @@ FAULTS = {
     "the oldest unreadable": ([forbid_oldest], WORKS, None, None),
     "the oldest unreadable, one lost": ([forbid_oldest, lose], GIVEN_UP, None, None),
     "the oldest unreadable, one lost, no marker": ([forbid_oldest, lose, drop_marker], GIVEN_UP, None, None),
+    "the oldest and the marker archived": ([forbid_marker], WORKS, None, None),
     "only the marker lost": ([drop_marker], WORKS, None, None),
     "only the marker foreign": ([mark_as_foreign], WORKS, None, None),
     "everything away": ([take_away], AWAY, EMPTY, UNMARKED),
@@ -184,6 +194,34 @@ def download(api, file):
 
 def listing(place):
     return sorted(place.path.rglob("*"))
+
+
+@only_a_folder
+@pytest.mark.parametrize(("unreadable", "expected"), [([SENT], GIVEN_UP), ([SENT, PACKAGE], AWAY)])
+def test_a_file_without_read_permission_is_lost_only_if_others_can_be_read(place, api, unreadable, expected):
+    factories.submission(factories.work(package=store(PACKAGE)), source=store(SENT))
+    job = api.claim()
+    names = set(map(name_of, unreadable))
+
+    def deny(name):
+        if name in names:
+            raise PermissionError(errno.EACCES, "denied")
+
+    with refusing(place, deny):
+        answer = download(api, job["files"][0]["fileId"])
+
+    assert (answer, Job.objects.get().state) == expected[:2]
+
+
+@only_a_folder
+def test_a_new_process_whose_check_times_out_keeps_the_servers_alert(place, monkeypatch):
+    store(SENT)
+    with another_storage(place):
+        note_alerts()
+        restart()
+        monkeypatch.setattr(presence, "in_time", Mock(side_effect=TimeoutError))
+
+        assert causes() == [EMPTY]
 
 
 @pytest.mark.parametrize("name", FAULTS)
@@ -242,17 +280,39 @@ def test_on_a_new_site_only_the_server_of_the_first_file_has_the_storage(place):
     assert causes() == []
 
 
-def test_an_upload_that_began_before_the_first_file_of_another_server_is_refused(place):
+@pytest.mark.parametrize("has_checked", [False, True])
+def test_an_upload_that_began_before_the_first_file_of_another_server_is_refused(place, has_checked):
     with files.Draft(most_bytes=100) as draft:
         draft.write(SENT)
         with another_storage(place):
             store(PACKAGE)
         restart()
+        if has_checked:
+            assert why_away()
 
         with pytest.raises(StorageUnavailable):
             draft.keep(name="a.py")
 
     assert StoredFile.objects.count() == 1
+
+
+@only_a_folder
+def test_a_problem_whose_package_is_lost_can_be_dropped_again_in_another_zip(place):
+    contest, content = factories.RoundFactory().activity, dropping.problem("Sum")
+
+    def drop_zip(files):
+        [outcome] = drop(contest, io.BytesIO(dropping.archive(files)), name="sum.zip", after_start=True)
+        assert outcome.task, outcome.reason
+        return outcome
+
+    first = drop_zip(content)
+    reordered = dict(reversed(content.items()))
+    assert drop_zip(reordered).state is State.UNCHANGED
+    (place.path / blob_name(present_version(first.task).package.sha256)).unlink()
+
+    again = drop_zip(reordered)
+
+    assert files.open_file(present_version(again.task).package).read(2) == b"PK"
 
 
 def test_first_files_that_come_together_agree_on_one_id(place):
