@@ -13,6 +13,7 @@ from contests.situations.secrets import TEAMS, Reader
 from contests.situations.setup import Setup
 from contests.situations.situation import State
 from judging.files import open_file
+from judging.files.blobs import has_content
 from judging.models import StoredFile, present_versions
 from judging.text import many
 from runners.agent.packages.zip_reader import BadArchive, open_archive
@@ -66,6 +67,9 @@ def _packages(setup: Setup, lanes: list[str]) -> dict[str, StoredFile]:
 
 
 def _inputs(package: StoredFile) -> list[ZipInfo]:
+    # A package that the storage has lost must still be replaceable.
+    if not has_content(package):
+        return []
     try:
         with open_file(package) as content, open_archive(content) as archive:
             return [entry for entry in archive.entries if entry.filename.endswith(".in")]

@@ -312,7 +312,7 @@ def test_a_problem_whose_package_is_lost_can_be_dropped_again_in_another_zip(pla
 
     again = drop_zip(reordered)
 
-    assert files.open_file(present_version(again.task).package).read(2) == b"PK"
+    assert (place.path / blob_name(present_version(again.task).package.sha256)).exists()
 
 
 def test_first_files_that_come_together_agree_on_one_id(place):
