@@ -23,6 +23,8 @@ from contests.models.teams import CodeState, profile_of
 from judging.errors import NotFound
 from judging.transactions import joint_transaction, one_transaction
 
+PLACEHOLDER_PREFIX = "listed-"
+
 
 def new_code() -> str:
     """Return a code that is as hard to guess as a generated password, so that a fast hash protects it."""
@@ -36,7 +38,7 @@ def digest_of_code(typed: str) -> str:
 
 def placeholder_login() -> str:
     """Return a login that no list names, and that no provider's account wants."""
-    return f"listed-{secrets.token_hex(8)}"
+    return f"{PLACEHOLDER_PREFIX}{secrets.token_hex(8)}"
 
 
 def new_placeholder(contest: Activity) -> User:

@@ -44,7 +44,7 @@ def _teams(contest: Activity, term: str) -> Iterator[SearchResult]:
     """Find 17, team 17, and every part of a team's name, login or affiliation."""
     called = term.removeprefix("team ").strip().removeprefix("#")
     fits = Q(name__icontains=term) | Q(user__username__icontains=term) | Q(affiliation__icontains=term)
-    fits |= Q(profile__label__iexact=term) | Q(profile__icpc_id=term)
+    fits |= Q(profile__label__iexact=term) | Q(profile__icpc_id=term) | Q(profile__listed_login__icontains=term)
     if called.isascii() and called.isdecimal() and len(called) < 6:
         fits |= Q(number=int(called))
     elif called:

@@ -34,10 +34,10 @@ def copy_teams(contest: UUID, *, source: Activity) -> int:
         row = Activity.objects.select_for_update(no_key=True).get(id=contest)
         mine = Participant.objects.filter(activity=row)
         taken = set(mine.values_list("number", flat=True))
-        others = source.participants.exclude(user__in=mine.values("user")).select_related("profile").order_by("number", "name")
+        others = source.participants.exclude(user__in=mine.values("user")).select_related("profile", "user")
         # A place with a personal code can have another account in each contest.
-        listed = {_as_listed(team) for team in mine.filter(profile__code_state__gt="").select_related("profile")}
-        new = [team for team in others if not (profile_of(team).code_state and _as_listed(team) in listed)]
+        listed = {_as_listed(team) for team in mine.filter(profile__code_state__gt="").select_related("profile", "user")}
+        new = [team for team in others.order_by("number", "name") if _as_listed(team) not in listed]
         free = (number for number in count(1) if number not in taken | {team.number for team in new})
         for team in new:
             number = team.number if team.number and team.number not in taken else next(free)
@@ -61,8 +61,13 @@ def copy_teams(contest: UUID, *, source: Activity) -> int:
     return len(new)
 
 
-def _as_listed(team: Participant) -> tuple[str, str, str]:
-    return team.name, team.profile.listed_login, team.profile.school_id
+def _as_listed(team: Participant) -> tuple[str, str]:
+    """Return what the organizer's list knows a team by. The login of an account that entered a code is not from that list."""
+    profile = profile_of(team)
+    login = profile.listed_login if profile.code_state else team.user.username
+    if profile.school_id:
+        return "school id", profile.school_id
+    return ("login", login) if login else ("name", team.name)
 
 
 def problems_to_copy(contest: Activity, *, source: Activity, part: Round | None = None) -> AddProblems:

@@ -23,7 +23,15 @@ from config.shared.turns import take_turn
 from contests.accounts import logins, ownership, personal_codes
 from contests.accounts.logins import Namesakes
 from contests.errors import RosterMoved
-from contests.importing.team_logins import find_again, follow_codes, known_accounts, make_up_logins, school_ids_in, spell_as_stored
+from contests.importing.team_logins import (
+    find_again,
+    follow_codes,
+    known_accounts,
+    make_up_logins,
+    school_ids_in,
+    self_joined,
+    spell_as_stored,
+)
 from contests.importing.teams.columns import TITLES
 from contests.importing.teams.lines import Line, lines_of
 from contests.importing.teams.table import parse
@@ -65,9 +73,10 @@ def check(activity: UUID, lines: list[Line], *, only: Limit | None = None, allow
     `only` is the limit of whoever asks: of an account that never took part there nothing is told,
     not even that there is one. `with_codes`: each new team gets a personal code in place of an account.
     """
-    spell_as_stored(lines, only=only)
+    # With codes, a login names no account outside this contest.
+    spell_as_stored(lines, only=Limit(contests=frozenset([activity])) if with_codes else only)
     follow_codes(activity, lines, with_codes=with_codes)
-    find_again(activity, lines)
+    find_again(activity, lines, with_codes=with_codes)
     for line in lines:
         line.gets_code = with_codes and not line.login
     _number(activity, lines)
@@ -100,10 +109,24 @@ def check(activity: UUID, lines: list[Line], *, only: Limit | None = None, allow
             known_as = elsewhere.get(line.login, "this known account")
             line.note = f"uses {known_as} and its password" if line.joins else "takes part already, and stays as it is"
     _check_school_data(activity, lines, there)
+    _check_codes(activity, lines)
     _mark_second_accounts([line for line in lines if line.login not in known and not line.gets_code], only)
     _mark_registered([line for line in lines if line.login not in there], namesakes)
     if sum(bool(line.password) for line in lines) > MOST_PASSWORDS:
         lines[-1].faults.append(f"more than {MOST_PASSWORDS} passwords in one table: divide it")
+
+
+def _check_codes(activity: UUID, lines: list[Line]) -> None:
+    """Refuse the placeholder of another contest's place. Tell of a namesake who has joined without the list."""
+    if suspects := {line.login: line for line in lines if line.login.startswith(personal_codes.PLACEHOLDER_PREFIX)}:
+        awaited = Participant.objects.filter(user__username__in=suspects, profile__code_state=CodeState.AWAITED)
+        for login in awaited.exclude(activity=activity).values_list("user__username", flat=True):
+            suspects[login].faults.append("this login only holds a place in another contest: leave it out")
+    if with_codes := [line for line in lines if line.gets_code]:
+        joined = {word for words in self_joined(activity).values_list("name", "user__username") for word in words}
+        for line in with_codes:
+            if joined & {line.name, line.listed_login}:
+                line.warnings.append("A namesake has joined without the list. If that is the same person, delete one of the two places")
 
 
 def _check_school_data(activity: UUID, lines: list[Line], there: set[str]) -> None:

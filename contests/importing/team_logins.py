@@ -6,6 +6,7 @@ from itertools import chain, count
 from uuid import UUID
 
 from django.contrib.auth.models import User
+from django.db.models import QuerySet
 
 from config.shared.accounts.login_keys import key_of
 from config.shared.limit import Limit
@@ -47,12 +48,18 @@ def spell_as_stored(lines: list[Line], *, only: Limit | None) -> None:
             line.login = account.username
 
 
+def self_joined(activity: UUID) -> QuerySet[Participant]:
+    """Return the places whose owners chose their own names and logins, and to which no list has been tied."""
+    registered = Participant.objects.filter(activity=activity, user__registration__isnull=False)
+    return registered.exclude(profile__code_state__gt="").exclude(profile__school_id__gt="")
+
+
 def follow_codes(activity: UUID, lines: list[Line], *, with_codes: bool) -> None:
     """Let a listed login mean its place here, whichever account has that now.
 
     `with_codes`: every other line gets a personal code. Its login then names no account, because a stranger may have chosen it.
     """
-    teams = Participant.objects.filter(activity=activity)
+    teams = _places_to_match(activity, with_codes=with_codes)
     rows = list(teams.values_list("user__username", "name", "profile__listed_login", "profile__code_state"))
     by_listed_login = {key_of(listed): login for login, _, listed, _ in rows if listed}
     # The organizer has not chosen the login of an account that entered a code, so that login counts only beside the place's name.
@@ -67,16 +74,22 @@ def follow_codes(activity: UUID, lines: list[Line], *, with_codes: bool) -> None
             line.listed_login, line.login = line.login, ""
 
 
+def _places_to_match(activity: UUID, *, with_codes: bool) -> QuerySet[Participant]:
+    """With codes, a person must not get a listed place, or its school's id, by joining under a listed name."""
+    teams = Participant.objects.filter(activity=activity)
+    return teams.exclude(id__in=self_joined(activity)) if with_codes else teams
+
+
 def school_ids_in(activity: UUID) -> dict[str, str]:
     """Return the school's ids of a contest's teams, by login."""
     profiles = TeamProfile.objects.filter(team__activity=activity).exclude(school_id="")
     return dict(profiles.values_list("team__user__username", "school_id"))
 
 
-def find_again(activity: UUID, lines: list[Line]) -> None:
+def find_again(activity: UUID, lines: list[Line], *, with_codes: bool = False) -> None:
     """Give each line what it does not say of its team here, found by login, or else by name and, if the table has one, number."""
     here: dict[str, list[tuple[int | None, str]]] = {}
-    teams = Participant.objects.filter(activity=activity).order_by("number")
+    teams = _places_to_match(activity, with_codes=with_codes).order_by("number")
     for name, number, login in teams.values_list("name", "number", "user__username"):
         here.setdefault(unicodedata.normalize("NFC", name), []).append((number, login))
     numbers = {login: number for teams in here.values() for number, login in teams}

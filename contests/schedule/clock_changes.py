@@ -15,6 +15,10 @@ from runners.keys import new_id
 OTHER_WAYS = (
     "The interruption itself can be saved with this switch off. To let $teams work again, choose Change times and enter a longer Length."
 )
+NOTHING_TO_MOVE = (
+    "No deadline can move, because the new ones have passed as well. The interruption itself can be saved with this switch off. "
+    "To let $teams work again, give their $part a new deadline."
+)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -42,7 +46,10 @@ class StopChange(Change):
             # A deadline that came after the interruption stays over, unless teams get some of the time.
             if deadline <= stop.ends_at or deadline + by > now:
                 moved.append(replace(part, closes_at=deadline + by))
-        return end_later(schedule, by=by, now=running_at).with_parts(moved)
+        later = end_later(schedule, by=by, now=running_at).with_parts(moved)
+        if later == schedule:
+            raise TimesRefused(NOTHING_TO_MOVE, field=switch)
+        return later
 
     def _why_end_stays(self, schedule: Schedule, *, by: timedelta, now: datetime) -> str:
         """Return why a contest that has ended cannot run again; empty if it can."""

@@ -56,7 +56,8 @@ def erase_participant(participant: UUID, *, by: str, reason: str, with_account: 
         account = User.objects.select_for_update().filter(id=place.user_id).first()
         # Asked first: a colleague owns an account by its place in her class.
         takes_account = with_account and account and not why_account_stays(account, with_practice(place), only=only)
-        _delete_teams(with_practice(place))
+        # A personal code may have moved the place meanwhile. The account that has it now stays.
+        _delete_teams(Participant.objects.filter(Q(id__in=authors) | Q(id__in=with_practice(place).values("id"))).select_related("user"))
         if takes_account and account:
             traces.blank_history_of([account])
             end_logins(account)

@@ -13,7 +13,7 @@ from django.contrib.contenttypes.models import ContentType
 from django.db import DEFAULT_DB_ALIAS
 from django.db.models import Model, Q, QuerySet
 
-from contests.models import Participant
+from contests.models import Participant, TeamProfile
 from contests.models.external_ids import GroupProfile
 from judging.models import AlertPeriod, Audit, Job, Rejudging, Submission
 
@@ -42,7 +42,8 @@ def without_names(text: str, names: Collection[str], *, others: Collection[str] 
 def names_of(teams: Collection[Participant]) -> set[str]:
     """Return the teams' logins and their names, earlier ones too."""
     earlier = history_of(Participant, [team.id for team in teams]).values_list("object_repr", flat=True)
-    return {*earlier, *(team.name for team in teams), *(team.user.get_username() for team in teams)}
+    listed = TeamProfile.objects.filter(team__in=teams).exclude(listed_login="").values_list("listed_login", flat=True)
+    return {*earlier, *listed, *(team.name for team in teams), *(team.user.get_username() for team in teams)}
 
 
 def history_of(model: type[Model], keys: Iterable[Any]) -> QuerySet[LogEntry]:

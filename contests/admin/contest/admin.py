@@ -20,7 +20,7 @@ from config.shared.admin.forms import NoteForm
 from config.shared.admin.options import BaseAdmin
 from config.shared.database import Clock, database_now
 from config.shared.signing import actor
-from contests.access import clock_start, has_ended, has_started, is_frozen, who_sees_the_scoreboard
+from contests.access import clock_start, has_ended, has_started, is_frozen
 from contests.admin.contest.interruptions import AddInterruptionForm, EndInterruptionForm, RemoveInterruptionForm
 from contests.admin.contest.new_contest import new_contest
 from contests.admin.contest.plain_forms import TIMES, ActivityForm
@@ -30,7 +30,7 @@ from contests.admin.contest.weeks import WeekForm
 from contests.admin.problems.python_limits import LeavePythonForm
 from contests.admin.runners.pool_fields import PoolFieldsMixin, RetagContestForm, ability, following
 from contests.admin.runners.reservation import GiveRunnersBackForm, ReserveRunnersForm, has_room
-from contests.admin.shared.consequences import without_verdict
+from contests.admin.shared.consequences import revealed_in_words
 from contests.admin.shared.time_change import COUNT_PERMISSION, SavedChange
 from contests.admin.teams.erasing import DeleteContestForm, EraseForm
 from contests.admin.teams.team_sheet import NewPasswordsForm, renew_all
@@ -40,7 +40,6 @@ from contests.models.options import is_class
 from contests.pools import reservation, routing
 from contests.pools.priority import prioritise_contest
 from contests.schedule import prepare, store
-from contests.site.wording import worded
 from contests.standings.compute import MINUTE
 from contests.submissions.erase import reset_rehearsal
 from judging.admin.priorities import ContestPriorityForm
@@ -379,10 +378,7 @@ class ActivityAdmin(PoolFieldsMixin, BaseAdmin):
     )
     def reveal(self, request: HttpRequest, contest: Activity, form: RevealForm) -> str:
         form.save()
-        who_sees = worded(who_sees_the_scoreboard(contest, at=database_now()), contest)
-        if unjudged := without_verdict(contest.id):
-            return f"{who_sees} the scoreboard now. {unjudged}"
-        return f"{who_sees} the final scoreboard now."
+        return revealed_in_words(contest, at=database_now())
 
     @dialog_action(
         description="Make it public",

@@ -93,6 +93,8 @@ class EndInterruptionForm(MovingEndForm):
         super().__init__(*args, **kwargs)
         self.initial["ends_at"] = database_now().replace(second=0, microsecond=0)
         self.fields["ends_at"].help_text = html.zone_name()
+        if not self.contest.closes_at:
+            self.fields["moves_end"] = switch(worded("The deadlines of the remaining $parts move with it", self.contest))
 
     def facts(self) -> Iterator[object]:
         """Yield since when the clock is stopped, until when, and why."""
@@ -100,7 +102,8 @@ class EndInterruptionForm(MovingEndForm):
             yield format_html("Stopped at {}, until {}: {}", html.minute(cut.starts_at), html.minute(cut.ends_at), cut.reason)
 
     def proposed(self) -> Change:
-        return GoOn(database_now().replace(second=0, microsecond=0), moves_end=not self.is_over)
+        moves_end = self.contest.closes_at is not None and not self.is_over
+        return GoOn(database_now().replace(second=0, microsecond=0), moves_end=moves_end)
 
     def describe(self, cleaned_data: dict[str, Any]) -> Change:
         return GoOn(cleaned_data["ends_at"], moves_end=cleaned_data.get("moves_end", False), **self.reopening())

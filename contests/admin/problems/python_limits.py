@@ -17,12 +17,14 @@ from contests.models import Activity
 from contests.models.problems import CheckedWarnings
 from contests.problems import trials
 from contests.problems.offered import offered, taken_by
-from contests.problems.time_factors import has_more_time
+from contests.problems.time_factors import time_factor_of
 from contests.site.wording import worded
 from judging.json_documents import read_object
 from judging.models import VerificationItem
 from judging.verification.progress import IS_CHECK
 from runners.agent.packages.expected import PYPY
+from runners.agent.rules.language_table import known_language
+from runners.agent.rules.languages import Language
 
 CPYTHON = "python3"
 
@@ -56,9 +58,22 @@ def unmeasured_in_cpython(contest: Activity, rows: Sequence[Row]) -> list[Row]:
         can_be_chosen = bool(cpython) and taken_by(row.task, row.version, cpython) == cpython
         if not can_be_chosen or row.task.id in decided:
             continue
-        if not has_more_time(row.statement, read_object(row.task.lane.config), cpython[0]):
+        if not _has_more_time(row, cpython[0]):
             found.append(row)
     return found
+
+
+def _has_more_time(row: Row, cpython: Language) -> bool:
+    """Return True if Python 3 gets more than the general limit, and more than the jury's solutions have needed under PyPy."""
+    config = read_object(row.task.lane.config)
+    own, of_pypy = (time_factor_of(row.statement, config, one) for one in (cpython, known_language(PYPY)))
+    if own <= 1:
+        return False
+    if own > of_pypy:
+        return True
+    # Both have a factor. It is a remedy only if PyPy can do without it.
+    needed = [one.seconds or 0 for one in row.timings if one.language == PYPY and one.is_accepted and not one.must_time_out]
+    return max(needed, default=0) <= (row.limit or 0)
 
 
 def _accepted_only_under_pypy(rows: Sequence[Row]) -> list[Row]:

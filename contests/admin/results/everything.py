@@ -18,6 +18,7 @@ from contests.admin.submissions.downloads import READ_SOURCE
 from contests.admin.submissions.rows import Row, rows_of
 from contests.admin.teams.team_sheet import teams_of
 from contests.models import AFTER_THE_END, Activity, SubmissionKind, TeamProfile
+from contests.models.teams import listed_login_of, profile_of
 from contests.pools.verdict_times import first_jobs
 from contests.registry import EXPORTED
 from contests.scoreboard.board import Board, board_of
@@ -107,11 +108,12 @@ def _teams(viewer: Viewer) -> str:
     """Return a table that *Add teams* reads again."""
     teams = teams_of(viewer.contest)
     width = max([1, *map(len, teams.values_list("groups", flat=True))])
-    fields = ("number", "name", "affiliation", "user__username", "seat", "profile__label", "profile__icpc_id", "profile__country")
-    rows = (
-        [*cells, "" if ranked else "yes", *groups, *[""] * (width - len(groups))]
-        for *cells, ranked, groups in teams.values_list(*fields, "ranked", "groups")
-    )
+    rows = []
+    for team in teams:
+        profile = profile_of(team)
+        who = [team.number, team.name, team.affiliation, listed_login_of(team), team.seat]
+        groups = [*team.groups, *[""] * (width - len(team.groups))]
+        rows.append([*who, profile.label, profile.icpc_id, profile.country, "" if team.ranked else "yes", *groups])
     return csv_table(("number", "team", "affiliation", "login", "seat", "label", "icpc id", "country", "guest", *["group"] * width), rows)
 
 

@@ -7,7 +7,7 @@ from uuid import UUID
 from django.utils.html import format_html, format_html_join
 
 from config.shared.admin import html
-from contests.access import clock_start, has_ended, has_started
+from contests.access import clock_start, has_ended, has_started, who_sees_the_scoreboard
 from contests.admin.shared.late_work import effects_on_results, terms_of_late_work
 from contests.admin.shared.reopening import reopening_in_words
 from contests.changes.effects import Topic
@@ -285,6 +285,14 @@ def without_verdict(contest: UUID) -> str:
         named += f" and {others} more"
     verb = "has" if len(numbers) == 1 else "have"
     return f"{many(len(numbers), 'submission')} {verb} no verdict yet, so places can still change: {named}."
+
+
+def revealed_in_words(contest: Activity, *, at: datetime) -> str:
+    """Return the message after a reveal. A scoreboard that lacks verdicts is not called final."""
+    who_sees = worded(who_sees_the_scoreboard(contest, at=at), contest)
+    if unjudged := without_verdict(contest.id):
+        return f"{who_sees} the scoreboard now. {unjudged}"
+    return f"{who_sees} the final scoreboard now."
 
 
 def _reveal(schedule: Schedule) -> str:

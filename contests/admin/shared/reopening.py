@@ -12,6 +12,7 @@ from contests.changes.disclosures import disclosures
 from contests.changes.effects import Effect, Effects, sentences_of
 from contests.changes.sentences import DISCLOSED
 from contests.models import Activity
+from contests.schedule.clock_changes import StopChange
 from contests.schedule.plan import Plan
 from contests.site.wording import worded
 from contests.situations.secrets import NOTHING, PUBLIC, TEAMS, readable_by
@@ -28,6 +29,8 @@ def reopening_in_words(plan: Plan, contest: Activity) -> Iterator[str]:
     for title, end in plan.reopened:
         yield _time_left(title, end, plan, contest)
     yield worded("$Teams have read that their time is over. They may have left, or talked about the problems.", contest)
+    if isinstance(plan.change, StopChange) and plan.change.is_published:
+        yield "Results are published already, and can change again."
     yield from _seen_since(plan, contest)
 
 

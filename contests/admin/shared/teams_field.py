@@ -7,6 +7,7 @@ from django import forms
 
 from config.shared.accounts.login_keys import key_of
 from contests.models import Activity, Participant
+from contests.models.teams import profile_of
 
 
 class TeamsField(forms.CharField):
@@ -21,7 +22,7 @@ class TeamsField(forms.CharField):
         text = super().clean(value)
         if not text:
             return []
-        teams = list(Participant.objects.filter(activity=self.contest).select_related("user"))
+        teams = list(Participant.objects.filter(activity=self.contest).select_related("user", "profile"))
         known = _by_word(teams)
         if whole := _named(text, known):
             return whole
@@ -32,13 +33,16 @@ class TeamsField(forms.CharField):
 
 
 def _by_word(teams: list[Participant]) -> dict[str, list[Participant]]:
-    """Names can be shared. A login wins over a name, and a number over both."""
+    """Names can be shared. A login wins over a name, a list's login over one that a person chose, and a number over all."""
     names: dict[str, list[Participant]] = {}
     logins: dict[str, list[Participant]] = {}
+    listed: dict[str, list[Participant]] = {}
     for team in teams:
+        if login := profile_of(team).listed_login:
+            listed[key_of(login)] = [team]
         names.setdefault(key_of(team.name), []).append(team)
         logins.setdefault(key_of(team.user.username), []).append(team)
-    return names | logins | {str(team.number): [team] for team in teams if team.number}
+    return names | logins | listed | {str(team.number): [team] for team in teams if team.number}
 
 
 def _named(word: str, known: dict[str, list[Participant]]) -> list[UUID]:

@@ -66,7 +66,7 @@ class ParticipantAdmin(JuryPageMixin, BaseAdmin):
     list_select_related = ["activity", "user"]
     autocomplete_fields = ["activity", "user"]
     contest_path = "activity"
-    search_fields = ("name", "user__username", "affiliation")
+    search_fields = ("name", "user__username", "profile__listed_login", "affiliation")
     fields: Any = [
         "activity",
         "user",

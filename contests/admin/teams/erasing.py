@@ -7,8 +7,9 @@ from django import forms
 from django.db.models import Count
 from unfold.widgets import UnfoldBooleanWidget
 
-from config.shared.admin.confirmation import ConfirmPasswordMixin
+from config.shared.admin.confirmation import ConfirmPasswordMixin, ConfirmSummaryMixin
 from config.shared.admin.forms import ReasonForm
+from config.shared.confirmation import digest_of
 from contests.accounts.erasing import why_account_stays
 from contests.admin.shared.page import limit_in
 from contests.models import Activity
@@ -37,7 +38,7 @@ class EraseForm(ConfirmPasswordMixin, ReasonForm):
             yield f"The final results, number {published.number}, are superseded by this."
 
 
-class EraseTeamForm(EraseForm):
+class EraseTeamForm(ConfirmSummaryMixin, EraseForm):
     """Also offers to delete the account. A request without that field keeps it, as in earlier releases."""
 
     reason_help_text = "Only operators read this. It is kept, so leave the name out."
@@ -51,6 +52,10 @@ class EraseTeamForm(EraseForm):
         self.fields["with_account"].label = f"Also delete the account {self.obj.user.get_username()}"
         if self.account_stays:
             del self.fields["with_account"]
+
+    def get_digest(self) -> str:
+        """A personal code can give the place to another account while the dialog is open."""
+        return digest_of([self.obj.user_id])
 
     def get_summary(self) -> Iterator[object]:
         yield from super().get_summary()

@@ -95,6 +95,7 @@ class NewCodeForm(ConfirmSummaryMixin, ReasonForm):
             login, name = team.user.get_username(), team.user.get_full_name()
             account = f"{login} ({name})" if name else login
             yield format_html('<span class="az-warn">The account {} loses the place of {} at once.</span>', account, team.called)
+            yield "That account itself stays, also if this place is erased later."
         if sent := team.submissions.existing().count():
             yield (
                 f"What was sent stays with the place, and goes on counting: {many(sent, 'submission')}. The next account can read it. "

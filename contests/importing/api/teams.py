@@ -75,6 +75,7 @@ class TeamDocument(Document):
     groups = serializers.ListField(child=serializers.CharField())
     password = serializers.SerializerMethodField()
     code = serializers.SerializerMethodField()
+    listedLogin = serializers.SerializerMethodField()
     warning = serializers.SerializerMethodField()
 
     def get_password(self, team: Participant) -> str | None:
@@ -84,6 +85,10 @@ class TeamDocument(Document):
     def get_code(self, team: Participant) -> str | None:
         """Its personal code, only in the answer that adds the team."""
         return self._generated(team) if profile_of(team).awaits_code else None
+
+    def get_listedLogin(self, team: Participant) -> str | None:
+        """The login that was sent for a team with a personal code. `login` is that of the account which has its place now."""
+        return profile_of(team).listed_login or None
 
     def _generated(self, team: Participant) -> str | None:
         return self.context.get("generated", {}).get(team.user.username)
@@ -104,6 +109,7 @@ class TeamsAdded(Document):
 
 class TeamFilter(filters.FilterSet):
     login = filters.CharFilter("user__username")
+    listedLogin = filters.CharFilter("profile__listed_login")
     name = filters.CharFilter()
 
 

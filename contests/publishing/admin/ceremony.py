@@ -11,7 +11,8 @@ from django.template.response import TemplateResponse
 from django.utils import timezone
 from django.views.decorators.http import require_POST, require_safe
 
-from contests.access import EVERYTHING, is_frozen, is_over, who_sees_the_scoreboard
+from contests.access import EVERYTHING, is_frozen, is_over
+from contests.admin.shared.consequences import revealed_in_words, without_verdict
 from contests.admin.shared.page import contest_page, note
 from contests.publishing.admin.ceremony_script import Json, script_of
 from contests.schedule import prepare
@@ -37,6 +38,7 @@ def page(request: HttpRequest, viewer: Viewer) -> HttpResponse:
         "digest": digest,
         "awards": [{"id": step["award"]["id"], "awards": step["award"]["kinds"]} for step in script["steps"] if "award" in step],
         "warnings": [*_unfinished(viewer, board), *_spoilers(viewer)],
+        "without_verdict": without_verdict(viewer.contest.id),
         "can_reveal": _is_over(viewer) and is_frozen(viewer.contest, at=viewer.now),
     }
     return TemplateResponse(request, "publishing/operators/ceremony.html", facts, headers={"Results-Digest": digest})
@@ -56,7 +58,7 @@ def reveal(request: HttpRequest, viewer: Viewer) -> HttpResponse:
         prepare.reveal(viewer.contest.id)
     except Refusal as refusal:
         return _refused(refusal.detail)
-    words = worded(f"{who_sees_the_scoreboard(viewer.contest, at=viewer.now)} the final scoreboard now.", viewer.contest)
+    words = revealed_in_words(viewer.contest, at=viewer.now)
     note(request, viewer.contest, f"{words} Revealed at the end of the ceremony.")
     return JsonResponse({"message": words})
 

@@ -11,11 +11,14 @@ from django.test import Client
 
 from contests.accounts import openid, personal_codes
 from contests.accounts.rate_limits import RateLimit
+from contests.admin.shared.teams_field import TeamsField
 from contests.errors import EnrolmentClosed
+from contests.importing.copying import copy_teams
 from contests.models import AccountOwner, Activity, ContestOptions, Participant, PersonalTime, Round, TeamProfile
 from contests.schedule import practice
 from judging.ledger.audit import audit
 from tests import factories
+from tests.support.classes import as_class
 from tests.support.locks import in_own_session
 from tests.support.open_forms import OpenForm, posted
 from tests.support.reading import attributes, elements, links, texts, words
@@ -244,12 +247,57 @@ def test_the_results_have_the_list_s_logins(client, codes):
 
 def test_a_program_gets_the_codes_if_the_site_has_a_provider(cup, client, settings):
     def add(name):
-        return client.post("/api/v1/activities/cup/teams", {"teams": [{"name": name}], "personalCodes": True}, "application/json")
+        return client.post(
+            "/api/v1/activities/cup/teams", {"teams": [{"name": name, "login": "ada"}], "personalCodes": True}, "application/json"
+        )
 
     [team] = add("Ada Sample").json()["teams"]
     settings.OPENID = {}
 
     assert "password" not in team
+    assert team["listedLogin"] == "ada"
     assert enter(person("1"), team["code"]).status_code == 302
     assert add("Tom Late").status_code == 400
     assert not elements(client.get(f"/admin/contests/activity/{Activity.objects.get().id}/take-in/"), "[name=with_codes]")
+
+
+@pytest.mark.parametrize("table", [LIST, "Team,Student ID\nAda Sample,007"])
+def test_joining_under_a_listed_name_gives_no_listed_place(cup, client, table):
+    as_class(cup)
+    stranger = factories.ParticipantFactory(activity=cup.activity, user=person("2", "ada.sample").account, name="Ada Sample")
+
+    assert "A namesake has joined without the list" in words(take_in(client, cup.activity, table, sure=False))
+    take_in(client, cup.activity, table)
+
+    assert TeamProfile.objects.get(school_id="007").awaits_code
+    assert not TeamProfile.objects.filter(team=stranger).exists()
+
+
+def test_the_jury_s_login_means_the_listed_person_and_not_a_classmate_s_account(cup, codes):
+    enter(person("2", "ada.sample"), codes[1])
+
+    assert TeamsField(cup.activity).clean("ada.sample") == [ada().id]
+
+
+def test_erasing_asks_again_if_an_account_has_taken_the_place_meanwhile(client, codes):
+    form, browser = OpenForm(client, f"/admin/contests/participant/{ada().id}/erase/"), person("1")
+    enter(browser, codes[0])
+
+    assert not form.send()
+
+    assert "This changed since you saw it" in form.errors
+
+
+def test_another_contest_s_placeholder_is_refused(client, codes):
+    answer = take_in(client, factories.ActivityFactory(slug="later"), f"Team,Login\nAda,{ada().user.username}", with_codes=False)
+
+    assert "only holds a place in another contest" in words(answer)
+
+
+@pytest.mark.exhaustive
+def test_a_copied_team_that_got_a_code_is_not_copied_again(cup, client):
+    later = factories.ActivityFactory(slug="later")
+    copy_teams(later.id, source=cup.activity)
+    personal_codes.renew(later.participants.get(name="Otters"))
+
+    assert copy_teams(later.id, source=cup.activity) == 0

@@ -134,6 +134,18 @@ def test_a_deadline_can_move_in_a_contest_without_an_end(cup, end, client, clock
     assert Round.objects.get().closes_at == end + 20 * MINUTE
 
 
+def test_a_switch_that_would_move_no_deadline_is_refused(cup, end, client, clock):
+    Activity.objects.update(closes_at=None)
+    Round.objects.update(closes_at=end + 20 * MINUTE)
+    clock.forward(hours=1)
+    form = OpenForm(client, dialog(cup.activity, "interrupt"))
+
+    assert not form.send(**power_cut(end), ends_later="on")
+
+    assert "No deadline can move" in form.errors
+    assert form.send()
+
+
 @pytest.mark.exhaustive
 def test_a_later_restart_of_the_clock_can_move_an_end_that_has_passed(cup, end, client, clock):
     assert OpenForm(client, dialog(cup.activity, "interrupt")).send(**power_cut(end), ends_later=False)

@@ -212,7 +212,7 @@ NO_QUESTION = {
         "retag_many",
     },
     "runners.Pool": {"choose_fallback", "give_back", "resume"},
-    "contests.Activity": {"retag", "give_back", "make_public", "open_practice"},
+    "contests.Activity": {"retag", "give_back", "make_public", "open_practice", "leave_python"},
     "contests.Assignment": {"set_limit", "hide_output"},
     "contests.Round": {"retag", "remove"},
     "contests.Webhook": {"resume", "send_again", "give_up", "new_secret", "remove"},

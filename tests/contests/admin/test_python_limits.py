@@ -5,8 +5,9 @@ import json
 import pytest
 
 from config.shared.database import database_now
-from contests.models import Activity, ContestOptions
+from contests.models import Activity, Assignment, ContestOptions
 from contests.pools.routing import set_time_factors
+from contests.problems.packages import set_time_limit
 from judging import queue
 from runners.models import Runner
 from tests import factories
@@ -98,3 +99,12 @@ def test_a_proposal_and_each_time_name_the_language(tried, client):
     assert "accepted/sum.py in PyPy 3 0.61 s" in said
     problems = client.get("/api/v1/activities/cup/problems").json()["problems"]
     assert [one.get("proposedLanguage") for one in problems] == [None, "pypy3"]
+
+
+def test_a_factor_that_pypy_needs_too_is_no_remedy(tried, client, cup):
+    tried(limits="", B=PLAIN)
+
+    set_time_limit(Assignment.objects.get(slug="B"), 0.5)
+    set_time_factors(cup.activity.id, {"python": 3})
+
+    assert ENTRY in words(client.get(OVERVIEW))
