@@ -43,5 +43,5 @@ def test_the_public_sees_the_winner_only_after_the_last_button(cup, winning, vis
     assert solved_in_public(cup) == 0
     page.get_by_role("button", name="Reveal the scoreboard").click()
     page.get_by_role("button", name="Reveal it").click()
-    page.get_by_text("the final scoreboard now").wait_for()
+    page.get_by_text("the scoreboard now. 1 submission has no verdict yet").wait_for()
     assert solved_in_public(cup) == 1
