@@ -58,7 +58,7 @@ def answered(drop: Drop, found: Found, answers: Mapping[str, str], *, on_page: b
         ]
         hint = f"Problem {problem.slug} {problem.problem.title} has the name that Assize made up for this one."
         rows.insert(0, Row(SAME_NAME, NEW_PROBLEM, [NEW_PROBLEM, REPLACE], True, hint))
-    if drop.asks_again or on_page or any(row.is_open for row in rows):
+    if drop.asks_again or on_page or (not answers and any(row.is_open for row in rows)):
         rows = [replace(row, is_open=drop.asks_again or row.is_open or row.is_unconfirmed) for row in rows]
     rows = exercise.answered(rows, {row.name: answers.get(storable(row.name), "") for row in rows})
 

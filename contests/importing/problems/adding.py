@@ -86,7 +86,9 @@ def drop(
             elif found.stops_a_program and not accept_guesses:
                 yield Outcome(found.key, State.UNCONFIRMED, reason=_describe(found))
             else:
-                confirmed = answered(like, found, {row.name: row.answer for row in found.rows if found.doubt})
+                # Accepting our guesses does not say that anybody has checked the given files.
+                guesses = {row.name: row.answer for row in found.rows if found.doubt and not row.is_unconfirmed}
+                confirmed = answered(like, found, guesses)
                 yield _add(contest, confirmed, after_start=after_start, part=part)
         keys = {found.key for found in readings.candidates}
         passed_over = [path for found in readings.best() for path in found.passed_over]

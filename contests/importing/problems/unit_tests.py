@@ -24,11 +24,26 @@ from runners.agent.rules.findings import warning
 KIND_OF_TESTS = "unit|hidden|private|secret|public|visible"
 TEST_FOLDER = re.compile(rf"(?i)(?:(?:{KIND_OF_TESTS})[-_]?)?tests?(?:[-_](?:{KIND_OF_TESTS}))?")
 EXERCISM_TEXTS = ("introduction", "introduction.append", "instructions", "instructions.append")
+UNREAD_FILES = (".github/**/*", "conftest.py", "*.ini", "*.toml", "*.cfg")
 GIVES_POINTS = re.compile(r"""(?i)(?:points|max[-_]?score)["']?\s*[:=]\s*["']?[0-9]""")
 UNREAD_POINTS = "Only @weight gives points. These files seem to give others, and are not read"
+UNREAD_SETTINGS = "pytest's settings are not read, so these have no effect"
 AS_UNIT_TESTS = "This reading runs its unit tests."
 WITHOUT_DATA = "To use them, drop them without the inputs and answers."
 AS_DATA = "This reading takes its data files for inputs and answers, and does not run"
+PYTEST_FILE = re.compile(r"\.?pytest\.(?:ini|toml)|pyproject\.toml|setup\.cfg|tox\.ini")
+PYTEST_SECTION = re.compile(r"(?ms)^\[(?:tool[.:])?pytest[\w.]*\](.*?)(?=^\[|\Z)")
+PYTEST_SETTING = re.compile(r"(?m)^(\w+) *[=:](.*(?:\n[ \t]+.*)*)")
+ONLY_FOR_REPORT = re.compile(r"minversion|markers|cache_dir|(?:console|log|junit|verbosity)_\w+")
+CHANGES_RESULTS = {
+    "python_functions": r"\b(?!test_?\b)\w",
+    "python_classes": r"\b(?!Test\b)\w",
+    "testpaths": r"\b(?!tests?\b)\w",
+    "pythonpath": r"\b(?!src\b|lib\b)\w",
+    "filterwarnings": r"\berror\b",
+    "addopts": r"(?<![\w-])-(?![vqsxl]+\b|r\w|-(?:verbose|quiet|strict|tb|color|cov|durations|maxfail))",
+}
+"""Many courses only repeat pytest's defaults. Any other setting can change results with any value."""
 
 
 def exercises_below(root: Path) -> dict[Path, dict[str, Path]]:
@@ -102,7 +117,7 @@ def read_originals(places: list[Place], workspace: Workspace) -> None:
 
 def read_exercise(place: Place, files: dict[str, Path], workspace: Workspace) -> None:
     """Give a place the best reading of its files, and a doubt if the teacher must check that."""
-    notes = [*_notes_on_outer_fixtures(place), *_warnings_of_points(place)]
+    notes = list(_notes_on_unread_files(place, files))
     try:
         is_original = LAYOUT_FILE in files
         stated = layout_among(files) if is_original else _take_from_exercism(place, files, workspace)
@@ -158,23 +173,21 @@ def offer_beside(tests: Place, others: list[Place]) -> bool:
     return True
 
 
-def _warnings_of_points(exercise: Place) -> Iterator[str]:
-    inside = exercise.folder.relative_to(exercise.root)
-    folders = [exercise.root / folder for folder in (inside, *inside.parents)]
-    paths = [path for folder in folders for path in folder.glob(".github/**/*")]
-    paths = [path for path in paths if path.is_file() and target_within(path, exercise.root)]
-    with_points = [path for path in paths if GIVES_POINTS.search(text_of(path))]
-    if names := sorted(by_name(with_points, exercise.root)):
+def _notes_on_unread_files(exercise: Place, own: dict[str, Path]) -> Iterator[str]:
+    """GitHub and pytest also read hidden files, and those of each folder above the exercise."""
+    above = [exercise.root / folder for folder in exercise.folder.relative_to(exercise.root).parents]
+    paths = [path for folder in (exercise.folder, *above) for pattern in UNREAD_FILES for path in folder.glob(pattern)]
+    paths = [path for path in (*paths, *own.values()) if path.is_file() and target_within(path, exercise.root)]
+    files = by_name(paths, exercise.root)
+    if names := sorted(name for name, path in files.items() if "/.github/" in f"/{name}" and GIVES_POINTS.search(text_of(path))):
         yield warning("points of a workflow", UNREAD_POINTS, names, basis="text")
-
-
-def _notes_on_outer_fixtures(exercise: Place) -> Iterator[str]:
-    """pytest would also read the `conftest.py` of each folder above the exercise."""
-    for folder in exercise.folder.relative_to(exercise.root).parents:
-        name = folder / "conftest.py"
-        path = exercise.root / name
-        if path.is_file() and path.stat().st_size:
+    for name, path in files.items():
+        if path.name == "conftest.py" and path.parent in above and path.stat().st_size:
             yield f"{name} is left out: only fixtures in the exercise's own folder are used."
+    texts = ["\n".join(text_of(path).splitlines()) for path in files.values() if PYTEST_FILE.fullmatch(path.name)]
+    stated = [pair for text in texts for section in PYTEST_SECTION.findall(text) for pair in PYTEST_SETTING.findall(section)]
+    if settings := [key for key, value in stated if not ONLY_FOR_REPORT.fullmatch(key) and re.search(CHANGES_RESULTS.get(key, ""), value)]:
+        yield warning("pytest's settings", UNREAD_SETTINGS, detail=listed(settings))
 
 
 def _take_from_exercism(exercise: Place, files: dict[str, Path], workspace: Workspace) -> Layout | None:

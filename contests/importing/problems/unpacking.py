@@ -22,8 +22,10 @@ Source = Path | IO[bytes]
 MAX_FILES = 100_000
 KEPT_HIDDEN = {*WANTED, MEMLIMIT, ".html", ".pdf"}
 """Polygon keeps its statements in hidden folders."""
-OF_EXERCISES = re.compile(r"(?:[^./][^/]*/)*\.(?:meta|docs|github(?:/\w[\w-]*)*)/\w[\w.-]*\.(?:json|py|md|ya?ml|sh)")
-"""Exercism's and GitHub Classroom's. These are unpacked, but no package gets them."""
+OF_EXERCISES = re.compile(
+    r"(?:[^./][^/]*/)*\.(?:(?:meta|docs|github(?:/\w[\w-]*)*)/\w[\w.-]*\.(?:json|py|md|ya?ml|sh)|pytest\.(?:ini|toml))"
+)
+"""Those of Exercism, GitHub Classroom and pytest. These are unpacked, but no package gets them."""
 ENCRYPTED, UTF_8 = 0x1, 0x800
 
 ECHO_SCRIPT = '#!/bin/sh\necho "$@"\n'

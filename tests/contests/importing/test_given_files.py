@@ -55,6 +55,12 @@ def refusal(files, answers):
             SOLVED | {"test_twice.py": TESTS + "    open('reference/short.txt')", "short.txt": "3", "reference/short.txt": "6"},
             ["reference/short.txt", "short.txt"],
         ),
+        (PLAIN | COMPLETE | {"twice.py": "from twice_solution import *\n" + STARTER, "twice_solution.py": "X = 1"}, ["twice_solution.py"]),
+        (PLAIN | {"twice.py": "import model\n" + STARTER + "def half(n): return n / 2", "model.py": "X = 1"}, ["model.py"]),
+        (
+            {"test_all.py": TESTS.replace("twice", "shop.twice"), "shop/twice.py": "import kit.twice\n" + RIGHT, "kit/twice.py": "X = 1"},
+            ["kit/twice.py"],
+        ),
         (SOLVED | WITH_RATES | COMPLETE | {"rates.py": "X = 1"}, []),
         (SOLVED | {"conftest.py": "X = 1", "__init__.py": "\n"}, []),
     ],
@@ -79,6 +85,48 @@ def test_a_given_file_lies_under_its_own_path_and_where_it_was_moved_if_that_is_
 
     assert settings_of(package)["included"] == [*places, "test_twice.py"]
     assert settings_of(package)["expected"] == ["twice.py"]
+
+
+@pytest.mark.parametrize(
+    ("reference", "more"),
+    [("Path('reference')", {}), ("Path('reference')", {"report.txt": "6"}), ("Path('Reference'.lower())", {"report.txt": "6"})],
+)
+def test_a_given_reference_does_not_stand_in_for_the_file_that_a_program_must_write(dropped, reference, more):
+    test = f"    from pathlib import Path\n    folder = {reference}\n"
+    test += "    assert open('report.txt').read() == (folder / 'report.txt').read_text()"
+    files = SOLVED | more | {"test_twice.py": TESTS + test, "reference/report.txt": "6", "grades.csv": ""}
+
+    package, _ = dropped(files, {"reference/report.txt": "given", "report.txt": "not used"})
+
+    assert failures(package, {"twice.py": RIGHT}) != [""]
+    assert failures(package, {"twice.py": RIGHT + "with open('report.txt', 'w') as file: file.write('6')"}) == [""]
+
+
+def test_a_script_is_asked_about_a_module_that_a_finished_program_only_passes_on():
+    files = COMPLETE | {"twice.py": "from twice_solution import *", "twice_solution.py": "RATE = 2\n" + RIGHT}
+
+    with readings(files | {"test_twice.py": TESTS.replace("import double", "import double, RATE")}) as found:
+        assert [row.name for row in found.best()[0].exercise.rows if row.is_open] == ["twice_solution.py"]
+
+
+def test_reading_one_file_of_the_solutions_folder_does_not_give_the_others(dropped):
+    test = TESTS + "    open('query.sql')\n    open('solution/rows.csv')"
+    files = SOLVED | {"test_twice.py": test, "query.sql": "", "solution/query.sql": "SELECT 1", "solution/rows.csv": "1"}
+
+    package, _ = dropped(files, {"query.sql": "starter", "solution/query.sql": "solution"})
+
+    assert settings_of(package)["expected"] == ["query.sql", "twice.py"]
+    assert settings_of(package)["included"] == ["solution/rows.csv", "test_twice.py"]
+
+
+@pytest.mark.parametrize("name", ["pytest.ini", ".pytest.ini", "one/.pytest.ini"])
+def test_the_settings_of_pytest_are_named_also_above_an_exercise(name):
+    files = under("one", SOLVED) | under("two", SOLVED) | {name: "[pytest]\nfilterwarnings = error\nminversion = 7"}
+
+    with readings(files) as found:
+        notes = found.best()[0].notes
+
+    assert "so these have no effect: filterwarnings." in " ".join(notes)
 
 
 def test_a_file_in_two_places_counts_once_for_the_limit(dropped):

@@ -131,6 +131,14 @@ def test_the_command_and_a_search_give_the_file_with_a_warning(teacher):
     assert UNASKED in words(teacher.jury.get(PROBLEMS))
 
 
+def test_accepted_guesses_give_the_file_with_a_warning_and_leave_it_unanswered(teacher):
+    outcomes = drop(teacher.contest, io.BytesIO(archive(REPORT | {"grades.csv": "7"})), name="week.zip", accept_guesses=True)
+
+    assert [one.state for one in outcomes] == [State.ADDED]
+    assert UNASKED in words(teacher.jury.get(PROBLEMS))
+    assert teacher.layout()["unconfirmed"] == ["report.txt"]
+
+
 def test_a_form_with_too_many_fields_is_refused_with_the_limit(teacher):
     teacher.send_zip(PROJECT)
     [address] = attributes(teacher.jury.get(PROBLEMS), "[data-guesses]", "action")

@@ -25,19 +25,6 @@ MAX_NAMED = 100
 HIDES_ALL = re.compile(r"""\bvisibility\s*=\s*["'](?:hidden|after_)""")
 POINTS_WORD = re.compile(r"(?i)point|score|weight|grade|credit|worth|^(?:pts?|marks)$")
 TAKES_OTHER_NUMBER = re.compile(r"(?i)time|limit|number|order|repeat|flaky|retr|seed|task|level|step|part|skip|cache|example|^tags$")
-PYTEST_FILE = re.compile(r"pytest\.(?:ini|toml)|pyproject\.toml|setup\.cfg|tox\.ini")
-PYTEST_SECTION = re.compile(r"(?ms)^\[(?:tool[.:])?pytest[\w.]*\](.*?)(?=^\[|\Z)")
-PYTEST_SETTING = re.compile(r"(?m)^(\w+) *[=:](.*(?:\n[ \t]+.*)*)")
-ONLY_FOR_REPORT = re.compile(r"minversion|markers|cache_dir|(?:console|log|junit|verbosity)_\w+")
-CHANGES_RESULTS = {
-    "python_functions": r"\b(?!test_?\b)\w",
-    "python_classes": r"\b(?!Test\b)\w",
-    "testpaths": r"\b(?!tests?\b)\w",
-    "pythonpath": r"\b(?!src\b|lib\b)\w",
-    "filterwarnings": r"\berror\b",
-    "addopts": r"(?<![\w-])-(?![vqsxl]+\b|r\w|-(?:verbose|quiet|strict|tb|color|cov|durations|maxfail))",
-}
-"""Many courses only repeat pytest's defaults. Any other setting can change results with any value."""
 
 REMOVED_NAMES = """
     assertEquals:assertEqual assertNotEquals:assertNotEqual assertAlmostEquals:assertAlmostEqual assertNotAlmostEquals:assertNotAlmostEqual
@@ -50,7 +37,6 @@ NO_TESTS = "These do not count, since they are switched off, or only serve other
 NOT_COLLECTED = "These tests are left out, since pytest takes no class with a constructor"
 NOT_FOR_UNITTEST = "These tests are left out, since unittest runs only a TestCase. To count them, add import pytest to their file"
 LOAD_TESTS = "load_tests is ignored: tests that it leaves out count, and those that it adds do not"
-UNREAD_SETTINGS = "pytest's settings are not read, so these have no effect"
 HOOKS = "pytest's hooks and collect_ignore do not choose the tests here. One that they skip or leave out still counts"
 OUTSIDE = "The tests will not find these, which lie outside the problem's folder. Move them into it"
 BUFFER = "sys.stdout is not a buffer here, so right programs fail. Use contextlib.redirect_stdout in place of these"
@@ -151,7 +137,7 @@ def chosen_tests(modules: Modules, layout: Layout, source: Source) -> list[UnitT
     for test in why_left_out:
         if reason := HIDDEN if test in hidden else why_left_out[test]:
             # A method of the same name can count in another class.
-            left_out[reason].append(test.local_id if reason == NO_TESTS else test.function.name)
+            left_out[reason].append(test.id.partition("::")[2] if reason == NO_TESTS else test.function.name)
     for name in _tests_not_found(modules, layout, list(why_left_out)):
         left_out[NOT_FOUND].append(name)
     for reason, names in left_out.items():
@@ -208,10 +194,6 @@ def warn_of_differences(modules: Modules, code: list[str], source: Source, *, us
     called = {word for text in texts.values() for word in re.findall(r"\b\w+(?=\()", text)}
     if removed := [f"{old} (write {new})" for old, new in re.findall(r"(\w+):(\S+)", REMOVED_NAMES) if old in called]:
         source.warn("removed names", REMOVED, detail=listed(removed, MAX_NAMED))
-    files = ["\n".join(text_of(path).splitlines()) for path in modules.files.values() if PYTEST_FILE.fullmatch(path.name)]
-    stated = [pair for text in files for section in PYTEST_SECTION.findall(text) for pair in PYTEST_SETTING.findall(section)]
-    if settings := [key for key, value in stated if not ONLY_FOR_REPORT.fullmatch(key) and re.search(CHANGES_RESULTS.get(key, ""), value)]:
-        source.warn("pytest's settings", UNREAD_SETTINGS, detail=listed(settings))
 
 
 def _seems_to_give_points(name: str, mark: ast.expr) -> bool:

@@ -47,10 +47,6 @@ class UnitTest:
         classes = [scope.name for scope in self.scopes if isinstance(scope, ast.ClassDef)]
         return "::".join([self.file, *classes, self.function.name])
 
-    @property
-    def local_id(self) -> str:
-        return self.id.partition("::")[2]
-
     @cached_property
     def decorators(self) -> list[tuple[str, ast.expr]]:
         """Its own, and those of its classes and its module, each with the name that it has at home."""
@@ -272,7 +268,7 @@ def _ancestors(scope: Scope, module: Scope, classes: Mapping[str, ast.ClassDef])
 
 def is_switched_off(test: UnitTest) -> bool:
     """Return True if the loaded file does not have it any more, or tells pytest that it is none."""
-    names = test.local_id.split("::")
+    names = test.id.split("::")[1:]
     module = _reading(test.scopes[0])
     if names[0] in module.deleted or not module.switched_off.isdisjoint(names):
         return True

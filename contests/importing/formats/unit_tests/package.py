@@ -51,6 +51,7 @@ def read(source: Source) -> Problem:
     # A runner sends the message of the first failed test, and that must not be a hidden one.
     tests.sort(key=lambda test: test in hidden)
     taken = {"conftest.py", *(Path(name).name for name in included), *(f"{one.top}.py" for one in absent)}
+    hiding_errors = [(test, mark) for test in tests for name, mark in test.decorators if name == "hide_errors"]
     settings = {
         "expected": layout.expected,
         "included": included,
@@ -61,7 +62,7 @@ def read(source: Source) -> Problem:
         "shows_printed": True,
         "libraries": libraries,
         "hidden": [test.id for test in hidden],
-        "messages": {test.id: _own_message(test) for test in tests if "hide_errors" in test.marks},
+        "messages": {test.id: " ".join(strings_in(mark)) or "The test failed." for test, mark in hiding_errors},
     }
     driver: Files = {f"assize_tests/{name}": modules.files[name] for name in included}
     driver["assize_tests.json"] = json.dumps(settings, indent=2)
@@ -152,10 +153,6 @@ def _groups(tests: list[UnitTest], source: Source) -> list[Group]:
         points = (test.weight or 0) if has_weights else 1
         groups.append(Group(str(at), [Test(given, None, name=name)], points))
     return groups
-
-
-def _own_message(test: UnitTest) -> str:
-    return " ".join(text for argument in test.marks["hide_errors"] for text in strings_in(argument)) or "The test failed."
 
 
 def _helpers_of(modules: Modules, versions: dict[str, str], layout: Layout) -> list[str]:

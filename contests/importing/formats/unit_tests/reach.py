@@ -159,7 +159,7 @@ class Reach:
         if name.endswith(".py"):
             return name in self._all_imported
         steps = [map(re.escape, step) for step in pairwise(Path(name).parts) if is_role_folder(step[0])]
-        return any(re.search(rf"""["'/]{folder}(?:/|\W+{inside})""", self._text) for folder, inside in steps)
+        return any(re.search(rf"""["'/]{folder}\W+{inside}""", self._text) for folder, inside in steps)
 
     def is_named(self, name: str) -> bool:
         """Return True if the code names a data file, or a folder around it."""

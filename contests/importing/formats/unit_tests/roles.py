@@ -49,7 +49,8 @@ class Exercise(Reach):
             role, is_open = self._read_code(name) if is_code else self._read_data(files)
             choices = [Role.GIVEN, Role.UNUSED] if name.endswith("/") else list(Role)
             # Pupils cannot be meant to write a module that the complete list of their files lacks.
-            is_unconfirmed = role == Role.GIVEN and not (is_open or (name.endswith(".py") and self.declared[1]))
+            is_declared = name.endswith(".py") and self.declared[1] and not self._is_namesake(name)
+            is_unconfirmed = role == Role.GIVEN and not (is_open or is_declared)
             rows.append(Row(name, role, [*choices], is_open, self._hint(name, role), is_unconfirmed))
         if hidden:
             hint = f"{listed(hidden, 5)}. A determined pupil can still read a test that counts."
@@ -85,8 +86,12 @@ class Exercise(Reach):
         _require_sendable(expected, given)
         for name in list(given):
             # The code can look for `starter/rates.py` as `rates.py`.
-            if self.target(name) not in (*expected, *self.tests):
-                given.setdefault(self.target(name), name)
+            target = self.target(name)
+            # But a copy of `reference/report.txt` must not stand in for the file that a program writes.
+            is_reference = role_by_name(name, target) == Role.SOLUTION and self.is_named(name.partition("/")[0])
+            is_free = name.endswith(".py") or not (is_reference or target in self.modules.files)
+            if is_free and target not in (*expected, *self.tests):
+                given.setdefault(target, name)
         hidden = Hidden(answers[HIDDEN_TESTS]) if HIDDEN_TESTS in answers else None
         layout = Layout(
             self.tests,
@@ -142,6 +147,12 @@ class Exercise(Reach):
             if (target := self.target(name)) in versions:
                 versions[target].setdefault(role_by_name(name, target), name)
         return versions
+
+    def _is_namesake(self, name: str) -> bool:
+        """Return True for an imported module such as `model.py`, about which scripts never had to answer."""
+        program = self._named_after(name, self.imported)
+        is_finished = self._versions.get(program) == {None: program} and not any(self.modules.gaps(program))
+        return program not in ("", name) and self.is_used_in_place(name) and not (is_finished and role_by_name(name, program))
 
     def _texts(self, target: str) -> list[str]:
         return [text_of(self.modules.files[name]) for name in self._versions[target].values()]
@@ -215,12 +226,14 @@ class Exercise(Reach):
             return Role.STARTER if is_starter else Role.UNUSED, not is_starter
         if Role.STARTER in versions:
             return Role.UNUSED if all(gaps) else Role.SOLUTION, is_unfinished
+        if any(gaps) and any(role_by_name(one, name) for one in filter(self._is_namesake, self.programs)):
+            return Role.STARTER, False
         is_starter = 2 * sum(gaps) > len(gaps) or (is_unfinished and self._has_empty_program)
         return Role.STARTER if is_starter else Role.SOLUTION, is_unfinished and not all(gaps)
 
     def _is_probably_given(self, name: str) -> bool:
         declared, is_complete = self.declared
-        if is_complete or self.is_oracle(name):
+        if is_complete or self.is_oracle(name) or self._is_namesake(name):
             return True
         if self.is_subject(name) or self._is_unfinished(name):
             return False
@@ -237,10 +250,9 @@ class Exercise(Reach):
             return Role.GIVEN, False
         if self.is_oracle(name):
             return Role.UNUSED, True
-        # A module that only the solution imports can be a part of it. Scripts were never asked about one like `model.py`.
+        # A module that only the solution imports can be a part of it.
         is_declared = self.declared[1] and (name in self.imported or self.is_for_testing(name))
-        is_namesake = self._named_after(name, self.imported) not in ("", name)
-        return Role.GIVEN, not (is_declared or is_namesake) or self.solves_it(name)
+        return Role.GIVEN, not (is_declared or self._is_namesake(name)) or self.solves_it(name)
 
     def _read_data(self, files: list[str]) -> tuple[Role, bool]:
         name = files[0]
