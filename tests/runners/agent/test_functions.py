@@ -363,7 +363,9 @@ def test_a_language_is_not_guessed_and_pasted_code_without_one_is_not_the_teams_
         ("", {}, False),
         ("", {"allowedLanguages": ["c"], "props": {"language": "python3"}}, False),
         ("'python3'", {"allowedLanguages": ["c"]}, False),
-        ("files={'main.py': job.files['source']}", {"allowedLanguages": ["c"]}, False),
+        ("files={'sent.py': job.files['source']}", {"allowedLanguages": ["c"]}, False),
+        ("files={'main.py': b'import sent', 'sent.py': job.files['source']}", {"allowedLanguages": ["c"]}, False),
+        ("files={job.files['source'].name: job.files['source'], 'helper.py': b''}", {"allowedLanguages": ["c", "regex"]}, True),
     ],
 )
 def test_only_a_language_from_the_teams_ending_must_be_allowed(author, arguments, claimed, is_refused):

@@ -68,7 +68,7 @@ class Requests:
             # The editor offered no language, so the jury must hear of this.
             raise Unjudgeable("Pasted code needs a language. The jury can list the problem's languages.")
         allowed = self.claim.allowed_languages
-        is_by_teams_ending = not (chosen or request.files)
+        is_by_teams_ending = not chosen and self._is_as_sent(name, source)
         if is_by_teams_ending and allowed and not any(one.is_listed(allowed) and one.takes(name) for one in languages()):
             return None, f"The language of {name} is not allowed here. These are: {', '.join(allowed)}."
         if not Path(name).suffix:
@@ -84,6 +84,11 @@ class Requests:
             program = started_at_driver(program, source.read())
         self._programs.append(self.stack.enter_context(closing(program)))
         return len(self._programs) - 1, log
+
+    def _is_as_sent(self, name: str, source: Blob) -> bool:
+        """Return True for a team's file under the team's own name. A judge's driver can have that name too."""
+        namesakes = [file for file in (self.claim.source, *self.claim.beside) if file.file_name == name]
+        return any(self.submitted[file.role].read_bytes() == source.read() for file in namesakes)
 
     def _for_team(self, log: str, files: dict[str, bytes], language: Language, *, has_failed: bool) -> str:
         paths = self.submitted.values()
