@@ -7,11 +7,12 @@ from contests.models import Activity, Assignment
 from contests.models.problems import CheckedWarnings
 from contests.scoreboard.live import live_contest
 from contests.standings.compute import POINTS
-from contests.standings.points import ACCEPTED, DIGITS, Judged, format_points
+from contests.standings.points import ACCEPTED, DIGITS, Judged, Measure, format_points
 from contests.standings.without_facts import ProblemWithoutFacts
 
 MOST_NAMED = 4
 ABOVE_MAXIMUM = "Its judge gave {score} without a maximum, but pages and exports count out of {worth}."
+NAMED_BY_JUDGE = "That maximum comes from the judge, so setting the points does not change it. Correct the judge and rejudge, or leave it."
 
 
 class Unfitting(NamedTuple):
@@ -65,11 +66,14 @@ def _unfitting(assignment: Assignment, problem: ProblemWithoutFacts, results: It
     if len(of_accepted | of_others) > 1:
         numbers.update(of_accepted, of_others)
         sentences.append(_on_maxima(of_accepted, of_others))
-    worth = problem.seeing(results).worth
+    seen = problem.seeing(results)
+    worth = seen.worth
     highest = max((problem.points_of(result) or 0 for result in without_maximum if not result.by_hand), default=0)
     if worth is not None and round(highest, DIGITS) > round(worth, DIGITS):
         numbers.add(None)
         sentences.append(ABOVE_MAXIMUM.format(score=format_points(highest), worth=format_points(worth)))
+        if seen.shown.measure is Measure.OWN and worth != problem.worth_from_upgrade:
+            sentences.append(NAMED_BY_JUDGE)
     return Unfitting(assignment, problem, frozenset(numbers), " ".join(sentences)) if sentences else None
 
 

@@ -48,7 +48,7 @@ class FitPointsForm(ConfirmSummaryMixin, ReasonForm):
         self.initial["points"] = format_points(obj.points)
         answer: Any = self.fields["answer"]
         answer.choices = [
-            (SET, "Set the points: they are the maximum where the judge names none, and scores count as it gives them"),
+            (SET, "Set the points: they are the maximum if the judge never names one, and scores count as it gives them"),
             (SCALE, "Scale: each score with a maximum gives its share of the points"),
             (LEAVE, "Leave it for these numbers"),
         ]

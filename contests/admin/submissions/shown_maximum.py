@@ -19,15 +19,18 @@ NUMBER = re.compile(r"[0-9]{1,12}([.,][0-9]{1,2})?")
 class OutOfField(forms.CharField):
     """Asks for the maximum. Its value is a `Maximum`, or None if it is empty."""
 
-    def __init__(self, problem: ProblemWithoutFacts) -> None:
+    def __init__(self, problem: ProblemWithoutFacts, if_empty: Maximum) -> None:
         self.of_points = Maximum(problem.points, Measure.POINTS)
         self.named = {format_points(one.points): one for one in sorted(problem.maxima)}
         lowest, highest = (format_points(one.points) for one in (min(problem.maxima, default=problem.shown), problem.shown))
+        help_text = f"Empty: the problem's {format_points(if_empty.points)} points."
+        if lowest != highest:
+            help_text = f"The judge's maxima range from {lowest} to {highest}. {help_text}"
         super().__init__(
             label="Out of how many?",
             required=False,
             widget=UnfoldAdminTextInputWidget({"inputmode": "decimal"}),
-            help_text=f"The judge's maxima range from {lowest} to {highest}. Empty: the problem's {format_points(problem.points)} points.",
+            help_text=help_text,
         )
 
     def clean(self, value: Any) -> Maximum | None:
@@ -60,9 +63,12 @@ def keep_maximum(form: forms.BaseForm, problem: Problem, *, reported: Judged | N
     present = of_points if is_unclear or problem.is_scaled else own or problem.shown
     maximum = _posted(form.data.get(FIELD, "")) or present
     form.fields[FIELD] = forms.CharField(required=False, widget=forms.HiddenInput, initial=f"{maximum.measure} {maximum.points!r}")
-    if OUT_OF in form.data or (is_unclear and maximum == of_points and not problem.is_scaled):
-        form.fields[OUT_OF] = OutOfField(problem)
-        earlier = (problem.maximum_of(given) if given else None) or of_points
+    earlier = (problem.maximum_of(given) if given else None) or maximum
+    # The judge can name its maximum after points were given out of another.
+    has_changed = own is None and format_points(earlier.points) != format_points(maximum.points)
+    is_asked = has_changed or (is_unclear and maximum == of_points)
+    if OUT_OF in form.data or (is_asked and not problem.is_scaled):
+        form.fields[OUT_OF] = OutOfField(problem, maximum)
         form.initial[OUT_OF] = format_points(earlier.points)
     return maximum
 

@@ -164,7 +164,10 @@ class GradeForm(CellForm):
     def _to_store(self, points: float | None, answer: Maximum | None) -> dict[str, Any]:
         """Return points and highest score. Untouched points stay as stored, also if the problem's worth has changed since."""
         typed = None if points is None else format_points(points)
-        has_same_maximum = answer is None or format_points(answer.points) == self.initial[OUT_OF]
+        if OUT_OF in self.data:
+            # An emptied field is an answer too.
+            answer = answer or self.maximum
+        has_same_maximum = answer is None or format_points(answer.points) == self.initial.get(OUT_OF)
         if self.grade and typed == self.initial.get("points") and has_same_maximum:
             return {"points": self.grade.points, "max_score": self.grade.max_score, "measure": self.grade.measure}
         max_score, measure = answer or self.maximum or (self.obj.problem.worth, "")

@@ -375,6 +375,31 @@ def test_nothing_of_one_asks_no_question_and_leaves_a_grade_out_of_the_judges_ma
 
 
 @pytest.mark.exhaustive
+@pytest.mark.parametrize(("answer", "maximum"), [({}, 100), ({"out_of": "20"}, 20), ({"out_of": ""}, 20)])
+def test_a_grade_from_before_the_judge_named_a_maximum_shows_its_own_and_can_be_changed(course, answer, maximum):
+    course.judge("Compilation error", score=0, maxScore=1)
+    course.jury.post(grade_address(course), opened(course, grade_address(course)) | {"points": "18"})
+    rival_gets(course, OK, score=20, maxScore=20)
+    fields = opened(course, grade_address(course))
+    assert fields["out_of"] in ("100", ["100"])
+    assert "Empty: the problem's 20 points." in words(course.jury.get(grade_address(course)))
+
+    course.jury.post(grade_address(course), fields | answer | {"note": "Well done"})
+
+    assert ManualGrade.objects.values_list("points", "max_score", "note").get() == (18, maximum, "Well done")
+
+
+@pytest.mark.exhaustive
+def test_the_question_says_if_setting_the_points_cannot_change_the_maximum(course):
+    rival_gets(course, OK, score=125)
+    assert "comes from the judge" not in overview(course)
+
+    course.judge(WRONG, score=15, maxScore=20)
+
+    assert "count out of 20. That maximum comes from the judge, so setting the points does not change it." in overview(course)
+
+
+@pytest.mark.exhaustive
 def test_a_verdict_by_hand_does_not_take_away_the_maximum_that_the_judge_named(course):
     sent = course.judge(WRONG, score=3, maxScore=20)["submissionId"]
 
