@@ -8,6 +8,7 @@ import pytest
 from contests.importing.problems.unit_tests import write_layout
 from tests.support.dropping import under
 from tests.support.unit_test_drops import (
+    ADD,
     PLAIN,
     RIGHT,
     SQUARE,
@@ -58,7 +59,7 @@ def refusal(files, answers):
         (PLAIN | COMPLETE | {"twice.py": "from twice_solution import *\n" + STARTER, "twice_solution.py": "X = 1"}, ["twice_solution.py"]),
         (PLAIN | {"twice.py": "import model\n" + STARTER + "def half(n): return n / 2", "model.py": "X = 1"}, ["model.py"]),
         (
-            {"test_all.py": TESTS.replace("twice", "shop.twice"), "shop/twice.py": "import kit.twice\n" + RIGHT, "kit/twice.py": "X = 1"},
+            {"test_all.py": TESTS.replace("twice", "shop.twice"), "shop/twice.py": "import kit.twice\n" + RIGHT, "kit/twice.py": ADD},
             ["kit/twice.py"],
         ),
         (SOLVED | WITH_RATES | COMPLETE | {"rates.py": "X = 1"}, []),
