@@ -20,7 +20,7 @@ from contests.importing.problems.unpacking import unpacked
 from contests.models import Assignment, Drop, DropCandidate, DropPurpose
 from contests.problems import packages
 from contests.problems.statements import statement_of
-from judging.files.blobs import open_file
+from judging.files.blobs import has_content, open_file
 from judging.models import present_version
 from judging.text import storable
 
@@ -80,7 +80,7 @@ def _original_of(problem: Assignment | None) -> Iterator[dict[str, Path]]:
     origin = getattr(present_version(problem), "origin", None) if problem else None
     with ExitStack() as cleanup:
         files = []
-        if origin and origin.original and statement_of(origin.version).runs_unit_tests:
+        if origin and origin.original and has_content(origin.original) and statement_of(origin.version).runs_unit_tests:
             content = cleanup.enter_context(open_file(origin.original))
             files = files_below(cleanup.enter_context(unpacked(content, name=origin.original.name)))
         tops = [path.parent for path in files if path.name == LAYOUT_FILE]
