@@ -4,7 +4,7 @@ import re
 from pathlib import Path
 
 PROJECT = Path(__file__).resolve().parents[2]
-ROWS = 13
+ROWS = 14
 """As many as the contract's list has."""
 
 
