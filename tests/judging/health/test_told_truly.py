@@ -212,7 +212,7 @@ def test_an_unwell_runner_that_dies_is_not_called_mended(lesson, clock, listener
     assert listeners[0].receiver.messages[1:] == ["No longer an alert: lab-01 is unwell, and claims nothing. The runner no longer answers."]
 
 
-MEASURED = {"server", "database", "disk", "storage", "audit", "maintenance", "given-up", "late", "behind"}
+MEASURED = {"server", "disk", "storage", "audit", "maintenance", "given-up", "late", "behind"}
 """On a sound site, these faults are over whatever they were about. Any other ends unmended if its subject has vanished."""
 
 
@@ -222,6 +222,8 @@ def test_every_declared_kind_is_told_and_only_its_proof_resolves_it(clock, recei
     sources = [*SOURCES, *ALERTS]
     kinds = sorted(declared_kinds().keys() - {UNCHECKED.name})
     assert sorted(kind.name for source in sources for kind in source.kinds) == kinds
+    # That alert is not stored, because the database may not take it. Other tests follow its messages.
+    kinds.remove("database")
     is_red, failing, believed, resolved = {}, set(), set(), set()
 
     def find(source):
