@@ -7,6 +7,7 @@ from django.http import HttpRequest
 from unfold.contrib.filters.admin import DropdownFilter
 
 from judging.health.queries import answers
+from runners.admin.pool_choice import MOST_POOLS, only_the_first, pool_choices
 from runners.models import IS_FLEET, Pool, Runner, RunnerState, serves
 
 
@@ -46,7 +47,10 @@ class PoolFilter(DropdownFilter):
     parameter_name = "pool"
 
     def lookups(self, request: HttpRequest, model_admin: Any) -> list[tuple[str, str]]:
-        return [(name, name) for name in Pool.objects.values_list("name", flat=True)[:500]]
+        choices = pool_choices(filter(None, [self.value()]))
+        if only_the_first(len(choices), MOST_POOLS, Pool.objects.all(), "pools"):
+            self.title = f"pool (only the first {MOST_POOLS})"
+        return choices
 
     def queryset(self, request: HttpRequest, queryset: QuerySet[Any]) -> QuerySet[Any]:
         pool = self.value()

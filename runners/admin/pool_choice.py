@@ -6,6 +6,7 @@ from typing import Any
 
 from django import forms
 from django.conf import settings
+from django.db.models import QuerySet
 from unfold.widgets import UnfoldAdminCheckboxSelectMultipleWidget, UnfoldAdminTextInputWidget
 
 from config.shared.admin.confirmation import ConfirmWarningsMixin
@@ -23,6 +24,12 @@ def pool_choices(worn: Iterable[str] = ()) -> list[tuple[str, str]]:
     """The pools to tick: those operators know, then others in use."""
     known = Pool.objects.order_by(BY_NAME).values_list("name", flat=True)[:MOST_POOLS]
     return [(name, name) for name in dict.fromkeys([*known, *worn])]
+
+
+def only_the_first(shown: int, limit: int, rows: QuerySet[Any], what: str) -> str:
+    """Return a sentence if a dialog has reached its limit, and leaves some of these rows out."""
+    total = rows.count() if shown >= limit else 0
+    return f"Only the first {limit} of {total:,} {what} are shown." if total > limit else ""
 
 
 def pool_name(written: str) -> str:
@@ -57,6 +64,8 @@ class PoolChoiceMixin(ConfirmWarningsMixin):
         self.initial["pools"] = self.get_current_pools()
         field: Any = self.fields["pools"]
         field.choices = pool_choices(self.get_pools_in_use())
+        if cut := only_the_first(len(field.choices), MOST_POOLS, Pool.objects.all(), "pools"):
+            field.help_text = f"{cut} Type the name of any other below."
         self.fields["anyway"] = self.fields.pop("anyway")  # below the choices that it is about
 
     def get_current_pools(self) -> list[str]:

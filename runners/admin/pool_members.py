@@ -28,7 +28,7 @@ from judging.models import Result
 from judging.queue.loans import return_loans
 from judging.queue.runners import retag_runners
 from judging.text import identifier, listed
-from runners.admin.pool_choice import pool_names, runner_choices
+from runners.admin.pool_choice import only_the_first, pool_names, runner_choices
 from runners.admin.stranding import LOOK_AHEAD, RunnersLockMixin, StrandingMixin
 from runners.models import BY_NAME, DEFAULT_POOL, Runner, RunnerState, lent_to, serves
 
@@ -72,8 +72,8 @@ class PoolMembersForm(StrandingMixin, ConfirmSummaryMixin, NoteForm):
         # An alert proposes runners in the address. They and the members come first, so the limit leaves none of them out.
         proposed = [runner for runner in map(identifier, kwargs["request"].GET.getlist("add")) if runner]
         place = Case(When(id__in=proposed, then=0), When(serves(self.pool), then=1), default=2)
-        runners = Runner.objects.filter(fleet=None).exclude(state=RunnerState.REVOKED)
-        self.offered = list(with_contact(runners).order_by(place, BY_NAME, "id")[:MOST_RUNNERS])
+        self.choosable = Runner.objects.filter(fleet=None).exclude(state=RunnerState.REVOKED)
+        self.offered = list(with_contact(self.choosable).order_by(place, BY_NAME, "id")[:MOST_RUNNERS])
         self.members = [runner.id for runner in self.offered if self.pool in runner.pools]
         super().__init__(*args, **kwargs)
         # An empty POST must not empty the pool.
@@ -98,6 +98,8 @@ class PoolMembersForm(StrandingMixin, ConfirmSummaryMixin, NoteForm):
         notes = [note for notes_on in POOL_NOTES for note in notes_on(self.pool)]
         if self.proposed and (warning := unequal_with(self.pool, self.proposed, database_now())):
             notes.append(warning)
+        if cut := only_the_first(len(self.offered), MOST_RUNNERS, self.choosable, "runners"):
+            notes.append(f"{cut} The others keep their pools. You can retag them under Runners.")
         return notes
 
     def clean(self) -> dict[str, Any]:

@@ -18,7 +18,7 @@ from judging.health.queries import with_contact
 from judging.health.runner_alerts import unequal_to_fallback
 from judging.queue.fallbacks import fallback_names
 from judging.text import listed
-from runners.admin.pool_choice import pool_name, runner_choices
+from runners.admin.pool_choice import only_the_first, pool_name, runner_choices
 from runners.admin.pool_members import RESERVATIONS, GiveBackForm, Reserved
 from runners.admin.stranding import StrandingMixin
 from runners.models import BY_NAME, Pool, Runner, RunnerState, pools_of
@@ -65,6 +65,7 @@ class ReserveRunnersForm(StrandingMixin, NoteForm):
         self.machines = {row.id: row for row in with_contact(free)[:MOST_MACHINES]}
         field: Any = self.fields["runners"]
         field.choices = runner_choices(self.machines.values())
+        field.help_text = only_the_first(len(self.machines), MOST_MACHINES, free, "free runners") or field.help_text
         self._offer_fallback()
 
     def _offer_fallback(self) -> None:
