@@ -42,6 +42,8 @@ class Matter:
     names_runners: bool = False
     detail: str = ""
     """Follows `rest`, for readers who see the whole site. It can name runners."""
+    nameless: str = ""
+    """Stands for `bold` before a colleague, if that names a pool."""
 
 
 @dataclass(frozen=True, slots=True)

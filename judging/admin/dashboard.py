@@ -126,7 +126,13 @@ def _unless_failing(read: Callable[[], T]) -> T | None:
 def _live() -> dict[str, Any]:
     survey = Survey()
     alerts = current_alerts(survey)
-    rows = _unless_failing(lambda: with_tiles(with_offers(pool_rows(survey, alerts), survey)))
+    rows = _unless_failing(lambda: with_tiles(with_offers(pool_rows(survey, alerts))))
+    # A button stands only once on the page, and an alert's comes first.
+    offered = {str(alert.dialog) for alert in alerts if alert.button}
+    for row in (row for row in rows or () if row.offer):
+        dialog = str(row.offer.dialog)
+        row.offer = None if dialog in offered else row.offer
+        offered.add(dialog)
     return {
         # The pages that share this answer share its rendering too.
         "answer": uuid4(),
@@ -143,9 +149,13 @@ def _live() -> dict[str, Any]:
 def _banners(causes: list[list[Alert]]) -> Iterator[tuple[Alert, str, list[tuple[Alert, str]], int]]:
     """Yield each cause's first alert and some others with their addresses, and the number of the rest."""
     others = {first.key: rest for first, *rest in causes}
+    offered = set()
     for alert, more in first_of_each_kind([alike[0] for alike in causes], MOST_OF_A_KIND):
         first, *rest = map(_leading_to_problems, [alert, *others[alert.key][: MOST_OF_A_KIND - 1]])
         named = [(other, address_of(other)) for other in rest]
+        if str(first.dialog) in offered:
+            first = replace(first, button="")
+        offered.add(str(first.dialog))
         yield first, address_of(first), named, more + len(others[alert.key]) - len(named)
 
 

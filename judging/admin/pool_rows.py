@@ -4,19 +4,18 @@ from collections import defaultdict
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import Any
+from uuid import UUID
 
+from judging.admin.pool_status import PoolStatus, pool_status
 from judging.health.alerts import Alert
 from judging.health.coverage import COMING_CONTESTS, ExpectedWork
-from judging.health.fallback_pools import fallback_notes
-from judging.health.needs import Need, present_needs
-from judging.health.pool_alerts import BEHIND
+from judging.health.needs import present_needs
 from judging.health.pools import PoolState, pool_states
 from judging.health.runner_states import add_jobs, by_name, state_of, status_of
-from judging.health.spare_runners import Offer
 from judging.health.stalled_jobs import mark_stalled
 from judging.health.survey import Survey
+from judging.health.waits import Heap
 from judging.health.work_alerts import MOST_OFFERS
-from judging.queue.fallbacks import fallback_names
 from judging.text import listed
 from runners.models import BY_NAME, Pool, Runner, RunnerState
 
@@ -29,27 +28,22 @@ TONES = ("bad", "warn", "good", "off")
 
 @dataclass(slots=True)
 class PoolRow:
-    """`pk` is None for a pool without a page. `cause` says why some of its jobs cannot be claimed."""
+    """`pk` is None for a pool without a page. `note` is what its status leaves out."""
 
     name: str
     pk: int | None
     state: PoolState
     contests: str
-    cause: str
-    tone: str
-    need: Need | None = None
-    uncounted: str = ""
-    """The titles of the work that has no forecast."""
-    need_tone: str = ""
-    offer: Offer | None = None
-    fallback_note: str = ""
+    status: PoolStatus
+    note: str = ""
+    offer: Any = None
     tiles: list[Any] = field(default_factory=list)
 
 
 def pool_rows(survey: Survey, alerts: Sequence[Alert]) -> list[PoolRow]:
     """Return the pools that have runners, jobs or a contest, the worst first."""
-    states = pool_states(survey)
-    contests = defaultdict(list)
+    states, needs = survey.once(pool_states), survey.once(present_needs)
+    contests, lanes = defaultdict(list), _lanes_by_pool(survey)
     for work in survey.expected:
         for pool in work.pools:
             contests[pool].append(work.title)
@@ -58,69 +52,55 @@ def pool_rows(survey: Survey, alerts: Sequence[Alert]) -> list[PoolRow]:
         for pool in pools:
             coming[pool].append(f"{title} (not begun)")
     blocked = {pool: heap for heap in reversed(survey.heaps) if heap.wait.lasting for pool in heap.wait.need.pools}
-    alarming = {lane for alert in alerts if alert.red and alert.waiting for lane in alert.concerns}
-    stalled = {pool for heap in survey.heaps if heap.lane in alarming for pool in heap.wait.need.pools}
     pages = {}
     helping = defaultdict(list)
     for name, pk, fallback in Pool.objects.order_by(BY_NAME).values_list("name", "pk", "fallback__name"):
         pages[name] = pk
         helping[fallback].append(f"fallback of {name}")
-    needs = survey.once(present_needs)
 
     rows = []
+    about_work = [alert for alert in alerts if alert.pools or alert.waiting]
     for name in dict.fromkeys([*pages, *states, *contests]):
         if name in states or name in contests:
-            state = states[name]
-            cause = blocked[name].wait.first.words if name in blocked else _why_unknown(state)
-            tone = "bad" if name in stalled else _tone_of(name, state, alerts, is_needed=name in contests)
-            if cause and tone != "bad":
-                tone = "warn"
+            need = needs.of_pool(name)
+            status = pool_status([name], lanes[name], need, about_work, survey)
             titles = listed([*(contests[name] or coming[name]), *helping[name]], most=2)
-            row = PoolRow(name, pages.get(name), state, titles, cause, tone)
-            if need := needs.of_pool(name):
-                _add_need(row, need, needs.uncounted(name))
+            row = PoolRow(name, pages.get(name), states[name], titles, status)
+            if not status.alert:
+                _add_note(row, blocked.get(name), needs.uncounted(name) if need else [])
             rows.append(row)
     # By whole minutes, so that rows do not swap places under the pointer.
-    rows.sort(key=lambda row: (TONES.index(row.tone), -((row.state.wait or 0) // 60)))
+    rows.sort(key=lambda row: (TONES.index(row.status.tone), -row.status.level, -((row.state.wait or 0) // 60)))
     return rows
 
 
-def _why_unknown(state: PoolState) -> str:
-    """Return why a pool whose jobs can be claimed has no expected wait."""
-    if state.is_stuck:
-        return "Its runners make no progress."
-    return "Its runners are busy with another pool." if state.is_crowded_out and state.backlog.jobs else ""
+def _lanes_by_pool(survey: Survey) -> dict[str, set[UUID]]:
+    """Return the lanes that have waiting jobs, or a contest that runs or soon begins."""
+    expected = [(work.lane, work.pools) for work in survey.without_idle_trials(survey.expected)]
+    waiting = [(heap.lane, heap.wait.need.pools) for heap in survey.heaps]
+    lanes = defaultdict(set)
+    for lane, pools in [*expected, *waiting]:
+        for pool in pools:
+            lanes[pool].add(lane)
+    return lanes
 
 
-def _add_need(row: PoolRow, need: Need, uncounted: list[ExpectedWork]) -> None:
-    row.need, row.need_tone = need, need.tone
-    row.uncounted = listed((work.title for work in uncounted), most=2)
-    if need.tone == "good" and any(work.is_urgent for work in uncounted):
-        row.need_tone = "warn"
-    row.tone = min(row.tone, row.need_tone or "off", key=TONES.index)
+def _add_note(row: PoolRow, blocked: Heap | None, uncounted: list[ExpectedWork]) -> None:
+    """Take the green from a row whose state does not tell everything."""
+    if blocked:
+        row.note = blocked.wait.first.words
+    elif titles := listed((work.title for work in uncounted if work.is_urgent), most=2):
+        row.note = f"The forecast does not count {titles}."
+    if row.note:
+        row.status.tone = min(row.status.tone, "warn", key=TONES.index)
 
 
-def with_offers(rows: list[PoolRow], survey: Survey) -> list[PoolRow]:
-    """Give the worst rows that lack workers their offers, and all of them what their fallback does."""
-    short = [(row, row.need) for row in rows if row.need and row.need.lacking]
-    for row, need in short[:MOST_OFFERS]:
-        row.offer = need.offer
-    if short and fallback_names():
-        notes = fallback_notes([[work.lane for work in need.works] for _, need in short], survey.covers)
-        for (row, _), note in zip(short, notes, strict=True):
-            row.fallback_note = note
+def with_offers(rows: list[PoolRow]) -> list[PoolRow]:
+    """Give the rows their offers. Those that no alert has made cost queries, so only the worst rows get one."""
+    unmade = [row for row in rows if row.status.need]
+    for row in [*(row for row in rows if row.status.alert), *unmade[:MOST_OFFERS]]:
+        row.offer = row.status.offer
     return rows
-
-
-def _tone_of(pool: str, state: PoolState, alerts: Sequence[Alert], *, is_needed: bool) -> str:
-    for alert in alerts:
-        if alert.kind is BEHIND and alert.subject == pool:
-            return "bad" if alert.red else "warn"
-    if is_needed or state.backlog.jobs or state.counts["busy"]:
-        if not state.working:
-            return "bad"
-        return "warn" if state.counts["away"] or state.counts["unwell"] else "good"
-    return "off"
 
 
 def with_tiles(rows: list[PoolRow]) -> list[PoolRow]:

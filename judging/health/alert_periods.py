@@ -38,7 +38,7 @@ def _numbers(headline: str) -> list[int]:
 
 
 def without_numbers(words: str) -> str:
-    return _NUMBER.sub("0", words)
+    return re.sub(r"\d+( (s|min|h)\b)?", "0", words)
 
 
 def note_periods(found: Mapping[str, Alert], now: datetime) -> None:

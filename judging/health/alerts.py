@@ -4,6 +4,7 @@ from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
+from enum import IntEnum
 from typing import TYPE_CHECKING, NamedTuple
 from uuid import UUID
 
@@ -23,6 +24,15 @@ AUDIT_LATE = timedelta(hours=2)
 LONGEST_REASON = 300
 FRESH = timedelta(hours=1)
 NO_PROOF = "Nothing shows that it was mended."
+
+
+class Level(IntEnum):
+    """The states of a pool, from the best to the worst."""
+
+    FINE = 0
+    SHORT = 1
+    BEHIND = 2
+    STOPPED = 3
 
 
 class Link(NamedTuple):
@@ -62,8 +72,7 @@ class Kind:
     for_colleagues: bool = False
     """Its headline names no runner, and nothing of the whole site."""
     hidden_by_maintenance: bool = False
-    lacks_runners: bool = False
-    """A fallback could help with the lanes that it concerns."""
+    level: Level = Level.FINE
     has_own_check: bool = False
     """`doctor` lists it under its own name."""
 
@@ -107,6 +116,9 @@ class Alert:
     concerns: frozenset[UUID | str] = frozenset()
     """The contests, problems and lanes by their ids, and the pools by their names. Empty for the whole site."""
 
+    pools: frozenset[str] = frozenset()
+    """The pools whose state it tells. Empty if it is about one problem, language or limit."""
+
     obstacle: Obstacle | None = None
     waiting: int = 0
     """Of work that no runner takes: why, and how many submissions wait for that reason."""
@@ -126,6 +138,10 @@ class Alert:
     @property
     def key(self) -> str:
         return self.kind.key(self.subject)
+
+    @property
+    def level(self) -> Level:
+        return self.kind.level if self.pools else Level.FINE
 
     @property
     def mend(self) -> Link:

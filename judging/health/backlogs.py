@@ -1,7 +1,7 @@
 """Count each pool's waiting jobs, and estimate the wait of a new one."""
 
 from collections import defaultdict
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 from typing import Any
 from uuid import UUID
@@ -9,14 +9,18 @@ from uuid import UUID
 from django.db import connection
 
 from judging.health.place_in_queue import PACE
-from judging.health.queries import JUDGED_CAP, PRIVATE_LANES
-from judging.health.waits import AWAY, silence_limits
+from judging.health.queries import JUDGED_CAP, PRIVATE_LANES, runner_groups
+from judging.health.runner_states import ready_helpers, working
+from judging.health.waits import AWAY, ReadGroups, silence_limits
+from judging.health.why_waiting import ABOUT_RUNNERS
 from judging.rules.states import Priority
 
 TOO_LONG, BEARABLE, LONG_WAIT = 300, 180, 600
 """Seconds. A pool is behind from an expected wait that is too long, until it is bearable again."""
 SHORT_BURST = 40
 """Seconds. A queue that is younger raises no alert, however long it is."""
+FALLBACK_AFTER = 60
+"""Seconds, as in judging/sql/fallback_jobs.sql."""
 FEWEST_VERDICTS = 3
 ARRIVALS_WITHIN = timedelta(minutes=3)
 MOST_OF_A_BURST = 3
@@ -26,25 +30,29 @@ Teams take turns, so the rest delay only that team.
 """
 _OF_TEAMS = f"coalesce(sum(jobs) - greatest(max(jobs) - {MOST_OF_A_BURST}, 0), 0)::int"
 
-_WAITING = """
-SELECT p.pool, sum(w.jobs)::int, min(w.since)
-FROM (SELECT lane_id, count(*) AS jobs, min(created_at) AS since FROM judging_job WHERE state = 'queued' GROUP BY lane_id) w
+_WAITING = f"""
+SELECT p.pool, sum(w.jobs)::int, min(w.since), sum(w.last)::int
+FROM (SELECT lane_id, count(*) AS jobs, min(created_at) AS since, count(*) FILTER (WHERE priority > {Priority.PRACTICE:d}) AS last
+        FROM judging_job WHERE state = 'queued' GROUP BY lane_id) w
     JOIN judging_lane l ON l.id = w.lane_id, unnest(l.pools) p (pool)
 GROUP BY p.pool
 """
-# The new job is one of the most urgent lane in which a runner can claim something.
+# The new job is one of the most urgent lane in which a runner of the pool or its fallback can claim something.
 # `confined` gives a second estimate, as in `place_in_queue.waiting`.
 _ESTIMATES = f"""
 WITH served AS MATERIALIZED (
-    SELECT l.id, l.pools, l.external, l.priority, w.needs, w.place
-    FROM judging_lane l, judge_waiting_needs(l.id) w
+    SELECT l.id, l.pools, l.external, l.priority, w.needs, w.place, f.fallbacks, causes <> '{{}}' AS is_left
+    FROM judging_lane l, judge_waiting_needs(l.id) w, judge_obstacles(l.id, w.needs, %(silent)s, %(connected)s, {AWAY}) causes,
+        LATERAL (SELECT array_agg(pool) AS fallbacks FROM judge_fallbacks_for(l.id, w.needs, %(silent)s, %(connected)s)
+            WHERE hindrance = '' AND w.priority <= {Priority.PRACTICE:d}
+                AND l.pools && ARRAY(SELECT name FROM runners_pool WHERE fallback_id IS NOT NULL)) f
     WHERE l.active AND l.id NOT IN ({PRIVATE_LANES})
-        AND judge_obstacles(l.id, w.needs, %(silent)s, %(connected)s, {AWAY}) = '{{}}'
+        AND (causes = '{{}}' OR causes <@ %(about_runners)s AND f.fallbacks IS NOT NULL)
 ), firsts AS (
-    SELECT DISTINCT ON (pool) pool, pools, external, least(priority, {Priority.PRACTICE:d}) AS priority
+    SELECT DISTINCT ON (pool) pool, pools, external, fallbacks, is_left, least(priority, {Priority.PRACTICE:d}) AS priority
     FROM served, unnest(pools) pool ORDER BY pool, priority, place
 )
-SELECT mine.pool, found.* FROM firsts mine, LATERAL (
+SELECT mine.pool, mine.fallbacks, mine.is_left, found.* FROM firsts mine, LATERAL (
     SELECT DISTINCT NOT pools <@ mine.pools AS confined FROM judging_lane WHERE pools && mine.pools) scope, LATERAL (
     WITH rivals AS MATERIALIZED (
         SELECT id FROM judging_lane WHERE external = mine.external AND pools && mine.pools AND paused_at IS NULL
@@ -89,10 +97,11 @@ class Estimate:
     arrivals: int
     waited: float
     lanes: list[UUID]
+    least_wait: int = 0
 
     @property
     def wait(self) -> float:
-        return self.ahead * self.took / self.runners if self.ahead else 0
+        return max(self.ahead * self.took / self.runners if self.ahead else 0, self.least_wait)
 
     @property
     def load(self) -> float:
@@ -120,23 +129,36 @@ class Backlog:
 
     jobs: int = 0
     since: datetime | None = None
+    going_last: int = 0
+    """Of those jobs, the rejudgings and jury solutions. A new job does not wait for them."""
     estimate: Estimate | None = None
     has_claimable: bool = False
 
 
-def backlogs(now: datetime) -> dict[str, Backlog]:
+def backlogs(now: datetime, read_groups: ReadGroups = runner_groups) -> dict[str, Backlog]:
     """Return the backlogs by pool. A job in several pools counts in each."""
     found: dict[str, Backlog] = defaultdict(Backlog)
     with connection.cursor() as cursor:
         cursor.execute(_WAITING)
-        found.update({pool: Backlog(jobs, since) for pool, jobs, since in cursor.fetchall()})
+        found.update({pool: Backlog(*counted) for pool, *counted in cursor.fetchall()})
         if found:
-            times: dict[str, Any] = {"now": now, "within": ARRIVALS_WITHIN}
+            times: dict[str, Any] = {"now": now, "within": ARRIVALS_WITHIN, "about_runners": list(map(str, ABOUT_RUNNERS))}
             cursor.execute(_ESTIMATES, times | silence_limits())
-            for pool, *numbers in cursor.fetchall():
+            for pool, fallbacks, is_left, *numbers in cursor.fetchall():
                 estimate = Estimate(*numbers)
+                if is_left or (fallbacks and estimate.runners and estimate.wait > FALLBACK_AFTER):
+                    estimate = _with_fallbacks(estimate, fallbacks, read_groups)
                 backlog = found[pool]
                 backlog.has_claimable = True
                 if not estimate.ahead or (estimate.runners and estimate.took):
                     backlog.estimate = max(estimate, backlog.estimate or estimate, key=lambda each: each.wait)
     return found
+
+
+def _with_fallbacks(estimate: Estimate, fallbacks: list[str], read_groups: ReadGroups) -> Estimate:
+    """Count the fallback's idle workers too. If they stay idle beside old jobs while others work, they cannot take those jobs."""
+    helpers = working(group for name in fallbacks for group in ready_helpers(name, read_groups()))
+    idle = sum(group.workers for group in helpers if group.sample.granted is None)
+    if estimate.runners and estimate.waited > BEARABLE:
+        idle = 0
+    return replace(estimate, runners=estimate.runners + idle, least_wait=FALLBACK_AFTER)

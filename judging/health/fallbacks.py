@@ -27,7 +27,7 @@ BOTH_ENDS = f"({_ONE_END.format(order='ASC')}) UNION ({_ONE_END.format(order='DE
 _OF_WORKS = f"""
 SELECT DISTINCT w.lane, w.needs, f.pool, f.hindrance
 FROM unnest(%s::uuid[], %s::text[]) w (lane, needs)
-LEFT JOIN LATERAL ({BOTH_ENDS}) ends ON true,
+LEFT JOIN LATERAL ({BOTH_ENDS}) ends ON NOT %s,
     judge_fallbacks_for(w.lane, w.needs, %s, %s, ends.head) f
 """
 _OF_JOBS = """
@@ -44,13 +44,13 @@ class Help(NamedTuple):
     hindrance: str
 
 
-def help_with(works: Iterable[tuple[UUID, str]]) -> dict[tuple[UUID, str], list[Help]]:
-    """Return the fallbacks of each lane with some needs. One query, and none for none."""
+def help_with(works: Iterable[tuple[UUID, str]], *, for_next: bool = False) -> dict[tuple[UUID, str], list[Help]]:
+    """Return the fallbacks of each lane with some needs: for its waiting jobs, or `for_next` submission. One query at most."""
     asked = set(works)
     found = defaultdict(list)
     if asked:
         with connection.cursor() as cursor:
-            cursor.execute(_OF_WORKS, [[lane for lane, _ in asked], [needs for _, needs in asked], *_silence_limits()])
+            cursor.execute(_OF_WORKS, [[lane for lane, _ in asked], [needs for _, needs in asked], for_next, *_silence_limits()])
             for lane, needs, pool, hindrance in cursor.fetchall():
                 found[lane, needs].append(Help(pool, hindrance))
     return found
@@ -76,7 +76,7 @@ def is_helped(helps: Iterable[Help]) -> bool:
     return any(not hindrance for _, hindrance in helps)
 
 
-def fallback_words(helps: Iterable[Help]) -> str:
+def fallback_words(helps: Iterable[Help], does: str = "judges meanwhile") -> str:
     """Return a sentence for each fallback, which may take only a part of the work."""
     by_pool = defaultdict(set)
     for pool, hindrance in helps:
@@ -85,7 +85,7 @@ def fallback_words(helps: Iterable[Help]) -> str:
     for pool, hindrances in sorted(by_pool.items()):
         reason = next((words for hindrance, words in HINDRANCES.items() if hindrance in hindrances), "")
         if not reason:
-            sentences.append(f"The fallback pool {pool} judges meanwhile.")
+            sentences.append(f"The fallback pool {pool} {does}.")
         elif "" in hindrances:
             sentences.append(f"The fallback pool {pool} judges a part meanwhile. The rest waits: {reason}.")
         else:

@@ -1,6 +1,6 @@
 """Remember the alerts between two watches, and find what a listener has not heard yet."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import NamedTuple
@@ -12,11 +12,13 @@ from django.db.models.functions import Coalesce
 from config.shared.database import Clock, database_now
 from judging.files.presence import this_server
 from judging.health.alert_periods import note_gap, note_periods
-from judging.health.alerts import NO_PROOF, SWEEP_LATE, Alert, subject_of
+from judging.health.alerts import NO_PROOF, SWEEP_LATE, Alert, kind_of, subject_of
 from judging.health.current_alerts import kind_for
+from judging.health.needs import present_needs
+from judging.health.pool_alerts import is_short, own_runners
 from judging.health.server_alerts import NO_SERVER, this_host
 from judging.health.survey import Survey
-from judging.health.work_alerts import MAINTENANCE
+from judging.health.work_alerts import CONTEST, MAINTENANCE, STATES, pools_told_by
 from judging.models import Incident, Installation
 from judging.transactions import one_transaction
 
@@ -78,7 +80,11 @@ def record(alerts: Sequence[Alert]) -> None:
         found = {alert.key: alert for alert in alerts if alert.host in own_hosts}
         Incident.objects.filter(key__in=stored.keys() - found.keys()).delete()
 
-        _store([_incident(alert, stored.get(key), now) for key, alert in found.items() if _differs(alert, stored.get(key))])
+        # A pool that has only improved has been in trouble for as long as before, so flickering cannot keep it untold.
+        ended, survey = [key for key, incident in stored.items() if incident.red and key not in found], Survey(now)
+        changed = {key: alert for key, alert in found.items() if _differs(alert, stored.get(key))}
+        earlier = {key: stored.get(key) or stored.get(_improved_from(ended, key, survey)) for key in changed}
+        _store([_incident(alert, earlier[key], now) for key, alert in changed.items()])
 
         of_others = Incident.objects.exclude(host__in=own_hosts)
         of_others.filter(seen_at__lt=now - HOST_GONE).delete()
@@ -117,17 +123,39 @@ def news_for(told: Mapping[str, str], unsure: Mapping[str, str]) -> News:
     survey = Survey()
     incidents = survey.incidents
     red = {key: incident for key, incident in incidents.items() if incident.red}
-    untold = [incident for key, incident in red.items() if key not in told]
+    ended = [key for key in told if key not in red]
+    untold = [incident for key, incident in red.items() if key not in told and not _improved_from(ended, key, survey)]
     watched_at = Installation.read().last_watch_at if untold else None
     begun = [incident for incident in untold if _has_lasted(incident, watched_at)]
 
-    over = {key: headline for key, headline in sorted({**told, **unsure}.items()) if key not in red}
+    over = {key: headline for key, headline in sorted({**told, **unsure}.items()) if key not in red and _is_fine(key, survey)}
     # One fault may just have turned into another. Without a server, little can be known.
     if len(begun) < len(untold) or NO_SERVER.key() in incidents:
         over = {}
     if MAINTENANCE.key() in incidents:
         over = {key: headline for key, headline in over.items() if not kind_for(key).hidden_by_maintenance}
     return News(begun, [_ending(key, headline, survey) for key, headline in over.items()])
+
+
+def _improved_from(ended: Iterable[str], key: str, survey: Survey) -> str:
+    """Return the key of an ended alert that said as much or worse about the same pools. A contest that stops is always news."""
+    level = STATES.get(kind_of(key))
+    if level is None or kind_of(key) == CONTEST.name:
+        return ""
+    worse = [other for other in ended if STATES.get(kind_of(other), 0) >= level]
+    return next((other for other in worse if pools_told_by(other, survey) & pools_told_by(key, survey)), "")
+
+
+def _is_fine(key: str, survey: Survey) -> bool:
+    """Return False while a pool that this alert was about has only improved: it has another such alert, or misses runners."""
+    pools = pools_told_by(key, survey)
+    if not pools:
+        return True
+    if any(pools & pools_told_by(other, survey) for other in survey.incidents):
+        return False
+    needs, own = survey.once(present_needs), own_runners(pools, survey)
+    has_work = any(pools.intersection(work.pools) for work in needs.works)
+    return not (has_work and own.absent and is_short(own, needs.of_pool(min(pools))))
 
 
 def _ending(key: str, headline: str, survey: Survey) -> Ending:

@@ -1,6 +1,6 @@
 """Compare the workers that contests need at one time with those they have. Rows, panel, alert and API ask here."""
 
-from collections import Counter, defaultdict
+from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import timedelta
@@ -16,12 +16,10 @@ from judging.health.runner_states import present, status_of, working
 from judging.health.spare_runners import Offer, offer_for
 from judging.health.survey import Survey
 from judging.queue.runner_locks import runners_lock
-from judging.text import listed
 from judging.transactions import joint_transaction
 
 FORECASTS = StartupHook[Callable[[Collection[UUID]], Mapping[UUID, int]]]()
 """Each gets contests, and returns the workers of those that have a forecast."""
-ABSENT = frozenset({"away", "paused", "unwell"})
 
 
 @dataclass(frozen=True, eq=False)
@@ -34,6 +32,8 @@ class Demand:
     works: list[ExpectedWork]
     serving: list[RunnerGroup]
     workers: int
+    able_kinds: list[set[UUID]]
+    """The kinds of runners, of any pool, for each problem and language."""
     helpful_kinds: set[UUID]
     """A runner of such a kind would raise the number of workers."""
     members: list[RunnerGroup]
@@ -67,10 +67,6 @@ class Need:
         return {pool for demand in self.demands for pool in demand.work.pools}
 
     @property
-    def pool_names(self) -> str:
-        return listed(sorted(self.pools))
-
-    @property
     def members(self) -> list[RunnerGroup]:
         return list({group.ids[0]: group for one in self.demands for group in one.members}.values())
 
@@ -79,19 +75,9 @@ class Need:
         return "runner" if all(group.sample.workers == 1 for group in self.members) else "worker"
 
     @property
-    def absent(self) -> Counter[str]:
-        """Count the workers that take no jobs, by their runners' status."""
-        found: Counter[str] = Counter()
-        for group in self.members:
-            status = status_of(group.sample)
-            if status in ABSENT and not group.sample.is_fleet:
-                found[status] += group.workers
-        return found
-
-    @property
-    def absences(self) -> str:
-        counts = [f"{count} {'is' if count == 1 else 'are'} {status}" for status, count in self.absent.items()]
-        return f"Of its {self.unit}s, {listed(sorted(counts))}." if counts else ""
+    def words(self) -> str:
+        unit = " workers" if self.unit == "worker" else ""
+        return f"needs {self.needed}{unit}, has {self.workers}"
 
     @property
     def fleets(self) -> list[RunnerGroup]:
@@ -105,15 +91,6 @@ class Need:
         each = max((group.sample.workers for group in members), default=1)
         fleets = [group.sample for group in self.fleets]
         return self.workers + each * sum(max(one.max_members - one.members_answering, 0) for one in fleets)
-
-    @property
-    def tone(self) -> str:
-        """Return no colour while a fleet can still bring the rest."""
-        if not self.lacking:
-            return "good"
-        if self.fleets:
-            return "" if self.most_workers >= self.needed else "bad"
-        return "warn" if 2 * self.workers >= self.needed else "bad"
 
     @cached_property
     def offer(self) -> Offer | None:
@@ -133,10 +110,11 @@ class Needs:
     """The demands of some work, and the forecasts of its contests."""
 
     def __init__(self, works: Sequence[ExpectedWork], survey: Survey, known: Mapping[UUID, int | None] | None = None) -> None:
-        """`known` has forecasts that need not be read again."""
+        """`known` has forecasts that need not be read again. Those contests count even as idle trial runs."""
         self.survey = survey
         self._sums: dict[frozenset[Demand], Need] = {}
-        self.works = [work for work in works if not work.is_external]
+        pressing = {work.contest for work in survey.without_idle_trials(works)}.union(known or ())
+        self.works = [work for work in works if work.contest in pressing and not work.is_external]
         self.forecasts = {contest: workers for contest, workers in (known or {}).items() if workers}
         if others := {work.contest for work in self.works}.difference(known or ()):
             self.forecasts |= {key: workers for find in FORECASTS for key, workers in find(others).items()}
@@ -253,7 +231,7 @@ def _demand(works: list[ExpectedWork], able: list[set[UUID]], members: list[Runn
     as_short = [kinds for kinds, count in zip(able, workers, strict=True) if count == fewest]
     any_kind = set().union(*able)
     members = [group for group in members if group.sample.kind in any_kind or status_of(group.sample) in {"paused", "unwell"}]
-    return Demand(works, serving[workers.index(fewest)], fewest, set.intersection(*as_short), members)
+    return Demand(works, serving[workers.index(fewest)], fewest, able, set.intersection(*as_short), members)
 
 
 def _keys(groups: Iterable[RunnerGroup]) -> frozenset[str]:

@@ -1,7 +1,7 @@
-"""The alerts about a pool that falls behind or has lost most of its workers, with the runners that could help it."""
+"""The alerts about a pool that is short of runners or falls behind, with the runners that could help it."""
 
 import math
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from datetime import timedelta
 from typing import Any
@@ -11,19 +11,23 @@ from django.conf import settings
 from django.db import connection
 from django.db.models import Q, QuerySet, Sum
 
-from judging.health.alerts import Alert, Kind, Mend
-from judging.health.backlogs import ARRIVALS_WITHIN, LONG_WAIT, TOO_LONG, Backlog, Estimate
+from judging.health.alerts import Alert, Kind, Level, Mend
+from judging.health.backlogs import ARRIVALS_WITHIN, BEARABLE, LONG_WAIT, TOO_LONG, Backlog, Estimate
+from judging.health.fallback_pools import helps_with
+from judging.health.fallbacks import fallback_words
 from judging.health.needs import Need, present_needs
-from judging.health.pools import pool_states
+from judging.health.pools import PoolState, pool_states
 from judging.health.queries import RunnerGroup
-from judging.health.runner_states import by_name, status_of
+from judging.health.runner_states import ABSENT, by_name, present, status_of
 from judging.health.spare_runners import offer_for
 from judging.health.survey import Survey
+from judging.health.why_waiting import ABOUT_RUNNERS, Obstacle
 from judging.queue.pause_failing import held_back_runners
 from judging.text import listed, many, roughly
 from runners.models import Runner, RunnerState
 
 HEARD_WITHIN = timedelta(days=1)
+DELAYS = "That delays "
 
 # The kinds of runners that a claim would give four in five of the next jobs, but for their pools, and the memory that this takes.
 _ABLE = """
@@ -52,15 +56,15 @@ BEHIND = Kind(
     _still_waiting,
     good_news=lambda pool, _: f"The pool {pool} keeps up again.",
     hidden_by_maintenance=True,
-    lacks_runners=True,
+    level=Level.BEHIND,
 )
 
 
 def _still_short(pools: str, survey: Survey) -> str:
     need = survey.once(present_needs).of_pool(pools.split(", ", maxsplit=1)[0])
-    if need is None:
-        return "The contest is over, or was moved or deleted."
-    return f"It still has only {need.workers} of the {need.needed} needed." if need.lacking else ""
+    if need and need.lacking:
+        return f"None of its runners is away now, but it {need.words}."
+    return "" if own_runners(pools.split(", "), survey).working else "Its work is over, or was moved or deleted."
 
 
 TOO_FEW = Kind(
@@ -69,39 +73,75 @@ TOO_FEW = Kind(
     "submissions-wait",
     _still_short,
     good_news=lambda pools, _: f"The pool {pools} has enough runners again.",
-    lacks_runners=True,
     hidden_by_maintenance=True,
+    level=Level.SHORT,
 )
 
 
-def too_few_alerts(survey: Survey, stopped: Collection[UUID | str]) -> Iterator[tuple[Alert, Need]]:
-    """Yield the needs of running contests that have lost most of their workers. The `stopped` lanes have an alert."""
+def own_runners(pools: Collection[str], survey: Survey) -> PoolState:
+    return PoolState([group for group in present(survey.groups) if not group.sample.pools.isdisjoint(pools)])
+
+
+def wait_in(pools: Collection[str], survey: Survey) -> int | None:
+    """Return the seconds that a new job of these pools would wait, or None if nothing tells."""
+    waits = [survey.once(pool_states)[pool].wait for pool in pools]
+    return min((wait for wait in waits if wait is not None), default=None)
+
+
+def is_short(own: PoolState, need: Need | None) -> bool:
+    """Without a forecast, a pool is short once most of its runners take no jobs."""
+    return bool(need.lacking) if need else not own.working or own.absent > own.working
+
+
+def shortage(pools: Collection[str], lanes: Collection[UUID | str], need: Need | None, survey: Survey) -> tuple[str, str]:
+    """Return the sentence about pools that are short of runners, and one about the wait of these lanes."""
+    own, names = own_runners(pools, survey), listed(sorted(pools))
+    headline = f"The pool {names} has too few runners" if len(pools) == 1 else f"The pools {names} have too few runners"
+    if own.absent:
+        statuses = " or ".join(status for status in ABSENT if own.counts[status])
+        total = many(sum(own.counts.values()), "runner")
+        headline = f"{own.absent} of {total} in {names} {'is' if own.absent == 1 else 'are'} {statuses}"
+    if need and need.lacking:
+        headline += f": {'it' if len(pools) == 1 else 'their work'} {need.words}"
+
+    wait, helps = wait_in(pools, survey), helps_with(lanes, survey)
+    if wait is None:
+        return f"{headline}.", fallback_words(helps)
+    does = f"{'keeps up' if wait <= BEARABLE else 'helps'}: a new job waits about {roughly(wait)}"
+    return f"{headline}.", fallback_words(helps, does) or f"A new job waits {roughly(wait)}."
+
+
+def too_few_alerts(helped: Sequence[Alert], others: Sequence[Alert], survey: Survey) -> Iterator[Alert]:
+    """Yield one alert for each pool that has lost most of its workers, or whose work is `helped` by a fallback alone."""
+    found: dict[str, Alert] = {}
+    for alert in [*helped, *_lost_most(others, survey)]:
+        need = survey.once(present_needs).of_pool(min(alert.pools))
+        pools = frozenset(need.pools) if need and need.lacking else alert.pools
+        subject = ", ".join(sorted(pools))
+        known = found.get(subject) or replace(alert, kind=TOO_FEW, subject=subject, pools=pools, waiting=0, stops_contest=False)
+        found[subject] = replace(known, concerns=known.concerns | alert.concerns, waiting=known.waiting + alert.waiting)
+    for alert in found.values():
+        need = survey.once(present_needs).of_pool(min(alert.pools))
+        headline, cause = shortage(alert.pools, alert.concerns, need, survey)
+        yield replace(alert, headline=headline, cause=cause)
+
+
+def _lost_most(others: Sequence[Alert], survey: Survey) -> Iterator[Alert]:
+    """Yield an alert without words for the running contests that have lost most of their workers, but are not stopped."""
     lately = Runner.objects.filter(last_seen_at__gt=survey.now - HEARD_WITHIN)
     if not survey.expected or not _has_lost_most_of_a_kind(lately, survey):
         return
     needs = survey.once(present_needs)
-    found = [needs.of_contest(contest) for contest in needs.forecasts]
-    short = {", ".join(sorted(need.pools)): need for need in found if need and 2 * need.workers < need.needed}
-    if not short:
-        return
-    serving = [group for need in short.values() for group in need.serving]
-    silent_groups = [group for group in serving if not group.sample.is_heard]
-    silent = [key for group in silent_groups for key in group.ids]
+    short = [need for need in map(needs.of_contest, needs.forecasts) if need and 2 * need.workers < need.needed]
+    silent = {key for need in short for group in need.serving if not group.sample.is_heard for key in group.ids}
     heard = set(map(str, lately.filter(id__in=silent).values_list("id", flat=True)))
-    for pools, need in short.items():
+    stopped = {lane for alert in others if alert.red and alert.obstacle in ABOUT_RUNNERS for lane in alert.concerns}
+    for need in short:
         running = [work for work in need.works if work.is_open(survey.now) and not work.is_trial]
         is_told = not need.workers and any(work.lane in stopped for work in running)
-        if not running or is_told or 2 * need.workers >= _usual_workers(need, heard):
-            continue
-        alert = Alert(
-            TOO_FEW,
-            f"The pool {pools} lacks {need.lacking} of the {many(need.needed, need.unit)} that it needs.",
-            "Check their computers and network.",
-            subject=pools,
-            cause=need.absences,
-            concerns=frozenset(work.lane for work in need.works),
-        )
-        yield alert, need
+        if running and not is_told and 2 * need.workers < _usual_workers(need, heard):
+            alert = Alert(TOO_FEW, "", "Check their computers and network.", obstacle=Obstacle.NONE_CONNECTED)
+            yield replace(alert, concerns=frozenset(work.lane for work in need.works), pools=frozenset(need.pools))
 
 
 def _has_lost_most_of_a_kind(runners: QuerySet[Runner], survey: Survey) -> bool:
@@ -127,6 +167,9 @@ def behind_alerts(survey: Survey) -> Iterator[Alert]:
             continue
         waiting = [works[lane] for lane in estimate.lanes if lane in works]
         titles = listed(sorted(work.title for work in waiting), most=2)
+        is_red = not survey.patient_lanes.issuperset(estimate.lanes)
+        # The next submission of any contest that has only this pool would wait as long.
+        confined = [work.lane for work in survey.expected if is_red and work.pools == (pool,)]
         gets = 60 * estimate.arrivals / ARRIVALS_WITHIN.seconds
         finishes = 60 * estimate.runners / estimate.took
         alert = Alert(
@@ -134,9 +177,10 @@ def behind_alerts(survey: Survey) -> Iterator[Alert]:
             f"The pool {pool} is behind: a new job waits about {roughly(estimate.wait)}.",
             f"It gets {gets:.1f} jobs a minute and finishes {finishes:.1f}.",
             subject=pool,
-            cause=f"That delays {titles}." if titles else "",
-            red=not survey.patient_lanes.issuperset(estimate.lanes),
-            concerns=frozenset(estimate.lanes),
+            cause=f"{DELAYS}{titles}." if titles else "",
+            red=is_red,
+            concerns=frozenset([*estimate.lanes, *confined]),
+            pools=frozenset([pool]),
         )
         yield _with_remedy(alert, pool, estimate, survey)
 
@@ -158,7 +202,7 @@ def _with_remedy(alert: Alert, pool: str, estimate: Estimate, survey: Survey) ->
 
     # Runners that were retagged a moment ago have claimed nothing yet, so the estimate lacks them.
     own = [runner for runner in able.values() if pool in runner.pools and not runner.is_fleet]
-    busy = pool_states(survey)[pool].counts["busy"]
+    busy = survey.once(pool_states)[pool].counts["busy"]
     soon = replace(estimate, runners=busy + sum(runner.workers for runner in own))
     if own and soon.catch_up() and soon.wait <= TOO_LONG:
         return saying(f"With its {many(len(own), 'idle runner')} at work, it catches up in about {roughly(soon.catch_up())}.")
@@ -168,7 +212,7 @@ def _with_remedy(alert: Alert, pool: str, estimate: Estimate, survey: Survey) ->
     lacking = max(math.ceil(wanted - estimate.runners), 1)
     offer = offer_for(pool, groups, survey, lanes=estimate.lanes, lacking=lacking)
     if offer is None:
-        return saying(f"No other runner is free for this work. It needs {many(lacking, 'more runner')}.")
+        return saying(f"No other runner is free for this work. To catch up, it needs {many(lacking, 'more runner')}.")
 
     helped = estimate.catch_up(offer.workers.total())
     outcome = f"still need {lacking - offer.workers.total()} more"

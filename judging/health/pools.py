@@ -4,9 +4,10 @@ from collections import Counter, defaultdict
 from dataclasses import dataclass, field
 from functools import cached_property
 
-from judging.health.backlogs import Backlog
+from judging.health.backlogs import FALLBACK_AFTER, Backlog
+from judging.health.fallback_pools import fallback_takes
 from judging.health.queries import RunnerGroup
-from judging.health.runner_states import STATUSES, present, status_of, still_judges
+from judging.health.runner_states import ABSENT, STATUSES, present, status_of, still_judges
 from judging.health.stalled_jobs import Stall, stalls
 from judging.health.survey import Survey
 
@@ -22,6 +23,7 @@ class PoolState:
     backlog: Backlog = field(default_factory=Backlog)
     is_crowded_out: bool = False
     """All its working runners are busy, and serve another pool that has a long queue."""
+    is_left_to_fallback: bool = False
     stalls: list[Stall] = field(default_factory=list)
     """Those of its runners."""
 
@@ -31,6 +33,10 @@ class PoolState:
     @cached_property
     def counts(self) -> dict[str, int]:
         return {status: sum(len(group) for group in self.having(status) if not group.sample.is_fleet) for status in STATUSES}
+
+    @property
+    def absent(self) -> int:
+        return sum(self.counts[status] for status in ABSENT)
 
     @property
     def summary(self) -> str:
@@ -65,15 +71,10 @@ class PoolState:
             return round(self.backlog.estimate.wait)
         if self.backlog.has_claimable or self.is_crowded_out:
             return None
+        if self.is_left_to_fallback:
+            return FALLBACK_AFTER
         is_served = self.counts["idle"] or self.counts["busy"]
         return 0 if is_served else None
-
-    @property
-    def trend(self) -> str:
-        estimate = self.backlog.estimate
-        if estimate and (self.wait or 0) >= NOTICEABLE:
-            return "rising" if estimate.catch_up() is None else "falling"
-        return "unknown" if self.wait is None else "steady"
 
 
 def pool_states(survey: Survey) -> dict[str, PoolState]:
@@ -87,8 +88,16 @@ def pool_states(survey: Survey) -> dict[str, PoolState]:
         for stall in stalls(survey):
             for pool in stall.lease.runner.pools & found.keys():
                 found[pool].stalls.append(stall)
+    for pool in _left_to_fallback({pool for pool, state in found.items() if state.working}, survey):
+        found[pool].is_left_to_fallback = True
     crowded = {pool for pool, state in found.items() if (state.wait or 0) >= NOTICEABLE}
     for state in found.values():
         if state.counts["busy"] and not state.counts["idle"] and not state.backlog.estimate:
             state.is_crowded_out = all(group.sample.pools & crowded for group in state.having("busy"))
     return found
+
+
+def _left_to_fallback(served: set[str], survey: Survey) -> set[str]:
+    """Return the pools of the contests that have no working runner, but a fallback that takes their next submission."""
+    covers = {work: survey.covers.get((work, "")) for work in survey.expected if served.isdisjoint(work.pools)}
+    return {pool for work, cover in covers.items() if cover and fallback_takes(cover.work, survey) for pool in work.pools}

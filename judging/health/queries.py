@@ -19,7 +19,7 @@ from judging.models import Delivery, Job, Lane
 from judging.models.submissions import PRIVATE_WORK
 from judging.rules.states import JobState
 from runners.agent.packages.icpc.generating_plan import GENERATING_TYPE
-from runners.models import IS_FLEET, Runner, RunnerState
+from runners.models import BY_NAME, IS_FLEET, Runner, RunnerState
 from runners.silence import is_silent
 
 DEPTH_CAP = 1000
@@ -213,6 +213,12 @@ def asking_for_approval() -> QuerySet[Runner]:
     """Return the pending keys but those of `has_stopped_asking`."""
     pending = Runner.objects.filter(state=RunnerState.PENDING)
     return pending.alias(is_heard=_is_heard()).filter(Q(last_seen_at=None) | Q(is_heard=True))
+
+
+def silent_namesakes(names: Iterable[Any]) -> QuerySet[Runner]:
+    """Return the approved single runners with one of these names that are not connected."""
+    runners = Runner.objects.filter(~IS_FLEET, name__in=names, state=RunnerState.APPROVED, fleet=None)
+    return runners.alias(is_heard=_is_heard()).filter(is_heard=False).order_by(BY_NAME)
 
 
 def pending_runners() -> int:

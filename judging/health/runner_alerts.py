@@ -3,7 +3,7 @@
 import hashlib
 import os
 from collections import defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from datetime import datetime, timedelta
@@ -97,7 +97,18 @@ def of_runners(survey: Survey) -> Iterator[Alert]:
         yield from unequal_pools(now).values()
     if pending := queries.pending_runners():
         headline = f"{many(pending, 'runner')} waiting for approval."
-        yield Alert(PENDING, headline, "Compare the fingerprint first.", red=False)
+        yield Alert(PENDING, headline, "Compare the fingerprint first.", red=False, cause=reinstalled(survey))
+
+
+def reinstalled(survey: Survey, pools: Collection[str] = ()) -> str:
+    """Name the runners of these pools, or of all, that a pending key may replace."""
+    runners = survey.once(_maybe_reinstalled)
+    names = listed(runner.name for runner in runners if not pools or not runner.pools.isdisjoint(pools))
+    return f"{names} may have been reinstalled: a new key with the same name waits for approval." if names else ""
+
+
+def _maybe_reinstalled(_survey: Survey) -> list[Runner]:
+    return list(queries.silent_namesakes(queries.asking_for_approval().values("name")))
 
 
 def _about(runner: Runner, kind: Kind, headline: str, remedy: str, **details: Any) -> Alert:

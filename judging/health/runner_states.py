@@ -12,7 +12,8 @@ from judging.rules.states import JobState
 from judging.text import listed, many, roughly
 from runners.models import RunnerState
 
-STATUSES = ("busy", "idle", "away", "paused", "unwell")
+ABSENT = ("away", "paused", "unwell")
+STATUSES = ("busy", "idle", *ABSENT)
 
 
 class State(NamedTuple):
@@ -93,6 +94,17 @@ def working(groups: Iterable[RunnerGroup]) -> list[RunnerGroup]:
     """Keep the runners that take jobs. A fleet's members do so for it."""
     machines = [group for group in groups if not group.sample.is_fleet]
     return [group for group in machines if status_of(group.sample) in {"busy", "idle"}]
+
+
+def helpers_in(fallback: str, groups: Iterable[RunnerGroup]) -> list[RunnerGroup]:
+    """Return the runners and fleets that may help, whether they answer or not."""
+    members = [group for group in groups if fallback in group.sample.pools and group.sample.state == RunnerState.APPROVED]
+    return [group for group in members if group.sample.paused_at is None and not group.sample.lacks_sandbox]
+
+
+def ready_helpers(fallback: str, groups: Iterable[RunnerGroup]) -> list[RunnerGroup]:
+    """Return those of `helpers_in` that take jobs now, or will start a member."""
+    return [group for group in helpers_in(fallback, groups) if status_of(group.sample) in {"busy", "idle"}]
 
 
 def by_name(groups: Iterable[RunnerGroup]) -> dict[str, Any]:

@@ -1,5 +1,6 @@
 """Choose the runners that a pool can borrow, if it is behind, dead or too small."""
 
+import math
 from collections import Counter, defaultdict
 from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass, replace
@@ -11,9 +12,11 @@ from django.urls import reverse_lazy
 
 from config.shared.hooks import StartupHook
 from judging.health.alerts import Alert
+from judging.health.backlogs import FALLBACK_AFTER
+from judging.health.pools import pool_states
 from judging.health.queries import RunnerGroup
 from judging.health.runner_alerts import unequal_with
-from judging.health.runner_states import by_name, working
+from judging.health.runner_states import ABSENT, by_name, working
 from judging.health.survey import Survey
 from judging.queue.blame import blamed_runners, recent_leases
 from judging.queue.pause_failing import held_back_runners
@@ -38,6 +41,7 @@ class Offer:
     workers: Counter[str]
     fleets: list[str]
     warning: str
+    permission = RETAG
 
     def named(self, noun: str) -> str:
         singles = len(self.workers) - len(self.fleets)
@@ -81,7 +85,7 @@ def offer_for(
         return None
     barred = survey.once(_barred)
     donors = {donor for runner in outside.values() for donor in runner.pools}
-    surplus = _surplus(pool, donors, lanes, survey)
+    surplus, on_call = _surplus(pool, donors, lanes, survey)
 
     offers: dict[str, Counter[str]] = defaultdict(Counter)
     left = {donor: dict(surplus) for donor in donors}
@@ -89,7 +93,7 @@ def offer_for(
     for key, runner in sorted(outside.items(), key=lambda item: len(item[1].pools)):
         unit, in_use = str(runner.fleet_id or key), runner.pools & surplus.keys()
         # A fleet is lent whole, so it would leave its contest nothing.
-        if unit in barred or (runner.fleet_id and in_use):
+        if unit in barred or (runner.fleet_id and in_use) or (runner.granted and runner.pools & on_call):
             continue
         for donor in sorted(runner.pools):
             is_enough = (in_use or not takes_all) and offers[donor].total() >= lacking
@@ -128,11 +132,28 @@ def _barred(survey: Survey) -> set[str]:
     return barred
 
 
-def _surplus(pool: str, donors: set[str], lanes: Collection[UUID], survey: Survey) -> dict[str, float]:
-    """Return the workers that each pool with a contest can spare, beyond those it shares already."""
-    surplus = {name: -need for find in NEEDED_WORKERS for name, need in find(donors, lanes).items()}
+def _surplus(pool: str, donors: set[str], lanes: Collection[UUID], survey: Survey) -> tuple[dict[str, float], set[str]]:
+    """Return the workers that each pool in use can spare, beyond those it shares already, and the fallbacks in use."""
+    helped = {name: fallback for name, fallback in survey.fallbacks.items() if fallback in donors and name != pool}
+    needed = {name: need for find in NEEDED_WORKERS for name, need in find(donors | helped.keys(), lanes).items()}
+    surplus, on_call = {name: -need for name, need in needed.items()}, set()
+    for name, fallback in helped.items():
+        if kept := _kept_for(name, needed.get(name, 0), survey):
+            surplus[fallback] = surplus.get(fallback, 0) - kept
+            on_call.add(fallback)
     for group in working(survey.groups):
         if pool not in group.sample.pools:
             for name in group.sample.pools & surplus.keys():
                 surplus[name] += group.workers
-    return surplus
+    return surplus, on_call
+
+
+def _kept_for(pool: str, needed: float, survey: Survey) -> float:
+    """Return the workers that a pool lacks, which its fallback keeps. It keeps all while the pool has a long queue."""
+    state = survey.once(pool_states)[pool]
+    if (state.wait or 0) > FALLBACK_AFTER or (state.backlog.has_claimable and not state.working and not needed):
+        return math.inf
+    if needed == math.inf and state.working:
+        # Without a forecast, it lacks the workers that it has lost.
+        return sum(group.workers for group in state.having(*ABSENT))
+    return max(needed - sum(group.workers for group in working(state.groups)), 0)

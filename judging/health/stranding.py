@@ -8,9 +8,9 @@ from uuid import UUID
 from django.db import transaction
 
 from judging.health.coverage import SOON, Cover, Covers, ExpectedWork, ask, covers_of, expected_work
-from judging.health.fallback_pools import helpers_in, ready_helpers
 from judging.health.fallbacks import fallback_words, help_with
 from judging.health.queries import runner_groups
+from judging.health.runner_states import helpers_in, ready_helpers
 from judging.health.waits import waiting_work
 from judging.health.why_waiting import Obstacle, language_title
 from judging.models import Lane

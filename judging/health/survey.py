@@ -12,6 +12,7 @@ from judging.health import queries, waits
 from judging.health.backlogs import Backlog, backlogs
 from judging.health.coverage import PATIENT_LANES, Covers, ExpectedWork, Sample, covers_of, expected_work, samples_of
 from judging.models import Delivery, Incident, Installation, Job
+from judging.queue.fallbacks import fallback_names
 
 T = TypeVar("T")
 
@@ -42,6 +43,16 @@ class Survey:
     @cached_property
     def expected(self) -> Sequence[ExpectedWork]:
         return expected_work()
+
+    @cached_property
+    def fallbacks(self) -> dict[str, str]:
+        return fallback_names()
+
+    def without_idle_trials(self, works: Sequence[ExpectedWork]) -> list[ExpectedWork]:
+        """A trial run, such as the example, needs no runner while nothing of it waits."""
+        trials = {work.lane: work.contest for work in works if work.is_trial}
+        waiting = {trials.get(heap.lane) for heap in self.heaps} if trials else set()
+        return [work for work in works if not work.is_trial or work.contest in waiting]
 
     def samples_of(self, lanes: set[UUID]) -> dict[UUID, Sample]:
         """Read them again only for other lanes."""
@@ -80,4 +91,4 @@ class Survey:
 
     @cached_property
     def backlogs(self) -> dict[str, Backlog]:
-        return backlogs(self.now)
+        return backlogs(self.now, lambda: self.groups)

@@ -4,24 +4,27 @@ import functools
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
-from datetime import datetime
+from datetime import timedelta
 from uuid import UUID
 
 from django.urls import reverse_lazy
 
-from judging.health.alerts import FRESH, Alert, Kind, Mend, as_sentence, kind_of, measured_again, source
+from config.shared.database import is_recent
+from judging.health.alerts import FRESH, Alert, Kind, Level, Mend, as_sentence, kind_of, measured_again, source, subject_of
 from judging.health.backlogs import LONG_WAIT
-from judging.health.coverage import Cover, Covers, ExpectedWork, able_kinds
-from judging.health.fallback_pools import with_fallbacks
+from judging.health.coverage import Cover, ExpectedWork, able_kinds
+from judging.health.fallback_pools import fallback_takes, helps_with
+from judging.health.fallbacks import fallback_words
 from judging.health.late_jobs import HOLDING, holding_alerts
+from judging.health.needs import present_needs
 from judging.health.pool_alerts import BEHIND, TOO_FEW, behind_alerts, idle_for_waiting, too_few_alerts
-from judging.health.runner_alerts import PAUSED
+from judging.health.runner_alerts import PAUSED, reinstalled
 from judging.health.runner_states import status_of
 from judging.health.server_alerts import is_without_server
 from judging.health.spare_runners import offer_for
 from judging.health.survey import Survey
 from judging.health.waits import Heap, Work, explain
-from judging.health.why_waiting import ABOUT_RUNNERS, WAITS_FOR, Obstacle, WaitsFor, language_title, sentence
+from judging.health.why_waiting import ABOUT_RUNNERS, STEPPED_OVER, WAITS_FOR, Obstacle, WaitsFor, language_title, sentence
 from judging.models import Maintenance
 from judging.models.submissions import PRIVATE_WORK
 from judging.text import identifier, listed
@@ -42,34 +45,50 @@ REMEDIES = {
     Obstacle.PAUSED: "Resume the queue.",
 }
 """The sentences of the other causes have their remedy."""
+HELPED, IN_PART = " helped", " in part"
+"""These end the subject of an alert about a part of the work. When it gets worse, the key changes, and that is sent."""
 REPLACED = "Another alert about these submissions has taken its place."
 
 
-def _title_of(contest: str, survey: Survey) -> str:
-    return next((work.title for work in survey.expected if str(work.contest) == contest), "")
+def pools_told_by(key: str, survey: Survey) -> set[str]:
+    """Return the pools whose state a stored alert tells. Its subject is a contest's id, or the names of pools."""
+    subject = subject_of(key)
+    if kind_of(key) not in STATES or subject.endswith((HELPED, IN_PART)):
+        return set()
+    if identifier(subject) is None:
+        return set(subject.split(", "))
+    return {pool for work in survey.expected if str(work.contest) == subject for pool in work.pools}
 
 
-def _still_stopped(place: str, survey: Survey, own_kind: str = "") -> str:
-    """`place` is a contest's id, or the names of pools."""
+def _place_of(subject: str) -> str:
+    return subject.removesuffix(HELPED).removesuffix(IN_PART)
+
+
+def _title_of(subject: str, survey: Survey) -> str:
+    return next((work.title for work in survey.expected if str(work.contest) == _place_of(subject)), "")
+
+
+def _still_stopped(subject: str, survey: Survey, own_kind: str = "") -> str:
+    place = _place_of(subject)
     if identifier(place) is None:
         # A pool's jobs count for their contest from an hour before the start.
-        stoppages = {CONTEST.name, STUCK.name, own_kind}
-        if any(kind_of(key) in stoppages for key in survey.incidents):
-            return REPLACED
-    elif not _title_of(place, survey):
+        return REPLACED if any(kind_of(key) in {CONTEST.name, STUCK.name, own_kind} for key in survey.incidents) else ""
+    if not _title_of(place, survey):
         return "The contest is over, or was moved or deleted."
-    return REPLACED if any(kind.key(place) in survey.incidents for kind in (CONTEST, STUCK, PAUSED)) else ""
-
-
-def _still_waiting(place: str, survey: Survey, own_kind: str = "") -> str:
-    pools = [pool for work in survey.expected if str(work.contest) == place for pool in work.pools]
-    if any(BEHIND.key(pool) in survey.incidents for pool in pools or place.split(", ")):
+    if any(key.startswith(kind.key(place)) for kind in (CONTEST, STUCK, PAUSED) for key in survey.incidents):
         return REPLACED
-    languages = survey.incidents.get(LANGUAGES.key(place))
-    return REPLACED if languages and languages.red else _still_stopped(place, survey, own_kind)
+    covers = [cover for (work, language), cover in survey.covers.items() if str(work.contest) == place and not language]
+    return "It still has no runner of its own." if any(ABOUT_RUNNERS.intersection(cover.obstacles) for cover in covers) else ""
+
+
+def _still_waiting(subject: str, survey: Survey, own_kind: str = "") -> str:
+    languages = survey.incidents.get(LANGUAGES.key(subject))
+    return REPLACED if languages and languages.red else _still_stopped(subject, survey, own_kind)
 
 
 def _still_lacking(contest: str, survey: Survey) -> str:
+    if any(key.startswith(LANGUAGES.key(_place_of(contest))) for key in survey.incidents):
+        return REPLACED
     if Runner.objects.filter(state=RunnerState.REVOKED, revoked_at__gt=survey.now - FRESH).exists():
         return "A runner was removed. Teams cannot choose a language that no runner has."
     return _still_stopped(contest, survey)
@@ -80,15 +99,15 @@ def _judged_again(contest: str, survey: Survey) -> str:
 
 
 _work_kind = functools.partial(Kind, for_colleagues=True, hidden_by_maintenance=True)
-_runners_kind = functools.partial(_work_kind, lacks_runners=True)
-CONTEST = _runners_kind("contest", Mend.RUNNERS, "submissions-wait", _still_stopped, _judged_again)
-LANGUAGES = _runners_kind("languages", Mend.RUNNERS, "submissions-wait", _still_lacking)
-STUCK = _runners_kind("stuck", Mend.RUNNERS, "submissions-wait", _still_waiting)
-SLOW = _runners_kind("slow", Mend.LANES, "submissions-wait", functools.partial(_still_waiting, own_kind="slow"))
+CONTEST = _work_kind("contest", Mend.RUNNERS, "submissions-wait", _still_stopped, _judged_again, level=Level.STOPPED)
+LANGUAGES = _work_kind("languages", Mend.RUNNERS, "submissions-wait", _still_lacking)
+STUCK = _work_kind("stuck", Mend.RUNNERS, "submissions-wait", _still_waiting, level=Level.STOPPED)
+SLOW = _work_kind("slow", Mend.LANES, "submissions-wait", functools.partial(_still_waiting, own_kind="slow"), level=Level.BEHIND)
 NO_LIMIT = _work_kind("no_limit", Mend.JOBS, "a-problem-cannot-be-judged-or-run", functools.partial(_still_stopped, own_kind="no_limit"))
 NO_TESTS = _work_kind("no_tests", Mend.JOBS, "a-problem-cannot-be-judged-or-run", functools.partial(_still_stopped, own_kind="no_tests"))
 EXTERNAL_OFF = _work_kind("external_off", Mend.MAINTENANCE, "judging-is-paused", functools.partial(_still_stopped, own_kind="external_off"))
 MAINTENANCE = Kind("maintenance", Mend.MAINTENANCE, "judging-is-paused", measured_again, for_colleagues=True)
+STATES = {kind.name: kind.level for kind in (TOO_FEW, BEHIND, SLOW, STUCK, CONTEST)}
 KINDS = dict.fromkeys(ABOUT_RUNNERS, STUCK) | {
     Obstacle.NO_LIMIT: NO_LIMIT,
     Obstacle.NO_TESTS: NO_TESTS,
@@ -99,12 +118,13 @@ KINDS = dict.fromkeys(ABOUT_RUNNERS, STUCK) | {
 
 @dataclass(frozen=True, slots=True)
 class Gap:
-    """A contest's problem that no runner takes, in one `language` or in any."""
+    """A contest's problem that no runner takes, in one `language` or in any. It `is_helped` if a fallback does."""
 
     work: ExpectedWork
     language: str
     obstacle: Obstacle
     cover: Cover
+    is_helped: bool = False
 
     @property
     def kind(self) -> Kind:
@@ -128,60 +148,115 @@ def of_work(survey: Survey) -> list[Alert]:
     if survey.installation.level != Maintenance.OPEN:
         return [maintenance_alert(survey.installation.level, survey.expected)]
 
-    expected, heaps, now = survey.expected, survey.heaps, survey.now
-    gaps = list(_gaps(survey.covers))
+    gaps = list(_gaps(survey))
+    behind = list(behind_alerts(survey)) if survey.heaps else []
+    waiting, heaps = _sorted_heaps(gaps, behind, survey)
+    problems = Counter(work.contest for work in survey.expected)
+    alerts = list(_of_gaps(gaps, waiting, problems, survey))
+    # The jury's solutions and rejudgings in a dead pool are a part of the same outage.
+    dead = {pool for alert in alerts if alert.obstacle not in STEPPED_OVER for pool in alert.pools}
+    heaps = [heap for heap in heaps if heap.oldest_of_teams or not heap.wait.need.pools <= dead or _kind_of(heap, survey) is not STUCK]
+    alerts += [*behind, *_of_heaps(heaps, problems, survey)]
+
+    helped = [alert for alert in alerts if alert.kind is TOO_FEW]
+    alerts = [_with_fallback(alert, survey) for alert in alerts if alert.kind is not TOO_FEW]
+    for short in list(too_few_alerts(helped, alerts, survey)):
+        alerts = _with_shortage(alerts, short)
+    return [*_with_offers(alerts, gaps, survey), *holding_alerts(survey.heaps, survey.now)]
+
+
+def _sorted_heaps(gaps: Sequence[Gap], behind: Sequence[Alert], survey: Survey) -> tuple[Counter[Gap], list[Heap]]:
+    """Return how many jobs wait for each gap, and the heaps that may need an alert of their own."""
     gaps_by_lane: dict[UUID, list[Gap]] = defaultdict(list)
     for gap in gaps:
         gaps_by_lane[gap.work.lane].append(gap)
-
-    behind = list(behind_alerts(survey)) if heaps else []
     lanes_behind = {lane for alert in behind for lane in alert.concerns}
     waiting: Counter[Gap] = Counter()
     others = []
     # Private work that waits is cancelled soon, which has an alert of its own.
-    public = [heap for heap in heaps if heap.wait.need.problem_type not in PRIVATE_WORK]
-    for heap in public:
-        holding = [gap for gap in gaps_by_lane[heap.lane] if gap.holds_up(heap)]
-        if holding:
-            waiting[holding[0]] += heap.depth
-        elif heap.wait.lasting or heap.lane not in lanes_behind:
+    for heap in (heap for heap in survey.heaps if heap.wait.need.problem_type not in PRIVATE_WORK):
+        gap = next((gap for gap in gaps_by_lane[heap.lane] if gap.holds_up(heap)), None)
+        is_helped = _is_helped(heap, survey)
+        if gap and (is_helped or not gap.is_helped or not heap.oldest_of_teams):
+            waiting[gap] += heap.depth
+        elif heap.wait.lasting:
             others.append(heap)
+        # Jobs that a runner takes, also a fallback's, can only be slow.
+        if (is_helped or not (gap or heap.wait.lasting)) and heap.lane not in lanes_behind:
+            others.append(replace(heap, wait=replace(heap.wait, lasting=())))
+    return waiting, others
 
-    problems = Counter(work.contest for work in expected)
-    alerts = [*_of_gaps(gaps, waiting, problems, survey), *behind, *_of_heaps(others, problems, survey)]
-    stopped = [alert for alert in alerts if alert.red and alert.obstacle in ABOUT_RUNNERS]
-    stopped.sort(key=lambda alert: (not alert.stops_contest, -alert.waiting))
-    offers = {alert.key: _with_offer(alert, gaps, survey) for alert in stopped[:MOST_OFFERS]}
-    alerts = [offers.get(alert.key, alert) for alert in alerts]
-    stopped_lanes = {lane for alert in stopped for lane in alert.concerns}
-    for number, (alert, need) in enumerate(too_few_alerts(survey, stopped_lanes)):
-        offer = need.offer if number < MOST_OFFERS else None
-        alerts.append(offer.added_to(alert, f"Or borrow {offer.with_donor('runner')}.") if offer else alert)
-    return [*with_fallbacks(alerts, survey), *holding_alerts(heaps, now)]
+
+def _is_helped(heap: Heap, survey: Survey) -> bool:
+    return bool(heap.wait.lasting) and fallback_takes(Work(heap.lane, heap.needs), survey, is_waiting=True)
+
+
+def _with_fallback(alert: Alert, survey: Survey) -> Alert:
+    if alert.level is not Level.BEHIND and alert.obstacle not in ABOUT_RUNNERS:
+        return alert
+    does = "judges, but does not keep up" if alert.level is Level.BEHIND else "judges meanwhile"
+    sentences = [alert.cause, fallback_words(helps_with(alert.concerns, survey), does)]
+    # The contests that it delays come last, so that a page can leave them out.
+    return replace(alert, cause=" ".join(reversed(sentences) if alert.kind is BEHIND else sentences).strip())
+
+
+def _with_shortage(alerts: Sequence[Alert], short: Alert) -> list[Alert]:
+    """The worst state wins: if the pool is behind too, the shortage becomes the cause of that alert."""
+    merged, left = [], short.concerns
+    for alert in alerts:
+        if alert.level is not Level.BEHIND or alert.pools.isdisjoint(short.pools):
+            merged.append(alert)
+            continue
+        # Only an alert that names no contest may concern the others.
+        concerns = alert.concerns | short.concerns if alert.kind is BEHIND else alert.concerns
+        left -= concerns
+        cause, remedy = f"{short.headline} {alert.cause}".strip(), f"{short.remedy} {alert.remedy}"
+        merged.append(replace(alert, red=True, cause=cause, remedy=remedy, concerns=concerns, obstacle=short.obstacle))
+    return [*merged, replace(short, concerns=left)] if left else merged
+
+
+def _with_offers(alerts: Sequence[Alert], gaps: Sequence[Gap], survey: Survey) -> Iterator[Alert]:
+    """Add a remedy to the worst alerts about a lack of runners. Those about one pool all get the same."""
+    lacking = [alert for alert in alerts if alert.red and alert.obstacle in ABOUT_RUNNERS]
+    alike: dict[object, list[Alert]] = defaultdict(list)
+    for alert in sorted(lacking, key=lambda alert: (not alert.stops_contest, -alert.waiting)):
+        # A pool that is behind has its own offer, for the jobs that wait.
+        if alert.kind is not BEHIND or alert.obstacle is Obstacle.ALL_PAUSED:
+            alike[alert.pools or alert.key].append(alert)
+    offers: dict[str, Alert] = {}
+    for group in list(alike.values())[:MOST_OFFERS]:
+        lanes = frozenset(lane for alert in group for lane in alert.concerns)
+        offer = _with_offer(replace(group[0], remedy="", concerns=lanes), gaps, survey)
+        offers |= dict.fromkeys((alert.key for alert in group), offer)
+    for alert in alerts:
+        offer = offers.get(alert.key, replace(alert, remedy=""))
+        remedy = " ".join(filter(None, [reinstalled(survey, alert.pools) if alert in lacking else "", alert.remedy, offer.remedy]))
+        yield replace(alert, remedy=remedy, button=offer.button, dialog=offer.dialog, permission=offer.permission)
 
 
 def _with_offer(alert: Alert, gaps: Sequence[Gap], survey: Survey) -> Alert:
-    """Add the idle runners of another pool that could take the stopped work, unless a pause is the cause."""
-    own_gaps = [gap for gap in gaps if gap.kind.key(gap.work.contest) == alert.key]
-    pools = {gap.work.lane: sorted(gap.work.pools) for gap in own_gaps}
+    """Add the runners of another pool that could take the work, unless a pause is the cause."""
+    pools = {work.lane: sorted(work.pools) for work in survey.expected if work.lane in alert.concerns}
     pools |= {heap.lane: sorted(heap.wait.need.pools) for heap in survey.heaps if heap.lane in alert.concerns}
     pool = min(pools.values())[0]
-    lanes = [lane for lane in pools if pool in pools[lane]]
     if alert.obstacle is Obstacle.ALL_PAUSED:
         return _with_resuming(alert, {name for names in pools.values() for name in names}, survey)
+    need = survey.once(present_needs).of_pool(pool)
+    if need and need.lacking and (alert.pools or not need.workers):
+        return need.offer.added_to(alert, f"Or borrow {need.offer.with_donor('runner')}.") if need.offer else alert
+
     idle = [group for group in survey.groups if status_of(group.sample) == "idle"]
     if all(pool in group.sample.pools for group in idle):
         return alert
-
-    if not own_gaps:
+    lanes = [lane for lane in pools if pool in pools[lane]]
+    demands = [gap.demand for gap in gaps if gap.work.lane in lanes and alert.kind in (gap.kind, TOO_FEW)]
+    if not demands:
         idle = idle_for_waiting(lanes, survey)
-    for kinds in able_kinds([gap.demand for gap in own_gaps if gap.work.lane in lanes]).values():
+    for kinds in able_kinds(demands).values():
         idle = [group for group in idle if group.sample.kind in kinds]
     lost = sum(group.workers for group in survey.groups if pool in group.sample.pools)
     offer = offer_for(pool, idle, survey, lanes=lanes, lacking=max(lost, 1))
-    if offer is None:
-        return alert
-    return offer.added_to(alert, f"Or borrow {offer.with_donor('idle runner')}.")
+    return offer.added_to(alert, f"Or borrow {offer.with_donor('idle runner')}.") if offer else alert
 
 
 def _with_resuming(alert: Alert, pools: set[str], survey: Survey) -> Alert:
@@ -194,7 +269,7 @@ def _with_resuming(alert: Alert, pools: set[str], survey: Survey) -> Alert:
     note = runners.order_by("-paused_at").values_list("paused_reason", flat=True).first()
     return replace(
         alert,
-        remedy=f"The pause's note: {as_sentence(note)} {alert.remedy}" if note else alert.remedy,
+        remedy=f"The pause's note: {as_sentence(note)}" if note else "",
         button=f"Resume the runners of {page.name}",
         dialog=reverse_lazy("admin:runners_pool_resume", args=[page.pk]),
         permission=RESUME,
@@ -216,12 +291,12 @@ def maintenance_alert(level: str, expected: Sequence[ExpectedWork]) -> Alert:
     )
 
 
-def _gaps(covers: Covers) -> Iterator[Gap]:
-    for (work, language), cover in covers.items():
+def _gaps(survey: Survey) -> Iterator[Gap]:
+    for (work, language), cover in survey.covers.items():
         obstacle = next((each for each in cover.obstacles if each in ABOUT_RUNNERS), None)
         # Teams cannot choose a language that no approved runner has.
         if obstacle is not None and (cover.is_offered or not language):
-            yield Gap(work, language, obstacle, cover)
+            yield Gap(work, language, obstacle, cover, fallback_takes(cover.work, survey))
         # Another maker's runner may take it without one.
         if cover.lacks_limit and cover.obstacles:
             yield Gap(work, language, Obstacle.NO_LIMIT, cover)
@@ -239,10 +314,14 @@ def _of_gaps(gaps: Sequence[Gap], waiting: Counter[Gap], problems: Counter[UUID]
         """Hundreds of contests can share one. It is empty if the problem was deleted just now."""
         return sentence(obstacle, waits[work]) if work in waits else ""
 
-    grouped: dict[tuple[Kind, UUID], list[Gap]] = defaultdict(list)
+    grouped: dict[tuple[Kind, UUID, bool], list[Gap]] = defaultdict(list)
     for gap in gaps:
-        grouped[gap.kind, gap.work.contest].append(gap)
-    for (kind, place), alike in grouped.items():
+        grouped[gap.kind, gap.work.contest, gap.is_helped].append(gap)
+    # A pool is stopped for a contest if it judges none of that contest's problems.
+    stopped = {gap.work for gap in gaps if gap.kind is CONTEST}
+    with_own_runner = {(work.contest, work.pools) for work in survey.expected if work not in stopped and not work.is_external}
+    with_fallback = {(gap.work.contest, gap.work.pools) for gap in gaps if gap.is_helped}
+    for (kind, place, is_helped), alike in grouped.items():
         first, works = alike[0], [gap.work for gap in alike]
         causes = dict.fromkeys(cause(gap.obstacle, gap.cover.work) for gap in alike)
         alert = Alert(
@@ -263,9 +342,19 @@ def _of_gaps(gaps: Sequence[Gap], waiting: Counter[Gap], problems: Counter[UUID]
             alert = replace(alert, cause="The runners do not get its package from the server.", remedy="")
         if first.language:
             alert = _of_languages(alert, alike)
-        if first.work.is_trial and not alert.waiting:
-            alert = replace(alert, red=False, stops_contest=False)
-        yield alert
+        judged = with_own_runner if is_helped else with_own_runner | with_fallback
+        pools = {pool for work in works if kind is CONTEST and (place, work.pools) not in judged for pool in work.pools}
+        alert = replace(alert, pools=frozenset(pools), subject=place if pools or kind is not CONTEST else f"{place}{IN_PART}")
+        if is_helped:
+            languages = f"{listed(language_title(gap.language) for gap in alike)} in " if first.language else ""
+            alert = _as_helped(replace(alert, headline=f"Only the fallback judges {languages}{_named(works, problems)}."), place)
+        if alert.waiting or not first.work.is_trial:
+            yield alert
+
+
+def _as_helped(alert: Alert, place: UUID | str) -> Alert:
+    """Work that a fallback judges is not stopped. If it is all the work of some pools, those are short of runners."""
+    return replace(alert, kind=TOO_FEW if alert.pools else alert.kind, subject=f"{place}{HELPED}", stops_contest=False)
 
 
 def _cannot_be_judged(works: Sequence[ExpectedWork], problems: Counter[UUID]) -> str:
@@ -303,14 +392,14 @@ def _of_languages(alert: Alert, gaps: Sequence[Gap]) -> Alert:
 
 def _of_heaps(heaps: Sequence[Heap], problems: Counter[UUID], survey: Survey) -> Iterator[Alert]:
     works = {work.lane: work for work in survey.expected}
-    grouped: dict[tuple[Kind, UUID | str], list[Heap]] = defaultdict(list)
+    grouped: dict[tuple[Kind, UUID | str, bool], list[Heap]] = defaultdict(list)
     for heap in heaps:
         place = works[heap.lane].contest if heap.lane in works else _pools_of(heap)
-        if kind := _kind_of(heap, survey.now):
-            grouped[kind, place].append(heap)
+        if kind := _kind_of(heap, survey):
+            grouped[kind, place, _is_helped(heap, survey)].append(heap)
 
     # The longest wait is in front.
-    for (kind, place), alike in grouped.items():
+    for (kind, place, is_helped), alike in grouped.items():
         of_contest = [works[heap.lane] for heap in alike if heap.lane in works]
         subject = f"to {_named(of_contest, problems)}" if of_contest else f"in the pool {_pools_of(alike[0])}"
         alert = _of_heap(kind, f"Submissions {subject}", alike[0])
@@ -318,13 +407,16 @@ def _of_heaps(heaps: Sequence[Heap], problems: Counter[UUID], survey: Survey) ->
             alert = replace(alert, red=False)
         # One team's greedy program stops no contest.
         stops_all = kind is STUCK and not all(heap.wait.needs_room for heap in alike)
-        yield replace(
+        is_whole = kind is SLOW or (stops_all and not of_contest and alert.obstacle not in STEPPED_OVER)
+        alert = replace(
             alert,
             subject=place,
+            pools=alike[0].wait.need.pools if is_whole else frozenset(),
             stops_contest=stops_all and any(work.is_running for work in of_contest),
             concerns=frozenset(heap.lane for heap in alike),
             waiting=sum(heap.depth for heap in alike),
         )
+        yield _as_helped(alert, place) if is_helped else alert
 
 
 def _can_wait(heap: Heap, survey: Survey) -> bool:
@@ -336,12 +428,12 @@ def _pools_of(heap: Heap) -> str:
     return ", ".join(sorted(heap.wait.need.pools))
 
 
-def _kind_of(heap: Heap, now: datetime) -> Kind | None:
+def _kind_of(heap: Heap, survey: Survey) -> Kind | None:
     """Return the kind of alert that waiting work deserves, if any."""
     if heap.wait.lasting:
         return KINDS.get(heap.wait.lasting[0])
     # A large rejudging or the jury's own programs may take their time.
-    is_slow = heap.oldest_of_teams is not None and (now - heap.oldest_of_teams).total_seconds() > LONG_WAIT
+    is_slow = heap.oldest_of_teams is not None and not is_recent(heap.oldest_of_teams, timedelta(seconds=LONG_WAIT), now=survey.now)
     return SLOW if is_slow else None
 
 

@@ -1,21 +1,35 @@
 """The dialog that names a pool's fallback."""
 
 from collections.abc import Iterable, Iterator
+from datetime import timedelta
 from typing import Any
 
 from django import forms
 from unfold.widgets import UnfoldAdminSelectWidget
 
+from config.shared.admin import html
 from config.shared.admin.confirmation import ConfirmWarningsMixin
 from config.shared.admin.forms import NoteForm
 from config.shared.contests import contests
+from judging.admin.fallback_outlook import Outlook, fallback_outlook
+from judging.health.coverage import expected_work
+from judging.health.needs import Needs
 from judging.health.runner_alerts import unequal_to_fallback
+from judging.health.survey import Survey
 from judging.queue.fallbacks import fallback_names, name_fallback
-from runners.admin.pool_choice import pool_choices
+from runners.admin.pool_choice import MOST_POOLS, only_the_first, pool_choices
 from runners.admin.stranding import RunnersLockMixin
 from runners.models import Pool, Runner, RunnerState, serves
 
 READS_THE_TESTS = "Its runners will read the tests and the teams' programs."
+COMING = timedelta(days=365)
+"""A fallback is named long before its contest."""
+
+
+def outlook_of(pool: str, fallback: str) -> Outlook:
+    """Return whether the fallback would be enough for the pool's running and coming contests."""
+    needs = Needs(expected_work(COMING), Survey())
+    return fallback_outlook([pool], [fallback], [work for work in needs.works if pool in work.pools], needs)
 
 
 class FallbackForm(RunnersLockMixin, ConfirmWarningsMixin, NoteForm):
@@ -34,11 +48,23 @@ class FallbackForm(RunnersLockMixin, ConfirmWarningsMixin, NoteForm):
         self.initial["fallback"] = self.obj.fallback_name
         unfit = {self.obj.name, *contests().reserved_pools()}
         field: Any = self.fields["fallback"]
-        field.choices = [("", "None"), *(choice for choice in pool_choices() if choice[0] not in unfit)]
+        known = pool_choices(filter(None, [self.obj.fallback_name]))
+        field.choices = [("", "None"), *(choice for choice in known if choice[0] not in unfit)]
+        if cut := only_the_first(len(known), MOST_POOLS, Pool.objects.all(), "pools"):
+            field.help_text = f"{READS_THE_TESTS} {cut} The API can name any other."
+        # Each choice fetches the dialog again, for its line about that pool.
+        field.widget.attrs |= {"hx-get": self.request.path, "hx-swap": "outerHTML", "hx-disabled-elt": "unset"}
+        field.widget.attrs |= dict.fromkeys(["hx-select", "hx-target"], "#dialog .az-outlook")
 
     def get_summary(self) -> Iterable[object]:
+        chosen = (self.data if self.is_bound else self.request.GET).get("fallback", self.obj.fallback_name)
+        field: Any = self.fields["fallback"]
+        outlook = Outlook(f"If {self.obj.name} fails, its jobs wait. Choose a pool to see whether it would be enough.", False)
+        if chosen and field.valid_value(chosen):
+            outlook = outlook_of(self.obj.name, chosen)
         yield "The fallback's own work goes first. When one of its runners fails, that is not counted against the job."
         yield "It takes no run, and a rejudging only if that is urgent or a team's later submission waits for it."
+        yield html.part("runners/fallback_outlook", outlook=outlook)
 
     def get_consequences(self) -> list[str]:
         if "fallback" not in self.cleaned_data:
@@ -49,7 +75,8 @@ class FallbackForm(RunnersLockMixin, ConfirmWarningsMixin, NoteForm):
         """Return what holds now, in words."""
         fallback = self.cleaned_data["fallback"]
         name_fallback(self.obj.name, fallback)
-        return fallback_named(self.obj.name, fallback)
+        outlook = outlook_of(self.obj.name, fallback).words if fallback else ""
+        return f"{fallback_named(self.obj.name, fallback)} {outlook}".strip()
 
 
 def fallbacks_changed_by_merge(pool: Pool, *, into: str) -> Iterator[str]:

@@ -19,14 +19,14 @@ from config.shared.admin.merging import MergingModelForm
 from config.shared.admin.options import BaseAdmin
 from config.shared.database import database_now
 from judging.admin.pool_rows import PoolRow, pool_rows, with_offers
+from judging.admin.pool_status import PoolStatus
 from judging.admin.pool_timeline import pool_timeline
 from judging.errors import Refusal
 from judging.health import queries, waits
-from judging.health.fallback_pools import ready_helpers
-from judging.health.pool_alerts import BEHIND
+from judging.health.alerts import Level
 from judging.health.pools import PoolState
 from judging.health.runner_alerts import unequal_pools
-from judging.health.spare_runners import MOST_PROPOSED, RETAG
+from judging.health.spare_runners import MOST_PROPOSED
 from judging.health.survey import Survey
 from judging.health.why_waiting import URGENT
 from judging.health.work_alerts import of_work
@@ -34,8 +34,8 @@ from judging.models import Job
 from judging.queue.runner_locks import runners_lock
 from judging.queue.runners import resume_runners
 from judging.rules.states import JobState
-from judging.text import listed, many, roughly
-from runners.admin.fallback import FallbackForm
+from judging.text import listed, many
+from runners.admin.fallback import FallbackForm, outlook_of
 from runners.admin.performance import add_standing
 from runners.admin.pool_choice import pool_name
 from runners.admin.pool_members import GiveBackForm, PoolMembersForm, ResumePoolForm, paused_in, reservation_of
@@ -52,16 +52,6 @@ def _names(runners: Iterable[Runner]) -> str:
 def _pool_cell(pool: Pool) -> str:
     fallback = [html.badge(f"fallback: {pool.fallback.name}")] if pool.fallback else []
     return html.named(pool.name, *fallback, below=pool.description)
-
-
-def _helpers_of(pool: Pool) -> str:
-    """Return what its fallback could bring now, or nothing."""
-    ready = ready_helpers(pool.fallback.name, queries.runner_groups()) if pool.fallback else []
-    # Those that serve both pools are already counted among its own.
-    ready = [group for group in ready if pool.name not in group.sample.pools]
-    fleets = [f"the fleet {group.sample.name}" for group in ready if group.sample.is_fleet]
-    workers = sum(group.workers for group in ready if not group.sample.is_fleet)
-    return listed([many(workers, "worker"), *fleets] if workers else fleets)
 
 
 def _log_pools(request: HttpRequest, runners: Iterable[Runner], form: NoteForm) -> None:
@@ -85,7 +75,7 @@ class PoolAdmin(BaseAdmin):
     ordering = [BY_NAME]
     change_list_template = "operators/shared/live_list.html"
     list_before_template = "operators/runners/pools_intro.html"
-    list_display: Any = ["pool", "runners", "waiting", "wait", "oldest"]
+    list_display: Any = ["pool", "status", "runners", "waiting", "oldest"]
     list_select_related = ["fallback"]
     search_fields = ("name", "description")
     fieldsets: Any = [
@@ -100,17 +90,17 @@ class PoolAdmin(BaseAdmin):
 
     def prepare_objects(self, request: HttpRequest, objects: list[Any]) -> None:
         survey = Survey()
-        alerts = list(of_work.find(survey)) if survey.heaps else []
+        alerts = list(of_work.find(survey))
         names = {row.name for row in objects}
         shown = [row for row in pool_rows(survey, alerts) if row.name in names]
-        on_health = {row.name: row for row in with_offers(shown, survey)}
+        on_health = {row.name: row for row in with_offers(shown)}
         unequal = unequal_pools(survey.now)
         for row in objects:
-            row.health = on_health.get(row.name) or PoolRow(row.name, row.pk, PoolState(), "", "", "off")
-            row.state, row.tone = row.health.state, row.health.tone
-            row.may_retag = request.user.has_perm(RETAG)
-            row.backlog = row.state.backlog
-            row.is_behind = any(alert.key == BEHIND.key(row.name) for alert in alerts)
+            unused = PoolRow(row.name, row.pk, PoolState(), "", PoolStatus(Level.FINE, "off", "No runner takes jobs."))
+            row.health = on_health.get(row.name, unused)
+            if row.health.offer and not request.user.has_perm(row.health.offer.permission):
+                row.health.offer = None
+            row.state, row.backlog = row.health.state, row.health.state.backlog
             row.unequal = unequal.get(row.name)
             row.oldest_wait = html.span(row.backlog.since, survey.now)
         super().prepare_objects(request, objects)
@@ -121,8 +111,8 @@ class PoolAdmin(BaseAdmin):
 
     pool = column("Pool", _pool_cell)
     runners = column("Runners", "runners/pool_runners_cell")
-    waiting = column("Waiting jobs", lambda row: f"{row.backlog.jobs:,}")
-    wait = column("A new job waits", lambda row: roughly(row.state.wait))
+    status = column("State", "runners/pool_state_cell")
+    waiting = column("Waiting jobs", "runners/pool_waiting_cell")
     oldest = column("Oldest wait", lambda row: row.oldest_wait or html.NOTHING)
 
     def lock(self, request: HttpRequest) -> AbstractContextManager[object]:
@@ -147,16 +137,17 @@ class PoolAdmin(BaseAdmin):
         waiting = Job.objects.filter(state=JobState.QUEUED, lane__pools__contains=[pool.name])
         jobs = list(waiting.select_related("lane__problem", "submission", "thread").order_by("priority", "place")[:MOST_WAITING])
         why = waits.why(jobs)
+        causes, told = dict.fromkeys(why[job.id][0] for job in jobs), pool.health.status.alert
         return {
             "title": f"Pool {pool.name}",
             "pool": pool,
             "runners": runners,
             "reserved": reservation_of(pool.name),
             "lent": _names(lent_to(pool.name)),
-            "helpers": _helpers_of(pool),
+            "outlook": outlook_of(pool.name, pool.fallback.name) if pool.fallback else None,
             "helped": list(pool.helped_pools.all()),
             "waiting": jobs,
-            "causes": dict.fromkeys(why[job.id][0] for job in jobs),
+            "causes": [cause for cause in causes if not told or cause.obstacle is not told.obstacle],
             "urgent": URGENT,
             "timeline": pool_timeline(pool, database_now()),
         }
@@ -180,7 +171,7 @@ class PoolAdmin(BaseAdmin):
         Loan.objects.bulk_create(loans, ignore_conflicts=True)
         _log_pools(request, chain(*moves.values()), form)
         who = "".join(f" {move}: {_names(runners)}." for move, runners in moves.items())
-        return f"{pool.name} has {many(len(form.cleaned_data['runners']), 'runner')} now.{who}"
+        return f"{pool.name} has {many(form.choosable.filter(serves(pool.name)).count(), 'runner')} now.{who}"
 
     @dialog_action(
         description="Choose a fallback",

@@ -1,6 +1,6 @@
 """List the matters that need a person: the cause, the effect on a team, and the one button that leads to the cure."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from datetime import datetime, timedelta
 from uuid import UUID
@@ -33,6 +33,8 @@ from contests.site.wording import worded
 from contests.submissions.rejudgings import held_rejudgings
 from judging.errors import StorageUnavailable
 from judging.files.blobs import storage
+from judging.health.alerts import Alert
+from judging.health.current_alerts import RECENT_ALERTS
 from judging.models import Job, ProblemVersion, RejudgingItem, RejudgingState, Result, present_versions
 from judging.rules.states import OPEN, JobState
 from judging.text import many
@@ -45,11 +47,11 @@ SUSPECT = 0.8
 LATELY = timedelta(minutes=30)
 
 
-def lines(contest: Activity, board: Board, *, now: datetime, is_polled: bool = False) -> list[Matter]:
-    """Return all matters that need a person, the worst first."""
+def lines(contest: Activity, board: Board, *, now: datetime, alerts: Sequence[Alert] | None = None) -> list[Matter]:
+    """Return all matters that need a person, the worst first. Pass the `alerts` if they have been read already."""
     tasks = list(assignments_of(contest).select_related("lane"))
     versions = _versions(tasks)
-    found = list(fault_matters(contest, tasks, now, is_polled=is_polled))
+    found = list(fault_matters(contest, tasks, now, RECENT_ALERTS.get(is_polled=False) if alerts is None else alerts))
     found += [*_doubted(contest, board, versions), *_packages(contest, versions)]
     found += _negative_scores(contest, tasks, versions) if board.has_points else ()
     found += unfitting_matters(contest) if board.lacks_facts else ()

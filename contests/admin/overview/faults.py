@@ -13,11 +13,12 @@ from contests.admin.submissions.waiting import after_silence, cures_of
 from contests.matters import TROUBLE, Matter, alerts_of_contests, troubles_of
 from contests.models import Activity, Assignment
 from judging.admin.dashboard import address_of
+from judging.admin.pool_status import own_cause
 from judging.health.alerts import Alert, Mend, first_of_each_kind
-from judging.health.current_alerts import RECENT_ALERTS, UNCHECKED
-from judging.health.pool_alerts import BEHIND
+from judging.health.current_alerts import UNCHECKED
+from judging.health.pool_alerts import BEHIND, TOO_FEW
 from judging.health.queue_alerts import GIVEN_UP
-from judging.health.runner_alerts import SILENT
+from judging.health.runner_alerts import PAUSED, SILENT
 from judging.health.spare_runners import RETAG
 from judging.health.work_alerts import RESUME
 from judging.models import Job
@@ -29,18 +30,18 @@ from runners.models import BY_NAME, Runner
 MOST_OF_A_KIND = 5
 OF_THE_SITE = frozenset({RETAG, RESUME})
 """The permissions of the buttons that change the site's runners."""
+NAMELESS = {TOO_FEW: "Some of the runners take no jobs.", BEHIND: "Submissions wait too long."}
+"""A colleague must not learn of pools."""
 
 
-def fault_matters(contest: Activity, tasks: Sequence[Assignment], now: datetime, *, is_polled: bool) -> Iterator[Matter]:
+def fault_matters(contest: Activity, tasks: Sequence[Assignment], now: datetime, all_alerts: Sequence[Alert]) -> Iterator[Matter]:
     """Yield the red alerts about the whole site, and all about this contest's problems and pools."""
     lanes = [task.lane for task in tasks]
     ours = {contest.id, *(each for lane in lanes for each in (lane.id, lane.problem_id, *lane.pools))}
     # Troubles are worded for one contest below.
-    alerts = [alert for alert in RECENT_ALERTS.get(is_polled=is_polled) if alert.kind is not TROUBLE]
+    alerts = [alert for alert in all_alerts if alert.kind is not TROUBLE]
     concerning = [alert for alert in alerts if alert.concerns & ours or (alert.red and not alert.concerns)]
-    # One line is enough for a contest that waits in several pools.
-    for repeated in [alert for alert in concerning if alert.kind is BEHIND][1:]:
-        concerning.remove(repeated)
+    concerning = _one_for_an_outage(concerning)
     silent = [alert for alert in concerning if alert.kind is SILENT and not alert.red]
     if len(silent) > 1:
         concerning = [alert for alert in concerning if alert not in silent]
@@ -63,6 +64,15 @@ def fault_matters(contest: Activity, tasks: Sequence[Assignment], now: datetime,
         yield Matter(trouble.matter, trouble.bold, trouble.rest, button, str(trouble.address), red=trouble.red)
 
 
+def _one_for_an_outage(alerts: list[Alert]) -> list[Alert]:
+    """Keep the worst state of the contest's pools. The notes about single runners add nothing to their absence."""
+    states = sorted((alert for alert in alerts if alert.level), key=lambda alert: (not alert.red, -alert.level))
+    in_outage = {pool for alert in states if alert.obstacle for pool in alert.pools}
+    notes = [alert for alert in alerts if alert.kind in (SILENT, PAUSED) and not alert.red and alert.concerns & in_outage]
+    left_out = {alert.key for alert in [*states[1:], *notes]}
+    return [alert for alert in alerts if alert.key not in left_out]
+
+
 def _matter(alert: Alert, contest: Activity, task: Assignment | None, now: datetime) -> Matter:
     is_about_work = bool(alert.obstacle or alert.waiting)
     matter = Matter(
@@ -76,14 +86,13 @@ def _matter(alert: Alert, contest: Activity, task: Assignment | None, now: datet
         names_runners=not is_about_work and not alert.kind.for_colleagues,
         detail=f"{alert.cause} {alert.remedy}".strip(),
     )
+    if alert.kind in NAMELESS:
+        detail, nameless = f"{own_cause(alert)} {alert.remedy}".strip(), NAMELESS[alert.kind]
+        matter = replace(matter, matter=alert.kind.key(contest.id), rest="", detail=detail, nameless=nameless, names_runners=False)
     if task and alert.obstacle and not alert.button and (cures := cures_of(alert.obstacle, task.lane)):
         return replace(matter, button=cures[0].words, address=cures[0].address)
     if task and alert.kind is GIVEN_UP:
         return _with_its_submissions(replace(matter, detail=alert.remedy), contest, task)
-    if alert.kind is BEHIND:
-        # A colleague must not learn of pools, and the cause can name another organization's contest.
-        detail = f"{alert.headline} {alert.remedy}"
-        matter = replace(matter, matter=BEHIND.key(contest.id), bold="Submissions wait too long.", detail=detail, names_runners=False)
     if alert.permission in OF_THE_SITE:
         return replace(matter, button=alert.button, address=str(alert.dialog), permission=alert.permission)
     if alert.kind is SILENT:

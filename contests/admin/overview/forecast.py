@@ -1,7 +1,7 @@
 """The panel Judging, until the end: whether the runners are enough, and what else is amiss."""
 
 import math
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import Any
 
 from django.conf import settings
@@ -10,84 +10,104 @@ from django.http import HttpRequest
 from django.template.defaultfilters import pluralize
 from django.urls import reverse
 
-from contests.admin.shared.page import contests_of, limit_in, may_open
+from contests.admin.shared.page import contests_of, limit_in
 from contests.matters import WARNING, Check
 from contests.models.options import ContestKind, kind_of
 from contests.pools.expected import CAN_WAIT, work_of
 from contests.pools.forecast import RUSH_SECONDS, Forecast, overlapping
-from judging.health.coverage import ExpectedWork, covers_of
-from judging.health.fallback_pools import fallback_notes
+from judging.admin.fallback_outlook import Outlook, fallback_outlook
+from judging.admin.pool_status import pool_status
+from judging.health.alerts import Alert
+from judging.health.coverage import SOON, ExpectedWork
 from judging.health.needs import Need, Needs
+from judging.health.pool_alerts import own_runners
 from judging.health.runner_states import working
 from judging.health.sandboxes import NO_SANDBOX, sandbox_warning
 from judging.health.spare_runners import RETAG
-from judging.queue.fallbacks import fallback_names
+from judging.health.work_alerts import of_work
 from judging.text import listed, many
 from runners.models import Pool
 
 MANY_TEAMS = 30
 
 
-def forecast_panel(request: HttpRequest, forecast: Forecast) -> dict[str, Any]:
+def forecast_panel(request: HttpRequest, forecast: Forecast, alerts: Sequence[Alert] | None = None) -> dict[str, Any]:
     """Return nothing for a contest without problems. The problem with the fewest workers decides."""
-    contest = forecast.contest
+    contest, survey = forecast.contest, forecast.survey
     if not forecast.demands:
         return {}
-    pools = {pool for demand in forecast.demands for pool in demand.work.pools}
+    works = [work for demand in forecast.demands for work in demand.works]
+    pools = {pool for work in works for pool in work.pools}
     # Work in other pools counts only with a forecast, where it shares runners.
     nearby = overlapping(forecast.problems).filter(~CAN_WAIT | Q(lane__pools__overlap=list(pools)))
-    needs = Needs(work_of(nearby), forecast.survey, known={contest.id: forecast.workers_needed})
+    needs = Needs(work_of(nearby), survey, known={contest.id: forecast.workers_needed})
     weakest = min(forecast.demands, key=lambda demand: demand.workers)
     known = needs.of_contest(contest.id)
     # Without a forecast, it needs one worker at least.
-    need = known or Need([weakest], 1, weakest.serving, weakest.workers, forecast.survey)
-    unit = need.unit
+    need = known or Need([weakest], 1, weakest.serving, weakest.workers, survey)
     rivals = [work for work in needs.works if work.contest != contest.id and pools.intersection(work.pools)]
-    uncounted = [work for work in rivals if not known or work.contest not in needs.forecasts]
+    uncounted = [work for work in rivals if not work.is_trial and (not known or work.contest not in needs.forecasts)]
+    if alerts is None:
+        is_near = any(not work.start or work.start <= survey.now + SOON for work in works)
+        alerts = list(of_work.find(survey)) if is_near else []
+
+    # A contest without a forecast shares the shortage of the others in its pool.
+    shown = known or needs.of_pool(weakest.work.pools[0])
+    told = {pool for alert in alerts for pool in alert.pools & pools}
+    status = pool_status(told.union(weakest.work.pools), [work.lane for work in works], shown, alerts, survey)
+    is_of_site = limit_in(request) is None
+    rows = list(Pool.objects.filter(name__in=pools).select_related("fallback"))
     panel: dict[str, Any] = {
-        "unit": unit,
-        "tone": known.tone if known else "",
-        "headline": _headline(request, forecast, known, unit),
+        "unit": need.unit,
+        "status": status,
+        "is_enough": bool(known and not status.level and status.tone != "bad"),
+        "demand": _demand(request, forecast, known, need.unit),
         "basis": _basis(forecast),
         "is_unmeasured": forecast.job_seconds is None,
         "checks": list(_checks(request, forecast, need, uncounted)),
-        "is_of_site": limit_in(request) is None,
+        "outlooks": list(_outlooks(forecast, needs, rows, name="" if is_of_site else "its fallback")),
+        "is_of_site": is_of_site,
         "alerts_are_sent": bool(settings.ALERT_URLS),
-        "pools": Pool.objects.filter(name__in=pools).select_related("fallback"),
+        "pools": rows,
+        "offer": None,
     }
+    if any(outlook.is_too_small for outlook in panel["outlooks"]):
+        panel["doubt"] = "The fallback would not be enough"
     if _without_sandbox(forecast):
         panel["doubt"] = "A runner has no sandbox"
     is_unknown = not known and (forecast.teams or 0) >= MANY_TEAMS
     if is_unknown or (known and any(work.is_urgent for work in uncounted)):
         panel["doubt"] = "It is not known whether the runners are enough"
-        panel["tone"] = need.tone if known and need.lacking else ""
+        panel["is_enough"] = False
     if known and need.lacking:
-        panel["doubt"] = f"Too few {unit}s: {need.workers} of {need.needed}"
-        if need.fleets:
-            panel["doubt"] = f"The pool must grow to {many(need.needed, unit)}"
+        panel["doubt"] = "The pool must grow" if need.fleets else f"Too few {need.unit}s"
 
-    if need.most_workers < need.needed and panel["is_of_site"] and request.user.has_perm(RETAG):
-        panel["offer"] = need.offer
+    if is_of_site:
+        panel["offer"] = status.offer if status.alert or shown else need.offer
+    if need.most_workers < need.needed and is_of_site and request.user.has_perm(RETAG):
         panel["fleet"] = need.fleets[0].sample if need.fleets else None
-        panel["must_add"] = need.workers + sum(need.absent.values()) < need.needed
+        panel["must_add"] = need.workers + own_runners(need.pools, survey).absent < need.needed
     return panel
+
+
+def _outlooks(forecast: Forecast, needs: Needs, rows: list[Pool], *, name: str) -> Iterator[Outlook]:
+    """Yield a line for the pools of each part that have a fallback. Most contests have one such line, or none."""
+    for pools in dict.fromkeys(demand.work.pools for demand in forecast.demands):
+        fallbacks = {row.fallback.name for row in rows if row.fallback and row.name in pools}.difference(pools)
+        if fallbacks:
+            works = [work for demand in forecast.demands for work in demand.works if work.pools == pools]
+            yield fallback_outlook(pools, fallbacks, works, needs, name=name)
 
 
 def _checks(request: HttpRequest, forecast: Forecast, need: Need, uncounted: list[ExpectedWork]) -> Iterator[Check]:
     if unsafe := _without_sandbox(forecast):
         manual = reverse("manual") + NO_SANDBOX.manual_section
         yield Check(WARNING, sandbox_warning(unsafe), "How to mend it", manual)
-    if need.lacking and need.absent:
-        runners = reverse("admin:runners_runner_changelist")
-        yield Check(WARNING, need.absences, "Runners" if may_open(request, runners) else "", runners)
-    if need.lacking and need.pools & fallback_names().keys():
-        [note] = fallback_notes([[work.lane for work in need.works]], covers_of(need.works))
-        if note:
-            yield Check(WARNING, note)
     if uncounted:
         titles = _titles(request, uncounted)
         yield Check(WARNING, f"The pool also judges {titles} at that time. That work is not counted.")
-    if forecast.teams is not None and not need.fleets and sum(map(len, working(need.serving))) == 1:
+    is_alone = not need.fleets and sum(map(len, working(need.serving))) == 1
+    if forecast.teams is not None and is_alone and need.pools.isdisjoint(forecast.survey.fallbacks):
         yield Check(WARNING, "If the only runner fails, judging stops. Add a spare one.")
 
 
@@ -98,26 +118,25 @@ def _titles(request: HttpRequest, works: list[ExpectedWork]) -> str:
     return listed(titles if len(titles) == len(contests) else [*titles, "other work"])
 
 
-def _headline(request: HttpRequest, forecast: Forecast, need: Need | None, unit: str) -> str:
+def _demand(request: HttpRequest, forecast: Forecast, need: Need | None, unit: str) -> str:
+    """Return where the need comes from, or else how much the workers can judge. The state has the numbers of a shortage."""
     workers, seconds = forecast.workers, forecast.job_seconds
     if seconds is None:
-        return f"You have {many(workers, unit)}."
+        return f"You have {many(workers, unit)}." if unit == "worker" else ""
     if need is None:
         who = many(workers, unit) if workers else "Each worker"
         rate = 60 * max(workers, 1) / seconds
         rate = round(rate, 0 if rate >= 10 else 2)
         return f"{who} can judge about {rate:g} submission{pluralize(rate)} a minute."
 
-    # Partial solutions that run out of time again and again take longer than the jury's.
-    about = "at least" if kind_of(forecast.contest) == ContestKind.OLYMPIAD else "about"
-    teams = "1 team needs" if forecast.teams == 1 else f"{forecast.teams:,} teams need"
-    words = f"{teams} {about} {many(forecast.workers_needed or 0, unit)}."
+    teams = f"{forecast.teams:,} team{pluralize(forecast.teams)}"
     others = [work for work in need.works if work.contest != forecast.contest.id]
-    if others:
-        words += f" With {_titles(request, others)}, they need {need.needed}."
+    words = f"The forecast is for {teams}" + (f", together with {_titles(request, others)}." if others else ".")
+    if kind_of(forecast.contest) == ContestKind.OLYMPIAD:
+        words += " Partial solutions take longer than the jury's, so it can be too low."
     of_fleets = need.needed - sum(group.workers for group in working(need.serving) if not group.sample.fleet_id)
     if not need.fleets or of_fleets <= 0:
-        return f"{words} You have {need.workers}."
+        return words
     names = listed(f"{one.sample.name} (up to {many(one.sample.max_members, 'member')})" for one in need.fleets)
     return f"{words} The fleet {names} must reach {many(of_fleets, unit)}."
 

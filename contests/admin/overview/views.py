@@ -1,5 +1,6 @@
 """A contest at a glance while it runs: what needs a person, what was solved, what is judged right now."""
 
+from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime, timedelta
 from statistics import median_low
@@ -37,6 +38,9 @@ from contests.site.viewer import Viewer
 from contests.standings.timetable import Timetable
 from contests.visibility import submissions_in
 from judging.health import queries
+from judging.health.alerts import Alert, kind_of
+from judging.health.current_alerts import RECENT_ALERTS
+from judging.health.runner_alerts import SILENT
 from judging.health.runner_states import state_of
 from judging.health.stalled_jobs import mark_stalled, stalls
 from judging.health.survey import Survey
@@ -57,17 +61,34 @@ def page(request: HttpRequest, viewer: Viewer) -> HttpResponse:
         return shown(request, "operators/overview/setup.html", viewer, viewer.contest.title, **_steps(request, viewer))
     is_to_finish = viewer.phase == "ended" and not viewer.is_only_practice
     checks = allowed(after_end(viewer), request.user) if is_to_finish else []
-    context = facts(viewer, public=is_public(request), is_polled="HX-Request" in request.headers)
+    alerts = RECENT_ALERTS.get(is_polled="HX-Request" in request.headers)
+    context = facts(viewer, public=is_public(request), alerts=alerts)
+    if viewer.phase == "running" and sight_of(request).sees_the_site:
+        panel = context["forecast"] = forecast_panel(request, Forecast(viewer.contest, Survey(viewer.now)), alerts)
+        context["attention"] = _with_the_pools_state(context["attention"], panel)
     context["attention"] = _for_reader(request, viewer, context["attention"])
     context["machines"] = sight_of(request).of_the_site(context["machines"])
     if is_to_finish and sight_of(request).sees_the_site:
         context["account"] = account_panel(request, viewer.contest, viewer.now)
-    if viewer.phase == "running" and sight_of(request).sees_the_site and not is_class(viewer.contest):
-        forecast = Forecast(viewer.contest, Survey(viewer.now))
-        context["forecast"] = forecast_panel(request, forecast) if forecast.workers_needed else {}
     if is_class(viewer.contest):
         context["progress"] = progress.first_rows(viewer, TOP)
     return shown(request, "operators/overview/overview.html", viewer, viewer.contest.title, checks=checks, **context)
+
+
+def _with_the_pools_state(attention: list[tuple[Matter, Any]], panel: dict[str, Any]) -> list[tuple[Matter, Any]]:
+    """Let an outage be one entry, which the panel does not repeat. Without an alert, it replaces the notes about silent runners."""
+    if not panel:
+        return attention
+    status, offer = panel["status"], panel["offer"]
+    silent = [line for line in attention if kind_of(line[0].matter) == SILENT.name and not line[0].red]
+    panel["is_told"] = bool(status.alert or (status.level and silent))
+    if status.alert or not panel["is_told"]:
+        return attention
+    matter = replace(silent[0][0], bold=status.headline, rest="", detail=status.detail, red=status.tone == "bad")
+    if offer:
+        matter = replace(matter, button=offer.button, address=str(offer.dialog), permission=offer.permission)
+    lines = [(matter, silent[0][1]), *(line for line in attention if line not in silent)]
+    return sorted(lines, key=lambda line: not line[0].red)
 
 
 def _for_reader(request: HttpRequest, viewer: Viewer, attention: list[tuple[Matter, Any]]) -> list[tuple[Matter, Any]]:
@@ -84,9 +105,10 @@ def _for_reader(request: HttpRequest, viewer: Viewer, attention: list[tuple[Matt
     if sight.sees_the_site:
         return attention
     told = []
-    for matter, taker in attention:
-        if matter.names_runners:
+    for named, taker in attention:
+        if named.names_runners:
             continue
+        matter = replace(named, bold=named.nameless or named.bold)
         if matter.permission not in OF_THE_SITE and may_open(request, matter.address):
             told.append((replace(matter, detail=""), taker))
         else:
@@ -110,7 +132,8 @@ def _steps(request: HttpRequest, viewer: Viewer) -> dict[str, Any]:
         todo = "teams"
     else:
         todo = ""
-    forecast = forecast_panel(request, Forecast(viewer.contest)) if sight_of(request).sees_the_site else {}
+    alerts = None if viewer.phase == "before" else RECENT_ALERTS.get(is_polled=False)
+    forecast = forecast_panel(request, Forecast(viewer.contest), alerts) if sight_of(request).sees_the_site else {}
     found["forecast"] = forecast
     of_contest = before_start(viewer, found["problems"], doubt=forecast.get("doubt", ""))
     checks = allowed([*found["incoming"], *of_contest], request.user)
@@ -119,9 +142,12 @@ def _steps(request: HttpRequest, viewer: Viewer) -> dict[str, Any]:
         # The checks say the rest.
         matters = [matter for matter in of_features(viewer.contest, viewer.now) if matter.for_setup]
     else:
-        matters = lines(viewer.contest, board_of(viewer.contest, EVERYTHING, now=viewer.now), now=viewer.now)
+        matters = lines(viewer.contest, board_of(viewer.contest, EVERYTHING, now=viewer.now), now=viewer.now, alerts=alerts)
     taken = takers(viewer.contest, now=viewer.now) if matters else {}
-    found["attention"] = _for_reader(request, viewer, [(line, taken.get(line.matter)) for line in matters])
+    attention = [(line, taken.get(line.matter)) for line in matters]
+    if viewer.phase != "before":
+        attention = _with_the_pools_state(attention, forecast)
+    found["attention"] = _for_reader(request, viewer, attention)
     return {**found, "step": request.GET.get("step", todo), "checks": checks, "left": left, "zone": html.zone_name()}
 
 
@@ -132,7 +158,7 @@ def colors(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     return HttpResponse(stylesheet(board.balloons), content_type="text/css", headers={"Cache-Control": "private, max-age=60"})
 
 
-def facts(viewer: Viewer, *, public: bool, is_polled: bool = False) -> dict[str, Any]:
+def facts(viewer: Viewer, *, public: bool, alerts: Sequence[Alert] | None = None) -> dict[str, Any]:
     """Return everything that the page shows."""
     contest, now = viewer.contest, viewer.now
     board = board_of(contest, EVERYTHING, now=now)
@@ -148,7 +174,7 @@ def facts(viewer: Viewer, *, public: bool, is_polled: bool = False) -> dict[str,
         "played": contest_time(board.played(now)),
         "lost": _lost(viewer),
         "frozen": is_frozen(contest, at=now),
-        "attention": [(line, taken.get(line.matter)) for line in lines(contest, board, now=now, is_polled=is_polled)],
+        "attention": [(line, taken.get(line.matter)) for line in lines(contest, board, now=now, alerts=alerts)],
         "problems": [(balloon, board.rows.totals["solved", balloon.id], tried[balloon.id]) for balloon in board.balloons],
         "ranked": board.teams,
         "board": seen,

@@ -111,7 +111,7 @@ def test_somebody_who_may_see_nothing_gets_no_numbers():
 
     assert client.get("/admin/live/").status_code == 403
     assert client.get("/admin/live/tempo/").status_code == 403
-    assert "A new job waits" not in client.get("/admin/").content.decode()
+    assert "az-pools" not in client.get("/admin/").content.decode()
 
 
 def test_an_autocomplete_answers_only_those_who_may_see_its_page(staff):

@@ -59,7 +59,7 @@ def test_what_all_share_is_closed(houses, role):
 
     assert set(answers.values()) == {403}, answers
     assert live == [403, 403, 403]
-    assert "A new job waits" not in words(client.get("/admin/health/"))
+    assert b"az-pools" not in client.get("/admin/health/").content
     assert "Runners" not in words(client.get("/admin/health/"))
 
 

@@ -55,7 +55,8 @@ def test_page_and_api_compare_the_need_with_the_workers(site, operator, seconds,
 
     page = operator.get(JUNIORS)
 
-    assert texts(page, "#judging strong") == [f"10 teams need about {needed} runners. You have 2."]
+    short = f"The pool lab has too few runners: it needs {needed}, has 2."
+    assert texts(page, "#judging strong") == ["2 runners, and a new job waits 0 s." if tone == "good" else short]
     assert texts(page, f"#judging h2 .az-{tone}")
     assert ("can judge every problem" in words(page)) is (tone == "good")
     assert operator.get(FORECAST).json() == {"workersNeeded": needed, "workers": 2, "jobSeconds": seconds}
@@ -88,7 +89,7 @@ def test_a_fleet_and_a_contest_without_a_rush_get_no_tick(site, operator):
     move(site)
     Fleet.add(tags=["lab"])
     assert "must reach 3 runners." in panel(operator)
-    assert not texts(operator.get(JUNIORS), "#judging h2 .az-badge")
+    assert not texts(operator.get(JUNIORS), "#judging h2 :is(.az-good, .az-warn, .az-bad)")
 
 
 def test_overlapping_contests_are_named_and_keep_what_they_need(site, operator):
@@ -108,7 +109,8 @@ def test_overlapping_contests_are_named_and_keep_what_they_need(site, operator):
     assert "runners to lab" not in panel(operator)
 
     retag_activity(site.seniors.id, pools=["lab"])
-    assert "With Seniors, they need 19." in panel(operator)
+    assert "it needs 19, has 5." in panel(operator)
+    assert "The forecast is for 10 teams, together with Seniors." in panel(operator)
     limited = factories.OperatorFactory(user__permissions=["judging.view_submission"])
     Activity.objects.filter(slug="juniors").update(organization=limited.organization)
     assert "Seniors" not in panel(factories.logged_in(limited.user))

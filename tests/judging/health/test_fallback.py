@@ -47,13 +47,13 @@ def pool_page(name, page="change"):
     return reverse(f"admin:runners_pool_{page}", args=[Pool.objects.get(name=name).id])
 
 
-def told_of(job):
-    """Return what the contest's alert and the job's page add, and what its team is told."""
-    [alert] = [alert for alert in current_alerts() if alert.kind.name == "contest"]
+def told_of(job, kind="contest"):
+    """Return what the alert of this kind and the job's page say of the fallback, and what the job's team is told."""
+    [alert] = [alert for alert in current_alerts() if alert.kind.name == kind]
     row = Job.objects.get(id=job)
     assert alert.red
     assert waiting(row).obstacle == waiting_of([row])[job].obstacle
-    notes = [words.partition("no other runner for it. ")[2] for words in (alert.cause, waits.why([row])[job][0].words)]
+    notes = [words[words.index("The fallback") :] for words in (alert.cause, waits.why([row])[job][0].words)]
     return *notes, waiting(row).obstacle
 
 
@@ -61,8 +61,23 @@ def test_the_alert_stays_red_and_names_the_fallback_while_a_team_reads_only_queu
     fall_silent(hall_1)
     job = send(lesson.problem).job
 
-    assert told_of(job) == (HELPS, HELPS, None)
+    assert told_of(job, "too_few") == (HELPS, HELPS, None)
     assert waiting(Job.objects.get()) == Waiting(None, None)
+
+
+@pytest.mark.parametrize("is_waiting", [False, True])
+def test_a_language_that_only_the_fallback_judges_is_red_but_not_called_stopped(lesson, hall_1, spare_1, is_waiting):
+    describe(hall_1, brokenLanguages={"cpp": "cc1plus: not found"})
+    if is_waiting:
+        send(lesson.problem, "cpp")
+
+    [helped] = [alert for alert in current_alerts() if alert.kind.name == "languages"]
+    fall_silent(spare_1)
+    [stopped] = [alert for alert in current_alerts() if alert.kind.name == "languages"]
+
+    assert (helped.headline, helped.red, helped.stops_contest) == ("Only the fallback judges C++ in Programming 1.", True, False)
+    assert stopped.headline == "Programming 1 cannot be judged in C++."
+    assert stopped.key != helped.key
 
 
 @pytest.mark.parametrize(
@@ -85,7 +100,7 @@ def test_a_language_that_the_fallback_lacks_is_not_promised(lesson, hall_1, spar
     describe(spare_1, languages=["cpp"])
     fall_silent(hall_1)
 
-    of_alert, of_job, obstacle = told_of(send(lesson.problem).job)
+    of_alert, of_job, obstacle = told_of(send(lesson.problem).job, "stuck")
 
     assert of_alert == "The fallback pool spare judges a part meanwhile. The rest waits: it has no runner for this work."
     assert (of_job, obstacle) == ("The fallback pool spare cannot help: it has no runner for this work.", Obstacle.NONE_CONNECTED)
@@ -103,7 +118,7 @@ def test_a_job_says_why_just_it_is_not_helped(lesson, hall_1, spare_1, clock):
 
     assert why[failed][0].words.endswith("cannot help: its runners have had all their tries, so this work waits for its own pool.")
     assert why[rejudged][0].words.endswith("cannot help: it takes no ordinary rejudging, no jury solution and no run.")
-    assert "judges a part meanwhile. The rest waits: it takes no ordinary rejudging" in told_of(failed)[0]
+    assert "judges a part meanwhile. The rest waits: it takes no ordinary rejudging" in told_of(failed, "stuck")[0]
 
 
 def test_a_problem_with_one_lease_is_promised_no_help(hall_1, spare_1):
@@ -171,7 +186,7 @@ def test_both_pools_pages_name_the_fallback(spare_1, operator):
     [of_default] = texts(operator.get(pool_page("default")), "#pool-fallback")
     [of_spare] = texts(operator.get(pool_page("spare")), "#pool-fallback")
 
-    assert of_default.endswith("the fallback pool spare helps after a minute. It has 1 worker ready.")
+    assert of_default == "The fallback pool spare gets a job that has waited for a minute. If default fails, spare has 1 runner."
     assert of_spare.endswith("It is the fallback of default.")
 
 

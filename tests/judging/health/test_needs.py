@@ -1,4 +1,4 @@
-"""The rows, the panel, the alert, the API and the offer agree on the workers that a pool needs."""
+"""How many workers a pool needs, and the remedies and questions that follow from that."""
 
 import re
 from datetime import timedelta
@@ -12,7 +12,6 @@ from judging import queue
 from judging.admin.pool_rows import pool_rows, with_tiles
 from judging.health import incidents
 from judging.health.survey import Survey
-from judging.queue.fallbacks import name_fallback
 from runners.models import Pool, Runner
 from tests import factories
 from tests.support.fleets import Fleet
@@ -59,12 +58,6 @@ def twin(site, pools=("hall",), slug="twin", *, seconds=225):
     return contest
 
 
-def one_after_the_other(site):
-    twin(site)
-    Activity.objects.filter(slug="seniors").update(closes_at=site.clock.now() + timedelta(minutes=30))
-    move(site, "twin", days=1 / 48)
-
-
 def two_pools(site):
     retag_activity(site.seniors.id, pools=["hall", "spare"])
     cut(site, 9)
@@ -75,45 +68,16 @@ def twin_with_a_second_pool(site):
     last(6).update(tags=["spare"])
 
 
-def shared_runners(site):
-    twin(site, ["annex"])
-    runners("hall").update(tags=["annex", "hall"])
-
-
-def borrowed(site):
-    cut(site, 9)
-    for number in (1, 2, 3):
-        lend(f"spare-{number}", "hall")
-
-
-def before_the_start(site):
-    cut(site, 9)
-    move(site, "seniors", days=1 / 48)
-
-
 def homework(site):
     ContestOptions.objects.create(activity=twin(site), kind="class")
 
 
 CASES = {
-    # Workers, needed, colour, whether it is a red alert, and the runners on offer.
-    "enough": (lambda site: None, 12, 9, "good", False, 0),
-    "just enough": (lambda site: cut(site, 3), 9, 9, "good", False, 0),
-    "over half": (lambda site: cut(site, 7), 5, 9, "warn", False, 4),
-    "under half": (lambda site: cut(site, 8), 4, 9, "bad", True, 5),
-    "lost 23 hours ago": (lambda site: cut(site, 9, hours=23), 3, 9, "bad", True, 6),
-    "always small": (lambda site: cut(site, 9, hours=25), 3, 9, "bad", False, 6),
-    "paused": (lambda site: last(9).update(paused_at=site.clock.now()), 3, 9, "bad", False, 6),
-    "unwell": (lambda site: last(9).update(fault="No disk."), 3, 9, "bad", True, 6),
-    "unable": (lambda site: last(9).update(problem_types=["other@1"]), 3, 9, "bad", False, 6),
-    "before the start": (before_the_start, 3, 9, "bad", False, 6),
-    "borrowed": (borrowed, 6, 9, "warn", False, 3),
-    "two at once": (twin, 12, 18, "warn", False, 6),
-    "one after the other": (one_after_the_other, 12, 9, "good", False, 0),
-    "two pools": (two_pools, 9, 9, "good", False, 0),
-    "another's second pool": (twin_with_a_second_pool, 6, 9, "warn", False, 3),
-    "shared runners": (shared_runners, 12, 18, "warn", False, 6),
-    "homework": (homework, 12, 9, "good", False, 0),
+    # Workers, needed, and the runners on offer. test_pool_states.py has the situations of a single pool.
+    "two pools": (two_pools, 9, 9, 0),
+    "another's second pool": (twin_with_a_second_pool, 6, 9, 3),
+    "paused": (lambda site: last(9).update(paused_at=site.clock.now()), 3, 9, 6),
+    "homework": (homework, 12, 9, 0),
 }
 
 
@@ -128,20 +92,14 @@ def offered(text):
 
 @pytest.mark.parametrize("case", CASES)
 def test_all_users_of_the_need_agree(site, operator, case):
-    arrange, workers, needed, tone, is_red, lent = CASES[case]
+    arrange, workers, needed, lent = CASES[case]
     arrange(site)
 
-    for address in ("/admin/health/", "/admin/runners/pool/"):
-        page = operator.get(address)
-        assert f"{workers} of {needed} needed" in row_of(page)
-        assert f"{workers} of {needed} needed" in texts(page, f".az-need .az-{tone}")
-        assert offered(row_of(page)) == lent
-    page = operator.get(SENIORS)
-    [headline] = texts(page, "#judging strong")
-    assert re.search(rf"need (about )?{needed}( runners)?\. You have {workers}\.$", headline)
-    assert texts(page, f"#judging h2 .az-{tone}")
-    assert offered(texts(page, "#judging")[0]) == lent
-    assert [(alert.red, offered(alert.button)) for alert in alerts("too_few")] == [(True, lent)] * is_red
+    rows = [row_of(operator.get(address)) for address in ("/admin/health/", "/admin/runners/pool/")]
+    for text in (*rows, words(operator.get(SENIORS))):
+        assert re.findall(r"needs \d+, has \d+", text) == [f"needs {needed}, has {workers}"] * (workers < needed)
+        assert offered(text) == lent
+    assert not alerts("too_few")
     [pool] = operator.get("/api/v1/pools?name=hall").json()["results"]
     assert pool["workersNeeded"] == needed
 
@@ -163,8 +121,8 @@ def test_a_contest_without_a_forecast_is_named_and_forbids_green(site, operator)
 
     health, page = operator.get("/admin/health/"), operator.get(SENIORS)
 
-    assert "12 of 9 needed Not counted: Twin" in row_of(health)
-    assert texts(health, ".az-need .az-good") == ["2 of 2 needed"]
+    assert "The forecast does not count Twin." in row_of(health)
+    assert texts(health, ".az-status-good") == ["2 runners, and a new job waits 0 s."]
     assert "also judges Twin" in texts(page, "#judging")[0]
     assert not texts(page, "#judging h2 .az-good")
 
@@ -172,24 +130,13 @@ def test_a_contest_without_a_forecast_is_named_and_forbids_green(site, operator)
 def test_the_alert_names_its_cause_and_its_offer_mends_it(site, operator):
     cut(site, 9)
     [alert] = alerts("too_few")
-    assert alert.words == "The pool hall lacks 6 of the 9 runners that it needs. Of its runners, 9 are away."
+    assert alert.words == "9 of 12 runners in hall are away: it needs 9, has 3. A new job waits 0 s."
     told = {alert.key: alert.headline}
 
     assert OpenForm(operator, str(alert.dialog)).send()
 
     incidents.record(alerts("too_few"))
     assert incidents.news_for(told, {}).ended == [(alert.key, "The pool hall has enough runners again.", "")]
-
-
-def test_a_fallback_is_named_but_not_counted(site, operator):
-    name_fallback("hall", "spare")
-    cut(site, 9)
-
-    [alert] = alerts("too_few")
-    row, [panel] = row_of(operator.get("/admin/health/")), texts(operator.get(SENIORS), "#judging")
-
-    assert "3 of 9 needed" in row
-    assert all("fallback pool spare judges meanwhile" in text for text in (alert.words, row, panel))
 
 
 def test_a_dead_pool_has_one_alert(site):
@@ -204,19 +151,19 @@ def test_the_panels_remedy_fits_the_cause(site, operator):
     runners("spare").update(paused_at=site.clock.now())
     cut(site, 12, hours=12)
     page = operator.get(SENIORS)
-    assert "12 are away" in texts(page, "#judging")[0]
+    assert "12 of 12 runners in hall are away" in texts(page, "#judging")[0]
     assert not links(page, "Add a runner")
     limited = factories.OperatorFactory(user__permissions=["judging.view_submission"])
     Activity.objects.filter(slug="seniors").update(organization=limited.organization)
     limited_page = factories.logged_in(limited.user).get(SENIORS)
-    assert "12 are away" in texts(limited_page, "#judging")[0]
+    assert "12 of 12 runners in hall are away" in texts(limited_page, "#judging")[0]
     assert "Runners" not in texts(limited_page, "#judging a")
 
     Fleet.add(tags=["hall"], max_members=5)
     page = operator.get(SENIORS)
     assert texts(page, "#judging h2 .az-bad")
     assert OpenForm(operator, links(page, "Change size")[0]).send(max_members=9)
-    assert not texts(operator.get(SENIORS), "#judging h2 .az-badge")
+    assert not texts(operator.get(SENIORS), "#judging h2 :is(.az-good, .az-warn, .az-bad)")
 
     twin(site, seconds=0)
     move(site, "twin")
@@ -282,7 +229,7 @@ def test_a_reserved_pool_can_give_back_only_its_loans(site, operator):
     assert not Reservation.objects.exists()
 
 
-def test_an_idle_trial_is_a_note_and_a_pause_is_undone_by_its_button(site, operator):
+def test_an_idle_trial_is_no_alert_and_a_pause_is_undone_by_its_button(site, operator):
     Activity.objects.filter(slug="juniors").update(demo=True)
     runners("lab").update(last_seen_at=None)
     twin(site, seconds=0)
@@ -292,12 +239,11 @@ def test_an_idle_trial_is_a_note_and_a_pause_is_undone_by_its_button(site, opera
 
     found = alerts("contest")
 
-    assert [(alert.headline.split()[0], alert.red) for alert in found] == [("Seniors", True), ("Twin", True), ("Juniors", False)]
+    assert [(alert.headline.split()[0], alert.red) for alert in found] == [("Seniors", True), ("Twin", True)]
     assert "closing" in found[0].remedy
-    assert not found[2].button
     [address] = links(operator.get(SENIORS), "Resume the runners of hall")
     assert OpenForm(operator, address).send()
-    assert [alert.red for alert in alerts("contest")] == [False]
+    assert not alerts("contest")
     site.send("lab")
     assert [alert.red for alert in alerts("contest")] == [True]
 

@@ -54,13 +54,14 @@ def told():
 def test_team_page_api_and_metrics_have_one_estimate(starved, operator):
     [pool] = operator.get("/api/v1/pools?name=lab").json()["results"]
     wait = pool["expectedWaitSeconds"]
+    behind = f"The pool lab is behind: a new job waits about {wait // 60} min."
 
     assert wait == pytest.approx(15 * 55 / 2, rel=0.1)
     assert metric('assize_pool_expected_wait_seconds{pool="lab"}') == wait
     assert metric('assize_pool_waiting_jobs{pool="lab"}') == pool["waitingJobs"] == 15
     assert metric('assize_pool_runners_by_status{pool="lab",status="busy"}') == pool["runnersByStatus"]["busy"] == 2
-    assert texts(operator.get("/admin/live/"), "tr.az-bad .az-wait") == [f"{wait // 60} min rising"]
-    assert texts(operator.get("/admin/runners/pool/"), "#result_list .az-bad") == ["2 busy", "behind"]
+    assert texts(operator.get("/admin/live/"), "tr.az-bad .az-status") == [behind]
+    assert texts(operator.get("/admin/runners/pool/"), "#result_list .az-status-bad") == [behind]
     assert waiting(Job.objects.get(id=starved.send("lab").job)).seconds == pytest.approx(wait + 55, abs=5)
 
 
@@ -78,7 +79,7 @@ def test_only_free_runners_that_could_claim_the_work_are_proposed(starved, opera
     assert "With 5 idle runners of hall" in told().remedy
 
     Reservation.objects.create(activity=starved.seniors, pool="hall")
-    assert (told().button, told().remedy.endswith("It needs 5 more runners.")) == ("", True)
+    assert (told().button, told().remedy.endswith("it needs 5 more runners.")) == ("", True)
 
     soon.reservation.delete()
     [address] = links(operator.get("/admin/contest/juniors/"), "Add 2 runners to lab")
@@ -259,5 +260,7 @@ def test_a_pool_whose_idle_runners_claim_nothing_does_not_look_well(site, operat
     site.clock.forward(minutes=11)
     Runner.objects.update(last_seen_at=site.clock.now())
 
-    assert texts(operator.get("/admin/live/"), "tr.az-bad .az-wait small") == ["unknown"]
+    assert texts(operator.get("/admin/live/"), "tr.az-bad .az-status") == [
+        "Submissions to Juniors have been waiting for more than ten minutes."
+    ]
     assert texts(operator.get("/admin/runners/pool/"), "#result_list .az-bad") == ["2 idle"]

@@ -87,8 +87,8 @@ def test_a_pools_page_shows_its_runners_and_its_waiting_work(client):
 
     page = client.get(pool_page("hall"))
 
-    assert texts(page, ".az-figure")[:2] == ["\N{EN DASH} a new job waits", "2 waiting jobs"]
-    assert texts(page, ".az-figure")[2].endswith(" s oldest wait")
+    assert texts(page, "#pool-state b") == ["Submissions in the pool hall wait."]
+    assert texts(page, "#pool-waiting h2 span")[0].startswith("2 jobs, and the oldest has waited ")
     assert texts(page, "#pool-runners td:first-child") == ["inside"]
     assert texts(page, "#pool-waiting td:first-child") == [
         f"s{job.submission.number} sum, attempt 1" for job in Job.objects.filter(lane=hall.lane).order_by("place")

@@ -127,7 +127,7 @@ def break_machine(reader, terminal, page, runner):
     assert "hall-1 is unwell, and claims nothing. The folder" in heard
     open_page(reader, page, "Health")
     expect(page.locator("#mark-health")).to_have_text("1 alert")
-    expect(page.locator(".az-alarms")).to_contain_text("cannot be judged")
+    expect(page.locator(".az-alarms")).not_to_contain_text("cannot be judged")
     shorten_home(terminal, page.locator("#live"))
     reader.picture("health", page.locator(".az-alarms"), page.locator(".az-pools"))
 

@@ -60,7 +60,7 @@ def test_two_clicks_mend_a_starved_pool(site, visit, log_in, pictures):
     play(site, 5)
     page.get_by_text("It catches up in about").wait_for()
     play(site, 65)
-    page.get_by_text("is behind").wait_for(state="detached")
+    expect(page.get_by_text("is behind")).to_have_count(0, timeout=60_000)
     assert "lab" not in backlogs(site.clock.now())
 
 
@@ -136,6 +136,7 @@ def test_a_fallback_judges_through_a_power_cut_and_the_account_says_so(site, vis
     log_in(page, lab)
     page.get_by_text("Choose a fallback").click()
     page.get_by_label("Fallback pool").select_option("spare")
+    expect(page.locator("#dialog")).to_contain_text("If lab fails, spare has 6 runners.")
     with page.expect_navigation():
         page.get_by_role("button", name="Save the fallback").click()
 
@@ -144,15 +145,16 @@ def test_a_fallback_judges_through_a_power_cut_and_the_account_says_so(site, vis
     for _ in range(4):
         play(site, 6, sending=["lab"])
     page.goto(lab)
-    expect(page.locator("#pool-fallback")).to_contain_text("It has 6 workers ready.")
-    save_picture(pictures / "fallback.png", page.locator("#live"))
+    expect(page.locator("#pool-fallback")).to_contain_text("If lab fails, spare has 6 runners, and 3 would be enough.")
+    save_picture(pictures / "fallback.png", page.locator("#pool-state"), page.locator("#pool-fallback"))
 
     page.goto("about:blank")
     play(site, 14, sending=[])
     Activity.objects.filter(slug="juniors").update(closes_at=site.clock.now())
     page.goto("/admin/contest/juniors/")
-    for words in ("Juniors cannot be judged.", "The fallback pool spare judges meanwhile.", "24 verdicts came from the fallback"):
+    for words in ("2 of 2 runners in lab are away", "The fallback pool spare keeps up", "24 verdicts came from the fallback"):
         expect(page.locator("#judging")).to_contain_text(words)
+    expect(page.locator("#judging")).not_to_contain_text("cannot be judged")
 
 
 def test_the_first_pool_stays_in_sight_in_a_crisis(site, visit, log_in):

@@ -1,0 +1,59 @@
+"""Tell beforehand whether a fallback would be enough. A contest's panel, a pool's page and the fallback's dialog ask here."""
+
+from collections.abc import Collection, Sequence
+from typing import NamedTuple
+from uuid import UUID
+
+from judging.health.coverage import ExpectedWork
+from judging.health.needs import Need, Needs, demands_of
+from judging.health.queries import RunnerGroup
+from judging.health.runner_states import present, ready_helpers, working
+from judging.models import Lane
+from judging.text import listed, many
+
+
+class Outlook(NamedTuple):
+    words: str
+    is_too_small: bool
+
+
+def fallback_outlook(
+    pools: Collection[str],
+    fallbacks: Collection[str],
+    works: Sequence[ExpectedWork],
+    needs: Needs,
+    *,
+    name: str = "",
+) -> Outlook:
+    """Compare what the `fallbacks` can spare for these works with the need of the `pools`. A `name` stands for theirs."""
+    ready = {group.ids[0]: group for fallback in fallbacks for group in ready_helpers(fallback, present(needs.survey.groups))}
+    # A runner that serves both pools fails with the first.
+    helpers = [group for group in ready.values() if group.sample.pools.isdisjoint(pools)]
+    able = [kinds for demand in demands_of(works, needs.survey) for kinds in demand.able_kinds]
+    workers = min((_most_workers(helpers, kinds, needs) for kinds in able), default=_most_workers(helpers, None, needs))
+    # The fallback's own work goes first.
+    own_needs = [need for need in map(needs.of_pool, fallbacks) if need and need.pools.isdisjoint(pools)]
+    workers = max(workers - max((need.needed for need in own_needs), default=0), 0)
+
+    need = needs.of_pool(min(pools))
+    is_single = all(group.sample.workers == 1 for group in helpers) and (need is None or need.unit == "runner")
+    unit = "runner" if is_single else "worker"
+    words = f"If {listed(sorted(pools))} {'fails' if len(pools) == 1 else 'fail'}, {name or listed(sorted(fallbacks))}"
+    has = "has" if name or len(fallbacks) == 1 else "have"
+    if _allow_one_lease(works):
+        return Outlook(f"{words} cannot judge a problem that allows only one lease.", True)
+    if need is None:
+        return Outlook(f"{words} {has} {many(workers, unit) if workers else 'no runner that can help'}.", not workers)
+    if workers > need.needed:
+        return Outlook(f"{words} {has} {many(workers, unit)}, and {need.needed} would be enough.", False)
+    return Outlook(f"{words} {has} {workers} of the {many(need.needed, unit)} needed.", workers < need.needed)
+
+
+def _most_workers(helpers: list[RunnerGroup], kinds: set[UUID] | None, needs: Needs) -> int:
+    """Count the workers of these kinds, or of all. A fleet counts at its maximum."""
+    able = [group for group in helpers if kinds is None or group.sample.kind in kinds]
+    return Need([], 0, able, sum(group.workers for group in working(able)), needs.survey).most_workers
+
+
+def _allow_one_lease(works: Sequence[ExpectedWork]) -> bool:
+    return Lane.objects.filter(id__in=[work.lane for work in works], problem__max_deliveries=1).exists()

@@ -1,0 +1,113 @@
+"""A pool's state as one sentence with at most one offer. Health, Pools, a pool's page and a contest's panel all show it."""
+
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass
+from typing import Any
+from uuid import UUID
+
+from judging.health.alerts import Alert, Level
+from judging.health.backlogs import FALLBACK_AFTER
+from judging.health.needs import Need
+from judging.health.pool_alerts import DELAYS, is_short, own_runners, shortage, wait_in
+from judging.health.pools import PoolState, pool_states
+from judging.health.survey import Survey
+from judging.text import many, roughly
+
+LABELS = {Level.SHORT: "short of runners", Level.BEHIND: "behind", Level.STOPPED: "stopped"}
+MOST_HEADLINES = 2
+
+
+@dataclass(slots=True)
+class PoolStatus:
+    """With an `alert`, the words and the offer are that alert's. Without one, the offer is that of the `need`."""
+
+    level: Level
+    tone: str
+    headline: str
+    detail: str = ""
+    alert: Alert | None = None
+    need: Need | None = None
+
+    @property
+    def label(self) -> str:
+        return LABELS.get(self.level, "")
+
+    @property
+    def offer(self) -> Any:
+        """Return something with a `button`, a `dialog` and a `permission`, or None."""
+        if self.alert:
+            return self.alert if self.alert.button else None
+        return self.need.offer if self.need else None
+
+
+def pool_status(
+    pools: Collection[str],
+    lanes: Collection[UUID],
+    need: Need | None,
+    alerts: Sequence[Alert],
+    survey: Survey,
+) -> PoolStatus:
+    """Return the worst state that applies to the work of these lanes in these pools. A pool without lanes is not in use."""
+    concerning = [alert for alert in alerts if not alert.concerns.isdisjoint(lanes)]
+    if told := [alert for alert in concerning if not alert.pools.isdisjoint(pools)]:
+        return _as_told(told)
+
+    own = own_runners(pools, survey)
+    # An alert about one problem, language or limit. Beside it, a short wait would mislead.
+    blocking = [alert for alert in concerning if alert.red and alert.waiting and not alert.pools]
+    if blocking:
+        return _as_told(blocking)
+    hindrance = _hindrance(pools, survey)
+    if lanes and need and need.lacking:
+        headline, detail = shortage(need.pools, [work.lane for work in need.works], need, survey)
+        return PoolStatus(Level.SHORT, _tone_of(need), headline, hindrance or detail, need=need)
+    if lanes and (not own.working or is_short(own, need)):
+        headline, detail = shortage(pools, lanes, None, survey)
+        return PoolStatus(Level.SHORT, "warn" if own.working else "bad", headline, hindrance or detail)
+
+    tone = "warn" if hindrance or own.counts["away"] or own.counts["unwell"] else "good"
+    is_in_use = lanes or own.counts["busy"]
+    return PoolStatus(Level.FINE, tone if is_in_use else "off", _fine(pools, own, survey), hindrance)
+
+
+def _hindrance(pools: Collection[str], survey: Survey) -> str:
+    """Return why pools whose jobs can be claimed have no expected wait."""
+    states = [survey.once(pool_states)[pool] for pool in pools]
+    if any(state.is_stuck for state in states):
+        return "Its runners make no progress."
+    is_crowded_out = any(state.is_crowded_out and state.backlog.jobs for state in states)
+    return "Its runners are busy with another pool." if is_crowded_out else ""
+
+
+def _tone_of(need: Need) -> str:
+    """Return no colour while a fleet can still bring the rest."""
+    if need.fleets:
+        return "off" if need.most_workers >= need.needed else "bad"
+    return "warn" if 2 * need.workers >= need.needed else "bad"
+
+
+def _as_told(alerts: Sequence[Alert]) -> PoolStatus:
+    """Several contests of one pool can be stopped, each with its own alert."""
+    worst = max(alerts, key=lambda alert: (alert.level, alert.red, len(alert.pools) == 1))
+    headlines = [alert.headline for alert in alerts if alert.kind is worst.kind and alert.pools == worst.pools]
+    if more := len(headlines[MOST_HEADLINES:]):
+        headlines[MOST_HEADLINES:] = [f"And {more} more of this kind."]
+    tone = "bad" if any(alert.red for alert in alerts) else "warn"
+    return PoolStatus(worst.level, tone, " ".join(headlines), own_cause(worst), worst)
+
+
+def own_cause(alert: Alert) -> str:
+    """Return the cause without the contests that are delayed, which can be another organization's."""
+    return alert.cause.partition(DELAYS)[0].strip()
+
+
+def _fine(pools: Collection[str], own: PoolState, survey: Survey) -> str:
+    count = own.counts["busy"] + own.counts["idle"]
+    if not count:
+        return "A fleet starts a runner when a job comes." if own.working else "No runner takes jobs."
+    runners, wait = many(count, "runner"), wait_in(pools, survey)
+    if wait is None:
+        return f"{runners}, and the wait is not known."
+    estimates = [survey.once(pool_states)[pool].backlog.estimate for pool in pools]
+    is_rising = wait > FALLBACK_AFTER and any(estimate and estimate.catch_up() is None for estimate in estimates)
+    return f"{runners}, and a new job waits {roughly(wait)}{', which is rising' if is_rising else ''}."
