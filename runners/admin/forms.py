@@ -1,6 +1,9 @@
 """The forms of the actions on runners."""
 
 from collections.abc import Iterable
+from functools import cached_property
+from typing import Any
+from uuid import UUID
 
 from django import forms
 from django.db.models import Q, QuerySet
@@ -8,20 +11,23 @@ from django.utils.html import format_html
 from unfold.widgets import UnfoldAdminTextInputWidget, UnfoldBooleanSwitchWidget
 
 from config.shared.admin import html
-from config.shared.admin.confirmation import ConfirmPasswordMixin
+from config.shared.admin.confirmation import ConfirmPasswordMixin, ConfirmSummaryMixin
 from config.shared.admin.forms import NoteForm, ReasonForm
-from judging.errors import FleetDecides
+from config.shared.confirmation import digest_of
+from config.shared.signing import actor
+from judging.errors import FleetDecides, Refusal
 from judging.files.images import IMAGE_TYPE
 from judging.health import waits
+from judging.health.queries import silent_namesakes
 from judging.health.sandboxes import sandbox_warning
 from judging.markup import pieces
 from judging.models import Job
-from judging.queue.runners import FLEET_IS_PAUSED, end_keys, pause_runners, retag_runners
+from judging.queue.runners import FLEET_IS_PAUSED, end_keys, pause_runners, retag_runners, take_back_revoked
 from judging.rules.states import JobState
-from judging.text import many
+from judging.text import listed, many
 from runners.admin.pool_choice import PoolChoiceMixin, RetagMixin
 from runners.admin.stranding import RunnersLockMixin, StrandingMixin
-from runners.models import ChannelKey, Runner
+from runners.models import ChannelKey, Runner, RunnerState
 
 MOST_NAMED = 8
 
@@ -39,22 +45,69 @@ class RunnerNameMixin(RunnersLockMixin):
         return "" if isinstance(self.obj, list) else self.obj.name
 
 
-class ApproveRunnerForm(RunnerNameMixin):
-    """Ask if the operator compared the fingerprints."""
+class ApproveRunnerForm(ConfirmSummaryMixin, ConfirmPasswordMixin, RunnerNameMixin):
+    """Ask if the operator compared the fingerprints. A key with a silent runner's name can take that runner's place."""
 
     compared = forms.BooleanField(
         label="I have compared the fingerprint with the one that the runner shows",
         widget=UnfoldBooleanSwitchWidget,
         error_messages={"required": "Compare the fingerprints first: anybody can register a key under any name."},
     )
+    takes_pools = forms.BooleanField(required=False, widget=UnfoldBooleanSwitchWidget)
+    revokes_old = forms.BooleanField(required=False, widget=UnfoldBooleanSwitchWidget, help_text="This cannot be undone.")
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.approvals: list[str] = []
+        self.revoked: set[UUID] = set()
+        earlier = [runner for alike in self.predecessors.values() for runner in alike]
+        is_single = len(self.objects) == 1
+        pools = listed(sorted({pool for runner in earlier for pool in runner.pools}))
+        self.fields["takes_pools"].label = f"Give it the old runner's pools: {pools}" if is_single else "Give each its old runner's pools"
+        self.fields["revokes_old"].label = "Revoke the old key" if len(earlier) == 1 else f"Revoke the {len(earlier)} old keys"
+        for name, permission in (("takes_pools", "runners.retag_runner"), ("revokes_old", "runners.revoke_runner")):
+            if not earlier or not self.request.user.has_perm(permission):
+                del self.fields[name]
+        if "revokes_old" not in self.fields:
+            self.fields.pop("password", None)
+        elif "password" in self.fields:
+            self.fields["password"].required = bool(self.data.get("revokes_old"))
+            self.fields["password"].help_text = "Needed only to revoke."
+        self.order_fields(["compared", "takes_pools", "revokes_old"])
+
+    @cached_property
+    def predecessors(self) -> dict[UUID, list[Runner]]:
+        """Return, for each pending key, the approved runners of its name that are not connected."""
+        pending = [runner for runner in self.objects if runner.state == RunnerState.PENDING]
+        silent = list(silent_namesakes([runner.name for runner in pending]))
+        return {runner.id: [old for old in silent if old.name == runner.name] for runner in pending}
+
+    def get_digest(self) -> str:
+        return digest_of([f"{old.id} {sorted(old.pools)}" for alike in self.predecessors.values() for old in alike])
 
     def get_summary(self) -> Iterable[object]:
         for runner in self.objects:
             yield html.part("runners/name_cell", row=runner, whole_key=True)
+            for old in self.predecessors.get(runner.id, ()):
+                pools = listed(sorted(old.pools))
+                yield f"It may have been reinstalled: {old}, in the pool {pools}, is approved and not connected. Anybody can choose a name."
         if unsafe := [runner.name for runner in self.objects if runner.lacks_sandbox]:
             yield format_html('<strong class="az-bad">{}</strong>', sandbox_warning(unsafe))
         if waiting := waits.heaps():
             yield f"May take {_share(self.objects, waiting)} now."
+
+    def clean_password(self) -> str | None:
+        """An empty one is no guess."""
+        return self.cleaned_data["password"] or None
+
+    def take_jobs_back(self) -> str:
+        """End the revocation of the old keys, after its commit. Return what was done to all selected runners."""
+        done = f"{' '.join(self.approvals)} Revoked {many(len(self.revoked), 'old key')}."
+        try:
+            back = take_back_revoked(self.revoked, by=actor(self.request))
+        except Refusal as refusal:
+            return f"{done} {refusal.detail}"
+        return f"{done} {many(len(back), 'job')} went back to the queue." if back else done
 
 
 def _share(runners: Iterable[Runner], waiting: list[waits.Heap]) -> str:

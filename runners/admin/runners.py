@@ -12,7 +12,7 @@ from unfold.contrib.filters.admin import BooleanRadioFilter, ChoicesCheckboxFilt
 from unfold.enums import ActionVariant
 
 from config.shared.admin import html
-from config.shared.admin.action_views import Afterwards
+from config.shared.admin.action_views import Afterwards, log_changes
 from config.shared.admin.decorators import DialogTexts, column, dialog_action
 from config.shared.admin.options import ReadOnlyAdmin
 from config.shared.database import Clock
@@ -107,11 +107,23 @@ class RunnerAdmin(FleetActionsMixin, ChannelActionsMixin, ReadOnlyAdmin):
         ),
         bulk_message="Approved {}.",
     )
-    def approve(self, request: HttpRequest, runner: Runner, form: forms.ApproveRunnerForm) -> str:
-        queue.approve(runner.id)
+    def approve(self, request: HttpRequest, runner: Runner, form: forms.ApproveRunnerForm) -> str | Afterwards:
+        earlier = form.predecessors.get(runner.id, [])
+        message = f"{runner.name} is approved and may judge now."
         if runner.paused_at:
-            return f"{runner.name} is approved, and may judge once you resume it."
-        return f"{runner.name} is approved and may judge now."
+            message = f"{runner.name} is approved, and may judge once you resume it."
+        queue.approve(runner.id)
+        if earlier and form.cleaned_data.get("takes_pools"):
+            pools = sorted({pool for old in earlier for pool in old.pools})
+            retag_runners({runner.id: pools})
+            message += f" It serves {', '.join(pools)}."
+        if not form.cleaned_data.get("revokes_old"):
+            return message
+        form.approvals.append(message)
+        if earlier:
+            form.revoked.update(end_keys([old.id for old in earlier], reason="It was reinstalled."))
+            log_changes(request, dict.fromkeys(earlier, f"{runner.name} is revoked: it was reinstalled."), form)
+        return Afterwards(message, form.take_jobs_back)
 
     @dialog_action(
         description="Pause",
