@@ -17,7 +17,7 @@ from judging.health.fallback_pools import fallback_takes, helps_with
 from judging.health.fallbacks import fallback_words
 from judging.health.late_jobs import HOLDING, holding_alerts
 from judging.health.needs import present_needs
-from judging.health.pool_alerts import BEHIND, TOO_FEW, behind_alerts, idle_for_waiting, too_few_alerts
+from judging.health.pool_alerts import BEHIND, TOO_FEW, behind_alerts, idle_for_waiting, own_runners, too_few_alerts
 from judging.health.runner_alerts import PAUSED, reinstalled
 from judging.health.runner_states import status_of
 from judging.health.server_alerts import is_without_server
@@ -407,11 +407,12 @@ def _of_heaps(heaps: Sequence[Heap], problems: Counter[UUID], survey: Survey) ->
             alert = replace(alert, red=False)
         # One team's greedy program stops no contest.
         stops_all = kind is STUCK and not all(heap.wait.needs_room for heap in alike)
-        is_whole = kind is SLOW or (stops_all and not of_contest and alert.obstacle not in STEPPED_OVER)
+        pools = alike[0].wait.need.pools
+        is_whole = kind is SLOW or (kind is STUCK and not of_contest and not own_runners(pools, survey).working)
         alert = replace(
             alert,
             subject=place,
-            pools=alike[0].wait.need.pools if is_whole else frozenset(),
+            pools=pools if is_whole else frozenset(),
             stops_contest=stops_all and any(work.is_running for work in of_contest),
             concerns=frozenset(heap.lane for heap in alike),
             waiting=sum(heap.depth for heap in alike),

@@ -100,6 +100,8 @@ def test_a_machine_that_fell_silent_at_work_is_opened_from_there(cup, jury, cloc
     queue.claim(box.id, lease_seconds=90)
     assert "judge-04 Ravens, A" in words(jury.get(OVERVIEW))
     clock.forward(seconds=46)
+    # Without another runner, the one entry would be about the stopped contest.
+    Runner.objects.filter(id=factories.box().id).update(last_seen_at=clock.now())
 
     assert "Leases that it holds" in follow(jury, "Open the runner")
 

@@ -211,7 +211,7 @@ def test_a_lost_machine_is_not_called_harmless_while_submissions_wait(cup, jury,
     box = factories.box()
     Runner.objects.filter(id=box.id).update(name="judge-04", product="assize-agent", last_seen_at=clock.now())
     clock.forward(seconds=200)
-    assert "judge-04 does not answer." in words(jury.get("/admin/contest/cup/"))
+    assert "The next submission will wait. judge-04 is not connected" in words(jury.get("/admin/contest/cup/"))
 
     cup.sent(cup.ravens)
 
@@ -236,7 +236,7 @@ def test_a_machine_that_came_back_with_a_new_key_is_not_lost(cup, jury, clock):
 
     same_as_old = Runner.objects.values("name", "product", "registered_at", "last_seen_at").get(id=old.id)
     Runner.objects.filter(id=factories.box().id).update(**same_as_old)
-    assert words(jury.get("/admin/contest/cup/")).count("2 runners do not answer: judge-04.") == 1
+    assert words(jury.get("/admin/contest/cup/")).count("2 of 3 runners in default are away.") == 1
 
 
 def test_what_a_lost_machine_judged_is_told_after_its_lease_ran_out(cup, jury, clock):

@@ -139,7 +139,8 @@ def test_the_numbers_are_those_of_the_queue(client, connected):
     page = dashboard(client)
 
     assert "3 oldest" in page
-    assert "1 busy No approved runner can judge quantum@9." in page
+    assert "1 busy" in page
+    assert page.count("No approved runner can judge quantum@9.") == 1
 
 
 def test_work_behind_a_running_sibling_counts_as_waiting(client, judged):
