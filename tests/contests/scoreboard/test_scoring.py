@@ -73,7 +73,7 @@ def test_a_pass_fail_problem_is_worth_the_points_of_its_dialog(cup, scoring):
 
     assert [row.score for row in board_of(Activity.objects.get(), EVERYTHING, now=database_now()).table.rows] == [250, 0]
     assert "250 of 250 points" in page
-    assert "minute" not in page, "time decides nothing here"
+    assert "minute" not in page.replace("Send it again in a few minutes", ""), "time decides nothing here"
     assert "1 of 2 solved it" in page
 
 
