@@ -9,7 +9,7 @@ from django.conf import settings
 from django.db import connection
 
 HINDRANCES = {
-    "class": "it takes no ordinary rejudging, no jury solution and no run",
+    "class": "it takes no ordinary rejudging, no submission after the end, no jury solution and no run",
     "one lease": "the problem allows only one lease",
     "failed": "its runners have failed at this work",
     "out of tries": "its runners have had all their tries, so this work waits for its own pool",
@@ -83,7 +83,7 @@ def fallback_words(helps: Iterable[Help], does: str = "judges meanwhile") -> str
         by_pool[pool].add(hindrance)
     sentences = []
     for pool, hindrances in sorted(by_pool.items()):
-        reason = next((words for hindrance, words in HINDRANCES.items() if hindrance in hindrances), "")
+        reason = "; ".join(words for hindrance, words in HINDRANCES.items() if hindrance in hindrances)
         if not reason:
             sentences.append(f"The fallback pool {pool} {does}.")
         elif "" in hindrances:

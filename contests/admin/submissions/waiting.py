@@ -14,6 +14,7 @@ from django.utils.translation import override
 from config.shared.admin import html
 from config.shared.database import CLOCK_SLACK
 from contests.admin.submissions.verdicts import length
+from judging.files.presence import is_known_away
 from judging.health import queries
 from judging.health.fallbacks import fallback_words, help_with_jobs, is_helped
 from judging.health.place_in_queue import waiting
@@ -147,6 +148,8 @@ def _spoken(place: int) -> str:
 
 
 def _why_queued(job: Job) -> Why:
+    if is_known_away():
+        return Why("This server cannot reach the site's files, so it hands out no job.", "Judging goes on by itself when they are back.")
     wait = waits_of([job])[job.id]
     first = wait.reasons(in_thread(job))[0]
     obstacle = first.obstacle

@@ -16,7 +16,9 @@ from django.db import connections
 
 from config import folders
 from config.doctor.storage import check_storage
+from config.shared.database import database_now
 from contests.access import Role
+from contests.admin.submissions.waiting import why
 from contests.importing.problems import State, drop
 from contests.problems.statements import contents
 from judging import files, queue
@@ -250,6 +252,7 @@ def test_what_a_fault_does_to_jobs_uploads_and_the_alert(place, api, api_2, name
         assert bool(list(check_storage())) == (not goes_on)
         if not goes_on:
             assert download(api, job["packageFileId"]) == answer
+            assert "hands out no job" in why(Job.objects.get(state="queued"), now=database_now()).cause
             assert queue.claim_on_channel(api_2.box.id) is queue.Nothing.PASSED_BY
             assert listing(place) == before
 

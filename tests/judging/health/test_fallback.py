@@ -117,8 +117,11 @@ def test_a_job_says_why_just_it_is_not_helped(lesson, hall_1, spare_1, clock):
     why = waits.why(Job.objects.all())
 
     assert why[failed][0].words.endswith("cannot help: its runners have had all their tries, so this work waits for its own pool.")
-    assert why[rejudged][0].words.endswith("cannot help: it takes no ordinary rejudging, no jury solution and no run.")
+    assert why[rejudged][0].words.endswith(
+        "cannot help: it takes no ordinary rejudging, no submission after the end, no jury solution and no run."
+    )
     assert "judges a part meanwhile. The rest waits: it takes no ordinary rejudging" in told_of(failed, "stuck")[0]
+    assert "; its runners have had all their tries" in told_of(failed, "stuck")[0]
 
 
 def test_a_problem_with_one_lease_is_promised_no_help(hall_1, spare_1):
