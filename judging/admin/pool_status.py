@@ -8,7 +8,7 @@ from uuid import UUID
 from judging.health.alerts import Alert, Level
 from judging.health.backlogs import FALLBACK_AFTER
 from judging.health.needs import Need
-from judging.health.pool_alerts import DELAYS, is_short, own_runners, shortage, wait_in
+from judging.health.pool_alerts import BEHIND, DELAYS, is_short, own_runners, shortage, wait_in
 from judging.health.pools import PoolState, pool_states
 from judging.health.survey import Survey
 from judging.text import many, roughly
@@ -46,8 +46,13 @@ def pool_status(
     need: Need | None,
     alerts: Sequence[Alert],
     survey: Survey,
+    *,
+    names_others: bool = True,
 ) -> PoolStatus:
-    """Return the worst state that applies to the work of these lanes in these pools. A pool without lanes is not in use."""
+    """Return the worst state that applies to the work of these lanes in these pools. A pool without lanes is not in use.
+
+    Without `names_others`, a shortage that is no alert names no further pool and no fallback.
+    """
     concerning = [alert for alert in alerts if not alert.concerns.isdisjoint(lanes)]
     if told := [alert for alert in concerning if not alert.pools.isdisjoint(pools)]:
         return _as_told(told)
@@ -59,10 +64,11 @@ def pool_status(
         return _as_told(blocking)
     hindrance = _hindrance(pools, survey)
     if lanes and need and need.lacking:
-        headline, detail = shortage(need.pools, [work.lane for work in need.works], need, survey)
+        named, helped = (need.pools, [work.lane for work in need.works]) if names_others else (pools, [])
+        headline, detail = shortage(named, helped, need, survey)
         return PoolStatus(Level.SHORT, _tone_of(need), headline, hindrance or detail, need=need)
     if lanes and (not own.working or is_short(own, need)):
-        headline, detail = shortage(pools, lanes, None, survey)
+        headline, detail = shortage(pools, lanes if names_others else [], None, survey)
         return PoolStatus(Level.SHORT, "warn" if own.working else "bad", headline, hindrance or detail)
 
     tone = "warn" if hindrance or own.counts["away"] or own.counts["unwell"] else "good"
@@ -97,7 +103,9 @@ def _as_told(alerts: Sequence[Alert]) -> PoolStatus:
 
 
 def own_cause(alert: Alert) -> str:
-    """Return the cause without the contests that are delayed, which can be another organization's."""
+    """Return the cause without the contests that are delayed, which can be another organization's. Only a shortage explains a backlog."""
+    if alert.kind is BEHIND and not alert.obstacle:
+        return ""
     return alert.cause.partition(DELAYS)[0].strip()
 
 

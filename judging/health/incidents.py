@@ -128,13 +128,13 @@ def news_for(told: Mapping[str, str], unsure: Mapping[str, str]) -> News:
     watched_at = Installation.read().last_watch_at if untold else None
     begun = [incident for incident in untold if _has_lasted(incident, watched_at)]
 
-    over = {key: headline for key, headline in sorted({**told, **unsure}.items()) if key not in red and _is_fine(key, survey)}
+    over = {key: headline for key, headline in sorted({**told, **unsure}.items()) if key not in red}
     # One fault may just have turned into another. Without a server, little can be known.
     if len(begun) < len(untold) or NO_SERVER.key() in incidents:
         over = {}
     if MAINTENANCE.key() in incidents:
         over = {key: headline for key, headline in over.items() if not kind_for(key).hidden_by_maintenance}
-    return News(begun, [_ending(key, headline, survey) for key, headline in over.items()])
+    return News(begun, [ending for key, headline in over.items() if (ending := _ending(key, headline, survey))])
 
 
 def _improved_from(ended: Iterable[str], key: str, survey: Survey) -> str:
@@ -158,12 +158,14 @@ def _is_fine(key: str, survey: Survey) -> bool:
     return not (has_work and own.absent and is_short(own, needs.of_pool(min(pools))))
 
 
-def _ending(key: str, headline: str, survey: Survey) -> Ending:
-    if key in survey.incidents:
-        return Ending(key, headline, "It is not mended, and stays on Health as a note.")
+def _ending(key: str, headline: str, survey: Survey) -> Ending | None:
     kind, subject = kind_for(key), subject_of(key)
     try:
         with transaction.atomic():
+            if not _is_fine(key, survey):
+                return None
+            if key in survey.incidents:
+                return Ending(key, headline, "It is not mended, and stays on Health as a note.")
             why_not_mended = kind.why_not_mended(subject, survey)
     except Exception:
         log.exception("mend_not_checked", alert=key)

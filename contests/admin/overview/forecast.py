@@ -47,6 +47,9 @@ def forecast_panel(request: HttpRequest, forecast: Forecast, alerts: Sequence[Al
     need = known or Need([weakest], 1, weakest.serving, weakest.workers, survey)
     rivals = [work for work in needs.works if work.contest != contest.id and pools.intersection(work.pools)]
     uncounted = [work for work in rivals if not work.is_trial and (not known or work.contest not in needs.forecasts)]
+    if not known and any(work.is_running for work in works):
+        # There is no forecast that could leave them out, and the state shows the real wait.
+        uncounted = []
     if alerts is None:
         is_near = any(not work.start or work.start <= survey.now + SOON for work in works)
         alerts = list(of_work.find(survey)) if is_near else []
@@ -54,8 +57,9 @@ def forecast_panel(request: HttpRequest, forecast: Forecast, alerts: Sequence[Al
     # A contest without a forecast shares the shortage of the others in its pool.
     shown = known or needs.of_pool(weakest.work.pools[0])
     told = {pool for alert in alerts for pool in alert.pools & pools}
-    status = pool_status(told.union(weakest.work.pools), [work.lane for work in works], shown, alerts, survey)
     is_of_site = limit_in(request) is None
+    lanes = [work.lane for work in works]
+    status = pool_status(told.union(weakest.work.pools), lanes, shown, alerts, survey, names_others=is_of_site)
     rows = list(Pool.objects.filter(name__in=pools).select_related("fallback"))
     panel: dict[str, Any] = {
         "unit": need.unit,
@@ -107,7 +111,7 @@ def _checks(request: HttpRequest, forecast: Forecast, need: Need, uncounted: lis
         titles = _titles(request, uncounted)
         yield Check(WARNING, f"The pool also judges {titles} at that time. That work is not counted.")
     is_alone = not need.fleets and sum(map(len, working(need.serving))) == 1
-    if forecast.teams is not None and is_alone and need.pools.isdisjoint(forecast.survey.fallbacks):
+    if forecast.teams is not None and is_alone and not forecast.contest.demo and need.pools.isdisjoint(forecast.survey.fallbacks):
         yield Check(WARNING, "If the only runner fails, judging stops. Add a spare one.")
 
 

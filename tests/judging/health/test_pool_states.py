@@ -376,15 +376,18 @@ def test_panel_page_and_dialog_say_whether_the_fallback_would_be_enough(site, op
         assert bool(texts(page, ".az-outlook.az-warn")) is is_amber
 
 
-def test_a_limited_operator_does_not_learn_the_fallbacks_name(site):
+def test_a_limited_operator_does_not_learn_the_name_of_the_fallback_or_of_another_pool(site):
     name_fallback("hall", "spare")
+    twin(site, ["annex"])
+    runners("hall").update(tags=["annex", "hall"])
     limited = factories.OperatorFactory(user__permissions=["judging.view_submission"])
     Activity.objects.filter(slug="seniors").update(organization=limited.organization)
 
     page = factories.logged_in(limited.user).get(SENIORS)
 
-    assert texts(page, ".az-outlook") == ["If hall fails, its fallback has 6 of the 9 runners needed."]
-    assert "spare" not in words(page)
+    assert texts(page, ".az-outlook") == ["If hall fails, its fallback has 6 of the 18 runners needed."]
+    assert "it needs 18, has 12." in words(page)
+    assert not re.search("spare|annex|Twin", words(page))
 
 
 @pytest.mark.parametrize(("away", "lent"), [(0, 2), (8, 1), (12, 0)])
@@ -417,6 +420,8 @@ def test_retag_stands_in_the_panel_of_a_contest_and_of_a_class(site, operator):
 
     for contest, address in ((site.seniors, SENIORS), (site.juniors, JUNIORS)):
         assert links(operator.get(address), "Retag") == [f"/admin/contests/activity/{contest.id}/retag/"]
+    retag_activity(site.juniors.id, pools=["hall"])
+    assert "also judges" not in words(operator.get(SENIORS))
     sections = [section["id"] for section in elements(operator.get(pool_page("hall")), "#live section")]
     assert sections[:2] == ["pool-state", "pool-timeline"]
 
