@@ -31,11 +31,9 @@ def fallback_outlook(
     helpers = [group for group in ready.values() if group.sample.pools.isdisjoint(pools)]
     able = [kinds for demand in demands_of(works, needs.survey) for kinds in demand.able_kinds]
     workers = min((_most_workers(helpers, kinds, needs) for kinds in able), default=_most_workers(helpers, None, needs))
-    # The fallback's own work goes first.
-    own_needs = [need for need in map(needs.of_pool, fallbacks) if need and need.pools.isdisjoint(pools)]
-    workers = max(workers - max((need.needed for need in own_needs), default=0), 0)
-
     need = needs.of_pool(min(pools))
+    workers = max(workers - _own_need(fallbacks, pools, need.works if need else works, needs), 0)
+
     is_single = all(group.sample.workers == 1 for group in helpers) and (need is None or need.unit == "runner")
     unit = "runner" if is_single else "worker"
     words = f"If {listed(sorted(pools))} {'fails' if len(pools) == 1 else 'fail'}, {name or listed(sorted(fallbacks))}"
@@ -47,6 +45,20 @@ def fallback_outlook(
     if workers > need.needed:
         return Outlook(f"{words} {has} {many(workers, unit)}, and {need.needed} would be enough.", False)
     return Outlook(f"{words} {has} {workers} of the {many(need.needed, unit)} needed.", workers < need.needed)
+
+
+def _own_need(fallbacks: Collection[str], pools: Collection[str], works: Sequence[ExpectedWork], needs: Needs) -> int:
+    """Return the workers that the fallbacks' own contests need at the time of these works. Those contests go first."""
+    own = [work for work in needs.works if set(work.pools) & set(fallbacks) and set(work.pools).isdisjoint(pools)]
+    now = needs.survey.now
+
+    def overlap(one: ExpectedWork, other: ExpectedWork) -> bool:
+        later_start = max(one.start or now, other.start or now, now)
+        return one.is_open(later_start) and other.is_open(later_start)
+
+    beside = [work for work in own if work.contest in needs.forecasts and any(overlap(work, other) for other in works)]
+    theirs = Needs(beside, needs.survey, known=needs.forecasts)
+    return max((need.needed for need in map(theirs.of_pool, fallbacks) if need), default=0)
 
 
 def _most_workers(helpers: list[RunnerGroup], kinds: set[UUID] | None, needs: Needs) -> int:

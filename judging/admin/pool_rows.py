@@ -7,7 +7,7 @@ from typing import Any
 from uuid import UUID
 
 from judging.admin.pool_status import PoolStatus, pool_status
-from judging.health.alerts import Alert
+from judging.health.alerts import Alert, Level
 from judging.health.coverage import COMING_CONTESTS, ExpectedWork
 from judging.health.needs import present_needs
 from judging.health.pools import PoolState, pool_states
@@ -38,6 +38,13 @@ class PoolRow:
     note: str = ""
     offer: Any = None
     tiles: list[Any] = field(default_factory=list)
+
+    @property
+    def needs_summary(self) -> bool:
+        """Return False if the state has counted the runners, and each has a tile."""
+        is_counted = not self.status.alert or self.status.level is Level.SHORT
+        has_all_tiles = len(self.tiles) == sum(map(len, self.state.groups))
+        return not (self.state.working and is_counted and has_all_tiles)
 
 
 def pool_rows(survey: Survey, alerts: Sequence[Alert]) -> list[PoolRow]:

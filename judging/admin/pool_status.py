@@ -1,7 +1,7 @@
 """A pool's state as one sentence with at most one offer. Health, Pools, a pool's page and a contest's panel all show it."""
 
 from collections.abc import Collection, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 from uuid import UUID
 
@@ -51,22 +51,26 @@ def pool_status(
 ) -> PoolStatus:
     """Return the worst state that applies to the work of these lanes in these pools. A pool without lanes is not in use.
 
-    Without `names_others`, a shortage that is no alert names no further pool and no fallback.
+    Without `names_others`, a shortage without an alert names neither further pools nor a fallback.
     """
     concerning = [alert for alert in alerts if not alert.concerns.isdisjoint(lanes)]
+    lack = need if lanes and need and need.lacking else None
     if told := [alert for alert in concerning if not alert.pools.isdisjoint(pools)]:
-        return _as_told(told)
+        status = _as_told(told)
+        # A mere note does not take the red from a pool that is far too small.
+        return replace(status, tone="bad") if lack and _tone_of(lack) == "bad" else status
 
-    own = own_runners(pools, survey)
+    own, hindrance = own_runners(pools, survey), _hindrance(pools, survey)
     # An alert about one problem, language or limit. Beside it, a short wait would mislead.
     blocking = [alert for alert in concerning if alert.red and alert.waiting and not alert.pools]
-    if blocking:
+    if blocking and not (lack and lack.workers):
         return _as_told(blocking)
-    hindrance = _hindrance(pools, survey)
-    if lanes and need and need.lacking:
-        named, helped = (need.pools, [work.lane for work in need.works]) if names_others else (pools, [])
-        headline, detail = shortage(named, helped, need, survey)
-        return PoolStatus(Level.SHORT, _tone_of(need), headline, hindrance or detail, need=need)
+    if lack:
+        named, helped = (lack.pools, [work.lane for work in lack.works]) if names_others else (pools, [])
+        headline, detail = shortage(named, helped, lack, survey)
+        if blocking:
+            return PoolStatus(Level.SHORT, "bad", headline, "Some of its jobs also wait for another reason.", need=lack)
+        return PoolStatus(Level.SHORT, _tone_of(lack), headline, hindrance or detail, need=lack)
     if lanes and (not own.working or is_short(own, need)):
         headline, detail = shortage(pools, lanes if names_others else [], None, survey)
         return PoolStatus(Level.SHORT, "warn" if own.working else "bad", headline, hindrance or detail)

@@ -14,11 +14,10 @@ from judging.files.presence import this_server
 from judging.health.alert_periods import note_gap, note_periods
 from judging.health.alerts import NO_PROOF, SWEEP_LATE, Alert, kind_of, subject_of
 from judging.health.current_alerts import kind_for
-from judging.health.needs import present_needs
-from judging.health.pool_alerts import is_short, own_runners
+from judging.health.pool_alerts import misses_runners
 from judging.health.server_alerts import NO_SERVER, this_host
 from judging.health.survey import Survey
-from judging.health.work_alerts import CONTEST, MAINTENANCE, STATES, pools_told_by
+from judging.health.work_alerts import CONTEST, HELPED, MAINTENANCE, STATES, helped_key, pools_told_by
 from judging.models import Incident, Installation
 from judging.transactions import one_transaction
 
@@ -140,8 +139,8 @@ def news_for(told: Mapping[str, str], unsure: Mapping[str, str]) -> News:
 def _improved_from(ended: Iterable[str], key: str, survey: Survey) -> str:
     """Return the key of an ended alert that said as much or worse about the same pools. A contest that stops is always news."""
     level = STATES.get(kind_of(key))
-    if level is None or kind_of(key) == CONTEST.name:
-        return ""
+    if level is None or kind_of(key) == CONTEST.name or key == helped_key(key):
+        return next((other for other in ended if helped_key(other) == key), "")
     worse = [other for other in ended if STATES.get(kind_of(other), 0) >= level]
     return next((other for other in worse if pools_told_by(other, survey) & pools_told_by(key, survey)), "")
 
@@ -150,12 +149,15 @@ def _is_fine(key: str, survey: Survey) -> bool:
     """Return False while a pool that this alert was about has only improved: it has another such alert, or misses runners."""
     pools = pools_told_by(key, survey)
     if not pools:
-        return True
-    if any(pools & pools_told_by(other, survey) for other in survey.incidents):
+        # The same part of the work may only have passed to the fallback, or back from it.
+        siblings = [other for other in survey.incidents if other != key and helped_key(other) == helped_key(key)]
+        return not any(each.endswith(HELPED) for other in siblings for each in (key, other))
+    works = [work for work in survey.without_idle_trials(survey.expected) if pools.intersection(work.pools)]
+    # A note about homework can last for days, and must not hide the next contest's outage.
+    others = [other for other, incident in survey.incidents.items() if incident.red or any(work.is_urgent for work in works)]
+    if any(pools & pools_told_by(other, survey) for other in others):
         return False
-    needs, own = survey.once(present_needs), own_runners(pools, survey)
-    has_work = any(pools.intersection(work.pools) for work in needs.works)
-    return not (has_work and own.absent and is_short(own, needs.of_pool(min(pools))))
+    return not (works and misses_runners(pools, survey))
 
 
 def _ending(key: str, headline: str, survey: Survey) -> Ending | None:

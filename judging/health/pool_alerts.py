@@ -18,6 +18,7 @@ from judging.health.fallbacks import fallback_words
 from judging.health.needs import Need, present_needs
 from judging.health.pools import PoolState, pool_states
 from judging.health.queries import RunnerGroup
+from judging.health.runner_alerts import LATELY
 from judging.health.runner_states import ABSENT, by_name, present, status_of
 from judging.health.spare_runners import offer_for
 from judging.health.survey import Survey
@@ -61,10 +62,13 @@ BEHIND = Kind(
 
 
 def _still_short(pools: str, survey: Survey) -> str:
-    need = survey.once(present_needs).of_pool(pools.split(", ", maxsplit=1)[0])
-    if need and need.lacking:
-        return f"None of its runners is away now, but it {need.words}."
-    return "" if own_runners(pools.split(", "), survey).working else "Its work is over, or was moved or deleted."
+    names = set(pools.split(", "))
+    need, own = survey.once(present_needs).of_pool(min(names)), own_runners(names, survey)
+    if (own.absent or not own.working) and not any(names.intersection(work.pools) for work in survey.expected):
+        return "Its work is over, or was moved or deleted."
+    if not is_short(own, need):
+        return ""
+    return f"It still {need.words}." if need else "Most of its runners still take no jobs."
 
 
 TOO_FEW = Kind(
@@ -91,6 +95,14 @@ def wait_in(pools: Collection[str], survey: Survey) -> int | None:
 def is_short(own: PoolState, need: Need | None) -> bool:
     """Without a forecast, a pool is short once most of its runners take no jobs."""
     return bool(need.lacking) if need else not own.working or own.absent > own.working
+
+
+def misses_runners(pools: Collection[str], survey: Survey) -> bool:
+    """Return True if these pools are short because of runners that were heard lately. Older ones may never come back."""
+    need, own = survey.once(present_needs).of_pool(min(pools)), own_runners(pools, survey)
+    absent = [key for group in own.having(*ABSENT) for key in group.ids]
+    lately = Runner.objects.filter(id__in=absent, last_seen_at__gt=survey.now - (HEARD_WITHIN if need else LATELY))
+    return is_short(own, need) and lately.exists()
 
 
 def shortage(pools: Collection[str], lanes: Collection[UUID | str], need: Need | None, survey: Survey) -> tuple[str, str]:

@@ -216,9 +216,9 @@ def asking_for_approval() -> QuerySet[Runner]:
 
 
 def silent_namesakes(names: Iterable[Any]) -> QuerySet[Runner]:
-    """Return the approved single runners with one of these names that are not connected."""
+    """Return the approved single runners with one of these names that are not connected, and were not replaced yet."""
     runners = Runner.objects.filter(~IS_FLEET, name__in=names, state=RunnerState.APPROVED, fleet=None)
-    return runners.alias(is_heard=_is_heard()).filter(is_heard=False).order_by(BY_NAME)
+    return with_contact(runners).filter(is_heard=False, has_successor=False).order_by(BY_NAME)
 
 
 def pending_runners() -> int:

@@ -85,7 +85,9 @@ def offer_for(
         return None
     barred = survey.once(_barred)
     donors = {donor for runner in outside.values() for donor in runner.pools}
-    surplus, on_call = _surplus(pool, donors, lanes, survey)
+    surplus = _surplus(pool, donors, lanes, survey)
+    # A busy runner of another pool's fallback may be judging for that pool.
+    on_call = {fallback for name, fallback in survey.fallbacks.items() if name != pool}
 
     offers: dict[str, Counter[str]] = defaultdict(Counter)
     left = {donor: dict(surplus) for donor in donors}
@@ -132,20 +134,19 @@ def _barred(survey: Survey) -> set[str]:
     return barred
 
 
-def _surplus(pool: str, donors: set[str], lanes: Collection[UUID], survey: Survey) -> tuple[dict[str, float], set[str]]:
-    """Return the workers that each pool in use can spare, beyond those it shares already, and the fallbacks in use."""
+def _surplus(pool: str, donors: set[str], lanes: Collection[UUID], survey: Survey) -> dict[str, float]:
+    """Return the workers that each pool in use can spare, beyond those it shares already."""
     helped = {name: fallback for name, fallback in survey.fallbacks.items() if fallback in donors and name != pool}
     needed = {name: need for find in NEEDED_WORKERS for name, need in find(donors | helped.keys(), lanes).items()}
-    surplus, on_call = {name: -need for name, need in needed.items()}, set()
+    surplus = {name: -need for name, need in needed.items()}
     for name, fallback in helped.items():
         if kept := _kept_for(name, needed.get(name, 0), survey):
             surplus[fallback] = surplus.get(fallback, 0) - kept
-            on_call.add(fallback)
     for group in working(survey.groups):
         if pool not in group.sample.pools:
             for name in group.sample.pools & surplus.keys():
                 surplus[name] += group.workers
-    return surplus, on_call
+    return surplus
 
 
 def _kept_for(pool: str, needed: float, survey: Survey) -> float:

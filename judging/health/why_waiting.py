@@ -227,6 +227,9 @@ def sentence(obstacle: Obstacle, wait: Wait) -> str:
             idle=many(able.idle, "runner"),
             paused=f"{many(able.paused, 'runner')} {'is' if able.paused == 1 else 'are'}",
         )
+    away = able.approved - able.available - able.unwell
+    if obstacle is Obstacle.ALL_BUSY and away > 0:
+        words += f" Another {away} {'is' if away == 1 else 'are'} away."
     if wait.needs_room:
         words += " Smaller runners have too little memory for it."
     if able.pending and obstacle in LACK_OF_RUNNERS:

@@ -57,7 +57,15 @@ def pools_told_by(key: str, survey: Survey) -> set[str]:
         return set()
     if identifier(subject) is None:
         return set(subject.split(", "))
+    if kind_of(key) == STUCK.name:
+        # What stops a whole contest has the kind CONTEST.
+        return set()
     return {pool for work in survey.expected if str(work.contest) == subject for pool in work.pools}
+
+
+def helped_key(key: str) -> str:
+    """Return the key that an alert about a part of the work has while a fallback judges that part."""
+    return _place_of(key) + HELPED
 
 
 def _place_of(subject: str) -> str:
@@ -168,8 +176,8 @@ def of_work(survey: Survey) -> list[Alert]:
 def _sorted_heaps(gaps: Sequence[Gap], behind: Sequence[Alert], survey: Survey) -> tuple[Counter[Gap], list[Heap]]:
     """Return how many jobs wait for each gap, and the heaps that may need an alert of their own."""
     gaps_by_lane: dict[UUID, list[Gap]] = defaultdict(list)
-    for gap in gaps:
-        gaps_by_lane[gap.work.lane].append(gap)
+    for each in gaps:
+        gaps_by_lane[each.work.lane].append(each)
     lanes_behind = {lane for alert in behind for lane in alert.concerns}
     waiting: Counter[Gap] = Counter()
     others = []
@@ -230,7 +238,9 @@ def _with_offers(alerts: Sequence[Alert], gaps: Sequence[Gap], survey: Survey) -
         offers |= dict.fromkeys((alert.key for alert in group), offer)
     for alert in alerts:
         offer = offers.get(alert.key, replace(alert, remedy=""))
-        remedy = " ".join(filter(None, [reinstalled(survey, alert.pools) if alert in lacking else "", alert.remedy, offer.remedy]))
+        remedy = " ".join(
+            filter(None, [reinstalled(survey, alert.pools) if alert.pools and alert.obstacle else "", alert.remedy, offer.remedy])
+        )
         yield replace(alert, remedy=remedy, button=offer.button, dialog=offer.dialog, permission=offer.permission)
 
 
@@ -411,7 +421,7 @@ def _of_heaps(heaps: Sequence[Heap], problems: Counter[UUID], survey: Survey) ->
         is_whole = kind is SLOW or (kind is STUCK and not of_contest and not own_runners(pools, survey).working)
         alert = replace(
             alert,
-            subject=place,
+            subject=f"{place}{IN_PART}" if kind is STUCK and not (is_whole or of_contest) else place,
             pools=pools if is_whole else frozenset(),
             stops_contest=stops_all and any(work.is_running for work in of_contest),
             concerns=frozenset(heap.lane for heap in alike),

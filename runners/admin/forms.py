@@ -1,5 +1,6 @@
 """The forms of the actions on runners."""
 
+from collections import Counter
 from collections.abc import Iterable
 from functools import cached_property
 from typing import Any
@@ -60,7 +61,7 @@ class ApproveRunnerForm(ConfirmSummaryMixin, ConfirmPasswordMixin, RunnerNameMix
         super().__init__(*args, **kwargs)
         self.approvals: list[str] = []
         self.revoked: set[UUID] = set()
-        earlier = [runner for alike in self.predecessors.values() for runner in alike]
+        earlier = list(self.predecessors.values())
         is_single = len(self.objects) == 1
         pools = listed(sorted({pool for runner in earlier for pool in runner.pools}))
         self.fields["takes_pools"].label = f"Give it the old runner's pools: {pools}" if is_single else "Give each its old runner's pools"
@@ -76,28 +77,35 @@ class ApproveRunnerForm(ConfirmSummaryMixin, ConfirmPasswordMixin, RunnerNameMix
         self.order_fields(["compared", "takes_pools", "revokes_old"])
 
     @cached_property
-    def predecessors(self) -> dict[UUID, list[Runner]]:
-        """Return, for each pending key, the approved runners of its name that are not connected."""
-        pending = [runner for runner in self.objects if runner.state == RunnerState.PENDING]
-        silent = list(silent_namesakes([runner.name for runner in pending]))
-        return {runner.id: [old for old in silent if old.name == runner.name] for runner in pending}
+    def predecessors(self) -> dict[UUID, Runner]:
+        """Return the runner that each pending key may replace. If several runners or keys have one name, nothing tells which."""
+        names = Counter(runner.name for runner in self.objects)
+        pending = [runner for runner in self.objects if runner.state == RunnerState.PENDING and names[runner.name] == 1]
+        names = Counter(old.name for old in self.namesakes)
+        single = {old.name: old for old in self.namesakes if names[old.name] == 1}
+        return {runner.id: single[runner.name] for runner in pending if runner.name in single}
+
+    @cached_property
+    def namesakes(self) -> list[Runner]:
+        return list(silent_namesakes([runner.name for runner in self.objects if runner.state == RunnerState.PENDING]))
 
     def get_digest(self) -> str:
-        return digest_of([f"{old.id} {sorted(old.pools)}" for alike in self.predecessors.values() for old in alike])
+        return digest_of([f"{old.id} {sorted(old.pools)}" for old in self.predecessors.values()])
 
     def get_summary(self) -> Iterable[object]:
         for runner in self.objects:
             yield html.part("runners/name_cell", row=runner, whole_key=True)
-            for old in self.predecessors.get(runner.id, ()):
-                pools = listed(sorted(old.pools))
-                yield f"It may have been reinstalled: {old}, in the pool {pools}, is approved and not connected. Anybody can choose a name."
+            if earlier := [old for old in self.namesakes if old.name == runner.name]:
+                keys = listed(f"{old} in {', '.join(sorted(old.pools))}" for old in earlier)
+                verb = "is" if len(earlier) == 1 else "are"
+                yield f"It may have been reinstalled: {keys} {verb} approved and not connected. But anybody can choose a name."
         if unsafe := [runner.name for runner in self.objects if runner.lacks_sandbox]:
             yield format_html('<strong class="az-bad">{}</strong>', sandbox_warning(unsafe))
         if waiting := waits.heaps():
             yield f"May take {_share(self.objects, waiting)} now."
 
     def clean_password(self) -> str | None:
-        """An empty one is no guess."""
+        """Return None for an empty password, so that it does not count as a wrong guess."""
         return self.cleaned_data["password"] or None
 
     def take_jobs_back(self) -> str:

@@ -38,7 +38,7 @@ from runners.admin.performance import add_standing
 from runners.admin.runner_actions import ChannelActionsMixin
 from runners.admin.setup import setup_for
 from runners.agent.rules.language_table import languages
-from runners.models import BY_NAME, Runner, RunnerState, pools_of
+from runners.models import BY_NAME, Loan, Runner, RunnerState, pools_of
 
 MOST_DELIVERIES = 30
 MOST_PENDING = 20
@@ -108,21 +108,24 @@ class RunnerAdmin(FleetActionsMixin, ChannelActionsMixin, ReadOnlyAdmin):
         bulk_message="Approved {}.",
     )
     def approve(self, request: HttpRequest, runner: Runner, form: forms.ApproveRunnerForm) -> str | Afterwards:
-        earlier = form.predecessors.get(runner.id, [])
+        earlier = form.predecessors.get(runner.id)
         message = f"{runner.name} is approved and may judge now."
         if runner.paused_at:
             message = f"{runner.name} is approved, and may judge once you resume it."
         queue.approve(runner.id)
         if earlier and form.cleaned_data.get("takes_pools"):
-            pools = sorted({pool for old in earlier for pool in old.pools})
+            pools = sorted(earlier.pools)
             retag_runners({runner.id: pools})
+            # A borrowed runner stays borrowed, so that it is given back.
+            loans = [Loan(runner=runner, pool=loan.pool) for loan in earlier.loans.all()]
+            Loan.objects.bulk_create(loans, ignore_conflicts=True)
             message += f" It serves {', '.join(pools)}."
         if not form.cleaned_data.get("revokes_old"):
             return message
         form.approvals.append(message)
         if earlier:
-            form.revoked.update(end_keys([old.id for old in earlier], reason="It was reinstalled."))
-            log_changes(request, dict.fromkeys(earlier, f"{runner.name} is revoked: it was reinstalled."), form)
+            form.revoked.update(end_keys([earlier.id], reason="It was reinstalled."))
+            log_changes(request, {earlier: f"{runner.name} is revoked: it was reinstalled."}, form)
         return Afterwards(message, form.take_jobs_back)
 
     @dialog_action(

@@ -48,7 +48,7 @@ def forecast_panel(request: HttpRequest, forecast: Forecast, alerts: Sequence[Al
     rivals = [work for work in needs.works if work.contest != contest.id and pools.intersection(work.pools)]
     uncounted = [work for work in rivals if not work.is_trial and (not known or work.contest not in needs.forecasts)]
     if not known and any(work.is_running for work in works):
-        # There is no forecast that could leave them out, and the state shows the real wait.
+        # Without a forecast nothing is left out of one, and the state shows the real wait.
         uncounted = []
     if alerts is None:
         is_near = any(not work.start or work.start <= survey.now + SOON for work in works)

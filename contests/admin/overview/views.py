@@ -82,6 +82,8 @@ def _with_the_pools_state(attention: list[tuple[Matter, Any]], panel: dict[str, 
     status, offer = panel["status"], panel["offer"]
     silent = [line for line in attention if kind_of(line[0].matter) == SILENT.name and not line[0].red]
     panel["is_told"] = bool(status.alert or (status.level and silent))
+    if offer and any(matter.address == str(offer.dialog) for matter, _ in attention):
+        panel["offer"] = panel["must_add"] = None
     if status.alert or not panel["is_told"]:
         return attention
     matter = replace(silent[0][0], bold=status.headline, rest="", detail=status.detail, red=status.tone == "bad")

@@ -1,4 +1,4 @@
-"""How many workers a pool needs, and the remedies and questions that follow from that."""
+"""The number of workers that a pool needs, and the remedies and questions that follow from that."""
 
 import re
 from datetime import timedelta

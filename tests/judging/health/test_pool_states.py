@@ -10,10 +10,11 @@ from django.db import transaction
 from contests.models import Activity, ContestOptions
 from contests.pools.routing import assign, retag_activity
 from judging import queue
+from judging.health import waits
 from judging.health.alerts import Level
 from judging.health.current_alerts import current_alerts
 from judging.health.watch import watch
-from judging.models import AlertPeriod, Problem
+from judging.models import AlertPeriod, Job, Problem
 from judging.queue.fallbacks import name_fallback
 from judging.rules.states import Priority
 from runners.models import Pool, Runner
@@ -22,6 +23,7 @@ from tests.support.colleagues import accepting, invite
 from tests.support.fleets import Fleet
 from tests.support.open_forms import OpenForm
 from tests.support.pool_steps import UNSAFE, alerts, judge, lend, move, runners
+from tests.support.queue import claimed
 from tests.support.reading import elements, links, texts, told, words
 from tests.support.three_pools import ThreePools
 
@@ -270,12 +272,13 @@ class Outage:
 
     def __init__(self, site, receiver):
         self.site, self.receiver = site, receiver
+        self.long_gone = []
         name_fallback("hall", "spare")
 
     def __call__(self, *, hall, spare, minutes=2):
         for _ in range(minutes):
             self.site.clock.forward(minutes=1)
-            Runner.objects.update(last_seen_at=self.site.clock.now())
+            Runner.objects.exclude(id__in=self.long_gone).update(last_seen_at=self.site.clock.now())
             cut(self.site, 12 - hall)
             cut(self.site, 6 - spare, "spare")
             queue.sweep()
@@ -331,11 +334,40 @@ def test_a_contest_that_ends_in_an_outage_ends_its_alert(site, outage):
     outage(hall=0, spare=6)
     Activity.objects.filter(slug="seniors").update(closes_at=site.clock.now())
 
-    [ending] = outage(hall=0, spare=6)
+    [ending] = outage(hall=3, spare=6)
 
     assert ending.startswith("No longer an alert: ")
     assert ending.endswith("Its work is over, or was moved or deleted.")
     assert not AlertPeriod.objects.filter(headline__contains="cannot be judged")
+
+
+def test_runners_that_were_gone_long_before_do_not_hold_back_the_recovery(site, outage):
+    without_forecast(site)
+    old = factories.RunnerFactory.create_batch(20, tags=["hall"], state="approved")
+    outage.long_gone = [runner.id for runner in old]
+
+    for _ in range(2):
+        assert outage(hall=0, spare=0)[0].startswith(CANNOT)
+        assert outage(hall=12, spare=0) == ["Resolved: Seniors is judged again."]
+
+
+def test_a_problem_that_passes_to_the_fallback_and_back_sends_no_stream(site, outage):
+    problem = factories.ProblemVersionFactory(problem__problem_type="other@1").problem
+    assign(site.seniors.rounds.get(), problem, slug="B")
+    runners("spare").update(problem_types=["other@1"])
+
+    assert outage(hall=12, spare=6)[0].startswith("Only the fallback judges B of Seniors.")
+    assert outage(hall=12, spare=0)[0].startswith("B of Seniors cannot be judged.")
+    assert [outage(hall=12, spare=spare) for spare in (6, 0, 6)] == [[], [], []]
+
+
+def test_a_waiting_job_says_how_many_runners_are_away(site):
+    cut(site, 11)
+    site.send("hall")
+    claimed(runners("hall").order_by("-last_seen_at").first().id)
+    job = Job.objects.get(id=site.send("hall").job)
+
+    assert waits.why([job])[job.id][0].words == "Its runner is busy. Another 11 are away."
 
 
 def test_a_colleague_learns_of_an_outage_but_no_name(site, operator):
@@ -356,6 +388,11 @@ OUTLOOKS = {
     "no sandbox": (lambda site: last(2, "spare").update(machine=UNSAFE), "spare has 4 of the 9 runners needed.", True),
     "unable": (lambda site: last(1, "spare").update(problem_types=["x@1"]), "spare has 5 of the 9 runners needed.", True),
     "own contest": (lambda site: retag_activity(site.juniors.id, pools=["spare"]), "spare has 4 of the 9 runners needed.", True),
+    "own contest later": (
+        steps(lambda site: retag_activity(site.juniors.id, pools=["spare"]), lambda site: move(site, days=30)),
+        "spare has 6 of the 9 runners needed.",
+        True,
+    ),
     "tomorrow": (lambda site: move(site, "seniors"), "spare has 6 of the 9 runners needed.", True),
     "no forecast": (without_forecast, "spare has 6 runners.", False),
     "none can help": (steps(without_forecast, lambda site: cut(site, 6, "spare")), "spare has no runner that can help.", True),

@@ -18,7 +18,9 @@ PASSWORD = "a long password of the operator"
 
 def silent(name):
     an_hour_ago = database_now() - timedelta(hours=1)
-    return factories.RunnerFactory(name=name, tags=["hall"], state=RunnerState.APPROVED, last_seen_at=an_hour_ago)
+    runner = factories.RunnerFactory(name=name, tags=["hall"], state=RunnerState.APPROVED, last_seen_at=an_hour_ago)
+    Runner.objects.filter(id=runner.id).update(registered_at=an_hour_ago - timedelta(days=1))
+    return runner
 
 
 @pytest.fixture
@@ -60,7 +62,7 @@ def test_the_alerts_say_so_and_health_says_it_once(lesson, old, new, operator):
 
 def test_nothing_is_ticked_and_the_fingerprint_must_still_be_compared(old, new, operator):
     dialog = approving(operator, new)
-    assert f"It may have been reinstalled: {old}, in the pool hall" in dialog.form.get_text()
+    assert f"It may have been reinstalled: {old} in hall is approved" in dialog.form.get_text()
     assert not dialog.send(takes_pools="on", revokes_old="on", password=PASSWORD)
 
     assert approving(operator, new).send(compared="on")
@@ -87,6 +89,16 @@ def test_a_runner_that_has_come_back_is_not_replaced(old, new, operator):
 
     assert "reinstalled" not in dialog.form.get_text()
     assert not any(HINT in alert.words for alert in current_alerts())
+
+
+def test_a_name_that_several_silent_runners_have_replaces_none(old, new, operator):
+    clone = silent("hall-1")
+    dialog = approving(operator, new)
+    assert str(clone) in dialog.form.get_text()
+
+    assert dialog.send(compared="on", takes_pools="on", revokes_old="on", password=PASSWORD)
+
+    assert stored(old, clone, new) == [("approved", ["hall"]), ("approved", ["hall"]), ("approved", [])]
 
 
 def test_each_offer_needs_its_own_permission(old, new):
