@@ -142,8 +142,8 @@ class _Line:
         if self.change is None or self.summary or entry.user_id != self.first.user_id or gap >= NEAR:
             return False
         if change is None:
-            # A pool's own dialog sums up the retags that it has just made.
-            if self.change.verb == RETAGGED and gap < SAME_REQUEST:
+            # A pool's own dialog sums up the runners that it has just retagged or resumed.
+            if self.change.verb in {RETAGGED, "resumed"} and gap < SAME_REQUEST:
                 self.summary = entry.get_change_message()
             return bool(self.summary)
         if (change.verb, change.rest) != (self.change.verb, self.change.rest):

@@ -117,6 +117,18 @@ def test_a_pool_s_own_entries_are_shown_and_follow_its_new_name(transactional_db
     assert lines(pool_page(operator, "hall")) == ["admin retagged hall-1 from hall to hall and lab"]
 
 
+def test_resuming_a_pool_s_runners_is_one_line(transactional_db, clock):
+    site = ThreePools(clock)
+    operator = factories.logged_in(factories.UserFactory(superuser=True, username="admin"))
+    Runner.objects.filter(tags=["lab"]).update(paused_at=clock.now())
+
+    assert OpenForm(operator, f"/admin/runners/pool/{Pool.objects.get(name='lab').pk}/resume/").send()
+    site.clock.forward(minutes=5)
+
+    [line] = lines(pool_page(operator, "lab"))
+    assert line.startswith("admin resumed 2 runners")
+
+
 def test_a_renamed_pool_keeps_its_alerts_and_absences_but_gets_none_of_a_later_namesake(transactional_db, clock):
     site = ThreePools(clock)
     operator = factories.logged_in(factories.UserFactory(superuser=True))
