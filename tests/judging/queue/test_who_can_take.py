@@ -7,6 +7,7 @@ from typing import Any
 from uuid import UUID, uuid4
 
 import pytest
+from django.contrib.auth.models import AnonymousUser
 from django.db import connection
 from django.test import RequestFactory
 
@@ -128,7 +129,9 @@ def by_why_it_waits(scene, job):
 
 
 def by_approve(scene, job):
-    form = ApproveRunnerForm(request=RequestFactory().get("/"), obj=Runner.objects.get(id=scene.runner))
+    request = RequestFactory().get("/")
+    request.user, request.session = AnonymousUser(), {}
+    form = ApproveRunnerForm(request=request, obj=Runner.objects.get(id=scene.runner))
     return "May take all the work that waits now." in list(form.get_summary())
 
 
