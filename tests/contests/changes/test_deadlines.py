@@ -66,7 +66,6 @@ def test_whatever_adds_a_part_names_who_has_minutes_in_each(lesson, teacher):
     assert extra_minutes(lesson.otters) == [15, 15, 15]
 
 
-@pytest.mark.exhaustive
 def test_a_problem_that_moves_to_a_pupils_extra_time_names_the_pupil(lesson, teacher):
     add_part(teacher, "Week 2").send()
     give(teacher, lesson.otters, 15, part=week(2).id)
