@@ -49,6 +49,7 @@ def test_hidden_folders_are_not_read_and_get_one_note_each(read):
     assert notes == tuple(f"ignored {name!r}: hidden" for name in ("__MACOSX", ".vscode", ".git"))
 
 
+@pytest.mark.django_db
 def test_the_jury_is_refused_only_for_documents_that_judging_reads():
     assert packages.read(zip_of(new() | {"attachments/tsconfig.json": "// no JSON"}), name="sum.zip").problem_type == "icpc@1"
     with pytest.raises(packages.PackageRefused, match="not readable YAML"):
@@ -239,6 +240,7 @@ def test_checking_a_package_holds_no_test_in_memory():
         tracemalloc.stop()
 
 
+@pytest.mark.django_db
 def test_a_title_is_not_taken_from_a_comment():
     files = {
         "data/secret/1.in": "1",
