@@ -69,7 +69,7 @@ def reserve_pool(reader, page):
 def find_waiting_work(reader, terminal, page):
     assert '"queued"' in terminal.run(reader.code("sh"))
     open_page(reader, page, "Pools")
-    expect(row_of(page, "default")).to_have_text(re.compile(r"default\s+no runner\s+1\s"), use_inner_text=True)
+    expect(row_of(page, "default")).to_have_text(re.compile(r"cannot be judged.*\s+no runner\s+1\s"), use_inner_text=True)
     reader.picture("pools", page.locator("#result_list"))
 
 
