@@ -64,7 +64,7 @@ class LocalRunner(Part):
     def _say_refusal(self, refusal: str) -> None:
         """Say it once, however often the runner repeats it."""
         if refusal != self._refusal:
-            self._say(f"THIS MACHINE DOES NOT JUDGE: {refusal}\nSubmissions wait until that is mended, or another runner judges them.")
+            self._say(f"THIS MACHINE DOES NOT JUDGE: {refusal}\nSubmissions wait until that is fixed, or another runner judges them.")
         self._refusal = refusal
 
 

@@ -74,7 +74,7 @@ def _alert_of_failure(webhook: Webhook, failure: Failure) -> Alert:
         words = f"The webhook {webhook} did not get {many(failed, 'message')} within a day."
         return _alert(webhook, MISSED, words, "Choose Send again, or Give up.")
     words = f"The webhook {webhook} keeps failing. {failure.words}"
-    remedy = "Mend the receiver and choose Send again, choose Give up, or delete the webhook."
+    remedy = "Fix the receiver and choose Send again, choose Give up, or delete the webhook."
     return _alert(webhook, KEEPS_FAILING, words, remedy, since=failure.since)
 
 

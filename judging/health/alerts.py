@@ -23,7 +23,7 @@ AUDIT_LATE = timedelta(hours=2)
 """Long enough for a site whose cron audits only once an hour."""
 LONGEST_REASON = 300
 FRESH = timedelta(hours=1)
-NO_PROOF = "Nothing shows that it was mended."
+NO_PROOF = "Nothing shows that it was fixed."
 
 
 class Level(IntEnum):

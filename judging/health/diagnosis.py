@@ -20,7 +20,7 @@ class Failure:
 
 
 WITH_THE_JOB = (
-    "with its configuration or its package, which are mended before it is rejudged, or with the submission's own settings, "
+    "with its configuration or its package, which you fix before it is rejudged, or with the submission's own settings, "
     "such as its language. Then it must be sent again."
 )
 

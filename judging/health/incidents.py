@@ -167,7 +167,7 @@ def _ending(key: str, headline: str, survey: Survey) -> Ending | None:
             if not _is_fine(key, survey):
                 return None
             if key in survey.incidents:
-                return Ending(key, headline, "It is not mended, and stays on Health as a note.")
+                return Ending(key, headline, "It is not fixed, and stays on Health as a note.")
             why_not_mended = kind.why_not_mended(subject, survey)
     except Exception:
         log.exception("mend_not_checked", alert=key)

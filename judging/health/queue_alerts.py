@@ -53,7 +53,7 @@ def of_the_ledger(survey: Survey) -> Iterator[Alert]:
     if audits.diverged:
         thread = _THREAD.search(audits.diverged.words)
         headline = f"The audit log diverges: {shortened(audits.diverged.words)}"
-        remedy = f"After mending it, run “{settings.COMMAND} audit”."
+        remedy = f"After fixing it, run “{settings.COMMAND} audit”."
         yield Alert(AUDIT, headline, remedy, "diverged", filter=f"q={thread[1]}" if thread else "")
     if not audits.behind:
         return
@@ -75,7 +75,7 @@ def of_the_reaper(survey: Survey) -> Iterator[Alert]:
     for step in failing_steps().filter(failed_at__gte=F("failing_since") + KEEPS_FAILING):
         headline = f"The reaper keeps failing at {step}."
         command = "prune" if step.name in map(str, steps_of(Every.DAY)) else "reap"
-        remedy = f"Read the log, mend the cause, and run “{settings.COMMAND} {command}”."
+        remedy = f"Read the log, fix the cause, and run “{settings.COMMAND} {command}”."
         yield Alert(REAPER, headline, remedy, step.name, since=step.failing_since, cause=step.error)
 
     runs_in_vain = failing_steps().filter(name=ENDING_LEASES, failed_at__gt=survey.now - SWEEP_LATE)

@@ -211,7 +211,7 @@ def _paused() -> Iterator[Alert]:
             runner,
             PAUSED,
             f"{runner.name} is paused.",
-            "Resume it when the cause is mended.",
+            "Resume it when the cause is fixed.",
             cause=as_sentence(runner.paused_reason),
             # No person knows of a pause by the reaper yet.
             red=runner.paused_by == "system",

@@ -97,7 +97,7 @@ def parser() -> argparse.ArgumentParser:
         trying.add_argument(option, type=_json_object, default={}, metavar="JSON")
     for command in (run, trying):
         command.add_argument("--judge-seconds", type=_seconds, default=JUDGE_S, metavar="N", help="a function's time for one job")
-    look = commands.add_parser("doctor", help="say what this machine can judge, and what to mend")
+    look = commands.add_parser("doctor", help="say what this machine can judge, and what to fix")
     look.set_defaults(command=_doctor)
     judge = commands.add_parser("verify", help="judge a package's own submissions and compare with what their folders promise")
     judge.set_defaults(command=_verify)

@@ -106,7 +106,7 @@ def _outlooks(forecast: Forecast, needs: Needs, rows: list[Pool], *, name: str) 
 def _checks(request: HttpRequest, forecast: Forecast, need: Need, uncounted: list[ExpectedWork]) -> Iterator[Check]:
     if unsafe := _without_sandbox(forecast):
         manual = reverse("manual") + NO_SANDBOX.manual_section
-        yield Check(WARNING, sandbox_warning(unsafe), "How to mend it", manual)
+        yield Check(WARNING, sandbox_warning(unsafe), "How to fix it", manual)
     if uncounted:
         titles = _titles(request, uncounted)
         yield Check(WARNING, f"The pool also judges {titles} at that time. That work is not counted.")

@@ -31,7 +31,7 @@ from runners.models import Runner, RunnerState
 from runners.silence import is_silent
 
 RUNNERS, MAINTENANCE = "admin:runners_runner_changelist", "admin:judging_installation_changelist"
-NO_OTHER_RUNNER = "No other runner can judge this problem now: start one, or mend this one."
+NO_OTHER_RUNNER = "No other runner can judge this problem now: start one, or fix this one."
 
 
 @dataclass(frozen=True, slots=True)

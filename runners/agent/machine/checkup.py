@@ -99,7 +99,7 @@ class Checkup:
                 fault = self._fault_of_sandbox()
                 self._doubts_sandbox = bool(fault)
             if fault and not self.fault:
-                log.error("this machine is unwell, and claims nothing until it is mended. %s", fault)
+                log.error("this machine is unwell, and claims nothing until it is fixed. %s", fault)
             elif self.fault and not fault:
                 log.info("this machine is well again")
             self.fault = fault

@@ -37,9 +37,9 @@ def languages() -> tuple[Language, ...]:
     try:
         found = read_languages(overlay(document, _document(Path(own))) if own else document, reading)
     except (OSError, Invalid) as error:
-        raise Unavailable(f"{VARIABLE}: {error}", f"mend {own}; {SHIPPED} shows how") from error
+        raise Unavailable(f"{VARIABLE}: {error}", f"fix {own}; {SHIPPED} shows how") from error
     if reading.faults:
-        raise Unavailable(f"{own or SHIPPED}: {'; '.join(reading.faults)}", f"mend it; {SHIPPED} says what each key means")
+        raise Unavailable(f"{own or SHIPPED}: {'; '.join(reading.faults)}", f"fix it; {SHIPPED} says what each key means")
     return found
 
 
