@@ -223,6 +223,7 @@ def test_each_dropped_problem_costs_the_same_number_of_queries():
             assert [outcome.state for outcome in drop(contest, io.BytesIO(zip_file(files)))] == [State.ADDED] * count
         return len(captured)
 
+    queries(1)  # A site's first file also gives the storage its marker.
     two, four, six = map(queries, (2, 4, 6))
 
     assert six - four == four - two
