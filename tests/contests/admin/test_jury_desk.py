@@ -199,12 +199,15 @@ def test_a_silent_machine_is_named_with_what_happens_next(cup, jury, clock):
 
     assert re.search(r"judge-04 stopped answering \d+ s ago while it judged this submission\.", page)
     assert "No other runner can judge this problem now" in page
-    assert re.search(r"judge-04 does not answer\. It is judging Ravens's A\.", overview)
+    # The only runner's silence is an outage, and an outage is one entry.
+    assert "Spring cup cannot be judged." in overview
+    assert "judge-04 does not answer" not in overview
 
     other = factories.box()
     Runner.objects.filter(id=other.id).update(last_seen_at=clock.now())
     assert "another runner starts again" in words(jury.get(page_of(sent)))
     assert "1 other runner is idle." in words(jury.get(page_of(sent)))
+    assert "judge-04 does not answer. It is judging Ravens's A." in words(jury.get("/admin/contest/cup/"))
 
 
 def test_a_lost_machine_is_not_called_harmless_while_submissions_wait(cup, jury, clock):
