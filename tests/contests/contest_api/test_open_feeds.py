@@ -16,8 +16,8 @@ MORE_THAN_THREADS = 30
 
 
 @pytest.fixture
-def server(cup, tmp_path):
-    running = Server(tmp_path)
+def server(cup, settings):
+    running = Server(settings.DATA_DIR)
     running.start()
     yield running
     running.end(signal.SIGKILL)
@@ -39,7 +39,9 @@ def test_open_feeds_get_changes_until_their_key_is_revoked_or_the_server_stops(c
         for tool in tools:
             read_until(tool, lines[tool], "state")
         long_program = {"data": {"problem": "sum", "language": "python3"}, "files": {"code[]": ("a.py", b"#" * 100_000)}}
-        sent = server.http.post(f"{address}/submissions", headers=team.headers, **long_program).json()
+        answer = server.http.post(f"{address}/submissions", headers=team.headers, **long_program)
+        assert answer.is_success, answer.text
+        sent = answer.json()
         for tool in tools:
             assert read_until(tool, lines[tool], "submissions")["data"] == (sent if tool.headers else sent | {"files": []})
         assert server.http.get(f"{address}/event-feed?stream=false").text.count('"type":"submissions"') == 1
