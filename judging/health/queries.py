@@ -269,8 +269,8 @@ def need_of(lane: Lane) -> Need:
     return Need(lane.problem_type, lane.external, frozenset(lane.pools))
 
 
-def silent_machines(now: datetime) -> int:
+def silent_machines() -> int:
     """Return how many machines hold a job and do not answer."""
-    held = Job.objects.filter(state=JobState.RUNNING).select_related("runner")
-    held = held.exclude(recent("runner__last_seen_at", settings.LIMITS.silent_after, now=now), runner__state=RunnerState.APPROVED)
-    return len({job.runner_id for job in held if job.runner and is_silent(job.runner, now=now, granted=job.granted)})
+    held = Job.objects.filter(state=JobState.RUNNING).select_related("runner").annotate(now=Clock())
+    held = held.exclude(recent("runner__last_seen_at", settings.LIMITS.silent_after), runner__state=RunnerState.APPROVED)
+    return len({job.runner_id for job in held if job.runner and is_silent(job.runner, now=job.now, granted=job.granted)})

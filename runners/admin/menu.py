@@ -1,7 +1,6 @@
 """The side bar's entries for runners and pools."""
 
 from django.http import HttpRequest
-from django.utils import timezone
 
 from config.shared.admin.side_bar import MENU, Group, Mark, MenuEntry
 from judging.health.queries import pending_runners, silent_machines
@@ -10,7 +9,7 @@ from runners.models import Pool, Runner
 
 def _mark(request: HttpRequest) -> Mark:
     """Return how many runners are silent, else how many wait for approval."""
-    if silent := silent_machines(timezone.now()):
+    if silent := silent_machines():
         return Mark(f"{silent} away", "bad")
     new = pending_runners()
     return Mark(f"{new} new" if new else "", "warn")
