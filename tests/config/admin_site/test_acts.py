@@ -11,6 +11,7 @@ from django.test import RequestFactory
 from django.test.utils import CaptureQueriesContext
 from django.urls import reverse
 
+from judging.files.presence import why_away
 from judging.models import Job
 from tests import factories
 from tests.support.reading import elements, words
@@ -83,6 +84,7 @@ def addresses(scene):
 
 @pytest.mark.exhaustive
 def test_no_address_changes_anything_or_fails_unless_it_is_posted_to(client, scene):
+    assert why_away() is None  # A server's first check gives the storage its marker.
     changed, failed = {}, []
     for address in addresses(scene):
         answer, found = writes_of(client, "get", address)
