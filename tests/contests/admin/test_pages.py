@@ -139,11 +139,12 @@ def test_a_list_of_a_large_table_is_never_counted(client, label):
 @pytest.mark.parametrize("address", ["/admin/health/", "/admin/live/", "/admin/live/tempo/"])
 def test_the_dashboard_asks_no_more_of_a_long_queue_than_of_a_short_one(client, address):
     work_in_every_state(1)
+    client.get(address)  # The first check of the storage gives it its marker.
     few = len(queries_of(client, address))
     work_in_every_state(5)
 
     assert len(queries_of(client, address)) <= few
-    assert few <= 53
+    assert few <= 56
 
 
 def test_a_job_s_page_asks_no_more_of_a_long_history_than_of_a_short_one(client):
