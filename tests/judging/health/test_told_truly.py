@@ -212,7 +212,7 @@ def test_an_unwell_runner_that_dies_is_not_called_mended(lesson, clock, listener
     assert listeners[0].receiver.messages[1:] == ["No longer an alert: lab-01 is unwell, and claims nothing. The runner no longer answers."]
 
 
-MEASURED = {"server", "disk", "storage", "audit", "maintenance", "given-up", "late", "behind"}
+MEASURED = {"server", "disk", "storage", "audit", "maintenance", "given-up", "late", "behind", "clock"}
 """On a sound site, these faults are over whatever they were about. Any other ends unmended if its subject has vanished."""
 
 
@@ -254,7 +254,9 @@ def test_every_declared_kind_is_told_and_only_its_proof_resolves_it(clock, recei
         listen(2, status=chance.choice([200, 500]))
         failing = {source.name for source in chance.sample(sources, 4)}
         listen(2)
-        assert believed == {kind for kind, red in is_red.items() if red} | failing
+        # While the waiting work cannot be checked, a note about a silent runner is red.
+        reddened = {"silent"} & set(is_red) if "waiting work" in failing else set()
+        assert believed == {kind for kind, red in is_red.items() if red} | failing | reddened
         failing = set()
 
     is_red = dict.fromkeys(kinds, True)
