@@ -146,21 +146,21 @@ def test_a_runner_judges_through_two_bad_offers_and_then_updates_itself(movable_
     with closing(OwnRunner(port, tmp_path)) as own:
         with offering("0" * 64):
             own.start(*options, code=old)
-            assert own.outcome(send(work, "")) == OLD
+            assert own.outcome(send(work, "any text")) == OLD
             assert "SHA-256 differs" in own.log
 
         # This package is not the version that the offer names, so its trial start fails.
         with offering(hashlib.sha256(source_archive()).hexdigest()):
-            assert own.outcome(send(work, "")) == OLD
+            assert own.outcome(send(work, "any text")) == OLD
             assert own.log.count(f"release 9.0 does not start, so {OLD} goes on") == 1
             assert "it did not start before" in own.log
 
         with serving(port=port):
-            assert own.outcome(send(work, "")) == VERSION
+            assert own.outcome(send(work, "any text")) == VERSION
             assert Runner.objects.get().version == VERSION
             own.kill()
             own.start(*options, code=old)
-            assert own.outcome(send(work, "")) == VERSION
+            assert own.outcome(send(work, "any text")) == VERSION
             assert "is installed" not in own.log
 
     assert sorted(path.name for path in (own.state / "releases").iterdir()) == [VERSION, "9.0.failed"]
