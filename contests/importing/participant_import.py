@@ -118,11 +118,13 @@ def check(activity: UUID, lines: list[Line], *, only: Limit | None = None, allow
 
 def _check_codes(activity: UUID, lines: list[Line]) -> None:
     """Refuse the placeholder of another contest's place. Tell of a namesake who has joined without the list."""
-    if suspects := {line.login: line for line in lines if line.login.startswith(personal_codes.PLACEHOLDER_PREFIX)}:
+    suspects = {line.login: line for line in lines if line.login.startswith(personal_codes.PLACEHOLDER_PREFIX)}
+    if suspects:
         awaited = Participant.objects.filter(user__username__in=suspects, profile__code_state=CodeState.AWAITED)
         for login in awaited.exclude(activity=activity).values_list("user__username", flat=True):
             suspects[login].faults.append("this login only holds a place in another contest: leave it out")
-    if with_codes := [line for line in lines if line.gets_code]:
+    with_codes = [line for line in lines if line.gets_code]
+    if with_codes:
         joined = {word for words in self_joined(activity).values_list("name", "user__username") for word in words}
         for line in with_codes:
             if joined & {line.name, line.listed_login}:

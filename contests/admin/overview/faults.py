@@ -67,9 +67,12 @@ def fault_matters(contest: Activity, tasks: Sequence[Assignment], now: datetime,
 def _one_for_an_outage(alerts: list[Alert]) -> list[Alert]:
     """Keep the worst state of the contest's pools. The notes about single runners add nothing to their absence."""
     states = sorted((alert for alert in alerts if alert.level), key=lambda alert: (not alert.red, -alert.level))
-    in_outage = {pool for alert in states if alert.obstacle for pool in alert.pools}
-    notes = [alert for alert in alerts if alert.kind in (SILENT, PAUSED) and not alert.red and alert.concerns & in_outage]
-    left_out = {alert.key for alert in [*states[1:], *notes]}
+    outages = [alert for alert in states if alert.obstacle]
+    in_outage = {pool for alert in outages for pool in alert.pools}
+    about_runners = [alert for alert in alerts if alert.kind in (SILENT, PAUSED)]
+    notes = [alert for alert in about_runners if not alert.red]
+    covered = [alert for alert in notes if alert.concerns & in_outage]
+    left_out = {alert.key for alert in [*states[1:], *covered]}
     return [alert for alert in alerts if alert.key not in left_out]
 
 

@@ -99,7 +99,8 @@ def _outlooks(forecast: Forecast, needs: Needs, rows: list[Pool], *, name: str) 
     for pools in dict.fromkeys(demand.work.pools for demand in forecast.demands):
         fallbacks = {row.fallback.name for row in rows if row.fallback and row.name in pools}.difference(pools)
         if fallbacks:
-            works = [work for demand in forecast.demands for work in demand.works if work.pools == pools]
+            all_works = (work for demand in forecast.demands for work in demand.works)
+            works = [work for work in all_works if work.pools == pools]
             yield fallback_outlook(pools, fallbacks, works, needs, name=name)
 
 

@@ -78,7 +78,8 @@ def _has_more_time(row: Row, cpython: Language) -> bool:
 
 def _accepted_only_under_pypy(rows: Sequence[Row]) -> list[Row]:
     """Each problem's newest run with an accepted Python solution decides. So the answer stays while the solutions are tried again."""
-    versions = {version for row in rows if row.statement.solutions for version in row.alike}
+    with_solutions = [row for row in rows if row.statement.solutions]
+    versions = {version for row in with_solutions for version in row.alike}
     items = VerificationItem.objects.filter(~IS_CHECK, verification__version__in=versions, language__in=[PYPY, CPYTHON])
     runs: defaultdict[UUID, list[VerificationItem]] = defaultdict(list)
     for item in items.select_related("verification__lane").order_by("-id"):

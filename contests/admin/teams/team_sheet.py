@@ -53,7 +53,8 @@ class NewPasswordsForm(ReasonForm):
         if is_one:
             yield f"{self.obj.called}, login {self.obj.user.get_username()}"
         teams = [self.obj] if is_one else list(teams_of(self.obj))
-        if awaited := sum(profile_of(team).awaits_code for team in teams):
+        awaited = sum(profile_of(team).awaits_code for team in teams)
+        if awaited:
             yield f"Each personal code that has not been entered is replaced too: {awaited} in all."
         teams = [team for team in teams if not profile_of(team).awaits_code]
         only = limit_in(self.request)
