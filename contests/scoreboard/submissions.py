@@ -137,7 +137,8 @@ def read_submissions(teams: list[str], reading: Reading) -> dict[str, list[Store
 
 def as_judged_by(submissions: Sequence[StoredSubmission], jobs: Mapping[str, UUID | None], reading: Reading) -> list[StoredSubmission]:
     """Return submissions as if other attempts counted: `jobs` has the job of each, or None for no verdict. A verdict by hand stays."""
-    by_job = {result.job_id: result for result in _results_of([job for job in jobs.values() if job])}
+    results = _results_of([job for job in jobs.values() if job])
+    by_job = {result.job_id: result for result in results}
     replaced = []
     for sent in submissions:
         if sent.id not in jobs or sent.by_hand:

@@ -56,8 +56,9 @@ def _own_need(fallbacks: Collection[str], pools: Collection[str], works: Sequenc
         later_start = max(one.start or now, other.start or now, now)
         return one.is_open(later_start) and other.is_open(later_start)
 
-    beside = [work for work in own if work.contest in needs.forecasts and any(overlap(work, other) for other in works)]
-    theirs = Needs(beside, needs.survey, known=needs.forecasts)
+    forecast = [work for work in own if work.contest in needs.forecasts]
+    overlapping = [work for work in forecast if any(overlap(work, other) for other in works)]
+    theirs = Needs(overlapping, needs.survey, known=needs.forecasts)
     return max((need.needed for need in map(theirs.of_pool, fallbacks) if need), default=0)
 
 

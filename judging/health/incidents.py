@@ -133,7 +133,8 @@ def news_for(told: Mapping[str, str], unsure: Mapping[str, str]) -> News:
         over = {}
     if MAINTENANCE.key() in incidents:
         over = {key: headline for key, headline in over.items() if not kind_for(key).hidden_by_maintenance}
-    return News(begun, [ending for key, headline in over.items() if (ending := _ending(key, headline, survey))])
+    endings = [_ending(key, headline, survey) for key, headline in over.items()]
+    return News(begun, [ending for ending in endings if ending])
 
 
 def _improved_from(ended: Iterable[str], key: str, survey: Survey) -> str:
@@ -154,7 +155,8 @@ def _is_fine(key: str, survey: Survey) -> bool:
         return not any(each.endswith(HELPED) for other in siblings for each in (key, other))
     works = [work for work in survey.without_idle_trials(survey.expected) if pools.intersection(work.pools)]
     # A note about homework can last for days, and must not hide the next contest's outage.
-    others = [other for other, incident in survey.incidents.items() if incident.red or any(work.is_urgent for work in works)]
+    notes_count = any(work.is_urgent for work in works)
+    others = [other for other, incident in survey.incidents.items() if incident.red or notes_count]
     if any(pools & pools_told_by(other, survey) for other in others):
         return False
     return not (works and misses_runners(pools, survey))

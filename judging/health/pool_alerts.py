@@ -145,9 +145,11 @@ def _lost_most(others: Sequence[Alert], survey: Survey) -> Iterator[Alert]:
         return
     needs = survey.once(present_needs)
     short = [need for need in map(needs.of_contest, needs.forecasts) if need and 2 * need.workers < need.needed]
-    silent = {key for need in short for group in need.serving if not group.sample.is_heard for key in group.ids}
+    serving = [group for need in short for group in need.serving]
+    silent = {key for group in serving if not group.sample.is_heard for key in group.ids}
     heard = set(map(str, lately.filter(id__in=silent).values_list("id", flat=True)))
-    stopped = {lane for alert in others if alert.red and alert.obstacle in ABOUT_RUNNERS for lane in alert.concerns}
+    outages = [alert for alert in others if alert.red and alert.obstacle in ABOUT_RUNNERS]
+    stopped = {lane for alert in outages for lane in alert.concerns}
     for need in short:
         running = [work for work in need.works if work.is_open(survey.now) and not work.is_trial]
         is_told = not need.workers and any(work.lane in stopped for work in running)

@@ -100,4 +100,5 @@ def pool_states(survey: Survey) -> dict[str, PoolState]:
 def _left_to_fallback(served: set[str], survey: Survey) -> set[str]:
     """Return the pools of the contests that have no working runner, but a fallback that takes their next submission."""
     covers = {work: survey.covers.get((work, "")) for work in survey.expected if served.isdisjoint(work.pools)}
-    return {pool for work, cover in covers.items() if cover and fallback_takes(cover.work, survey) for pool in work.pools}
+    helped = [work for work, cover in covers.items() if cover and fallback_takes(cover.work, survey)]
+    return {pool for work in helped for pool in work.pools}

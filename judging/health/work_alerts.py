@@ -353,7 +353,8 @@ def _of_gaps(gaps: Sequence[Gap], waiting: Counter[Gap], problems: Counter[UUID]
         if first.language:
             alert = _of_languages(alert, alike)
         judged = with_own_runner if is_helped else with_own_runner | with_fallback
-        pools = {pool for work in works if kind is CONTEST and (place, work.pools) not in judged for pool in work.pools}
+        unjudged = [work for work in works if kind is CONTEST and (place, work.pools) not in judged]
+        pools = {pool for work in unjudged for pool in work.pools}
         alert = replace(alert, pools=frozenset(pools), subject=place if pools or kind is not CONTEST else f"{place}{IN_PART}")
         if is_helped:
             languages = f"{listed(language_title(gap.language) for gap in alike)} in " if first.language else ""

@@ -66,7 +66,8 @@ def fault_matters(contest: Activity, tasks: Sequence[Assignment], now: datetime,
 
 def _one_for_an_outage(alerts: list[Alert]) -> list[Alert]:
     """Keep the worst state of the contest's pools. The notes about single runners add nothing to their absence."""
-    states = sorted((alert for alert in alerts if alert.level), key=lambda alert: (not alert.red, -alert.level))
+    states = [alert for alert in alerts if alert.level]
+    states.sort(key=lambda alert: (not alert.red, -alert.level))
     outages = [alert for alert in states if alert.obstacle]
     in_outage = {pool for alert in outages for pool in alert.pools}
     about_runners = [alert for alert in alerts if alert.kind in (SILENT, PAUSED)]

@@ -46,7 +46,8 @@ def forecast_panel(request: HttpRequest, forecast: Forecast, alerts: Sequence[Al
     # Without a forecast, it needs one worker at least.
     need = known or Need([weakest], 1, weakest.serving, weakest.workers, survey)
     rivals = [work for work in needs.works if work.contest != contest.id and pools.intersection(work.pools)]
-    uncounted = [work for work in rivals if not work.is_trial and (not known or work.contest not in needs.forecasts)]
+    counted = needs.forecasts if known else {}
+    uncounted = [work for work in rivals if not work.is_trial and work.contest not in counted]
     if not known and any(work.is_running for work in works):
         # Without a forecast nothing is left out of one, and the state shows the real wait.
         uncounted = []

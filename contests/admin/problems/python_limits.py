@@ -72,7 +72,8 @@ def _has_more_time(row: Row, cpython: Language) -> bool:
     if own > of_pypy:
         return True
     # Both have a factor. It is a remedy only if PyPy can do without it.
-    needed = [one.seconds or 0 for one in row.timings if one.language == PYPY and one.is_accepted and not one.must_time_out]
+    accepted = [one for one in row.timings if one.is_accepted and not one.must_time_out]
+    needed = [one.seconds or 0 for one in accepted if one.language == PYPY]
     return max(needed, default=0) <= (row.limit or 0)
 
 

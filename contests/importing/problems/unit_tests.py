@@ -176,17 +176,25 @@ def offer_beside(tests: Place, others: list[Place]) -> bool:
 def _notes_on_unread_files(exercise: Place, own: dict[str, Path]) -> Iterator[str]:
     """GitHub and pytest also read hidden files, and those of each folder above the exercise."""
     above = [exercise.root / folder for folder in exercise.folder.relative_to(exercise.root).parents]
-    paths = [path for folder in (exercise.folder, *above) for pattern in UNREAD_FILES for path in folder.glob(pattern)]
+    paths: list[Path] = []
+    for folder in (exercise.folder, *above):
+        for pattern in UNREAD_FILES:
+            paths += folder.glob(pattern)
     paths = [path for path in (*paths, *own.values()) if path.is_file() and target_within(path, exercise.root)]
     files = by_name(paths, exercise.root)
-    if names := sorted(name for name, path in files.items() if "/.github/" in f"/{name}" and GIVES_POINTS.search(text_of(path))):
+    workflows = sorted(name for name in files if "/.github/" in f"/{name}")
+    names = [name for name in workflows if GIVES_POINTS.search(text_of(files[name]))]
+    if names:
         yield warning("points of a workflow", UNREAD_POINTS, names, basis="text")
     for name, path in files.items():
         if path.name == "conftest.py" and path.parent in above and path.stat().st_size:
             yield f"{name} is left out: only fixtures in the exercise's own folder are used."
     texts = ["\n".join(text_of(path).splitlines()) for path in files.values() if PYTEST_FILE.fullmatch(path.name)]
-    stated = [pair for text in texts for section in PYTEST_SECTION.findall(text) for pair in PYTEST_SETTING.findall(section)]
-    if settings := [key for key, value in stated if not ONLY_FOR_REPORT.fullmatch(key) and re.search(CHANGES_RESULTS.get(key, ""), value)]:
+    sections = [section for text in texts for section in PYTEST_SECTION.findall(text)]
+    stated = [pair for section in sections for pair in PYTEST_SETTING.findall(section)]
+    stated = [(key, value) for key, value in stated if not ONLY_FOR_REPORT.fullmatch(key)]
+    settings = [key for key, value in stated if re.search(CHANGES_RESULTS.get(key, ""), value)]
+    if settings:
         yield warning("pytest's settings", UNREAD_SETTINGS, detail=listed(settings))
 
 

@@ -135,7 +135,8 @@ def chosen_tests(modules: Modules, layout: Layout, source: Source) -> list[UnitT
     chosen = [test for test, reason in why_left_out.items() if not (reason or test in hidden)]
     left_out: defaultdict[str, list[str]] = defaultdict(list)
     for test in why_left_out:
-        if reason := HIDDEN if test in hidden else why_left_out[test]:
+        reason = HIDDEN if test in hidden else why_left_out[test]
+        if reason:
             # A method of the same name can count in another class.
             left_out[reason].append(test.id.partition("::")[2] if reason == NO_TESTS else test.function.name)
     for name in _tests_not_found(modules, layout, list(why_left_out)):
@@ -189,10 +190,15 @@ def warn_of_differences(modules: Modules, code: list[str], source: Source, *, us
         ("absolute path", ABSOLUTE_PATH, r"/autograder/(?:submission|source)"),
         ("buffered output", BUFFER, rf"(?s)\A(?!.*StringIO).*?(sys\.std(?:out|err)\.(?:{methods}))\("),
     ):
-        if places := sorted({f"{word} in {name}" for name, text in texts.items() for word in re.findall(pattern, text)}):
-            source.warn(kind, advice, detail=listed(places))
+        places: set[str] = set()
+        for name, text in texts.items():
+            places.update(f"{word} in {name}" for word in re.findall(pattern, text))
+        if places:
+            source.warn(kind, advice, detail=listed(sorted(places)))
     called = {word for text in texts.values() for word in re.findall(r"\b\w+(?=\()", text)}
-    if removed := [f"{old} (write {new})" for old, new in re.findall(r"(\w+):(\S+)", REMOVED_NAMES) if old in called]:
+    replacements = re.findall(r"(\w+):(\S+)", REMOVED_NAMES)
+    removed = [f"{old} (write {new})" for old, new in replacements if old in called]
+    if removed:
         source.warn("removed names", REMOVED, detail=listed(removed, MAX_NAMED))
 
 
@@ -221,5 +227,6 @@ def _warn_of_doubtful_tests(tests: list[UnitTest], source: Source) -> None:
             doubts["caught assertion", CAUGHT_ASSERTION].append(test.function.name)
     for (kind, text), names in doubts.items():
         source.warn(kind, text, detail=listed(names))
-    if names := [test.function.name for test in tests if test.can_be_skipped]:
+    names = [test.function.name for test in tests if test.can_be_skipped]
+    if names:
         source.notes.append(f"These tests fail whenever they are skipped: {listed(names)}.")

@@ -70,8 +70,10 @@ class UnitTest:
     @property
     def is_skipped(self) -> bool:
         """True if the teacher skips it for every submission."""
-        if any(getattr(self.marks[mark][0], "value", None) is skips for mark, skips in SKIPS_IF.items() if self.marks.get(mark)):
-            return True
+        for mark, skips in SKIPS_IF.items():
+            arguments = self.marks.get(mark)
+            if arguments and getattr(arguments[0], "value", None) is skips:
+                return True
         members = _members(self.ancestors)
         functions = [self.function, *(members[name] for name in PREPARATIONS if name in members)]
         is_skipped_by_code = _reading(self.scopes[0]).skips or any(_skips(one.body) for one in functions)

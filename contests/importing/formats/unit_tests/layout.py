@@ -68,7 +68,9 @@ class Layout:
             Role.SOLUTION: self.model.values(),
             Role.STARTER: self.starter.values(),
         }
-        answers: dict[str, str] = {name: role for role, names in files.items() for name in names if name not in self.unconfirmed}
+        answers: dict[str, str] = {}
+        for role, names in files.items():
+            answers |= {name: role for name in names if name not in self.unconfirmed}
         hidden = self.hidden if self.takes_hidden else Hidden.LEFT_OUT
         if hidden:
             answers[HIDDEN_TESTS] = hidden

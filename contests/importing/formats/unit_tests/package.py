@@ -51,7 +51,8 @@ def read(source: Source) -> Problem:
     # A runner sends the message of the first failed test, and that must not be a hidden one.
     tests.sort(key=lambda test: test in hidden)
     taken = {"conftest.py", *(Path(name).name for name in included), *(f"{one.top}.py" for one in absent)}
-    hiding_errors = [(test, mark) for test in tests for name, mark in test.decorators if name == "hide_errors"]
+    decorators = [(test, *decorator) for test in tests for decorator in test.decorators]
+    hiding_errors = [(test, mark) for test, name, mark in decorators if name == "hide_errors"]
     settings = {
         "expected": layout.expected,
         "included": included,
@@ -141,9 +142,10 @@ def _warn_of_given_files(modules: Modules, layout: Layout, needed: list[str], so
 
 def _groups(tests: list[UnitTest], source: Source) -> list[Group]:
     has_weights = any(test.weight for test in tests)
+    free = [test.function.name for test in tests if test.weight is None]
     if not has_weights:
         source.notes.append("Each test gives one point.")
-    elif free := [test.function.name for test in tests if test.weight is None]:
+    elif free:
         source.notes.append(f"These tests have no weight, and give no points: {listed(free)}.")
     names = names_of_unit_tests([test.id for test in tests])
     groups = []

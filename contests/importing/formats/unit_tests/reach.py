@@ -151,8 +151,11 @@ class Reach:
 
     @cached_property
     def _all_imported(self) -> set[str]:
-        imports = [(name, one) for name in self.reached for one in self._solved.imports(name)]
-        return {file for name, one in imports for file in self._solved.resolve(one, name) if file != name}
+        imported: set[str] = set()
+        for name in self.reached:
+            for statement in self._solved.imports(name):
+                imported |= set(self._solved.resolve(statement, name)) - {name}
+        return imported
 
     def is_used_in_place(self, name: str) -> bool:
         """Return True if the code imports this very file, or reads it in a folder such as `reference/`."""

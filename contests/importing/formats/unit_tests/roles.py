@@ -93,6 +93,8 @@ class Exercise(Reach):
             if is_free and target not in (*expected, *self.tests):
                 given.setdefault(target, name)
         hidden = Hidden(answers[HIDDEN_TESTS]) if HIDDEN_TESTS in answers else None
+        stated_downloads = self.stated.downloads if self.stated else []
+        unconfirmed = [row for row in rows if row.is_unconfirmed]
         layout = Layout(
             self.tests,
             expected,
@@ -100,10 +102,10 @@ class Exercise(Reach):
             starter=starter,
             given=given,
             unused=list(versions[Role.UNUSED]),
-            downloads=[name for name in self.stated.downloads if name in given] if self.stated else [],
+            downloads=[name for name in stated_downloads if name in given],
             takes_hidden=hidden != Hidden.LEFT_OUT,
             hidden=hidden,
-            unconfirmed=[name for row in rows if row.is_unconfirmed for name in self.files_of_rows[row.name]],
+            unconfirmed=[name for row in unconfirmed for name in self.files_of_rows[row.name]],
         )
         for name in code_of_tests(layout.modules(self.modules.files), layout)[0]:
             if name in answers and name not in given:
@@ -281,5 +283,6 @@ def _require_sendable(expected: list[str], given: Mapping[str, str]) -> None:
         raise Unconvertible("Pupils must write at least one file.")
     if both := sorted(given.keys() & expected):
         raise Unconvertible(f"Pupils cannot write a file that is given: {listed(both)}.")
-    if alike := [name for name in expected if names[posixpath.basename(name)] > 1]:
+    alike = [name for name in expected if names[posixpath.basename(name)] > 1]
+    if alike:
         raise Unconvertible(f"Each file that pupils send needs a name of its own, other than __main__.py: {listed(alike)}.")
