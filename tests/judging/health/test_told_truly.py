@@ -12,6 +12,7 @@ from judging import queue
 from judging.health import receivers
 from judging.health.alerts import ALERTS, Alert
 from judging.health.current_alerts import SOURCES, UNCHECKED, declared_kinds
+from judging.health.runner_alerts import LATELY
 from judging.health.watch import watch
 from judging.models import Job
 from judging.queue import Report
@@ -146,6 +147,9 @@ def cron(hall, listeners, *, is_killed=False):
 def check_when_quiet(hall, listeners, operator):
     for listener in listeners:
         listener.receiver.status = 200
+    if 0 < len(hall.sound) < len(hall.runners) / 2:
+        # A pool that has only improved sends no recovery until its missing runners count as switched off.
+        hall.wait(seconds=LATELY.total_seconds())
     for _ in range(3):
         cron(hall, listeners)
 
