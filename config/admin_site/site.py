@@ -122,7 +122,7 @@ class OperatorsSite(UnfoldAdminSite):
     def autocomplete_view(self, request: HttpRequest) -> HttpResponse:
         """As Django has it, for words that PostgreSQL's text can hold."""
         if any("\x00" in word for word in request.GET.getlist("term")):
-            raise BadRequest("No name holds a NUL.")
+            raise BadRequest("A search term cannot contain a NUL character.")
         return super().autocomplete_view(request)
 
 

@@ -107,7 +107,7 @@ class RejudgeWorkForm(StrandingMixin, NoteForm):
         for runner in opinions.values_list("runner_id", flat=True).distinct():
             take_back_opinions(runner, within=timedelta(days=self.cleaned_data["days"]))
         if begun is None:
-            return f"{name} {state}. None of its verdicts from that time counts."
+            return f"{name} {state}. There is nothing to rejudge, because it has no verdict from that time that still counts."
         address = html.page_of(Rejudging.objects.get(id=begun))
         return Redirect(f"{name} {state}, and others judge its work again.", address)
 

@@ -42,4 +42,4 @@ class PracticeExtension(AdminExtension):
     def open_practice(self, request: HttpRequest, contest: Activity, form: NoteForm) -> str:
         switches = {"practice_for_all": True, "practice_after_end": True}
         ContestOptions.objects.update_or_create(activity=contest, defaults=switches)
-        return "Any account can practise. Settings has the switch."
+        return "Any account can practise. You can turn this off under Settings."

@@ -12,7 +12,7 @@ from judging.text import many
 
 
 def _still_no_worker(_subject: str, _survey: Survey) -> str:
-    return "" if status.live_workers() else "No worker runs, but no task waits."
+    return "" if status.live_workers() else "There is still no worker running, but no task is waiting for one."
 
 
 WORKER = Kind("worker", Mend.SERVER, "the-server-is-in-trouble", _still_no_worker, hidden_by_maintenance=True, has_own_check=True)
@@ -20,7 +20,7 @@ TASKS = Kind("tasks", Mend.SERVER, "the-server-is-in-trouble", has_own_check=Tru
 NO_WORKER = Alert(
     WORKER,
     "No worker is running: imports, statements, large exports and mail wait.",
-    f"It has ended or hangs, so restart the site. If that does not help, run “{settings.COMMAND} work” to see the cause.",
+    f"It has stopped or is hanging. Restart the site. If that does not help, run “{settings.COMMAND} work” to see the cause.",
 )
 
 

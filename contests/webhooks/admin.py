@@ -57,7 +57,7 @@ class AddWebhookForm(NoteForm):
     )
     scores = forms.BooleanField(
         label="Tell points too",
-        help_text="Each team's points for each problem: first those so far, then every change.",
+        help_text="Sends each team's points for each problem: first the current points, and then every change.",
         required=False,
         widget=UnfoldBooleanSwitchWidget,
     )

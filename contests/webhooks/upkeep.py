@@ -58,11 +58,11 @@ def alerts_of_webhooks(survey: Survey) -> Iterator[Alert]:
         is_unsent = survey.now - webhook.followed_at > PATIENCE
         if webhook.paused_because:
             words = f"The webhook {webhook} is paused. {webhook.get_paused_because_display()}"
-            remedy = "If this site should tell that receiver, choose Resume. Otherwise delete it."
+            remedy = "If this site should send messages to that receiver, choose Resume. Otherwise delete the webhook."
             yield _alert(webhook, PAUSED, words, remedy)
         elif is_unsent and survey.installation.level != Maintenance.CLOSED:
             words = f"No server sends the messages of the webhook {webhook}."
-            remedy = "Run a server whose ASSIZE_TICKER_SECONDS is not 0. If one runs, its log says why."
+            remedy = "Run a server whose ASSIZE_TICKER_SECONDS is not 0. If one is already running, look for the cause in its log."
             yield _alert(webhook, UNSENT, words, remedy, since=webhook.followed_at)
         elif failure and survey.now - failure.since > PATIENCE:
             yield _alert_of_failure(webhook, failure)

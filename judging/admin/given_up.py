@@ -40,7 +40,7 @@ class JudgeGivenUpForm(NoteForm):
         return f" on {self.runner.name}" if self.runner else ""
 
     def get_refusal(self) -> str:
-        return "" if self.jobs.exists() else f"No job of the last 24 hours is still given up{self.scope}."
+        return "" if self.jobs.exists() else f"No job that was given up{self.scope} in the last 24 hours still needs judging."
 
     def get_summary(self) -> Iterable[object]:
         problems = list(self.jobs.values_list("lane__problem__slug", flat=True))
@@ -66,7 +66,7 @@ class GivenUpActionMixin(BaseAdmin):
     @dialog_action(
         description="Judge given-up jobs again",
         permissions=[REJUDGE],
-        help_text="Each submission whose last job was given up within 24 hours gets a new one. Its verdict counts at once.",
+        help_text="Each submission whose last job was given up in the past 24 hours gets a new job. The new verdict counts at once.",
         form_submit_text="Judge them again",
         form_class=JudgeGivenUpForm,
         site_wide=True,

@@ -52,7 +52,7 @@ class EndLeaseMixin(ActionForm):
 
     def get_summary(self) -> Iterable[object]:
         if isinstance(self.obj, Job) and self.obj.state == JobState.RUNNING:
-            yield f"{self.obj.runner} is judging it now; its lease token is retired, and whatever it still reports is refused."
+            yield f"{self.obj.runner} is judging this job now. That runner loses its lease, and any later report about the job is refused."
 
 
 class CancelJobForm(EndLeaseMixin, ReasonForm):
@@ -170,7 +170,8 @@ class JobAdmin(PriorityActionsMixin, GivenUpActionMixin, SearchByIdMixin, ReadOn
     @dialog_action(
         description="Cancel",
         permissions=["judging.cancel_job"],
-        help_text="The job ends without a verdict, and only a rejudge judges the submission again. If the job is a rejudge that had "
+        help_text="The job ends without a verdict. To have the submission judged again, you must rejudge it. "
+        "But if this job is a rejudge that "
         "replaced a waiting attempt, the submission waits again as before.",
         form_submit_text="Cancel the job",
         form_class=CancelJobForm,
@@ -179,7 +180,8 @@ class JobAdmin(PriorityActionsMixin, GivenUpActionMixin, SearchByIdMixin, ReadOn
         is_available=is_open,
         bulk=DialogTexts(
             description="Cancel the selected jobs",
-            help_text="They end without a verdict, and only a rejudge judges a submission again. Where a rejudge had replaced a "
+            help_text="They end without a verdict. To have a submission judged again, you must rejudge it. "
+            "But if its job is a rejudge that replaced a "
             "waiting attempt, the submission waits again as before.",
             form_submit_text="Cancel these jobs",
         ),
@@ -191,7 +193,8 @@ class JobAdmin(PriorityActionsMixin, GivenUpActionMixin, SearchByIdMixin, ReadOn
     @dialog_action(
         description="Return to the queue",
         permissions=["judging.give_back_job"],
-        help_text="The lease ends, and the job waits for a runner again. The lease counts towards its limit, but this never fails the job.",
+        help_text="The lease ends, and the job waits for a runner again. The lease counts towards the job's limit of leases, "
+        "but returning a job never makes it fail.",
         form_submit_text="Return it",
         form_class=ReturnJobForm,
         icon="undo",

@@ -87,7 +87,7 @@ class LaneAdmin(SearchByIdMixin, ReadOnlyAdmin):
     @dialog_action(
         description="Pause",
         permissions=["judging.pause_lane"],
-        help_text="Runners get nothing more of this queue until it is resumed. They finish what they judge.",
+        help_text="Runners get no more jobs from this queue until it is resumed. They finish their current jobs.",
         form_submit_text="Pause the queue",
         icon="pause",
         variant=ActionVariant.WARNING,

@@ -106,7 +106,8 @@ class InstallationAdmin(ReadOnlyAdmin):
     @dialog_action(
         description="Close",
         permissions=[MAINTAIN],
-        help_text="Teams, public and runners are turned away at once, also runners that judge something. This site stays open.",
+        help_text="Teams, public and runners are turned away at once, even runners that are in the middle of a job. "
+        "These admin pages stay open.",
         form_submit_text="Close now",
         form_class=StopJudgingForm,
         icon="lock",
@@ -156,12 +157,13 @@ class InstallationAdmin(ReadOnlyAdmin):
         if missed := receivers.send_test():
             numbers = listed(str(address.number) for address in missed)
             raise AlertNotSent(f"The test did not reach address {numbers}. Try it with “apprise -vv -b test ADDRESS”.")
-        return "Every address has taken the test."
+        return "Every address accepted the test message."
 
     @dialog_action(
         description="Judge elsewhere",
         permissions=[MAINTAIN],
-        help_text="Problems that are judged elsewhere are judged: runners send the teams' programs to judges outside this installation.",
+        help_text="External judging is switched on: for problems that use it, "
+        "runners send the teams' programs to judges outside this installation.",
         form_submit_text="Switch it on",
         form_class=NoteForm,
         icon="public",

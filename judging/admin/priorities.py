@@ -26,7 +26,7 @@ MOST_MOVED = 1000
 """At one go: each is a transaction of its own, while the operator waits for the page."""
 PRIORITISE = "judging.cancel_job"
 SOONER_OR_LATER = (
-    "Runners get jobs of a higher priority first. Of one team's tries the older still goes first. What is over stays as it is."
+    "Runners get jobs of a higher priority first. Tries that must be judged in order keep their order. Finished jobs do not change."
 )
 
 
@@ -60,7 +60,7 @@ class PriorityOfManyForm(PriorityForm):
 
     def clean(self) -> dict[str, Any]:
         if not self.obj:
-            self.add_error(None, "There is nothing to change: nothing that is listed is waiting or held.")
+            self.add_error(None, "There is nothing to change: none of the listed jobs is waiting or being judged.")
         return super().clean() or {}
 
     def get_summary(self) -> Iterable[object]:
@@ -72,7 +72,7 @@ class PriorityOfManyForm(PriorityForm):
             if classes[value]:
                 yield f"{classes[value]} with the priority {name} now."
         if late := len(ids) - sum(classes.values()):
-            yield f"{late} skipped: over already."
+            yield f"{late} skipped: already finished."
 
 
 def move_all(jobs: Sequence[UUID], priority: Priority, *, by: str, reason: str) -> str:
@@ -84,7 +84,7 @@ def move_all(jobs: Sequence[UUID], priority: Priority, *, by: str, reason: str) 
             moved += 1
         except (JobStateWrong, NotFound):
             continue
-    late = f" {len(jobs) - moved} skipped: over already." if moved < len(jobs) else ""
+    late = f" {len(jobs) - moved} skipped: already finished." if moved < len(jobs) else ""
     jobs_have = "1 job has" if moved == 1 else f"{moved} jobs have"
     return f"{jobs_have} the priority {priority.name.lower()} now.{late}"
 
@@ -107,7 +107,8 @@ class PriorityActionsMixin(BaseAdmin):
     @dialog_action(
         description="Change priority",
         permissions=[PRIORITISE],
-        help_text="The job gets another priority; within its thread its age still decides.",
+        help_text="The job gets a new priority. "
+        "Jobs that must be judged in order, such as a team's tries in some contests, keep their order.",
         form_submit_text="Change it",
         form_class=PriorityForm,
         icon="low_priority",
@@ -143,6 +144,6 @@ class PriorityActionsMixin(BaseAdmin):
             words = move_all(ids, form.cleaned_data["priority"], by=actor(request), reason=form.cleaned_data["reason"])
             messages.success(request, words)
             return HttpResponseRedirect(changelist_url(self, request))
-        text = f"{SOONER_OR_LATER} These are the oldest {MOST_MOVED:,}; there are more, for another time." if more else SOONER_OR_LATER
+        text = f"{SOONER_OR_LATER} These are the oldest {MOST_MOVED:,}; the rest are not changed now." if more else SOONER_OR_LATER
         texts = DialogTexts("Change the priority of what is listed", text, "Change all of these")
         return render_listed_form(self, form, texts, counted=len(ids), moved=moved)

@@ -20,8 +20,8 @@ class Failure:
 
 
 WITH_THE_JOB = (
-    "with its configuration or its package, which you fix before it is rejudged, or with the submission's own settings, "
-    "such as its language. Then it must be sent again."
+    "if the problem's configuration or package is wrong, fix it and then rejudge. If the submission's own settings are wrong, "
+    "such as its language, the submission must be sent again."
 )
 
 
@@ -36,18 +36,19 @@ def diagnose(failures: Sequence[Failure]) -> str:
     if len(runners) == 1:
         return _alone(failures[0])
     if len(reasons) == 1:
-        return f"{len(runners)} runners gave the same reason, so that it lies with the submission or its problem: {WITH_THE_JOB}"
-    return f"{len(runners)} runners gave {len(reasons)} different reasons: read each below before it is rejudged."
+        return f"{len(runners)} runners gave the same reason, so the cause lies with the submission or its problem: {WITH_THE_JOB}"
+    return f"{len(runners)} runners gave {len(reasons)} different reasons: read each reason below before you rejudge the submission."
 
 
 def _alone(one: Failure) -> str:
     """Only one runner has tried it: what else it did at the time tells whose fault that is."""
     if one.judges_others:
-        return f"Only {one.name} has tried it, and judged others then. It probably lies with the submission or its problem: {WITH_THE_JOB}"
-    return f"Only {one.name} has tried it, and judged nothing else at the time: look at that runner, then rejudge. Another goes first."
+        evidence = f"Only {one.name} has tried it, but judged other jobs then."
+        return f"{evidence} The cause probably lies with the submission or its problem: {WITH_THE_JOB}"
+    return f"Only {one.name} has tried it, and judged nothing else then. Check that runner, then rejudge. Other runners get the job first."
 
 
 def _silent(failures: Sequence[Failure], runners: int) -> str:
     where = f"with {failures[0].name}" if runners == 1 else f"with {runners} runners"
-    why = "either it dies of this submission, or nothing renews the lease"
-    return f"Each time the runner fell silent, {where}: {why}. Look at its log, then rejudge."
+    why = "either this submission crashes the runner, or nothing renews the lease"
+    return f"The runner stopped answering on every try ({where}): {why}. Look at the runner's log, then rejudge."

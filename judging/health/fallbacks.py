@@ -87,7 +87,7 @@ def fallback_words(helps: Iterable[Help], does: str = "judges meanwhile") -> str
         if not reason:
             sentences.append(f"The fallback pool {pool} {does}.")
         elif "" in hindrances:
-            sentences.append(f"The fallback pool {pool} judges a part meanwhile. The rest waits: {reason}.")
+            sentences.append(f"The fallback pool {pool} judges some of the work meanwhile. The rest waits: {reason}.")
         else:
             sentences.append(f"The fallback pool {pool} cannot help: {reason}.")
     return " ".join(sentences)

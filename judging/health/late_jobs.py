@@ -62,7 +62,7 @@ def of_late_jobs(survey: Survey) -> Iterator[Alert]:
         yield Alert(
             LATE,
             f"{many(len(cancelled), 'submission')} cancelled for taking too long, on {names}.",
-            "Check the runner and the problem's longest run, then rejudge.",
+            "Check the runner and the problem's setting “longest run”, then rejudge.",
             subject="cancelled",
             filter="state__exact=cancelled",
             concerns=frozenset(job.lane_id for job in cancelled),
@@ -88,7 +88,7 @@ def holding_alerts(heaps: Sequence[Heap], now: datetime) -> Iterator[Alert]:
         yield Alert(
             HOLDING,
             f"{name} is busy with one long job, and submissions wait for it.",
-            "Start another runner. If this one is older than Assize 0.4.0, upgrade it so that it gives way.",
+            "Start another runner. If the busy one is older than Assize 0.4.0, upgrade it so that it pauses long jobs for submissions.",
             subject=job,
             since=claimed_at,
             row=str(job),

@@ -116,7 +116,7 @@ def _fleets() -> Iterator[GaugeMetricFamily]:
     members = {load.name: load.members for load in loads}
     starting = Counter(pool for load in loads if load.lacks_members and not load.is_late for pool in load.pools)
     yield _labelled("fleet_demand", "Jobs that the fleet can claim or holds; at least 1 around a contest's start.", "fleet", demand)
-    yield _labelled("fleet_members", "Members of the fleet that answer, and are neither unwell nor paused alone.", "fleet", members)
+    yield _labelled("fleet_members", "Fleet members that answer and are not unwell or individually paused.", "fleet", members)
     yield _labelled("pool_starting_fleets", "Fleets that have work, and still have time to start a member.", "pool", starting)
 
 
@@ -124,7 +124,7 @@ def _upkeep(now: datetime) -> Iterator[GaugeMetricFamily]:
     audits, installation = shown(), Installation.read()
     audited_at = audits.newest.at if audits.newest else None
     yield _gauge("audit_age_seconds", "Time since the last audit; +Inf without one.", _age(audited_at, now))
-    yield _gauge("audit_diverged", "1 from a divergence until an audit of at least that scope is equal.", audits.diverged is not None)
+    yield _gauge("audit_diverged", "1 from an audit's mismatch until an audit of at least that scope passes.", audits.diverged is not None)
     yield _gauge("audit_behind", "1 if there are verdicts that no audit has seen.", audits.behind)
     yield _gauge("reaper_age_seconds", "Time since the reaper's last run; +Inf without one.", _age(installation.last_sweep_at, now))
     yield _gauge("maintenance", "1 while judging is stopping or closed.", installation.level != Maintenance.OPEN)

@@ -95,13 +95,13 @@ def of_failures(survey: Survey) -> Iterator[Alert]:
     blamed = blamed_runners(leases) | blamed_problems(leases)
     for runner in Runner.objects.filter(id__in=blamed, state=RunnerState.APPROVED, paused_at=None):
         blame = blamed[runner.id]
-        headline = f"{runner.name} brought no verdict for {blame.failed} jobs, {blame.comparison}."
+        headline = f"{runner.name} failed to deliver a verdict for {blame.failed} jobs, {blame.comparison}."
         cause = f"The last reason it gave: {as_sentence(blame.reason)}"
         alert = Alert(FAILING, headline, "Look at it, or pause it.", runner.id, red=False, row=str(runner.id), cause=cause)
         yield with_given_up_jobs(alert, runner.id) if blame.is_broken else alert
     held_back = held_back_runners() if leases else {}
     for held in sorted(held_back.keys() - blamed.keys()):
-        headline = f"{held_back[held]} failed for three teams in a row, and leaves those problems to others for five minutes."
+        headline = f"{held_back[held]} failed on three teams' jobs in a row. It leaves those problems to other runners for five minutes."
         yield Alert(FAILING, headline, "To end that now, pause and resume it.", held, red=False, row=str(held))
     for problem in Problem.objects.filter(id__in=blamed):
         yield Alert(
@@ -129,7 +129,7 @@ def of_failures(survey: Survey) -> Iterator[Alert]:
             place, cause = "", f"That concerns {place}. {cause}"
         alert = Alert(
             GIVEN_UP,
-            f"{many(failed.jobs, 'job')} given up at {place or failed.problem}.",
+            f"{many(failed.jobs, 'job')} given up for problem {place or failed.problem}.",
             f"{remedy}, then choose Judge given-up jobs again.",
             subject=failed.problem,
             cause=cause,

@@ -158,7 +158,7 @@ def _lost_packages(now: datetime) -> Iterator[Alert]:
         name, reason = next(iter(reasons[version.id].items()))
         if version.image_id:
             headline = f"A runner cannot use the image of {version.problem.slug}."
-            remedy = "Check its Podman, and that it reaches the site's /v2/. It tries again each minute."
+            remedy = "Check Podman on that runner, and check that it can reach /v2/ on this site. The runner retries every minute."
         elif version.package:
             headline = f"The server does not deliver the package of {version.problem.slug}."
             blob = blob_name(version.package.sha256)
@@ -182,7 +182,7 @@ def _shared_keys(now: datetime) -> Iterator[Alert]:
     shared = _working().exclude(shared_with="").filter(process_heard_at__gt=now - settings.LIMITS.connected_within)
     for runner in shared:
         names = " and ".join(sorted([runner.process_name, runner.shared_with]))
-        remedy = "On the copy, delete the file “key” in the runner's state folder. Restart both runners, and approve the new key."
+        remedy = "On the cloned computer, delete the file “key” in its runner state folder. Restart both runners, and approve the new key."
         yield _about(runner, SHARED_KEY, f"Two computers use one key: {names}.", remedy)
 
 
@@ -198,7 +198,7 @@ def _silent(now: datetime) -> Iterator[Alert]:
 
 def _late_fleets(now: datetime) -> Iterator[Alert]:
     for fleet in Runner.objects.filter(IS_FLEET, member_due_at__lte=now).order_by("name"):
-        headline = f"The fleet {fleet.name} needs a runner, but no sound one has joined."
+        headline = f"The fleet {fleet.name} needs a runner, but no healthy runner has joined."
         remedy = "Check its autoscaler, and the log of a runner that tries to join."
         yield _about(fleet, FLEET, headline, remedy, since=fleet.member_due_at)
 

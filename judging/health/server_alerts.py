@@ -88,7 +88,7 @@ def _storage_alert(survey: Survey) -> Alert | None:
         return away_alert(known.cause)
     if trouble is None:
         return None
-    remedy = "Make room there, or repair it. Verdicts over the channel wait meanwhile. The site goes on by itself."
+    remedy = "Make room there, or repair it. Until then, verdicts from runners on the WebSocket channel wait. The site recovers by itself."
     return Alert(STORAGE, f"Teams cannot submit to the server {host}.", remedy, host, stops_contest=True, cause=trouble, host=host)
 
 

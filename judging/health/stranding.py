@@ -122,4 +122,4 @@ def _of_contests(lost: Covers, expected: Iterable[ExpectedWork]) -> Iterator[str
 
 def _of_waiting(lane: Lane) -> str:
     pools = ", ".join(sorted(lane.pools))
-    return f"No runner would be left for waiting {lane.problem_type} in {pools}."
+    return f"No runner would be left for the waiting jobs of the type {lane.problem_type} in {pools}."

@@ -63,7 +63,7 @@ def of_judges(_survey: Survey) -> Iterator[Alert]:
         having = [f"{name} has {digest:.8}" for digest, name in holders.items()]
         yield Alert(
             UNEQUAL_JUDGES,
-            f"The runners of {problem_type} differ in their judge's code.",
+            f"The runners for {problem_type} have different versions of the judge's code.",
             "Give them the same files, then rejudge.",
             subject=problem_type,
             # Another pool can try new code on purpose.

@@ -233,7 +233,7 @@ def sentence(obstacle: Obstacle, wait: Wait) -> str:
     if wait.needs_room:
         words += " Smaller runners have too little memory for it."
     if able.pending and obstacle in LACK_OF_RUNNERS:
-        words += f" {many(able.pending, 'runner')} waiting for approval would match."
+        words += f" {many(able.pending, 'runner')} waiting for approval could judge it."
     return words
 
 
@@ -293,7 +293,7 @@ LACK_OF_RUNNERS = ABOUT_RUNNERS | {Obstacle.ALL_BUSY}
 _WORDS = {
     Obstacle.CLOSED: "The installation is closed for maintenance: no runner gets a job until it is reopened.",
     Obstacle.DRAINING: "The installation is draining: no runner gets another job until it is reopened.",
-    Obstacle.PAUSED: "Its queue is paused: no runner gets anything of it until it is resumed.",
+    Obstacle.PAUSED: "Its queue is paused: runners get no jobs from that queue until it is resumed.",
     Obstacle.EXTERNAL_OFF: "External judging is switched off for the whole installation.",
     Obstacle.SIBLING_RUNNING: "An earlier try of the same submission or team is being judged; this one follows when that ends.",
     Obstacle.BEHIND_SIBLING: "An earlier try of the same submission or team goes first.",
@@ -302,7 +302,7 @@ _WORDS = {
     Obstacle.NO_POOL: "No approved runner for {kind} serves the pool {pools}.",
     Obstacle.NO_TESTS: NO_TESTS_YET,
     Obstacle.NO_LIMIT: "The problem has no time limit. Set one in the contest's list of problems, and judging begins.",
-    Obstacle.ALL_PAUSED: "{paused} paused, and no other runner that may judge it answers.",
+    Obstacle.ALL_PAUSED: "{paused} paused, and no other runner that could judge it is responding.",
     Obstacle.ALL_BUSY: "Its {connected} busy.",
     Obstacle.STARTING: "It waits until a fleet has started a runner.",
     Obstacle.IN_LINE: "It is in line: {idle} may take it at any moment.",

@@ -38,7 +38,7 @@ REMEDIES = {
     Obstacle.NONE_CONNECTED: "Start a runner, or check its computer and network.",
     Obstacle.UNWELL: "Repair its computer, or start another runner. Judging then goes on by itself.",
     Obstacle.ALL_PAUSED: "Resume a runner.",
-    Obstacle.NO_POOL: "Retag a runner into that pool, or the contest out of it.",
+    Obstacle.NO_POOL: "Use Retag to add a runner to that pool, or to move the contest to another pool.",
     Obstacle.NO_TYPE: "Start a runner, and approve it.",
     Obstacle.NO_FLAG: "Start a runner for this work, and approve it.",
     Obstacle.EXTERNAL_OFF: "Switch it on.",

@@ -51,7 +51,7 @@ class FallbackForm(RunnersLockMixin, ConfirmWarningsMixin, NoteForm):
         known = pool_choices(filter(None, [self.obj.fallback_name]))
         field.choices = [("", "None"), *(choice for choice in known if choice[0] not in unfit)]
         if cut := only_the_first(len(known), MOST_POOLS, Pool.objects.all(), "pools"):
-            field.help_text = f"{READS_THE_TESTS} {cut} The API can name any other."
+            field.help_text = f"{READS_THE_TESTS} {cut} To choose another pool, use the API."
         # Each choice fetches the dialog again, for its line about that pool.
         field.widget.attrs |= {"hx-get": self.request.path, "hx-swap": "outerHTML", "hx-disabled-elt": "unset"}
         field.widget.attrs |= dict.fromkeys(["hx-select", "hx-target"], "#dialog .az-outlook")
@@ -63,7 +63,7 @@ class FallbackForm(RunnersLockMixin, ConfirmWarningsMixin, NoteForm):
         if chosen and field.valid_value(chosen):
             outlook = outlook_of(self.obj.name, chosen)
         yield "The fallback's own work goes first. When one of its runners fails, that is not counted against the job."
-        yield "It takes no run, and a rejudging only if that is urgent or a team's later submission waits for it."
+        yield "It does not take teams' test runs. It takes a rejudge only if that is urgent, or holds up a team's later submission."
         yield html.part("runners/fallback_outlook", outlook=outlook)
 
     def get_consequences(self) -> list[str]:

@@ -98,7 +98,7 @@ class ApproveRunnerForm(ConfirmSummaryMixin, ConfirmPasswordMixin, RunnerNameMix
             if earlier := [old for old in self.namesakes if old.name == runner.name]:
                 keys = listed(f"{old} in {', '.join(sorted(old.pools))}" for old in earlier)
                 verb = "is" if len(earlier) == 1 else "are"
-                yield f"It may have been reinstalled: {keys} {verb} approved and not connected. But anybody can choose a name."
+                yield f"It may have been reinstalled: {keys} {verb} approved and not connected. But anybody can register with that name."
         if unsafe := [runner.name for runner in self.objects if runner.lacks_sandbox]:
             yield format_html('<strong class="az-bad">{}</strong>', sandbox_warning(unsafe))
         if waiting := waits.heaps():
@@ -187,7 +187,7 @@ class ChannelKeyForm(RunnerNameMixin, NoteForm):
 
     def get_summary(self) -> Iterable[object]:
         if ChannelKey.objects.filter(runner=self.obj).exists():
-            yield "The key it has now no longer works: its connection is closed, and what it judges there goes back to the queue."
+            yield "The runner's current key stops working. Its connection is closed, and its jobs on that connection return to the queue."
 
 
 class AddChannelRunnerForm(RunnersLockMixin, PoolChoiceMixin, NoteForm):

@@ -82,7 +82,7 @@ class PoolAdmin(BaseAdmin):
         (None, {"fields": ["name", "description"]}),
         (
             "Hardware for a run on the channel",
-            {"fields": HARDWARE, "description": "Clients that run container images give each run this much."},
+            {"fields": HARDWARE, "description": "Clients that run container images give these resources to each run."},
         ),
     ]
     when_empty = "A pool is made when a runner, a part or a contest first names it."

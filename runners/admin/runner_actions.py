@@ -24,7 +24,8 @@ class ChannelActionsMixin(BaseAdmin):
     @dialog_action(
         description="Channel key",
         permissions=["runners.key_runner"],
-        help_text="A key for the channel, one WebSocket instead of polling. It is shown once; put it into the runner's settings.",
+        help_text="This key lets the runner use the channel, which is a WebSocket connection that replaces polling. "
+        "The key is shown only once. Put it into the runner's settings.",
         form_submit_text="Make a key",
         form_class=ChannelKeyForm,
         icon="vpn_key",
@@ -43,7 +44,8 @@ class ChannelActionsMixin(BaseAdmin):
     @dialog_action(
         description="Add a runner for the channel",
         permissions=["runners.key_runner"],
-        help_text="For clients that know only the channel and never register. It may judge at once; its key is shown this once.",
+        help_text="Use this for a client that supports only the WebSocket channel and never registers. The new runner can judge at once. "
+        "Its key is shown only once.",
         form_submit_text="Add it and make its key",
         form_class=AddChannelRunnerForm,
     )

@@ -226,7 +226,8 @@ class RunnerAdmin(FleetActionsMixin, ChannelActionsMixin, ReadOnlyAdmin):
     @dialog_action(
         description="Forget",
         permissions=["runners.delete_runner"],
-        help_text="The revoked key's row is removed. What it judged keeps its id; if the key comes again it waits for approval.",
+        help_text="The revoked runner is removed from the list. The jobs that it judged keep the runner's ID. "
+        "If the same key registers again, it waits for approval.",
         form_submit_text="Forget it",
         form_class=forms.ForgetRunnerForm,
         icon="delete",
@@ -235,7 +236,8 @@ class RunnerAdmin(FleetActionsMixin, ChannelActionsMixin, ReadOnlyAdmin):
         redirect_to="changelist",
         bulk=DialogTexts(
             description="Forget the selected revoked runners",
-            help_text="Their rows are removed. What they judged keeps their ids; a key that comes again waits for approval.",
+            help_text="These runners are removed from the list. The jobs that they judged keep the runners' IDs. "
+            "If one of their keys registers again, it waits for approval.",
             form_submit_text="Forget them",
         ),
         bulk_message="Forgot {}.",

@@ -13,7 +13,7 @@ from config.shared.admin.forms import ActionForm
 from config.shared.admin.merging import FORM_TOKEN
 from config.shared.confirmation import digest_of, is_confirmed
 
-CHANGED = "This changed since you saw it. It is shown as it is now: look again."
+CHANGED = "Something has changed since you last saw this. Check the current details shown here."
 PASSWORD_LASTS = timedelta(minutes=10)
 PASSWORD_GIVEN_AT = "sworn_at"
 

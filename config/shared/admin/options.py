@@ -145,13 +145,13 @@ class BaseAdmin(ModelAdmin):
     def _must_name_rows(self, request: HttpRequest) -> None:
         """Raise BadRequest for selections that no list of ours offers: a value that is not a key, or all pages at once."""
         if request.POST.get("select_across", "0") not in {"", "0"}:
-            raise BadRequest("Acts on many rows are for those that were ticked.")
+            raise BadRequest("A bulk action applies only to ticked rows, not to all pages at once.")
         try:
             for tick in request.POST.getlist(ACTION_CHECKBOX_NAME):
                 if "\x00" in tick or self.opts.pk.to_python(tick) is None:
-                    raise BadRequest("This is no row's key.")
+                    raise BadRequest("The selection contains an invalid row ID.")
         except ValidationError as error:
-            raise BadRequest("This is no row's key.") from error
+            raise BadRequest("The selection contains an invalid row ID.") from error
 
     def get_ordering(self, request: HttpRequest) -> Any:
         """The page's, else its model's, else the newest first: an autocomplete whose rows have no order shows some of them twice."""

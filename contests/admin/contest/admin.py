@@ -187,7 +187,8 @@ class ActivityAdmin(PoolFieldsMixin, BaseAdmin):
     @dialog_action(
         description="Change priority",
         permissions=["contests.retag_activity"],
-        help_text="Runners take all waiting jobs of a higher priority first. The $contest's waiting jobs follow at once.",
+        help_text="Runners take all waiting jobs of a higher priority first. The new priority applies at once to the $contest's waiting "
+        "jobs.",
         form_submit_text="Change it",
         form_class=ContestPriorityForm,
         site_wide=True,
@@ -217,7 +218,7 @@ class ActivityAdmin(PoolFieldsMixin, BaseAdmin):
     @dialog_action(
         description="Give runners back",
         permissions=["contests.reserve_room"],
-        help_text="The runners and the $contest get back the pools they had. Waiting jobs follow at once.",
+        help_text="The runners and the $contest get back the pools they had. Waiting jobs move to those pools at once.",
         form_submit_text="Give them back",
         form_class=GiveRunnersBackForm,
         site_wide=True,
@@ -286,7 +287,7 @@ class ActivityAdmin(PoolFieldsMixin, BaseAdmin):
     @dialog_action(
         description="End now",
         permissions=["contests.change_activity"],
-        help_text="What $teams send from now on does not count. Extra time runs from now.",
+        help_text="What $teams send from now on does not count. Any extra time that was already given runs from now.",
         form_submit_text="End now",
         form_class=EndNowForm,
         variant=ActionVariant.DANGER,
@@ -299,7 +300,8 @@ class ActivityAdmin(PoolFieldsMixin, BaseAdmin):
     @dialog_action(
         description="Add an interruption",
         permissions=["contests.change_activity"],
-        help_text="For a power cut, say. The $contest's clock stands still in between: what is sent then counts as sent when it stopped.",
+        help_text="For a power cut, say. The $contest's clock stops between these two times. "
+        "A submission made during the interruption counts as made when the clock stopped.",
         form_submit_text="Take this time out",
         form_class=AddInterruptionForm,
         is_available=lambda row: has_started(row, at=database_now()),
@@ -312,7 +314,7 @@ class ActivityAdmin(PoolFieldsMixin, BaseAdmin):
     @dialog_action(
         description="Change when the clock goes on",
         permissions=["contests.change_activity"],
-        help_text="The power is back earlier than you thought, or later.",
+        help_text="Use this if the interruption ends earlier or later than you expected.",
         form_class=EndInterruptionForm,
         is_available=lambda row: row.interruption_at(database_now()) is not None,
     )
@@ -335,7 +337,7 @@ class ActivityAdmin(PoolFieldsMixin, BaseAdmin):
     @dialog_action(
         description="Count late submissions",
         permissions=[COUNT_PERMISSION],
-        help_text="A deadline was extended after $teams had sent these. Each counts at the time it was sent, even beyond a limit of tries.",
+        help_text="A deadline was extended after $teams had sent these. Each counts at the time it was sent, even if no tries were left.",
         form_submit_text="Count them",
         form_class=CountLateForm,
         is_available=store.has_late_submissions,
@@ -383,8 +385,8 @@ class ActivityAdmin(PoolFieldsMixin, BaseAdmin):
     @dialog_action(
         description="Make it public",
         permissions=["contests.change_activity"],
-        help_text="Without logging in, everybody can read its problems, and its scoreboard with "
-        "all names unless that is hidden. Settings can take this back.",
+        help_text="Anyone can read its problems without logging in. Unless the scoreboard is hidden, they also see it with "
+        "all names. You can undo this under Settings.",
         form_submit_text="Make it public",
         form_class=NoteForm,
     )
@@ -396,7 +398,8 @@ class ActivityAdmin(PoolFieldsMixin, BaseAdmin):
     @dialog_action(
         description="Delete the $contest",
         permissions=["contests.add_activity"],
-        help_text="For a $contest that was made by mistake: it goes with its $teams' places and its list of problems. The accounts and the "
+        help_text="Use this for a $contest that was made by mistake. "
+        "It is deleted together with its lists of $teams and problems. The accounts and the "
         "problem library stay. A $contest with submissions cannot be deleted.",
         form_submit_text="Delete it",
         form_class=DeleteContestForm,
@@ -410,7 +413,7 @@ class ActivityAdmin(PoolFieldsMixin, BaseAdmin):
     @dialog_action(
         description="Delete all submissions",
         permissions=["judging.delete_submission"],
-        help_text="Everything that was sent is deleted for ever, also what arrives at this moment. $Teams and problems stay. "
+        help_text="All submissions are deleted for ever, including any that are arriving right now. $Teams and problems stay. "
         "This cannot be undone.",
         form_submit_text="Delete them all",
         form_class=EraseForm,

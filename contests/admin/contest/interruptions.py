@@ -32,7 +32,7 @@ class MovingEndForm(TimeChangeForm, ReasonForm):
         super().__init__(*args, **kwargs)
         if self.is_over:
             self.fields[self.switch_name].initial = False
-            self.fields[self.switch_name].help_text = "The end has passed. With this switch, the time goes on until the new end."
+            self.fields[self.switch_name].help_text = "The end has passed. If you turn this on, the clock runs again until the new end."
 
     def reopening(self) -> dict[str, Any]:
         """Return what the change must know to move an end that has passed. A program reopens nothing."""

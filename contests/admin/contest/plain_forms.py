@@ -46,9 +46,9 @@ class ActivityForm(PlannedForm):
     class Meta:
         help_texts = {
             "slug": "The word in the contest's addresses, and its name in the API.",
-            "pools": "Runners of these pools judge it. Empty: those of the pool default.",
+            "pools": "Runners of these pools judge it. If you leave this empty, the pool “default” is used.",
             "priority": "What has a higher priority is judged first. Once the contest has problems, use Change priority.",
-            "grain": "It stays once the contest has problems.",
+            "grain": "This cannot be changed once the contest has problems.",
         }
 
     def clean(self) -> dict[str, Any]:
@@ -59,7 +59,7 @@ class ActivityForm(PlannedForm):
         start, end = (said[name] if name in self.changed_data else getattr(self.instance, name) for name in TIMES)
         plan = self.plan_for(self.instance, SetTimes(start, end))
         if plan.stop_counting:
-            raise forms.ValidationError([*consequences_of(plan), "Nothing was saved. If you want that, use Change times."])
+            raise forms.ValidationError([*consequences_of(plan), "Nothing was saved. To make this change anyway, use Change times."])
         attempt, is_confirmed = current_attempt(), plan.is_confirmed_by(Consent(said["seen"]))
         if refusal_of(self.request) or not (is_confirmed or attempt.can_ask):
             note_question(self.request)

@@ -46,7 +46,7 @@ class PartForm(TimeChangeForm):
         min_value=1,
         max_value=MOST_DAYS,
         widget=UnfoldAdminIntegerFieldWidget,
-        help_text="Submissions still count for so many days after the deadline, even after the $contest's end. Empty: none.",
+        help_text="Submissions still count for this many days after the deadline, even after the $contest's end. Empty: none.",
     )
     late_percent = forms.IntegerField(
         label="Percent off for each day",
@@ -118,7 +118,7 @@ class PartForm(TimeChangeForm):
             initial="Day 1",
             max_length=200,
             widget=UnfoldAdminTextInputWidget,
-            help_text=worded("It keeps the present problems. From now on $teams and exports show both names.", self.contest),
+            help_text=worded("It keeps the existing problems. From now on, both names appear in exports and for $teams.", self.contest),
         )
         if self.contest.rounds.filter(closes_at=None).exists():
             self.fields["first_closes_at"] = MomentField(
@@ -223,7 +223,7 @@ class RoundAdmin(PoolFieldsMixin, BaseAdmin):
     @dialog_action(
         description="Retag",
         permissions=["contests.retag_round"],
-        help_text="Runners of these pools judge this $part, from now on. With none it follows its $contest.",
+        help_text="Runners of these pools judge this $part, from now on. If you choose no pool, the $part uses the pools of its $contest.",
         form_submit_text="Retag this $part",
         form_class=RetagContestForm,
         icon="sell",

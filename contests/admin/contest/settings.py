@@ -62,7 +62,7 @@ class SettingsForm(MergingForm, forms.ModelForm, OptionsForm):
         label="Time zone",
         choices=lambda: [(name, name) for name in sorted(available_timezones())],
         widget=UnfoldAdminSelectWidget,
-        help_text="In which $teams see the $contest's times. You see them in your own.",
+        help_text="$Teams see the $contest's times in this time zone. You see them in your own time zone.",
     )
     scoring = forms.ChoiceField(label="Places are decided by", choices=PLACES, widget=UnfoldAdminSelectWidget)
     reason = forms.CharField(
@@ -94,7 +94,8 @@ class SettingsForm(MergingForm, forms.ModelForm, OptionsForm):
             "submissions_per_minute": "Submissions of a $team in a minute, at most",
         }
         help_texts = {
-            "public": "Without logging in: its problems from the start on, and its scoreboard with all names, unless you hide that.",
+            "public": "Without logging in, anyone can read its problems once it starts. "
+            "They also see the scoreboard with all names, unless you hide the scoreboard.",
             "scoreboard_hidden": "",
             "enrolment_open": "Everybody with an account may take part. Otherwise only the $teams that you add.",
             "penalty_minutes": "Only if the $team solves the problem in the end.",

@@ -79,7 +79,7 @@ class ChangeTimesForm(TimeChangeForm, ContestTimesForm, ReasonForm):
         min_value=0,
         max_value=MOST_MINUTES,
         widget=UnfoldAdminIntegerFieldWidget,
-        help_text="At the awards, say. Empty: when you press Reveal the scoreboard.",
+        help_text="For example, at the award ceremony. If this is empty, they appear when you press Reveal the scoreboard.",
     )
     accepted_loss = forms.IntegerField(required=False, widget=forms.HiddenInput)
     """The number of submissions that will stop counting, once the dialog has said it."""
@@ -191,7 +191,7 @@ class AddMinutesForm(TimeChangeForm, ReasonForm):
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         if WindowLength.objects.filter(activity=self.contest).exists():
-            self.fields["windows_too"] = switch("Give running windows the minutes too", "As extra time, which also outlasts End now.")
+            self.fields["windows_too"] = switch("Give running windows the minutes too", "This is extra time: End now does not cancel it.")
 
     def facts(self) -> Iterator[object]:
         yield format_html("At present it ends at {}.", html.minute(self.contest.closes_at))
@@ -237,7 +237,7 @@ class StartNowForm(FixedChangeForm):
         if self.change.dates_stay:
             yield "All deadlines stay as they are."
         else:
-            yield worded("The $contest keeps its length, and its $parts keep their places in it.", self.contest)
+            yield worded("The $contest keeps its length, and its $parts move by as much as the start.", self.contest)
 
 
 class EndNowForm(FixedChangeForm, ReasonForm):

@@ -46,7 +46,7 @@ class AssignmentForm(MergingModelForm):
 
     config = JsonField(
         label="Configuration",
-        help_text="A JSON object laid over the package's own configuration, or nothing. It becomes public with the results.",
+        help_text="Optional. A JSON object that overrides settings in the package's own configuration. It becomes public with the results.",
         rows=12,
         validators=[validate_bounds, refuse_factors, validate_own_members],
     )
@@ -140,7 +140,7 @@ class AssignmentAdmin(JuryPageMixin, BaseAdmin):
     @dialog_action(
         description="Limits, letter and points",
         permissions=["contests.change_assignment"],
-        help_text="$Teams see it at once. Another time limit holds for what is judged from now on.",
+        help_text="$Teams see the changes at once. A new time limit applies to submissions that are judged from now on.",
         form_class=AdjustProblemForm,
     )
     def adjust(self, request: HttpRequest, assignment: Assignment, form: AdjustProblemForm) -> str:
@@ -174,7 +174,7 @@ class AssignmentAdmin(JuryPageMixin, BaseAdmin):
     @dialog_action(
         description="Try a solution",
         permissions=["judging.verify_problemversion", "judging.view_submission"],
-        help_text="The judge gets these files as from a $team. They count for nobody.",
+        help_text="These files are judged as if a $team had submitted them. The result does not count for anyone.",
         form_submit_text="Send",
         form_class=TrySolutionForm,
         is_available=can_try_solution,
@@ -201,7 +201,8 @@ class AssignmentAdmin(JuryPageMixin, BaseAdmin):
     @dialog_action(
         description="Show output",
         permissions=["contests.change_assignment"],
-        help_text="$Teams read what their programs print, also in earlier submissions. That can be the problem's included files.",
+        help_text="$Teams can read what their programs print, even in earlier submissions. "
+        "A program could print the problem's included files and so reveal them.",
         form_submit_text="Show it",
         is_available=lambda row: hidden_output.is_marked(row.id),
     )

@@ -60,7 +60,7 @@ class FitPointsForm(ConfirmSummaryMixin, ReasonForm):
         return digest_of(sorted(map(str, self.found.numbers)) if self.found else [])
 
     def get_refusal(self) -> str:
-        return "" if self.found else f"The points of {self.obj.slug} leave nothing to decide."
+        return "" if self.found else f"There is nothing to decide about the points of problem {self.obj.slug}."
 
     def get_summary(self) -> Iterable[object]:
         return [self.found.sentence] if self.found else []
@@ -73,7 +73,7 @@ class FitPointsForm(ConfirmSummaryMixin, ReasonForm):
         if answer in (SET, SCALE) and points is None and "points" not in self.errors:
             self.add_error("points", "Say how many points a full solution gives.")
         if answer == LEAVE and points is not None and format_points(points) != format_points(self.obj.points):
-            self.add_error("points", "To use other points, choose to set them or to scale.")
+            self.add_error("points", "To use a different number of points, choose the option that sets or scales the points.")
         return cleaned_data
 
     def save(self) -> str:
@@ -89,4 +89,4 @@ class FitPointsForm(ConfirmSummaryMixin, ReasonForm):
         set_scaling(problem, is_scaled=answer == SCALE)
         if answer == SCALE:
             return f"The scores of {problem.slug} are scaled to {format_points(points)}."
-        return f"Accepted gives {format_points(points)} at {problem.slug}."
+        return f"An accepted solution to problem {problem.slug} now scores {format_points(points)}."

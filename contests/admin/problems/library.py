@@ -64,7 +64,8 @@ class NewVersionForm(ConfirmWarningsMixin, ReasonForm):
         label="Judge image",
         required=False,
         widget=UnfoldAdminFileFieldWidget({"hx-preserve": True}),
-        help_text="The container image that judges the problem, as podman save or docker save writes it. Without a file, the image stays.",
+        help_text="The container image that judges the problem, as podman save or docker save writes it. If you choose no file, "
+        "the current image is kept.",
     )
     other_architecture = forms.BooleanField(
         label="Allow another architecture",
@@ -166,10 +167,12 @@ class ProblemForm(MergingModelForm):
             "problem_type": "The format of its packages. The reference program judges standard-io@1, icpc@1 and output-only@1. "
             "A problem of the type image@1 is judged by a container image of its own.",
             "external": "Judged outside this installation, by runners that forward it.",
-            "max_deliveries": "How many leases of a job may end without a verdict before it is given up.",
-            "timeout_seconds": "How long judging a submission may take, all tests together. The package has the limits of a test.",
+            "max_deliveries": "How many times runners may take a job without delivering a verdict before the job is given up.",
+            "timeout_seconds": "The maximum time for judging one submission, with all its tests. "
+            "The limits for a single test are set in the package.",
             "adapter": "How the output of a run becomes a verdict.",
-            "file_paths": "Files in which a run on the channel may leave its verdict, such as /tmp/verdict.json. Separated by commas.",
+            "file_paths": "For runners on the WebSocket channel: the files to which a run may write its verdict, "
+            "such as /tmp/verdict.json. Separate them with commas.",
         }
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
@@ -223,7 +226,7 @@ class ProblemAdmin(BaseAdmin):
     @dialog_action(
         description="New version",
         permissions=["judging.add_problemversion"],
-        help_text="What is sent from now on is judged by it, unless a $contest uses another version. Versions never change.",
+        help_text="New submissions are judged with the new version, unless a $contest uses another version. Versions never change.",
         form_submit_text="Publish it",
         form_class=NewVersionForm,
         icon="upload",
@@ -267,7 +270,7 @@ class ProblemAdmin(BaseAdmin):
     @dialog_action(
         description="Delete",
         permissions=["judging.add_problem"],
-        help_text="For a problem that was made by mistake: it goes with its versions. "
+        help_text="Use this for a problem that was made by mistake. It is deleted together with its versions. "
         "A problem that a $contest has used cannot be deleted.",
         form_submit_text="Delete it",
         icon="delete",
@@ -323,8 +326,9 @@ class ProblemVersionAdmin(OwnHistoryMixin, ReadOnlyAdmin):
     @dialog_action(
         description="Try the $jury's solutions",
         permissions=["judging.verify_problemversion"],
-        help_text="The package's own submissions are judged after everything that $teams wait for, and compared with the verdicts that the "
-        "package expects. They count nowhere.",
+        help_text="The package's own submissions are judged after all jobs that $teams are waiting for. "
+        "Their verdicts are compared with those that the "
+        "package expects. They do not affect any score.",
         form_submit_text="Try them",
         form_class=VerifyVersionForm,
         icon="fact_check",

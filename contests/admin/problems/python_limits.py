@@ -120,7 +120,7 @@ class LeavePythonForm(ConfirmSummaryMixin, NoteForm):
         return digest_of([row.task.id for row in self.rows])
 
     def get_summary(self) -> Iterator[object]:
-        yield _in_words(self.obj, self.rows) if self.rows else "No problem is concerned now."
+        yield _in_words(self.obj, self.rows) if self.rows else "This no longer affects any problem."
 
     def save(self) -> None:
         for row in self.rows:

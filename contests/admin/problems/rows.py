@@ -161,7 +161,7 @@ class Row:
         has_rejected = self.checker_trial is not None and self.checker_trial.state == PromiseState.KEPT
         if self.statement.accepts_by_default and not has_rejected and not self._has_given(Verdict.WRONG_ANSWER):
             return (
-                "Its checker has rejected nothing yet. One that only prints a score, as for CMS, accepts everything. "
+                "Its checker has rejected nothing yet. A checker that only prints a score, as CMS checkers do, accepts every output. "
                 "Put a wrong solution into the package and try it."
             )
         return ""

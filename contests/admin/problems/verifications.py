@@ -53,7 +53,7 @@ ROW_TONES = {
 class VerifyVersionForm(PoolChoiceMixin):
     """Ask for the pools and the configuration. The defaults are those of the problem's last use."""
 
-    config = JsonField(label="Configuration", help_text="A JSON object laid over the package's own, as a $contest's is.")
+    config = JsonField(label="Configuration", help_text="JSON that overrides the package's configuration, as a $contest's JSON does.")
     reason = forms.CharField(
         max_length=REASON_LENGTH, widget=UnfoldAdminTextareaWidget({"rows": 2}), help_text="Kept with your name and the time."
     )
@@ -61,7 +61,7 @@ class VerifyVersionForm(PoolChoiceMixin):
         label="Run every test",
         required=False,
         widget=UnfoldBooleanSwitchWidget,
-        help_text="Also those after the one that decides. Slow programs take long.",
+        help_text="Continue even after a test has decided the verdict. With slow programs, this takes a long time.",
     )
     field_order = ("pools", "more", "config", "all_tests", "reason")
 
@@ -117,7 +117,7 @@ def in_words(found: Preview) -> str:
     count, languages = sum(found.languages.values()), len(found.languages)
     kinds = ", ".join(f"{number} {language}" for language, number in found.languages.items())
     told = f"{many(count, 'submission')} in {many(languages, 'language')}{': ' if kinds else ''}{kinds}."
-    return f"{told} {found.unknown} more in no language that is known here: not judged." if found.unknown else told
+    return f"{told} {found.unknown} more will not be judged: the language is unknown." if found.unknown else told
 
 
 class OwnHistoryMixin(BaseAdmin):
@@ -179,7 +179,7 @@ class VerificationAdmin(OwnHistoryMixin, SearchByIdMixin, ReadOnlyAdmin):
     @dialog_action(
         description="Cancel",
         permissions=["judging.verify_problemversion"],
-        help_text="Nothing more is sent in, and what waits or is being judged is ended.",
+        help_text="No more solutions are submitted. Those that are waiting or being judged are cancelled.",
         form_submit_text="Stop trying them",
         icon="block",
         variant=ActionVariant.DANGER,

@@ -105,7 +105,7 @@ class ContestJobExtension(AdminExtension):
     @dialog_action(
         description="Rejudge",
         permissions=["judging.rejudge_submission"],
-        help_text="The submission is judged again. If a runner judges it now, that is finished first.",
+        help_text="The submission is judged again. If a runner is judging it right now, that attempt finishes first.",
         form_submit_text="Rejudge",
         form_class=RejudgeForm,
         icon="replay",

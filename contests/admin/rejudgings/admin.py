@@ -66,7 +66,7 @@ class ApplyRejudgingForm(ConfirmSummaryMixin, ReasonForm):
         yield from (f"{count}: {verdict_name(old)} → {verdict_name(new)}" for old, new, count, changes in rows if changes)
         yield f"Unchanged verdicts: {sum(count for _, _, count, changes in rows if not changes)}"
         if found.overtaken:
-            yield f"{found.overtaken} {'was' if found.overtaken == 1 else 'were'} judged once more since, which counts instead."
+            yield f"{found.overtaken} {'was' if found.overtaken == 1 else 'were'} judged again later. The later result counts instead."
         if found.standings:
             yield f"{many(len(found.standings), 'score')} {'changes' if len(found.standings) == 1 else 'change'}."
 
@@ -120,7 +120,7 @@ class RejudgingAdmin(JuryPageMixin, SearchByIdMixin, ReadOnlyAdmin):
         description="Begin again",
         permissions=["judging.rejudge_submission"],
         help_text="Its results are discarded. A new rejudging judges the same submissions with the present tests, and is on hold too. "
-        "If it had a whole problem, later submissions to that are added.",
+        "If this rejudging covered a whole problem, later submissions to that problem are added.",
         form_submit_text="Begin again",
         form_class=ActionForm,
         is_available=lambda row: count_outdated(row) > 0,
@@ -150,7 +150,7 @@ class RejudgingAdmin(JuryPageMixin, SearchByIdMixin, ReadOnlyAdmin):
     @dialog_action(
         description="Discard",
         permissions=["judging.rejudge_submission"],
-        help_text="Nothing more of it is judged. Results that are on hold never count.",
+        help_text="This rejudging stops. Its results that are on hold will never count.",
         form_submit_text="Discard the rejudging",
         variant=ActionVariant.DANGER,
         is_available=lambda row: row.state in {RejudgingState.WORKING, RejudgingState.OPEN},

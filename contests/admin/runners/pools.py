@@ -38,10 +38,10 @@ class RenamePoolForm(RunnersLockMixin, ConfirmWarningsMixin, NoteForm):
     def get_summary(self) -> Iterable[object]:
         use = usage.use().get(self.obj.name, usage.Use())
         yield f"{many(use.runners, 'runner')}, {many(use.activities, 'contest')} and {many(use.rounds, 'part')} carry the name now."
-        yield "If the new name is in use already, the two pools become one. That cannot be told apart again."
-        yield "The timelines of two pools are not merged: the one that has the new name keeps its own."
+        yield "If the new name is in use already, the two pools become one. They cannot be separated again."
+        yield "In that case, their timelines are not merged: the pool that already has the new name keeps its own timeline."
         if (room := Reservation.objects.filter(pool=self.obj.name).select_related("activity").first()) is not None:
-            yield f"It is the room reserved for {room.activity}, which keeps it under the new name; that must be nobody else's."
+            yield f"This pool is reserved for {room.activity}, and stays reserved under the new name. No other pool may have that name."
 
     @cached_property
     def fallback_changes(self) -> list[str]:
@@ -91,7 +91,7 @@ class ContestPoolExtension(AdminExtension):
     @dialog_action(
         description="Rename or merge",
         permissions=["runners.change_pool"],
-        help_text="Every runner, $contest and $part that carries the name carries the new one afterwards. Waiting work follows at once.",
+        help_text="Every runner, $contest and $part that uses this pool switches to the new name. So do waiting jobs, at once.",
         form_submit_text="Rename it",
         form_class=RenamePoolForm,
         icon="drive_file_rename_outline",

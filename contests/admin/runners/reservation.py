@@ -53,7 +53,8 @@ class ReserveRunnersForm(StrandingMixin, NoteForm):
         required=False,
         empty_value=None,
         widget=UnfoldAdminSelectWidget,
-        help_text="It helps after a minute, as it does now. Its runners will read the tests and the teams' programs.",
+        help_text="As now, "
+        "this pool helps with jobs that have waited for a minute. Its runners will read the tests and the teams' programs.",
     )
     field_order = ("pool", "runners", "fallback", "anyway")
 
@@ -85,7 +86,7 @@ class ReserveRunnersForm(StrandingMixin, NoteForm):
     def get_summary(self) -> Iterable[object]:
         own = self.obj.rounds.exclude(pools=[]).count()
         if own:
-            yield f"Parts with pools of their own are not judged by these runners: {own}."
+            yield f"These runners do not judge parts that have their own pools. Number of such parts: {own}."
         yield "A runner that is judging finishes that first."
 
     def clean_pool(self) -> str:
@@ -109,7 +110,7 @@ class ReserveRunnersForm(StrandingMixin, NoteForm):
         for pool, fallback in sorted(fallback_names().items()):
             leaving = [self.machines[runner].name for runner in runners if fallback in self.machines[runner].pools]
             if leaving:
-                yield f"The fallback of {pool} loses {listed(leaving)}."
+                yield f"{listed(leaving)} will leave the fallback pool of {pool}."
 
 
 class GiveRunnersBackForm(GiveBackForm):

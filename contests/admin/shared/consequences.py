@@ -27,7 +27,7 @@ MOST_NAMED = 5
 MOST_NUMBERS = 20
 FREEZE_IGNORES_WINDOWS = (
     "The freeze is not on each team's clock: it begins for all teams at one moment. "
-    "A team that starts early never meets it, and one that starts late plays wholly in it."
+    "A team that starts early may finish before the freeze, and one that starts late may spend its whole window in the freeze."
 )
 
 
@@ -82,7 +82,7 @@ def _problems(plan: Plan) -> Iterator[str]:
     if from_some := [one for one in plan.hidden if one.exposure is Exposure.IN_WINDOW]:
         yield f"{_letters(from_some, 'is', 'are')} hidden again from teams that have not started their windows."
     if count := plan.hidden_with_their_problems:
-        yield f"The results of {many(count, 'submission')} are hidden too. Only your own pages count them meanwhile."
+        yield f"The results of {many(count, 'submission')} are hidden too. Meanwhile, they count only on operators' pages."
 
 
 def _letters(problems: Sequence[ProblemChange], singular: str, plural: str) -> str:
@@ -96,7 +96,7 @@ def _submissions(plan: Plan, *, is_saved: bool) -> Iterator[str]:
         yield f"{many(lost, 'submission')} {verb}: sent outside the new times."
     if regained := len(plan.count_again):
         verb = "counts" if regained == 1 else "count"
-        yield f"{many(regained, 'submission')} that an earlier change left outside {verb} again."
+        yield f"{many(regained, 'submission')} {verb} again, after being excluded by an earlier change of times."
     if plan.could_count and not is_saved:
         yield f"{late_but_in_time(len(plan.could_count))} Late submissions count only if you say so."
 
@@ -133,15 +133,15 @@ def _contest(plan: Plan, contest: Activity | None) -> Iterator[str]:
 
 def _parts(plan: Plan) -> Iterator[str]:
     for part in plan.cancelled:
-        yield f"{part.after.title} is called off, because the end comes first. Its problems stay hidden until you give it new times."
+        yield f"{part.after.title} is called off, as the end comes before its start. Its problems stay hidden until you give it new times."
     for part in plan.still_cancelled:
         yield f"{part.after.title} stays called off until you give it new times."
     for lost in plan.cut_short[:MOST_NAMED]:
         yield _lost_dates(lost, plan)
     if others := len(plan.cut_short[MOST_NAMED:]):
-        yield f"The dates of {others} more are lost too."
+        yield f"The dates of other parts ({others} more) are lost too."
     for long in new_long_windows(plan.before, plan.after, plan.now):
-        yield f"The window of {long.title} is longer than that part then, so no team gets its full time."
+        yield f"The personal window of {long.title} will be longer than the part itself, so no team gets its full time."
     changed = [part for part in plan.parts if not part.after.is_cancelled and not _is_whole_contest(part, plan)]
     # What opens or ends now must be named, however many parts there are.
     urgent = [part for part in changed if part.before is None or part.before.period.phase(plan.now) != part.after.period.phase(plan.now)]
@@ -149,7 +149,7 @@ def _parts(plan: Plan) -> Iterator[str]:
     for part in named:
         yield _part(part, plan.now)
     if others := len(changed) - len(named):
-        yield f"The times of {others} more change too."
+        yield f"The times of other parts ({others} more) change too."
 
 
 def _lost_dates(part: PartTimes, plan: Plan) -> str:
@@ -159,7 +159,7 @@ def _lost_dates(part: PartTimes, plan: Plan) -> str:
         lost.append((_at("its start at {}", part.opens_at),))
     if part.closes_at:
         lost.append((_at("its deadline at {}", part.closes_at),))
-    return format_html("{} loses {}. A later end does not bring that back.", part.title, format_html_join(" and ", "{}", lost))
+    return format_html("{} loses {}. Moving the end later again will not undo this.", part.title, format_html_join(" and ", "{}", lost))
 
 
 def _is_whole_contest(part: PartChange, plan: Plan) -> bool:
@@ -185,7 +185,7 @@ def _part(change: PartChange, now: datetime) -> str:
 def _windows(plan: Plan) -> Iterator[str]:
     restarted = plan.restarted
     if restarted:
-        yield f"The start of {_teams(restarted)} is taken back. A team can start its window again when its part opens."
+        yield f"The personal window of {_teams(restarted)} is reset. A team can start its window again when its part opens."
     restarted_keys = {(one.team, one.part.id) for one in restarted}
     windows = [one for one in plan.windows if (one.team, one.part.id) not in restarted_keys]
     if isinstance(plan.change, GiveExtraTime):
@@ -199,7 +199,7 @@ def _windows(plan: Plan) -> Iterator[str]:
     else:
         yield f"The personal time of {_teams(changed)} changes."
         if over := [one for one in changed if one.after.has_ended(plan.now) and not one.before.has_ended(plan.now)]:
-            yield f"The time of {_teams(over)} is over then."
+            yield f"The time of {_teams(over)} will be over after this change."
     if isinstance(plan.change, EndNow):
         if still_working := [one for one in windows if not one.after.has_ended(plan.now)]:
             yield f"The extra time of {_teams(still_working)} goes on after the end."
@@ -230,7 +230,7 @@ def _extra_time(plan: Plan, change: GiveExtraTime) -> Iterator[str]:
         if one in changed:
             yield _new_end(one, name, plan)
     if change.minutes and changed and all(one.after.has_ended(plan.now) for one in changed):
-        yield "To allow more work, count the minutes from now."
+        yield "To let the team work again, turn on “Count the minutes from now”."
 
 
 def _new_end(window: WindowChange, name: str, plan: Plan) -> str:

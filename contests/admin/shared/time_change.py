@@ -45,7 +45,7 @@ NO_PLAN = "none"
 """The mark of a dialog that has shown no consequences."""
 NOT_TYPED = NOT_STORED | {FORM_TOKEN, EFFECTS_SEEN, SHOWS_QUESTIONS, "csrfmiddlewaretoken"}
 SAVED_ALREADY = "This was saved already. Reload the page to see it."
-TIME_HAS_PASSED = "Since you opened this dialog, a deadline, the freeze or the reveal has come."
+TIME_HAS_PASSED = "Since you opened this dialog, the clock has reached a deadline, the freeze or the reveal of the scoreboard."
 READ_AGAIN = "Read the new result below, and save again if you still want it."
 
 
@@ -141,7 +141,7 @@ class TimeChangeForm(ActionForm):
         if not store.has_late_submissions(self.contest):
             return
         self.fields["count_late"] = switch(
-            "Count late submissions that lie before the new deadline", "Each counts at the time it was sent, even beyond a limit of tries."
+            "Count late submissions that lie before the new deadline", "Each counts at the time it was sent, even if no tries were left."
         )
 
     def offer_to_keep_extensions(self, parts: QuerySet[Round], *, after: str) -> None:

@@ -105,7 +105,8 @@ class SubmissionAdmin(JuryPageMixin, DownloadsMixin, SearchByIdMixin, ReadOnlyAd
     @dialog_action(
         description="Rejudge",
         permissions=["judging.rejudge_submission"],
-        help_text="The submission is judged again, and the new verdict counts at once. If a runner judges it now, that is finished first.",
+        help_text="The submission is judged again, and the new verdict counts at once. If a runner is judging it right now, "
+        "that attempt finishes first.",
         form_submit_text="Rejudge",
         form_class=RejudgeForm,
         # In a contest, the page has the button that can also put the verdict on hold.

@@ -98,11 +98,11 @@ class SetVerdictForm(ReasonForm):
 
     def _help(self) -> str:
         if self.maximum:
-            total = f"{out_of(self, self.maximum)} Empty: all for Accepted, none for a rejection."
+            total = f"{out_of(self, self.maximum)} If this is empty, Accepted gets full points and a rejection gets none."
         elif self.problem.worth is None:
-            total = "This problem has no highest score. Empty: none for a rejection."
+            total = "This problem has no maximum score. For a rejection, you can leave this empty to give no points."
         else:
-            total = f"0 to {format_points(self.problem.worth)}. Empty: all for Accepted, none for a rejection."
+            total = f"0 to {format_points(self.problem.worth)}. If this is empty, Accepted gets full points and a rejection gets none."
         subtasks = self._with_points
         if len(subtasks) < 2:
             return total

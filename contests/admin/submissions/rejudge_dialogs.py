@@ -29,7 +29,7 @@ from judging.text import many
 
 ORDINARY, URGENT = "ordinary", "urgent"
 REJUDGE = "judging.rejudge_submission"
-EACH_AGAIN = "Each is judged again, in the background. What still waits gets the present tests; what is being judged is finished first."
+EACH_AGAIN = "Each is judged again, in the background. Waiting submissions get the current tests. Running attempts finish first."
 
 
 class RejudgeForm(ReasonForm):
@@ -94,7 +94,7 @@ class RejudgeManyForm(RejudgeForm):
         max_value=MOST_REPEATS,
         initial=1,
         widget=UnfoldAdminIntegerFieldWidget,
-        help_text="One after the other, to see whether the verdict is steady. The last one counts.",
+        help_text="Judge each submission this many times in a row, to see whether its verdict varies. The last verdict counts.",
     )
     field_order = ("mode", "priority", "aside", "repeats", "reason")
 
@@ -107,7 +107,7 @@ class RejudgeManyForm(RejudgeForm):
         seen = rejudging.preview(self.chosen())
         yield f"{many(seen.submissions, 'submission')} chosen."
         if seen.running:
-            yield f"{seen.running} being judged now: the new attempt follows the one that is held."
+            yield f"{seen.running} being judged now: the new attempt starts when the current one ends."
         for count, why in (
             (seen.waiting, "an attempt waits already"),
             (seen.elsewhere, "another rejudging has it"),

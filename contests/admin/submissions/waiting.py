@@ -107,7 +107,7 @@ def _warning(job: Job, *, now: datetime) -> str | SafeString:
         return "The server's clock was set back, so its lease ends too late. Return it to the queue."
     if not job.heard or job.deliveries < job.cap or is_of_fallback(job.token):
         return ""
-    last = "If it stays silent, judging ends {} without a verdict: {} runners were lost with this submission."
+    last = "If it stays silent, judging ends {} without a verdict: runners have taken this submission {} times, and no try is left."
     return format_html(last, _when(job.lease_until, now), job.deliveries)
 
 
@@ -121,17 +121,15 @@ def _next_runner(job: Job, *, now: datetime) -> str | SafeString:
     able = takers_of(job)
     if able.idle:
         idle = f"{many(able.idle, 'other runner')} {'is' if able.idle == 1 else 'are'} idle."
-        again = "If it stays silent, another runner starts again {}. You do not have to do anything. {}"
+        again = "If it stays silent, another runner takes over {}. You do not have to do anything. {}"
         return format_html(again, _when(job.lease_until, now), idle)
     if able.connected:
-        again = "If it stays silent, the next runner that becomes idle starts again, {} at the earliest. {}"
+        again = "If it stays silent, the next runner that becomes idle takes over, {} at the earliest. {}"
         return format_html(again, _when(job.lease_until, now), f"Now {many(able.connected, 'other runner')} can judge it, all busy.")
     if able.at_zero:
-        return format_html("If it stays silent, a new member of a fleet starts again, {} at the earliest.", _when(job.lease_until, now))
+        return format_html("If it stays silent, a new fleet member takes over, {} at the earliest.", _when(job.lease_until, now))
     if is_helped(help_with_jobs([job.id])[job.id]):
-        return format_html(
-            "If it stays silent, a runner of the fallback pool starts again, {} at the earliest.", _when(job.lease_until, now)
-        )
+        return format_html("If it stays silent, a runner of the fallback pool takes over, {} at the earliest.", _when(job.lease_until, now))
     return ""
 
 
@@ -224,7 +222,7 @@ def history(submission: Submission, job: Job, team: str, *, now: datetime) -> It
     """Yield what happened to a submission and its present judging, in order, and what comes next."""
     yield Event(f"{team} sent the program.", submission.created_at)
     if job.attempt > 1 and was_carried_over(job.id):
-        yield Event("The problem got a new version, and it kept its place in the queue.", job.created_at)
+        yield Event("The problem got a new version. The submission kept its place in the queue.", job.created_at)
     elif job.attempt > 1:
         yield Event("Somebody asked for it to be judged again.", job.created_at)
     for delivery in job.delivery_set.select_related("runner").order_by("fence"):

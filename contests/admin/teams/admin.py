@@ -147,7 +147,8 @@ class ParticipantAdmin(JuryPageMixin, BaseAdmin):
     @dialog_action(
         description="New code",
         permissions=["contests.reset_team_password"],
-        help_text="You see the new personal code once, and an earlier one no longer works. The account that enters it gets this place.",
+        help_text="You see the new personal code once, and an earlier one no longer works. The account that enters the code takes part as "
+        "this $team.",
         form_submit_text="Make a new code",
         form_class=NewCodeForm,
         is_available=can_have_code,
@@ -196,7 +197,8 @@ class ParticipantAdmin(JuryPageMixin, BaseAdmin):
     @dialog_action(
         description="Erase",
         permissions=["contests.delete_participant"],
-        help_text="The $team is deleted for ever, with all that it has sent, also what arrives at this moment. This cannot be undone.",
+        help_text="The $team is deleted for ever, with all its submissions, "
+        "including any that are arriving right now. This cannot be undone.",
         form_submit_text="Erase the $team",
         form_class=EraseTeamForm,
         variant=ActionVariant.DANGER,

@@ -41,7 +41,7 @@ class EraseForm(ConfirmPasswordMixin, ReasonForm):
 class EraseTeamForm(ConfirmSummaryMixin, EraseForm):
     """Also offers to delete the account. A request without that field keeps it, as in earlier releases."""
 
-    reason_help_text = "Only operators read this. It is kept, so leave the name out."
+    reason_help_text = "Only operators read this. The reason is kept after erasing, so do not mention the name."
     with_account = forms.BooleanField(required=False, initial=True, widget=UnfoldBooleanWidget)
     field_order = ["with_account"]
 
@@ -60,7 +60,7 @@ class EraseTeamForm(ConfirmSummaryMixin, EraseForm):
     def get_summary(self) -> Iterator[object]:
         yield from super().get_summary()
         deleted = ["name", "programs", *(feature.what for feature in ERASING if feature.what)]
-        yield f"What goes: its {', '.join(deleted[:-1])} and {deleted[-1]}."
+        yield f"This deletes its {', '.join(deleted[:-1])} and {deleted[-1]}."
         if self.account_stays:
             yield f"The account {self.obj.user.get_username()} stays, because {self.account_stays}."
         stays = [words for feature in ERASING for words in feature.stays(self.teams)]

@@ -34,9 +34,9 @@ class ExtraTimeForm(TimeChangeForm, ReasonForm):
         min_value=0,
         max_value=MOST_EXTRA_MINUTES,
         widget=UnfoldAdminIntegerFieldWidget,
-        help_text="In place of those given before. 0 takes them back.",
+        help_text="These replace any extra minutes given before. Enter 0 to remove the extra time.",
     )
-    from_now = switch("Count the minutes from now", "A $team whose time is over can work again for so long.")
+    from_now = switch("Count the minutes from now", "A $team whose time is over can work again for that many minutes.")
     offers_counting = True
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
@@ -53,7 +53,7 @@ class ExtraTimeForm(TimeChangeForm, ReasonForm):
         # A pupil was ill in one week. In a contest, extra time more often makes up for a disability.
         if self.has_parts and is_class(self.contest) and (nearest := self._nearest_part()):
             self.initial["part"] = nearest.id
-        way_back = worded("The $part's own deadline takes an extension back.", self.contest)
+        way_back = worded("To remove an extension, enter the $part's own deadline.", self.contest)
         self.fields["until"].help_text = f"{html.zone_name()}. {way_back}"
         if is_class(self.contest) and not parts.filter(window_length__isnull=False).exists():
             # Homework is due on a date. Programs can still post minutes.

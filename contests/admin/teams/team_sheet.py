@@ -91,21 +91,21 @@ class NewCodeForm(ConfirmSummaryMixin, ReasonForm):
         """Yield which account loses the place, and what stays with the place."""
         team = self.obj
         if profile_of(team).awaits_code:
-            yield f"{team.called}: no account has this place now."
+            yield f"{team.called}: no account is linked to this participant now."
         else:
             login, name = team.user.get_username(), team.user.get_full_name()
             account = f"{login} ({name})" if name else login
             yield format_html('<span class="az-warn">The account {} loses the place of {} at once.</span>', account, team.called)
-            yield "That account itself stays, also if this place is erased later."
+            yield "That account is not deleted, even if this participant is erased later."
         if sent := team.submissions.existing().count():
             yield (
-                f"What was sent stays with the place, and goes on counting: {many(sent, 'submission')}. The next account can read it. "
+                f"This participant's work ({many(sent, 'submission')}) is kept and still counts. The next account can read it. "
                 "If it is somebody else's work, open each submission and choose Do not count or Delete."
             )
         else:
             yield "It has no submissions."
         if team.personal_times.exclude(started_at=None).exists():
-            yield "Its personal window stays started. Extra time can make up for that."
+            yield "Its personal window has already started, and is not reset. You can give extra time to make up for that."
 
 
 def renew_code(request: HttpRequest, team: Participant) -> Secret:

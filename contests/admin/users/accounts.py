@@ -78,7 +78,7 @@ class AccountForm(UniqueLoginMixin, UserChangeForm):
         }
         help_texts = {
             "is_active": "Switch it off instead of deleting an account.",
-            "is_staff": "Accounts with a role always may.",
+            "is_staff": "An account that has a role can always open this site.",
             "is_superuser": "Also rights that no role gives.",
             "user_permissions": "In addition to those of the roles.",
         }
@@ -254,7 +254,7 @@ class TOTPDeviceAdmin(ReadOnlyAdmin):
     @dialog_action(
         description="Remove",
         permissions=["otp_totp.delete_totpdevice"],
-        help_text="The operator cannot log in until a new one is made on the server: for a phone that was lost.",
+        help_text="Use this if a phone was lost. The operator cannot log in until a new second factor is set up on the server.",
         form_submit_text="Remove it",
         icon="delete",
         variant=ActionVariant.DANGER,

@@ -84,7 +84,7 @@ class GradeForm(CellForm):
         label="Excuse the whole week",
         required=False,
         widget=UnfoldBooleanSwitchWidget,
-        help_text="The problems that it has now. Other grades by hand stay.",
+        help_text="This covers the problems that the week has now. Other grades that were given by hand are kept.",
     )
     note = forms.CharField(
         label="Note (optional)",
@@ -130,7 +130,7 @@ class GradeForm(CellForm):
             link = format_html('<a class="az-link" href="{}">Open the latest program</a>', address)
             yield format_html("{} so far. {}", many(len(programs), "submission"), link)
             if self.grade and programs[-1].created_at > self.grade.at:
-                yield f"The latest came after the grade: {programs[-1].verdict or 'no verdict yet'}."
+                yield f"The latest submission arrived after the grade was given: {programs[-1].verdict or 'no verdict yet'}."
         else:
             yield "Nothing was sent yet."
         if self.grade:

@@ -30,7 +30,7 @@ class ContestImportExtension(AdminExtension):
     @dialog_action(
         description="Add $teams",
         permissions=["contests.add_participant"],
-        help_text="Paste a table or choose a file. Names alone will do, one in a line. Without a login or password, new ones are made. "
+        help_text="Paste a table or choose a file. A list of names is enough, one per line. Missing logins and passwords are generated. "
         "Nothing is saved before you have seen every line.",
         form_submit_text="Go on",
         form_class=ImportTeamsForm,

@@ -104,7 +104,7 @@ class ImportPackageForm(ActionForm):
             refuse_faults(faults_of(lines))
             if self._is_unseen(cleaned_data, reading, was_shown=kept is not None and kept.id == drop.kept_id):
                 self._preview(reading, lines, notes)
-                self.add_error("kept", "This was not shown yet.")
+                self.add_error("kept", "Check the preview before you import the package.")
         except PackageRefused:
             states.cancel_all([drop])
             raise
@@ -172,7 +172,7 @@ class ImportPackageForm(ActionForm):
             "address": import_address(self.obj, drop=str(drop.id)),
         }
         self.progress = render_to_string("importing/package_progress.html", context)
-        self.add_error("kept", "This was not read yet.")
+        self.add_error("kept", "Assize has not finished reading the package.")
 
     def _preview(self, reading: ContestReading, lines: list[Line], notes: list[str]) -> None:
         """Show what the package holds. Raises PackageRefused."""

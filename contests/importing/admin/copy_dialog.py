@@ -25,7 +25,7 @@ class CopyContestForm(ActionForm):
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.initial["title"] = cut(f"Copy of {self.obj.title}", TITLE_LENGTH)
-        self.fields["opens_at"].help_text = f"{html.zone_name()}. Choose the same day of the week, and the deadlines keep theirs."
+        self.fields["opens_at"].help_text = f"{html.zone_name()}. To keep the deadlines on their weekdays, start on the original's weekday."
 
     def may_choose_pools(self) -> bool:
         """Return True if this account could give the copy its pools by Retag."""

@@ -109,7 +109,7 @@ class DropReport:
         lines = []
         if self.drop.state == DropState.CANCELLED:
             added = len(self._in_state(CandidateState.ADDED))
-            staying = f" The contest keeps {many(added, 'problem')} of it." if added else ""
+            staying = f" The contest keeps the {many(added, 'problem')} already imported." if added else ""
             lines.append(f"The import was cancelled.{staying}")
         for state in (CandidateState.REPLACED, CandidateState.UNCHANGED):
             problems = [candidate.assignment for candidate in self._in_state(state) if candidate.assignment]
@@ -131,13 +131,13 @@ class DropReport:
             # The other answers to its question are the same problem.
             named.update(one.key for one in self.candidates if one.name == candidate.name)
             if paths and candidate.assignment:
-                lines.append(f"{candidate.assignment.slug} is from {candidate.key}. Passed over: {', '.join(paths)}.")
+                lines.append(f"Problem {candidate.assignment.slug} was imported from {candidate.key}. Not used: {', '.join(paths)}.")
         left_out = [place_of(candidate) for candidate in self._in_state(CandidateState.LEFT_OUT) if candidate.key not in named]
         if left_out:
             lines.append(f"Left out: {', '.join(left_out)}.")
         skipped = [path for path in self.drop.skipped if path not in named]
         if skipped:
-            lines.append(f"Not taken for a problem: {', '.join(skipped)}.")
+            lines.append(f"Not recognized as a problem: {', '.join(skipped)}.")
         return lines
 
     @property

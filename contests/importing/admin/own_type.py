@@ -21,7 +21,7 @@ class OwnTypeForm(ActionForm):
         max_length=TYPE_LENGTH,
         validators=[validate_new_type],
         widget=UnfoldAdminTextInputWidget,
-        help_text="As its runners name it, such as riddle@1.",
+        help_text="The name that your runners use for this type, such as riddle@1.",
     )
     # The file stays chosen when the dialog comes back with a fault.
     package = forms.FileField(

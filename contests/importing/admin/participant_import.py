@@ -57,12 +57,14 @@ class ImportTeamsForm(ReasonForm):
         label="Or a file",
         required=False,
         widget=UnfoldAdminFileFieldWidget,
-        help_text="Excel, CSV, or the ICPC's TSV, JSON or YAML. Choose its files of $teams, accounts, groups and organizations together.",
+        help_text="Excel, CSV, or the ICPC's TSV, JSON or YAML. For the ICPC's formats, select the files of $teams, accounts, "
+        "groups and organizations together.",
     )
     with_codes = forms.BooleanField(
         required=False,
         widget=UnfoldBooleanSwitchWidget,
-        help_text="Each slip then has a personal code in place of a password. Its owner logs in there, and enters the code once.",
+        help_text="Each login slip then shows a personal code instead of a password. "
+        "The slip's owner logs in with that service, and enters the code once.",
     )
     sure = forms.BooleanField(required=False, widget=forms.HiddenInput)
     seen = forms.CharField(required=False, widget=forms.HiddenInput)
@@ -108,7 +110,7 @@ class ImportTeamsForm(ReasonForm):
         if joining := sum(line.joins for line in self.lines):
             yield f"{many(joining, worded('$team', self.obj))} will use an account that exists already. Look at the lines marked below."
         if doubled := sum(line.gets_second_account for line in self.lines):
-            yield f"{many(doubled, worded('$team', self.obj))} will get a second account. To use the first, name it in a column Login."
+            yield f"{many(doubled, worded('$team', self.obj))} will get a second account. To avoid that, put the login in a Login column."
         if ordered := sorted(self.lines, key=lambda line: (not line.faults, not line.joins, not line.gets_second_account)):
             has_affiliations = not is_class(self.obj) or any(line.affiliation for line in ordered)
             facts = {"lines": ordered[:MOST_SHOWN], "contest": self.obj, "has_affiliations": has_affiliations}
@@ -129,9 +131,9 @@ class ImportTeamsForm(ReasonForm):
         if not self.lines:
             self.add_error("table", "There is no line in it.")
         elif faulty:
-            self.add_error("table", f"{faulty} of {len(self.lines)} lines cannot be taken in. Nothing was kept.")
+            self.add_error("table", f"{faulty} of {len(self.lines)} lines cannot be imported. Nothing was saved.")
         elif not cleaned_data.get("sure") or self._was_another(cleaned_data):
-            self.add_error("sure", "These lines were not shown yet.")
+            self.add_error("sure", "Check the preview of these lines before you save them.")
         self.data[SEEN] = participant_import.mark_of(self.lines)
         self.data["sure"] = "" if faulty or not self.lines else "on"
         return cleaned_data | {"lines": self.lines}

@@ -35,7 +35,7 @@ class ProblemImportExtension(AdminExtension):
     @dialog_action(
         description="Convert again",
         permissions=["judging.add_problemversion"],
-        help_text="The kept original becomes a new version, which judges what $teams send from now on. "
+        help_text="The original package is converted again into a new version, which judges all new submissions. "
         "Earlier verdicts stay until you rejudge.",
         form_submit_text="Convert it again",
         form_class=ConvertAgainForm,

@@ -63,7 +63,7 @@ def replace_package(request: HttpRequest, problem: Assignment, file: UploadedFil
         return f"{name} was uploaded as the next package of problem {problem.slug}."
     if drop.state == DropState.ASKING:
         if not in_background:
-            raise PackageRefused(f"Assize had to guess what {name} holds. Confirm its reading on the page of problem {problem.slug}.")
+            raise PackageRefused(f"Assize had to guess what {name} holds. Confirm the guess on the page of problem {problem.slug}.")
         is_guess = any(one.is_guess for one in drop.candidates.filter(state=CandidateState.UNCONFIRMED))
         why = f"Assize had to guess what {name} holds." if is_guess else f"{name} would change more than the package."
         return f"{why} Problem {problem.slug} keeps its package until you confirm on its page."

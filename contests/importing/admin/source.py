@@ -52,7 +52,7 @@ class CopyProblemsForm(TimeChangeForm, SourceContestForm):
         cleaned_data = self.cleaned_data
         if "source" in cleaned_data and takes_parts(cleaned_data):
             if not self.request.user.has_perm("contests.add_round"):
-                refusal = "Your account cannot add $parts. Switch off Its $parts come along."
+                refusal = "Your account cannot add $parts. Switch off “Its $parts come along”."
                 raise forms.ValidationError(worded(refusal, self.obj))
         elif "part" in self.fields and "part" not in self.errors and not cleaned_data.get("part"):
             self.add_error("part", worded("Choose the $part that gets the problems.", self.obj))

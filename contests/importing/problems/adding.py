@@ -38,7 +38,7 @@ class State(StrEnum):
     REPLACED = "Replaced"
     UNCHANGED = "Unchanged"
     REFUSED = "Refused"
-    SKIPPED = "Not taken for a problem"
+    SKIPPED = "Not recognized as a problem"
     NOT_IMPORTED = "Not imported"
     UNCONFIRMED = "Not confirmed"
 

@@ -24,7 +24,8 @@ class PublishExtension(AdminExtension):
     @dialog_action(
         description="Publish final results",
         permissions=["contests.publish_results"],
-        help_text="What counts now becomes a document that is never changed. $Teams can read it unless the scoreboard is hidden or frozen.",
+        help_text="The current results are saved as a document that never "
+        "changes. $Teams can read it unless the scoreboard is hidden or frozen.",
         form_submit_text="Publish them",
         form_class=PublishResultsForm,
         icon="verified",

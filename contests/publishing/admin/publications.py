@@ -40,7 +40,7 @@ class PublicationAdmin(ReadOnlyAdmin):
     list_display: Any = ["name", "published", "sum"]
     list_filter: Any = [("activity", SeenSelectFilter)]
     ordering = ["-at", "-id"]
-    when_empty = "A contest's page publishes its final results, once it is over, everything is judged and an audit has proved it."
+    when_empty = "Publish final results from a contest's page. The contest must be over, fully judged and checked by an audit."
     actions_detail = ["withdraw"]
 
     def get_queryset(self, request: HttpRequest) -> QuerySet[Publication]:

@@ -49,7 +49,7 @@ class MedalOptions(OptionsForm):
         super().load_options(options)
         if follows_teams(options):
             self.initial.update(dict.fromkeys(MEDALS, fitting_medals(self.instance).gold))
-            words = "The numbers grow with the $teams until you change one."
+            words = "The numbers of medals grow with the number of $teams, until you change one of them."
             self.fields["gold_medals"].help_text = words
 
     def not_in_a_class(self) -> frozenset[str]:
@@ -81,7 +81,7 @@ class MedalOptions(OptionsForm):
         except ValueError as error:
             raise forms.ValidationError(str(error)) from None
         if "medal_shares" in self.data and MEDALS.intersection(self.changed_data) and "medal_shares" not in self.changed_data:
-            raise forms.ValidationError("The shares count in place of the numbers that you changed. Empty this field to use those.")
+            raise forms.ValidationError("These shares override the medal numbers that you changed. To use your numbers, empty this field.")
         return text
 
     def medal_cut_offs(self) -> list[str]:

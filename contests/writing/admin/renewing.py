@@ -58,7 +58,7 @@ def renewal_matters(contest: Activity, now: datetime) -> Iterator[Matter]:
         if _has_old_driver(versions.get(exercise.id)):
             yield Matter(
                 f"renewal {exercise.id}",
-                f"Problem {exercise.slug} judges calls as an earlier release did.",
+                f"Problem {exercise.slug} still tests function calls the way an earlier release of Assize did.",
                 OLD_DRIVER_FAULTS,
                 f"Renew {exercise.slug}",
                 reverse("admin:contests_assignment_renew", args=[exercise.id]),
@@ -81,7 +81,7 @@ class RenewalForm(ActionForm):
         yield "The values of the model solution are computed again. Submissions wait for that."
         for other in contests_with(self.obj.problem_id, only=limit_in(self.request)):
             if other.id != self.obj.round.activity_id:
-                yield f"{other.title} keeps the old one until you renew it there too."
+                yield f"{other.title} keeps the old version of the problem until you renew it there too."
 
     def get_refusal(self) -> str:
         return _why_not(self.obj, self.version)
@@ -102,7 +102,7 @@ class RenewalExtension(AdminExtension):
     @dialog_action(
         description="Renew",
         permissions=[EDIT],
-        help_text="The same calls become a new version, which judges what $teams send from now on. "
+        help_text="Assize makes a new version of the problem with the same function calls. That version judges all new submissions. "
         "Earlier verdicts stay until you rejudge.",
         form_submit_text="Renew it",
         form_class=RenewalForm,

@@ -171,7 +171,7 @@ def test_a_new_code_detaches_a_wrong_account_and_keeps_its_submissions(cup, clie
     program = cup.sent(ada())
     form = renewal(client)
     assert "The account mallory loses the place" in form.form.get_text()
-    assert "stays with the place, and goes on counting: 1 submission." in form.form.get_text()
+    assert "work (1 submission) is kept and still counts." in form.form.get_text()
 
     [code] = codes_on(sent(form))
 
@@ -189,7 +189,7 @@ def test_a_renewal_asks_again_if_the_code_was_entered_meanwhile(client, codes):
     form, browser = renewal(client), person("1")
     enter(browser, codes[0])
 
-    assert "This changed since you saw it" in words(sent(form))
+    assert "Something has changed since you last saw this" in words(sent(form))
     assert ada().user == browser.account
 
 
@@ -285,7 +285,7 @@ def test_erasing_asks_again_if_an_account_has_taken_the_place_meanwhile(client, 
 
     assert not form.send()
 
-    assert "This changed since you saw it" in form.errors
+    assert "Something has changed since you last saw this" in form.errors
 
 
 def test_another_contest_s_placeholder_is_refused(client, codes):

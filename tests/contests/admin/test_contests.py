@@ -101,7 +101,7 @@ def test_pools_that_strand_waiting_work_have_to_be_confirmed(client, contest):
 
     asked = client.post(f"{ACTIVITIES}{activity.id}/retag/", {"more": "attic", "reason": "try"})
 
-    assert "No runner would be left for waiting standard-io@1 in attic." in words(asked)
+    assert "No runner would be left for the waiting jobs of the type standard-io@1 in attic." in words(asked)
     assert pools_of(assignment) == ["hall-a"]
 
 

@@ -115,7 +115,7 @@ def test_as_many_others_are_not_what_was_seen(client):
     changed = client.post(f"{LISTED}?verdict=Accepted", AGAIN | {"counted": seen})
 
     assert words(changed).count("1 submission chosen") == 1
-    assert "look again" in words(changed)
+    assert "Something has changed since you last saw this" in words(changed)
     assert not Rejudging.objects.exists()
 
 
@@ -161,7 +161,7 @@ def test_a_later_attempt_counts_and_is_not_promised_another_verdict(client, asid
     applied = rejudging.apply(batch.id, by="user:1")
 
     assert (found.matrix, found.overtaken, applied) == ({}, 1, 0)
-    assert "1 was judged once more since, which counts instead." in asked
+    assert "1 was judged again later. The later result counts instead." in asked
     assert "that later result counts" in shown
 
 
@@ -211,7 +211,7 @@ def test_an_open_quote_swallows_no_line_that_follows(client, activity):
     page = words(take_in(client, activity, 'ada,"Ada\ngrace,Grace\nalan,Alan'))
 
     assert "a quote that does not end" in page
-    assert "1 of 3 lines cannot be taken in" in page
+    assert "1 of 3 lines cannot be imported" in page
 
 
 @first_in_gate(

@@ -30,7 +30,7 @@ from tests.support.reading import words
 OVERVIEW = "/admin/contest/cup/"
 REJUDGE = f"{OVERVIEW}rejudge/?problem=A"
 OLD, NEW = "a" * 64, "b" * 64
-DIFFER = "The runners of rides@1 differ in their judge's code."
+DIFFER = "The runners for rides@1 have different versions of the judge's code."
 ONE_IS_OUTDATED = "The judge, tests or limits of A have changed. Still with an earlier verdict: 1 submission."
 JUDGE = """
 import scorer

@@ -40,7 +40,7 @@ def test_a_new_machine_that_could_judge_what_waits_is_allowed_from_there(cup, ju
     page = words(jury.get(OVERVIEW))
 
     assert "Spring cup cannot be judged. 1 submission waits. No approved runner can judge" in page
-    assert "1 runner waiting for approval would match." in page
+    assert "1 runner waiting for approval could judge it." in page
     assert "This key is new." in follow(jury, "Approve judge-09")
 
 

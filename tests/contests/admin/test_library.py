@@ -182,7 +182,7 @@ def test_only_whoever_may_publishes(staff):
 def test_the_form_of_a_problem_says_what_its_words_mean(client):
     page = words(client.get("/admin/judging/problem/add/"))
 
-    assert "How long judging a submission may take" in page
+    assert "The maximum time for judging one submission" in page
     assert "standard-io@1, icpc@1 and output-only@1" in page
 
 

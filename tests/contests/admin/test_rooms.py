@@ -93,7 +93,7 @@ def test_who_else_would_wait_for_ever_is_told_first(client, finals, boxes):
 
     answer = reserve(client, finals, boxes)
 
-    assert "No runner would be left for waiting standard-io@1 in gpu" in words(answer)
+    assert "No runner would be left for the waiting jobs of the type standard-io@1 in gpu" in words(answer)
     assert not Reservation.objects.exists()
     reserve(client, finals, boxes, anyway="on")
     assert Reservation.objects.get().runners.count() == 3

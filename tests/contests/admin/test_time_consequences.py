@@ -256,7 +256,7 @@ def test_extra_time_after_the_end_warns_and_can_count_from_now(cup, client, cloc
     assert "The time ended at" in words(client.get(address))
 
     asked = send(client, address, minutes=20)
-    assert "That has passed already. To allow more work, count the minutes from now." in said(asked)
+    assert "That has passed already. To let the team work again, turn on “Count the minutes from now”." in said(asked)
     assert not PersonalTime.objects.exists()
 
     assert send(client, address, asked, from_now="on").status_code == 302
@@ -407,7 +407,7 @@ def test_a_team_can_start_again_in_a_postponed_contest(cup, client, clock):
     cup.use_windows(60, started=(cup.otters,))
     cup.sent(cup.otters)
 
-    assert "The start of Otters is taken back." in confirmed(client, dialog("change-times"), opens_at=typed(clock.now() + WEEK))
+    assert "The personal window of Otters is reset." in confirmed(client, dialog("change-times"), opens_at=typed(clock.now() + WEEK))
     clock.forward(days=7, minutes=1)
     start_window(cup.otters, position=1)
 
@@ -455,4 +455,4 @@ def test_a_running_contest_can_become_shorter_than_its_window(cup, client):
     cup.at("running")
     cup.use_windows(240)
 
-    assert "The window of First is longer than that part" in confirmed(client, dialog("change-times"), length="3:00")
+    assert "The personal window of First will be longer than the part" in confirmed(client, dialog("change-times"), length="3:00")

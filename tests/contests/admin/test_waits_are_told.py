@@ -125,7 +125,7 @@ def test_runs_that_bring_no_result_are_counted_and_listed(lesson, teacher, clock
     overview, health = teacher.get(OVERVIEW), teacher.get(HEALTH)
 
     assert f"1 run {end} in the last hour." in words(overview)
-    assert "given up at" not in words(health)
+    assert "given up for problem" not in words(health)
     [alarm] = [one for one in elements(health, ".az-alert a") if f"1 run {end}" in one.text]
     for address in (alarm["href"], *links(overview, "Open jobs")):
         assert len(elements(teacher.get(address), "#result_list tbody tr")) == 1

@@ -60,7 +60,7 @@ def test_a_grade_outlasts_a_new_submission_and_a_rejudging_until_it_is_taken_bac
 
     assert texts(teacher.get(f"{JURY}/progress/"), ".az-progress-total") == ["0", "80.5"]
     assert "2 tries 1 since the grade" in words(teacher.get(f"{JURY}/progress/"))
-    assert "The latest came after the grade: Accepted." in words(teacher.get(address(course.ravens)))
+    assert "The latest submission arrived after the grade was given: Accepted." in words(teacher.get(address(course.ravens)))
     pupil = course.browser(Role.TEAM)
     for page in ("/contests/cup", "/contests/cup/problems/A"):
         shown = "Graded by the teacher · Zebra crossing · 80.5 points Name <b>your</b> variables. Submissions do not change this."

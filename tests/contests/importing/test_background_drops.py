@@ -320,7 +320,7 @@ def test_a_contest_package_is_read_by_a_task_once_and_its_guesses_are_shown(clie
     client.post(link, {"kept": attributes(preview, "[name=kept]", "value")[0], "background": "True"})
 
     assert (letters(), contest.participants.get().name) == (["A tree"], "Owls")
-    assert texts(client.get(PAGE), ".az-drop-report") == ["forest.zip Hide Not taken for a problem: public/tree."]
+    assert texts(client.get(PAGE), ".az-drop-report") == ["forest.zip Hide Not recognized as a problem: public/tree."]
     assert not StoredFile.objects.filter(name__in=["forest.zip", "contest.json"]).exists(), "they may hold passwords"
 
 

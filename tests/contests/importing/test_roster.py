@@ -71,7 +71,7 @@ def test_every_fault_of_every_line_is_told_and_none_is_kept(client, activity, ad
         "more than three columns",
     ):
         assert fault in seen, fault
-    assert "7 of 8 lines cannot be taken in" in seen
+    assert "7 of 8 lines cannot be imported" in seen
     assert not Participant.objects.exists()
     assert not User.objects.filter(username="ada").exists()
 

@@ -61,7 +61,7 @@ def test_what_is_not_three_rising_shares_is_refused(cup, client):
 
 def test_numbers_are_never_stored_without_effect(cup, client):
     client.post(SETTINGS, FORM | {"medal_shares": IOI})
-    assert "Empty this field" in words(client.post(SETTINGS, FORM | {"medal_shares": IOI, "gold_medals": 2}))
+    assert "To use your numbers, empty this field" in words(client.post(SETTINGS, FORM | {"medal_shares": IOI, "gold_medals": 2}))
     client.post(SETTINGS, FORM)
     assert medals() == Medals(1, 0, 0)
 

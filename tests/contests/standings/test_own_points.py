@@ -459,7 +459,7 @@ def test_a_judge_with_one_maximum_raises_no_question(course):
 
     assert points(course) == 70
     assert "do not fit" not in overview(course)
-    assert "leave nothing to decide" in words(course.act("fit_points", answer="leave"))
+    assert "There is nothing to decide" in words(course.act("fit_points", answer="leave"))
 
 
 @pytest.mark.exhaustive

@@ -18,7 +18,7 @@ def failures(*told):
     ("told", "said"),
     [
         ([(A, "x"), (B, "x")], "lies with the submission"),
-        ([(A, "x"), (A, "x")], "Only one has tried it, and judged nothing else at the time: look at that runner"),
+        ([(A, "x"), (A, "x")], "Only one has tried it, and judged nothing else then. Check that runner"),
         ([(A, "x"), (A, "y")], "Only one has tried it"),
         ([(A, "x"), (B, "y")], "2 runners gave 2 different reasons"),
         ([(A, LEASE_RAN_OUT), (A, LEASE_RAN_OUT)], "fell silent, with one"),
@@ -38,5 +38,5 @@ def test_one_failure_may_be_chance():
 def test_a_runner_that_judged_others_at_the_time_is_not_to_blame():
     said = diagnose([Failure("1", "one", "x", judges_others=True)] * 2)
 
-    assert "It probably lies with the submission or its problem" in said
-    assert "look at that runner" not in said
+    assert "The cause probably lies with the submission or its problem" in said
+    assert "Check that runner" not in said

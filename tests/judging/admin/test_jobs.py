@@ -280,8 +280,8 @@ def test_what_every_machine_says_of_a_job_is_the_job_s_own_fault(client):
 
     assert "Why was it given up? 4 of 4 leases count" in page
     assert f"one: {NO_LANGUAGE}" in page
-    assert "2 runners gave the same reason, so that it lies with the submission or its problem" in page
-    assert "it must be sent again" in page
+    assert "2 runners gave the same reason, so the cause lies with the submission or its problem" in page
+    assert "the submission must be sent again" in page
     assert f"failed {NO_LANGUAGE}" in listed
 
 
@@ -289,7 +289,7 @@ def test_what_one_machine_says_of_a_job_is_that_machine_s(client):
     job = factories.submission(factories.work(cap=2)).job
     fail_at(factories.box(name="dusty"), "no space left on device", times=2)
 
-    assert "Only dusty has tried it, and judged nothing else at the time: look at that runner" in page_of(client, job)
+    assert "Only dusty has tried it, and judged nothing else then. Check that runner" in page_of(client, job)
 
 
 def test_a_job_that_came_back_says_why_while_it_waits(client):

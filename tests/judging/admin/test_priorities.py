@@ -39,9 +39,9 @@ def test_ticked_ones_are_counted_before_and_moved_together(client, three):
     client.post(LIST, ticked | SAID | {"confirmed": "1"})
 
     assert "2 with the priority contest now." in asked
-    assert "1 skipped: over already." in asked
+    assert "1 skipped: already finished." in asked
     assert classes(three) == [2, 2, 1]
-    assert told(client) == ["2 jobs have the priority practice now. 1 skipped: over already."]
+    assert told(client) == ["2 jobs have the priority practice now. 1 skipped: already finished."]
     assert set(LedgerRecord.objects.filter(type="prioritised").values_list("data__reason", flat=True)) == {"practice can wait"}
 
 
@@ -67,7 +67,7 @@ def test_more_than_was_counted_is_asked_about_again(client, three):
 
     answer = client.post(LISTED, SAID | {"counted": str(counted)})
 
-    assert "look again" in words(answer)
+    assert "Something has changed since you last saw this" in words(answer)
     assert classes(three) == [1, 1, 1]
 
 

@@ -38,7 +38,7 @@ def test_the_sentence_names_the_work_and_the_runners():
 def test_the_sentence_tells_of_keys_that_only_wait_for_approval():
     words = sentence(Obstacle.NO_TYPE, Wait((), WORK, able=Strength(pending=1)))
 
-    assert words == "No approved runner can judge standard-io@1. 1 runner waiting for approval would match."
+    assert words == "No approved runner can judge standard-io@1. 1 runner waiting for approval could judge it."
 
 
 def test_every_obstacle_has_words():

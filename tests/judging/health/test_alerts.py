@@ -133,7 +133,7 @@ def test_a_fleet_at_zero_is_no_fault_until_it_is_late(lesson, hall_1, clock):
 
     assert [each.partition(".")[0] for each in alerts()] == [
         "Programming 1 cannot be judged",
-        "The fleet cloud needs a runner, but no sound one has joined",
+        "The fleet cloud needs a runner, but no healthy runner has joined",
     ]
 
 
@@ -336,7 +336,7 @@ def test_one_button_judges_all_given_up_jobs_again_and_ends_their_alert(lesson, 
     assert not any("given up" in each for each in alerts())
     waiting = Job.objects.filter(state="queued", priority=Priority.CONTEST)
     assert set(waiting.values_list("submission", flat=True)) == failed
-    assert "No job of the last 24 hours is still given up" in words(operator.get(address))
+    assert "No job that was given up in the last 24 hours still needs judging" in words(operator.get(address))
 
 
 def test_the_backlog_is_charted_with_a_scale(lesson, hall_1, operator, clock):

@@ -102,7 +102,7 @@ def test_a_language_that_the_fallback_lacks_is_not_promised(lesson, hall_1, spar
 
     of_alert, of_job, obstacle = told_of(send(lesson.problem).job, "stuck")
 
-    assert of_alert == "The fallback pool spare judges a part meanwhile. The rest waits: it has no runner for this work."
+    assert of_alert == "The fallback pool spare judges some of the work meanwhile. The rest waits: it has no runner for this work."
     assert (of_job, obstacle) == ("The fallback pool spare cannot help: it has no runner for this work.", Obstacle.NONE_CONNECTED)
 
 
@@ -120,7 +120,7 @@ def test_a_job_says_why_just_it_is_not_helped(lesson, hall_1, spare_1, clock):
     assert why[rejudged][0].words.endswith(
         "cannot help: it takes no ordinary rejudging, no submission after the end, no jury solution and no run."
     )
-    assert "judges a part meanwhile. The rest waits: it takes no ordinary rejudging" in told_of(failed, "stuck")[0]
+    assert "judges some of the work meanwhile. The rest waits: it takes no ordinary rejudging" in told_of(failed, "stuck")[0]
     assert "; its runners have had all their tries" in told_of(failed, "stuck")[0]
 
 

@@ -180,7 +180,7 @@ def test_a_runner_that_is_held_back_is_named_and_its_waiting_claim_looks_again(h
         pass
 
     [note] = [alert for alert in current_alerts() if alert.kind.name == "failing"]
-    assert note.headline.startswith("box 0 failed for three teams in a row")
+    assert note.headline.startswith("box 0 failed on three teams' jobs in a row")
     assert queue.claim(boxes[0]).ends_unannounced
 
 

@@ -45,7 +45,7 @@ def test_only_a_key_that_still_calls_is_offered_as_a_remedy(db, silent_for, is_o
     [heap] = waits.heaps()
     [cure] = cures_of(heap.wait.first.obstacle, work.lane)
     offers = {
-        "the cause of the wait": "would match" in heap.wait.first.words,
+        "the cause of the wait": "waiting for approval could judge it" in heap.wait.first.words,
         "its button": cure.words == "Approve container",
         "an alert": any("waiting for approval" in alert.words for alert in current_alerts()),
         "a tile": bool(pool_states(Survey())["default"].groups),

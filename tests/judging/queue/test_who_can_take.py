@@ -138,7 +138,7 @@ def by_approve(scene, job):
 def by_the_silent_runners_page(scene, job):
     claimed(scene.sound)
     page = why(Job.objects.get(id=job), now=scene.clock.now())
-    is_promised = "starts again" in page.then
+    is_promised = "takes over" in page.then
     assert is_promised == ("Return it to the queue now" in [cure.words for cure in page.cures])
     return is_promised
 

@@ -107,7 +107,7 @@ def test_runners_join_and_leave_a_pool_and_keep_their_others(client):
 
     assert told(client) == [f"hall has 1 runner now. Left: {leaving.runner.name}. Joined: {joining.runner.name}."]
     assert (tags_of(leaving), tags_of(joining)) == (["gpu"], ["default", "hall"])
-    assert "This changed since you saw it" in words(client.post(address, {"seen": seen}))
+    assert "Something has changed since you last saw this" in words(client.post(address, {"seen": seen}))
     client.post(address, {})
     assert tags_of(joining) == ["default", "hall"]
 
@@ -118,7 +118,7 @@ def test_emptying_a_pool_in_which_work_waits_must_be_confirmed(client):
     [address] = links(client.get(pool_page("hall")), "Retag runners")
     [seen] = attributes(client.get(address), "[name=seen]", "value")
 
-    assert "No runner would be left for waiting standard-io@1 in hall." in words(client.post(address, {"seen": seen}))
+    assert "No runner would be left for the waiting jobs of the type standard-io@1 in hall." in words(client.post(address, {"seen": seen}))
     assert tags_of(box) == ["hall"]
     client.post(address, {"seen": seen, "anyway": "on"})
     assert tags_of(box) == []

@@ -103,7 +103,9 @@ def test_revoking_the_last_runner_warns_of_the_work_it_leaves(client, held):
     box, _ = held
     factories.submission()
 
-    assert "No runner would be left for waiting standard-io@1 in default." in words(client.get(f"{RUNNERS}{box.id}/revoke/"))
+    assert "No runner would be left for the waiting jobs of the type standard-io@1 in default." in words(
+        client.get(f"{RUNNERS}{box.id}/revoke/")
+    )
 
 
 def test_retagging_by_boxes_to_tick_and_new_names(client):
@@ -125,7 +127,7 @@ def test_retagging_that_strands_waiting_work_has_to_be_confirmed(client):
     before = Runner.objects.get(id=box.id).tags
     act(client, box, "retag", reason="new signs", pools=["hall-b"], anyway="on")
 
-    assert "No runner would be left for waiting standard-io@1 in hall-a." in words(asked)
+    assert "No runner would be left for the waiting jobs of the type standard-io@1 in hall-a." in words(asked)
     assert before == ["hall-a"]
     assert Runner.objects.get(id=box.id).tags == ["hall-b"]
 
@@ -320,7 +322,7 @@ def test_a_paused_runner_is_given_nothing_until_it_is_resumed(client, admin):
     act(client, box, "resume", reason="It has one.")
 
     assert "Pause: dusty" in asked
-    assert "No runner would be left for waiting standard-io@1 in default." in asked
+    assert "No runner would be left for the waiting jobs of the type standard-io@1 in default." in asked
     assert paused is queue.Nothing.PAUSED
     assert "dusty" in listed
     assert "dusty was paused: It needs a new disk." in asked_again
@@ -347,7 +349,7 @@ def test_a_channel_key_in_use_is_replaced_with_a_warning(client):
     box = factories.box()
     queue.replace_channel_key(box.id, by="user:1")
 
-    assert "The key it has now no longer works" in words(client.get(f"{RUNNERS}{box.id}/channel-key/"))
+    assert "The runner's current key stops working" in words(client.get(f"{RUNNERS}{box.id}/channel-key/"))
 
 
 def test_a_runner_that_knows_only_the_channel_is_added_with_its_key(client, admin):

@@ -91,15 +91,15 @@ def test_a_fleet_at_zero_raises_no_alarm_until_it_fails_to_start(client, school,
     overview = read(client, "jury_overview", "school")
     assert "cloud starting" in overview
     assert "cannot be judged" not in overview
-    assert "no sound one has joined" not in read(client, "health")
+    assert "no healthy runner has joined" not in read(client, "health")
 
     factories.submission()
     clock.forward(seconds=301)
     queue.sweep()
 
-    assert "no sound one has joined" in read(client, "health")
-    assert "no sound one has joined" in read(client, "admin:runners_runner_change", fleet.id)
-    assert "no sound one has joined" in read(client, "jury_overview", "school")
+    assert "no healthy runner has joined" in read(client, "health")
+    assert "no healthy runner has joined" in read(client, "admin:runners_runner_change", fleet.id)
+    assert "no healthy runner has joined" in read(client, "jury_overview", "school")
 
 
 def test_the_checklist_trusts_a_fleet_once_a_member_has_joined(client, school, fleet):

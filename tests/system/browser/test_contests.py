@@ -45,7 +45,7 @@ def test_a_table_with_faults_shows_them_all_and_takes_nobody_in(visit, log_in, s
     dialog.locator("input[type=file]").set_input_files(csv(FAULTY))
     answer(dialog, "Go on", reason="registration closed")
 
-    dialog.get_by_text("6 of 7 lines cannot be taken in. Nothing was kept.").wait_for()
+    dialog.get_by_text("6 of 7 lines cannot be imported. Nothing was saved.").wait_for()
     for fault in FAULTS:
         assert dialog.get_by_text(fault).first.is_visible(), fault
     assert not Participant.objects.exists()
@@ -59,7 +59,7 @@ def test_a_table_is_mended_in_its_dialog_seen_and_taken_in(visit, log_in, shoot,
     dialog = page.get_by_role("dialog")
     dialog.locator("input[type=file]").set_input_files(csv(FAULTY))
     answer(dialog, "Go on", reason="registration closed")
-    dialog.get_by_text("Nothing was kept.").wait_for()
+    dialog.get_by_text("Nothing was saved.").wait_for()
 
     dialog.get_by_label("Table").fill(TEAMS)
     dialog.get_by_role("button", name="Go on").click()

@@ -146,7 +146,7 @@ def test_cancelling_a_job(visit, log_in, shoot, scene):
     shoot(page, "job-held")
 
     page.get_by_role("link", name="Cancel").click()
-    page.get_by_role("dialog").get_by_text("is judging it now").wait_for()
+    page.get_by_role("dialog").get_by_text("is judging this job now").wait_for()
     shoot(page, "cancel-a-job")
     confirm(page, "Cancel the job")
 

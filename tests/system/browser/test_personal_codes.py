@@ -134,7 +134,7 @@ def test_a_class_logs_in_through_its_provider(window, live_server, provider, sho
     teacher.goto("/admin/contest/algebra/teams/")
     shoot(teacher, "codes-pupils")
     teacher.get_by_role("row", name="Cat Third").get_by_role("button", name="New code").click()
-    told(teacher, "stays with the place, and goes on counting: 1 submission")
+    told(teacher, "work (1 submission) is kept and still counts")
     shoot(teacher, "codes-renewal")
     answer(teacher.get_by_role("dialog"), "Make a new code")
     [cats_new_code] = codes_on(teacher)
