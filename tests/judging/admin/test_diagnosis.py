@@ -21,8 +21,8 @@ def failures(*told):
         ([(A, "x"), (A, "x")], "Only one has tried it, and judged nothing else then. Check that runner"),
         ([(A, "x"), (A, "y")], "Only one has tried it"),
         ([(A, "x"), (B, "y")], "2 runners gave 2 different reasons"),
-        ([(A, LEASE_RAN_OUT), (A, LEASE_RAN_OUT)], "fell silent, with one"),
-        ([(A, LEASE_RAN_OUT), (B, LEASE_RAN_OUT)], "fell silent, with 2 runners"),
+        ([(A, LEASE_RAN_OUT), (A, LEASE_RAN_OUT)], "on every try (with one)"),
+        ([(A, LEASE_RAN_OUT), (B, LEASE_RAN_OUT)], "on every try (with 2 runners)"),
         ([(A, LEASE_RAN_OUT), (B, "x")], "2 runners gave 2 different reasons"),
     ],
 )
