@@ -68,4 +68,4 @@ def unequal_code_warnings(lanes: QuerySet[Lane]) -> Iterator[str]:
     for problem_type, judges in sorted(declared_judges().items()):
         routes = lanes.filter(problem_type=problem_type).values_list("pools", flat=True)
         if any(len(digests_in(pools, judges)) > 1 for pools in routes):
-            yield f"The runners of {problem_type} differ in their judge's code. Make them alike first."
+            yield f"The runners for {problem_type} have different versions of the judge's code. Make them alike first."

@@ -32,7 +32,7 @@ FAKED_IN_EXAM = "This is an exam, and a program can read these unit tests and fa
 OLD_DRIVER_FAULTS = (
     "A call does not share the program's global variables, 0 passes for a tiny number, and a large one fails for its last digit."
 )
-OLD_DRIVER = f"It judges calls as an earlier release did. {OLD_DRIVER_FAULTS} Choose Renew on its page."
+OLD_DRIVER = f"It tests function calls as an earlier release did. {OLD_DRIVER_FAULTS} Choose Renew on its page."
 
 
 def findings_on(version: ProblemVersion, task: Assignment) -> list[Finding]:

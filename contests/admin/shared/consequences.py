@@ -185,7 +185,7 @@ def _part(change: PartChange, now: datetime) -> str:
 def _windows(plan: Plan) -> Iterator[str]:
     restarted = plan.restarted
     if restarted:
-        yield f"The personal window of {_teams(restarted)} is reset. A team can start its window again when its part opens."
+        yield f"The personal window is reset for {_teams(restarted)}. A team can start its window again when its part opens."
     restarted_keys = {(one.team, one.part.id) for one in restarted}
     windows = [one for one in plan.windows if (one.team, one.part.id) not in restarted_keys]
     if isinstance(plan.change, GiveExtraTime):

@@ -107,8 +107,8 @@ def _warning(job: Job, *, now: datetime) -> str | SafeString:
         return "The server's clock was set back, so its lease ends too late. Return it to the queue."
     if not job.heard or job.deliveries < job.cap or is_of_fallback(job.token):
         return ""
-    last = "If it stays silent, judging ends {} without a verdict: runners have taken this submission {} times, and no try is left."
-    return format_html(last, _when(job.lease_until, now), job.deliveries)
+    last = "If it stays silent, judging ends {} without a verdict: runners have taken this submission {}, and no try is left."
+    return format_html(last, _when(job.lease_until, now), many(job.deliveries, "time"))
 
 
 def _is_from_future(job: Job, now: datetime) -> bool:

@@ -131,13 +131,13 @@ class DropReport:
             # The other answers to its question are the same problem.
             named.update(one.key for one in self.candidates if one.name == candidate.name)
             if paths and candidate.assignment:
-                lines.append(f"Problem {candidate.assignment.slug} was imported from {candidate.key}. Not used: {', '.join(paths)}.")
+                lines.append(f"Problem {candidate.assignment.slug} was imported from {candidate.key}. Passed over: {', '.join(paths)}.")
         left_out = [place_of(candidate) for candidate in self._in_state(CandidateState.LEFT_OUT) if candidate.key not in named]
         if left_out:
             lines.append(f"Left out: {', '.join(left_out)}.")
         skipped = [path for path in self.drop.skipped if path not in named]
         if skipped:
-            lines.append(f"Not recognized as a problem: {', '.join(skipped)}.")
+            lines.append(f"Not taken for a problem: {', '.join(skipped)}.")
         return lines
 
     @property

@@ -38,7 +38,7 @@ class State(StrEnum):
     REPLACED = "Replaced"
     UNCHANGED = "Unchanged"
     REFUSED = "Refused"
-    SKIPPED = "Not recognized as a problem"
+    SKIPPED = "Not taken for a problem"
     NOT_IMPORTED = "Not imported"
     UNCONFIRMED = "Not confirmed"
 

@@ -191,7 +191,7 @@ def test_a_silent_machine_is_named_with_what_happens_next(cup, jury, clock):
     box = factories.box()
     Runner.objects.filter(id=box.id).update(name="judge-04", product="assize-agent", last_seen_at=clock.now())
     queue.claim(box.id, lease_seconds=90)
-    assert "judge-04 is judging this job" in words(jury.get(page_of(sent)))
+    assert "judge-04 is judging it" in words(jury.get(page_of(sent)))
 
     clock.forward(seconds=46)
     page = words(jury.get(page_of(sent)))

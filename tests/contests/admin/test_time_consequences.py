@@ -407,7 +407,7 @@ def test_a_team_can_start_again_in_a_postponed_contest(cup, client, clock):
     cup.use_windows(60, started=(cup.otters,))
     cup.sent(cup.otters)
 
-    assert "The personal window of Otters is reset." in confirmed(client, dialog("change-times"), opens_at=typed(clock.now() + WEEK))
+    assert "The personal window is reset for Otters." in confirmed(client, dialog("change-times"), opens_at=typed(clock.now() + WEEK))
     clock.forward(days=7, minutes=1)
     start_window(cup.otters, position=1)
 

@@ -110,7 +110,7 @@ def test_cancelling_keeps_what_was_added_and_names_the_rest(client, contest, mon
 
     page = client.get(PAGE)
     assert letters() == ["A Oak"]
-    assert "The import was cancelled. The contest keeps 1 problem of it. Left out: p2, p3." in words(page)
+    assert "The import was cancelled. The contest keeps the 1 problem already imported. Left out: p2, p3." in words(page)
     assert not StoredFile.objects.filter(name="cup.zip").exists()
     assert "cup.zip" not in words(client.post(attributes(page, "form[action$=hide]", "action")[0], follow=True))
 
@@ -202,7 +202,7 @@ def test_a_guess_waits_for_one_click_and_a_recognised_package_does_not(client, c
     page = confirm(logged_in(UserFactory(superuser=True)), contest)
 
     assert letters() == ["A Oak", "B tree"]
-    assert "B is from jury/tree. Passed over: public/tree." in words(page)
+    assert "Problem B was imported from jury/tree. Passed over: public/tree." in words(page)
     assert not StoredFile.objects.filter(name="cup.zip").exists()
 
 
@@ -320,7 +320,7 @@ def test_a_contest_package_is_read_by_a_task_once_and_its_guesses_are_shown(clie
     client.post(link, {"kept": attributes(preview, "[name=kept]", "value")[0], "background": "True"})
 
     assert (letters(), contest.participants.get().name) == (["A tree"], "Owls")
-    assert texts(client.get(PAGE), ".az-drop-report") == ["forest.zip Hide Not recognized as a problem: public/tree."]
+    assert texts(client.get(PAGE), ".az-drop-report") == ["forest.zip Hide Not taken for a problem: public/tree."]
     assert not StoredFile.objects.filter(name__in=["forest.zip", "contest.json"]).exists(), "they may hold passwords"
 
 

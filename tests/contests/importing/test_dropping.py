@@ -104,7 +104,7 @@ def test_a_repository_gives_all_its_usable_problems(client, contest):
 
     assert letters() == ["A Elm", "B Oak"]
     assert "task3 cannot be used" in page
-    assert "Not recognized as a problem: main/slides, main/task10.zip." in page
+    assert "Not taken for a problem: main/slides, main/task10.zip." in page
     assert "cannot be used" not in words(drop(client, contest, task3=OAK))
 
 
@@ -146,7 +146,7 @@ def test_beside_a_list_stray_examples_are_no_problem(client, contest):
     page = words(drop(client, contest, cup=files | {"set/contest.yaml": "problems: [{id: oak, label: A}]"}))
 
     assert letters() == ["A Oak", "B Elm"]
-    assert "Not recognized as a problem: doc." in page
+    assert "Not taken for a problem: doc." in page
     assert "input validator" not in words(client.get(f"{PAGE}A/preview/"))
 
 
@@ -298,7 +298,7 @@ def test_the_examples_of_an_olympiads_tools_are_no_problems(client, contest):
     page = drop(client, contest, main=files)
 
     assert len(letters()) == 1
-    assert "Not recognized as a problem: testdata_tools." in words(page)
+    assert "Not taken for a problem: testdata_tools." in words(page)
 
 
 def test_packages_below_a_folder_of_examples_are_not_merged_into_one(client, contest):

@@ -284,7 +284,7 @@ def test_an_exercise_with_the_old_driver_is_marked_and_renewed_with_new_values(t
     assert files()["data/sample/001.ans"] == b"0\n"
 
     assert "all verdicts hold" in words(teacher.get(Form(teacher, EDIT).fill(text="Another text.").save().url))
-    assert "It judges calls as an earlier release did." in state(teacher)
+    assert "It tests function calls as an earlier release did." in state(teacher)
     assert renew.encode() in teacher.get("/admin/contest/cup/").content
     assert "are computed again" in words(teacher.get(renew))
 

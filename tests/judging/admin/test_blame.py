@@ -74,7 +74,9 @@ def dusty(db):
 def test_a_runner_that_fails_where_others_do_not_is_named_with_the_way_to_it(client, dusty):
     page = client.get("/admin/live/")
 
-    assert "dusty brought no verdict for 10 jobs, and others do better. The last reason it gave: no disk. Look at it" in words(page)
+    assert "dusty failed to deliver a verdict for 10 jobs, and others do better. The last reason it gave: no disk. Look at it" in words(
+        page
+    )
     assert f"/admin/runners/runner/{dusty.id}/change/" in page.content.decode()
     assert "It brought no verdict for 10 jobs within an hour" in words(client.get(f"/admin/runners/runner/{dusty.id}/change/"))
 

@@ -84,7 +84,7 @@ def test_of_very_many_the_oldest_go_first_and_the_page_says_so(client, three, mo
     page = words(client.get(LISTED))
     move(client)
 
-    assert "These are the oldest 1; there are more" in page
+    assert "These are the oldest 1; the rest are not changed now" in page
     assert classes(three) == [2, 1, 1]
 
 

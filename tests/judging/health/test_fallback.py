@@ -300,7 +300,7 @@ def test_reserving_a_fallbacks_runner_asks(lesson, hall_1, spare_1, operator):
 
     assert not dialog.send(pool="room", runners=[spare_1.box.id], fallback="")
 
-    assert "The fallback of default loses spare-1." in dialog.errors
+    assert "spare-1 will leave the fallback pool of default." in dialog.errors
 
 
 @pytest.mark.parametrize(

@@ -213,7 +213,7 @@ def test_a_runner_that_fails_everything_without_witnesses_is_red_and_not_paused(
 
     assert queue.sweep().paused == 0
     [alert] = [alert for alert in current_alerts() if alert.kind.name == "failing"]
-    assert (alert.red, alert.headline) == (True, "box 0 brought no verdict for 3 jobs, at several problems.")
+    assert (alert.red, alert.headline) == (True, "box 0 failed to deliver a verdict for 3 jobs, at several problems.")
     assert str(alert.dialog).endswith(f"/judge-given-up/?runner={boxes[0]}")
 
 

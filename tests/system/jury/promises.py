@@ -76,7 +76,7 @@ class Change:
             opening = times.opening(part)
             is_postponed = started < opening != self.before.opening(part) and not times.is_called_off(part)
             is_void = opening > self.session.now or times.end_of(team, part) <= opening
-            if is_postponed and is_void and self.outcome.says(f"The personal window of [^.]*{team}[^.]* is reset"):
+            if is_postponed and is_void and self.outcome.says(f"The personal window is reset for [^.]*{team}"):
                 del times.started[team, part]
 
     def _expect(self, rule: Rule, holds: object, otherwise: str) -> None:
