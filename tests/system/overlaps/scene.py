@@ -65,8 +65,6 @@ class Scene:
         self._add_runners()
         self._add_contests()
         self._hand_out_jobs(clock)
-        # A runner that first calls, or falls silent between two runs, would change what a dialog asks.
-        Runner.objects.filter(state="approved", max_members=None).update(last_seen_at=database_now() + HOUR)
 
     def _add_runners(self):
         self.hall_1 = factories.box(name="hall-1", tags=("hall",), problem_types=ICPC)
@@ -159,6 +157,8 @@ class Snapshot:
         statements = [f'DELETE FROM "{name}"; INSERT INTO "{name}" OVERRIDING SYSTEM VALUE TABLE "was_{name}"' for name in changed]
         if statements:
             self.session.execute(";".join(statements), prepare=False)
+        # A runner that first calls, or falls silent between two runs, would change what a dialog asks.
+        Runner.objects.filter(state="approved", max_members=None).update(last_seen_at=database_now())
 
     def changes(self):
         """Return the rows that are new with a +, and those that are gone with a -. What differs from run to run is blanked."""

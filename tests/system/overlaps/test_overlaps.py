@@ -4,6 +4,7 @@ from functools import partial
 
 import pytest
 
+from judging.queue.rest_lanes import rest_lanes
 from tests.support.levels import first_in_gate
 from tests.support.locks import no_deadlock
 from tests.support.soundness import assert_sound
@@ -61,6 +62,8 @@ def test_an_action_and_another_request_leave_what_an_order_leaves_wherever_one_i
     faults = []
     for other in partners_of(action):
         faults += pair_of(action, other).all_faults()
+        # A submission does not wait for a change that has locked its lane. The next sweep marks that lane as active.
+        rest_lanes()
         assert_sound()
 
     assert not faults, "\n".join(faults)
