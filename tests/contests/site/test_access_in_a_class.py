@@ -22,7 +22,6 @@ from contests.similarity.reports import request_comparison
 from contests.standings import Scoring
 from judging.models import Job, Problem, Submission, SubmissionFile
 from runners.agent.running import OUTPUT_ROLE, RAN
-from runners.models import Runner
 from tests import factories
 from tests.contests.similarity.programs import DISGUISED, ORIGINAL
 from tests.factories import ProblemVersionFactory, StaffFactory, logged_in
@@ -128,8 +127,6 @@ def run_program(pupil: Client) -> str:
     file = runner.upload(json.dumps(transcript).encode()).json()["id"]
     runner.about(job, "files", fileId=file, name=OUTPUT_ROLE)
     runner.about(job, "report", verdict=RAN)
-    # The runner stays connected however long a test takes.
-    Runner.objects.update(last_seen_at=database_now() + timedelta(hours=1))
     return started["Location"].partition("?")[0].rpartition("/")[2]
 
 
