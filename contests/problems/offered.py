@@ -6,8 +6,10 @@ from dataclasses import replace
 from functools import lru_cache
 from uuid import UUID
 
+from django.db.models import QuerySet
 from django.utils.text import slugify
 
+from config.shared.prepared import Parameter, prepared
 from contests.errors import LanguageRefused
 from contests.models import Activity, Assignment, options_of
 from contests.problems.languages import TYPES
@@ -109,11 +111,17 @@ def listed_language(name: str) -> Language:
     return Language(name, name, (f".{slugify(name)[:ENDING_LENGTH] or 'txt'}",), compile=(), run=(), title=name)
 
 
-def allowed_for_own_judge(submission: UUID) -> list[str]:
-    """Return the ticked languages, and those that the problem's configuration names. Empty if any language will do."""
+@prepared
+def _task_of(submission: Parameter) -> QuerySet[Assignment]:
+    """Every claim of an own type asks this. To build and plan the query anew would take longer than the claim."""
     of_teams = Submission.objects.filter(id=submission, author__isnull=False)
     found = Assignment.objects.filter(lane__in=of_teams.values("lane"))
-    task = found.select_related("lane", "problem", "round__activity__options").first()
+    return found.select_related("lane", "problem", "round__activity__options")
+
+
+def allowed_for_own_judge(submission: UUID) -> list[str]:
+    """Return the ticked languages, and those that the problem's configuration names. Empty if any language will do."""
+    task = next(iter(_task_of(submission)), None)
     if task is None or not (ticked := options_of(task.round.activity).languages):
         return []
     listed = [language.id for language in taken_by(task, None, ()) if language is not ANOTHER]

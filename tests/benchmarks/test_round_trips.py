@@ -2,11 +2,12 @@
 
 import pytest
 from django.db import connection
+from django.db.models.sql.compiler import SQLCompiler
 from django.test.utils import CaptureQueriesContext
 
 from judging import queue
 from judging.queue import Report
-from tests.factories import box, claimed, submission
+from tests.factories import STANDARD_IO, box, claimed, submission, work
 
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.quick]
 
@@ -78,3 +79,20 @@ def test_a_runners_call_asks_who_it_is_and_whether_the_doors_are_open_at_once(as
         "judge_authenticate",
         "judge_claim",
     ]
+
+
+@pytest.mark.parametrize("problem_type", [STANDARD_IO, "riddle@1"])
+def test_a_runners_claim_builds_no_query_anew(client, monkeypatch, problem_type):
+    """To build and plan a join takes several times as long as the whole claim."""
+    into = work(problem_type=problem_type)
+    for _ in range(2):
+        submission(into)
+    machine = box(problem_types=(problem_type,))
+
+    def claim():
+        return client.post("/api/v1/runner/jobs/claim", data="{}", content_type="application/json", headers=machine.bearer)
+
+    assert claim().status_code == 200
+    monkeypatch.setattr(SQLCompiler, "execute_sql", lambda *_, **__: pytest.fail("A queryset was run."))
+
+    assert claim().status_code == 200
