@@ -115,7 +115,7 @@ def test_as_many_others_are_not_what_was_seen(client):
     changed = client.post(f"{LISTED}?verdict=Accepted", AGAIN | {"counted": seen})
 
     assert words(changed).count("1 submission chosen") == 1
-    assert "Something has changed since you last saw this" in words(changed)
+    assert "look again" in words(changed)
     assert not Rejudging.objects.exists()
 
 

@@ -79,7 +79,7 @@ def test_a_filter_that_finds_others_by_now_asks_again(client, box):
 
     answer = client.post(LISTED, SAID | {"counted": seen})
 
-    assert "Something has changed since you last saw this" in words(answer)
+    assert "look again" in words(answer)
     assert not Rejudging.objects.exists()
 
 

@@ -67,7 +67,7 @@ def test_more_than_was_counted_is_asked_about_again(client, three):
 
     answer = client.post(LISTED, SAID | {"counted": str(counted)})
 
-    assert "Something has changed since you last saw this" in words(answer)
+    assert "look again" in words(answer)
     assert classes(three) == [1, 1, 1]
 
 
