@@ -11,6 +11,7 @@ from django.db import OperationalError, connection, connections
 
 from tests.support.locks import PATIENCE_SECONDS
 from tests.support.patience import until
+from tests.support.soundness import BREACHES
 from tests.system.overlaps.calls import CALLS, OTHERS, UNCHANGED
 
 CLAIMS = {"claim", "claim as a fallback"}
@@ -84,7 +85,12 @@ class Pair:
         self.snapshot.restore()
         with connection.execute_wrapper(self.stops[side]):
             answer = self.sends[side]()
-        return self._result(side, answer, self.sends[1 - side]())
+        other_answer = self.sends[1 - side]()
+        # Only an overlap may leave a lane for the next sweep to wake.
+        with connection.cursor() as cursor:
+            cursor.execute(BREACHES["work that may be claimed is in an active lane"])
+            assert cursor.fetchall() == [], self.names
+        return self._result(side, answer, other_answer)
 
     def _result(self, side, its_answer, other_answer):
         answers = (other_answer, its_answer) if side else (its_answer, other_answer)
