@@ -8,6 +8,7 @@ from django.contrib.postgres.expressions import ArraySubquery
 from django.contrib.postgres.fields import ArrayField
 from django.db import models
 
+from config.shared.prepared import InArray
 from contests.models.contests import Activity, Assignment, Round
 from contests.models.rulings import ManualVerdict
 from contests.models.teams import Participant
@@ -36,15 +37,6 @@ class SubmissionKind(models.TextChoices):
 AFTER_THE_END = (SubmissionKind.PRACTICE, SubmissionKind.TOO_LATE)
 
 
-class _InArray(models.Lookup):
-    """Unlike IN with a subquery, this is not a join: it narrows the table down first, however many others are joined."""
-
-    def as_sql(self, compiler: Any, connection: Any) -> tuple[str, Any]:
-        value, value_params = self.process_lhs(compiler, connection)
-        array, array_params = self.process_rhs(compiler, connection)
-        return f"{value} = ANY ({array})", (*value_params, *array_params)
-
-
 class ContestSubmissionQuerySet(models.QuerySet["ContestSubmission"]):
     """Only the columns that a query names are computed. To read many rows, name them with `values` or `only`."""
 
@@ -64,7 +56,7 @@ class ContestSubmissionQuerySet(models.QuerySet["ContestSubmission"]):
 
     def among(self, ids: models.QuerySet[Any, Any]) -> Self:
         """Keep the few whose ids this query gives. They are looked up first, so that no other's verdict is computed."""
-        return self.filter(_InArray(models.F("id"), ArraySubquery(ids)))
+        return self.filter(InArray(models.F("id"), ArraySubquery(ids)))
 
     def set_by_hand(self) -> Self:
         """Keep those whose verdict the jury set."""

@@ -132,6 +132,13 @@ class PeopleViewSet(ApiViewSet):
             exc = StorageBusy(STILL_RUNNING)
         return super().handle_exception(exc)
 
+    def get_row(self, row_id: UUID) -> Any:
+        """Return a row of the view's queryset. Unlike `get_object`, this ignores the list's filters."""
+        found = self.get_queryset().filter(id=row_id).first()
+        if found is None:
+            raise NotFound
+        return found
+
     def check_rights(self) -> None:
         """Refuse a caller who has lost a right that the action itself checks. A repeat skips the action."""
 

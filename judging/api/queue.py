@@ -21,7 +21,7 @@ from judging.api.documents import AttemptDocument, Document
 from judging.api.fields import Instant, Opaque
 from judging.api.permissions import READ_REPORT, IsOperator, IsOperatorOfSite
 from judging.api.strict import ActSerializer, FinalActSerializer, Paged
-from judging.errors import NotAllowed, NotFound, StorageUnavailable
+from judging.errors import NotAllowed, StorageUnavailable
 from judging.files import run_outputs
 from judging.health import waits
 from judging.health.current_alerts import current_alerts
@@ -103,7 +103,7 @@ class QueuedJobViewSet(Paged, ListModelMixin, PeopleViewSet):
 
     def retrieve(self, request: Request, job: UUID) -> Response:
         """One job, with why it waits, its leases, and its output."""
-        [found] = _with_reasons([self._one(job)])
+        [found] = _with_reasons([self.get_row(job)])
         try:
             if request.user.has_perms(READ_REPORT):
                 found.output = (run_outputs.of_job(job) or b"").decode()
@@ -130,7 +130,7 @@ class QueuedJobViewSet(Paged, ListModelMixin, PeopleViewSet):
         return self._act(queue.cancel, job)
 
     def _act(self, verb: Callable[..., object], job: UUID) -> Response:
-        row = self._one(job)
+        row = self.get_row(job)
         said = self.validated(self.request.data)
 
         def change() -> None:
@@ -138,12 +138,6 @@ class QueuedJobViewSet(Paged, ListModelMixin, PeopleViewSet):
 
         contests().change_for_program(self.request.user, row, change, confirmed=said.get("confirm", ""))
         return self.retrieve(self.request, job)
-
-    def _one(self, job: UUID) -> Job:
-        found = self.get_queryset().filter(id=job).first()
-        if found is None:
-            raise NotFound
-        return found
 
 
 def _with_reasons(jobs: Any) -> Any:

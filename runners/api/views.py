@@ -18,7 +18,7 @@ from judging.api.base import PeopleViewSet, actor
 from judging.api.documents import TagsSerializer
 from judging.api.permissions import IsOperatorOfSite
 from judging.api.strict import ActSerializer, FinalActSerializer, Paged
-from judging.errors import NotFound, Refusal
+from judging.errors import Refusal
 from judging.health.queries import with_contact
 from judging.health.stranding import stranded_by
 from judging.queue.runner_locks import runners_lock
@@ -96,11 +96,11 @@ class ActsViewSet(Paged, PeopleViewSet):
     def _revoke(self, runner: UUID, *, always_asks: bool) -> Response:
         validated_data = self.validated(self.request.data)
         with runners_lock():
-            self._one(runner)
+            self.get_row(runner)
             if always_asks or "confirm" in validated_data:
                 require_confirmed(stranded_by(lambda: end_keys([runner])), validated_data.get("confirm"))
             revoked = end_keys([runner], reason=validated_data["reason"])
-            row = self._one(runner)
+            row = self.get_row(runner)
             self.note(row, f"Revoked. {validated_data['reason']}")
         returned = take_back_revoked(revoked, by=actor(self.request))
         return Response(RunnerRevoked({"runner": row, "returned": returned}).data)
@@ -113,7 +113,7 @@ class ActsViewSet(Paged, PeopleViewSet):
             return queue.retag(runner, tags=tags)
 
         with runners_lock():
-            row = self._one(runner)
+            row = self.get_row(runner)
             if always_asks or "confirm" in validated_data:
                 require_confirmed([*new_pool_warnings(tags), *stranded_by(change)], validated_data.get("confirm"))
             kept = change()
@@ -121,18 +121,12 @@ class ActsViewSet(Paged, PeopleViewSet):
         return Response({"tags": kept})
 
     def _done(self, runner: UUID, words: str) -> Response:
-        row = self._one(runner)
+        row = self.get_row(runner)
         self.note(row, words)
         return Response(RunnerDocument(row).data)
 
-    def _one(self, runner: UUID) -> Any:
-        found = self.get_queryset().filter(id=runner).first()
-        if found is None:
-            raise NotFound
-        return found
-
     def _require_approved(self, runner: UUID) -> None:
-        if self._one(runner).state != RunnerState.APPROVED:
+        if self.get_row(runner).state != RunnerState.APPROVED:
             raise NotApproved
 
 

@@ -31,7 +31,7 @@ from judging.api.documents import Document
 from judging.api.fields import Instant
 from judging.api.parsers import PeoplesParser
 from judging.api.strict import ConfirmMember, Paged, StrictSerializer
-from judging.errors import MalformedRequest, NotFound
+from judging.errors import MalformedRequest
 from judging.transactions import joint_transaction
 
 VIEW = "contests.view_assignment"
@@ -229,7 +229,7 @@ class DropViewSet(Paged, ListModelMixin, ContestViewSet):
 
     def retrieve(self, request: Request, slug: str, drop: UUID) -> Response:
         """One drop, with the warnings about the problems that it has imported."""
-        row = self._one(drop)
+        row = self.get_row(drop)
         _add_reviews(row)
         return Response(DropDocument(row, context=self.get_serializer_context()).data)
 
@@ -237,7 +237,7 @@ class DropViewSet(Paged, ListModelMixin, ContestViewSet):
     @action(detail=True, methods=["post"], serializer_class=DropAnswerSerializer, parser_classes=[PeoplesParser])
     def confirm(self, request: Request, slug: str, drop: UUID) -> Response:
         """Answer the questions of a drop that is `asking`."""
-        row = self._one(drop)
+        row = self.get_row(drop)
         self.require(row.permission)
         said = self.validated(request.data)
         with joint_transaction():
@@ -253,17 +253,11 @@ class DropViewSet(Paged, ListModelMixin, ContestViewSet):
     @action(detail=True, methods=["post"])
     def cancel(self, request: Request, slug: str, drop: UUID) -> Response:
         """Import nothing more of it. The problems that it has added stay."""
-        row = self._one(drop)
+        row = self.get_row(drop)
         self.require(row.permission)
         states.cancel(row)
         self.note(self.contest, f"Import of {row.name} cancelled.")
         return self.retrieve(request, slug, drop)
-
-    def _one(self, drop: UUID) -> Drop:
-        found = self.get_queryset().filter(id=drop).first()
-        if found is None:
-            raise NotFound
-        return found
 
     def _part(self, position: int | None) -> UUID | None:
         parts = dict(self.contest.rounds.values_list("position", "id"))

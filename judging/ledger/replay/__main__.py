@@ -6,12 +6,11 @@ from collections.abc import Iterator
 from itertools import groupby
 from pathlib import Path
 from typing import TextIO
-from uuid import UUID
 
 from judging.ledger.records import Record
 from judging.ledger.replay.compare_tables import settled
 from judging.ledger.replay.exit_codes import DIVERGED, EQUAL, FAILED, UNKNOWN, exit_after
-from judging.ledger.replay.export_file import LEDGER, REPORT, Anchor, Moored, Unreadable, read_anchors, read_record, read_sealed
+from judging.ledger.replay.export_file import LEDGER, REPORT, Moored, Unreadable, read_anchor_file, read_record, read_sealed
 from judging.ledger.replay.replay import Reading
 from judging.ledger.replay.state import Divergence, State
 
@@ -23,19 +22,12 @@ def main(arguments: list[str] | None = None) -> int:
     parser.add_argument("--anchor", type=Path, help="what `manage.py audit --write-anchor` wrote, kept elsewhere")
     asked = parser.parse_args(arguments)
     try:
-        moored = Moored(_anchors(asked.anchor))
+        moored = Moored(read_anchor_file(asked.anchor))
         with asked.file.open(encoding="utf-8", newline="\n") as stream:
             return _replay(stream, moored)
     except (Unreadable, OSError, UnicodeDecodeError) as error:
         print(f"could not run: {error}", file=sys.stderr)  # noqa: T201 - this is a program's output
         return FAILED
-
-
-def _anchors(path: Path | None) -> dict[UUID, Anchor]:
-    if path is None:
-        return {}
-    with path.open(encoding="utf-8", newline="\n") as stream:
-        return read_anchors(stream)
 
 
 def _records(stream: TextIO) -> Iterator[Record]:

@@ -8,6 +8,7 @@ import hashlib
 import json
 from collections.abc import Iterable, Iterator, Mapping
 from datetime import datetime
+from pathlib import Path
 from typing import IO, Any, NamedTuple, TextIO
 from uuid import UUID
 
@@ -129,6 +130,14 @@ class Anchor(NamedTuple):
 
     n: int
     hash: bytes
+
+
+def read_anchor_file(path: Path | None) -> dict[UUID, Anchor]:
+    """Return the anchors of the file that `--anchor` names, or none without that option."""
+    if path is None:
+        return {}
+    with path.open(encoding="utf-8", newline="\n") as stream:
+        return read_anchors(stream)
 
 
 def read_anchors(stream: TextIO) -> dict[UUID, Anchor]:

@@ -28,7 +28,7 @@ from judging.ledger.audit.run import Seeing
 from judging.ledger.audit.snapshot import count_records
 from judging.ledger.records import Record
 from judging.ledger.replay.exit_codes import FAILED, exit_with, failure_document
-from judging.ledger.replay.export_file import LEDGER, Anchor, SealedFile, Unreadable, read_anchors, record_line, write_anchors
+from judging.ledger.replay.export_file import LEDGER, SealedFile, Unreadable, read_anchor_file, record_line, write_anchors
 from judging.management.output_file import output_file
 from judging.models import AuditResult, AuditScope
 from judging.text import instant
@@ -92,7 +92,7 @@ class Command(BaseCommand):
     def _audit(self, options: Mapping[str, Any]) -> int:
         began = time.monotonic()
         _refuse_overwriting(options)
-        scope, anchors = self.scope(options), _anchors(options["anchor"])
+        scope, anchors = self.scope(options), read_anchor_file(options["anchor"])
         head = self.export_head(options) if options["export"] else {}
         with ExitStack() as stack:
             stack.enter_context(_uncollected())
@@ -183,13 +183,6 @@ def _document(outcome: Outcome, seconds: float) -> dict[str, Any]:
         "divergences": [divergence.document() for divergence in outcome.divergences],
         "seconds": round(seconds, 3),
     }
-
-
-def _anchors(file: Path | None) -> dict[UUID, Anchor]:
-    if file is None:
-        return {}
-    with file.open(encoding="utf-8", newline="\n") as stream:
-        return read_anchors(stream)
 
 
 @contextmanager

@@ -1,8 +1,8 @@
 """Arguments as ICPC packages write them: one string of words in the legacy format, a list of strings in 2025-09. Pure."""
 
-import shlex
 from typing import Any
 
+from runners.agent.packages.icpc.generating_script import words_of_command
 from runners.agent.rules.validation import Reading
 
 MAX_LENGTH = 100_000
@@ -15,18 +15,10 @@ def words(value: Any, where: str, reading: Reading) -> list[str]:
         reading.fault(where, f"has more than {MAX_LENGTH:,} characters")
         return []
     if isinstance(value, str):
-        return _split(value)
+        return words_of_command(value)
     listed = [] if value is None else value if isinstance(value, list) else [value]
     for item in listed:
         if not isinstance(item, str | int | float) or isinstance(item, bool) or "\0" in str(item):
             reading.fault(where, "must be a list of strings")
             return []
     return [str(item) for item in listed]
-
-
-def _split(text: str) -> list[str]:
-    try:
-        return shlex.split(text)
-    except ValueError:
-        # An apostrophe that opens nothing.
-        return text.split()
