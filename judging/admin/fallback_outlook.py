@@ -56,9 +56,11 @@ def _own_need(fallbacks: Collection[str], pools: Collection[str], works: Sequenc
         later_start = max(one.start or now, other.start or now, now)
         return one.is_open(later_start) and other.is_open(later_start)
 
+    def competes(work: ExpectedWork) -> bool:
+        return any(overlap(work, other) for other in works)
+
     forecast = [work for work in own if work.contest in needs.forecasts]
-    overlapping = [work for work in forecast if any(overlap(work, other) for other in works)]
-    theirs = Needs(overlapping, needs.survey, known=needs.forecasts)
+    theirs = Needs(list(filter(competes, forecast)), needs.survey, known=needs.forecasts)
     return max((need.needed for need in map(theirs.of_pool, fallbacks) if need), default=0)
 
 

@@ -146,7 +146,8 @@ def _lost_most(others: Sequence[Alert], survey: Survey) -> Iterator[Alert]:
     needs = survey.once(present_needs)
     short = [need for need in map(needs.of_contest, needs.forecasts) if need and 2 * need.workers < need.needed]
     serving = [group for need in short for group in need.serving]
-    silent = {key for group in serving if not group.sample.is_heard for key in group.ids}
+    silent_groups = [group for group in serving if not group.sample.is_heard]
+    silent = {key for group in silent_groups for key in group.ids}
     heard = set(map(str, lately.filter(id__in=silent).values_list("id", flat=True)))
     outages = [alert for alert in others if alert.red and alert.obstacle in ABOUT_RUNNERS]
     stopped = {lane for alert in outages for lane in alert.concerns}
