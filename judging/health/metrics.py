@@ -115,7 +115,8 @@ def _fleets() -> Iterator[GaugeMetricFamily]:
     demand = {load.name: load.demand for load in loads}
     members = {load.name: load.members for load in loads}
     starting = Counter(pool for load in loads if load.lacks_members and not load.is_late for pool in load.pools)
-    yield _labelled("fleet_demand", "Jobs that the fleet can claim or holds; at least 1 around a contest's start.", "fleet", demand)
+    meaning = "Workers that the fleet needs for its jobs. Paused and unwell members are added."
+    yield _labelled("fleet_demand", meaning, "fleet", demand)
     yield _labelled("fleet_members", "Fleet members that answer and are not unwell or individually paused.", "fleet", members)
     yield _labelled("pool_starting_fleets", "Fleets that have work, and still have time to start a member.", "pool", starting)
 

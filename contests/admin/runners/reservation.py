@@ -53,8 +53,8 @@ class ReserveRunnersForm(StrandingMixin, NoteForm):
         required=False,
         empty_value=None,
         widget=UnfoldAdminSelectWidget,
-        help_text="As now, "
-        "this pool helps with jobs that have waited for a minute. Its runners will read the tests and the teams' programs.",
+        help_text="As now, this pool helps with jobs that have waited for a minute. "
+        "Its runners will read the tests and the teams' programs.",
     )
     field_order = ("pool", "runners", "fallback", "anyway")
 
