@@ -61,7 +61,7 @@ def test_what_left_the_list_meanwhile_is_told_before_the_others_are_touched(clie
     held = factories.claimed(factories.box()).row
 
     asked = tick(client, jobs, query="state=queued", confirmed="1")
-    assert "1 of those you ticked changed and left the list" in words(asked)
+    assert "1 of the rows that you selected changed and is no longer in the list" in words(asked)
     assert not Job.objects.filter(state="cancelled").exists()
 
     tick(client, [row.pk for row in asked.context["form"].objects], query="state=queued", confirmed="1")
@@ -115,7 +115,7 @@ def test_as_many_others_are_not_what_was_seen(client):
     changed = client.post(f"{LISTED}?verdict=Accepted", AGAIN | {"counted": seen})
 
     assert words(changed).count("1 submission chosen") == 1
-    assert "look again" in words(changed)
+    assert "Check the selection again" in words(changed)
     assert not Rejudging.objects.exists()
 
 
@@ -162,7 +162,7 @@ def test_a_later_attempt_counts_and_is_not_promised_another_verdict(client, asid
 
     assert (found.matrix, found.overtaken, applied) == ({}, 1, 0)
     assert "1 was judged again later. The later result counts instead." in asked
-    assert "that later result counts" in shown
+    assert "The later result counts" in shown
 
 
 def test_each_submission_is_overtaken_by_its_own_attempts_alone(client):

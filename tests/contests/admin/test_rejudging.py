@@ -79,7 +79,7 @@ def test_a_filter_that_finds_others_by_now_asks_again(client, box):
 
     answer = client.post(LISTED, SAID | {"counted": seen})
 
-    assert "look again" in words(answer)
+    assert "Check the selection again" in words(answer)
     assert not Rejudging.objects.exists()
 
 

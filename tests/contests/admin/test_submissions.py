@@ -71,7 +71,7 @@ def test_a_source_the_storage_lost_does_not_break_the_page(client):
     page = client.get(reverse("admin:judging_submission_change", args=[receipt.submission]))
 
     assert page.status_code == 200
-    assert "The storage does not have it now" in words(page)
+    assert "This file cannot be read from the storage" in words(page)
 
 
 def test_a_download_is_a_file_that_no_browser_opens(client):
@@ -349,7 +349,7 @@ def test_an_archive_that_is_not_all_says_so_and_where_the_others_are(client, mon
     *_, words_of_it = first.pop(NOT_ALL).decode().splitlines()
     second = archive_of(client.get(words_of_it))
 
-    assert "at most 20,000 in one archive" in words(client.get(SUBMISSIONS))
+    assert "An archive holds at most 20,000 submissions" in words(client.get(SUBMISSIONS))
     assert (len(first), len(second)) == (2, 1)
     assert {name.split("/")[0] for name in first | second} == {str(row.id) for row in Submission.objects.filter(lane=into.lane)}
 

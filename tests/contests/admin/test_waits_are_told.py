@@ -111,7 +111,9 @@ def test_a_rejudging_that_waits_for_tests_that_failed_is_told(lesson, teacher):
         page = words(teacher.get(address))
         assert "B has no tests. The tests could not be generated." in page
         assert "A rejudging waits for them." in page
-    assert "It waits. The problem's tests are not generated yet." in words(teacher.get(reverse("jury_rejudging", args=["school", batch])))
+    assert "This rejudging is waiting. The problem's tests are not generated yet." in words(
+        teacher.get(reverse("jury_rejudging", args=["school", batch]))
+    )
 
 
 @first_in_gate("end", ["cancelled", "failed"])

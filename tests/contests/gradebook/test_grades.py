@@ -59,7 +59,7 @@ def test_a_grade_outlasts_a_new_submission_and_a_rejudging_until_it_is_taken_bac
     course.judge("Accepted", score=1, most=1)
 
     assert texts(teacher.get(f"{JURY}/progress/"), ".az-progress-total") == ["0", "80.5"]
-    assert "2 tries 1 since the grade" in words(teacher.get(f"{JURY}/progress/"))
+    assert "2 tries 1 sent after grading" in words(teacher.get(f"{JURY}/progress/"))
     assert "The latest submission arrived after the grade was given: Accepted." in words(teacher.get(address(course.ravens)))
     pupil = course.browser(Role.TEAM)
     for page in ("/contests/cup", "/contests/cup/problems/A"):

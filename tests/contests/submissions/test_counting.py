@@ -83,7 +83,7 @@ def test_a_rejudge_that_a_crashed_checker_ended_takes_nobody_s_verdict(contest, 
 
     page = words(admin.get(reverse("admin:judging_rejudging_change", args=[batch.id]), follow=True))
 
-    assert "Nobody's so far" in page
+    assert "No score changes so far" in page
     assert [seen_by(student, contest, each) for each in sent] == [("completed", "Accepted")] * 2
     assert listed(admin, verdict="Accepted") == set(sent)
     assert listed(admin, state="failed") == set()

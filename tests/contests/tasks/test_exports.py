@@ -59,14 +59,14 @@ def test_an_export_is_only_for_the_person_who_asked_and_is_deleted_later(jury, m
     download = f"{EVERYTHING}?background=download"
 
     colleague = logged_in(StaffFactory(permissions=["judging.view_submission", "judging.view_submissionfile"]))
-    assert "You have no such ZIP" in words(colleague.get(download))
+    assert "This ZIP is not available" in words(colleague.get(download))
     assert logged_in(StaffFactory(permissions=["judging.view_submission"])).get(download).status_code == 403
 
     run("prune")
     assert files_of(jury.get(download))
     monkeypatch.setattr(export_files, "KEPT_FOR", timedelta(0))
     run("prune")
-    assert "You have no such ZIP" in words(jury.get(download))
+    assert "This ZIP is not available" in words(jury.get(download))
 
 
 def test_a_failure_shows_on_the_page_and_in_doctor_until_a_new_export_works(jury, monkeypatch):

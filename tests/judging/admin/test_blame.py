@@ -78,7 +78,9 @@ def test_a_runner_that_fails_where_others_do_not_is_named_with_the_way_to_it(cli
         page
     )
     assert f"/admin/runners/runner/{dusty.id}/change/" in page.content.decode()
-    assert "It brought no verdict for 10 jobs within an hour" in words(client.get(f"/admin/runners/runner/{dusty.id}/change/"))
+    assert "Within an hour, this runner failed to give a verdict for 10 jobs" in words(
+        client.get(f"/admin/runners/runner/{dusty.id}/change/")
+    )
 
 
 def test_one_bad_checker_blames_its_problem_and_no_runner(client, db):

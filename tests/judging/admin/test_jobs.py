@@ -278,7 +278,7 @@ def test_what_every_machine_says_of_a_job_is_the_job_s_own_fault(client):
 
     page, listed = page_of(client, job), words(client.get(f"{JOBS}?state__exact=failed"))
 
-    assert "Why was it given up? 4 of 4 leases count" in page
+    assert "Why was it given up? 4 of the 4 allowed leases used" in page
     assert f"one: {NO_LANGUAGE}" in page
     assert "2 runners gave the same reason, so the cause lies with the submission or its problem" in page
     assert "the submission must be sent again" in page
@@ -298,7 +298,7 @@ def test_a_job_that_came_back_says_why_while_it_waits(client):
 
     page, listed = page_of(client, job), words(client.get(JOBS))
 
-    assert "Why did it come back? 1 of 5 leases count dusty: no space left on device" in page
+    assert "Why did it come back? 1 of the 5 allowed leases used dusty: no space left on device" in page
     assert "came back 1 of 5 times, last: no space left on device" in listed
 
 

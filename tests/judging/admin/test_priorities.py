@@ -67,7 +67,7 @@ def test_more_than_was_counted_is_asked_about_again(client, three):
 
     answer = client.post(LISTED, SAID | {"counted": str(counted)})
 
-    assert "look again" in words(answer)
+    assert "Check the selection again" in words(answer)
     assert classes(three) == [1, 1, 1]
 
 

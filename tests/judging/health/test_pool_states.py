@@ -264,7 +264,7 @@ def test_a_row_says_which_waiting_jobs_a_new_one_passes(site, operator):
     send_jury_solutions(site)
 
     for address in ("/admin/live/", "/admin/runners/pool/"):
-        assert "3 of them jury solutions or rejudgings, which go last" in row_of(operator.get(address)).get_text()
+        assert "3 of them for jury solutions or rejudgings, which are judged last" in row_of(operator.get(address)).get_text()
 
 
 class Outage:

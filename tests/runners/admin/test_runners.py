@@ -307,7 +307,7 @@ def test_a_runner_whose_failures_stand_out_is_suggested_for_a_look(client):
 
     page = words(client.get(reverse("admin:runners_runner_change", args=[box.id])))
 
-    assert "It brought no verdict for 10 jobs within an hour" in page
+    assert "Within an hour, this runner failed to give a verdict for 10 jobs" in page
     assert "10 of 10 leases expired or failed" in page
 
 

@@ -69,7 +69,7 @@ def test_revoking_a_runner_says_which_jobs_go_back_and_asks_for_the_password(vis
 def test_the_installation_is_drained_closed_and_reopened_with_what_still_runs_counted_live(visit, log_in, shoot, scene):
     page = visit()
     log_in(page, MAINTENANCE)
-    told(page, "Runners judge, and everybody may come in.")
+    told(page, "Runners are judging, and the site is open to everyone.")
 
     dialog = asked(page, "Finish, then stop")
     dialog.get_by_text("2 jobs still being judged.").wait_for()
@@ -82,8 +82,8 @@ def test_the_installation_is_drained_closed_and_reopened_with_what_still_runs_co
     assert page.evaluate("window.same")
     shoot(page, "draining")
     answer(asked(page, "Close"), "Close now")
-    told(page, "Teams, public and runners are turned away.")
+    told(page, "The site refuses requests from teams, the public and runners.")
     answer(asked(page, "Reopen"), "Reopen", reason="all is well")
-    told(page, "Runners judge, and everybody may come in.")
+    told(page, "Runners are judging, and the site is open to everyone.")
 
     assert Installation.read().level == "open"
