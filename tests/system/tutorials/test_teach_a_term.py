@@ -1,7 +1,7 @@
 """docs/tutorials/teach-a-term.md, followed from start to end. The weeks pass on the database's clock."""
 
 import re
-from datetime import datetime, timedelta
+from datetime import UTC, datetime, timedelta
 
 import psycopg
 import pytest
@@ -206,6 +206,21 @@ def rejudge(reader, teacher):
     teacher.get_by_role("button", name="Undo", exact=True).wait_for()
 
 
+def end_extra_time(reader, teacher, *, day):
+    teacher.goto(f"{DESK}/teams/")
+    with teacher.expect_navigation():
+        teacher.get_by_role("link", name="Grey Heron").first.click()
+    dialog = reader.open_dialog(teacher, "Extra time")
+    dialog.get_by_label("Week").select_option(label="Week 1")
+    now = datetime.now(UTC) + timedelta(days=day)
+    reader.field(dialog, "New deadline").fill(f"{now:%Y-%m-%dT%H:%M}")
+    reader.press(dialog, "Save")
+    told(dialog, "Nothing is saved yet.")
+    told(dialog, "Pupils can then see the model solution of problem A.")
+    with teacher.expect_navigation():
+        reader.press(dialog, "Confirm")
+
+
 def read_solution(reader, owl):
     owl.goto(f"{CLASS}/problems/A")
     with owl.expect_navigation():
@@ -312,8 +327,10 @@ def test_a_class_lasts_three_weeks_and_survives_its_computer(terminal, open_wind
     grade(reader, teacher, owl)
     rejudge(reader, teacher)
 
-    go_to_day(school, 16)
+    go_to_day(school, 10)
+    end_extra_time(reader, teacher, day=10)
     read_solution(reader, owl)
+    go_to_day(school, 16)
     invite(reader, teacher, colleague)
     teach_as_colleague(reader, colleague)
 
