@@ -115,6 +115,9 @@ def running(home: Path) -> bool:
 def keep(home: Path) -> None:
     """The keeper's life: one at a time looks every second whether the last user is gone, stops the server, ends."""
     place = reach(home)
+    # Taking the lock would create a deleted data folder again, so look before each taking.
+    if not place.folder.is_dir():
+        return
     with _alone(home):  # the home may have been deleted since, and must not come back with this file alone
         if not place.folder.is_dir():
             return
@@ -123,14 +126,15 @@ def keep(home: Path) -> None:
             fcntl.flock(seat, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
             return
-    while place.folder.is_dir():
+    with seat:
         time.sleep(KEEPER_SECONDS)
-        with _alone(home):
-            if _unused(place):
-                server.stop(place)
-                # Still under the home's lock: the next process brings a keeper, which must find the seat free.
-                seat.close()
-                return
+        while place.folder.is_dir():
+            with _alone(home):
+                if _stop_unused(place):
+                    # Still under the home's lock: the next process brings a keeper, which must find the seat free.
+                    seat.close()
+                    return
+            time.sleep(KEEPER_SECONDS)
 
 
 @contextmanager

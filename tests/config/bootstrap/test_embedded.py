@@ -2,12 +2,14 @@
 
 import contextlib
 import os
+import shutil
 import signal
 import subprocess
 import sys
 import time
 from collections.abc import Callable, Iterator
 from pathlib import Path
+from types import SimpleNamespace
 
 import psycopg
 import pytest
@@ -187,6 +189,18 @@ def test_a_killed_holder_leaves_no_server(home, start):
     holder.kill()
 
     assert eventually(lambda: not dev_postgres.running(home) and not _keepers(home))
+
+
+@pytest.mark.parametrize("is_deleted_first", [True, False], ids=["before it starts", "while it sleeps"])
+def test_the_keeper_does_not_bring_back_a_deleted_data_folder(tmp_path, monkeypatch, is_deleted_first):
+    data = tmp_path / "data"
+    if not is_deleted_first:
+        (data / "postgres").mkdir(parents=True)
+    monkeypatch.setattr(lifetime, "time", SimpleNamespace(sleep=lambda _: shutil.rmtree(data)))
+
+    lifetime.keep(data / "postgres")
+
+    assert not data.exists()
 
 
 def test_a_killed_server_is_started_again_with_what_it_held(home, start):
