@@ -45,7 +45,7 @@ def ensure(home: Path, *, durable: bool = True) -> str:
     home = named(home)
     if home in _holds:
         return _holds[home].place.url
-    with _alone(home):
+    with _alone(home, may_create=True):
         place = settle(home, durable=durable)
         server.start(place, durable=durable)
         lock = (place.folder / "held").open("ab")
@@ -84,7 +84,7 @@ def release(home: Path | None = None) -> None:
     hold.lock.close()
     # The keeper ends under the home's lock, so that the next user does not count on it.
     with _alone(home):
-        if _stop_unused(reach(home)) and hold.keeper:
+        if _stop_unused(hold.place) and hold.keeper:
             # Not TERM: one that ignores it would wait for this lock.
             hold.keeper.kill()
             hold.keeper.wait()
@@ -115,9 +115,6 @@ def running(home: Path) -> bool:
 def keep(home: Path) -> None:
     """The keeper's life: one at a time looks every second whether the last user is gone, stops the server, ends."""
     place = reach(home)
-    # Taking the lock would create a deleted data folder again, so look before each taking.
-    if not place.folder.is_dir():
-        return
     with _alone(home):  # the home may have been deleted since, and must not come back with this file alone
         if not place.folder.is_dir():
             return
@@ -138,9 +135,13 @@ def keep(home: Path) -> None:
 
 
 @contextmanager
-def _alone(home: Path) -> Iterator[None]:
+def _alone(home: Path, *, may_create: bool = False) -> Iterator[None]:
     """One process at a time starts, stops or deletes. The lock lies beside the home, which comes and goes."""
     file = named(home).with_name(f"{home.name}.lock")
+    if not may_create and not file.parent.is_dir():
+        # The lock file would bring a deleted data folder back.
+        yield
+        return
     try:
         file.parent.mkdir(parents=True, exist_ok=True)
         lock = file.open("ab")

@@ -103,6 +103,11 @@ def _keepers(home: Path) -> list[str]:
     return found
 
 
+def _is_keeper_seated(home: Path) -> bool:
+    with lifetime._alone(home):
+        return lifetime._has_keeper(reach(home))
+
+
 def test_it_is_up_when_ensure_returns(home):
     assert str(ask(dev_postgres.ensure(home, durable=False), "SHOW server_version_num")) >= "150000"
 
@@ -201,6 +206,28 @@ def test_the_keeper_does_not_bring_back_a_deleted_data_folder(tmp_path, monkeypa
     lifetime.keep(data / "postgres")
 
     assert not data.exists()
+
+
+@pytest.mark.parametrize("is_killed", [False, True], ids=["ends by itself", "is killed"])
+def test_a_site_whose_data_folder_was_deleted_stops_its_linked_server(folder, is_killed):
+    data = folder / "data"
+    data.mkdir()
+    elsewhere = folder / "elsewhere"
+    home = data / "postgres"
+    home.symlink_to(elsewhere)
+    command = [sys.executable, "-c", HOLD, str(home)]
+    with subprocess.Popen(command, cwd=lifetime.PROJECT, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as site:
+        url_from(site)
+        assert eventually(lambda: _is_keeper_seated(home))
+        shutil.rmtree(data)
+        if is_killed:
+            site.kill()
+    try:
+        assert eventually(lambda: not _keepers(home))
+        assert not dev_postgres.running(elsewhere)
+        assert not data.exists()
+    finally:
+        dev_postgres.destroy(elsewhere)
 
 
 def test_a_killed_server_is_started_again_with_what_it_held(home, start):
