@@ -17,7 +17,7 @@ from judging.admin.actors import actors
 from judging.markup import pieces
 from judging.models import Delivery, Job, LedgerRecord, Submission
 from judging.models.submissions import is_private
-from judging.rules.states import OF_SUBMISSIONS
+from judging.rules.states import OF_ROWS, OF_SUBMISSIONS
 
 STILL_HELD, LOST = "held", "lost"
 ENDINGS = ("reported", "released", "expired", "requeued", "failed", "cancelled")
@@ -102,6 +102,7 @@ class LedgerRecordAdmin(SearchByIdMixin, ReadOnlyAdmin):
             "by": actors([obj.actor])[obj.actor],
             "job": Job.objects.filter(id=obj.job).first(),
             "submission": readable.filter(id=obj.job).first() if obj.type in OF_SUBMISSIONS else None,
+            "is_of_row": obj.type in OF_ROWS,
             "data": sorted((name, str(value)) for name, value in obj.data.items()),
             "after": bytes(obj.after).hex(),
             "hash": bytes(obj.hash).hex(),

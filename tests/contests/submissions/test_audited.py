@@ -35,6 +35,7 @@ from tests.factories import ActivityFactory, RoundFactory
 from tests.support.contests import send
 from tests.support.ledger import altered, another, damage, diverged, equal
 from tests.support.queue import ACCEPTED
+from tests.support.reading import words
 
 pytestmark = pytest.mark.django_db(transaction=True)
 
@@ -158,6 +159,15 @@ def test_a_change_of_a_contest_is_on_record_with_who_made_it(contest, admin):
         {"opens_at": "2026-03-01T09:00:00+00:00"},
     )
     equal()
+
+
+def test_the_page_of_a_record_does_not_call_a_changed_row_a_removed_job(contest, admin):
+    record = LedgerRecord.objects.filter(job=contest.activity.id, type="changed").earliest("id")
+
+    page = words(admin.get(f"/admin/judging/ledgerrecord/{record.id}/change/"))
+
+    assert f"Row {contest.activity.id}" in page
+    assert "its row was removed" not in page
 
 
 def test_the_limits_of_a_problem_in_a_contest_are_on_record(contest, student):
