@@ -41,3 +41,13 @@ def test_a_pupil_joins_a_new_class_and_is_offered_each_problem_s_languages(visit
     for letter, count in (("C", 0), ("A", 1)):
         pupil.select_option("[name=problem]", letter)
         assert pupil.locator("option[value=python3]").count() == count
+
+
+def test_the_long_names_of_roles_fit_a_phone(visit, log_in):
+    page = visit(PHONE)
+    log_in(page)
+
+    page.goto("/admin/auth/user/add/")
+
+    assert page.get_by_label("administrator: everything").is_visible()
+    assert page.evaluate("document.documentElement.scrollWidth") <= PHONE["width"]
