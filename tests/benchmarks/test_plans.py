@@ -12,6 +12,7 @@ from judging.queue.claim import CLAIM
 from runners.models import Runner
 from tests.benchmarks.filler import fill
 from tests.benchmarks.load import FOREIGN, library, machines
+from tests.support.patience import until
 from tests.support.plans import pages_read, truncate_tables
 
 LANES = 200
@@ -62,8 +63,14 @@ def queued(count, *, foreign, pool="default", blocked=False, lacking=False):
         run("UPDATE judging_thread SET head_needs = %s WHERE head_created_at < '2021-01-01'", f"{into.version} java")
         run("UPDATE runners_runner SET languages = '{python3}', missing_languages = '{java}'")
     grow_old()
-    run(f"VACUUM ANALYZE judging_installation, runners_runner, judging_lane, {', '.join(LARGE)}")
+    # While another session has an older snapshot, VACUUM keeps the old versions of updated rows, and a pick would read them.
+    until(vacuum_leaves_no_dead_rows, pause=0.2)
     return runner
+
+
+def vacuum_leaves_no_dead_rows():
+    run(f"VACUUM (ANALYZE, INDEX_CLEANUP ON) judging_installation, runners_runner, judging_lane, {', '.join(LARGE)}")
+    return not any(counted("n_dead_tup").values())
 
 
 def grow_old():
