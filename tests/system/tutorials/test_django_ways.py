@@ -205,7 +205,8 @@ def test_the_manuals_lines_lead_from_ones_own_postgresql_to_a_verdict(checkout, 
     assert not (checkout.folder / ".data" / "postgres").exists()
     with psycopg.connect(own_postgresql, autocommit=True) as database:
         assert database.execute("SELECT state FROM judging_job").fetchall() == [("completed",)]
-        until(lambda: database.execute("SELECT last_sweep_at FROM judging_installation").fetchone()[0])
+        # A new site has no such row until its first periodic work has run.
+        until(lambda: database.execute("SELECT 1 FROM judging_installation WHERE last_sweep_at IS NOT NULL").fetchone())
 
 
 @pytest.mark.box
