@@ -92,7 +92,7 @@ class LedgerRecordAdmin(SearchByIdMixin, ReadOnlyAdmin):
     what = column("Record", lambda row: html.named(row.type, f"no. {row.n}"))
     when = column("At", lambda row: html.moment(row.at))
     who = column("By", lambda row: html.code(row.actor))
-    about = column("Job", lambda row: html.short(row.job))
+    about = column("Job or row", lambda row: html.short(row.job))
 
     def get_object_context(self, request: HttpRequest, obj: Any) -> dict[str, Any]:
         readable = Submission.objects.exclude(is_private("lane"))

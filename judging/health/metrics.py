@@ -115,7 +115,7 @@ def _fleets() -> Iterator[GaugeMetricFamily]:
     demand = {load.name: load.demand for load in loads}
     members = {load.name: load.members for load in loads}
     starting = Counter(pool for load in loads if load.lacks_members and not load.is_late for pool in load.pools)
-    meaning = "Workers that the fleet needs, plus its paused and unwell members. At least 1 around a contest."
+    meaning = "Workers that the fleet needs. If it needs any, paused and unwell members are added. At least 1 around a contest."
     yield _labelled("fleet_demand", meaning, "fleet", demand)
     yield _labelled("fleet_members", "Fleet members that answer and are not unwell or individually paused.", "fleet", members)
     yield _labelled("pool_starting_fleets", "Fleets that have work, and still have time to start a member.", "pool", starting)
