@@ -30,7 +30,7 @@ from judging.transactions import joint_transaction
 from runners.models import Runner, RunnerState
 
 TITLE = "Example"
-NEXT_STEP = "The verdicts appear below in a moment. For a contest of your own, open {}."
+NEXT_STEP = "This page shows the example's verdicts as they arrive. For a contest of your own, open {}."
 LENGTH = timedelta(hours=1)
 """A contest without an end would raise an alert whenever no runner is there."""
 
