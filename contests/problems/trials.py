@@ -81,7 +81,8 @@ WITHOUT_SOLUTIONS = Proposal(
 def begin(task: Assignment, version: ProblemVersion, *, by: str) -> None:
     """Have the solutions judged as the teams' programs will be. Raises as `verification.begin` does."""
     _stop(task, version.verifications.filter(reason=MEASURING), by=by)
-    verification.begin(version.id, by=by, wanted=_wanted(task, version, f"Before {task.round.activity.title}", task.lane.config))
+    reason = f"To check the problem for “{task.round.activity.title}”"
+    verification.begin(version.id, by=by, wanted=_wanted(task, version, reason, task.lane.config))
 
 
 def can_be_tried(statement: Statement) -> bool:

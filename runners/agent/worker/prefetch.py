@@ -68,7 +68,7 @@ class Prefetch:
         fetch = partial(self._fetch, repeats=0 if has_failed else REPEATS)
         try:
             prepare(problem_type, file, fetch, Executor(self._tools, self._is_needed))
-            log.info("package %s is ready for its first submission", file.sha256[:8])
+            log.info("package %s is ready for submissions", file.sha256[:8])
         except Blocked as error:
             self._troubles.note_unfetched(version, str(error))
             return

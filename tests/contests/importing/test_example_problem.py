@@ -63,6 +63,7 @@ def test_one_click_has_the_example_judged_and_ends_the_guide(admin_client):
     trial = Verification.objects.get()
     assert first.url == again.url == reverse("admin:judging_verification_change", args=[trial.id])
     assert any(item.name.endswith("round_up.py") for item in trial.items.all())
+    assert trial.reason == "To check the problem for “Example”"
     assert Activity.objects.get().demo
     assert guide(admin_client) is None
 
