@@ -27,10 +27,14 @@ def heard():
         def events():
             # They arrive in the order of their commits, so all have come when this one has.
             listener.execute("NOTIFY assize, 'the last'")
-            payloads = [notification.payload for notification in listener.notifies(timeout=20, stop_after=1)]
-            while payloads[-1] != "the last":
-                payloads += [notification.payload for notification in listener.notifies(timeout=20, stop_after=1)]
-            return [event for payload in payloads[:-1] for event in events_in(payload, origin="")]
+            payloads = []
+            # A later notification can arrive in the same packet, so ours need not end the list.
+            while "the last" not in payloads:
+                arrived = list(listener.notifies(timeout=20, stop_after=1))
+                assert arrived, "waited in vain"
+                payloads += [notification.payload for notification in arrived]
+            payloads.remove("the last")
+            return [event for payload in payloads for event in events_in(payload, origin="")]
 
         yield events
 
