@@ -9,9 +9,9 @@ from config.shared.database import Clock
 from contests.errors import NotPrintable, TooManyPrintouts
 from contests.models import Activity, Participant, Printout
 from judging.errors import NotFound
-from judging.files.source_text import decode
 from judging.text import storable
 from judging.transactions import one_transaction
+from runners.agent.rules.source_text import decode
 
 LINES_OF_A_PAGE, CHARACTERS_OF_A_LINE = 60, 95
 MOST_PAGES = 12

@@ -25,6 +25,7 @@ from contests.pools.routing import assign, configure, pin
 from contests.problems.own_types import is_own_type
 from contests.problems.sharing import free_slug, unshare
 from contests.problems.statements import oversized
+from contests.problems.statements.sources import undecodable
 from contests.problems.stored_findings import records_of
 from contests.standings.points import SCALED, asks_to_scale
 from judging.errors import NotFound
@@ -109,9 +110,12 @@ def check_handout(content: IO[bytes]) -> bool:
         root = folder / "handout"
         root.mkdir()
         try:
-            return unpack_handout(content, root)
+            has_statement = unpack_handout(content, root)
         except Invalid as error:
             raise refusal(error.faults) from error
+        if names := undecodable(root):
+            raise refusal([f"{name} is not UTF-8. Save it in that encoding" for name in names])
+        return has_statement
 
 
 def check_size(size: int) -> None:

@@ -1,6 +1,5 @@
 """A primary's contest on disk: a contest package as a folder or ZIP, or a saved feed with the folder `submissions` beside it."""
 
-import codecs
 import io
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
@@ -27,6 +26,7 @@ from contests.shadow.events import (
 from contests.shadow.zipped import ZippedPath
 from judging.errors import Refusal
 from runners.agent.packages.zip_reader import BadArchive, is_archive, open_archive
+from runners.agent.text import unicode_encoding
 
 FEED_NAMES = ("event-feed.ndjson", "event-feed.json", "event-feed")
 MAX_BAD_LINES = 1000
@@ -117,7 +117,7 @@ def _whole_feed(feed: PackagePath) -> list[Event]:
 def _chunks(feed: PackagePath) -> Iterator[bytes]:
     """Yield the file with plain line breaks. PowerShell saves a download as UTF-16."""
     with feed.open("rb") as raw:
-        encoding = "utf-16" if raw.read(2) in {codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE} else "utf-8-sig"
+        encoding = unicode_encoding(raw.read(4))
     with io.TextIOWrapper(feed.open("rb"), encoding, "surrogateescape") as text:
         while chunk := text.read(1 << 20):
             yield chunk.encode(errors="surrogateescape")

@@ -21,8 +21,9 @@ from contests.site.viewer import Viewer, own_board, viewer_of
 from contests.visibility import PAGE
 from judging import files
 from judging.files.file_responses import saved
-from judging.files.source_text import decode, is_binary
+from judging.files.source_text import is_binary
 from judging.models import SubmissionFile
+from runners.agent.rules.source_text import decode
 
 MOST = 256 * 1024
 

@@ -31,12 +31,13 @@ from contests.site.wording import translated
 from contests.submissions.sources import MAX_FILES, Source, main_first, store_sources
 from contests.submissions.submit import is_repeat, submit
 from judging.files.images import IMAGE_TYPE
-from judging.files.source_text import decode, is_binary
+from judging.files.source_text import is_binary
 from judging.queue import Receipt
 from runners.agent.packages import output_only
 from runners.agent.rules.file_names import pasted_name
 from runners.agent.rules.language_table import languages
 from runners.agent.rules.languages import Language
+from runners.agent.rules.source_text import decode
 from runners.keys import new_id
 
 NOT_OFFERED = gettext_noop("This language is not offered in this $contest.")

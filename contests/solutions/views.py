@@ -16,7 +16,7 @@ from contests.problems.statements import Statement, statement_of
 from contests.problems.statements.contents import extract_again
 from contests.site.listing import listing_of
 from contests.site.viewer import Viewer, viewer_of
-from judging.files.source_text import decode
+from runners.agent.rules.source_text import decode
 
 
 @require_safe

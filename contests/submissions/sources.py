@@ -10,10 +10,10 @@ from uuid import UUID
 from django.conf import settings
 
 from judging import files
-from judging.files.source_text import decode
 from judging.queue import SourceFile
 from runners.agent.client.claim import BESIDE
 from runners.agent.rules.language_table import languages
+from runners.agent.rules.source_text import decode
 
 MAX_FILES = 10
 ENTRY_POINT = re.compile(r"\b[Mm]ain ?(\(|=|::)|__main__|^(?i:program) \w", re.MULTILINE)

@@ -17,6 +17,7 @@ from rest_framework.request import Request
 from judging import json_documents
 from judging.errors import MalformedJson, MalformedRequest, PayloadTooLarge
 from judging.files.multipart import declared_length
+from runners.agent.text import unicode_encoding
 
 # Besides programs, people send only names and reasons.
 PEOPLES_BODY_BYTES = 256 * 1024
@@ -42,7 +43,7 @@ class PeoplesParser(BaseParser):
         try:
             body = body_of(stream, most_bytes=self.most_bytes)
             # Windows tools write a byte order mark, or UTF-16.
-            text = body.decode(json.detect_encoding(body))
+            text = body.decode(unicode_encoding(body))
             return json.loads(text, parse_constant=json_documents.refuse_constant)
         except UnicodeDecodeError as error:
             raise MalformedJson(f"The body is not UTF-8, from byte {error.start} on.") from error

@@ -3,19 +3,14 @@
 Nothing here is HTML: whoever renders a piece escapes it.
 """
 
-import codecs
 import re
 import unicodedata
 from collections.abc import Iterator
-from contextlib import suppress
 from dataclasses import dataclass
 from itertools import islice
 
-from runners.agent.rules.source_text import DECLARED, UNMARKED, WINDOWS_1252
+from runners.agent.rules.source_text import decode
 
-_MARKS = {name: "\ufeff".encode(name) for name in ("utf-8", "utf-32-le", "utf-32-be", "utf-16-le", "utf-16-be")}
-_DECLARABLE = ("cp", "iso8859", "koi8", "mac", "gb", "big5", "euc", "shift_jis")
-"""Python also has codecs, such as unicode_escape, that would show other text than was written."""
 _PICTURES = 0x2400
 """Unicode's pictures of the control characters lie in their order from here."""
 MOST_PIECES = 3000
@@ -47,25 +42,6 @@ class Legible:
 def is_binary(raw: bytes) -> bool:
     """Return True for an archive, a compiled program or other bytes that are not text."""
     return raw.startswith(_PACKED) or len(_CONTROL.findall(decode(raw[:4000], whole=False)[0][:1000])) > _MOST_CONTROLS
-
-
-def decode(raw: bytes, *, whole: bool = True) -> tuple[str, str, bool]:
-    """The text as a runner reads it, the encoding's name, and whether bytes had to be replaced. For `whole` see `legible`."""
-    encoding = _encoding(raw)
-    body, decoder = raw.removeprefix(_MARKS.get(encoding, b"")), codecs.getincrementaldecoder(encoding)
-    with suppress(UnicodeError):
-        return decoder().decode(body, whole), encoding, False
-    if encoding == "utf-8":
-        return body.decode(errors="surrogateescape").translate(WINDOWS_1252), "windows-1252", False
-    return body.decode(encoding, "replace"), encoding, True
-
-
-def _encoding(raw: bytes) -> str:
-    found = [name for name, mark in _MARKS.items() if raw.startswith(mark)] + [name for name, sign in UNMARKED.items() if sign.match(raw)]
-    with suppress(LookupError):
-        if (declared := DECLARED.match(raw[:1000])) and (name := codecs.lookup(declared[2].decode()).name).startswith(_DECLARABLE):
-            found += [name] if declared[2].decode(name, "replace") == declared[2].decode() else []
-    return next(iter(found), "utf-8")
 
 
 def legible(raw: bytes, *, whole: bool = True, most: int = MOST_PIECES) -> Legible:

@@ -1,6 +1,7 @@
-"""Text from programs, made safe to store and to send."""
+"""Text from files and programs, made safe to store and to send."""
 
-import codecs
+import json
+from collections.abc import Iterable
 
 CUT = "\n[cut]"
 
@@ -20,8 +21,17 @@ def first_line(raw: bytes, limit: int = 200) -> str:
     return ""
 
 
-def marked_encoding(raw: bytes) -> str:
-    """Return the encoding that a file's byte order mark names, else UTF-8. Decoding with it drops the mark."""
-    if raw.startswith((codecs.BOM_UTF32_LE, codecs.BOM_UTF32_BE)):
-        return "utf-32"
-    return "utf-16" if raw.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)) else "utf-8-sig"
+def unicode_encoding(raw: bytes) -> str:
+    """Return UTF-8, UTF-16 or UTF-32, as a file's first bytes say. Decoding with it drops a byte order mark."""
+    # Python's manual does not describe this function, so a test pins what it does.
+    return json.detect_encoding(raw)
+
+
+def listed(names: Iterable[str], *, most: int = 5) -> str:
+    """Return "A, B and C", each name once. More than `most` are counted."""
+    words = list(dict.fromkeys(names))
+    if len(words) > most:
+        words = [*words[:most], f"{len(words) - most} more"]
+    if len(words) < 2:
+        return "".join(words)
+    return f"{', '.join(words[:-1])} and {words[-1]}"

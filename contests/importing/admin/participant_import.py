@@ -18,7 +18,6 @@ from contests.admin.shared.page import limit_in
 from contests.admin.teams.team_sheet import listed_logins, sheet, teams_of
 from contests.errors import PackageRefused
 from contests.importing import participant_import
-from contests.importing.formats.code_pages import CODE_PAGES
 from contests.importing.participant_import import FOUND_LATE, found_late
 from contests.importing.teams.columns import NAMING, TITLES
 from contests.importing.teams.files import read_files
@@ -68,7 +67,6 @@ class ImportTeamsForm(ReasonForm):
     )
     sure = forms.BooleanField(required=False, widget=forms.HiddenInput)
     seen = forms.CharField(required=False, widget=forms.HiddenInput)
-    read_as = forms.CharField(required=False, widget=forms.HiddenInput)
     data: Any
     files: Any
     field_order = ("table", "file", "with_codes", "reason")
@@ -150,23 +148,9 @@ class ImportTeamsForm(ReasonForm):
         found = read_files([(file.name, file.read()) for file in files] or [("The text", cleaned_data.get("table", "").encode())])
         if len(found.text.encode()) > MAX_TABLE_MB << 20:
             raise PackageRefused(f"At most {MAX_TABLE_MB} MB of text at once: divide the list.")
-        if files:
-            self.data["read_as"] = self.data["encoding"] = found.code_page
         self.notes += found.notes
-        self.data["table"] = text = self._in_chosen_encoding(found.text)
-        return text
-
-    def _in_chosen_encoding(self, text: str) -> str:
-        before = self.data.get("read_as")
-        if before not in CODE_PAGES:
-            return text
-        chosen = self._ask("encoding", "Encoding of the file", CODE_PAGES, before)
-        try:
-            text = text if chosen == before else text.encode(before).decode(chosen)
-        except UnicodeError as error:
-            raise PackageRefused(f"The table is not in {CODE_PAGES[chosen]}. Choose another encoding, or save it as UTF-8.") from error
-        self.data["read_as"] = chosen
-        return text
+        self.data["table"] = found.text
+        return found.text
 
     def _with_choices(self, table: Table) -> Table:
         """Ask which column is which, unless the headings say it."""

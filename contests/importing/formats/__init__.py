@@ -39,7 +39,7 @@ IMPORTERS = {
 }
 FOREIGN_SETTINGS = "{files} is of a system that Assize does not know. Its limits, subtasks and checker are not used."
 CODE_PAGES = {Format.HYDRO: "gb18030", Format.UOJ: "gb18030", Format.SINOL: "cp1250", Format.RIME: "cp932"}
-"""A title is too short to guess its code page, so that of the format's home is tried first."""
+"""The code page of a format's home, for a file that is not Unicode."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -4,8 +4,6 @@ import codecs
 from functools import partial
 from typing import IO
 
-from runners.agent.text import marked_encoding
-
 PIECE_BYTES = 1 << 16
 MARKS = (codecs.BOM_UTF8, codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE, codecs.BOM_UTF32_BE)
 MAX_RETURNS = 3
@@ -42,6 +40,13 @@ def clean(original: IO[bytes], cleaned: IO[bytes], *, final_newline: bool) -> No
     cleaned.write(b"\n" * len(waiting))
     if final_newline and last not in "\r\n":
         cleaned.write(b"\n")
+
+
+def marked_encoding(raw: bytes) -> str:
+    """Return the encoding that a byte order mark names, else UTF-8. Only a mark counts, since a test's data can begin with a NUL."""
+    if raw.startswith((codecs.BOM_UTF32_LE, codecs.BOM_UTF32_BE)):
+        return "utf-32"
+    return "utf-16" if raw.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)) else "utf-8-sig"
 
 
 def with_unix_line_ends(text: str) -> str:

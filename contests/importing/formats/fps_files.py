@@ -9,7 +9,8 @@ from xml.etree.ElementTree import Element, ElementTree, ParseError
 from defusedxml import DefusedXmlException
 from defusedxml.ElementTree import iterparse
 
-from contests.importing.formats.source import UTF_16, Unconvertible, beginning
+from contests.importing.formats.source import Unconvertible, beginning
+from runners.agent.text import unicode_encoding
 
 ITEM_FILE = "fps-item.xml"
 """An FPS file with one problem. It makes a folder a problem."""
@@ -86,10 +87,8 @@ def _items(events: Iterator[tuple[str, Element]], name: str) -> Iterator[Element
 def _encoding(path: Path) -> str:
     with path.open("rb") as file:
         start = file.read(200)
-    if start.startswith(UTF_16):
-        return "utf-16"
     declared = DECLARED_ENCODING.match(start)
-    name = declared[1].decode().lower() if declared else "utf-8"
+    name = declared[1].decode().lower() if declared else unicode_encoding(start)
     if name in CHINESE_ENCODINGS:
         return "gb18030"
     try:

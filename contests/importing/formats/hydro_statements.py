@@ -31,9 +31,9 @@ def add_statements(problem: Problem, content: object, source: Source) -> None:
         if path.suffix == ".pdf":
             problem.statements |= statement(path, language, source)
         elif language:
-            texts[language] = source.text(path, "gb18030")
+            texts[language] = source.statement_text(path)
         else:
-            texts = _by_language(source.text(path, "gb18030")) | texts
+            texts = _by_language(source.statement_text(path)) | texts
     for language, text in texts.items():
         problem.statements |= _statement(text, language, public, source)
 

@@ -35,22 +35,22 @@ TOKEN = re.compile(
 
 def read_statements(root: Element, source: Source) -> Files:
     """Return each language's PDF, and its TeX or else its HTML."""
-    found: dict[tuple[str, str], Path] = {}
+    found: dict[tuple[str, str], tuple[Path, str]] = {}
     for element in root.iterfind("statements/statement"):
         name, language = element.get("path", ""), language_code(element.get("language", ""))
         if (path := source.find(name)) and language:
-            found[language, path.suffix] = path
+            usual = "cp1251" if language in {"ru", "uk"} else element.get("charset", "")
+            found[language, path.suffix] = path, usual
         else:
             source.notes.append(f"The statement {name:.200} was left out: {'its language is unknown' if path else 'it is missing'}.")
     files: Files = {}
-    for (language, kind), path in found.items():
-        encoding = "cp1251" if language in {"ru", "uk"} else "cp1252"
+    for (language, kind), (path, code_page) in found.items():
         if kind == ".pdf":
             files |= statement(path, language, source)
         elif kind == ".tex":
-            files |= statement(path, language, source, _plain_tex(source.text(path, encoding), language))
+            files |= statement(path, language, source, _plain_tex(source.statement_text(path, code_page), language))
         elif kind == ".html" and (language, ".tex") not in found:
-            files |= statement(path, language, source, _plain_html(source.text(path, encoding)))
+            files |= statement(path, language, source, _plain_html(source.statement_text(path, code_page)))
     return files
 
 

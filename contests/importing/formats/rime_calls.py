@@ -57,7 +57,7 @@ def calls_in(path: Path, source: Source) -> list[Call]:
         raise Unconvertible(f"{name} is larger than {MAX_SETTINGS_BYTES >> 10} KB.")
     try:
         with warnings.catch_warnings(action="ignore"):
-            tree = ast.parse(source.text(path, "cp932"))
+            tree = ast.parse(source.text(path))
     except (SyntaxError, ValueError, RecursionError, MemoryError) as error:
         raise Unconvertible(f"{name} is not readable Python: {error}") from error
     variables: dict[str, Any] = {}

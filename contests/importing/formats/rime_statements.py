@@ -31,7 +31,7 @@ def read_statements(source: Source) -> Files:
         # The path can also name a document in the cloud.
         path = source.find(said.get("path"))
         if path and path.suffix == ".md":
-            text = _filled(source.text(path), constraints, source)
+            text = _filled(source.statement_text(path), constraints, source)
             files |= statement(path, language_code(str(said.get("lang"))), source, text)
     return files
 

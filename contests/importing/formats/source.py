@@ -1,6 +1,5 @@
 """Read the files and settings of a problem's folder without leaving it, and collect notes for the director."""
 
-import codecs
 import contextlib
 import json
 import os
@@ -12,20 +11,21 @@ from pathlib import Path
 from typing import Any
 
 from contests.importing.formats.cleaning import with_unix_line_ends
-from contests.importing.formats.code_pages import likeliest_code_page
 from contests.importing.formats.mistakes import Mistake
 from runners.agent.errors import Invalid
 from runners.agent.packages.archive import MAX_ENTRIES
 from runners.agent.rules.findings import listed as listed  # noqa: PLC0414 - the importers take it from here
 from runners.agent.rules.findings import warning
 from runners.agent.rules.yaml_documents import parse_yaml
+from runners.agent.text import unicode_encoding
 
 MAX_TEXT_MB = 4
 MAX_TESTS = MAX_ENTRIES // 2
 """A package cannot hold more: each test is two files."""
 BEGINNING_BYTES = 1 << 16
-UTF_16 = (codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)
+LOST_LETTERS = "{files} is not UTF-8, so some of its letters cannot be read. Save it as UTF-8, and drop the problem again."
 NAMING_KEY = re.compile(r"title(?:_\w+)?|name|nome|nome_breve|filename|sinol_task_id")
+UNDECODED = re.compile("[\udc80-\udcff]")
 CLUTTER = frozenset({"__macosx", "__pycache__", "thumbs.db", "desktop.ini"})
 
 
@@ -72,7 +72,7 @@ class Source:
 
     tests_taken: list[tuple[Path, Path]] = field(default_factory=list)
     code_page: str = ""
-    """That of the format's home, for a text that is not Unicode. Without one it is guessed."""
+    """That of the format's home, for a text that is not Unicode."""
 
     tests: int = 0
     mended: set[Mistake] = field(default_factory=set)
@@ -129,20 +129,31 @@ class Source:
         """Return a file's name for messages. One that was made of the folder's files lies in `scratch`."""
         return str(path.relative_to(self.scratch if path.is_relative_to(self.scratch) else self.root))
 
-    def text(self, path: Path, fallback: str = "") -> str:
-        """Return a small file's text. `fallback` is its encoding if it is not Unicode."""
+    def text(self, path: Path, code_page: str = "") -> str:
+        """Return a small file's text. `code_page` is its encoding if it is not Unicode."""
+        text = self.statement_text(path, code_page)
+        if UNDECODED.search(text):
+            self.notes.append(LOST_LETTERS.format(files=self.name(path)))
+        return UNDECODED.sub("\ufffd", text)
+
+    def statement_text(self, path: Path, code_page: str = "") -> str:
+        """Return a text whose unreadable bytes are kept as escapes, since a statement may declare their encoding."""
         if path.stat().st_size > MAX_TEXT_MB << 20:
             raise Unconvertible(f"{self.name(path)} is larger than {MAX_TEXT_MB} MB.")
         self.used.add(path)
-        raw = path.read_bytes()
-        try:
-            text = raw.decode("utf-16" if raw.startswith(UTF_16) else "utf-8-sig")
-        except UnicodeDecodeError:
-            code_page = fallback or likeliest_code_page(raw, usual=self.code_page)
-            self.notes.append(f"{self.name(path)} is not UTF-8 and was read as {code_page}.")
-            text = raw.decode(code_page, errors="replace")
         # A file that was converted to Windows' line ends twice has CR CR LF.
-        return re.sub(r"\r{1,3}\n|\r", "\n", text)
+        return re.sub(r"\r{1,3}\n|\r", "\n", self._decoded(path, code_page or self.code_page))
+
+    def _decoded(self, path: Path, code_page: str) -> str:
+        raw = path.read_bytes()
+        with contextlib.suppress(UnicodeDecodeError):
+            return raw.decode(unicode_encoding(raw))
+        # Without a code page, the look-up fails.
+        with contextlib.suppress(ValueError, LookupError):
+            text = raw.decode(code_page)
+            self.notes.append(f"{self.name(path)} is not UTF-8 and was read as {code_page}.")
+            return text
+        return raw.decode("utf-8-sig", errors="surrogateescape")
 
     def settings(self, name: str) -> dict[str, Any]:
         """Return the keys and values of a JSON or YAML file."""
@@ -181,7 +192,7 @@ def beginning(path: Path) -> str:
         return ""
     with path.open("rb") as file:
         raw = file.read(BEGINNING_BYTES)
-    text = raw.decode("utf-16" if raw.startswith(UTF_16) else "utf-8-sig", errors="replace")
+    text = raw.decode(unicode_encoding(raw), errors="replace")
     return with_unix_line_ends(text)
 
 

@@ -8,7 +8,8 @@ from pathlib import Path
 from urllib.parse import unquote
 
 from contests.importing.formats.problem import Files
-from contests.importing.formats.source import Source, Unconvertible, beginning
+from contests.importing.formats.source import UNDECODED, Source, Unconvertible, beginning
+from contests.problems.statements.converter.source import decoded
 
 LANGUAGE_TABLE = """
     afrikaans:af arabic:ar armenian:hy azerbaijani:az belarusian:be bengali:bn bosnian:bs bulgarian:bg catalan:ca chinese:zh
@@ -48,6 +49,8 @@ SECRET_HEADING = re.compile(
 )
 INCLUDED = re.compile(r"(?m)^[ \t]*\\(?:input|include)\{(?P<name>[^{}\n]{1,200})\}")
 MAX_PARTS = 20
+NOT_UNICODE = "not unicode"
+SAVE_AS_UTF_8 = "Teams cannot read {files}, which is not UTF-8. Save it as UTF-8, and drop the problem again."
 PICTURES = (".png", ".jpg", ".jpeg", ".svg", ".gif", ".webp", ".pdf")
 REFERENCE = re.compile(
     r"(?P<before>\\includegraphics\*?\s*(?:\[[^\]]{0,300}\]\s*)?\{|<img\b[^<>]{0,500}?\bsrc=[\"']?|!\[[^\]]{0,500}\]\()"
@@ -121,9 +124,25 @@ def statement(path: Path, language: str | None, source: Source, text: str | None
         return found["before"] + pictures.setdefault(picture, f"{code}-{kind[1:]}-{len(pictures) + 1}{picture.suffix.lower()}")
 
     if text is None:
-        text = _with_included_parts(path, source) if kind == ".tex" else source.text(path)
+        text = _with_included_parts(path, source) if kind == ".tex" else source.statement_text(path)
     text = REFERENCE.sub(moved, text)
-    return {f"problem.{code}{kind}": text, **{name: picture for picture, name in pictures.items()}}
+    name = f"problem.{code}{kind}"
+    content = _as_saved(text, name, path, source) if UNDECODED.search(text) else text
+    return {name: content, **{renamed: picture for picture, renamed in pictures.items()}}
+
+
+def _as_saved(text: str, name: str, path: Path, source: Source) -> Path | str:
+    """Return a file with the bytes of a statement that is not Unicode. The site reads it if it declares its encoding."""
+    try:
+        raw = text.encode(errors="surrogateescape")
+    except UnicodeEncodeError:
+        return text
+    if decoded(raw) is None:
+        source.warn(NOT_UNICODE, SAVE_AS_UTF_8, [source.name(path)])
+    file = source.scratch / "statement" / name
+    file.parent.mkdir(exist_ok=True)
+    file.write_bytes(raw)
+    return file
 
 
 def _with_included_parts(path: Path, source: Source) -> str:
@@ -143,9 +162,9 @@ def _with_included_parts(path: Path, source: Source) -> str:
         seen.add(file)
         if SECRET_HEADING.search(beginning(file)):
             return found[0]
-        return INCLUDED.sub(part, source.text(file)) + "\n"
+        return INCLUDED.sub(part, source.statement_text(file)) + "\n"
 
-    return INCLUDED.sub(part, source.text(path))
+    return INCLUDED.sub(part, source.statement_text(path))
 
 
 def _picture(folder: Path, name: str, source: Source) -> Path | None:

@@ -124,7 +124,7 @@ def _statements(source: Source) -> Files:
         return whole
     texts = []
     for path in parts:
-        text = source.text(path).strip()
+        text = source.statement_text(path).strip()
         has_heading = text.startswith("#") or path == parts[0]
         texts.append(text if has_heading else f"## {path.stem.capitalize()}\n\n{text}")
     source.notes.append(f"The statement is joined from {', '.join(path.name for path in parts)}.")

@@ -4,10 +4,11 @@ import codecs
 import re
 from pathlib import Path
 
-from contests.importing.formats.source import BEGINNING_BYTES, UTF_16, beginning
+from contests.importing.formats.source import BEGINNING_BYTES, beginning
 from contests.importing.formats.statements import INCLUDED
 from contests.importing.problems.places import Workspace
 from contests.importing.problems.unpacking import target_within
+from runners.agent.text import unicode_encoding
 
 COMMAND = re.compile(r"\\([A-Za-z]+)")
 DEFINITION = re.compile(r"(?m)^\\newcommand\*?\{?\\(?P<name>[A-Za-z]+).{1,500}\}[ \t]*$")
@@ -21,7 +22,7 @@ def with_booklets_commands(statement: Path, documents: list[Path], workspace: Wo
     if not is_part or statement.stat().st_size > BEGINNING_BYTES:
         return statement
     content = statement.read_bytes().removeprefix(codecs.BOM_UTF8)
-    if content.startswith(UTF_16):
+    if unicode_encoding(content) != "utf-8":
         return statement
     near = [path for path in documents if path.parent in statement.parents[:2]]
     booklet = next((path for path in near[:MAX_FILES] if _includes(path, statement)), None)

@@ -97,7 +97,7 @@ def convert_again(assignment: Assignment, *, confirmed: str | None = None) -> No
     # The time limit may have come from the contest's list of problems, which the original lacks.
     entry = Entry(file="the earlier version", time_limit=limits_of(wrong.version).seconds)
     with _problem_in(wrong.original) as found:
-        package, kept = prepare(replace(found, entry=entry))
+        package, kept = prepare(replace(found, entry=entry), earlier=wrong.version.package)
     # The jury may have changed the title since.
     package = replace(package, title=assignment.problem.title)
     use = partial(packages.replace, assignment, package, kept, expected=wrong.version)

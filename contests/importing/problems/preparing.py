@@ -17,6 +17,7 @@ from contests.importing.problems.own_limits import add_stated_limits
 from contests.importing.problems.shared_files import add_shared_files
 from contests.importing.problems.shared_headers import add_shared_headers
 from contests.importing.problems.unpacking import Source, Usage
+from contests.importing.problems.unreadable_statements import set_aside_unreadable, take_earlier_statements
 from contests.problems import packages
 from contests.problems.naming_tests import with_numbered_tests
 from contests.problems.packages import Package
@@ -41,8 +42,11 @@ def prepare_one(source: Source, *, name: str) -> tuple[Package, StoredFile]:
     return prepared
 
 
-def prepare(found: Found) -> tuple[Package, StoredFile]:
-    """Convert, check and store a problem, outside a transaction. Raises PackageRefused, and what storing a file raises."""
+def prepare(found: Found, *, earlier: StoredFile | None = None) -> tuple[Package, StoredFile]:
+    """Convert, check and store a problem, outside a transaction. Raises PackageRefused, and what storing a file raises.
+
+    `earlier` is the package that an earlier release made of the same files.
+    """
     if found.fault:
         raise PackageRefused(found.fault)
     name = f"{found.name}.zip"
@@ -73,8 +77,11 @@ def prepare(found: Found) -> tuple[Package, StoredFile]:
             notes += add_stated_limits(folder)
         on_shared_files = add_shared_files(folder, folder=found.folder, root=found.root)
         notes += on_shared_files
+        if earlier:
+            take_earlier_statements(folder, earlier)
+        is_changed = set_aside_unreadable(folder, notes) or bool(on_shared_files)
         files = digests(folder)
-        is_as_dropped = folder == given and not on_shared_files and _needs_no_repacking(found, files)
+        is_as_dropped = folder == given and not is_changed and _needs_no_repacking(found, files)
         as_dropped = found.archive if is_as_dropped else None
         with _opened(as_dropped or pack(folder, files, scratch / "package.zip")) as content:
             package = packages.read(content, name=name, title=found.entry.title, copies=folder)

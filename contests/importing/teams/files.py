@@ -4,17 +4,17 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 
 from contests.errors import PackageRefused
-from contests.importing.teams import encodings, workbooks
+from contests.importing.teams import workbooks
 from contests.importing.teams.icpc import Registration, is_icpc
+from runners.agent.text import unicode_encoding
 
 
 @dataclass(slots=True)
 class TeamList:
-    """`notes` say what was left out or guessed. `code_page` is the guessed encoding of a single file."""
+    """`notes` say what was left out."""
 
     text: str = field(repr=False, default="")
     notes: list[str] = field(default_factory=list)
-    code_page: str = ""
 
 
 def read_files(files: Sequence[tuple[str, bytes]]) -> TeamList:
@@ -34,11 +34,14 @@ def read_files(files: Sequence[tuple[str, bytes]]) -> TeamList:
     notes = [*(note for _, file in texts for note in file.notes), *registration.notes()]
     if any(team["organization"].get("logo") for team in registration.teams()):
         notes.append("Logos are not in these files. They come with a contest package.")
-    return TeamList(registration.table(), notes, texts[0][1].code_page if len(texts) == 1 else "")
+    return TeamList(registration.table(), notes)
 
 
 def read_text(raw: bytes, name: str) -> TeamList:
     if workbooks.is_workbook(raw):
         return TeamList(*workbooks.read(raw, name))
-    text, code_page = encodings.decode(raw, name)
-    return TeamList(text, [encodings.guess_note(name, code_page)] if code_page else [], code_page)
+    try:
+        return TeamList(raw.decode(unicode_encoding(raw)))
+    except UnicodeDecodeError as error:
+        # Excel's plain CSV is in the computer's own code page, and no guess gets all names right.
+        raise PackageRefused(f"{name} is not text in UTF-8. Save it as an Excel workbook or as CSV in UTF-8.") from error

@@ -1,11 +1,12 @@
 """Find the statements of an unpacked package, and the files that they may use."""
 
+import os
 import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-from contests.problems.statements.converter.source import PICTURE_ENDINGS
+from contests.problems.statements.converter.source import PICTURE_ENDINGS, decoded
 from runners.agent.packages.icpc.constants import constants_in, replace_constants
 
 FOLDERS = ("statement", "problem_statement", "")
@@ -20,6 +21,7 @@ SECRET = re.compile(
     re.IGNORECASE,
 )
 CONSTANT = re.compile(rb"\\constant\{([\w.]+)\}|\{\{([\w.]+)\}\}")
+INCLUDED = re.compile(rb"\\(?:input|include)\s*\{([^{}\n]{1,200})\}")
 EMBEDDED_PICTURE = re.compile(rb";base64,[\w+/=\r\n]+")
 MAX_TEXT_KB = 256
 MAX_FILE_MB = 32
@@ -82,6 +84,21 @@ def usable_files(root: Path, texts: tuple[Text, ...], samples: list[Path]) -> di
         if wanted and path.is_file() and not SECRET.fullmatch(name) and path.stat().st_size <= MAX_FILE_MB << 20:
             found[name] = path
     return found
+
+
+def undecodable(root: Path) -> list[str]:
+    """Return the statements, and the LaTeX that they may include, that are not Unicode and declare no encoding."""
+    texts = texts_in(root)
+    statements = {text.name for text in texts}
+    usable = usable_files(root, texts, [])
+    contents = {
+        name: path.read_bytes()
+        for name, path in usable.items()
+        if (name in statements or path.suffix == ".tex") and path.stat().st_size <= MAX_FILE_MB << 20
+    }
+    included = {Path(os.fsdecode(name)).stem for content in contents.values() for name in INCLUDED.findall(content)}
+    shown = [name for name in contents if name in statements or Path(name).stem in included]
+    return [name for name in shown if decoded(contents[name]) is None]
 
 
 def fill_in_constants(root: Path, files: Mapping[str, Path]) -> None:

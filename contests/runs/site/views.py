@@ -22,10 +22,10 @@ from contests.site.submit import SubmitForm
 from contests.site.viewer import Viewer, viewer_of
 from judging.errors import Refusal
 from judging.files import open_file
-from judging.files.source_text import decode
 from judging.models import Job, SubmissionFile
 from judging.notify import Poll
 from judging.rules.states import OPEN
+from runners.agent.rules.source_text import decode
 from runners.agent.running import INPUT_ROLE
 
 WAIT_SECONDS = 10

@@ -16,7 +16,7 @@ import yaml
 
 from runners.agent.errors import Invalid
 from runners.agent.rules.sizes import megabytes
-from runners.agent.text import marked_encoding
+from runners.agent.text import unicode_encoding
 
 MAX_BYTES = 1 << 20
 MAX_DEPTH = 100
@@ -166,7 +166,7 @@ def count_values(raw: bytes, *, limit: int) -> int:
     """Return the number of a document's keys and values. Stop when it is over the limit, or where the document is not YAML."""
     count = 0
     with suppress(*UNREADABLE):
-        for event in yaml.parse(raw[:MAX_BYTES].decode(marked_encoding(raw), errors="replace"), Loader=ShallowLoader):
+        for event in yaml.parse(raw[:MAX_BYTES].decode(unicode_encoding(raw), errors="replace"), Loader=ShallowLoader):
             count += isinstance(event, yaml.NodeEvent)
             if count > limit:
                 break
@@ -177,7 +177,7 @@ def parse_yaml(raw: bytes, name: str, *, as_text: bool = False) -> Any:
     """The document in the file called `name`. Raises Invalid when it is not YAML."""
     with _refusing_unreadable(raw, name):
         if as_text:
-            return yaml.load(raw.decode(marked_encoding(raw)), Loader=_TextLoader)
+            return yaml.load(raw.decode(unicode_encoding(raw)), Loader=_TextLoader)
         return copy.deepcopy(_settings(raw))
 
 
@@ -214,7 +214,7 @@ def _refusing_unreadable(raw: bytes, name: str) -> Iterator[None]:
 
 def _odd_space(raw: bytes) -> str:
     """Name a character that looks like the space that YAML needs, or cannot be seen."""
-    text = raw.decode(marked_encoding(raw), errors="replace")
+    text = raw.decode(unicode_encoding(raw), errors="replace")
     found = ODD_SPACE.search(text)
     if found is None:
         return ""
@@ -225,13 +225,13 @@ def _odd_space(raw: bytes) -> str:
 @lru_cache(maxsize=2)
 def _settings(raw: bytes) -> Any:
     """Several readers ask for the same `config.yml`, one after the other."""
-    return yaml.load(raw.decode(marked_encoding(raw)), Loader=_PlainLoader)
+    return yaml.load(raw.decode(unicode_encoding(raw)), Loader=_PlainLoader)
 
 
 @lru_cache(maxsize=2)
 def _document(raw: bytes, strict_keys: frozenset[str]) -> Document:
     """Several readers ask for the same `problem.yaml`, one after the other."""
-    loader = _PlainLoader(raw.decode(marked_encoding(raw)))
+    loader = _PlainLoader(raw.decode(unicode_encoding(raw)))
     loader.allows_repeats = True
     top = loader.get_single_node()
     if top is None:

@@ -1,6 +1,7 @@
 """The overview names the problems that a release converted wrongly, and the jury converts their originals again."""
 
 import io
+import zipfile
 from dataclasses import replace
 from datetime import timedelta
 
@@ -13,6 +14,7 @@ from contests.models import Activity, VersionOrigin
 from contests.problems import packages
 from contests.standings.compute import Scoring
 from judging.errors import StorageUnavailable
+from judging.files.blobs import open_file
 from judging.models import Problem, present_version
 from tests.factories import ActivityFactory, ParticipantFactory, StaffFactory, logged_in
 from tests.support.contests import API, program
@@ -77,6 +79,21 @@ def test_the_original_becomes_a_new_version_and_the_rejudging_is_offered(contest
     assert WRONG not in words(director.get(OVERVIEW))
     assert "does not need another conversion" in words(director.post(dialog_of(assignment)))
     assert present_version(assignment) == version
+
+
+def test_a_statement_whose_encoding_an_earlier_release_guessed_stays(contest, director):
+    original = cms() | {"statement/statement.md": "Żółć".encode("cp1250")}
+    package, kept = prepare_one(io.BytesIO(archive(cms() | {"statement/statement.md": "Żółć"})), name="sum.zip")
+    package = replace(package, original=packages.keep(io.BytesIO(archive(original)), name="sum.zip"), digest="earlier")
+    assignment = packages.add_stored(contest, package, kept, after_start=True)
+    VersionOrigin.objects.update(revision=1, mistakes=["JAVA_MAIN"])
+
+    converting_again.convert_again(assignment)
+
+    version = present_version(assignment)
+    with open_file(version.package) as content, zipfile.ZipFile(content) as stored:
+        assert stored.read("statement/problem.en.md").decode() == "Żółć"
+    assert not any("UTF-8" in note for note in version.origin.notes)
 
 
 def test_the_dialog_warns_that_the_original_lacks_an_edit(contest, director):

@@ -70,8 +70,14 @@ def test_no_heading_has_two_meanings():
         ("Takım;Okul\nAğ;A", "cp1254"),
     ],
 )
-def test_headings_tell_the_code_page(text, code_page):
-    assert read_files([("list.csv", text.encode(code_page))]).text == text
+def test_no_code_page_is_guessed(text, code_page):
+    with pytest.raises(PackageRefused, match=r"list\.csv is not text in UTF-8\. Save it as an Excel workbook"):
+        read_files([("list.csv", text.encode(code_page))])
+
+
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16", "utf-16-le", "utf-16-be", "utf-32"])
+def test_unicode_is_read_with_or_without_a_mark(encoding):
+    assert read_files([("list.csv", "Team\nJiří Dvořák".encode(encoding))]).text == "Team\nJiří Dvořák"
 
 
 def test_a_full_width_comma_separates_below_headings():

@@ -49,7 +49,7 @@ def workbook(*rows):
 
 
 FORMS = {
-    "windows.csv": "No.;Team;School\r\n7;Käuze;École du Port\r\n".encode("cp1252"),
+    "windows.csv": "No.;Team;School\r\n7;Käuze;École du Port\r\n".encode("utf-8-sig"),
     "unicode.txt": "No.\tTeam\tSchool\r\n007\tKäuze\tÉcole du Port".encode("utf-16"),
     "separator.csv": "sep=;\nNr;Mannschaft;Universität\n7.0;Käuze;École du Port",
     "title.csv": "Entries,,\n,,\nteam_id,team_name,school_name\n7,Käuze,École du Port",
@@ -73,7 +73,6 @@ def test_every_form_gives_the_same_team(client, contest, name):
 @pytest.mark.parametrize(
     ("name", "note"),
     [
-        ("windows.csv", "Windows-1252"),
         ("title.csv", "left out: Entries"),
         ("members.csv", "Left out: Column 2"),
         ("entries.xlsx", "Sheets"),
@@ -111,15 +110,8 @@ def test_unknown_headings_are_asked_about(client, contest):
     assert list(Participant.objects.values_list("name", "affiliation")) == [("Pöllöt", "Satama")]
 
 
-def test_a_wrong_guess_of_the_encoding_can_be_corrected(client, contest):
-    shown = choose(client, contest, {"list.csv": "Team\nKočky".encode("cp1250")})
-
-    confirm(client, confirm(client, shown, {"Encoding of the file": "cp1250"}))
-
-    assert Participant.objects.get().name == "Kočky"
-
-
 REFUSED = {
+    "excel.csv": ("Team\nKočky".encode("cp1250"), "excel.csv is not text in UTF-8. Save it as"),
     "groups.tsv": (GROUPS_TSV, "This is a list of groups."),
     "long.csv": ("team,seat\n" + "Owls,1\n" * 5200, "At most 5000 teams"),
     "cut.xlsx": (FORMS["entries.xlsx"][:500], "not a readable Excel workbook"),

@@ -167,12 +167,12 @@ def test_html_keeps_formulas_and_embedded_pictures_and_nothing_that_acts(drop):
     assert re.search("far.png is on another site.*torn.png cannot be read", status()[1])
 
 
-@first_in_gate("encoding", ["utf-8-sig", "utf-16", "cp1252"])
+@first_in_gate("encoding", ["utf-8-sig", "utf-16", "utf-16-le"])
 def test_a_statement_is_read_as_editors_save_it(drop, encoding):
     page = drop({MD: "# Größe\r\n\r\nText\r\n".encode(encoding)}).get(PAGE)
 
     assert texts(page, ".text h1") == ["Größe"]
-    assert ("read as Windows-1252" in status()[1]) is (encoding == "cp1252")
+    assert status() == ("readable", "")
 
 
 def test_a_huge_statement_is_refused_with_the_limit(drop):

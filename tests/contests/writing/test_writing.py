@@ -257,7 +257,7 @@ def test_a_changed_text_needs_no_rejudging_and_changed_tests_offer_one(client, c
 @pytest.mark.exhaustive
 def test_a_dropped_problem_s_text_is_corrected_and_every_other_file_stays(client, contest):
     dropped = problem("Old # the title", "limits: {time_limit: 02}\nvalidation: custom") | {
-        "problem_statement/problem.de.tex": "Größe".encode("cp1252"),
+        "problem_statement/problem.de.tex": "\\usepackage[cp1252]{inputenc}Größe".encode("cp1252"),
         "problem_statement/problem.en.tex": "Teh sum.\r\n",
         "output_validators/check/check.py": "raise SystemExit(42)\r\n",
         "data/secret/1.in": "1 2\r\n",
@@ -273,7 +273,7 @@ def test_a_dropped_problem_s_text_is_corrected_and_every_other_file_stays(client
     assert files() == before | {"problem_statement/problem.en.tex": b"The sum.\n"}
 
     german = Form(client, f"{LIST}A/edit?language=de")
-    assert german.fields["text"] == ["Größe\n"]
+    assert german.fields["text"] == ["\\usepackage[cp1252]{inputenc}Größe\n"]
     german.fill(title='No: "new"').save()
     assert files()["problem.yaml"] == before["problem.yaml"].replace(b"Old", b'"No: \\"new\\""')
     assert files()["problem_statement/problem.de.tex"] == before["problem_statement/problem.de.tex"]

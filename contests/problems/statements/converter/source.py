@@ -1,9 +1,10 @@
 """The files that a statement may use, and the record of what its conversion lost."""
 
-import codecs
+import json
 import os
 import re
 import unicodedata
+from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import cached_property
 from pathlib import Path
@@ -55,20 +56,29 @@ class Source:
         return re.sub(r"\r{0,3}\n|\r", "\n", self._decode(path.read_bytes(), path.name))
 
     def _decode(self, content: bytes, name: str) -> str:
-        if content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
-            return content.decode("utf-16", errors="replace")
-        declared = [(found[1] or found[2]).decode()] if (found := DECLARED_ENCODING.search(content)) else []
-        if b"\0" in content:
+        text = decoded(content)
+        if "\0" in (content.decode("latin-1") if text is None else text):
             raise Unconvertible(f"{name} is not a text. Save it as UTF-8.")
-        for encoding in ("utf-8-sig", *declared):
-            try:
-                return content.decode(encoding)
-            except (ValueError, LookupError):
-                continue
+        if text is not None:
+            return text
+        # An upload sets such a statement aside, but packages from before 0.11.0 have them.
         # Whole words outside ASCII do not occur in the languages of Western Europe.
         encoding = "Windows-1251" if re.search(rb"[\xe0-\xff]{5}", content) else "Windows-1252"
         self.notes.append(f"{name} is not UTF-8 and was read as {encoding}. Check its letters.")
         return content.decode(encoding, errors="replace")
+
+
+def decoded(content: bytes) -> str | None:
+    """Return a statement's text, or None if it is neither Unicode nor in the encoding that it declares."""
+    declared = [(found[1] or found[2]).decode()] if (found := DECLARED_ENCODING.search(content)) else []
+    # The converter's process cannot import `unicode_encoding`, which makes the same call.
+    unicode = json.detect_encoding(content)
+    if not unicode.startswith("utf-8"):
+        return content.decode(unicode, errors="replace")
+    for encoding in (unicode, *declared):
+        with suppress(ValueError, LookupError):
+            return content.decode(encoding)
+    return None
 
 
 def _folded(path: Path) -> str:

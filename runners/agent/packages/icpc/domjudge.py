@@ -6,7 +6,7 @@ from pathlib import Path
 
 from runners.agent.packages.icpc.metadata import Metadata
 from runners.agent.rules.validation import Reading
-from runners.agent.text import marked_encoding
+from runners.agent.text import unicode_encoding
 
 INI = "domjudge-problem.ini"
 SETTING = re.compile(r"""[ \t]*([A-Za-z_-]+)[ \t]*=[ \t]*('[^']*'|"[^"]*"|[^;]*)""")
@@ -16,7 +16,7 @@ DEFAULT_PROGRAMS = {"special_compare": "compare", "special_run": "run"}
 
 def read_text(path: Path) -> str:
     raw = path.read_bytes()
-    return raw.decode(marked_encoding(raw), errors="replace")
+    return raw.decode(unicode_encoding(raw), errors="replace")
 
 
 def read_ini(root: Path) -> dict[str, str]:
