@@ -3,16 +3,19 @@
 They are kept as they were written. Their numbers stay text, also 1e999 and five thousand digits.
 
 msgspec does the work. It refuses a lone surrogate anywhere, and a result must not be lost to half a character in its
-log, so what it refuses for that is read again by the standard library.
+log. So such a half is replaced by U+FFFD, and msgspec reads the text again.
 """
 
 import json
 import re
-from typing import Any, NoReturn
+from collections.abc import Callable
+from typing import Any, NoReturn, TypeVar
 
 import msgspec
 
 from judging.errors import OpaqueNotAnObject, OpaqueNotJson, OpaqueTooLarge
+
+T = TypeVar("T")
 
 DEPTH = 128
 """The deepest nesting taken. Whoever reads a stored document recurses, so what is kept must be readable anywhere."""
@@ -21,14 +24,15 @@ DIGITS = 4300
 """The longest run of digits kept. Python's own parser reads no longer one, and a runner must not die of a document."""
 
 
-_BLANKS = re.compile(r"[ \t\n\r]*")
 _STRING = re.compile(r'"[^"\\]*(?:\\.[^"\\]*)*"', re.DOTALL)
-_STRING_OR_BLANKS = re.compile(rf"{_STRING.pattern}|[ \t\n\r]+", re.DOTALL)
 _LONG_NUMBER = re.compile(rf"[0-9]{{{DIGITS + 1}}}")
 # The closing quote is optional: a string without an end would be searched again from every escaped quote in it.
 _STRING_OR_BRACKET = re.compile(rf"{_STRING.pattern}?|[\[\]{{}}]", re.DOTALL)
 _STRING_OR_CONSTANT = re.compile(rf"{_STRING.pattern}?|(NaN|-?Infinity)", re.DOTALL)
 _SURROGATE = re.compile(r"[\ud800-\udfff]")
+# An escaped half of a character; a pair of halves that makes a whole one is told by its second group. Runs of backslashes
+# are walked once, from their beginning, because an escape begins after an even number of them.
+_HALF = re.compile(r"\\(?<!\\\\)((?:\\\\)*+)u(?:d[89ab][0-9a-f]{2}\\u(d[c-f][0-9a-f]{2})|d[89a-f][0-9a-f]{2})", re.IGNORECASE)
 _RAW_MEMBERS = msgspec.json.Decoder(dict[str, msgspec.Raw])
 
 
@@ -55,11 +59,25 @@ def members(text: str) -> dict[str, str] | None:
     """
     must_be_shallow(text)
     try:
-        return {name: bytes(raw).decode() for name, raw in _RAW_MEMBERS.decode(text).items()}
+        return {name: bytes(raw).decode() for name, raw in _read_whole(_RAW_MEMBERS.decode, text).items()}
     except msgspec.ValidationError:
         return None
-    except (msgspec.DecodeError, UnicodeEncodeError) as error:
-        return _walked(text, otherwise=error)
+    except msgspec.DecodeError as error:
+        raise NotJson(str(error)) from None
+
+
+def without_halves(text: str) -> str:
+    """Return a JSON text with U+FFFD for each half of a character."""
+    escaped = _HALF.sub(lambda found: found[0] if found[2] else f"{found[1]}\\ufffd", text)
+    return _SURROGATE.sub("\ufffd", escaped)
+
+
+def _read_whole(read: Callable[[str], T], text: str) -> T:
+    """Halves are rare, so a text is searched for them only after msgspec has refused it."""
+    try:
+        return read(text)
+    except (msgspec.DecodeError, UnicodeEncodeError):
+        return read(without_halves(text))
 
 
 def value(text: str) -> Any:
@@ -95,11 +113,10 @@ def squeezed(text: str) -> str:
     if _LONG_NUMBER.search(text) and _LONG_NUMBER.search(_STRING.sub("", text)):
         raise NotJson(f"It holds a number of more than {DIGITS} digits.")
     try:
-        compact: str = msgspec.json.format(text, indent=-1)
-    except (msgspec.DecodeError, UnicodeEncodeError):
-        value(text)
-        compact = _STRING_OR_BLANKS.sub(lambda found: found[0] if found[0][0] == '"' else "", text)
-    if "\\u" in compact or "\\/" in compact or _SURROGATE.search(compact):
+        compact = _read_whole(lambda whole: msgspec.json.format(whole, indent=-1), text)
+    except msgspec.DecodeError as error:
+        raise NotJson(str(error)) from None
+    if "\\u" in compact or "\\/" in compact:
         compact = _STRING.sub(_fewest_escapes, compact)
     return compact
 
@@ -117,60 +134,15 @@ def must_be_shallow(text: str) -> None:
             raise NotJson(f"It is nested deeper than {DEPTH} levels.")
 
 
-def _walked(text: str, *, otherwise: Exception) -> dict[str, str] | None:
-    """`members` by the standard library."""
-    at = _past_blanks(text, 0)
-    if text[at : at + 1] != "{":
-        value(text)
-        return None
-    try:
-        return _walk(text, at + 1)
-    except (ValueError, IndexError, StopIteration):
-        raise NotJson(str(otherwise)) from None
-
-
-def _walk(text: str, at: int) -> dict[str, str]:
-    """The members from just behind the opening brace on. Raises ValueError, IndexError or StopIteration."""
-    found: dict[str, str] = {}
-    at = _past_blanks(text, at)
-    more = text[at] != "}"
-    while more:
-        name, at = _DECODER.raw_decode(text, _at(text, at, '"'))
-        start = _past_blanks(text, _at(text, _past_blanks(text, at), ":") + 1)
-        _, end = _DECODER.raw_decode(text, start)
-        found[name] = text[start:end]
-        at = _past_blanks(text, end)
-        more = text[at] == ","
-        at = _past_blanks(text, at + 1) if more else at
-    if _past_blanks(text, _at(text, at, "}") + 1) != len(text):
-        raise NotJson("There is more behind the object.")
-    return found
-
-
-def _past_blanks(text: str, at: int) -> int:
-    found = _BLANKS.match(text, at)
-    assert found is not None
-    return found.end()
-
-
-def _at(text: str, at: int, mark: str) -> int:
-    if text[at] != mark:
-        raise NotJson(f"{mark} is missing.")
-    return at
-
-
 def _fewest_escapes(string: re.Match[str]) -> str:
     written = string[0]
-    if "\\" not in written and not _SURROGATE.search(written):
-        return written
-    fewest = json.dumps(json.loads(written), ensure_ascii=False)
-    return _SURROGATE.sub(lambda half: f"\\u{ord(half[0]):04x}", fewest)
+    return json.dumps(json.loads(written), ensure_ascii=False) if "\\" in written else written
 
 
 def compact(document: object, *, most_bytes: int) -> str:
     """An opaque document as it is stored: compact UTF-8 JSON text, numbers as they were written; "" for {} and None.
 
-    `document` is JSON text (str or bytes), or a decoded value. What UTF-8 or the database cannot hold stays an escape.
+    `document` is JSON text (str or bytes), or a decoded value. A NUL, which the database cannot hold, stays an escape.
     Raises OpaqueNotJson, OpaqueNotAnObject, OpaqueTooLarge; the size is that of the compact form.
     """
     if document is None:

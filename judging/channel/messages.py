@@ -5,13 +5,13 @@ member reads as absent.
 """
 
 import mmap
-import re
 from typing import IO, Annotated
 from uuid import UUID
 
 import msgspec
 from msgspec import UNSET, Meta, Raw, Struct, UnsetType
 
+from judging.json_documents import without_halves
 from judging.rules.run_output import Iteration, Output
 
 DEFAULT_POLL_SECONDS = 30
@@ -148,11 +148,6 @@ class Job(Struct, frozen=True, tag_field="event", tag="job"):
 Told = Ack | NoJob | Cancel | Update | Job
 
 
-# An escaped half of a character; a pair of halves that makes a whole one is told by its second group. Runs of backslashes
-# are walked once, from their beginning, because an escape begins after an even number of them.
-_HALF = re.compile(r"\\(?<!\\\\)((?:\\\\)*+)u(?:d[89ab][0-9a-f]{2}\\u(d[c-f][0-9a-f]{2})|d[89a-f][0-9a-f]{2})", re.IGNORECASE)
-
-
 def read(text: str) -> Said | None:
     """Return what a frame says; None when it is bad: no JSON, an unknown event, a member missing or ill-typed."""
     try:
@@ -179,7 +174,7 @@ def _repaired(text: str) -> Said | None:
 
     In the text, not by a parser that takes them: what else is malformed would keep that one busy for seconds.
     """
-    mended = _HALF.sub(lambda found: found[0] if found[2] else f"{found[1]}\\ufffd", text)
+    mended = without_halves(text)
     if mended == text:
         return None
     try:

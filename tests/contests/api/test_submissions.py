@@ -153,7 +153,7 @@ def test_a_hash_that_fits_is_welcome(contest, student):
 def test_props_travel_compact_and_empty_ones_not_at_all(contest, student):
     receipts = [send(student, contest, props=props, name="notes.txt") for props in ('{ "a": [1.50, "\\u0000\\ud800"] }', "{}", "")]
 
-    assert [Submission.objects.get(id=receipt["id"]).props for receipt in receipts] == ['{"a":[1.50,"\\u0000\\ud800"]}', "", ""]
+    assert [Submission.objects.get(id=receipt["id"]).props for receipt in receipts] == ['{"a":[1.50,"\\u0000\ufffd"]}', "", ""]
 
 
 @pytest.mark.parametrize(

@@ -26,7 +26,7 @@ from tests.support.tokens import program_of
 
 METRICS = {"items": 93, "95": 0.25, "<b>%s": 1e300}
 BOUNDS = {"items": {"max": 80}, "95": {"min": 0.5, "max": 1}, "<b>%s": {"min": 0}}
-WRONG = ["[1]", '"fast"', '{"a":true}', '{"a":"1"}', '{"a":null}', '{"a":1e999}', '{"":1}', r'{"\u0000":1}', r'{"\ud800":1}']
+WRONG = ["[1]", '"fast"', '{"a":true}', '{"a":"1"}', '{"a":null}', '{"a":1e999}', '{"":1}', r'{"\u0000":1}']
 
 
 @pytest.fixture

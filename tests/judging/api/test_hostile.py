@@ -238,14 +238,17 @@ def test_no_document_at_all_is_a_server_error(api, path, members, mend):
 
 @settings(max_examples=120, derandomize=True)
 @given(st.dictionaries(any_text, json_values | any_text, max_size=5), st.sampled_from([None, 1, 7]))
-def test_both_ways_of_reading_a_body_agree(document, indent):
-    """msgspec's members are the standard library's, which reads what msgspec refuses for a lone surrogate."""
+def test_a_body_is_read_whole_but_for_halves_of_characters(document, indent):
     text = json.dumps(document, indent=indent)
 
-    walked = json_documents._walked(text, otherwise=ValueError())
+    found = json_documents.members(text)
 
-    assert json_documents.members(text) == walked
-    assert {name: json.loads(written) for name, written in (walked or {}).items()} == document
+    assert {name: json.loads(written) for name, written in found.items()} == without_halves(document)
+
+
+def without_halves(document):
+    text = json.dumps(document, ensure_ascii=False)
+    return json.loads(text.encode("utf-16", "surrogatepass").decode("utf-16", "replace"))
 
 
 @settings(max_examples=120, derandomize=True)
@@ -253,7 +256,7 @@ def test_both_ways_of_reading_a_body_agree(document, indent):
 def test_a_squeezed_document_says_the_same_in_fewest_bytes(document, indent, ascii_only):
     squeezed = json_documents.squeezed(json.dumps(document, indent=indent, ensure_ascii=ascii_only))
 
-    assert json.loads(squeezed) == document
+    assert json.loads(squeezed) == without_halves(document)
     assert json_documents.squeezed(squeezed) == squeezed
     assert len(squeezed.encode()) <= len(json.dumps(document, separators=(",", ":")).encode())
     assert "\x00" not in squeezed

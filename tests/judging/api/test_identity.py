@@ -104,7 +104,7 @@ def test_text_the_database_cannot_hold_is_mended(nobody):
 
     assert answer.status_code == 200
     row = Runner.objects.get()
-    assert (row.name, row.machine) == ("a\ufffdb\ufffd", r'{"\ud800":"\u0000"}')
+    assert (row.name, row.machine) == ("a\ufffdb\ufffd", '{"\ufffd":"\\u0000"}')
 
 
 @pytest.mark.parametrize(

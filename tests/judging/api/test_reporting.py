@@ -180,7 +180,7 @@ def test_documents_are_kept_as_they_were_written(api, job):
     assert api.send("POST", f"runner/jobs/{job['jobId']}/report", body.encode()).status_code == 200
 
     result = Result.objects.get()
-    assert result.props == r'{"n":[1e999,1.50,99999999999999999999999999],"text":"\u0000\ud800 é","b":{}}'
+    assert result.props == '{"n":[1e999,1.50,99999999999999999999999999],"text":"\\u0000\ufffd é","b":{}}'
     assert result.extra == ""
 
 
