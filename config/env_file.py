@@ -1,10 +1,5 @@
-"""Read `.env` with django-environ, unless it describes another site than the command's.
+"""Read `.env`, unless it describes another site than the command's."""
 
-django-environ skips a line that it cannot read, and keeps blanks and comments in a value.
-So each line is first checked here, and put into the form that it reads.
-"""
-
-import codecs
 import difflib
 import io
 import os
@@ -13,9 +8,10 @@ import sys
 from pathlib import Path
 
 from django.core.exceptions import ImproperlyConfigured
-from environ import Env
+from dotenv.parser import parse_stream
 
 from config import folders
+from runners.agent.text import unicode_encoding
 
 MAX_BYTES = 64 * 1024
 WITHOUT_IT = "To do without this file, set ASSIZE_ENV_FILE=''."
@@ -24,14 +20,10 @@ OURS = ("ASSIZE_", "DATABASE_")
 PATHS = ("ASSIZE_DATA", "ASSIZE_LANGUAGES", "ASSIZE_PG_BIN")
 """These are relative to the file, because cron runs its commands in another folder."""
 
-ASSIGNMENT = re.compile(r"(?:export\s+)?(?P<name>[A-Za-z0-9_]+)\s*=(?P<rest>.*)")
-# django-environ drops any other backslash between double quotes.
-QUOTED = re.compile(r"""(?P<value>'[^']*'|"(?:[^"\\]|\\["\\])*")\s*(?:#.*)?""")
-# As in a shell, only a # after a blank begins a comment. A password can contain one.
-COMMENT = re.compile(r"\s#")
+NAME = re.compile(r"(?:export\s+)?([A-Za-z0-9_]+)\s*=")
 # ${NAME}, $(command), and $NAME alone or at the start of a path.
-SUBSTITUTION = re.compile(r'\$[{(]|^"?\$\w+(/|"?$)')
-QUOTES = tuple("'\"‘’“”„")  # noqa: RUF001 - editors put these in the place of straight ones
+SUBSTITUTION = re.compile(r"\$[{(]|^\$\w+(/|$)")
+CURLY_QUOTES = tuple("‘’“”„")  # noqa: RUF001 - editors put these in the place of straight ones
 
 
 def load(checkout: Path | None, data_folder: Path) -> set[str]:
@@ -134,66 +126,46 @@ def read(path: Path) -> tuple[dict[str, str], list[str]]:
     if len(content) > MAX_BYTES:
         return {}, [f"It has more than {MAX_BYTES // 1024} KiB."]
 
-    lines, mistakes = [], []
-    for number, line in enumerate(_decoded(content).split("\n"), start=1):
-        try:
-            lines.append(_plain_line(line.strip()))
-        except ValueError as mistake:
-            # Without the line's text, which can be a secret.
-            mistakes.append(f"Line {number} {mistake}")
-            # Its name still tells which site the file describes.
-            if assignment := ASSIGNMENT.fullmatch(line.strip()):
-                lines.append(f"{assignment['name']}=unreadable")
+    # Bytes of another encoding do no harm in a comment.
+    text = content.decode(unicode_encoding(content), errors="replace")
+    # Files that were joined have a byte order mark in the middle too.
+    text = text.replace("\ufeff", "")
+    variables, mistakes = {}, []
+    for number, written in enumerate(re.split(r"\r\n?|\n", text), start=1):
+        line = written.strip()
+        named = NAME.match(line)
+        if named:
+            try:
+                # The same bytes as from a shell, also where the locale is not UTF-8.
+                variables[named[1]] = os.fsdecode(_value(line, named[1]).encode())
+            except ValueError as mistake:
+                # Without the line's text, which can be a secret.
+                mistakes.append(f"Line {number} {mistake}")
+                # Its name still tells which site the file describes.
+                variables[named[1]] = "unreadable"
+        elif line and not line.startswith("#"):
+            mistakes.append(f"Line {number} must have the form NAME=VALUE, in a file that is saved as UTF-8.")
 
-    variables: dict[str, str] = {}
-
-    class IntoDictionary(Env):
-        ENVIRON = variables
-
-    # The same bytes as from a shell, also where the locale is not UTF-8.
-    text = os.fsdecode("\n".join(lines).encode())
-    IntoDictionary.read_env(io.StringIO(text))
     for name in PATHS:
         if variables.get(name):
             variables[name] = str(path.parent / os.path.expanduser(variables[name]))  # noqa: PTH111 - it never raises
     return variables, mistakes
 
 
-def _decoded(content: bytes) -> str:
-    """Return the text, with line feeds. Bytes of another encoding do no harm in a comment."""
-    if content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
-        text = content.decode("utf-16", errors="replace")
-    else:
-        text = content.decode("utf-8", errors="replace")
-    # Files that were joined have a byte order mark in the middle too.
-    return re.sub(r"\r\n?", "\n", text.replace("\ufeff", ""))
-
-
-def _plain_line(line: str) -> str:
-    """Return the line as NAME=VALUE, or nothing for a comment. Raises ValueError."""
-    if not line or line.startswith("#"):
-        return ""
-    assignment = ASSIGNMENT.fullmatch(line)
-    if assignment is None:
-        raise ValueError("must have the form NAME=VALUE, in a file that is saved as UTF-8.")
-    name = assignment["name"]
+def _value(line: str, name: str) -> str:
+    """Return the value that a line gives. Raises ValueError."""
     if name.upper().startswith(OURS) and not name.isupper():
         raise ValueError(f"must spell the name in capitals: {name.upper()}.")
-    return f"{name}={_value(assignment['rest'])}"
-
-
-def _value(rest: str) -> str:
-    """Return the value with its quotes, but without blanks or a comment. Raises ValueError."""
-    if quoted := QUOTED.fullmatch(rest.strip()):
-        value = quoted["value"]
-    else:
-        value = COMMENT.split(rest)[0].strip()
-        if value.startswith(QUOTES):
-            raise ValueError("has quotes that cannot be read. Write NAME='VALUE', on one line.")
+    is_literal = line.partition("=")[2].lstrip().startswith("'")
+    # As in a shell, single quotes keep every backslash. python-dotenv would read it as an escape.
+    escaped = line.replace("\\", "\\\\") if is_literal else line
+    value = next(parse_stream(io.StringIO(escaped))).value
+    if value is None or (value.startswith(CURLY_QUOTES) and not is_literal):
+        raise ValueError("has quotes that cannot be read. Write NAME='VALUE', on one line.")
     if "\N{REPLACEMENT CHARACTER}" in value:
         raise ValueError("is not UTF-8. Save the file in that encoding.")
     if not value.isprintable():
         raise ValueError("has an invisible character in its value. Type the value again.")
-    if not value.startswith("'") and SUBSTITUTION.search(value):
+    if not is_literal and SUBSTITUTION.search(value):
         raise ValueError("has a $ that only a shell fills in. Write the value out, in single quotes.")
     return value

@@ -63,7 +63,7 @@ def read_env_file() -> set[str]:
 
     Raises ImproperlyConfigured.
     """
-    from config import env_file  # noqa: PLC0415 - it needs django-environ
+    from config import env_file  # noqa: PLC0415 - it needs python-dotenv
 
     names = env_file.load(PROJECT if IN_CHECKOUT else None, data_folder())
     # The programs that this one starts inherit the variables, and must not decide again.
