@@ -2,9 +2,10 @@
 
 import re
 import unicodedata
-from collections.abc import Iterable
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 from uuid import UUID
+
+from runners.agent.text import listed as listed  # noqa: PLC0414 - the server takes it from here
 
 CUT = "… [cut]"
 FORMULA = re.compile(r"'*[-=+@\t\r]")
@@ -12,6 +13,7 @@ FORMULA = re.compile(r"'*[-=+@\t\r]")
 REORDERING = frozenset("\u202a\u202b\u202c\u202d\u202e\u2066\u2067\u2068\u2069\u200e\u200f\u061c")
 """Characters that would move the text beside a name."""
 _UUID = re.compile(r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}", re.IGNORECASE)
+_DURATION = re.compile(r"([-+]?)([0-9]{1,6}):([0-9]{2}):([0-9]{2}(?:\.[0-9]+)?)")
 
 
 def identifier(text: str | None) -> UUID | None:
@@ -79,11 +81,11 @@ _latest: list[tuple[datetime | None, str]] = [(None, "")]
 """The last one asked for: a record's time is written in the record and in the row it leaves. One entry, set at once."""
 
 
-def listed(names: Iterable[str], *, most: int = 5) -> str:
-    """Return "A, B and C", each name once. More than `most` are counted."""
-    words = list(dict.fromkeys(names))
-    if len(words) > most:
-        words = [*words[:most], f"{len(words) - most} more"]
-    if len(words) < 2:
-        return "".join(words)
-    return f"{', '.join(words[:-1])} and {words[-1]}"
+def duration(text: str) -> timedelta | None:
+    """Return the length of time that is written as 1:30:00 or -0:00:01.5, or None for another text."""
+    found = _DURATION.fullmatch(text)
+    if found is None:
+        return None
+    sign, hours, minutes, seconds = found.groups()
+    length = timedelta(hours=int(hours), minutes=int(minutes), seconds=float(seconds))
+    return -length if sign == "-" else length

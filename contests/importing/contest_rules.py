@@ -11,12 +11,12 @@ from django.utils import timezone
 from contests.errors import PackageRefused
 from contests.importing.documents import Record, text_of
 from contests.standings.compute import Scoring
+from judging.text import duration
 
 MAX_PENALTY = timedelta(hours=10)
 MAX_TITLE_LENGTH = 200
 LATEST_YEAR = 9000
 """Python has no date after the year 9999, and a contest has an end, too."""
-LENGTH = re.compile(r"([0-9]{1,4}):([0-9]{2})(?::([0-9]{2}(?:\.[0-9]+)?))?")
 SCORINGS = {"pass-fail": Scoring.ICPC, "score": Scoring.BEST}
 SCORING_KEY = "assize_scoring"
 """Our export names here a way of adding up points that the standard has no word for."""
@@ -64,13 +64,19 @@ def read_rules(document: Record, notes: list[str]) -> ContestRules:
     return ContestRules(title, start, length, freeze, thaw, _penalty(document), Scoring.SUBTASKS if is_cms else scoring)
 
 
+def _duration(text: str) -> timedelta | None:
+    """People leave the seconds out."""
+    return duration(f"{text}:00" if text.count(":") == 1 else text)
+
+
 def _length(document: Record, *keys: str) -> timedelta | None:
     """Read 4:00 as four hours. Programs that rewrite YAML turn 4:00:00 into 14400."""
     value = next((str(document[key]) for key in keys if document.get(key)), None)
     if value is None:
         return None
-    if found := LENGTH.fullmatch(value.removeprefix("+")):
-        return timedelta(hours=int(found[1]), minutes=int(found[2]), seconds=float(found[3] or 0))
+    length = _duration(value)
+    if length is not None and length >= timedelta():
+        return length
     if re.fullmatch(r"[0-9]{1,8}(\.0+)?", value) and not 0 < float(value) < 600:
         return timedelta(seconds=float(value))
     raise PackageRefused(f"{keys[0]} must be hours, minutes and seconds, such as 5:00:00.")
@@ -91,7 +97,7 @@ def _penalty(document: Record) -> int | None:
 
 def _since(start: datetime | None, document: Record, key: str, notes: list[str]) -> timedelta | None:
     """Return how long after the start a moment is."""
-    if LENGTH.fullmatch(text_of(document, key).removeprefix("+")):
+    if _duration(text_of(document, key)) is not None:
         return _length(document, key)
     moment = _moment(document, key, notes)
     if moment and start and timedelta() < moment - start < timedelta(days=36500):

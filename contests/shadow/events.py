@@ -12,7 +12,7 @@ from typing import Any
 from contests.importing.contest_rules import LATEST_YEAR
 from contests.importing.documents import TOO_MANY_VALUES, Record, has_too_many_values, text_of
 from contests.shadow.errors import CannotFollow, Unusable
-from judging.text import storable
+from judging.text import duration, storable
 
 SINGLETONS = ("contest", "state", "scoreboard")
 COLLECTIONS = ("judgement-types", "languages", "problems", "groups", "organizations", "teams", "submissions", "judgements", "awards")
@@ -22,7 +22,6 @@ MAX_DOCUMENT_MB = 64
 BATCH_BYTES = 1 << 18
 MAX_DEPTH = 20
 MAX_ID_LENGTH = 200
-RELTIME = re.compile(r"([-+]?)([0-9]{1,6}):([0-9]{2}):([0-9]{2}(?:\.[0-9]+)?)")
 
 
 @dataclass(frozen=True, slots=True)
@@ -137,10 +136,10 @@ def length_of(record: Record, key: str) -> timedelta | None:
         return None
     if key in {"penalty_time", "total_time"} and re.fullmatch(r"-?[0-9]{1,9}(\.0+)?", text):
         return timedelta(minutes=float(text))
-    if not (found := RELTIME.fullmatch(text)):
+    length = duration(text)
+    if length is None:
         raise Unusable(f"{key} must be hours, minutes and seconds, such as 1:30:00.")
-    length = timedelta(hours=int(found[2]), minutes=int(found[3]), seconds=float(found[4]))
-    return -length if found[1] == "-" else length
+    return length
 
 
 def number_of(record: Record, key: str) -> float | None:

@@ -3,8 +3,9 @@
 import re
 from dataclasses import dataclass
 
+from django.utils.http import parse_etags
+
 _ONE_RANGE = re.compile(r"bytes[ \t]*=[ \t]*([0-9]{0,18})[ \t]*-[ \t]*([0-9]{0,18})[ \t]*")
-_TAG = re.compile(r'(?:W/)?"[^"]*"|\*')
 
 
 @dataclass(frozen=True, slots=True)
@@ -40,4 +41,4 @@ def span_of(header: str, size: int) -> Span | None:
 
 def names(header: str, tag: str) -> bool:
     """Return whether an If-None-Match header names this entity tag; weak ones match too."""
-    return any(found == "*" or found.removeprefix("W/") == tag for found in _TAG.findall(header))
+    return any(found == "*" or found.removeprefix("W/") == tag for found in parse_etags(header))

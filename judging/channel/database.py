@@ -20,6 +20,7 @@ from judging.errors import RunnerNotApproved, StorageUnavailable
 from judging.notify import Fits
 from judging.queue import Answer, Nothing, Silence
 from judging.queue.claim import waits_for
+from judging.text import storable
 from judging.transactions import storage_refusal
 from runners import channel_keys
 from runners.channel_keys import Caller, Standing
@@ -181,12 +182,7 @@ class Database:
             "release_channel": (machine.channel or "")[:64],
             "checksum": (machine.checksum or "")[:128],
         }
-        await self.ask(lambda _: channel_keys.introduce(self.who, **{name: text_of(text) for name, text in said.items()}))
-
-
-def text_of(text: str) -> str:
-    """As the database can hold it."""
-    return text.replace("\x00", "\ufffd")
+        await self.ask(lambda _: channel_keys.introduce(self.who, **{name: storable(text) for name, text in said.items()}))
 
 
 def undo(run: Run) -> None:

@@ -1,6 +1,5 @@
 """PATCH of a contest: its start, or the thaw of its scoreboard."""
 
-import re
 from contextlib import suppress
 from datetime import UTC, datetime, timedelta
 from http import HTTPStatus
@@ -15,6 +14,7 @@ from contests.schedule.contest_changes import MoveStart, RevealAt
 from contests.schedule.store import Unconfirmed, change_times
 from contests.schedule.values import Pause
 from judging.errors import MalformedRequest, NotAllowed
+from judging.text import duration
 
 POSTPONEMENT = timedelta(days=365)
 YEARS = range(1970, 2900)
@@ -70,7 +70,7 @@ def _moment(text: str) -> datetime:
 
 
 def _length(text: str) -> timedelta:
-    parts = re.fullmatch(r"([0-9]{1,5}):([0-5][0-9]):([0-5][0-9](?:\.[0-9]{3})?)", text)
-    if parts is None:
+    length = duration(text)
+    if length is None or length < timedelta():
         raise MalformedRequest("countdown_pause_time: Write a length such as 0:05:00.")
-    return timedelta(hours=int(parts[1]), minutes=int(parts[2]), seconds=float(parts[3]))
+    return length

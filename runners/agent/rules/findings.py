@@ -5,6 +5,8 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Literal
 
+from runners.agent.text import listed as in_words
+
 Gravity = Literal["warning", "note", "for the author"]
 """A warning can matter for verdicts. The list of problems leaves out what is only for authors."""
 
@@ -91,5 +93,5 @@ def for_author(text: str) -> Note:
 
 
 def listed(names: list[str], most: int = MAX_LISTED) -> str:
-    shown = ", ".join(name[:200] for name in names[:most])
-    return f"{shown} and {len(names) - most} more" if len(names) > most else shown
+    """Return the names of a package's files for a sentence. A stranger chose them, so long ones are cut."""
+    return in_words((name[:200] for name in names), most=most)

@@ -186,7 +186,7 @@ def test_a_cms_task_keeps_its_files_and_points_under_other_keys(tmp_path):
 
     assert package.max_score == 30
     assert "Programs can use crates.txt and total.txt" in notes
-    assert "These settings of task.yaml have no effect here: category, token_mode." in notes
+    assert "These settings of task.yaml have no effect here: category and token_mode." in notes
     assert "warning" not in notes
 
 
@@ -208,7 +208,7 @@ def test_harmless_files_are_only_a_note(tmp_path):
     }
     _, notes = converted(tmp_path, pairs("{}.in", "{}.out") | more)
 
-    assert "Not used: 2.res, Makefile, doc/, gen.py, notes.txt, validator/." in notes
+    assert "Not used: 2.res, Makefile, doc/, gen.py, notes.txt and validator/." in notes
     assert "warning" not in notes
 
 

@@ -213,7 +213,7 @@ def test_the_answers_of_an_output_only_task_try_its_checker(tmp_path):
         (dmoj("checker: c.py") | {"c.py": "def check(a, b, execution_time, **more): pass"}, "c.py.*execution_time"),
         (dmoj("custom_judge: g.py") | {"g.py": "from dmoj.graders.standard import StandardGrader"}, "custom_judge.*StandardGrader"),
         (dmoj("checker: c.py") | {"c.py": "def check(a, b, case, **more): pass"}, "c.py.*not supported: case"),
-        (dmoj("checker: c.py") | {"c.py": "def check(a, b, **more): return more['case'], more.get('batch')"}, "supported: batch, case"),
+        (dmoj("checker: c.py") | {"c.py": "def check(a, b, **more): return more['case'], more.get('batch')"}, "supported: batch and case"),
         (dmoj_tests("test_cases: [{batched: [{1, points: 1}, {2, points: 2}]}]"), "different points"),
         (dmoj_tests("test_cases: [{batched: [{1}], dependencies: [1]}]"), "depends on batch 1"),
         (dmoj_tests("test_cases: [{batched: [{1}]}, {batched: [{2}], points: 0, dependencies: [1]}, {3}]"), "batch without points"),
