@@ -27,7 +27,7 @@ _BEFORE_A_QUOTE = re.compile(
     r"|(?=\.\n)|did not print a list of tests"
     r"|^the judge('s file(?= ['\"])| can keep only a name in the working folder(?=, ))"
 )
-"""After these words, our runners up to 0.8.0 quote a judge or a generator. Later ones quote nothing, so this never grows."""
+"""After these words, our runners up to 0.10.0 can quote a judge or a generator. Later ones quote nothing, so this never grows."""
 _OUR_ADVICE = re.compile("the jury's program does not behave as CMS expects: [a-z ]+ 0 to 1")
 """An imported checker's adapter says this."""
 

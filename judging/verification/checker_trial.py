@@ -22,7 +22,7 @@ ACCEPTED_EVERYWHERE = {
     "accepts_nothing": "an empty program",
     "accepts_first_answer": "a program that always prints the first test's answer",
 }
-"""By the name of the finding, which older runners do not report."""
+"""By the name of the finding."""
 
 
 def without_verdict(note: str) -> str:
@@ -37,7 +37,9 @@ def outcome(verdict: str, props: str) -> tuple[PromiseState, str, str]:
     if not findings.get("tests"):
         return PromiseState.ENDED, "", "no test has an answer that is small enough"
     if findings.get("failure"):
-        failure = without_quote(str(findings["failure"]), instead=f"the submission “{NAME}” has its words")
+        failure = str(findings["failure"])
+        if "quote" not in findings:
+            failure = without_quote(failure, instead=f"the submission “{NAME}” has its words")
         return PromiseState.BROKEN, verdict, f"The checker gives no verdict for {failure}"
     if not findings.get("rejects_garbled"):
         return PromiseState.BROKEN, verdict, ACCEPTS_GARBLED

@@ -1,5 +1,6 @@
 """The agent's errors, sorted by what it does about them."""
 
+import re
 from collections.abc import Sequence
 
 EXIT_FINE, EXIT_FAILED, EXIT_REFUSED, EXIT_REVOKED = 0, 1, 2, 3
@@ -7,6 +8,8 @@ WRONG_LANGUAGE = "language"
 """The code in a report's `extra.cause` for a submission whose language its problem cannot have."""
 IN_THE_LOG = "the jury finds more in the job's log"
 """Ends a reason that leaves out a judge's or a team's words."""
+_OUR_ADVICE = re.compile("the jury's program does not behave as CMS expects: [a-z ]+ 0 to 1")
+"""An imported checker's adapter says this."""
 
 
 class AgentError(Exception):
@@ -32,6 +35,17 @@ class InfrastructureFailure(AgentError):
         super().__init__(sentence + quote)
         self.sentence = sentence
         self.quote = quote
+
+    @property
+    def has_quote(self) -> bool:
+        return bool(self.quote.strip(" ;:.\n"))
+
+    def public_reason(self, instead: str) -> str:
+        """Return the sentence, with `instead` in the place of a quote."""
+        if not self.has_quote:
+            return self.sentence
+        advice = _OUR_ADVICE.search(self.quote)
+        return f"{self.sentence}; {advice[0] if advice else instead}"
 
 
 class Unjudgeable(InfrastructureFailure):

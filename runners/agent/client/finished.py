@@ -1,6 +1,5 @@
 """The report at the end of a job."""
 
-import re
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from typing import Any
@@ -11,8 +10,6 @@ from runners.agent.errors import IN_THE_LOG, WRONG_LANGUAGE, InfrastructureFailu
 from runners.agent.text import printable
 
 REASON_CHARACTERS = 4000
-_OUR_ADVICE = re.compile("the jury's program does not behave as CMS expects: [a-z ]+ 0 to 1")
-"""An imported checker's adapter says this."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -38,10 +35,8 @@ def failed(claim: Claim, reason: str) -> Finished:
 
 def failed_with(claim: Claim, failure: InfrastructureFailure, details: str = "") -> Finished:
     """The same for an error. What it quotes goes only to the log, after the `details`."""
-    reason, log = failure.sentence, details
-    if failure.quote.strip(" ;:.\n"):
-        advice = _OUR_ADVICE.search(failure.quote)
-        reason = f"{reason}; {advice[0] if advice else IN_THE_LOG}"
+    reason, log = failure.public_reason(IN_THE_LOG), details
+    if failure.has_quote:
         log = f"{details}\n{failure}".lstrip()
     attachments = {"log": printable(log, 1 << 20).encode()} if log else {}
     return replace(failed(claim, reason), attachments=attachments)

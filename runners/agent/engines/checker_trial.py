@@ -33,6 +33,8 @@ class Findings:
     rejects_garbled: bool = False
     failure: str = ""
     """Why the checker gave no verdict, the first time that it gave none."""
+    quote: str = ""
+    """The checker's own words at that time. Only the jury may read them."""
     accepts_nothing: bool = False
     accepts_first_answer: bool = False
     """True if every secret test accepts an empty output, or the first test's answer."""
@@ -61,7 +63,10 @@ def try_checker(tests: Sequence[SomeTest], is_right: Callable[[SomeTest, Blob], 
         except Shortage:
             raise  # That says nothing about the checker.
         except InfrastructureFailure as failure:
-            findings.failure = findings.failure or printable(f"{what} to {test.name}: {failure}", FAILURE_CHARACTERS)
+            if not findings.failure:
+                reason = failure.public_reason("the submission “the checker itself” has its words")
+                findings.failure = printable(f"{what} to {test.name}: {reason}", FAILURE_CHARACTERS)
+                findings.quote = printable(failure.quote.lstrip(" ;:.\n"), FAILURE_CHARACTERS)
             return None
 
     for test in chosen:

@@ -14,7 +14,7 @@ from contests.tasks.library import app, result_of
 from judging import queue
 from judging.models import Job, Verification
 from judging.queue import Report
-from runners.agent import PRODUCT
+from runners.agent import PRODUCT, VERSION
 from runners.agent.packages.features import FEATURES, RECIPES
 from runners.agent.packages.icpc.generating_plan import GENERATING_TYPE
 from runners.models import Runner
@@ -199,7 +199,7 @@ def test_only_a_runner_that_knows_recipes_generates_by_one(client, contest):
 
     box = factories.box(problem_types=(GENERATING_TYPE,))
     assert not isinstance(queue.claim(box.id), queue.ClaimedJob)
-    Runner.objects.update(product=PRODUCT, generation=3, features=sorted(FEATURES - {RECIPES}))
+    Runner.objects.update(product=PRODUCT, version=VERSION, features=sorted(FEATURES - {RECIPES}))
     assert not isinstance(queue.claim(box.id), queue.ClaimedJob)
     assert "needs a newer runner (missing: recipes)" in words(client.get(PAGE))
 
