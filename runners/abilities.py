@@ -1,4 +1,4 @@
-"""A runner's abilities besides problem types: its languages, and the generation and features of our own runner."""
+"""A runner's abilities besides problem types: its languages, and its features."""
 
 import json
 import re
@@ -7,30 +7,33 @@ from typing import Any
 
 from runners.agent import PRODUCT
 from runners.agent.errors import Unavailable
-from runners.agent.packages.features import LANGUAGES_1, TIME_FACTORS, features_of_generation
+from runners.agent.packages.features import TIME_FACTORS
 from runners.agent.rules.language_table import languages
 from runners.agent.rules.languages import Language
 
 
-def abilities(product: str, version: str, machine: str) -> dict[str, Any]:
-    """Return the columns of a runner that follow from its registration. `machine` is JSON or empty."""
+def abilities(product: str, _version: str, machine: str) -> dict[str, Any]:
+    """Return the columns of a runner's languages. `machine` is JSON or empty.
+
+    A released migration calls this with these three arguments, and writes every column that it returns.
+    """
     listed = machine_document(machine).get("languages")
     words = {word.lower() for word in listed if isinstance(word, str) and word.isprintable()} if isinstance(listed, list) else set()
-    generation = _generation(version, words) if product == PRODUCT else None
-    if not words and not (generation and listed == []):
-        return {"generation": generation, "languages": None, "missing_languages": None}
-    names = words | _names(_meant(words, generation))
-    return {"generation": generation, "languages": sorted(names), "missing_languages": sorted(_names(_table()) - names)}
+    is_ours = product == PRODUCT
+    if not words and not (is_ours and listed == []):
+        return {"languages": None, "missing_languages": None}
+    meant = [language for language in _table() if language.id in words] if is_ours else _meant_by_others(words)
+    names = words | _names(meant)
+    return {"languages": sorted(names), "missing_languages": sorted(_names(_table()) - names)}
 
 
-def features(generation: int | None, machine: str) -> list[str] | None:
-    """Return the features that our runner declares, or else those of its generation. Other makers' runners need only one."""
+def features(product: str, machine: str) -> list[str] | None:
+    """Return the features that a runner declares. Other makers' runners need only one. A released migration calls this too."""
     declared = machine_document(machine).get("features")
-    if generation is None:
-        return [TIME_FACTORS] if isinstance(declared, list) and TIME_FACTORS in declared else None
-    if not isinstance(declared, list):
-        return sorted(features_of_generation(generation))
-    return sorted({word for word in declared if isinstance(word, str) and word.isprintable()})
+    words = declared if isinstance(declared, list) else []
+    if product != PRODUCT:
+        return [TIME_FACTORS] if TIME_FACTORS in words else None
+    return sorted({word for word in words if isinstance(word, str) and word.isprintable()})
 
 
 def machine_document(machine: str) -> dict[str, Any]:
@@ -39,25 +42,11 @@ def machine_document(machine: str) -> dict[str, Any]:
     return described if isinstance(described, dict) else {}
 
 
-def _generation(version: str, words: set[str]) -> int | None:
-    """Return the generation of our runner: 3 for 0.3.0.
-
-    The first two both say 0.1.0. The second is known by a language that the first lacks (`cpp23` wherever g++ is installed), or
-    later by asking for packages in advance.
-    """
-    if version == "0.1.0":
-        return 1 if words <= LANGUAGES_1 else 2
-    numbered = re.match(r"0\.([0-9]{1,3})\.", version)
-    return int(numbered[1]) if numbered else None
-
-
-def _meant(words: set[str], generation: int | None) -> list[Language]:
-    """Return the languages that a runner takes under all their names. Other makers may write a family, or `Python 3.12`."""
-    if generation is None:
-        stems = {re.split(r"[^a-z+#]", word)[0] for word in words if word not in {language.id for language in _table()}}
-        families = {language.family for language in _table() if language.is_listed(stems)}
-        return [language for language in _table() if language.is_listed(words | families)]
-    return [language for language in _table() if language.id in words and generation > 1]
+def _meant_by_others(words: set[str]) -> list[Language]:
+    """Return the languages that another maker's runner takes. It may write a family, or `Python 3.12`."""
+    stems = {re.split(r"[^a-z+#]", word)[0] for word in words if word not in {language.id for language in _table()}}
+    families = {language.family for language in _table() if language.is_listed(stems)}
+    return [language for language in _table() if language.is_listed(words | families)]
 
 
 def _names(among: Iterable[Language]) -> set[str]:

@@ -1,6 +1,5 @@
 """Runner keys and what proves them: registered keys, nonces, bearer tokens, pools."""
 
-import math
 from collections.abc import Iterable
 from datetime import datetime
 from functools import cached_property
@@ -15,7 +14,9 @@ from django.db.models.functions import Now
 
 from config.shared.prepared import InArray
 from runners.abilities import machine_document
+from runners.agent import PRODUCT
 from runners.keys import new_id
+from runners.releases import OLDEST, is_too_old
 
 DEFAULT_POOL = "default"
 _PADDED = r"regexp_replace(regexp_replace(lower(%(expressions)s), '\d+', '000000000\&', 'g'), '0*(\d{10,})', '\1', 'g')"
@@ -63,11 +64,6 @@ MOST_CPUS = 256
 """Clients on the channel refuse a job whose pool has more processors, or none, or no memory or disk."""
 
 
-def _in_bytes(field: str) -> property:
-    """Return a property that reads and sets a field of MiB in bytes, rounded up."""
-    return property(lambda pool: getattr(pool, field) * 2**20, lambda pool, size: setattr(pool, field, math.ceil(size / 2**20)))
-
-
 class Pool(models.Model):
     """A tag shared by work and runners, with what an operator wants to say about it.
 
@@ -91,10 +87,6 @@ class Pool(models.Model):
         related_name="helped_pools",
         help_text="Its runners are also offered the jobs that have waited here for a minute.",
     )
-
-    # Columns in the first release.
-    os, sandbox = "linux", "firecracker"
-    memory_bytes, disk_bytes = _in_bytes("memory_mib"), _in_bytes("disk_mib")
 
     class Meta:
         verbose_name = "pool"
@@ -120,6 +112,7 @@ class Pool(models.Model):
 
 
 IS_FLEET = Q(max_members__isnull=False)
+IS_UNWELL = Q(models.Func("fault", "product", "version", "max_members", function="judge_is_unwell", output_field=models.BooleanField()))
 ONE_OF_EACH_KIND = Q(InArray(models.F("id"), RawSQL("ARRAY(SELECT id FROM judge_kinds())", [])))
 """Of the approved runners. judging/sql/set_kind.sql says what one shares with the others of its kind."""
 
@@ -133,7 +126,7 @@ class Runner(models.Model):
     against it again.
     `os`, `arch`, `release_channel` and `checksum` are what it says of itself there. `connected_since` is true only while
     it is seen: a server that was killed leaves it behind.
-    `generation` is None unless it is our own runner. Others have `features` and `languages` only if declared: see `runners.abilities`.
+    Other makers' runners have `features` and `languages` only if declared: see `runners.abilities`.
 
     A row with `max_members` is a fleet. It has no usable key and is never seen. It carries the operators' decisions, which its
     members copy, and what its present or last members can judge. The newest joined at `joined_at`. While it has work and no
@@ -169,7 +162,6 @@ class Runner(models.Model):
     arch = models.CharField(max_length=32, blank=True, default="", editable=False)
     release_channel = models.CharField(max_length=64, blank=True, default="", editable=False)
     checksum = models.CharField(max_length=128, blank=True, default="", editable=False)
-    generation = models.SmallIntegerField(null=True, editable=False)
     languages = ArrayField(models.TextField(), null=True, editable=False)
     missing_languages = ArrayField(models.TextField(), null=True, editable=False)
     features = ArrayField(models.TextField(), null=True, editable=False)
@@ -277,6 +269,22 @@ class Runner(models.Model):
     @property
     def is_fleet(self) -> bool:
         return self.max_members is not None
+
+    @property
+    def is_ours(self) -> bool:
+        """Return True for the runner that comes with Assize, and for a fleet that has only those."""
+        return self.product == PRODUCT
+
+    @property
+    def is_too_old(self) -> bool:
+        return not self.is_fleet and is_too_old(self.product, self.version)
+
+    @property
+    def why_unwell(self) -> str:
+        """Return why it gets no job at all, or nothing. judging/sql/is_unwell.sql is the same rule in SQL."""
+        if self.is_too_old:
+            return f"Its release, {self.version or 'unknown'}, is too old for this server: upgrade it to {OLDEST} or newer."
+        return self.fault
 
     @cached_property
     def lacks_sandbox(self) -> bool:

@@ -88,9 +88,9 @@ class Introduction:
 
 
 def _abilities(product: str, version: str, machine: str) -> dict[str, Any]:
-    """Return all columns that follow from a registration. A released migration writes those of `abilities`, so it cannot get more."""
+    """Return all columns that follow from a registration."""
     columns = abilities(product, version, machine)
-    columns["features"] = features(columns["generation"], machine)
+    columns["features"] = features(product, machine)
     return columns | condition(machine_document(machine))
 
 
@@ -116,14 +116,6 @@ def describe(runner: UUID, machine: str) -> bool:
     if found is None:
         return False
     return bool(outdated.update(machine=machine, **_abilities(*found, machine)))
-
-
-def note_second_generation(runner: Runner) -> bool:
-    """Note that a runner made a call which the first generation of ours does not know. Return whether that is news."""
-    if runner.generation != 1:
-        return False
-    same = Runner.objects.filter(id=runner.id, generation=1, machine=runner.machine)
-    return bool(same.update(**_abilities(runner.product, "0.2.0", runner.machine)))
 
 
 def approve(runner: UUID) -> bool:

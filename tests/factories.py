@@ -27,6 +27,7 @@ from judging.files import blob_name
 from judging.models import Lane, Problem, ProblemVersion, StoredFile
 from judging.queue import NewSubmission, Receipt, SourceFile
 from runners import authentication, keys
+from runners.agent import VERSION
 from runners.models import Pool, Runner
 
 STANDARD_IO = "standard-io@1"
@@ -169,6 +170,7 @@ class RunnerFactory(DjangoModelFactory):
     public_key = Sequence(lambda n: hashlib.sha256(f"box-{n}".encode()).digest())
     fingerprint = LazyAttribute(lambda runner: keys.fingerprint(runner.public_key))
     problem_types = List([STANDARD_IO])
+    version = VERSION
 
 
 @dataclass(frozen=True, slots=True)

@@ -20,9 +20,7 @@ from judging.api.fields import Sha256
 from judging.api.files import DOWNLOAD, sent
 from judging.models import ProblemVersion, present_versions
 from judging.models.facts import lacks_tests
-from judging.notify import Concerns, announce
 from runners.models import Runner
-from runners.registration import note_second_generation
 
 MOST = 50
 """A runner is told of so many packages, those of the latest contests: practice contests may have thousands."""
@@ -54,8 +52,6 @@ class PackageViewSet(ProtocolViewSet):
     def list(self, request: Request) -> Response:
         """List the packages that this runner may fetch without a job."""
         runner = self.caller.runner
-        if note_second_generation(runner):
-            announce(Concerns(runner.id))
         packages = [{"type": each.problem.problem_type, "version": each.id, "file": each.package} for each in versions_for(runner)]
         return Response(PackageListSerializer({"packages": packages}).data)
 

@@ -11,7 +11,6 @@ from config.shared.signing import signed
 from contests.models.opinions import Finding, Opinion, VerdictCheck
 from contests.opinions.faults import is_distrusted, take_back_opinions
 from contests.opinions.rules import Evidence, agree
-from contests.problems.unit_tests import unit_tests_of
 from contests.submissions.details import tests_of
 from judging.errors import RunnerNotApproved, StorageUnavailable
 from judging.json_documents import read_object
@@ -20,7 +19,6 @@ from judging.queue.runner_locks import is_approved
 from judging.transactions import one_transaction
 from judging.verification.expected import has_demands, not_kept
 from runners.agent.rules.near_limit import OVER_A_LIMIT, is_near_limit
-from runners.agent.rules.verdicts import Verdict
 from runners.models import Runner
 
 MOST_SOLUTIONS = 10
@@ -104,9 +102,6 @@ def as_opinion(result: Result) -> Opinion:
 def add_opinion(opinion: Opinion, *, limits: Mapping[str, Any]) -> None:
     """Store an opinion, and what follows for its check. `limits` are those of its run. Raises RunnerNotApproved."""
     result = opinion.result
-    if _differs_by_release(opinion):
-        # As from a runner that could not judge it.
-        opinion.verdict, opinion.score, opinion.max_score = "", None, None
     is_on_program = bool(opinion.verdict) and opinion.solution_id is None
     if is_on_program and not agree(opinion, as_opinion(result)):
         opinion.is_near_limit |= _was_near_limit(result, limits)
@@ -133,17 +128,6 @@ def add_opinion(opinion: Opinion, *, limits: Mapping[str, Any]) -> None:
             # A member of a fleet may have left.
             if is_distrusted(Runner.objects.filter(id=suspect).first() or Runner(id=suspect)):
                 take_back_opinions(suspect)
-
-
-def _differs_by_release(opinion: Opinion) -> bool:
-    """Before 0.9.0, a runner takes a syntax error for failed unit tests."""
-    result = opinion.result
-    verdicts = {opinion.verdict, result.verdict}
-    if Verdict.COMPILATION_ERROR not in verdicts or agree(opinion, as_opinion(result)):
-        return False
-    runners = Runner.objects.filter(id__in=[opinion.runner_id, as_opinion(result).runner_id])
-    releases = set(runners.values_list("version", flat=True))
-    return len(releases) > 1 and bool(unit_tests_of(result.job.version_id).names)
 
 
 def _was_near_limit(result: Result, limits: Mapping[str, Any]) -> bool:

@@ -98,7 +98,7 @@ def asked_of(runner: Runner, result: UUID) -> Result | None:
 
 
 def _gives_opinions(runner: Runner) -> bool:
-    is_ours = runner.generation is not None and not runner.external
+    is_ours = runner.is_ours and not runner.external
     return settings.SECOND_OPINIONS and is_ours and runner.paused_at is None
 
 

@@ -261,7 +261,7 @@ def read(content: IO[bytes], *, name: str, title: str = "", copies: Path | None 
         try:
             notes = unpacked(content, root, copies=copies)
             kind = type_of(root)
-            facts = facts_of_package(KINDS[kind].read(root, notes), content)
+            facts = facts_of_package(KINDS[kind].read(root, notes))
         except Invalid as error:
             raise refusal(error.faults) from error
         if heavy := oversized(root):

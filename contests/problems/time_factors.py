@@ -36,7 +36,7 @@ def read_factors(text: str) -> dict[str, float]:
             fault = "named twice" if name else "not a language of this site"
             raise ValidationError(f"{found[1].strip()!r} is {fault}.")
         factors[name] = float(found[2])
-    # Factors that change nothing must not shut older runners out.
+    # Factors that change nothing must not shut other makers' runners out.
     return factors if set(factors.values()) != {1} else {}
 
 

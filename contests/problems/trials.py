@@ -127,7 +127,7 @@ def measure(task: Assignment, version: ProblemVersion, *, by: str) -> None:
     """Have the solutions judged with a generous time limit. Raises as `verification.begin` does."""
     earlier = version.verifications.filter(reason=MEASURING)
     was_short = any(one.must_pass and one.timed_out for batch in earlier for one in timings(batch))
-    # Factors would only let slow solutions run longer, and shut older runners out.
+    # Factors would only let slow solutions run longer, and shut other makers' runners out.
     own = with_factors(task.lane.config, {})
     config = with_time_limit(own, LONG_SECONDS if was_short else FIRST_SECONDS)
     verification.begin(version.id, by=by, wanted=_wanted(task, version, MEASURING, config))

@@ -20,7 +20,7 @@ _HAS_RUNNER = """
 SELECT EXISTS (
     SELECT FROM judge_runners_for(%(lane)s, %(needs)s) m JOIN runners_runner u ON u.id = m.id
     WHERE m.approved AND NOT m.paused AND (m.can_start OR m.seen_at > (SELECT judge_now()) - %(seen)s::interval)
-        AND %(type)s = ANY (u.problem_types) AND m.fits IN ('yes', 'unread'))
+        AND %(type)s = ANY (u.problem_types) AND m.fits = 'yes')
     AND EXISTS (SELECT FROM judging_lane l WHERE l.id = %(lane)s AND l.paused_at IS NULL AND NOT l.external)
     AND NOT EXISTS (SELECT FROM contests_runlane r JOIN judging_lane l ON l.id = r.lane_id
         WHERE r.assignment_id = %(assignment)s AND l.paused_at IS NOT NULL)

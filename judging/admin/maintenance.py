@@ -19,6 +19,7 @@ from config.shared.registry import Every
 from judging import queue
 from judging.errors import Refusal
 from judging.health import queries, receivers
+from judging.health.old_runners import old_runners_warning
 from judging.models import Installation, Job, Maintenance
 from judging.queue.periodic import run_periodic, swept_by
 from judging.rules.states import JobState
@@ -42,6 +43,15 @@ class StopJudgingForm(ReasonForm):
         held = queries.counts().running
         yield f"{many(held, 'job')} still being judged."
         yield f"It closes by itself when nothing runs, or after {spoken(settings.LIMITS.drain.total_seconds())}."
+
+
+class ReopenForm(NoteForm):
+    """Name the runners that an upgrade has left behind."""
+
+    def get_summary(self) -> Iterable[object]:
+        if warning := old_runners_warning():
+            yield warning
+            yield "A runner that you have upgraded while the site was closed stays on this list until you reopen."
 
 
 class RunReaperForm(NoteForm):
@@ -123,12 +133,12 @@ class InstallationAdmin(ReadOnlyAdmin):
         permissions=[MAINTAIN],
         help_text="Runners are given jobs again, and everybody may come in.",
         form_submit_text="Reopen",
-        form_class=NoteForm,
+        form_class=ReopenForm,
         icon="lock_open",
         variant=ActionVariant.PRIMARY,
         is_available=_is(Maintenance.DRAINING, Maintenance.CLOSED),
     )
-    def reopen(self, request: HttpRequest, installation: Installation, form: NoteForm) -> str:
+    def reopen(self, request: HttpRequest, installation: Installation, form: ReopenForm) -> str:
         queue.switch_maintenance(Maintenance.OPEN, reason=form.cleaned_data["reason"])
         return "Open."
 

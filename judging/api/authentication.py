@@ -24,11 +24,11 @@ from runners.authentication import Bearer, seen
 from runners.models import Runner, RunnerState
 
 STANDING = """
-SELECT level, reason, runner, problem_types, external, tags, state, generation, languages, features, withdrawn, room_mib,
+SELECT level, reason, runner, product, problem_types, external, tags, state, languages, features, withdrawn, room_mib,
     remaining, unseen
 FROM judge_authenticate(%s)
 """
-_RUNNER = ("id", "problem_types", "external", "tags", "state", "generation", "languages", "features", "withdrawn", "room_mib")
+_RUNNER = ("id", "product", "problem_types", "external", "tags", "state", "languages", "features", "withdrawn", "room_mib")
 """The columns that are read of the runner, in the order of the model's fields, as from_db needs them."""
 ADDRESS_NOTED_SECONDS = 600
 

@@ -112,7 +112,7 @@ class IgnoreAccept(DefaultContentNegotiation):
 
 
 class IgnoreContentType(IgnoreAccept):
-    """Also read every body as JSON: released runners name any type, or none."""
+    """Also read every body as JSON: other makers' runners may name any type, or none."""
 
     def select_parser(self, request: Request, parsers: Any) -> Any:
         return parsers[0]

@@ -326,7 +326,7 @@ class FileBatchSerializer(HeldLeaseSerializer):
 
 
 class LenientText(Text):
-    """For a newer member, under whose name an older runner may send anything."""
+    """For a member of our own, under whose name another maker's runner may send anything."""
 
     def to_internal_value(self, data: Any) -> str:
         return data if isinstance(data, str) else ""

@@ -36,7 +36,7 @@ def read_facts(content: IO[bytes], problem_type: str) -> PackageFacts | None:
     with scratch() as root:
         try:
             notes = unpacked(content, root)
-            return facts_of_package(KINDS[problem_type].read(root, notes), content)
+            return facts_of_package(KINDS[problem_type].read(root, notes))
         except (Invalid, ValueError):
             return None
 

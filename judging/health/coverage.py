@@ -28,13 +28,13 @@ WITH_LANGUAGES = frozenset({icpc.TYPE, standard_io.TYPE})
 
 _OBSTACLES = f"""
 SELECT w.lane, w.needs, judge_obstacles(w.lane, w.needs, %(silent)s, %(connected)s, {AWAY}),
-    EXISTS (SELECT FROM judge_kinds_for(w.lane, w.needs) u WHERE u.fits IN ('yes', 'unread', 'unwell'))
+    EXISTS (SELECT FROM judge_kinds_for(w.lane, w.needs) u WHERE u.fits IN ('yes', 'unwell'))
 FROM unnest(%(lanes)s::uuid[], %(needs)s::text[]) w (lane, needs)
 """
 # A lacking time limit or lacking tests are not the runner's fault.
 _ABLE = """
 SELECT w.lane, w.needs, ARRAY(SELECT kind FROM judge_kinds_for(w.lane, w.needs, p_any_pool => true)
-    WHERE NOT paused AND fits IN ('yes', 'unread', 'no limit', 'no tests'))
+    WHERE NOT paused AND fits IN ('yes', 'no limit', 'no tests'))
 FROM unnest(%s::uuid[], %s::text[]) w (lane, needs)
 """
 

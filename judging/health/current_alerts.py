@@ -9,6 +9,7 @@ from config.db_backend import call
 from judging.health import (
     clock,
     late_jobs,
+    old_runners,
     queue_alerts,
     runner_alerts,
     sandboxes,
@@ -30,6 +31,7 @@ SOURCES = (
     server_alerts.of_servers,
     work_alerts.of_work,
     runner_alerts.of_runners,
+    old_runners.of_releases,
     unequal_judges.of_judges,
     sandboxes.of_sandboxes,
     late_jobs.of_late_jobs,

@@ -43,7 +43,7 @@ SELECT f.id, f.name, f.tags, s.gets_work,
             ORDER BY t.head_needs, t.head_priority, t.head_place, t.head LIMIT %(most)s) o) h
         WHERE s.gets_work AND l.active AND l.paused_at IS NULL
             AND judge_matches(l.problem_type, l.external, l.pools, f.problem_types, f.external, f.tags)
-            AND (SELECT u.fits FROM judge_runners_for(l.id, w.needs) u WHERE u.id = f.id) IN ('yes', 'unread'))
+            AND (SELECT u.fits FROM judge_runners_for(l.id, w.needs) u WHERE u.id = f.id) = 'yes')
         + (SELECT count(*)::int FROM judge_fallback_jobs(f.id, %(most)s) WHERE s.gets_work),
     (SELECT count(*) FROM judging_job j JOIN runners_runner m ON m.id = j.runner_id WHERE j.state = 'running' AND m.fleet_id = f.id),
     s.members,
@@ -53,7 +53,7 @@ SELECT f.id, f.name, f.tags, s.gets_work,
     (SELECT coalesce(sum(u.workers), 0)::int FROM (
         SELECT m.workers FROM runners_runner m
         WHERE s.is_open AND m.fleet_id = f.id AND m.state = 'approved' AND m.paused_at IS NULL
-            AND (m.fault <> '' OR m.withdrawn <> '{}' AND EXISTS (
+            AND (judge_is_unwell(m.fault, m.product, m.version, m.max_members) OR m.withdrawn <> '{}' AND EXISTS (
                 SELECT FROM judging_lane l, judge_waiting_needs(l.id) w
                 WHERE l.active AND judge_matches(l.problem_type, l.external, l.pools, m.problem_types, m.external, m.tags)
                     AND judge_withdrawn(w.needs, m.withdrawn)))

@@ -70,7 +70,7 @@ def of_late_jobs(survey: Survey) -> Iterator[Alert]:
 
 
 def holding_alerts(heaps: Sequence[Heap], now: datetime) -> Iterator[Alert]:
-    """Yield the runners that keep submissions waiting with a long job of the jury's. Older ones and other makers' do not give way."""
+    """Yield the runners that keep submissions waiting with a long job of the jury's. Other makers' runners do not give way."""
     since = now - HELD_TOO_LONG
     old = [heap for heap in heaps if heap.oldest_of_teams is not None and heap.oldest_of_teams < since]
     held_up = [heap for heap in old if heap.wait.first.obstacle is Obstacle.ALL_BUSY]
@@ -88,7 +88,7 @@ def holding_alerts(heaps: Sequence[Heap], now: datetime) -> Iterator[Alert]:
         yield Alert(
             HOLDING,
             f"{name} is busy with one long job, and submissions wait for it.",
-            "Start another runner. If the busy one is older than Assize 0.4.0, upgrade it so that it pauses long jobs for submissions.",
+            "Start another runner. Only the runner that comes with Assize pauses a long job for submissions.",
             subject=job,
             since=claimed_at,
             row=str(job),

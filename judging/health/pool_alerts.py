@@ -25,7 +25,7 @@ from judging.health.survey import Survey
 from judging.health.why_waiting import ABOUT_RUNNERS, Obstacle
 from judging.queue.pause_failing import held_back_runners
 from judging.text import listed, many, roughly
-from runners.models import Runner, RunnerState
+from runners.models import IS_UNWELL, Runner, RunnerState
 
 HEARD_WITHIN = timedelta(days=1)
 DELAYS = "That delays "
@@ -39,7 +39,7 @@ WITH next AS (
     SELECT k.kind, judge_least_room(w.lane_id, w.head_needs) AS room, sum(w.jobs) AS jobs
     FROM (SELECT lane_id, head_needs, count(*) AS jobs FROM next GROUP BY 1, 2) w,
         judge_kinds_for(w.lane_id, w.head_needs, p_any_pool => true) k
-    WHERE k.fits IN ('yes', 'unread') GROUP BY 1, 2)
+    WHERE k.fits = 'yes' GROUP BY 1, 2)
 SELECT kind, min(room) FROM (SELECT kind, room, sum(jobs) OVER (PARTITION BY kind ORDER BY room) AS jobs FROM fitting) up_to
 WHERE jobs >= 0.8 * (SELECT count(*) FROM next) GROUP BY kind
 """
@@ -161,7 +161,7 @@ def _lost_most(others: Sequence[Alert], survey: Survey) -> Iterator[Alert]:
 
 def _has_lost_most_of_a_kind(runners: QuerySet[Runner], survey: Survey) -> bool:
     """Without that, no pool has lost most of its workers. On most days this spares reading the forecasts."""
-    is_lost = Q(last_seen_at__lt=survey.now - settings.LIMITS.silent_after) | ~Q(fault="")
+    is_lost = Q(last_seen_at__lt=survey.now - settings.LIMITS.silent_after) | IS_UNWELL
     kinds = runners.filter(state=RunnerState.APPROVED, paused_at=None).order_by().values("kind")
     return kinds.annotate(lost=Sum("workers", filter=is_lost)).filter(lost__gt=Sum("workers") / 2).exists()
 

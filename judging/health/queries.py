@@ -45,7 +45,7 @@ WHERE state = 'failed'
 # One statement: a sample that was paused between two would speak wrongly for all the others.
 _GROUPS = """
 SELECT u.id, u.kind, u.name, u.state, u.paused_at, u.tags, u.problem_types, u.external, u.features, u.fault, u.broken_languages,
-    u.fleet_id, u.max_members, u.member_due_at, u.joined_at, u.registered_at, u.last_seen_at, judge_now() AS now, g.*,
+    u.product, u.version, u.fleet_id, u.max_members, u.member_due_at, u.joined_at, u.registered_at, u.last_seen_at, judge_now() AS now, g.*,
     u.max_members IS NULL AND judge_json_member(u.machine, 'isolated') = 'false' AS lacks_sandbox
 FROM (
     SELECT workers, is_heard, has_successor, members_answering, max(granted) AS granted,
@@ -178,7 +178,7 @@ def counted_as(runner: Any) -> Iterator[str]:
             yield "resumable"
     else:
         yield "approved"
-        if answers(runner) and runner.fault:
+        if answers(runner) and runner.why_unwell:
             yield "unwell"
         elif answers(runner):
             yield "connected"

@@ -62,8 +62,8 @@ def _of_silent(runner: Any) -> State:
 
 
 def _of_answering(runner: Any) -> State:
-    if runner.fault:
-        return State("unwell", "bad", runner.fault)
+    if runner.why_unwell:
+        return State("unwell", "bad", runner.why_unwell)
     detail = ""
     if runner.broken_languages:
         detail = f"Cannot judge {listed(map(language_title, runner.broken_languages))}."
@@ -80,7 +80,7 @@ def status_of(runner: Any) -> str:
         return "paused"
     if not answers(runner) and not runner.can_start(runner.now):
         return "away"
-    if runner.fault:
+    if runner.why_unwell:
         return "unwell"
     return "idle" if runner.granted is None else "busy"
 

@@ -56,10 +56,10 @@ FROM unnest(%(lanes)s::uuid[], %(needs)s::text[]) w (lane, needs) JOIN judging_l
     LATERAL ({BOTH_ENDS}) ends JOIN judging_job j ON j.id = ends.head,
     LATERAL (SELECT EXISTS (
         SELECT FROM judge_runners_for(w.lane, w.needs)
-            WHERE id = ANY (%(runners)s::uuid[]) AND NOT paused AND fits IN ('yes', 'unread')
+            WHERE id = ANY (%(runners)s::uuid[]) AND NOT paused AND fits = 'yes'
         UNION ALL
         SELECT FROM judge_helpers_for(w.lane, w.needs)
-            WHERE id = ANY (%(runners)s::uuid[]) AND NOT paused AND fits IN ('yes', 'unread')
+            WHERE id = ANY (%(runners)s::uuid[]) AND NOT paused AND fits = 'yes'
                 AND judge_kept_from_fallback(l.problem_type, j.priority, j.cap) = '') AS is_taken) taken
 GROUP BY w.lane, w.needs HAVING bool_or(taken.is_taken)
 """
@@ -176,6 +176,7 @@ def _candidates(answer: _Answer, groups: Sequence[RunnerGroup]) -> Iterator[Cand
                 counted=frozenset(counted_as(runner)),
                 missing_features=wanted.difference(runner.features or ()),
                 lacks_compiler=bool(runner.broken_languages),
+                is_too_old=runner.is_too_old,
             )
 
 

@@ -47,7 +47,7 @@ class Obstacle(StrEnum):
     NONE_CONNECTED = "none connected"
     """Approved runners match, but none has been seen lately."""
     UNWELL = "unwell"
-    """Runners answer, but their machine or a compiler that the job needs is broken."""
+    """Runners answer, but they are too old, or their machine or a compiler that the job needs is broken."""
     ALL_PAUSED = "all paused"
     """Approved runners match, but each that answers is paused. An operator resumes one."""
     ALL_BUSY = "all busy"
@@ -153,10 +153,11 @@ class Candidate:
     counted: frozenset[str]
     missing_features: frozenset[str] = frozenset()
     lacks_compiler: bool = False
+    is_too_old: bool = False
 
     @property
     def is_able(self) -> bool:
-        return self.fits in {"yes", "unread"}
+        return self.fits == "yes"
 
 
 @dataclass(frozen=True, slots=True)
@@ -243,7 +244,9 @@ def _of_absent(obstacle: Obstacle, wait: Wait) -> str:
     if obstacle is Obstacle.UNWELL:
         absent = [each for each in approved if each.fits == "unwell"]
         state = "unable to judge this work"
-        if all("unwell" in each.counted for each in absent):
+        if all(each.is_too_old for each in absent):
+            state = "too old for this server"
+        elif all("unwell" in each.counted for each in absent):
             state = "unwell"
         elif all(each.lacks_compiler for each in absent):
             state = "without a working compiler for this work"

@@ -36,7 +36,7 @@ MOST_OFFERS = 5
 """Each costs a dozen queries, and one dead pool can stop hundreds of classes."""
 REMEDIES = {
     Obstacle.NONE_CONNECTED: "Start a runner, or check its computer and network.",
-    Obstacle.UNWELL: "Repair its computer, or start another runner. Judging then goes on by itself.",
+    Obstacle.UNWELL: "Do what the runner's own alert says, or start another runner. Judging then goes on by itself.",
     Obstacle.ALL_PAUSED: "Resume a runner.",
     Obstacle.NO_POOL: "Use Retag to add a runner to that pool, or to move the contest to another pool.",
     Obstacle.NO_TYPE: "Start a runner, and approve it.",

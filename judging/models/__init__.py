@@ -9,7 +9,7 @@ from judging.models.jobs import Attachment, Delivery, Job, LeaseToken, Result, R
 from judging.models.ledger import Audit, AuditResult, AuditScope, FeedEpoch, LedgerRecord, ThreadSeal, ThreadTail
 from judging.models.outcomes import Outcome, OutcomeKind
 from judging.models.present import present_version, present_versions
-from judging.models.problems import Adapter, PackageGeneration, Problem, ProblemVersion, StoredFile
+from judging.models.problems import Adapter, Problem, ProblemVersion, StoredFile
 from judging.models.rejudging import ItemState, Rejudging, RejudgingItem, RejudgingState
 from judging.models.submissions import Lane, Submission, SubmissionFile, Thread, Ticket
 from judging.models.tokens import ApiToken

@@ -132,21 +132,3 @@ class ProblemVersion(models.Model):
 
     def __str__(self) -> str:
         return f"{self.problem.slug} v{self.number}"
-
-
-class PackageGeneration(models.Model):
-    """The oldest generation of our runner that reads a lane's configuration rightly, and the package of a version without facts.
-
-    A cache: a claim of a runner of 0.1.0 fills in a row that is missing.
-    """
-
-    version = models.UUIDField()
-    config_sha256 = models.CharField(max_length=64)
-    generation = models.SmallIntegerField()
-
-    class Meta:
-        default_permissions = ()
-        constraints = [models.UniqueConstraint(name="package_generation_once", fields=["version", "config_sha256"])]
-
-    def __str__(self) -> str:
-        return f"{self.version} needs generation {self.generation}"

@@ -71,7 +71,7 @@ class Fits:
     external: bool
     pools: frozenset[str]
     abilities: int = 0
-    """Equal for runners of the same generation with the same languages and features."""
+    """Equal for runners that can take the same jobs."""
 
 
 @lru_cache(maxsize=4096)

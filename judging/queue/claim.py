@@ -12,7 +12,6 @@ from django.conf import settings
 
 from config.shared.database import prepared_cursor
 from judging.errors import NotFound, RunnerNotApproved
-from judging.files.generations import read_generation
 from judging.files.presence import is_known_away
 from judging.notify import Fits
 from judging.queue.lock import COLUMNS, LockedThread, lock_job, read
@@ -32,7 +31,7 @@ SELECT {COLUMNS}, p.answer FROM judge_claim(%s, NULL, false, %s, %s::integer, %s
 LEFT JOIN LATERAL judge_lock(p.thread, NULL, false) h ON true
 """
 _LOOKS = 16
-"""Maximum attempts per claim. Each failed attempt first expires an overdue lease, fails a job without deliveries, or reads a package."""
+"""Maximum attempts per claim. Each failed attempt first expires an overdue lease, or fails a job without deliveries."""
 
 
 class Nothing(Enum):
@@ -63,7 +62,7 @@ def waits_for(runner: Runner, answer: Nothing) -> Fits:
     """Return the work whose announcement wakes a runner that was answered this; a paused one hears only of itself."""
     types = frozenset() if answer is Nothing.PAUSED else frozenset(runner.problem_types)
     languages = None if runner.languages is None else tuple(runner.languages)
-    abilities = (runner.generation, runner.room_mib, languages, tuple(runner.withdrawn), *(runner.features or ()))
+    abilities = (runner.is_ours, runner.room_mib, languages, tuple(runner.withdrawn), *(runner.features or ()))
     # A runner that is held back must not use up the wake of its equals.
     own = runner.id if answer is Nothing.HELD_BACK else None
     return Fits(types, runner.external, runner.pools, abilities=hash(own or abilities))
@@ -146,11 +145,9 @@ def _look(runner: UUID, terms: Terms) -> ClaimedJob | Nothing | None:
             cursor.execute(CLAIM, values)
         else:
             cursor.execute(CLAIM_URGENT, [*values, terms.last_class, list(terms.passed_over)])
-        answer, thread, *columns = cursor.fetchone()
+        answer, _, *columns = cursor.fetchone()
     if answer == "unapproved":
         raise RunnerNotApproved
-    if answer == "unread" and not read_generation(thread):
-        return Nothing.PASSED_BY
     return _handed(columns) if answer == "held" else _NOTHING.get(answer)
 
 

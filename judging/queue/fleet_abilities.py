@@ -13,7 +13,7 @@ from runners.models import IS_FLEET, Runner
 
 # Nothing here names a machine, so equal members leave the fleet's row as it is, and the caches that depend on it.
 _KINDS = """
-SELECT DISTINCT product, version, problem_types, external, generation, languages, missing_languages, features, versions::text, room_mib,
+SELECT DISTINCT product, version, problem_types, external, languages, missing_languages, features, versions::text, room_mib,
     judge_json_member(machine, 'isolated') = 'false'
 FROM runners_runner WHERE fleet_id = %s AND state = 'approved'
 """
@@ -38,13 +38,12 @@ def abilities_of_members(fleet: UUID) -> dict[str, Any]:
         kinds = cursor.fetchall()
     if not kinds:
         return {}
-    products, versions, types, externals, generations, languages, missing, features, compilers, rooms, unsafe = zip(*kinds, strict=True)
+    products, versions, types, externals, languages, missing, features, compilers, rooms, unsafe = zip(*kinds, strict=True)
     columns = {
         "product": ", ".join(sorted(set(products)))[:128],
         "version": ", ".join(oldest_first(versions))[:64],
         "problem_types": _union(types),
         "external": all(externals),
-        "generation": None,
         "features": None,
         "languages": None,
         "missing_languages": None,
@@ -54,11 +53,9 @@ def abilities_of_members(fleet: UUID) -> dict[str, Any]:
     }
     # Members without a sandbox take nothing as a fallback, so that work must not start more of them.
     machine: dict[str, Any] = {"isolated": False} if all(unsafe) else {}
-    # A member that declares no generation or no languages gets any job.
-    if None not in generations:
-        columns["generation"] = max(generations)
     if any(declared is not None for declared in features):
         columns["features"] = _union(features)
+    # A member that declares no languages gets any job.
     if None not in languages:
         names = _union(languages)
         columns["languages"] = names

@@ -63,7 +63,7 @@ SELECT judge_forget_members(%(fleet)s, ARRAY(SELECT m.id FROM runners_runner m
 """
 # The members for which the demand asks another take no place.
 _PLACES_TAKEN = """
-SELECT count(*) - least(count(*) FILTER (WHERE fault <> '' OR withdrawn <> '{}'), %s)
+SELECT count(*) - least(count(*) FILTER (WHERE judge_is_unwell(fault, product, version, max_members) OR withdrawn <> '{}'), %s)
 FROM runners_runner WHERE fleet_id = %s AND state = 'approved' AND NOT paused_alone
 """
 # Always before its members, or two transactions could wait for each other.

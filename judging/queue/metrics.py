@@ -13,7 +13,7 @@ MOST_CHARACTERS = 64 * 1024
 def reported_metrics(written: str | None) -> tuple[str, str]:
     """Return a report's member `metrics` as it is stored, and why it is not kept if it is not.
 
-    It never fails the report: up to 0.6.0 a runner could send anything under this name.
+    It never fails the report: another maker's runner may send anything under this name.
     """
     if written is None:
         return "", ""

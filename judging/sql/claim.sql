@@ -2,11 +2,10 @@
 --
 -- Answers:
 --   unapproved  the runner is not approved now, or it is gone
---   paused      the runner is paused, or unwell
+--   paused      the runner is paused, or unwell (is_unwell.sql)
 --   shut        maintenance is not open, or the runner is external and external judging is off
 --   held        a job was leased; the other columns describe it
 --   ready       `thread` is locked, but all deliveries of its next job are used: the caller must fail that job first
---   unread      the runner is an older one of ours: the caller must first find what the next job of `thread` needs (fits.sql)
 --   expired     no work was ready, but `thread` is locked and its running job is past its deadline: the caller must end that lease first
 --   passed      there was work, but other transactions had locked it: ask again soon
 --   held back   no work is waiting for this runner but what it leaves to others (held_back.sql)
@@ -53,7 +52,8 @@ BEGIN
     -- who wait. The statement reads nothing, because only later ones see all that was committed during the wait.
     PERFORM FROM runners_runner u WHERE u.id = p_runner FOR NO KEY UPDATE;
     SELECT u.state, u.paused_at, u.external, u.problem_types, u.tags,
-            u.generation, u.features, u.languages, u.missing_languages, u.fault, u.withdrawn, u.room_mib, u.fleet_id,
+            u.product, u.features, u.languages, u.missing_languages, u.withdrawn, u.room_mib, u.fleet_id,
+            judge_is_unwell(u.fault, u.product, u.version, u.max_members) AS is_unwell,
             EXISTS (SELECT 1 FROM judging_delivery d
                 WHERE d.runner_id = p_runner AND d.failure <> '' AND d.ended_at > now() - interval '10 minutes') AS has_failed,
             EXISTS (SELECT 1 FROM runners_pool p WHERE p.fallback_id IS NOT NULL) AS may_help INTO who
@@ -63,7 +63,7 @@ BEGIN
         RETURN NEXT;
         RETURN;
     END IF;
-    IF who.paused_at IS NOT NULL OR who.fault <> '' THEN
+    IF who.paused_at IS NOT NULL OR who.is_unwell THEN
         answer := 'paused';
         RETURN NEXT;
         RETURN;
@@ -87,8 +87,8 @@ BEGIN
                 WHERE n.id = c.lane_id AND judge_matches(n.problem_type, n.external, n.pools, who.problem_types, who.external, who.tags)
                     AND n.paused_at IS NULL OFFSET 0) l,
             LATERAL (SELECT f.id, f.n, f.tail, f.last_at, f.head, f.head_priority, f.head_needs FROM judging_thread f
-                WHERE judge_fits(f.head_needs, l.config, who.generation, who.features, who.languages, who.missing_languages)
-                        IN ('yes', 'unread') AND NOT judge_withdrawn(f.head_needs, who.withdrawn)
+                WHERE judge_fits(f.head_needs, l.config, who.product, who.features, who.languages, who.missing_languages) = 'yes'
+                    AND NOT judge_withdrawn(f.head_needs, who.withdrawn)
                     AND (who.room_mib < judge_least_room(l.id, f.head_needs)) IS NOT TRUE
                     AND f.id = c.id AND f.lane_id = l.id AND f.claimable AND f.head <> ALL (others_first) FOR NO KEY UPDATE SKIP LOCKED) t
         WHERE held_back = '{}' LIMIT 1;
@@ -117,7 +117,7 @@ BEGIN
               AND judge_matches(l.problem_type, l.external, l.pools, who.problem_types, who.external, who.tags)
               AND NOT judge_withdrawn(h.head_needs, who.withdrawn)
               AND (who.room_mib < judge_least_room(l.id, h.head_needs)) IS NOT TRUE
-              AND judge_fits(h.head_needs, l.config, who.generation, who.features, who.languages, who.missing_languages) IN ('yes', 'unread')
+              AND judge_fits(h.head_needs, l.config, who.product, who.features, who.languages, who.missing_languages) = 'yes'
             ORDER BY h.head_priority, h.head_place, h.head
         LOOP
             CONTINUE WHEN split_part(candidate.head_needs, ' ', 1) = ANY (held_back)
@@ -175,13 +175,6 @@ BEGIN
         RETURN;
     END IF;
     thread := held.id;
-    -- The generation only saves the call.
-    IF who.generation < 3
-        AND judge_fits(held.head_needs, held.config, who.generation, who.features, who.languages, who.missing_languages) = 'unread' THEN
-        answer := 'unread';
-        RETURN NEXT;
-        RETURN;
-    END IF;
     answer := 'ready';
     moment := greatest(judge_now(), held.last_at);
     SELECT j.id, j.attempt, j.priority, j.urgent, j.cap, j.created_at, j.place, j.fence + 1 AS fence, j.deliveries + 1 AS deliveries, j.releases,

@@ -30,7 +30,7 @@ BEGIN
             SELECT answer INTO hindrance FROM (
                 SELECT CASE
                     WHEN h.fits = 'no sandbox' THEN h.fits
-                    WHEN h.fits NOT IN ('yes', 'unread', 'unwell') THEN 'no runner'
+                    WHEN h.fits NOT IN ('yes', 'unwell') THEN 'no runner'
                     WHEN h.paused OR h.fits = 'unwell' THEN 'away'
                     WHEN h.can_start AND h.id = ANY (out_of_tries) THEN 'out of tries'
                     -- As in obstacles.sql, a fleet that has members is as good as they are.

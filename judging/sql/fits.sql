@@ -5,26 +5,25 @@
 --             obstacle: a runner then tells the author that there is no such language
 --   no tests  the version's tests are still to be generated, so no runner of any maker can judge it
 --   no limit  it is our runner, which would refuse the job: neither the package nor the lane's configuration has a time limit
---   old       it is our runner, and lacks a feature that the version's facts name, or is too old for the lane's configuration.
+--   old       it is our runner, and lacks a feature that the version's facts name.
 --             A job that generates by a recipe, or for a part of a program, or has time factors, is too new for runners of other makers too
---   unread    it is of the generation 1 or 2, and the lane's configuration, or a package without facts, has to be read to know more
 --   yes       it can judge the job
--- Runners of other makers have NULL for generation, and for features unless they apply time factors.
-CREATE OR REPLACE FUNCTION judge_fits(p_needs text, p_config text, p_generation smallint, p_features text[],
+-- Runners of other makers have NULL for features, unless they apply time factors.
+CREATE OR REPLACE FUNCTION judge_fits(p_needs text, p_config text, p_product text, p_features text[],
     p_languages text[], p_missing text[])
 RETURNS text LANGUAGE plpgsql STABLE AS $$
 DECLARE
+    is_ours boolean := p_product = 'assize-agent';
     named text := split_part(substr(p_needs, 38), 'MIB', 1);
     lacks_language boolean := false;
     wanted text[];
-    needed smallint;
     lacks_limit boolean;
 BEGIN
     IF named = 'GENERATING' THEN
         -- A runner refuses a package that declares a feature which it lacks.
         SELECT array_remove(f.features, 'tests-to-generate') INTO wanted
             FROM judging_versionfacts f WHERE f.version_id = left(p_needs, 36)::uuid;
-        RETURN CASE WHEN 'recipes' = ANY (p_features) AND (p_generation IS NULL OR wanted <@ p_features) THEN 'yes' ELSE 'old' END;
+        RETURN CASE WHEN 'recipes' = ANY (p_features) AND (NOT is_ours OR wanted <@ p_features) THEN 'yes' ELSE 'old' END;
     END IF;
     IF named = ANY (p_missing) THEN
         lacks_language := true;
@@ -34,7 +33,7 @@ BEGIN
     END IF;
     IF lacks_language THEN
         -- Our runner declares its compilers. An image brings its own, and without a list a file's ending named the language.
-        IF p_generation IS NULL OR NOT EXISTS (
+        IF NOT is_ours OR NOT EXISTS (
             SELECT 1 FROM judging_problemversion v JOIN judging_problem p ON p.id = v.problem_id
             WHERE v.id = left(p_needs, 36)::uuid AND p.problem_type NOT IN ('standard-io@1', 'icpc@1', 'output-only@1')
                 AND (p.problem_type = 'image@1' OR (judge_json_member(p_config, 'languages') ~ '^\[\s*"') IS NOT TRUE)
@@ -52,7 +51,7 @@ BEGIN
     IF strpos(p_config, '"contestTimeFactors"') > 0 AND ('time-factors' = ANY (p_features)) IS NOT TRUE THEN
         RETURN 'old';
     END IF;
-    IF p_generation IS NULL THEN
+    IF NOT is_ours THEN
         RETURN 'yes';
     END IF;
     IF lacks_limit AND NOT judge_has_time_limit(p_config) THEN
@@ -60,11 +59,6 @@ BEGIN
     END IF;
     IF NOT wanted <@ p_features THEN
         RETURN 'old';
-    END IF;
-    IF p_generation < 3 AND (wanted IS NULL OR p_config <> '') THEN
-        SELECT g.generation INTO needed FROM judging_packagegeneration g
-            WHERE g.version = left(p_needs, 36)::uuid AND g.config_sha256 = encode(sha256(convert_to(p_config, 'UTF8')), 'hex');
-        RETURN CASE WHEN needed IS NULL THEN 'unread' WHEN needed > p_generation THEN 'old' ELSE 'yes' END;
     END IF;
     RETURN 'yes';
 END

@@ -7,7 +7,7 @@
 CREATE OR REPLACE FUNCTION judge_helpers_for(p_lane uuid, p_needs text)
 RETURNS TABLE (id uuid, pool text, approved boolean, paused boolean, fits text, can_start boolean) LANGUAGE sql STABLE AS $$
 SELECT m.id, f.name::text, m.approved, m.paused,
-    CASE WHEN m.fits IN ('yes', 'unread') AND judge_json_member(u.machine, 'isolated') = 'false' THEN 'no sandbox' ELSE m.fits END,
+    CASE WHEN m.fits = 'yes' AND judge_json_member(u.machine, 'isolated') = 'false' THEN 'no sandbox' ELSE m.fits END,
     m.can_start
 FROM judging_lane l
 JOIN runners_pool p ON p.name = ANY (l.pools)

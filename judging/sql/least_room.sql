@@ -11,8 +11,8 @@ BEGIN
     END IF;
     PERFORM FROM judge_runners_for(p_lane, split_part(p_needs, 'MIB', 1)) m JOIN runners_runner u ON u.id = m.id
         WHERE m.approved AND CASE
-            WHEN u.room_mib IS NOT NULL THEN u.room_mib >= wanted AND m.fits IN ('yes', 'unread', 'unwell')
-            ELSE m.fits IN ('yes', 'unread') AND NOT m.paused AND judge_is_recent(m.seen_at, '2 minutes', judge_now()) END
+            WHEN u.room_mib IS NOT NULL THEN u.room_mib >= wanted AND m.fits IN ('yes', 'unwell')
+            ELSE m.fits = 'yes' AND NOT m.paused AND judge_is_recent(m.seen_at, '2 minutes', judge_now()) END
         LIMIT 1;
     RETURN CASE WHEN FOUND THEN wanted ELSE 0 END;
 END

@@ -6,7 +6,7 @@ RETURNS integer LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN (SELECT count(*) FROM (
         SELECT FROM runners_runner m WHERE m.fleet_id = p_fleet AND m.state = 'approved'
-            AND NOT m.paused_alone AND m.fault = ''
+            AND NOT m.paused_alone AND NOT judge_is_unwell(m.fault, m.product, m.version, m.max_members)
             AND judge_answers(m.id, m.product, m.last_seen_at, p_silent, p_connected) LIMIT p_most) answering);
 END
 $$;

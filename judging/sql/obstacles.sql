@@ -18,9 +18,9 @@ BEGIN
                 CASE WHEN l.paused_at IS NOT NULL THEN 'paused' END,
                 CASE WHEN l.external AND i.external_judging IS NOT TRUE THEN 'external off' END,
                 -- A runner that declares only these fits every job that any runner can take.
-                nullif(judge_fits(p_needs, l.config, NULL, '{recipes,time-factors}', NULL, NULL), 'yes')], NULL) AS causes,
+                nullif(judge_fits(p_needs, l.config, '', '{recipes,time-factors}', NULL, NULL), 'yes')], NULL) AS causes,
             EXISTS (SELECT 1 FROM judge_kinds_for(p_lane, p_needs) u
-                WHERE NOT u.paused AND u.fits IN ('yes', 'unread')
+                WHERE NOT u.paused AND u.fits = 'yes'
                     -- A fleet at zero will start a member. One that has members is as good as they are.
                     AND CASE WHEN u.can_start THEN judge_members(u.id, p_silent, p_connected, 1) = 0
                         ELSE u.kind <> ALL (p_away) AND judge_kind_answers(u.kind, room, p_silent, p_connected) END) AS is_served INTO lane
@@ -31,8 +31,8 @@ BEGIN
     END IF;
 
     SELECT array_agg(m.fits) AS of_all, array_agg(m.fits) FILTER (WHERE m.answers AND NOT m.paused) AS of_working,
-            bool_and(m.paused) FILTER (WHERE m.fits IN ('yes', 'unread', 'unwell'))
-                OR bool_or(m.paused AND m.answers) FILTER (WHERE m.fits IN ('yes', 'unread')) AS needs_resuming INTO fleet
+            bool_and(m.paused) FILTER (WHERE m.fits IN ('yes', 'unwell'))
+                OR bool_or(m.paused AND m.answers) FILTER (WHERE m.fits = 'yes') AS needs_resuming INTO fleet
         FROM (SELECT u.fits, u.paused, u.kind <> ALL (p_away) AND judge_kind_answers(u.kind, room, p_silent, p_connected) AS answers
             FROM judge_kinds_for(p_lane, p_needs) u OFFSET 0) m;
     IF fleet.of_all IS NULL THEN
@@ -49,7 +49,7 @@ BEGIN
     asking := coalesce(fleet.of_working, fleet.of_all);
     RETURN causes || CASE
         WHEN 'unwell' = ANY (fleet.of_working) THEN 'unwell'
-        WHEN asking && '{yes,unread,unwell}' THEN CASE WHEN fleet.needs_resuming THEN 'all paused' ELSE 'none connected' END
+        WHEN asking && '{yes,unwell}' THEN CASE WHEN fleet.needs_resuming THEN 'all paused' ELSE 'none connected' END
         WHEN 'no limit' = ANY (asking) THEN 'no time limit'
         WHEN 'old' = ANY (asking) THEN 'no runner that is new enough'
         ELSE 'no runner with its language' END;

@@ -6,7 +6,7 @@ CREATE OR REPLACE FUNCTION judge_set_kind() RETURNS trigger LANGUAGE plpgsql SET
 DECLARE
     traits text := ROW(NEW.state, NEW.paused_at IS NULL, NEW.tags, NEW.fleet_id,
         CASE WHEN NEW.max_members IS NOT NULL THEN NEW.id END,
-        NEW.product, NEW.problem_types, NEW.external, NEW.generation, NEW.features, NEW.languages, NEW.missing_languages,
+        NEW.product, NEW.version, NEW.problem_types, NEW.external, NEW.features, NEW.languages, NEW.missing_languages,
         NEW.fault = '', NEW.broken_languages = '{}', NEW.withdrawn, NEW.versions, judge_json_member(NEW.machine, 'isolated'),
         judge_json_member(NEW.machine, 'languages'), judge_json_member(NEW.machine, 'arch'), judge_json_member(NEW.machine, 'judges'));
 BEGIN
@@ -19,8 +19,8 @@ DO $triggers$
 BEGIN
     IF EXISTS (SELECT FROM pg_attribute WHERE attrelid = to_regclass('runners_runner') AND attname = 'kind') THEN
         CREATE OR REPLACE TRIGGER runners_have_kinds
-            BEFORE INSERT OR UPDATE OF kind, state, paused_at, tags, fleet_id, max_members, product, problem_types, external,
-                generation, features, languages, missing_languages, fault, broken_languages, withdrawn, versions, machine ON runners_runner
+            BEFORE INSERT OR UPDATE OF kind, state, paused_at, tags, fleet_id, max_members, product, version, problem_types, external,
+                features, languages, missing_languages, fault, broken_languages, withdrawn, versions, machine ON runners_runner
             FOR EACH ROW EXECUTE FUNCTION judge_set_kind();
         UPDATE runners_runner SET kind = kind;
     END IF;

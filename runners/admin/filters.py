@@ -8,7 +8,7 @@ from unfold.contrib.filters.admin import DropdownFilter
 
 from judging.health.queries import answers
 from runners.admin.pool_choice import MOST_POOLS, only_the_first, pool_choices
-from runners.models import IS_FLEET, Pool, Runner, RunnerState, serves
+from runners.models import IS_FLEET, IS_UNWELL, Pool, Runner, RunnerState, serves
 
 
 class ConnectedFilter(DropdownFilter):
@@ -74,5 +74,5 @@ class FleetFilter(DropdownFilter):
         if request.GET.get("q", "").strip():
             return queryset
         # An operator must be able to find the one member that was paused, or is unwell.
-        stands_out = Q(paused_alone=True) | ~Q(fault="") | ~Q(broken_languages={})
+        stands_out = Q(paused_alone=True) | IS_UNWELL | ~Q(broken_languages={})
         return queryset.filter(Q(fleet=None) | (stands_out & Q(state=RunnerState.APPROVED)))

@@ -7,5 +7,3 @@ thing the two share.
 
 PRODUCT = "assize-agent"
 VERSION = "0.11.0"
-GENERATION = 3
-"""The last of the generations that declared no features: see `packages/generations.py`."""

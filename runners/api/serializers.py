@@ -41,10 +41,8 @@ class RunnerDocument(Document):
         return answers(runner)
 
     def get_condition(self, runner: Runner) -> str:
-        """Its state in words, such as `idle`, `unwell` or `silent for 3 min`. For people to read."""
-        # Programs may compare the words of earlier releases.
-        words = state_of(runner).words.replace("away ", "silent for ")
-        return {"busy": "judging", "away": "never seen"}.get(words, words)
+        """Its state in words, such as `idle`, `unwell` or `away 3 min`. For people to read."""
+        return state_of(runner).words
 
     def get_conditionDetail(self, runner: Runner) -> str | None:
         """Such as why it is paused or unwell."""

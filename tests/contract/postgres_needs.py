@@ -23,7 +23,7 @@ from judging.transactions import one_transaction
 from queue_contract.interface import Delivery, Receipt
 from queue_contract.needs import STANDSTILL, Cause, Wait
 from runners import abilities
-from runners.agent import PRODUCT
+from runners.agent import PRODUCT, VERSION
 from runners.agent.packages.fact_records import Limits, PackageFacts
 from runners.agent.packages.features import TESTS_TO_GENERATE
 from runners.models import Runner
@@ -65,12 +65,10 @@ class PostgresNeedsStore(PostgresChannelStore):
         if languages is None and features is None:
             return runner
         product = "other" if features is None else PRODUCT
-        # Our first release had no features, and a claim treats it apart: it must read the lane's configuration first.
-        version = "0.4.0" if features else "0.1.0"
         machine = json.dumps({"languages": languages, "features": features})
-        declared = abilities.abilities(product, version, machine)
-        declared["features"] = abilities.features(declared["generation"], machine)
-        Runner.objects.filter(id=runner).update(product=product, **declared)
+        declared = abilities.abilities(product, VERSION, machine)
+        declared["features"] = abilities.features(product, machine)
+        Runner.objects.filter(id=runner).update(product=product, version=VERSION, **declared)
         return runner
 
     @cached_property

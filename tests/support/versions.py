@@ -6,7 +6,7 @@ from uuid import UUID
 from config.shared.database import database_now
 from judging.models import Job, Lane, ProblemVersion, VersionFacts
 from judging.rules.states import Priority
-from runners.agent import PRODUCT
+from runners.agent import PRODUCT, VERSION
 from runners.agent.packages.features import FEATURES, TESTS_TO_GENERATE
 from runners.agent.packages.icpc.generating_plan import GENERATING_TYPE
 from tests.factories import STANDARD_IO, ProblemVersionFactory
@@ -31,7 +31,7 @@ def generating(hall: Hall) -> UUID:
 
 def our_runner(hall: Hall, name: str = "ours", **fields) -> UUID:
     """An approved reference runner that has Python but no Java, and was seen just now."""
-    declared = {"product": PRODUCT, "generation": 3, "features": sorted(FEATURES), "problem_types": [STANDARD_IO, GENERATING_TYPE]}
+    declared = {"product": PRODUCT, "version": VERSION, "features": sorted(FEATURES), "problem_types": [STANDARD_IO, GENERATING_TYPE]}
     declared |= {"languages": ["python3"], "missing_languages": ["java"], "last_seen_at": database_now()}
     return hall.runner(name, **declared | fields)
 

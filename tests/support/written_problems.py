@@ -11,7 +11,7 @@ from judging import queue
 from judging.files import open_file
 from judging.models import present_version
 from judging.queue import Report
-from runners.agent import PRODUCT
+from runners.agent import PRODUCT, VERSION
 from runners.agent.errors import Unjudgeable
 from runners.agent.jobs.generate.result import zipped_in_parts
 from runners.agent.jobs.generate.tests import generate_tests
@@ -67,7 +67,7 @@ def compute(sandbox, folder):
 
 def our_runner(problem_type="icpc@1"):
     box = factories.box(problem_types=(problem_type,))
-    Runner.objects.filter(id=box.id).update(product=PRODUCT, generation=3, features=sorted(FEATURES))
+    Runner.objects.filter(id=box.id).update(product=PRODUCT, version=VERSION, features=sorted(FEATURES))
     return box
 
 

@@ -142,7 +142,7 @@ def _allow_largest_answer(root: Path, plan: Plan) -> None:
 
 
 def _remove_plan(root: Path) -> None:
-    """Without the plan and its feature, older runners can judge the package too."""
+    """A package that has its tests needs neither the plan nor its features."""
     shutil.rmtree(root / FOLDER)
     path = root / OWN_FILE
     document = parse_yaml(path.read_bytes(), OWN_FILE)

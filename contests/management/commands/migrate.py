@@ -14,18 +14,13 @@ from judging.management.commands import migrate
 class Command(migrate.Command):
     """Runs the bridge before the migrations, in their transaction."""
 
-    def handle(self, *args: Any, **options: Any) -> None:
-        """Migrate, and go on if all tables are current then."""
-        super().handle(*args, **options)
-        if not any(options[name] for name in ("app_label", "plan", "check_unapplied", "fake", "prune")):
-            self.after_migrating(options)
-
     def after_migrating(self, options: dict[str, Any]) -> None:
         """Bring back pruned jobs of contests, and read the facts of stored packages."""
         if (restored := restore_pruned()) and options["verbosity"]:
             self.stdout.write(f"{restored} pruned jobs restored from the audit log")
         if (filled := fill_missing_facts()) and options["verbosity"]:
             self.stdout.write(f"{filled} versions of problems were read for their limits and subtasks")
+        super().after_migrating(options)
 
     def is_database_newer(self) -> bool:
         """The first release's migrations are unknown too, because the second began anew."""

@@ -10,6 +10,7 @@ from django.db import connection, transaction
 from psycopg.errors import LockNotAvailable
 
 from config.db_backend.call import unlimited
+from judging.health.old_runners import old_runners_warning
 from judging.health.schema import is_from_newer_version
 from judging.models import LedgerRecord, StoredFile
 
@@ -61,6 +62,13 @@ class Command(migrate.Command):
                     # To wait longer would make every request of a running site wait behind this one.
                     raise CommandError(LOCKED) from error
                 raise
+        if not any(options[name] for name in ("app_label", "plan", "check_unapplied", "fake", "prune")):
+            self.after_migrating(options)
+
+    def after_migrating(self, options: dict[str, Any]) -> None:
+        """Name the runners that must be upgraded too. All tables are current now."""
+        if options["verbosity"] and (warning := old_runners_warning()):
+            self.stdout.write(warning, self.style.WARNING)
 
     def is_database_newer(self) -> bool:
         """Return True if going on would replace a newer version's SQL functions with ours."""

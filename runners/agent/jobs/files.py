@@ -5,7 +5,6 @@ import json
 from collections.abc import Iterator
 from pathlib import Path
 
-from runners.agent import GENERATION
 from runners.agent.client.claim import File
 from runners.agent.errors import InfrastructureFailure, Invalid, Unjudgeable
 from runners.agent.jobs.kind import Fetch, HeldJob
@@ -15,6 +14,9 @@ from runners.agent.programs.cache import Cache
 from runners.agent.programs.manifest import Manifest
 from runners.agent.rules.judgement import Submission
 from runners.agent.sandbox.memfd import Blob, Capture, holding
+
+UNPACKING = 3
+"""Names the cache's entries. Raise it when a package is unpacked differently, so that no earlier entry is used."""
 
 
 @contextlib.contextmanager
@@ -53,8 +55,7 @@ def cached_package(problem_type: str, file: File, fetch: Fetch, cache: Cache) ->
         (folder / "notes.json").write_text(json.dumps(notes))
         zipped.unlink()
 
-    # An older runner may have unpacked it differently.
-    with cache.large_entry(f"package-{file.sha256.lower()}-{GENERATION}", make) as manifest:
+    with cache.large_entry(f"package-{file.sha256.lower()}-{UNPACKING}", make) as manifest:
         notes = json.loads((manifest.folder / "notes.json").read_text())
         package = kind.read(manifest.folder / "content", tuple(notes))
         test_data = [path for test in package.tests for path in test.data]

@@ -4,29 +4,20 @@ import hashlib
 import json
 import math
 from pathlib import Path
-from typing import IO
 
 from runners.agent.packages.fact_records import Limits, PackageFacts, SubtaskFacts
-from runners.agent.packages.features import YAML_AS_WRITTEN, features_of_generation
-from runners.agent.packages.generations import generation_of_unpacked
 from runners.agent.packages.icpc.data import Case
 from runners.agent.packages.icpc.package import Package as IcpcPackage
-from runners.agent.packages.icpc.problem_file import read_problem_file
 from runners.agent.packages.standard_io.package import Package as StandardPackage
 from runners.agent.rules.judgement import NO_FILE, Subtask, Test
 
 SHORT_DIGEST = 16
 
 
-def facts_of_package(package: object, archive: Path | IO[bytes]) -> PackageFacts:
-    """Return the facts of a package that was unpacked whole from `archive`, and read. Raises OSError."""
+def facts_of_package(package: object) -> PackageFacts:
+    """Return the facts of a package that was unpacked whole, and read. Raises OSError."""
     assert isinstance(package, IcpcPackage | StandardPackage)
-    is_icpc = isinstance(package, IcpcPackage)
-    features = features_of_generation(generation_of_unpacked(package.root, archive, is_icpc=is_icpc))
-    if isinstance(package, IcpcPackage):
-        features |= package.declared.features
-        if read_problem_file(package.root).is_corrected:
-            features |= {YAML_AS_WRITTEN}
+    features = package.declared.features if isinstance(package, IcpcPackage) else frozenset()
     subtasks = tuple(_facts_of_subtask(subtask) for subtask in package.subtasks)
     return PackageFacts(limits_of_package(package), _bound(package.max_score), subtasks, features, is_pass_fail(package))
 

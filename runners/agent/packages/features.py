@@ -3,22 +3,14 @@
 When a change makes the runner read some packages differently, add a feature here, and let `facts.py` ask for it for those packages.
 """
 
-from collections.abc import Mapping
-
-BY_GENERATION: Mapping[int, str] = {2: "packages-0.2", 3: "packages-0.3"}
-"""All that a released generation reads better than the one before. `generations.py` finds the packages that need it."""
-
-LANGUAGES_1 = frozenset({"c", "c11", "c17", "cpp", "cpp11", "cpp14", "cpp17", "cpp20", "python3", "java", "javascript"})
-"""The languages that generation 1 knows."""
+NO_LONGER_ASKED = frozenset({"packages-0.2", "packages-0.3", "yaml-as-written"})
+"""No new package asks for these. Facts that are stored name them, and never change."""
 
 CMS_ANSWER_NAMES = "cms-answer-names"
 """The answer to the test NAME can be sent as `output_NAME.txt`."""
 
 JAVA_STARTER = "java-starter"
 """An included `Main.java` that only starts the grader does not replace a team's file of that name."""
-
-YAML_AS_WRITTEN = "yaml-as-written"
-"""In `problem.yaml`, a limit can have quotes or leading zeros, a constant keeps its zeros, and an unused key can occur twice."""
 
 LIMIT_FACTORS = "limit-factors"
 """`assize.yaml` can give tests and languages their own limits."""
@@ -51,15 +43,10 @@ TEST_NAMES = "test-names"
 """Teams can read the names of the tests."""
 
 FEATURES = frozenset(
-    {*BY_GENERATION.values(), CMS_ANSWER_NAMES, FUNCTION_CALLS, HIDDEN_CODE, JAVA_STARTER, LIMIT_FACTORS, RECIPES, YAML_AS_WRITTEN}
+    {*NO_LONGER_ASKED, CMS_ANSWER_NAMES, FUNCTION_CALLS, HIDDEN_CODE, JAVA_STARTER, LIMIT_FACTORS, RECIPES}
     | {EVAL_MACRO, OUTPUT_FILE, OWN_HEADERS, SHARED_FOLDER, TEST_NAMES, TIME_FACTORS}
 )
 """The features of this runner."""
 
 TESTS_TO_GENERATE = "tests-to-generate"
 """The package has placeholders for tests. No runner has this feature, and none of any maker gets such a package to judge."""
-
-
-def features_of_generation(generation: int) -> frozenset[str]:
-    """Return the features of a released runner, which declares none."""
-    return frozenset(feature for since, feature in BY_GENERATION.items() if since <= generation)

@@ -108,7 +108,7 @@ def look_over(package: IO[bytes], problem_type: str) -> Looked | None:
         try:
             notes = unpacked(package, Path(folder))
             found = kind.read(Path(folder), notes)
-            return Looked((), found.notes, found.longest_ms / 1000, facts_of_package(found, package))
+            return Looked((), found.notes, found.longest_ms / 1000, facts_of_package(found))
         except Invalid as error:
             return Looked(error.faults, ())
         except OSError as error:

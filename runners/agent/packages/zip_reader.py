@@ -150,7 +150,7 @@ class Archive:
         signature, flags, name_length, extra_length = _LOCAL_HEADER.unpack(header)
         if signature != b"PK\3\4":
             raise BadArchive("it is not where the ZIP says")
-        # Other programs, and older runners, would read such an entry differently or not at all.
+        # Other programs would read such an entry differently or not at all.
         name = self._bytes_at(entry.header_offset + _LOCAL_HEADER.size, name_length)
         if name.decode("utf-8" if flags & _UTF_8 else "cp437") != entry.orig_filename:
             raise BadArchive("the ZIP gives it two different names")

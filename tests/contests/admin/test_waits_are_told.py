@@ -13,7 +13,7 @@ from judging.health.metrics import InstallationCollector
 from judging.models import Job, Lane, present_version
 from judging.queue import Report
 from judging.rules.states import Priority
-from runners.agent import PRODUCT
+from runners.agent import PRODUCT, VERSION
 from runners.agent.packages.features import FEATURES
 from runners.agent.packages.icpc.generating_plan import GENERATING_TYPE
 from runners.models import Runner
@@ -31,7 +31,7 @@ NOT_READY = "Queued: the problem is not ready yet"
 
 @pytest.fixture
 def teacher(lesson):
-    Runner.objects.update(product=PRODUCT, generation=3, features=sorted(FEATURES))
+    Runner.objects.update(product=PRODUCT, version=VERSION, features=sorted(FEATURES))
     return factories.logged_in(factories.UserFactory(is_staff=True, is_superuser=True))
 
 

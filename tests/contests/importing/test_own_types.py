@@ -14,6 +14,7 @@ from contests.pools.routing import assign
 from contests.problems.same_judging import versions_alike
 from judging import queue
 from judging.models import Problem, present_version
+from runners.agent import PRODUCT, VERSION
 from runners.models import Runner
 from tests import factories
 from tests.support.own_types import API, GOLF, Course
@@ -139,7 +140,7 @@ def test_our_runner_needs_a_compiler_only_where_the_problem_does(transactional_d
     config = json.dumps({"languages": ["cpp17"] if listed else []})
     factories.submission(factories.work(problem_type=problem_type, config=config), props='{"language":"cpp17"}')
     box = factories.box(problem_types=(problem_type,))
-    Runner.objects.update(generation=3, languages=["python3"], missing_languages=["cpp17"])
+    Runner.objects.update(product=PRODUCT, version=VERSION, languages=["python3"], missing_languages=["cpp17"])
 
     assert isinstance(queue.claim(box.id), queue.ClaimedJob) == is_claimed
 

@@ -1,4 +1,4 @@
-"""A package whose `problem.yaml` plain YAML misreads is judged as written, and only by runners that read it so."""
+"""A package whose `problem.yaml` plain YAML misreads is judged as written."""
 
 import io
 
@@ -6,7 +6,6 @@ import pytest
 
 from runners.agent.packages.archive import unpack
 from runners.agent.packages.facts import facts_of_package
-from runners.agent.packages.features import FEATURES, YAML_AS_WRITTEN
 from runners.agent.packages.icpc.constants import fill_in
 from runners.agent.packages.icpc.package import read_package
 from tests.support.dropping import archive, problem
@@ -15,23 +14,21 @@ pytestmark = pytest.mark.quick
 
 
 @pytest.mark.parametrize(
-    ("settings", "megabytes", "needs_feature"),
+    ("settings", "megabytes"),
     [
-        ("limits: {memory: 1024}", "1024", False),
-        ('limits: {memory: "1024"}', "1024", True),
-        ("limits: {memory: 0256}", "256", True),
-        ("datafile: a.in\ndatafile: a.ans\nlimits: {memory: 64}", "64", True),
+        ("limits: {memory: 1024}", "1024"),
+        ('limits: {memory: "1024"}', "1024"),
+        ("limits: {memory: 0256}", "256"),
+        ("datafile: a.in\ndatafile: a.ans\nlimits: {memory: 64}", "64"),
     ],
 )
-def test_older_runners_get_only_the_packages_that_they_read_rightly(tmp_path, settings, megabytes, needs_feature):
+def test_the_facts_have_the_limit_as_it_is_written(tmp_path, settings, megabytes):
     zipped = io.BytesIO(archive(problem("007", settings)))
     unpack(zipped, tmp_path)
 
-    facts = facts_of_package(read_package(tmp_path), zipped)
+    facts = facts_of_package(read_package(tmp_path))
 
     assert facts.limits.megabytes == megabytes
-    assert (YAML_AS_WRITTEN in facts.features) == needs_feature
-    assert facts.features <= FEATURES
 
 
 def test_a_repeated_key_gets_a_note_and_loses_no_constant(tmp_path):

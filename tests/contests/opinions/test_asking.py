@@ -7,9 +7,8 @@ from django.db import connection
 from django.urls import reverse
 
 from config.shared.database import database_now
-from contests.models import Activity, Opinion, VerdictCheck
+from contests.models import Activity, Opinion
 from contests.pools.routing import assign, configure
-from contests.problems.statements.statement import UnitTests
 from contests.submissions.erase import erase_participant
 from judging import queue, rejudging
 from judging.ledger.audit import audit
@@ -205,15 +204,9 @@ def test_after_a_discarded_rejudging_the_verdict_that_counts_is_checked(hall):
     assert second.ask() is None
 
 
-@pytest.mark.parametrize(("release", "finding"), [("0.8.0", "asked"), ("0.9.0", "doubted")])
-def test_an_older_runner_may_take_a_syntax_error_for_failed_unit_tests(hall, monkeypatch, release, finding):
-    monkeypatch.setattr("contests.opinions.checking.unit_tests_of", lambda _: UnitTests({1: "test_a"}))
-    first = hall.runner("first", lambda _: "Wrong answer")
-    second = hall.runner("second", lambda _: "Compilation error")
-    Runner.objects.update(version="0.9.0")
-    Runner.objects.filter(id=first.id).update(version=release)
-    hall.judged(first)
+def test_a_runner_that_is_too_old_gives_no_opinion(hall):
+    hall.judged(hall.runner("first"))
+    second = hall.runner("second")
+    Runner.objects.filter(id=second.id).update(version="0.9.0")
 
-    assert second.give_opinion()
-
-    assert VerdictCheck.objects.get().finding == finding
+    assert second.ask() is None

@@ -24,6 +24,7 @@ from judging import queue
 from judging.files.facts import fill_missing_facts
 from judging.models import Job, Lane, present_version, present_versions
 from runners.abilities import features
+from runners.agent import PRODUCT, VERSION
 from runners.agent.client.claim import Claim
 from runners.agent.jobs.kind import HeldJob
 from runners.agent.jobs.table import JobKinds
@@ -57,8 +58,8 @@ def config_of(assignment) -> dict:
     return json.loads(Lane.objects.get(id=assignment.lane_id).config or "{}")
 
 
-def declare(generation, names):
-    Runner.objects.update(generation=generation, features=features(generation, json.dumps({"features": list(names)})))
+def declare(product, names):
+    Runner.objects.update(product=product, version=VERSION, features=features(product, json.dumps({"features": list(names)})))
 
 
 @pytest.mark.quick
@@ -152,15 +153,15 @@ def test_the_jury_confirms_the_limits_that_teams_then_read(lesson):
 
 
 @pytest.mark.parametrize("claim", [queue.claim, queue.claim_on_channel])
-@pytest.mark.parametrize("generation", [None, 6])
-def test_a_waiting_job_goes_only_to_a_runner_that_applies_factors(lesson, claim, generation):
+@pytest.mark.parametrize("product", ["another", PRODUCT])
+def test_a_waiting_job_goes_only_to_a_runner_that_applies_factors(lesson, claim, product):
     send(lesson.problem)
     runner = Runner.objects.get().id
     set_time_factors(lesson.contest.id, PYTHON)
 
-    declare(generation, FEATURES - {TIME_FACTORS})
+    declare(product, FEATURES - {TIME_FACTORS})
     assert not isinstance(claim(runner), queue.ClaimedJob)
-    declare(generation, FEATURES)
+    declare(product, FEATURES)
     assert json.loads(claim(runner).config) == {FACTORS: PYTHON}
 
 
@@ -230,7 +231,7 @@ def test_a_script_sets_them_for_the_contest_and_not_for_a_problem(lesson):
 @pytest.mark.parametrize(("factors", "verdict"), [({"java": 9}, "Time limit exceeded"), ({"python": 9}, "Accepted")])
 def test_a_slow_program_passes_with_its_factor_also_in_a_run(lesson, tools, factors, verdict):
     slow = f"import time\nwhile time.process_time() < 0.4: pass\n{ADD}"
-    declare(None, FEATURES)
+    declare("another", FEATURES)
     standard = lesson.add(OWN_LIMIT | {"config.yml": OWN_LIMIT["config.yml"].replace("python", "go")})
     set_time_factors(lesson.contest.id, factors)
 
@@ -267,7 +268,7 @@ def test_the_preview_names_the_trials_that_no_longer_count(lesson):
 
 @pytest.mark.parametrize("external", [False, True])
 def test_the_preview_warns_only_of_runners_that_would_get_the_jobs(lesson, external):
-    declare(None, FEATURES)
+    declare("another", FEATURES)
     connected(external=external)
 
     assert any("cannot apply" in one.text for one in warnings_about(lesson, PYTHON)) != external

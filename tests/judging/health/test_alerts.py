@@ -301,7 +301,7 @@ def test_a_dead_runner_does_not_look_well_in_the_lists(hall_1, operator):
 
     assert texts(operator.get("/admin/runners/runner/"), "#result_list .az-bad") == ["away 3 min"]
     assert texts(operator.get("/admin/runners/pool/"), "#result_list .az-bad") == ["1 away"]
-    assert operator.get("/api/v1/runners").json()["runners"][0]["condition"] == "silent for 3 min"
+    assert operator.get("/api/v1/runners").json()["runners"][0]["condition"] == "away 3 min"
 
 
 def test_a_long_rejudging_is_no_alert_but_a_teams_long_wait_is(lesson, hall_1, clock):

@@ -37,7 +37,7 @@ CHANGES = {
     "product": "another",
     "problem_types": ["other@1"],
     "external": True,
-    "generation": None,
+    "version": "0.9.0",
     "features": [],
     "languages": ["regex"],
     "missing_languages": ["python3"],

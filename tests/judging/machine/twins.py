@@ -33,7 +33,7 @@ FROM judging_job j
 """
 _OFFERS = """
 SELECT r.runner, t.head FROM unnest(%s::uuid[]) r (runner), LATERAL judge_claim(r.runner, NULL, false) p
-LEFT JOIN judging_thread t ON t.id = p.thread AND p.answer IN ('ready', 'unread')
+LEFT JOIN judging_thread t ON t.id = p.thread AND p.answer = 'ready'
 """
 
 

@@ -8,17 +8,15 @@ import pytest
 from django.test import Client
 
 from judging import queue, verification
-from judging.files import facts, generations
+from judging.files import facts
 from judging.health import waits
 from judging.health.why_waiting import STEPPED_OVER
-from judging.models import Job, Lane, Verification
+from judging.models import Job, Verification
 from judging.queue.claim import claim_on_channel
 from judging.queue.run_verifications import verify
 from runners import authentication
-from runners.agent import GENERATION, PRODUCT, VERSION
+from runners.agent import PRODUCT, VERSION
 from runners.agent.packages.features import FEATURES
-from runners.agent.packages.generations import generation_needed
-from runners.models import Runner
 from tests import factories
 
 pytestmark = pytest.mark.django_db(transaction=True)
@@ -26,13 +24,6 @@ CONFIG = "limits: {timeMs: 1000, memoryBytes: 268435456}\ngroups: [{group: 1, po
 PLAIN = {"config.yml": CONFIG, "tests/1a.in": "1\n", "tests/1a.out": "1\n"}
 ICPC = "icpc@1"
 NOTHING = queue.Nothing.WANT_OF_WORK
-
-
-def with_program(role, source):
-    return PLAIN | {"config.yml": f"{CONFIG}{role}: {{source: a.py, language: python3}}\n", f"{role}/a.py": source}
-
-
-SAYS_WRONG = with_program("checker", "print('WRONG')")
 
 
 def zipped(files):
@@ -69,77 +60,12 @@ def unfit_lanes():
     return [(heap.lane, heap.wait.first.words) for heap in waits.heaps() if heap.wait.first.obstacle in STEPPED_OVER]
 
 
-def test_each_package_needs_the_first_generation_that_reads_it_rightly():
-    cases = [
-        (PLAIN, 1),
-        (with_program("checker", "WRONG = 1\nexit(WRONG)"), 1),
-        (with_program("interactor", "exit(len(argv[1]))"), 1),
-        (SAYS_WRONG, 2),
-        (with_program("checker", "print('wrong'.upper()) if argv else exit(3)"), 2),
-        (with_program("interactor", "exit(len(argv[3]))"), 2),
-        (PLAIN | {"config.yml": CONFIG + "languages: [c++]"}, 2),
-        (PLAIN | {"config.yml": "[1]"}, GENERATION),
-        ({"problem.yaml": "name: Sum"}, 1),
-        ({"problem.yaml": "validation: custom", "output_validators/v/assize-team-source": ""}, 3),
-        ({"problem.yaml": "name: Sum", "data/testdata.yaml": "grader_flags: accept_if_any_accepted"}, 2),
-    ]
-    for files, needed in cases:
-        assert generation_needed(zipped(files), "icpc@1" if "problem.yaml" in files else factories.STANDARD_IO, {}) == needed, files
-
-
-@pytest.mark.parametrize("claim", [queue.claim, claim_on_channel])
-def test_an_old_runner_gets_a_newer_package_only_after_its_upgrade(claim):
-    hard, easy, old = send(problem(SAYS_WRONG)), send(problem(PLAIN)), runner("0.1.0")
-
-    assert (claim(old.id).row.id, claim(old.id)) == (easy, NOTHING)
-    assert unfit_jobs([hard]) == {hard: "The problem's package needs a newer runner. Upgrade Assize on judge-1."}
-
-    runner(box=old)
-    assert Runner.objects.get().generation >= GENERATION
-    assert unfit_lanes() == []
-    assert claim(old.id).row.id == hard
-
-
-def test_the_second_release_is_known_by_a_language_or_by_asking_for_packages(client):
-    into = problem(SAYS_WRONG)
-    first, second, without_compilers = send(into), send(into), runner("0.1.0")
-
-    assert factories.claimed(runner("0.1.0", ["python3", "cpp23"])).row.id == first
-    assert queue.claim(without_compilers.id) is NOTHING
-    client.get("/api/v1/runner/packages", headers=without_compilers.bearer)
-    assert factories.claimed(without_compilers).row.id == second
-
-
-def test_a_changed_configuration_is_read_again_and_never_stops_other_makers():
-    into, old = problem(PLAIN), runner("0.1.0", ["python3", "cpp23"])
-    first, second = send(into), send(into)
-    assert factories.claimed(old).row.id == first
-
-    Lane.objects.update(config='{"somethingNew":1}')
-
-    assert queue.claim(old.id) is NOTHING
-    assert factories.claimed(runner("0.1.0", product="another-judge")).row.id == second
-
-
-def test_with_facts_a_claim_opens_no_package_and_still_minds_the_configuration(monkeypatch):
-    plain, hard = problem(PLAIN, config='{"limits":{"timeMs":500}}'), problem(SAYS_WRONG)
-    other_checker = problem(PLAIN, config='{"checker":{"source":"a.py","language":"python3"}}')
-    facts.fill_missing_facts()
-    monkeypatch.delattr(generations, "open_file")
-    jobs = [send(into) for into in (other_checker, hard, plain)]
-    first, second, third = runner("0.1.0"), runner("0.1.0", ["python3", "cpp23"]), runner("0.3.0")
-
-    assert (queue.claim(first.id).row.id, queue.claim(first.id)) == (jobs[2], NOTHING)
-    assert (queue.claim(second.id).row.id, queue.claim(second.id)) == (jobs[1], NOTHING)
-    assert queue.claim(third.id).row.id == jobs[0]
-
-
 @pytest.mark.parametrize("claim", [queue.claim, claim_on_channel])
 def test_a_job_waits_for_a_runner_that_declares_the_feature_and_says_so(claim):
     files = {"problem.yaml": "name: Sum", "data/secret/1.in": "", "data/secret/1.ans": "", "assize.yaml": "features: [cms-answer-names]"}
     into = problem(files | {".timelimit": "1"}, problem_type=ICPC)
     facts.fill_missing_facts()
-    first, second, released = send(into), send(into), runner("0.3.0")
+    first, second, released = send(into), send(into), runner()
 
     assert claim(released.id) is NOTHING
     why = "The problem's package needs a newer runner (missing: cms-answer-names). Upgrade Assize on judge-1."

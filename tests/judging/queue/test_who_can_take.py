@@ -25,7 +25,7 @@ from judging.models import Job
 from judging.queue import ClaimedJob, Report
 from judging.queue.blame import recent_leases
 from runners.admin.forms import ApproveRunnerForm
-from runners.agent import GENERATION
+from runners.agent import PRODUCT, VERSION
 from runners.agent.packages.features import FEATURES
 from runners.models import Runner, RunnerState
 from runners.registration import note_pools
@@ -35,7 +35,7 @@ from tests.support.queue import OPERATOR, claimed, report
 pytestmark = pytest.mark.django_db
 
 UNJUDGEABLE = Report(infrastructure_failure=True, unjudgeable=True, failure_reason="The function ran out of time.")
-SOUND = {"generation": GENERATION, "features": sorted(FEATURES), "languages": ["java"], "room_mib": 4096}
+SOUND = {"product": PRODUCT, "version": VERSION, "features": sorted(FEATURES), "languages": ["java"], "room_mib": 4096}
 
 REASONS = {
     "none": lambda work: {},
@@ -46,6 +46,7 @@ REASONS = {
     "only a fallback": lambda work: {"tags": ["spare"]},
     "pause": lambda work: {"paused_at": Clock()},
     "fault": lambda work: {"fault": "The disk is full."},
+    "too old": lambda work: {"version": "0.9.0"},
     "language": lambda work: {"languages": ["c"], "missing_languages": ["java"]},
     "broken compiler": lambda work: {"withdrawn": ["java"]},
     "feature": lambda work: {"features": []},
@@ -57,8 +58,8 @@ REASONS = {
 OF_ONE_JOB = {"language", "broken compiler", "feature", "withheld version", "memory"}
 OF_ONE_TEAM = {"language", "broken compiler", "memory"}
 DIFFERENCES = {
-    "a fleet replaces a member that is unwell": ("fleet's demand", {"fault", "broken compiler", "withheld version"}),
-    "a package is fetched before any job is known, and while a runner is mended": ("packages", {"fault", *OF_ONE_JOB}),
+    "a fleet replaces a member that is unwell": ("fleet's demand", {"fault", "too old", "broken compiler", "withheld version"}),
+    "a package is fetched before any job is known, and while a runner is mended": ("packages", {"fault", "too old", *OF_ONE_JOB}),
     "only an approved runner has a token to ask for packages": ("packages", {"approval"}),
     "a pool's numbers are about no single job": ("pool's numbers", OF_ONE_JOB),
     "Approve says what a runner may take once it is approved": ("Approve", {"approval"}),
@@ -89,8 +90,8 @@ def make_scene(reason: str, clock) -> Scene:
     work = factories.work(package=factories.package(), config='{"contestTimeFactors":{"java":2}}')
     Assignment.objects.create(round=factories.RoundFactory(), problem=work.problem, lane=work.lane, slug="A", position=1)
     approved = SOUND | {"state": RunnerState.APPROVED}
-    sound = factories.RunnerFactory(version="0.8.0", **approved)
-    runner = factories.RunnerFactory(version="0.7.0", last_seen_at=Clock(), **approved | REASONS[reason](work))
+    sound = factories.RunnerFactory(**approved | {"version": f"{VERSION}.1"})
+    runner = factories.RunnerFactory(last_seen_at=Clock(), **approved | REASONS[reason](work))
     note_pools(["spare"])
     queue.name_fallback("default", "spare")
     return Scene(work, runner.id, sound.id, clock)

@@ -10,7 +10,6 @@ from contests.problems import packages
 from judging.files.package_check import faults
 from runners.agent.errors import Invalid, Unavailable
 from runners.agent.packages.formats import look_over, unpacked
-from runners.agent.packages.generations import generation_needed
 from runners.agent.packages.icpc.package import default_flags, read_package
 from runners.agent.rules.sizes import max_package_bytes, max_test_bytes
 from runners.agent.rules.yaml_documents import parse_yaml
@@ -32,10 +31,9 @@ def zip_of(files, how=zipfile.ZIP_DEFLATED):
 
 @pytest.fixture
 def read(tmp_path):
-    def package(files, *, needs_new_runner=True):
+    def package(files):
         stream = zip_of(files)
         assert faults(stream) == []
-        assert (generation_needed(stream, "icpc@1", {}) >= 3) == needs_new_runner
         return read_package(tmp_path, notes=unpacked(stream, tmp_path))
 
     return package
@@ -44,7 +42,7 @@ def read(tmp_path):
 def test_hidden_folders_are_not_read_and_get_one_note_each(read):
     hidden = {"__MACOSX/._problem.yaml": b"\0\5\x16\7", ".vscode/settings.json": "// no JSON", ".git/a": "", ".git/A": ""}
 
-    notes = read(legacy() | hidden, needs_new_runner=False).notes
+    notes = read(legacy() | hidden).notes
 
     assert notes == tuple(f"ignored {name!r}: hidden" for name in ("__MACOSX", ".vscode", ".git"))
 
@@ -142,7 +140,7 @@ def test_tests_saved_on_windows_are_named(read):
     files = {"data/secret/1.in": "a" * 200_000 + "\r\n", "data/secret/1.ans": "3\r\n", "data/secret/2.in": "\ufeff1\n"}
     line_ends = "Windows line ends (CR LF)"
 
-    assert read(new() | files, needs_new_runner=False).notes == (
+    assert read(new() | files).notes == (
         f"warning: right programs may fail on tests with {line_ends}: data/secret/1.in",
         "warning: right programs may fail on tests with a byte order mark: data/secret/2.in",
     )
@@ -159,7 +157,7 @@ def test_tests_saved_on_windows_are_named(read):
     ],
 )
 def test_windows_line_ends_do_not_matter_after_mere_numbers(read, text, warns):
-    notes = read(new() | {"data/secret/1.in": text}, needs_new_runner=False).notes
+    notes = read(new() | {"data/secret/1.in": text}).notes
 
     assert bool(notes) is warns
 
@@ -168,21 +166,7 @@ def test_an_option_in_a_comment_does_not_make_line_ends_count(read):
     files = new() | {"data/secret/1.ans": "3\r\n"}
     files["problem.yaml"] += "\n# validator_flags: space_change_sensitive\n"
 
-    assert read(files, needs_new_runner=False).notes == ()
-
-
-@pytest.mark.parametrize(("call", "is_new"), [("quitf(_pc(0), why)", True), ("quitf(_wa, why)", False)])
-def test_a_checker_with_partial_credit_needs_a_new_runner(call, is_new):
-    files = {"config.yml": "checker: {source: c.cpp, language: cpp}", "checker/c.cpp": call, "checker/testlib.h": "#define _pc(n)"}
-
-    assert (generation_needed(zip_of(files), "standard-io@1", {}) >= 3) == is_new
-
-
-def test_answers_in_subtasks_and_converted_checkers_need_a_new_runner():
-    subtask = {f"data/secret/g/{name}": "" for name in ("1.in", "1.ans", "test_group.yaml")}
-
-    assert generation_needed(zip_of(new("type: [scoring, submit-answer]") | subtask), "icpc@1", {}) >= 3
-    assert generation_needed(zip_of(new() | {"output_validator/assize.json": "{}"}), "icpc@1", {}) >= 3
+    assert read(files).notes == ()
 
 
 @pytest.mark.gate

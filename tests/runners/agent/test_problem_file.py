@@ -38,7 +38,6 @@ def test_a_limit_is_a_decimal_number(read, written, meant):
     found = read(f"limits: {{memory: {written}, time_multipliers: {{ac_to_time_limit: {written}}}}}")
 
     assert found.settings["limits"] == {"memory": meant, "time_multipliers": {"ac_to_time_limit": meant}}
-    assert found.is_corrected
 
 
 def test_constants_keep_their_words_and_zeros(read):
@@ -47,17 +46,12 @@ def test_constants_keep_their_words_and_zeros(read):
     assert found.settings["constants"] == {"agent": "007", "answer": {"value": "No", "tex": "YES"}, "most": 1000}
 
 
-def test_what_plain_yaml_judges_by_needs_no_correction(read):
-    assert not read("name: 007\nlimits: {memory: 1024, time_limit: 2.50, output: 08MB}\nconstants: {n: 1_000, eps: 0.50}").is_corrected
-
-
 @pytest.mark.parametrize("text", ["datafile: a.in\ndatafile: a.ans", "input:\n  datafile: a.in\n  datafile: a.ans"])
 def test_a_repeated_key_that_judging_does_not_read_gets_a_note(read, text):
     found = read(f"{text}\nlimits: {{timeout: 3}}")
 
     assert found.settings["limits"] == {"timeout": 3}
     assert found.notes == ("problem.yaml: given more than once: 'datafile'. The last value counts, and judging does not depend on it",)
-    assert found.is_corrected
 
 
 @pytest.mark.parametrize(

@@ -7,8 +7,6 @@ import pytest
 
 from runners.agent.engines.verify import verify
 from runners.agent.errors import InfrastructureFailure
-from runners.agent.packages.archive import packed
-from runners.agent.packages.generations import generation_needed
 from runners.agent.sandbox import BoxSettings
 from tests.support.foreign_problems import CMS_CHECKER
 
@@ -80,8 +78,6 @@ def test_interactors_of_every_release_get_the_arguments_that_they_expect(package
     root = package(CONFIG + INTERACTOR, TESTS, {"interactor/i.py": f"import sys\n{code}"})
 
     assert [judge(root, "python3", "a.py", f"print({n})").verdict for n in (5, 6)] == ["Accepted", "Wrong answer"]
-    with packed(root) as archive:
-        assert generation_needed(archive, "standard-io@1", {}) >= 3
 
 
 def test_a_checker_made_for_cms_gets_its_order_of_files_and_gives_its_share(package, judge):
@@ -90,8 +86,6 @@ def test_a_checker_made_for_cms_gets_its_order_of_files_and_gives_its_share(pack
     assert [judge(root, "python3", "a.py", f"print({n})").score for n in (5, 4, 6)] == [100, 50, 0]
     with pytest.raises(InfrastructureFailure, match="Judge Failure"):
         judge(root, "python3", "a.py", "print(-1)")
-    with packed(root) as archive:
-        assert generation_needed(archive, "standard-io@1", {}) >= 3
 
 
 def test_another_checker_may_print_a_number(package, judge):

@@ -27,7 +27,6 @@ from judging.files import package_check
 from runners.agent.engines import answers
 from runners.agent.errors import Invalid
 from runners.agent.packages.formats import look_over
-from runners.agent.packages.generations import generation_needed
 from runners.agent.sandbox.memfd import Blob, holding
 from tests.factories import ActivityFactory
 from tests.support.caps import OutOfTime, capped
@@ -61,7 +60,6 @@ def read_sources(name, content, folder):
 def read_package(name, content, folder):
     """As the library and a runner do."""
     package_check.faults(io.BytesIO(content))
-    generation_needed(io.BytesIO(content), name.partition(" ")[0], {})
     if faults := look_over(io.BytesIO(content), name.partition(" ")[0]).faults:
         raise Invalid("package", faults)
 

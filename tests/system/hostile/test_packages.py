@@ -22,7 +22,6 @@ from judging.files import package_check
 from judging.files.images import archive as image_archive
 from judging.models import StoredFile
 from runners.agent.packages.formats import look_over
-from runners.agent.packages.generations import generation_needed
 from tests.factories import ActivityFactory, ProblemFactory
 from tests.support.caps import MB, capped
 from tests.support.dropping import archive, problem, under
@@ -149,15 +148,6 @@ def test_an_odd_package_is_added_quickly(contest, kind):
     files, title = TITLED[kind]
 
     assert dropped(contest, files()).task.problem.title == title
-
-
-def test_the_runner_that_a_package_needs_is_found_quickly():
-    checker = {"config.yml": "checker: {source: checker/c.cpp, language: cpp}\n", "checker/c.cpp": "return 1 " * 50_000}
-    with_ini = OAK | {"domjudge-problem.ini": "special_" * 100_000}
-
-    with capped():
-        assert generation_needed(io.BytesIO(zip_file(checker)), "standard-io@1", {}) == 2
-        assert generation_needed(io.BytesIO(zip_file(with_ini)), "icpc@1", {}) == 1
 
 
 def test_a_long_chain_of_links_among_many_files_is_followed_quickly():

@@ -27,8 +27,6 @@ class ProblemFile:
     """The title by language. A title without a language has the key ""."""
 
     notes: tuple[str, ...] = ()
-    is_corrected: bool = False
-    """True if a runner that reads plain YAML would refuse the file, or judge by other values."""
 
 
 def read_problem_file(root: Path) -> ProblemFile:
@@ -48,8 +46,7 @@ def read_problem_file(root: Path) -> ProblemFile:
     if document.repeated_keys:
         keys = first_names([repr(key[:100]) for key in document.repeated_keys])
         notes.append(f"{FILE}: given more than once: {keys}. The last value counts, and judging does not depend on it")
-    is_corrected = bool(document.repeated_keys) or settings != document.typed
-    return ProblemFile(settings, _names(document.written.get("name")), tuple(notes), is_corrected)
+    return ProblemFile(settings, _names(document.written.get("name")), tuple(notes))
 
 
 def _corrected(typed: Any, written: Any, correct: Callable[[Any, str], Any]) -> Any:

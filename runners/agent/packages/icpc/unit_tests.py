@@ -1,7 +1,4 @@
-"""Read the settings of the driver that a package of unit tests includes.
-
-They are not among the features in `assize.yaml`, so that older runners still judge the package.
-"""
+"""Read the settings of the driver that a package of unit tests includes."""
 
 import json
 from dataclasses import dataclass
