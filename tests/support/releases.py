@@ -22,16 +22,13 @@ SEVENTH = "a4013d84"
 EIGHTH = "f46a984a"
 NINTH = "1f8fde0b"
 TENTH = "3ec95886"
-RELEASES = [FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH, SEVENTH, EIGHTH, NINTH, TENTH]
+ELEVENTH = "ebdb0e14"
+RELEASES = [FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH, SEVENTH, EIGHTH, NINTH, TENTH, ELEVENTH]
 THIRD_BACKUP = f"{THIRD}-backup"
 FOURTH_BACKUP = f"{FOURTH}-backup"
 FIFTH_BACKUP = f"{FIFTH}-backup"
 SIXTH_BACKUP = f"{SIXTH}-backup"
-SEVENTH_BACKUP = f"{SEVENTH}-backup"
-EIGHTH_BACKUP = f"{EIGHTH}-backup"
-NINTH_BACKUP = f"{NINTH}-backup"
-TENTH_BACKUP = f"{TENTH}-backup"
-BACKUPS = [THIRD_BACKUP, FOURTH_BACKUP, FIFTH_BACKUP, SIXTH_BACKUP, SEVENTH_BACKUP, EIGHTH_BACKUP, NINTH_BACKUP, TENTH_BACKUP]
+BACKUPS = [f"{release}-backup" for release in RELEASES[RELEASES.index(THIRD) :]]
 
 SCHEMA = """
 SELECT concat_ws(' ', c.relname, a.attname, format_type(a.atttypid, a.atttypmod), pg_get_expr(d.adbin, d.adrelid), a.attnotnull,

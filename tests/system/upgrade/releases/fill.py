@@ -30,6 +30,7 @@ from config.shared.limit import Limit
 from contests import publishing
 from contests.access import Window
 from contests.accounts import openid
+from contests.admin.problems.rows import rows_of
 from contests.clarifications.questions import announce
 from contests.colleagues import invitations
 from contests.comments import changes as comments
@@ -41,11 +42,11 @@ from contests.importing.problems import drop
 from contests.models import Activity, Assignment, ContestOptions, ContestSubmission, Feedback, Round
 from contests.pools.routing import assign, set_time_factors
 from contests.practice import copies
+from contests.problems.same_judging import outdated_in
 from contests.runs.upkeep import prune_runs
-from contests.schedule import parts
 from contests.schedule.kinds import KINDS
 from contests.schedule.part_changes import SavePart
-from contests.schedule.store import change_times
+from contests.schedule.store import change_times, start_window
 from contests.standings.awards import Medals
 from contests.standings.late import LatePenalty
 from contests.submissions import rulings
@@ -57,7 +58,7 @@ from judging import queue, rejudging
 from judging.api.tokens import add_token
 from judging.health.receivers import Address, Reached
 from judging.health.watch import watch
-from judging.models import AlertPeriod, Job, Lane, Problem, ProblemVersion
+from judging.models import AlertPeriod, Incident, Job, Lane, Problem, ProblemVersion
 from judging.models.tokens import revoke_tokens
 from judging.queue.exclude import exclude
 from judging.transactions import one_transaction
@@ -67,7 +68,7 @@ from runners.models import Loan, Pool, Runner
 from runners.registration import note_pools
 from tests import factories
 from tests.support import contests as people
-from tests.support import dropping, foreign_problems, machines, other_systems, runs, webhooks
+from tests.support import dropping, foreign_problems, machines, other_systems, parts, runs, webhooks
 from tests.support import queue as verbs
 from tests.support.contest_api import Tool
 from tests.support.fleets import Fleet
@@ -369,8 +370,8 @@ rulings.set_verdict(scored(voles, ferry, 0, 0), verdict="Wrong answer", points=[
 scored(herons, ferry, 40, 0)
 announce(olympiad, "Both numbers are positive.", by="user:1")
 set_clock(6, hours=1)
-parts.start_window(otters, position=2)
-parts.start_window(voles, position=2)
+start_window(otters, position=2)
+start_window(voles, position=2)
 parts.give_extra_time(voles, minutes=30, part=day_2)
 scored(otters, total, 30, 70)
 set_clock(6, hours=3, minutes=15)
@@ -553,6 +554,51 @@ while Job.objects.filter(lane__problem=Assignment.objects.get(round__activity=an
     finish(hall_1, {}, verdict="Accepted", score=100, maxScore=100)
 pupil(answered, "sven", "Sven")
 
+# Two classes share a pool with a comma in its name. Its only runner falls silent, so its fallback must help.
+EAST = "hall, east"
+east = machines.reference_runner("east-1", tags=[EAST])
+west = machines.reference_runner("west-1", tags=["west"], languages=("python3", "cpp", "c", "java", "javascript"))
+note_pools([EAST, "west"])
+naming = OpenForm(
+    factories.logged_in(User.objects.get(username="director")),
+    reverse("admin:runners_pool_choose_fallback", args=[Pool.objects.get(name=EAST).id]),
+)
+assert naming.send(fallback="west") or naming.send(anyway="on"), naming.errors
+essays, quiz = (new_class(slug, opens_at=march(18), closes_at=exam.closes_at, pools=[EAST]) for slug in ("essays", "quiz"))
+corrected = dropped(Round.objects.create(activity=essays, title="Essays"), "corrected.zip", runs.SUM)
+# Nobody has answered this problem's warning, and it gives verdicts.
+misspelt = runs.SUM | {"problem.yaml": runs.SUM["problem.yaml"] + "validator_flag: float_tolerance 1e-4\n"}
+doubtful = dropped(Round.objects.create(activity=quiz, title="Quiz"), "doubtful.zip", misspelt)
+tara, udo, vera = pupil(essays, "tara", "Tara"), pupil(essays, "udo", "Udo"), pupil(quiz, "vera", "Vera")
+
+
+def sent_by(team, where):
+    return people.send(factories.logged_in(team.user), where, props=in_python)["id"]
+
+
+def judged_in_east(team, where):
+    sent = sent_by(team, where)
+    finish(east, {}, verdict="Wrong answer", score=0, maxScore=100)
+    return sent
+
+
+outdated, by_hand = judged_in_east(tara, corrected), judged_in_east(udo, corrected)
+judged_in_east(vera, doubtful)
+rulings.set_verdict(UUID(by_hand), verdict="Accepted", points=[100], max_score=100, by="user:1", reason="Udo showed it on paper.")
+other_tests = runs.SUM | {"data/secret/2.in": "5 5\n", "data/secret/2.ans": "10\n"}
+replacing = {"package": SimpleUploadedFile("corrected.zip", dropping.archive(other_tests)), "replaces": "A"}
+assert script.post("/api/v1/activities/essays/drops", replacing).status_code == 202
+run_tasks()
+assert [str(one.id) for one in outdated_in(ContestSubmission.objects.filter(contest=essays))] == [outdated]
+assert [row.warning for row in rows_of(quiz)] == ["1 warning"]
+waiting_in_east = [sent_by(tara, corrected), sent_by(vera, doubtful)]
+
+# A listed pupil has not yet entered her personal code.
+settings.OPENID = {"name": "School"}
+listing = {"teams": [{"name": "Wanda", "login": "wanda"}], "personalCodes": True}
+personal_code = script.post("/api/v1/activities/quiz/teams", listing, content_type="application/json").json()["teams"][0]["code"]
+settings.OPENID = None
+
 # A drop that waits for the worker.
 spring = new_class("spring", opens_at=exam.closes_at, closes_at=None)
 dropping.drop_from_page(teachers_browser, spring, {"waiting.zip": dropping.archive(dropping.problem("Waiting"))})
@@ -611,7 +657,7 @@ in_gym = factories.work(pools=["gym"])
 failed_by_fallback = factories.submission(in_gym).job
 set_clock(19, minutes=23)
 verbs.report(verbs.claimed(loft.id), verbs.BROKEN)
-assert Job.objects.get(id=failed_by_fallback, state="queued").delivery_set.get().is_fallback
+assert Job.objects.get(id=failed_by_fallback, state="queued", deliveries=0).delivery_set.get().is_fallback
 
 # A runner is lent to a second pool. Its disk was full for a minute, and that alert is kept.
 spare = machines.reference_runner("spare", tags=["annex"])
@@ -631,9 +677,10 @@ with mock.patch.object(Address, "send", return_value=Reached.ALL) as send:
     for minutes in (28, 29):
         set_clock(19, minutes=minutes)
         machines.describe(unwell, fault=machines.FULL)
-        Runner.objects.filter(id=unwell.box.id).update(last_seen_at=database_now())
+        Runner.objects.filter(id__in=[unwell.box.id, west.box.id]).update(last_seen_at=database_now())
         watch()
 assert "hall-2 is unwell" in send.call_args.args[0].body
+assert Incident.objects.filter(key__contains=EAST, red=True).exists()
 
 operators = {account.username: factories.logged_in(account).cookies["sessionid"].value for account in (director, colleague)}
 
@@ -695,6 +742,10 @@ facts = {
     "measured": measured["submissionId"],
     "golfers_bearer": golfer.token,
     "failed_by_fallback": failed_by_fallback,
+    "outdated": outdated,
+    "by_hand": by_hand,
+    "waiting_in_east": waiting_in_east,
+    "personal_code": personal_code,
     "rankings": rankings,
     "grades": grades,
     **studio_submissions,

@@ -1,0 +1,64 @@
+"""The data of 0.10.0 goes on working: waiting jobs, verdicts, a personal code and an alert."""
+
+import pytest
+from django.contrib.auth.models import User
+from django.urls import reverse
+
+from contests.accounts import openid
+from contests.admin.problems.rows import rows_of
+from contests.models import Activity, ContestSubmission, Participant
+from contests.problems.same_judging import outdated_in
+from judging import queue
+from judging.models import Incident, Job
+from tests.factories import logged_in
+from tests.support import queue as verbs
+from tests.support.ledger import equal
+from tests.support.machines import reference_runner
+from tests.support.reading import words
+from tests.support.releases import ELEVENTH, since
+
+pytestmark = [
+    pytest.mark.django_db(transaction=True),
+    pytest.mark.usefixtures("upgraded_site"),
+    since(ELEVENTH),
+]
+
+
+def test_the_waiting_jobs_of_both_classes_are_judged_although_a_warning_is_open(release):
+    [quiz] = rows_of(Activity.objects.get(slug="quiz"))
+    runner = reference_runner("east-2", tags=["hall, east"]).box
+
+    judged = []
+    while isinstance(held := queue.claim(runner.id), queue.ClaimedJob):
+        verbs.report(held)
+        judged.append(str(held.row.submission))
+
+    assert len(quiz.urgent_notes) == 1
+    assert sorted(judged) == sorted(release.waiting_in_east)
+    equal()
+
+
+def test_a_verdict_is_still_outdated_and_one_by_hand_keeps_its_reason(release):
+    outdated = outdated_in(ContestSubmission.objects.filter(contest__slug="essays"))
+    director = logged_in(User.objects.get(username="director"))
+
+    page = director.get(reverse("jury_submission", args=["essays", release.by_hand]))
+
+    assert [str(sent.id) for sent in outdated] == [release.outdated]
+    assert "Udo showed it on paper." in words(page)
+
+
+def test_a_personal_code_still_moves_its_place(release, settings):
+    settings.OPENID = {"name": "School"}
+    account = openid.account_of({"iss": "https://login.example", "sub": "9", "preferred_username": "wanda"})
+
+    logged_in(account).post("/join", {"code": release.personal_code})
+
+    assert Participant.objects.get(name="Wanda").user == account
+
+
+def test_a_fallbacks_lease_stays_returned_and_an_alert_keeps_its_pool(release):
+    job = Job.objects.get(id=release.failed_by_fallback)
+
+    assert (job.state, job.deliveries) == ("queued", 0)
+    assert Incident.objects.filter(red=True, words__contains="1 of 1 runner in hall, east is away").exists()
