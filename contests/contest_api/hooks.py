@@ -8,8 +8,6 @@ from django.urls import reverse
 
 from config.shared.registry import PANELS, UPLOADERS, Panel, Uploader
 from contests.admin.problems.detail_view import CHANGE_PACKAGES
-from contests.admin.submissions.background_export import EARLIER_NAMES
-from contests.contest_api.admin import package
 from contests.contest_api.authentication import login_of
 from contests.contest_api.base import MAX_BODY_BYTES, PREFIXES
 from contests.contest_api.writing.submissions import max_body_bytes
@@ -60,4 +58,3 @@ UPLOADERS.add(Uploader(PREFIXES, _sender))
 PANELS.add(Panel("operators/settings", "contest_api/on_settings.html"))
 PANELS.add(Panel("site/terminal", "contest_api/terminal.html"))
 ERASING.add(Erasing(with_teams=_empty_feeds, stays=_stays))
-EARLIER_NAMES["contests.admin.results.package.members"] = package.members

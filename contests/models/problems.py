@@ -26,7 +26,8 @@ class VersionOrigin(models.Model):
 
     `judges_like` is set if an edit changed only what teams read. It is the digest of the first package that judged the same.
     `is_typed` is True if the form for writing problems made it, so that no dropped file has all of it.
-    `findings` has the records of the notes, by their sentences. Releases up to 0.5.0 left it None.
+    `findings` has the records of the notes, by their sentences. A mere remark has none.
+    `has_numbered_tests` is True if a release up to 0.5.0 converted it. Its `digest` then has numbers for the names of tests.
     """
 
     version = models.OneToOneField(ProblemVersion, on_delete=models.CASCADE, primary_key=True, related_name="origin")
@@ -38,7 +39,8 @@ class VersionOrigin(models.Model):
     refusal = models.TextField(default="", db_default="")
     judges_like = models.CharField(max_length=64, null=True)
     is_typed = models.BooleanField(default=False, db_default=False)
-    findings = models.JSONField(null=True)
+    findings = models.JSONField(default=dict)
+    has_numbered_tests = models.BooleanField(default=False, db_default=False)
 
     class Meta:
         default_permissions = ()

@@ -189,7 +189,7 @@ def is_unchanged(task: Assignment, package: Package, kept: StoredFile) -> bool:
 def _has_files(version: ProblemVersion, package: Package, kept: StoredFile) -> bool:
     if version.package is not None and version.package.sha256 == kept.sha256:
         return True
-    same = Q(digest=package.digest) | Q(digest=package.numbered_digest, findings__isnull=True)
+    same = Q(digest=package.digest) | Q(digest=package.numbered_digest, has_numbered_tests=True)
     return VersionOrigin.objects.filter(same, version=version).exists()
 
 
@@ -310,10 +310,6 @@ def from_file(contest: Activity, name: str) -> Assignment | None:
         if package is not None and identity(package.name) == identity(name):
             return task
     return None
-
-
-newest_version = present_version
-"""Its name in earlier releases, for programs of others."""
 
 
 def add_new(contest: Activity, package: Package, kept: StoredFile, part: Round | None) -> Assignment:

@@ -8,7 +8,6 @@ from collections.abc import Collection
 from uuid import UUID
 
 from django.conf import settings
-from django.contrib.admin.models import LogEntry
 from django.contrib.auth.models import User
 from django.db.models import Q, QuerySet
 
@@ -117,10 +116,6 @@ def finish_erasing() -> int:
     left = Submission.objects.filter(id__in=SubmissionFile.objects.values("submission"), deleted_at__isnull=False)
     left = left.filter(author__isnull=False, lane__assignment__isnull=False).exclude(author__in=teams)
     contests = set(left.values_list("lane__assignment__round__activity", flat=True))
-    # Those releases left the name in the operators' history too. Only the sentence tells an erased team from a deleted one.
-    erasings = LogEntry.objects.filter(content_type__model="participant", change_message__contains=" was erased, with ")
-    named = erasings.exclude(object_repr=traces.ERASED_TEAM).values_list("object_id", flat=True)
-    traces.blank(traces.history_of(Participant, named))
     return _erase_content(left, contests, by="system")
 
 

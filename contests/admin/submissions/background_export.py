@@ -37,8 +37,6 @@ DIRECT_SUBMISSIONS = 1000
 DIRECT_BYTES = 50 * 1024 * 1024
 """An export within both limits is sent at once. The bytes are those of its packages."""
 PROGRESS_SECONDS = 1
-EARLIER_NAMES: dict[str, Callable[..., Iterable[Member]]] = {}
-"""The `members` that have moved, by the paths under which tasks of an earlier release can still wait."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -148,8 +146,7 @@ def make_export(*, key: str, members: str, arguments: dict[str, Any], time_zone:
     with scratch() as folder, timezone.override(time_zone), translation.override(language):
         draft = folder / "export.zip"
         with draft.open("wb") as file:
-            members_of = EARLIER_NAMES.get(members) or import_string(members)
-            contents = members_of(**arguments)
+            contents = import_string(members)(**arguments)
             file.writelines(zip_pieces(_with_progress(contents, key=key, bytes_written=file.tell)))
         _remove(key=key)
         _keep(draft, _path_of(key))

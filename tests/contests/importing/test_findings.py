@@ -2,9 +2,11 @@
 
 import json
 from datetime import timedelta
+from importlib import import_module
 
 import pytest
 import yaml
+from django.apps import apps
 from django.urls import reverse
 from django.utils import timezone
 
@@ -144,7 +146,8 @@ def test_another_limit_in_the_contests_list_is_a_new_warning(tmp_path):
 def test_the_sentences_and_digests_of_an_earlier_release_still_work(client, contest):
     drop(client, contest, sum=SUM | LABELLED | {"2.out": "0.333333\n", "what.bin": "?"})
     before = rows_of(contest)[0].urgent_notes
-    VersionOrigin.objects.update(findings=None)
+    VersionOrigin.objects.update(findings={})
+    import_module("contests.migrations.0060_convert_stored_texts").record_warnings(apps, None)
     digests = [review.digest_of(before[1])]
     CheckedWarnings.objects.create(assignment=Assignment.objects.get(), digests=digests)
 
@@ -279,7 +282,7 @@ def test_a_folder_that_an_earlier_release_numbered_is_unchanged(client, contest,
     with monkeypatch.context() as released:
         released.setattr(writer, "names_of_inputs", lambda paths: list("123")[: len(paths)])
         drop(client, contest, sum=NAMED)
-    VersionOrigin.objects.update(findings=None)
+    VersionOrigin.objects.update(has_numbered_tests=True)
     assert inputs() == ["sample/1.in", "secret/1.in", "secret/2.in", "secret/3.in"]
 
     assert "Unchanged" in words(drop(client, contest, sum=NAMED))

@@ -3,13 +3,16 @@
 import io
 import zipfile
 from datetime import timedelta
+from importlib import import_module
 
 import pytest
 from django.core.management import CommandError, call_command
+from django.db import connection
 
 from contests.access import Role
 from contests.admin.results import everything
 from contests.admin.submissions import background_export
+from contests.contest_api.admin import package as contest_package
 from contests.submissions import export_files
 from tests.factories import StaffFactory
 from tests.support.levels import first_in_gate
@@ -47,6 +50,19 @@ def test_a_large_export_has_the_same_files_as_the_direct_one(jury, address):
     assert made.keys() == direct.keys()
     # The Contest API's documents have the present time.
     assert all(made[name] == direct[name] for name in made if "json" not in name)
+
+
+def test_an_export_that_waited_through_an_upgrade_finds_its_moved_function(jury, monkeypatch):
+    package = "/admin/contest/cup/package.zip"
+    with monkeypatch.context() as patch:
+        patch.setattr(contest_package.members, "__module__", "contests.admin.results.package")
+        jury.get(f"{package}?background=start")
+
+    with connection.cursor() as cursor:
+        cursor.execute(import_module("contests.migrations.0060_convert_stored_texts").MOVED_EXPORT)
+    run_tasks()
+
+    assert "contest.json" in files_of(jury.get(f"{package}?background=download"))
 
 
 def test_a_small_export_comes_at_once(cup):
