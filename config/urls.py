@@ -4,7 +4,6 @@ from django.apps import apps
 from django.contrib import admin
 from django.urls import URLPattern, URLResolver, include, path, re_path
 from django.views.decorators.csrf import csrf_exempt
-from django.views.generic import RedirectView
 from django.views.i18n import set_language
 from drf_spectacular.views import SpectacularAPIView, SpectacularSwaggerView
 
@@ -27,8 +26,6 @@ urlpatterns: list[URLPattern | URLResolver] = [
     # Before the admin, which answers for every address below its own.
     *(path("", include(module)) for module in OF_APPS),
     path(first_administrator.ROUTE, first_administrator.create, name="first_administrator"),
-    # The first release listed accounts that were locked out here.
-    re_path(r"^admin/axes/", RedirectView.as_view(pattern_name="admin:auth_user_changelist")),
     path("admin/", admin.site.urls),
     path("api/v1/schema/", SpectacularAPIView.as_view(), name="schema"),
     path("api/v1/docs/", SpectacularSwaggerView.as_view(), name="docs"),

@@ -188,11 +188,6 @@ class Access:
         """Return True when no result is hidden: only then published results may be read."""
         return self.scoreboard and self.frozen_since is None and not self.sealed and not self.withheld
 
-    @property
-    def hides_results(self) -> bool:
-        """Return True while a freeze or an exam keeps some results off the scoreboard."""
-        return self.frozen_since is not None or bool(self.withheld)
-
     def shows_results(self, part: UUID | str) -> bool:
         """Return True if a team may learn the verdicts and points of its own submissions in this part."""
         return str(part) not in self.withheld

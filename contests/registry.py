@@ -20,7 +20,6 @@ from django.http import HttpRequest
 from config.shared.admin.side_bar import Mark
 from config.shared.hooks import Hook
 from contests.lines import LineNotes
-from contests.matters import TROUBLES as TROUBLES  # noqa: PLC0414 - features find it here too
 from contests.matters import Check, Matter
 from contests.models import Activity, ContestSubmission, Participant, Publication
 from judging.models import ProblemVersion

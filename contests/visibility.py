@@ -14,7 +14,6 @@ from django.apps import apps
 from django.contrib.auth.models import Permission, User
 from django.db import transaction
 from django.db.models import Prefetch, Q, QuerySet
-from django.utils.module_loading import import_string
 
 from config.shared.database import database_now
 from config.shared.limit import Limit, contest_of_token, may, reaches
@@ -165,19 +164,6 @@ def submissions_in(activity: Activity) -> ContestSubmissionQuerySet:
     jobs = attempts().prefetch_related(Prefetch("delivery_set", queryset=held))
     found = listed(activity.submissions.all()).select_related("team__disqualification", "assignment")
     return found.prefetch_related(Prefetch("submission__jobs", queryset=jobs), "submission__files__file")
-
-
-def latest_submissions(
-    team: Participant,
-    times: Timetable,
-    *,
-    count: int,
-    lane: UUID | None = None,
-) -> list[ContestSubmission]:
-    """Return a team's newest submissions, for programs that were written against 0.3.1."""
-    # By name, because that module stands above this one.
-    own_submissions = import_string("contests.secrecy.OwnSubmissions")
-    return own_submissions.of(team).latest(count, lane=lane)
 
 
 def listed(found: ContestSubmissionQuerySet) -> ContestSubmissionQuerySet:

@@ -34,7 +34,7 @@ def _remove_uploads() -> str:
 PERIODIC.add(Periodic(Every.SWEEP, end_expired_leases, ENDING_LEASES))
 PERIODIC.add(Periodic(Every.SWEEP, take_back_orphans, "taking jobs from revoked runners"))
 PERIODIC.add(Periodic(Every.SWEEP, lambda: Swept(processed=process_left_over()), "reading results of the channel"))
-PERIODIC.add(Periodic(Every.SWEEP, lambda: Swept(repaired=rest_lanes()), "marking idle queues"))
+PERIODIC.add(Periodic(Every.SWEEP, lambda: Swept(idle_lanes=rest_lanes()), "marking idle queues"))
 PERIODIC.add(Periodic(Every.SWEEP, close_if_drained, "closing a drained site"))
 PERIODIC.add(Periodic(Every.SWEEP, lambda: Swept(paused=pause_failing()), "pausing failing runners"))
 PERIODIC.add(Periodic(Every.SWEEP, lambda: Swept(rejudged=work_off()), "continuing rejudgings"))

@@ -53,10 +53,6 @@ class Delivery:
     outside: str | None = None
 
 
-Handout = Delivery
-"""Its name in the first release."""
-
-
 @dataclass(frozen=True, slots=True)
 class Answer:
     """The answer to a report; `result` is None when the job went back to the queue."""
@@ -106,12 +102,6 @@ class Job:
     voided: bool = False
     marked: bool = False
     verdict: str | None = None
-    finished: bool = False
-    """Follows from `finished_at`. A store of the first release gives only this, by name or in the place of `finished_at`."""
-
-    def __post_init__(self) -> None:
-        if self.finished_at is not None:
-            object.__setattr__(self, "finished", self.finished_at is not False)
 
 
 @dataclass(frozen=True, slots=True)
@@ -153,9 +143,6 @@ class Client(Protocol):
 
     def undo_delivery(self, job: Id, token: Id) -> None:
         """The answer of a claim never left."""
-
-    def undo_handout(self, job: Id, token: Id) -> None:
-        """The earlier name of `undo_delivery`. A store needs only one of the two."""
 
     def renew(self, job: Id, token: Id | None, runner: Id, *, lease_seconds: float | None = None) -> float:
         """The deadline as it is afterwards."""
@@ -235,11 +222,8 @@ class Client(Protocol):
     def sweep(self) -> Swept:
         """Return what the clock says is done."""
 
-    def prune(self, lane: Id, *, before: float = ..., seconds: float = ...) -> int:
-        """The lane's jobs that finished before this moment leave, and their keys with them; how many jobs. Results stay.
-
-        A store needs only `before`. One of the first release takes an age in `seconds` instead.
-        """
+    def prune(self, lane: Id, *, before: float) -> int:
+        """The lane's jobs that finished before this moment leave, and their keys with them; how many jobs. Results stay."""
 
     def job(self, job: Id) -> Job:
         """A job as it stands; not_found when there is none, or none any more."""

@@ -22,7 +22,6 @@ from django.template.response import TemplateResponse
 from django.urls import reverse
 from unfold.sites import UnfoldAdminSite
 
-from config.earlier_names import keep_admin_name
 from config.shared.contests import contests
 from config.shared.limit import Limit
 from config.shared.pages.not_done import with_form_status
@@ -43,11 +42,6 @@ class OperatorsSite(UnfoldAdminSite):
         super().__init__(name)
         # Deletes whole selections without asking for a reason.
         self.disable_action("delete_selected")
-
-    def register(self, model_or_iterable: Any, admin_class: Any = None, **options: Any) -> None:
-        super().register(model_or_iterable, admin_class, **options)
-        if admin_class:
-            keep_admin_name(admin_class)
 
     def has_permission(self, request: HttpRequest) -> bool:
         """Staff, and with a second factor shown in this session where OPERATOR_2FA is on."""

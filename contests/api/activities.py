@@ -28,7 +28,7 @@ from contests.pools import routing
 from contests.pools.forecast import Forecast
 from contests.schedule import prepare
 from contests.schedule.contest_changes import EndNow
-from contests.schedule.parts import start_window
+from contests.schedule.store import start_window
 from contests.submissions.submit import participant_of
 from judging.api.base import account, actor
 from judging.api.documents import TagsSerializer

@@ -11,8 +11,9 @@ from contests.access import clock_start, is_frozen
 from contests.models import Activity
 from contests.models.options import is_class
 from contests.problems.time_factors import read_factors
-from contests.schedule.contest_changes import KEEP, Keep, SetTimes
+from contests.schedule.contest_changes import SetTimes
 from contests.schedule.kinds import KINDS
+from contests.schedule.values import KEEP, Keep
 from judging.api.strict import ActSerializer, StrictSerializer
 from judging.text import has_control_character
 

@@ -24,9 +24,9 @@ from contests.scoreboard.outside_time import outside_time
 from contests.scoreboard.stored import rules_of
 from contests.scoreboard.worth import as_shown, problems_of
 from contests.secrecy import OwnSubmissions, Secrecy, keep_only_states
-from contests.standings.compute import ACCEPTED, POINTS
+from contests.standings.compute import POINTS
 from contests.standings.late import Lateness
-from contests.standings.points import Problem
+from contests.standings.points import ACCEPTED, Problem
 from contests.submissions import submit
 from contests.submissions.feedback import feedback_on
 from contests.submissions.simplified import SIMPLIFIED
@@ -82,7 +82,7 @@ class TeamsSubmissionViewSet(ForTeamViewSet):
 
 
 def _send(request: Request, team: Participant, problem: str, *, arrived: datetime, needs_language: bool = False) -> Receipt:
-    """The released call takes a program whose language is unknown, which then fails."""
+    """Without `needs_language`, a program in an unknown language is taken, and then fails."""
     assignment = submit.assignment_of(team.activity, problem, at=arrived, team=team.id)
     key = key_of(request)
     # Before the body is read: what is refused stores nothing.

@@ -16,8 +16,8 @@ from contests.scoreboard.stored import StoredTeam, read_teams, rules_of
 from contests.situations.scores import Score, score_of
 from contests.situations.setup import Setup
 from contests.situations.situation import Difference
-from contests.standings.compute import EMPTY, POINTS, Problem, Row, Rules, counted, team_row
-from contests.standings.points import DIGITS, format_points
+from contests.standings.compute import EMPTY, POINTS, Row, Rules, counted, team_row
+from contests.standings.points import DIGITS, Problem, format_points
 from judging.models import Submission
 from judging.text import many
 

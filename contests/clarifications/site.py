@@ -8,7 +8,7 @@ from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import redirect, render
 from django.template import Context
 from django.utils.translation import gettext_noop
-from django.views.decorators.http import require_http_methods, require_POST, require_safe
+from django.views.decorators.http import require_http_methods, require_POST
 
 from config.shared.pages.refusals import unsent, words_for_teams
 from contests.clarifications import questions as clarifications
@@ -89,13 +89,6 @@ def read(request: HttpRequest, slug: str, clarification: UUID) -> HttpResponse:
     if viewer.team is not None:
         clarifications.mark_read(viewer.team, clarification)
     return redirect("contest", slug)
-
-
-@require_safe
-def news(request: HttpRequest, slug: str) -> HttpResponse:
-    """Return the unread answers. Open pages get them from their streams; earlier releases' pages ask here."""
-    viewer = viewer_of(request, slug).looking_at(request.GET.get("part", ""))
-    return render(request, "clarifications/site/news.html", viewer.page_facts | {"unread": unread_of(viewer)})
 
 
 def unread_of(viewer: Viewer) -> list[Clarification]:

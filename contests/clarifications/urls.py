@@ -7,7 +7,6 @@ from contests.clarifications.admin import views
 
 OF_A_CONTEST = [
     path("/clarifications", site.page, name="clarifications"),
-    path("/clarifications/new", site.news, name="news"),
     path("/clarifications/<uuid:clarification>/read", site.read, name="read"),
 ]
 OF_THE_JURY = [

@@ -19,10 +19,10 @@ from contests.importing.contest_problems import ContestProblems, use_problem
 from contests.importing.teams.lines import Line, lines_of
 from contests.importing.teams.table import parse
 from contests.models import Activity, Participant, TeamProfile
-from contests.schedule.contest_changes import KEEP, SetTimes
+from contests.schedule.contest_changes import SetTimes
 from contests.schedule.plan import Plan
 from contests.schedule.store import AS_REQUESTED, lock_contest, preview, write_plan
-from contests.schedule.values import shifted
+from contests.schedule.values import KEEP, shifted
 from judging.files import store
 from judging.models import StoredFile
 from judging.text import many

@@ -12,9 +12,9 @@ from config.shared.prepared import InArray
 from contests.models.contests import Activity, Assignment, Round
 from contests.models.rulings import ManualVerdict
 from contests.models.teams import Participant
-from contests.standings.compute import ACCEPTED, Rules
+from contests.standings.compute import Rules
 from contests.standings.late import Lateness
-from contests.standings.points import Judged, Problem
+from contests.standings.points import ACCEPTED, Judged, Problem
 from judging.models import Job, Lane, ProblemVersion, Result, Submission
 
 

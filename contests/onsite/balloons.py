@@ -9,7 +9,7 @@ from contests.models import Activity, Assignment, DeliveredBalloon, Participant,
 from contests.models.letters import named
 from contests.models.options import has_balloons
 from contests.scoreboard.board import Balloon, Board, board_of
-from contests.standings.compute import ACCEPTED
+from contests.standings.points import ACCEPTED
 from judging.errors import NotFound
 from judging.transactions import one_transaction
 

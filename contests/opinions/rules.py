@@ -8,8 +8,8 @@ from functools import cached_property
 from uuid import UUID
 
 from contests.models.opinions import Finding, Opinion
-from contests.standings.compute import ACCEPTED, FREE
-from contests.standings.points import TOLERANCE
+from contests.standings.compute import FREE
+from contests.standings.points import ACCEPTED, TOLERANCE
 from runners.agent.rules.near_limit import OVER_A_LIMIT
 
 STEADY = 10

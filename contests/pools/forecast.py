@@ -20,7 +20,7 @@ from contests.access import window_of
 from contests.models import Activity, Assignment, Participant, Round
 from contests.models.options import ContestKind
 from contests.pools.expected import CAN_WAIT, END, START, expected_work, reserved_pools, work_of
-from contests.standings.compute import ACCEPTED
+from contests.standings.points import ACCEPTED
 from judging.health.coverage import SOON
 from judging.health.job_times import busy_seconds, with_lease
 from judging.health.needs import Demand, demands_of

@@ -6,9 +6,7 @@ from datetime import datetime, timedelta
 from contests.access import has_ended, has_started, is_frozen
 from contests.errors import ContestHasBegun, ContestNotRunning, EndsTooSoon, ExtraTimeRuns, NotFrozen, TimesRefused
 from contests.schedule.part_changes import extra_minutes_until, new_long_windows, with_extra_time
-from contests.schedule.values import KEEP as KEEP  # noqa: PLC0414 - offered here too
-from contests.schedule.values import Change, PartTimes, Pause, PlacedProblem, Schedule, shifted
-from contests.schedule.values import Keep as Keep  # noqa: PLC0414 - offered here too
+from contests.schedule.values import KEEP, Change, Keep, PartTimes, Pause, PlacedProblem, Schedule, shifted
 from contests.standings.compute import MINUTE, NO_TIME
 from contests.standings.timetable import Phase
 from judging.errors import NotAllowed

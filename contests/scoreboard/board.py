@@ -15,7 +15,8 @@ from contests.scoreboard.live import LiveContest, live_contest
 from contests.scoreboard.ranking import Ranking, View
 from contests.scoreboard.stored import assignments_of, read_teams, rules_of
 from contests.scoreboard.submissions import Reading, as_judged_by
-from contests.standings.compute import MINUTE, POINTS, Problem, Row, Rules, Scoring, Standings, standings
+from contests.standings.compute import MINUTE, POINTS, Row, Rules, Scoring, Standings, standings
+from contests.standings.points import Problem
 
 __all__ = ["COLORS", "POINTS", "Balloon", "Board", "assignments_of", "balloon", "board_of", "rules_of", "standings_if"]
 

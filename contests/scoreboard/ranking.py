@@ -12,19 +12,8 @@ from rpds import HashTrieMap
 
 from contests.scoreboard.sorted_items import SortedItems
 from contests.scoreboard.stored import StoredTeam, folded
-from contests.standings.compute import (
-    POINTS,
-    Problem,
-    Row,
-    Rules,
-    can_be_first,
-    counted,
-    is_pending,
-    merit,
-    solutions,
-    team_row,
-    with_solved,
-)
+from contests.standings.compute import POINTS, Row, Rules, can_be_first, counted, is_pending, merit, solutions, team_row, with_solved
+from contests.standings.points import Problem
 
 Merit = tuple[float, timedelta, timedelta]
 

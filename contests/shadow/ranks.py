@@ -16,8 +16,8 @@ from contests.shadow.mirror import objects_of, singleton_of
 from contests.shadow.setup import problems_of
 from contests.shadow.verdicts import Comparison, Outcome, teams_of
 from contests.standings.awards import Award, awards
-from contests.standings.compute import ACCEPTED, MINUTE, Problem, Scoring, Standings, Submission, standings
-from contests.standings.points import DIGITS, format_points
+from contests.standings.compute import MINUTE, Scoring, Standings, Submission, standings
+from contests.standings.points import ACCEPTED, DIGITS, Problem, format_points
 
 NO_PENALTY = "No penalty"
 

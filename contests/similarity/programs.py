@@ -5,7 +5,7 @@ from uuid import UUID
 
 from contests.models import Assignment, ContestSubmission, SubmissionKind
 from contests.similarity.tokens import MAX_SOURCE_KB, NotComparable, Token, tokens_of
-from contests.standings.compute import ACCEPTED
+from contests.standings.points import ACCEPTED
 from judging.files import open_file
 from judging.models import SubmissionFile
 from runners.agent.errors import Unavailable

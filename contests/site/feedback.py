@@ -6,8 +6,7 @@ from contests.access import FeedbackAccess
 from contests.models import ContestSubmission
 from contests.site.sample_runs import ReportedRuns
 from contests.site.viewer import Viewer
-from contests.standings.compute import ACCEPTED
-from contests.standings.points import Problem
+from contests.standings.points import ACCEPTED, Problem
 from contests.submissions.details import Test
 from contests.submissions.feedback import feedback_on
 from contests.submissions.short_messages import in_readers_language

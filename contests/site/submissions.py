@@ -23,10 +23,10 @@ from contests.site.cells import points_in_words
 from contests.site.languages import name_of
 from contests.site.viewer import Viewer, own_board
 from contests.site.wording import translated
-from contests.standings.compute import ACCEPTED, FREE, MINUTE
+from contests.standings.compute import FREE, MINUTE
 from contests.standings.compute import Submission as Sent
 from contests.standings.late import Lateness
-from contests.standings.points import Problem, format_points
+from contests.standings.points import ACCEPTED, Problem, format_points
 from contests.submissions.details import MAX_REASON, failed_test_in, own_details
 from contests.submissions.simplified import team_verdict
 from contests.submissions.team_report import props_for_team

@@ -4,17 +4,8 @@ from typing import NamedTuple
 from uuid import UUID
 
 from contests.scoreboard.board import Board
-from contests.standings.compute import (
-    EMPTY,
-    MINUTE,
-    POINTS,
-    Cell,
-    Problem,
-    Rules,
-    Scoring,
-    Team,
-    row_from_cells,
-)
+from contests.standings.compute import EMPTY, MINUTE, POINTS, Cell, Rules, Scoring, Team, row_from_cells
+from contests.standings.points import Problem
 
 
 class Score(NamedTuple):

@@ -11,10 +11,7 @@ from datetime import timedelta
 from enum import StrEnum
 
 from contests.standings.late import Lateness, LateWork
-from contests.standings.points import ACCEPTED as ACCEPTED  # noqa: PLC0414 - offered here too
-from contests.standings.points import DIGITS, Adding, Judged, add_points, is_rejection
-from contests.standings.points import PASS_FAIL as PASS_FAIL  # noqa: PLC0414 - offered here too
-from contests.standings.points import Problem as Problem  # noqa: PLC0414 - offered here too
+from contests.standings.points import ACCEPTED, DIGITS, Adding, Judged, Problem, add_points, is_rejection
 
 FREE = frozenset({"Compilation error"})
 """Verdicts that cost no penalty and are not counted as a try."""
@@ -302,21 +299,6 @@ def _graded(problem: Problem, earned: Cell, grade: Grade) -> Cell:
 def can_be_first(sent: Submission, row: Row) -> bool:
     """Return False for a submission that a grade in its team's row has replaced."""
     return not row.cells.get(sent.problem, EMPTY).is_graded
-
-
-def possible_points(problems: Iterable[Problem], row: Row) -> float | None:
-    """Return the most that a team can have for these problems. None if one that it must do has no highest score.
-
-    For programs that were written against 0.4.0. The site uses `contests/situations/scores.py`.
-    """
-    total = 0.0
-    for problem in problems:
-        if row.cells[problem.id].is_excused:
-            continue
-        if problem.worth is None:
-            return None
-        total += problem.worth
-    return total
 
 
 def counted(rules: Rules, submissions: Iterable[Submission], teams: set[str], until: timedelta | None) -> list[Submission]:

@@ -9,9 +9,9 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from enum import StrEnum
-from typing import Any, NamedTuple, Self
+from typing import NamedTuple, Self
 
-from contests.standings.earlier_rule import as_scaled, highest_score
+from contests.standings.earlier_rule import ReportedScore, as_scaled, highest_score
 
 Adding = Callable[[Iterable[float]], float]
 ACCEPTED = "Accepted"
@@ -96,17 +96,11 @@ class Problem:
         cls,
         id_: str,
         points: float,
-        present: VersionPoints | None,
-        reported: Iterable[Any] = (),
+        present: VersionPoints,
         *,
         one_point_versions: frozenset[str] = frozenset(),
-        version: str | None = None,
-        is_scaled: bool = False,
     ) -> Self:
-        """Return a problem by the facts of its `present` version. Without any, what runners `reported` tells its worth, as up to 0.8.0."""
-        if present is None:
-            highest = highest_score(list(reported), version, points)
-            present = VersionPoints(as_scaled(highest) if is_scaled else highest, ())
+        """Return a problem by the facts of its `present` version."""
         subtask_ids = tuple(subtask.id for subtask in present.subtasks)
         return cls(id_, points, present.max_score, subtask_ids, present.is_one_point, one_point_versions)
 
@@ -162,18 +156,6 @@ class Problem:
             return self.points_for(PASS_FAIL, None)
         return self.points_for(result.score, result.max_score, by_hand=result.by_hand, version=result.version)
 
-    def points_of_result(
-        self,
-        score: float | None,
-        max_score: float | None,
-        *,
-        own_verdict: str | None,
-        by_hand: bool = False,
-        version: object = None,
-    ) -> float | None:
-        """As `points_of`, for programs that were written against 0.8.0."""
-        return self.points_of(Judged(own_verdict, score, max_score, by_hand, str(version), own_verdict))
-
     def full_points_of(self, result: Judged) -> float | None:
         """Return what all of a result's maximum would give; None if it has none."""
         if not result.max_score:
@@ -218,6 +200,18 @@ class Problem:
 @dataclass(frozen=True, slots=True)
 class EarlierProblem(Problem):
     """A problem of `earlier_rule`, which only points solve, also if it is worth 0."""
+
+    @staticmethod
+    def reported_points(
+        reported: Iterable[ReportedScore],
+        version: str | None,
+        points: float,
+        *,
+        is_scaled: bool,
+    ) -> VersionPoints:
+        """Return what a version without facts gives, by what runners have reported."""
+        highest = highest_score(list(reported), version, points)
+        return VersionPoints(as_scaled(highest) if is_scaled else highest, ())
 
     def is_solved_by(self, result: Judged, points: float) -> bool:
         return self.is_solved_with(points)

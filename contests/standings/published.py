@@ -12,24 +12,10 @@ from datetime import datetime, timedelta
 from typing import Any
 
 from contests.standings.awards import Medals, awards
-from contests.standings.compute import (
-    FREE,
-    LAST_MOMENT,
-    MINUTE,
-    Cell,
-    Grade,
-    Problem,
-    Row,
-    Rules,
-    Scoring,
-    Standings,
-    Submission,
-    Team,
-    standings,
-)
+from contests.standings.compute import FREE, LAST_MOMENT, MINUTE, Cell, Grade, Row, Rules, Scoring, Standings, Submission, Team, standings
 from contests.standings.earlier_rule import ReportedScore
 from contests.standings.personal import published_clocks, published_late_work
-from contests.standings.points import PASS_FAIL, Adding, EarlierProblem, Subtask, VersionPoints, add_points, identify_subtasks
+from contests.standings.points import PASS_FAIL, Adding, EarlierProblem, Problem, Subtask, VersionPoints, add_points, identify_subtasks
 from contests.standings.without_facts import ProblemWithoutFacts, RecordedWorth
 
 Document = Mapping[str, Any]
@@ -110,11 +96,10 @@ def problems_in(document: Document) -> list[Problem]:
         present = facts.get((id_, problem.get("version")))
         one_point = frozenset(version for version in problem.get("versions", ()) if facts[id_, version].is_one_point)
         if is_older:
-            version = problem.get("version")
-            found = EarlierProblem.of(
-                id_, points, present, reported[id_], one_point_versions=one_point, version=version, is_scaled=is_scaled
-            )
-            problems.append(found)
+            if present is None:
+                version = problem.get("version")
+                present = EarlierProblem.reported_points(reported[id_], version, points, is_scaled=is_scaled)
+            problems.append(EarlierProblem.of(id_, points, present, one_point_versions=one_point))
         elif present is not None:
             problems.append(Problem.of(id_, points, present, one_point_versions=one_point))
         else:

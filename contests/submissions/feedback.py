@@ -7,8 +7,7 @@ from contests.access import Role
 from contests.models import ContestSubmission
 from contests.problems.hidden_output import hides_output
 from contests.secrecy import Secrecy
-from contests.standings.compute import ACCEPTED
-from contests.standings.points import Problem
+from contests.standings.points import ACCEPTED, Problem
 from contests.submissions.details import Subtask, Test
 from contests.submissions.short_messages import shortened, without_sandbox_folder
 from contests.submissions.simplified import team_verdict

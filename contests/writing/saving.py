@@ -25,7 +25,7 @@ from judging.models.facts import lacks_tests
 from runners.agent.errors import Invalid
 from runners.agent.packages.archive import hidden_part
 
-INHERITED = ("original", "revision", "mistakes", "refusal", "findings")
+INHERITED = ("original", "revision", "mistakes", "refusal", "findings", "has_numbered_tests")
 
 
 @dataclass(frozen=True, slots=True)

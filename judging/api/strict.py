@@ -13,7 +13,6 @@ from rest_framework import exceptions, serializers
 from rest_framework.pagination import CursorPagination
 from rest_framework.request import Request
 
-from config.shared.confirmation import require_confirmed as require_confirmed  # noqa: PLC0414 - 0.5.0 offered it here
 from config.shared.signing import REASON_LENGTH
 from judging.errors import MalformedRequest
 from judging.text import storable

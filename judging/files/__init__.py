@@ -3,4 +3,4 @@
 from judging.files.blobs import blob_name, open_file, readable_by
 from judging.files.garbage import collect_unattached, remove_unattached
 from judging.files.multipart import Form, SentFile, form_of
-from judging.files.uploads import Draft, clean_name, storage_trouble, storage_works, store
+from judging.files.uploads import Draft, clean_name, storage_trouble, store

@@ -27,7 +27,7 @@ from config.shared.errors import NotStored
 from config.shared.turns import take_turn
 from judging.errors import StorageBusy, StorageUnavailable
 from judging.files.blobs import blob_name, local_path, open_file, overwrite, storage
-from judging.models import Incident, StorageMarker, StoredFile
+from judging.models import StorageMarker, StoredFile
 from judging.transactions import let_go, one_read, one_transaction, side_write
 
 T = TypeVar("T")
@@ -197,9 +197,7 @@ def _check(site: _Site, until: float) -> str | None:
         if not is_proved and found:
             return FOREIGN
         if not is_proved:
-            entries = in_time(_own_folders, until)
-            if entries != {FOLDER} or not _was_told_empty():
-                return EMPTY if entries == set() else UNMARKED
+            return EMPTY if in_time(_own_folders, until) == set() else UNMARKED
     # A full disk or a read-only database stops no claim. The next check tries again.
     with suppress(StorageBusy, StorageUnavailable):
         _mark(site, until)
@@ -283,14 +281,6 @@ def _own_folders() -> set[str] | None:
         return None
     folders, _ = _listed("")
     return {name for name in folders if name == FOLDER or _BLOB_FOLDER.fullmatch(name)}
-
-
-def _was_told_empty() -> bool:
-    """Return True if this server's alert says that the folder is empty. No server makes the folder of drafts then.
-
-    So an operator has made it, which was how release 0.9.0 was told that the files are lost for good.
-    """
-    return _known.away == EMPTY or Incident.objects.filter(host=this_server(), cause=EMPTY).exists()
 
 
 def open_for_runner(stored: StoredFile) -> IO[bytes]:

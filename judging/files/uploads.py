@@ -176,11 +176,6 @@ def store(
         return draft.keep(name=name, mime_type=mime_type, uploaded_by=uploaded_by, sha256=sha256)
 
 
-def storage_works(*, within: float) -> bool:
-    """Return whether content can be written and asked for now. A storage that does not answer within so many seconds does not work."""
-    return storage_trouble(within=within) is None
-
-
 def storage_trouble(*, within: float) -> str | None:
     """Say why the storage does not work, or return None. Raises StorageBusy or StorageUnavailable if the database does not answer."""
     until = monotonic() + within

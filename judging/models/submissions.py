@@ -57,11 +57,6 @@ class Lane(models.Model):
         """Return what one of its jobs is called, if they are private; else nothing. See PRIVATE_WORK."""
         return PRIVATE_WORK.get(self.problem_type, "")
 
-    @property
-    def is_for_runs(self) -> bool:
-        """Return True if its submissions are teams' runs. They count for nothing, and operators cannot read them."""
-        return self.problem_type == RUN_TYPE
-
 
 class Thread(models.Model):
     """Jobs that must be judged one at a time, and the row that every verb locks first.

@@ -113,15 +113,6 @@ class Poll:
         wanted = self.fits is not None or self.awaiting is not None
         return wanted and self.wait_seconds is not None and self.wait_seconds > 0
 
-    @property
-    def handout(self) -> tuple[UUID, UUID] | None:
-        """The earlier name of `delivery`."""
-        return self.delivery
-
-    @handout.setter
-    def handout(self, value: tuple[UUID, UUID] | None) -> None:
-        self.delivery = value
-
 
 def payloads(events: Collection[Event], *, origin: str) -> list[str]:
     """The events as notifications of at most PAYLOAD_BYTES ASCII bytes; too many, or one too long, tell everyone.

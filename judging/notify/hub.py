@@ -139,8 +139,6 @@ class Hub:
         if waiter is not None:
             waiter.spend(work)
 
-    take_untold, keep_untold = take_unsent, keep_unsent  # their names in the first release
-
 
 class Waiter:
     """A request that waits or polls. Use it in `with`: at the end a wake that it did not use goes to the next."""
@@ -219,13 +217,6 @@ class Waiter:
         """The caller is gone."""
         self.gone = True
         self.ring(Ended.GONE)
-
-    park = wait  # its name in the first release
-
-    @property
-    def looking(self) -> Future[Any] | None:
-        """The earlier name of `polling`."""
-        return self.polling
 
 
 # The locks of verbs last milliseconds, and a stuck one must not draw a storm: twice as long each time in a row.

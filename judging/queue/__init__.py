@@ -84,5 +84,3 @@ from judging.queue.sending_limits import require_allowance
 from judging.queue.submit import NewSubmission, Receipt, SourceFile, known_key, sent_before, submit
 from judging.queue.tests_done import note_tests
 from judging.queue.void import void
-
-undo_handout = undo_delivery  # its name in the first release

@@ -43,8 +43,7 @@ class Swept:
     lapsed: int = 0
     orphaned: int = 0
     processed: int = 0
-    repaired: int = 0
-    """Queues that were marked idle. The name stays, because releases have offered it."""
+    idle_lanes: int = 0
     rejudged: int = 0
     verified: int = 0
     paused: int = 0

@@ -33,17 +33,8 @@ _FIELDS = Result._meta.concrete_fields
 STORE = f"INSERT INTO judging_result ({', '.join(str(field.column) for field in _FIELDS)}) VALUES ({', '.join(['%s'] * len(_FIELDS))})"
 
 
-class _EitherOrder(type):
-    """Accepts the first release's positional arguments. Its second was the reason, which must not be taken for `unjudgeable`."""
-
-    def __call__(cls, *fields: Any, **named: Any) -> Any:
-        if len(fields) > 1 and isinstance(fields[1], str):
-            fields = (fields[0], False, *fields[1:])
-        return super().__call__(*fields, **named)
-
-
-@dataclass(frozen=True, slots=True)
-class Report(metaclass=_EitherOrder):
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Report:
     """A runner's report on a delivery. `extra`, `props` and `metrics` are compact JSON or empty, and are checked already.
 
     `unjudgeable` says of an infrastructure failure that no runner can ever judge the job as it is; `failure_reason` is then a

@@ -9,9 +9,6 @@ cancel      nothing more is opened, and what waits is ended
 Which attempt counts, and that results on hold do not: judging.models.counting
 """
 
-from judging.models.counting import on_hold
 from judging.rejudging.compare import Comparison, Progress, compare, overtaken, progress
 from judging.rejudging.finish import NotApplied, NotToBeApplied, NotToBeCancelled, StillJudging, apply, cancel, last_with_result, undo
 from judging.rejudging.start import MOST, NothingChosen, Preview, TooManyChosen, Wanted, begin, preview
-
-set_aside = on_hold  # its name in the first release

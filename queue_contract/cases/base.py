@@ -10,7 +10,6 @@ from typing import Any
 
 import pytest
 
-from queue_contract.cases.optional import is_first_release
 from queue_contract.interface import Act, Client, Delivery, Id, Job, Refused, Store
 
 LEASE = 600
@@ -22,7 +21,7 @@ class Case:
 
     urgent_ends_thread = False
     """Whether an urgent job replaces everything that waits in its thread, as in some run queues, and not its own submission's
-    attempts alone. The first release asked that of every store."""
+    attempts alone."""
 
     @pytest.fixture
     def store(self) -> Store:
@@ -31,7 +30,6 @@ class Case:
     @pytest.fixture
     def queue(self, store: Store) -> Iterator[Client]:
         with store.client() as client:
-            self.urgent_ends_thread = self.urgent_ends_thread or is_first_release(client)
             yield client
 
     @pytest.fixture

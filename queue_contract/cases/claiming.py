@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from queue_contract.cases.base import LEASE, Case, at_once, broken, claimed, codes, lost, progress, refused, release, renew, report, states
-from queue_contract.cases.optional import needs, offers, undo
+from queue_contract.cases.optional import needs, offers
 from queue_contract.interface import CONTEST, FREE_RELEASES, JURY, PRACTICE, REJUDGE, URGENT, Id
 
 
@@ -272,7 +272,7 @@ class GoingElsewhere(Case):
         {
             "released": lambda: release(queue, delivery),
             "given back": lambda: queue.give_back(receipt.job),
-            "undone": lambda: undo(queue, receipt.job, delivery.token),
+            "undone": lambda: queue.undo_delivery(receipt.job, delivery.token),
         }[end]()
 
         assert claimed(queue, box_1).job == receipt.job

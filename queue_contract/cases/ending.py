@@ -10,7 +10,6 @@ import pytest
 from queue_contract.cases.base import at_once, code_of, codes, refused, report
 from queue_contract.cases.holding import met
 from queue_contract.cases.living import LIMIT, Channel, on_channel, running
-from queue_contract.cases.optional import later_rule, undo
 from queue_contract.channel import LEASE, ChannelClient, Run
 from queue_contract.interface import Delivery, Id, Job, Store
 
@@ -79,8 +78,6 @@ class Ending(Channel):
     @pytest.mark.parametrize("given", [True, False])
     @pytest.mark.parametrize("state", STATES)
     def test_completed_is_taken_from_the_holder_and_from_who_was_lost(self, store, queue, box_1, state, given):
-        if state == "requeued":
-            later_rule(queue)
         held = brought(store, queue, box_1, state)
         before = stands(queue, held.job)
         outcome = queue.finish(held.job, box_1, held.token if given else None)
@@ -202,7 +199,7 @@ class Processing(Channel):
         outcome = finished(queue, held)
         assert [code_of(partial(verb, held.job)) for verb in (queue.cancel, queue.give_back)] == ["job.state"] * 2
         assert set(met(queue, held.job, held.token, box_1).values()) == {"job.state"}
-        undo(queue, held.job, held.token)
+        queue.undo_delivery(held.job, held.token)
         assert queue.revoke(box_1) == []
         store.forward(2 * LEASE)
         assert queue.lose(held.job, held.token) == "heartbeat_timeout"
@@ -267,7 +264,6 @@ class Overriding(Channel):
         assert (job.state, job.verdict, job.reason, run.lost) == ("completed", "Accepted", "", None)
 
     def test_a_finished_run_counts_after_a_long_cut_while_its_job_waits(self, store, queue, box_1, box_2):
-        later_rule(queue)
         held = brought(store, queue, box_1, "requeued")
         store.forward(3600)
         outcome = late(queue, held)

@@ -8,7 +8,6 @@ from functools import partial
 import pytest
 
 from queue_contract.cases.base import LEASE, Case, broken, claimed, code_of, lost, progress, refused, release, renew, report
-from queue_contract.cases.optional import later_rule, undo
 from queue_contract.interface import Client, Id
 
 GATED = ["renew", "progress", "release", "attach", "report"]
@@ -95,7 +94,7 @@ class Holding(Case):
             "released": lambda: release(queue, delivery),
             "broken": lambda: broken(queue, delivery),
             "lapsed": lambda: lost(store, queue, delivery),
-            "undone": lambda: undo(queue, receipt.job, delivery.token),
+            "undone": lambda: queue.undo_delivery(receipt.job, delivery.token),
             "deleted": lambda: queue.delete(receipt.submission),
             "failed": lambda: broken(queue, delivery),
         }[end]()
@@ -182,7 +181,6 @@ class Holding(Case):
 
     def test_a_runner_that_answers_keeps_its_job_beyond_the_problems_time(self, store, queue, box_1, box_2):
         """Another would take as long: the job would be handed out until it failed."""
-        later_rule(queue)
         queue.submit(store.lane(timeout=60))
         delivery = claimed(queue, box_1)
         for _ in range(10):

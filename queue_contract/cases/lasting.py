@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from queue_contract.cases.base import LEASE, Case, broken, claimed, progress, refused, release, renew, report, states
-from queue_contract.cases.optional import later_rule, prune
 
 MONTH = 30 * 86_400
 A_MOMENT = 0.001
@@ -60,7 +59,6 @@ class Reclaiming(Case):
     """Finished jobs leave when their time is over; an open one never does."""
 
     def test_a_finished_job_leaves_after_its_time_and_is_then_unknown(self, store, queue, lane, box_1):
-        later_rule(queue)
         receipt = queue.submit(lane)
         delivery = claimed(queue, box_1)
         report(queue, delivery)
@@ -74,13 +72,12 @@ class Reclaiming(Case):
                 act()
 
     def test_the_results_of_what_left_stay(self, store, queue, lane, box_1):
-        later_rule(queue)
         receipt = queue.submit(lane)
         report(queue, claimed(queue, box_1), verdict="Wrong answer")
         queue.rejudge(receipt.submission)
         report(queue, claimed(queue, box_1), verdict="Accepted")
         store.forward(MONTH + 1)
-        assert prune(store, queue, lane, seconds=MONTH) == 2
+        assert queue.prune(lane, before=store.now() - MONTH) == 2
         store.reopen()
 
         stands = queue.submission(receipt.submission)
@@ -92,7 +89,7 @@ class Reclaiming(Case):
         release(queue, claimed(queue, box_2))
         store.forward(10 * MONTH)
 
-        assert prune(store, queue, lane, seconds=MONTH) == 0
+        assert queue.prune(lane, before=store.now() - MONTH) == 0
         assert states(queue, *(receipt.job for receipt in receipts)) == ["running", "queued", "queued"]
 
     def test_an_open_attempt_stays_when_the_finished_ones_leave_and_the_count_goes_on(self, store, queue, lane, box_1):
@@ -100,7 +97,7 @@ class Reclaiming(Case):
         report(queue, claimed(queue, box_1))
         store.forward(MONTH + 1)
         again = queue.rejudge(receipt.submission)
-        assert prune(store, queue, lane, seconds=MONTH) == 1
+        assert queue.prune(lane, before=store.now() - MONTH) == 1
 
         assert queue.submission(receipt.submission).jobs == (again,)
         assert queue.job(again).attempt == 2
@@ -111,7 +108,7 @@ class Reclaiming(Case):
         report(queue, claimed(queue, box_1))
         store.forward(MONTH + 1)
         assert queue.submit(lane, key="k").existing
-        prune(store, queue, lane, seconds=MONTH)
+        queue.prune(lane, before=store.now() - MONTH)
 
         assert queue.submit(lane, key="k").submission != first.submission
 
@@ -120,5 +117,5 @@ class Reclaiming(Case):
         report(queue, claimed(queue, box_1))
         store.forward(MONTH + 1)
 
-        assert prune(store, queue, store.lane(), seconds=MONTH) == 0
+        assert queue.prune(store.lane(), before=store.now() - MONTH) == 0
         assert states(queue, receipt.job) == ["completed"]

@@ -5,7 +5,6 @@ from __future__ import annotations
 import pytest
 
 from queue_contract.cases.base import Case, at_once, broken, claimed, code_of, refused, release, renew, report
-from queue_contract.cases.optional import later_rule
 from queue_contract.channel import GRACE, HEARTBEAT, LEASE, ChannelClient
 from queue_contract.interface import FREE_RELEASES, Delivery, Id, Job, Store
 
@@ -296,7 +295,6 @@ class Limited(Channel):
         assert queue.run(delivery.job).lost == delivery.token
 
     def test_silence_on_an_open_channel_over_the_limit_cancels_though_the_lease_lapsed_first(self, store, queue, lane, box_1):
-        later_rule(queue)
         queue.submit(lane)
         delivery = running(queue, box_1)
         store.forward(LIMIT + 2)
@@ -305,7 +303,6 @@ class Limited(Channel):
         assert queue.job(delivery.job).state == "cancelled"
 
     def test_a_silent_runner_is_told_of_the_limit_after_a_sweep_cancelled_its_run(self, store, queue, lane, box_1):
-        later_rule(queue)
         queue.submit(lane)
         delivery = self.over(store, queue, box_1)
         queue.sweep()

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from queue_contract.cases.base import Case, at_once, broken, claimed, progress, refused, release, renew, report, states
-from queue_contract.cases.optional import later_rule, needs
+from queue_contract.cases.optional import needs
 from queue_contract.interface import JURY, REJUDGE, URGENT
 
 
@@ -78,7 +78,6 @@ class Rejudging(Case):
         assert claimed(queue, box_1).job == receipt.job
 
     def test_a_submission_waits_as_at_first_when_the_last_of_its_rejudges_is_cancelled(self, queue, lane, box_1):
-        later_rule(queue)
         receipt = queue.submit(lane)
         queue.rejudge(receipt.submission, urgent=True)
         instead = queue.cancel(queue.rejudge(receipt.submission, urgent=True))
@@ -115,7 +114,7 @@ class Operating(Case):
         queue.cancel(receipt.job)
         job = queue.job(receipt.job)
 
-        assert (job.state, job.token, job.finished, job.marked) == ("cancelled", None, True, False)
+        assert (job.state, job.token, job.finished_at is not None, job.marked) == ("cancelled", None, True, False)
         assert queue.claim(box_1) is None
         if delivery is not None:
             with refused("runner.lease.stale"):

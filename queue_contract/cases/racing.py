@@ -13,7 +13,6 @@ import pytest
 
 from queue_contract.cases.base import LEASE, Case, at_once, claimed, codes, progress, refused, release, renew, report, states
 from queue_contract.cases.meeting import meetings
-from queue_contract.cases.optional import undo
 from queue_contract.interface import Client, Id, Receipt
 
 STALE = "runner.lease.stale"
@@ -184,7 +183,7 @@ class Racing(Case):
         """An answer that arrived after all: one of the two gives the delivery back, never both."""
         queue.submit(lane)
         held = claimed(queue, box_1)
-        acts = [lambda client: client.release(held.job, held.token, box_1), lambda client: undo(client, held.job, held.token)]
+        acts = [lambda client: client.release(held.job, held.token, box_1), lambda client: client.undo_delivery(held.job, held.token)]
         met = codes(store.in_order(held.job, *(acts if release_first else acts[::-1])))
         job = queue.job(held.job)
 

@@ -17,7 +17,7 @@ class Reporting(Case):
 
         assert (answer.state, answer.duplicate) == ("completed", False)
         assert answer.result is not None
-        assert (job.state, job.verdict, job.admitted, job.finished) == ("completed", "Wrong answer", True, True)
+        assert (job.state, job.verdict, job.admitted, job.finished_at is not None) == ("completed", "Wrong answer", True, True)
         assert (job.token, job.runner, job.until) == (None, None, None)
 
     def test_a_repeat_answers_the_stored_result_whatever_it_says_now(self, store, queue, lane, box_1):

@@ -6,7 +6,6 @@ from __future__ import annotations
 import pytest
 
 from queue_contract.cases.base import LEASE, Case, broken, claimed, lost, progress, refused, release, renew, report, states
-from queue_contract.cases.optional import later_rule, undo
 from queue_contract.interface import CAP, FREE_REFUNDS, FREE_RELEASES
 
 
@@ -21,7 +20,7 @@ class Returning(Case):
         assert [job.state for job in after] == ["queued"] * (len(after) - 1) + ["failed"]
         assert after[-1].reason == f"Given up after {CAP} deliveries: released"
         assert queue.claim(box_1) is None
-        assert queue.job(receipt.job).finished
+        assert queue.job(receipt.job).finished_at is not None
 
     def test_a_release_is_free_although_the_delivery_was_heard(self, queue, lane, box_1):
         queue.submit(lane)
@@ -63,7 +62,6 @@ class Returning(Case):
         assert job.verdict == ""
 
     def test_what_no_runner_can_judge_fails_at_its_first_delivery_and_can_be_rejudged(self, queue, lane, box_1):
-        later_rule(queue)
         receipt = queue.submit(lane)
         answer = report(queue, claimed(queue, box_1), infrastructure="no language", unjudgeable=True)
         job = queue.job(receipt.job)
@@ -95,7 +93,7 @@ class Returning(Case):
         after = []
         for _ in range(FREE_REFUNDS + 1):
             delivery = claimed(queue, box_1)
-            undo(queue, delivery.job, delivery.token)
+            queue.undo_delivery(delivery.job, delivery.token)
             after.append(queue.job(receipt.job))
 
         assert [(job.deliveries, job.refunds) for job in after] == [*((0, used) for used in range(1, FREE_REFUNDS + 1)), (1, FREE_REFUNDS)]
@@ -105,7 +103,7 @@ class Returning(Case):
         queue.submit(lane)
         for _ in range(FREE_REFUNDS):
             delivery = claimed(queue, box_1)
-            undo(queue, delivery.job, delivery.token)
+            queue.undo_delivery(delivery.job, delivery.token)
 
         assert lost(store, queue, claimed(queue, box_1)).deliveries == 1
 
@@ -121,7 +119,7 @@ class Returning(Case):
         if meanwhile == "taken over":
             claimed(queue, box_2)
         before = queue.job(receipt.job)
-        undo(queue, store.unknown() if meanwhile == "another job" else receipt.job, token)
+        queue.undo_delivery(store.unknown() if meanwhile == "another job" else receipt.job, token)
 
         assert queue.job(receipt.job) == before
 

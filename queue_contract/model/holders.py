@@ -188,8 +188,6 @@ class Holders:
             row.give_up(f"infrastructure failure: {infrastructure}")
         return Answer(row.state, result, duplicate=False)
 
-    undo_handout = undo_delivery
-
 
 def clamped(asked: float | None, default: float) -> float:
     """Return what was asked, within the published bounds, in whole seconds; never refused."""

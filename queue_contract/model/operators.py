@@ -135,8 +135,7 @@ class Operators:
                 self.store.level = "closed"
             return Swept(len(lapsed), left.count("queued"), left.count("failed"), orphaned=0, processed=processed)
 
-    def prune(self, lane, *, before=None, seconds=0) -> int:
-        before = self.store.now() - seconds if before is None else before
+    def prune(self, lane, *, before) -> int:
         with self.store.lock:
             sent = [of for of in self.store.submissions.values() if of.lane == lane]
             old = [job for of in sent for job in of.jobs if job.finished_at is not None and job.finished_at < before]

@@ -20,15 +20,13 @@ def say(line):
 def measure(*, scenario, size, durable, file):
     """Run each scenario in turn, and print its figures as they come."""
     from tests.benchmarks import tables
-    from tests.benchmarks.scenarios import REPLACED, SCENARIOS, run
+    from tests.benchmarks.scenarios import SCENARIOS, run
     from tests.benchmarks.size import SIZES
 
-    size, names = SIZES[size or "medium"], dict.fromkeys(REPLACED.get(name, name) for name in scenario or SCENARIOS)
+    size, names = SIZES[size or "medium"], dict.fromkeys(scenario or SCENARIOS)
     if unknown := set(names) - set(SCENARIOS):
         raise CommandError(f"No such scenario: {', '.join(sorted(unknown))}. There are: {', '.join(SCENARIOS)}.")
     say(tables.machine(durable=durable))
-    for name in sorted(REPLACED.keys() & set(scenario)):
-        say(f"{name} is no longer measured: {REPLACED[name]} runs in its place")
     figures = []
     for name in names:
         say(f"\n{name}: {SCENARIOS[name].sentence}")

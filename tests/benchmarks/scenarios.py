@@ -66,23 +66,6 @@ SCENARIOS = {
     "opening": Scenario("a thousand teams who want the first problem when it opens, beside thousands of scoreboards", opening),
     "imports": Scenario("a dropped contest, against unzipping and zipping it; and a claim meanwhile", imports),
 }
-REPLACED = {
-    "audit": "claims",
-    "channels": "waits",
-    "enqueue": "verdicts",
-    "feeds": "last-hour",
-    "fleets": "retagging",
-    "hall": "opening",
-    "opinions": "verdicts",
-    "overload": "last-hour",
-    "pages": "scoreboard",
-    "past": "claims",
-    "reaper": "claims",
-    "retag": "waits",
-    "stalls": "waits",
-    "threads": "claims",
-}
-"""Names of earlier releases, and the scenario that each runs now."""
 
 
 def run(name: str, size: Size, *, durable: bool) -> Iterator[Figure]:

@@ -50,14 +50,13 @@ def databases_left(pid):
 
 
 @pytest.mark.timeout(600)
-def test_an_old_name_runs_its_successor_which_loses_no_work_and_leaves_no_database(tmp_path):
-    done = bench("retag", "--small", "--json", str(tmp_path / "figures.json"))
+def test_a_scenario_loses_no_work_and_leaves_no_database(tmp_path):
+    done = bench("waits", "--small", "--json", str(tmp_path / "figures.json"))
     assert done.returncode == 0, done.stderr[-2000:]
 
     told = json.loads((tmp_path / "figures.json").read_text())
     waits = {figure["case"]: figure for figure in told["figures"]}
 
-    assert "retag is no longer measured: waits runs in its place" in done.stdout
     assert told["machine"]["PostgreSQL"]
     assert waits["60 waiting: lost"]["ratio"] == waits["60 waiting: doubled"]["ratio"] == 0
     assert waits["60 waiting: connections held"]["met"]

@@ -6,7 +6,7 @@ from datetime import timedelta
 
 from contests.importing.generating.filling import fill_in_tests
 from contests.standings import compute
-from contests.standings.points import Subtask, VersionPoints, identify_subtasks
+from contests.standings.points import Problem, Subtask, VersionPoints, identify_subtasks
 from runners.agent.engines.table import ENGINES
 from runners.agent.jobs.generate.result import zipped_in_parts
 from runners.agent.jobs.generate.tests import generate_tests
@@ -75,6 +75,6 @@ def cell(package, judgements, scoring=compute.Scoring.SUBTASKS):
         points = identify_subtasks([group.score for group in judgement.groups], judgement.score, version="1", facts=facts)
         subtasks = {"subtasks": tuple(points.values()), "subtask_ids": tuple(points), "max_score": max_score}
         sent.append(compute.Submission("team", "A", timedelta(minutes=minute), str(judgement.verdict), judgement.score, **subtasks))
-    problem = compute.Problem("A", points=1, max_score=max_score)
+    problem = Problem("A", points=1, max_score=max_score)
     table = compute.standings(compute.Rules(scoring=scoring), [problem], [compute.Team("team")], sent)
     return round(table.rows[0].cells["A"].score, 2)

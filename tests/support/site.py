@@ -16,7 +16,7 @@ from contests.access import Role, Window
 from contests.demo.packages import package
 from contests.models import Activity, Assignment, Participant, Publication
 from contests.pools.routing import assign
-from contests.schedule.parts import save_part, start_window
+from contests.schedule.store import start_window
 from contests.scoreboard import live
 from contests.submissions.submit import submit
 from judging import queue
@@ -35,6 +35,7 @@ from tests.factories import (
     logged_in,
 )
 from tests.support.ledger import damage
+from tests.support.parts import save_part
 from tests.support.reading import attributes
 
 HOUR = timedelta(hours=1)

@@ -11,6 +11,7 @@ from contests.models import Assignment
 from contests.problems import packages
 from contests.problems.statements import background, readability
 from contests.problems.statements.pandoc import find_pandoc
+from judging.models import present_version
 from runners.conda_forge import Unavailable
 from tests.runners.agent.icpc import new
 
@@ -37,7 +38,7 @@ def zipped(files, yaml=""):
 def status():
     """What the director is told of problem B."""
     task = Assignment.objects.get(slug="B")
-    found = readability(packages.newest_version(task), task)
+    found = readability(present_version(task), task)
     return found.state, " ".join(found.notes)
 
 

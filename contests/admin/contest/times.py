@@ -20,9 +20,9 @@ from contests.admin.problems.rows import rows_of
 from contests.admin.shared.time_change import TimeChangeForm, switch
 from contests.models import Activity, WindowLength, countdown_pause_of
 from contests.models.options import is_class
-from contests.schedule.contest_changes import KEEP, AddMinutes, EndNow, Keep, Reveal, SetTimes, StartNow
+from contests.schedule.contest_changes import AddMinutes, EndNow, Reveal, SetTimes, StartNow
 from contests.schedule.part_changes import KeepTimes
-from contests.schedule.values import Change
+from contests.schedule.values import KEEP, Change, Keep
 from contests.scoreboard.board import assignments_of
 from contests.site.wording import worded
 from contests.standings.compute import MINUTE

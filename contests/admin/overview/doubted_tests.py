@@ -8,7 +8,8 @@ from uuid import UUID
 from contests.models import ContestSubmission
 from contests.problems.failed_tests import ReportedTest
 from contests.problems.same_judging import versions_alike
-from contests.standings.compute import ACCEPTED, FREE
+from contests.standings.compute import FREE
+from contests.standings.points import ACCEPTED
 from contests.submissions.evidence import names_of_tests, output_digests
 from judging.json_documents import read_object
 from judging.models import ProblemVersion, SubmissionFile

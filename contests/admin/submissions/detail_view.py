@@ -34,8 +34,8 @@ from contests.scoreboard.facts import version_points
 from contests.site.viewer import Viewer
 from contests.site.wording import worded
 from contests.standings import compute
-from contests.standings.compute import ACCEPTED, FREE, POINTS, Scoring
-from contests.standings.points import Problem, format_points
+from contests.standings.compute import FREE, POINTS, Scoring
+from contests.standings.points import ACCEPTED, Problem, format_points
 from contests.submissions.details import Subtask, Test, own_details, tests_of
 from contests.submissions.evidence import FailedTest, as_unit_test, failed_tests
 from contests.submissions.subtask_points import in_points

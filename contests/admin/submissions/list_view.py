@@ -20,7 +20,7 @@ from contests.problems.metric_bounds import beyond_bounds
 from contests.scoreboard.board import board_of
 from contests.site.submissions import VERDICTS
 from contests.site.viewer import Viewer
-from contests.standings.compute import ACCEPTED
+from contests.standings.points import ACCEPTED
 from contests.visibility import PAGE, page_before, submissions_in
 from judging.models import Lane
 from judging.rules.states import OPEN, JobState

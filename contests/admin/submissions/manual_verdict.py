@@ -20,8 +20,8 @@ from contests.scoreboard.board import board_of
 from contests.scoreboard.facts import present_points, version_points
 from contests.scoreboard.submissions import points_of, reported_for
 from contests.site.submissions import VERDICTS
-from contests.standings.compute import ACCEPTED, FREE, Scoring
-from contests.standings.points import PASS_FAIL, format_points
+from contests.standings.compute import FREE, Scoring
+from contests.standings.points import ACCEPTED, PASS_FAIL, format_points
 from judging.models import Result, Submission
 from runners.agent.rules.verdicts import SKIPPED
 

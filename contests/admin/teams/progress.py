@@ -29,9 +29,9 @@ from contests.site.board_pages import group_of, query_for
 from contests.site.viewer import Viewer
 from contests.situations.scores import score_of
 from contests.situations.terms import Terms, terms_of
-from contests.standings.compute import ACCEPTED, EMPTY, Cell, Scoring
+from contests.standings.compute import EMPTY, Cell, Scoring
 from contests.standings.late import Lateness
-from contests.standings.points import format_points
+from contests.standings.points import ACCEPTED, format_points
 from contests.submissions.details import failed_test_in
 from contests.submissions.evidence import names_of_tests
 from judging.json_documents import read_object

@@ -124,8 +124,7 @@ def _add_version(run: GeneratorRun, package: CompletePackage) -> None:
         # It keeps the digest of what was dropped, so the same drop is found unchanged.
         origin.version = version
         origin.notes += package.notes
-        if origin.findings is not None:
-            origin.findings |= records_of(package.notes)
+        origin.findings |= records_of(package.notes)
         origin.save(force_insert=True)
     for assignment in Assignment.objects.filter(version=incomplete):
         pin(assignment.id, version)

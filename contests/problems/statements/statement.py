@@ -34,85 +34,84 @@ class UnitTests:
     shows_printed: bool = False
 
 
-@dataclass(frozen=True)
+@dataclass(frozen=True, kw_only=True)
 class Statement:
     """Everything a team may read of a problem. What a package does not say is None or empty."""
-
-    texts: tuple[Text, ...] = ()
-    samples: tuple[Sample, ...] = ()
-    time_ms: int | None = None
-    memory_bytes: int | None = None
-    languages: tuple[str, ...] = ()
-    tests: int = 0
-    solutions: int = 0
-    """The number of the jury's submissions in the package, by the verdicts that they must get."""
-
-    attachments: tuple[Download, ...] = ()
-    samples_zip: Download | None = None
-    pdfs: dict[str, Download] = field(default_factory=dict)
-    pdf_faults: dict[str, str] = field(default_factory=dict)
-    """Both by language."""
-
-    sources: Download | None = None
-    """A ZIP for the converter. Never for teams: it has the jury's comments."""
-
-    notes: tuple[str, ...] = ()
-    package_notes: tuple[str, ...] = ()
-    """For the director: what the package's reader ignored, or why it refused."""
-
-    time_factor: float = 2.0
-    time_step: float = 1.0
-    """A missing time limit is the slowest correct solution times the factor, rounded up to a step of so many seconds."""
-
-    has_own_points: bool = False
-    """False for a pass-fail problem, which is worth what its contest says."""
-    has_partial_points: bool = False
-
-    own_program: str = ""
-    """What runners must build of the package: a checker, an interactor or a grader."""
-    accepts_by_default: bool = False
-    """True if its checker accepts by ending with 0, as one made for another system may always do."""
 
     package: tuple[str, str] = ("", "")
     """Its digest and its problem type."""
 
-    wants_answers: bool = False
-    needs_limit: bool = False
-    has_model_solution: bool = False
-    solution_endings: tuple[str, ...] = ()
-    """Those of the files of its correct solutions."""
-    model_solution: Download | None = None
-    """A secret until `contests.problems.model_solutions` says otherwise."""
+    # What teams read and download.
+    texts: tuple[Text, ...] = ()
+    samples: tuple[Sample, ...] = ()
+    samples_zip: Download | None = None
+    attachments: tuple[Download, ...] = ()
+    pdfs: dict[str, Download] = field(default_factory=dict)
+    pdf_faults: dict[str, str] = field(default_factory=dict)
+    """Both by language."""
+    sources: Download | None = None
+    """A ZIP for the converter. Never for teams: it has the jury's comments."""
 
+    # Limits.
+    time_ms: int | None = None
+    memory_bytes: int | None = None
+    output_bytes: int | None = None
+    """The package's own output limit. A configuration does not change this value."""
+    languages: tuple[str, ...] = ()
+    override_limits: dict[str, dict[str, int]] = field(default_factory=dict)
+    own_factors: dict[str, float] = field(default_factory=dict)
+    """The package's own limits by language, and its factors for time by family."""
+    needs_limit: bool = False
+    time_factor: float = 2.0
+    time_step: float = 1.0
+    """A missing time limit is the slowest correct solution times the factor, rounded up to a step of so many seconds."""
+
+    # How it is judged.
+    tests: int = 0
+    wants_answers: bool = False
+    has_own_points: bool = False
+    """False for a pass-fail problem, which is worth what its contest says."""
+    has_partial_points: bool = False
+    own_program: str = ""
+    """What runners must build of the package: a checker, an interactor or a grader."""
+    accepts_by_default: bool = False
+    """True if its checker accepts by ending with 0, as one made for another system may always do."""
     included: tuple[str, ...] = ()
     """The names of the files that are added to a team's program."""
     has_token: bool = False
     """True if the grader of a converted problem prints a secret, by which its checker knows the grader's output."""
+
+    # Function exercises and unit tests.
     calls_functions: bool = False
     """True if a test's input is a call of the team's function, and its answer is the value."""
     has_hidden_code: bool = False
     has_old_driver: bool = False
     """True if an earlier release has written the program that makes the calls."""
-
-    weaknesses: tuple[str, ...] = ()
-    """For the director: what is plainly wrong, and passes all the same."""
-    wrong_programs: tuple[WrongProgram, ...] = ()
-    """For the trial. Never for teams: they are made of the model solution."""
-
-    findings: tuple[Finding, ...] = ()
-    """The records of `package_notes`, and the reasons why nobody can solve it."""
-
-    output_bytes: int | None = None
-    """The package's own output limit. A configuration does not change this value."""
-    override_limits: dict[str, dict[str, int]] = field(default_factory=dict)
-    own_factors: dict[str, float] = field(default_factory=dict)
-    """The package's own limits by language, and its factors for time by family."""
-
     runs_unit_tests: bool = False
     """True if a test's input names a unit test, which an included driver runs."""
     test_libraries: tuple[str, ...] = ()
     """The modules that those tests import beyond Python's standard library."""
     unit_tests: UnitTests = field(default_factory=UnitTests)
+
+    # The jury's programs.
+    solutions: int = 0
+    """The number of the jury's submissions in the package, by the verdicts that they must get."""
+    solution_endings: tuple[str, ...] = ()
+    """Those of the files of its correct solutions."""
+    has_model_solution: bool = False
+    model_solution: Download | None = None
+    """A secret until `contests.problems.model_solutions` says otherwise."""
+    wrong_programs: tuple[WrongProgram, ...] = ()
+    """For the trial. Never for teams: they are made of the model solution."""
+
+    # What the director is told.
+    notes: tuple[str, ...] = ()
+    package_notes: tuple[str, ...] = ()
+    """What the package's reader ignored, or why it refused."""
+    findings: tuple[Finding, ...] = ()
+    """The records of `package_notes`, and the reasons why nobody can solve it."""
+    weaknesses: tuple[str, ...] = ()
+    """What is plainly wrong, and passes all the same."""
 
     @property
     def limits(self) -> Limits:

@@ -68,8 +68,7 @@ class Subscription(NamedTuple):
             language = settings.LANGUAGE_CODE
         if kind.is_board:
             return cls(reader, kind, language, query=urlencode(board_parameters(parameters)))
-        # The pages of earlier releases send a letter.
-        problem = parameters.get("problem") or parameters.get("letter", "")
+        problem = parameters.get("problem", "")
         route = parameters.get("kind", "") if kind is PageKind.OTHER else ""
         return cls(reader, kind, language, part=parameters.get("part", ""), problem=problem, route=route)
 

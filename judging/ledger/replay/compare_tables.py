@@ -60,11 +60,6 @@ class Tables(NamedTuple):
     judgements: Sequence[Judgement] = ()
     others: Sequence[tuple[Key, Mapping[str, Any]]] = ()
 
-    @property
-    def handouts(self) -> Sequence[Delivery]:
-        """The earlier name of `deliveries`."""
-        return self.deliveries
-
 
 def compare(state: State, tables: Tables) -> None:
     """Raise the first Divergence between the tables and a thread's whole ledger."""

@@ -133,11 +133,6 @@ class Tale(NamedTuple):
     dark: bool = False
     removed: JobRow | None = None
 
-    @property
-    def handouts(self) -> tuple[Delivery, ...]:
-        """The earlier name of `deliveries`."""
-        return self.deliveries
-
 
 @dataclass(frozen=True, slots=True)
 class Due:

@@ -57,7 +57,7 @@ class Finding:
 
 
 class Note(str):
-    """A finding as the text that released functions return. It keeps its record."""
+    """The sentence of a finding, with its record."""
 
     finding: Finding
 

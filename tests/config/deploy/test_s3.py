@@ -71,7 +71,7 @@ def test_a_full_batch_is_uploaded_without_holding_a_connection(s3, transactional
     job = api.claim()
     sent = {"log": bytes(BATCH_BYTES - 2), "details": b"{}"}
     batch = [{"name": role, "sha256": hashlib.sha256(data).hexdigest(), "content": b64encode(data).decode()} for role, data in sent.items()]
-    assert files.storage_works(within=60)  # which writes the marker
+    assert files.storage_trouble(within=60) is None  # which writes the marker
     held = []
     save = default_storage.save
     default_storage.save = lambda *given: (held.append(connection.connection), save(*given))

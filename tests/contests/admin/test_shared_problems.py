@@ -10,8 +10,8 @@ from django.utils import timezone
 
 from contests.models import Assignment
 from contests.pools import routing
-from contests.problems.packages import newest_version
 from contests.schedule import practice
+from judging.models import present_version
 from tests import factories
 from tests.support.dropping import archive, drop, problem
 from tests.support.reading import words
@@ -35,7 +35,7 @@ def seen(contest):
     """The title, and the version that is both shown and judged by."""
     task = task_of(contest)
     assert (task.lane.problem_id, task.lane.version_id) == (task.problem_id, task.version_id)
-    return task.problem.title, newest_version(task)
+    return task.problem.title, present_version(task)
 
 
 def copy(client, old, new):
@@ -52,7 +52,7 @@ def replace(client, contest, cut):
 def test_an_edited_package_stays_in_its_contest(client, contests, shared_by, change):
     old, new = contests
     if shared_by == "pinning":
-        routing.pin(task_of(old).id, newest_version(task_of(old)))
+        routing.pin(task_of(old).id, present_version(task_of(old)))
     drop(client, new, cut=problem("Public")) if shared_by == "dropping" else copy(client, old, new)
     before = seen(old)
 

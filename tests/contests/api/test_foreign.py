@@ -98,7 +98,6 @@ DOORS = {
     ],
     "contests/<slug:slug>/statements": ["GET /contests/{slug}/statements"],
     "contests/<slug:slug>/clarifications": ["GET /contests/{slug}/clarifications", "POST /contests/{slug}/clarifications"],
-    "contests/<slug:slug>/clarifications/new": ["GET /contests/{slug}/clarifications/new"],
     "contests/<slug:slug>/clarifications/<uuid:clarification>/read": ["POST /contests/{slug}/clarifications/{submission}/read"],
     "contests/<slug:slug>/languages": ["GET /contests/{slug}/languages"],
     "contests/<slug:slug>/printing": ["GET /contests/{slug}/printing", "POST /contests/{slug}/printing"],

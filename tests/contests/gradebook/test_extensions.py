@@ -10,13 +10,13 @@ from config.shared.database import database_now
 from contests.access import Role, Window
 from contests.models import PersonalTime
 from contests.schedule.part_changes import GiveExtraTime, SavePart
-from contests.schedule.parts import save_part
 from contests.schedule.store import change_times
 from contests.standings.late import LatePenalty
 from tests.support.dialogs import filled
 from tests.support.ledger import equal
 from tests.support.levels import first_in_gate
 from tests.support.open_forms import OpenForm
+from tests.support.parts import save_part
 from tests.support.reading import attributes, texts, words
 
 

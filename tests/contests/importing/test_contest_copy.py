@@ -13,7 +13,6 @@ from contests.models import Activity, Assignment, ContestOptions, Reservation, R
 from contests.pools.routing import assign, configure
 from contests.schedule.clock_changes import Interrupt
 from contests.schedule.part_changes import SavePart
-from contests.schedule.parts import save_part
 from contests.schedule.store import change_times, schedule_of
 from contests.standings.late import LatePenalty
 from tests import factories
@@ -21,6 +20,7 @@ from tests.factories import ActivityFactory, OperatorFactory, ParticipantFactory
 from tests.support.classes import as_class
 from tests.support.dialogs import filled
 from tests.support.operators import client
+from tests.support.parts import save_part
 from tests.support.reading import words
 
 __all__ = ["client"]

@@ -19,7 +19,7 @@ from contests.problems import packages
 from contests.runs import upkeep
 from contests.runs.limits import LIMITS
 from contests.schedule import prepare
-from contests.schedule.parts import save_part, start_window
+from contests.schedule.store import start_window
 from contests.submissions.erase import erase_participant, reset_rehearsal
 from judging import queue
 from judging.errors import NotFound
@@ -32,6 +32,7 @@ from tests import factories
 from tests.factories import ProblemVersionFactory, UserFactory, logged_in
 from tests.support.checker import checked, publish
 from tests.support.contest_api import Tool
+from tests.support.parts import save_part
 from tests.support.reading import attributes, elements, texts, words
 from tests.support.runs import ADD, FETCH, SUM, connected, packed
 from tests.support.soundness import assert_sound

@@ -8,7 +8,8 @@ import pytest
 from contests.scoreboard.ranking import Ranking, View, entry_of
 from contests.scoreboard.stored import StoredGrade, StoredTeam
 from contests.scoreboard.submissions import StoredSubmission
-from contests.standings.compute import ACCEPTED, MINUTE, Problem, Rules, Scoring, Team
+from contests.standings.compute import MINUTE, Rules, Scoring, Team
+from contests.standings.points import ACCEPTED, Problem
 
 pytestmark = pytest.mark.quick
 

@@ -98,7 +98,7 @@ def test_a_personal_window_tells_nothing_to_those_who_have_not_started(cup, role
         clarifications.announce(cup.activity, "Zebras walk in pairs.", by="user:1", about=about)
     client, role = browser_of(cup, role)
 
-    answers = fetched(client, [*PROBLEM_DOORS, "/clarifications/new", "/problems/A/samples.zip", "/submissions"])
+    answers = fetched(client, [*PROBLEM_DOORS, "/clarifications", "/problems/A/samples.zip", "/submissions"])
     told = {door for door, (_, text) in answers.items() if re.search(r"Zebra|Otters|p-A\b|^PK", text)}
 
     assert bool(told) is (role not in {Role.PUBLIC, Role.TEAM}), told

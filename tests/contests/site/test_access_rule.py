@@ -132,20 +132,20 @@ def test_a_part_that_has_not_begun_opens_no_scoreboard_to_those_who_have_not_sta
 
 
 @pytest.mark.parametrize(
-    ("contest", "ranking", "hides_results"),
+    ("contest", "ranking"),
     [
-        pytest.param(Contest(), True, False, id="open"),
-        pytest.param(Contest(scoreboard_hidden=True), False, False, id="hidden"),
-        pytest.param(Contest(freeze_at=hour(9)), True, False, id="before the freeze"),
-        pytest.param(Contest(freeze_at=hour(7)), False, True, id="frozen"),
-        pytest.param(Contest((FIRST, WINDOWED)), False, False, id="not started"),
-        pytest.param(Contest(feedback_level=Feedback.EXAM), False, True, id="exam"),
+        pytest.param(Contest(), True, id="open"),
+        pytest.param(Contest(scoreboard_hidden=True), False, id="hidden"),
+        pytest.param(Contest(freeze_at=hour(9)), True, id="before the freeze"),
+        pytest.param(Contest(freeze_at=hour(7)), False, id="frozen"),
+        pytest.param(Contest((FIRST, WINDOWED)), False, id="not started"),
+        pytest.param(Contest(feedback_level=Feedback.EXAM), False, id="exam"),
     ],
 )
-def test_published_results_are_read_only_while_no_result_is_hidden(contest, ranking, hides_results):
+def test_published_results_are_read_only_while_no_result_is_hidden(contest, ranking):
     access = access_to(contest, Role.TEAM, at=hour(8))
 
-    assert (access.ranking, access.hides_results) == (ranking, hides_results)
+    assert access.ranking == ranking
 
 
 def test_only_an_exam_hides_a_teams_own_results():

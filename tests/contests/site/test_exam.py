@@ -14,7 +14,6 @@ from contests.models import ContestOptions, Participant
 from contests.onsite.balloons import balloons_of
 from contests.pools.routing import assign
 from contests.schedule.part_changes import GiveExtraTime, SavePart
-from contests.schedule.parts import give_extra_time, save_part
 from contests.schedule.store import change_times, preview, require_no_overtime
 from contests.standings import Scoring
 from contests.standings.late import LatePenalty
@@ -23,6 +22,7 @@ from judging.models import Problem
 from tests import factories
 from tests.factories import RoundFactory, logged_in
 from tests.support.checker import publish
+from tests.support.parts import give_extra_time, save_part
 from tests.support.reading import texts, words
 from tests.support.site import judged_with
 

@@ -10,12 +10,12 @@ from config.shared.database import database_now
 from contests.access import Role
 from contests.models import ContestOptions
 from contests.models.contests import LatePeriod
-from contests.schedule.parts import give_extra_time
 from contests.standings import Scoring
 from judging.ledger.audit import audit
 from judging.queue.exclude import include
 from tests.factories import RoundFactory
 from tests.support.checker import checked, publish, publish_altered
+from tests.support.parts import give_extra_time
 from tests.support.reading import texts, words
 from tests.system.jury import dialogs
 

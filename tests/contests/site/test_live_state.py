@@ -15,7 +15,6 @@ from contests.access import Feedback, Role
 from contests.clarifications import questions as clarifications
 from contests.models import Assignment, Clarification, ContestOptions, Disqualification, Participant, TeamProfile
 from contests.models.comments import LineComment
-from contests.schedule.parts import give_extra_time
 from contests.site import board_pages
 from contests.site.live import rows, watch
 from contests.site.live.fingerprints import read_stored
@@ -29,6 +28,7 @@ from tests import factories
 from tests.factories import ParticipantFactory, logged_in
 from tests.support.ledger import damage
 from tests.support.levels import first_in_gate
+from tests.support.parts import give_extra_time
 from tests.support.reading import elements
 from tests.support.streams import Told, stream_address
 

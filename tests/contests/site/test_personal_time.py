@@ -11,9 +11,8 @@ from contests.clarifications import questions as clarifications
 from contests.errors import ActivityClosed, ActivityOpen, ExtraTimeRuns, SentOutside
 from contests.models import Assignment, ContestOptions, PersonalTime
 from contests.schedule.clock_changes import Interrupt, TakeBack
-from contests.schedule.parts import give_extra_time, start_window
 from contests.schedule.prepare import reveal
-from contests.schedule.store import change_times
+from contests.schedule.store import change_times, start_window
 from contests.scoreboard.board import board_of
 from contests.serving.newcomers import newcomers
 from contests.standings.compute import MINUTE
@@ -22,6 +21,7 @@ from judging.ledger.audit import audit
 from judging.queue.exclude import include
 from tests.support.checker import checked
 from tests.support.levels import first_in_gate
+from tests.support.parts import give_extra_time
 from tests.support.reading import texts, words
 
 API = "/api/v1/activities/cup"

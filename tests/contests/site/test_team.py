@@ -393,13 +393,11 @@ def test_a_team_asks_and_reads_the_answer_once(cup, team):
     asked = Clarification.objects.get()
     clarifications.answer(asked.id, "Yes.", by="user:1", to_all=False)
 
-    unread = team.get("/contests/cup/clarifications/new").content.decode()
-    shown = words(team.get("/contests/cup"))
+    unread = texts(team.get("/contests/cup"), "#news .answer")
     team.post(f"/contests/cup/clarifications/{asked.id}/read")
 
-    assert "Yes." in shown
-    assert "1" in unread
-    assert team.get("/contests/cup/clarifications/new").content.decode() != unread
+    assert ["Yes." in answer for answer in unread] == [True]
+    assert texts(team.get("/contests/cup"), "#news .answer") == []
 
 
 def test_an_empty_question_is_refused_in_words(team):
@@ -435,10 +433,10 @@ def test_an_answer_to_all_shows_the_question_to_those_who_did_not_ask(cup, team,
         asked = clarifications.ask(cup.otters, question, about=about)
         clarifications.answer(asked.id, "Yes.", by="user:1", to_all=True)
 
-    news = team.get("/contests/cup/clarifications/new", headers={"Accept-Language": language})
+    news = team.get("/contests/cup", headers={"Accept-Language": language})
 
-    assert texts(news, ".answer p") == [f"{general} Is there lunch? Yes.", f"{about_a} May <n> be 0? Yes."]
-    assert cup.otters.name not in news.content.decode()
+    assert texts(news, "#news .answer p") == [f"{general} Is there lunch? Yes.", f"{about_a} May <n> be 0? Yes."]
+    assert cup.otters.name not in texts(news, "#news")[0]
 
 
 @pytest.mark.parametrize(

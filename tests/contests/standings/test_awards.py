@@ -3,7 +3,8 @@
 import pytest
 
 from contests.standings.awards import Medals, awards
-from contests.standings.compute import ACCEPTED, MINUTE, Problem, Rules, Scoring, Submission, Team, standings
+from contests.standings.compute import MINUTE, Rules, Scoring, Submission, Team, standings
+from contests.standings.points import ACCEPTED, Problem
 
 pytestmark = pytest.mark.quick
 

@@ -7,7 +7,8 @@ from pathlib import Path
 import pytest
 
 from contests.standings import Problem, Rules, Scoring, Submission, Team, standings
-from contests.standings.compute import ACCEPTED, LAST_MOMENT, MINUTE, NO_TIME, TeamClock
+from contests.standings.compute import LAST_MOMENT, MINUTE, NO_TIME, TeamClock
+from contests.standings.points import ACCEPTED
 
 pytestmark = pytest.mark.quick
 

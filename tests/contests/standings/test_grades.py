@@ -2,19 +2,9 @@
 
 import pytest
 
-from contests.standings.compute import (
-    ACCEPTED,
-    MINUTE,
-    Grade,
-    Problem,
-    Rules,
-    Scoring,
-    Submission,
-    Team,
-    possible_points,
-    standings,
-)
+from contests.standings.compute import MINUTE, Grade, Rules, Scoring, Submission, Team, standings
 from contests.standings.late import LatePenalty, LateWork
+from contests.standings.points import ACCEPTED, Problem
 
 pytestmark = pytest.mark.quick
 
@@ -34,14 +24,14 @@ def test_a_grade_replaces_the_submissions_and_keeps_its_share(points, out_of, sc
     [row] = graded(points, out_of=out_of).rows
 
     assert row.score == score
-    assert possible_points(PROBLEMS, row) == 150
+    assert not row.cells["A"].is_excused
 
 
-def test_an_excused_problem_gives_no_points_and_is_not_among_the_possible_ones():
+def test_an_excused_problem_gives_no_points():
     [row] = graded(None).rows
 
     assert row.score == 0
-    assert possible_points(PROBLEMS, row) == 50
+    assert row.cells["A"].is_excused
 
 
 def test_nothing_is_deducted_from_a_grade():

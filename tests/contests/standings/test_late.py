@@ -5,8 +5,9 @@ from datetime import timedelta
 
 import pytest
 
-from contests.standings.compute import LAST_MOMENT, NO_TIME, Problem, Rules, Scoring, Submission, Team, TeamClock, standings
+from contests.standings.compute import LAST_MOMENT, NO_TIME, Rules, Scoring, Submission, Team, TeamClock, standings
 from contests.standings.late import DAY, Lateness, LatePenalty, LateWork
+from contests.standings.points import Problem
 
 pytestmark = pytest.mark.quick
 

@@ -130,16 +130,6 @@ def test_accepted_solves_a_problem_of_no_points(problem):
     assert table(problem, (WRONG, 0, (), 1)).first == {}
 
 
-@pytest.mark.quick
-def test_the_exported_problem_keeps_its_arguments_and_methods():
-    problem = Problem.of("A", 100, None, [ReportedScore(0, 20)], version="1", is_scaled=False)
-    accepted = Submission("otters", "A", timedelta(), OK, own_verdict=OK)
-
-    assert problem.points_of_result(None, None, own_verdict=OK) == 20
-    assert problem.own_verdict(OK, datetime.now(UTC)) is None
-    assert standings(Rules(scoring=Scoring.BEST), [problem], [Team("otters")], [accepted]).rows[0].score == 20
-
-
 def earlier_points(results, *, is_own=True, is_scaled=False, version=None):
     """Each result has a verdict, a score, a maximum and a version. They give the same before and after the upgrade."""
     stored = [Judged(word, score, most, False, id_, word if is_own else None, Measure.EARLIER) for word, score, most, id_ in results]

@@ -5,7 +5,8 @@ from random import Random
 
 import pytest
 
-from contests.standings.compute import MINUTE, Problem, Rules, Scoring, Submission, Team, merit, standings
+from contests.standings.compute import MINUTE, Rules, Scoring, Submission, Team, merit, standings
+from contests.standings.points import Problem
 from contests.standings.resolver import resolve
 
 pytestmark = pytest.mark.quick

@@ -9,12 +9,12 @@ from config.shared.database import database_now
 from contests.access import Feedback
 from contests.models import ContestOptions, Participant
 from contests.problems.statements.statement import UnitTests
-from contests.schedule.parts import give_extra_time
 from contests.secrecy import OwnSubmissions
 from contests.submissions import details, feedback, team_report
 from judging.errors import NotFound
 from judging.models import Lane, Problem
 from runners.agent.rules.named_tests import MEMBER
+from tests.support.parts import give_extra_time
 from tests.support.site import judged_with
 
 WRONG = "Wrong answer"

@@ -106,7 +106,7 @@ class TestKeeping:
 
         with files.open_file(rows[1]) as opened:
             assert opened.read() == b"abc"
-        assert files.storage_works(within=5)
+        assert files.storage_trouble(within=5) is None
 
     def test_a_stream_may_be_anything_with_bytes_in_it(self, tmp_path):
         (tmp_path / "a").write_bytes(b"abc")

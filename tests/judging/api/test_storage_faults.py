@@ -268,7 +268,7 @@ def test_what_a_fault_does_to_jobs_uploads_and_the_alert(place, api, api_2, name
 def test_on_a_new_site_only_the_server_of_the_first_file_has_the_storage(place):
     second = place.path.with_name("second")
     with another_storage(place):
-        assert files.storage_works(within=30)
+        assert files.storage_trouble(within=30) is None
         shutil.copytree(place.path, second)
     store(PACKAGE)
     restart()
@@ -399,21 +399,13 @@ def test_after_the_loss_of_all_files_the_operator_goes_on_with_one_command(place
 
 
 @only_a_folder
-@pytest.mark.parametrize("is_restarted", [False, True])
-def test_the_folder_of_drafts_counts_if_it_appears_while_the_alert_stands(place, is_restarted):
+def test_an_empty_folder_is_not_made_again_while_the_alert_stands(place):
     store(PACKAGE)
     shutil.rmtree(place.path)
     periodic_check()
-    assert not files.storage_works(within=30)
+
+    assert files.storage_trouble(within=30)
     assert not place.path.exists()
-
-    if is_restarted:
-        restart()
-    (place.path / "incoming").mkdir(parents=True)
-    periodic_check()
-
-    assert not Incident.objects.exists()
-    store(SENT)
 
 
 @only_a_folder

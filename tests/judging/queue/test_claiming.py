@@ -307,7 +307,7 @@ def test_an_active_lane_is_put_to_rest_by_the_sweep_and_woken_by_work(hall, box_
     hall.submit()
     assert Lane.objects.get(id=hall.lane).active
     claimed(box_1)
-    assert queue.sweep().repaired == 1
+    assert queue.sweep().idle_lanes == 1
     assert not Lane.objects.get(id=hall.lane).active
     hall.submit()
     assert Lane.objects.get(id=hall.lane).active

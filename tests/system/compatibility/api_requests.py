@@ -1,4 +1,4 @@
-"""Right and wrong requests to /api/v1, in groups. `answers.txt` has what release 0.4.0 answered to them."""
+"""Right and wrong requests to /api/v1, in groups. `answers.txt` has what the last release answered to them."""
 
 import base64
 import hashlib

@@ -1,13 +1,11 @@
-"""List what a checkout offers to programs. At a release, run this file in its folder to add that to `released.txt`.
+"""List what a checkout offers to programs. At a release, run this file in its folder to write `released.txt`.
 
 Each line names a thing and, after a tab, its members: methods, flags, fields or arguments.
-Of imports, it adds only those in `JOINING`.
 """
 
 import argparse
 import contextlib
 import dataclasses
-import enum
 import importlib
 import inspect
 import os
@@ -23,13 +21,10 @@ from django.core import management
 from django.test import Client
 
 STORED = Path(__file__).with_name("released.txt")
-OURS = ("config", "contests", "judging", "queue_contract", "runners", "tests")
-JOINING: list[str] = []
-"""The imports that the next release makes public, as `module:name`. Name their modules in docs/reference/python.md.
-
-No other import joins by itself, and neither does a new argument or attribute of a released one.
-"""
-RUNNABLE = ["config/embedded.py", "judging/replay.py"]
+OURS = ("config", "contests", "judging", "queue_contract", "runners")
+API_PREFIXES = ("api/", "v0/", "v2/", "runner/", "metrics")
+JUDGE = "runners.judge"
+"""The manual describes every attribute of this module's classes."""
 
 
 def stored():
@@ -42,8 +37,7 @@ def stored_imports():
 
 
 def sources(pattern):
-    folders = [*OURS[:-1], "tests/contract"]
-    return sorted(path for folder in folders for path in Path(folder).rglob(pattern))
+    return sorted(path for folder in OURS for path in Path(folder).rglob(pattern))
 
 
 def module_of(path):
@@ -56,7 +50,8 @@ def routes():
 
     for route in all_routes():
         path = filled(route.pattern, {}, otherwise="*")
-        yield f"route /{path}", set(getattr(route.entry.callback, "actions", ())) - {"head"}
+        if path.startswith(API_PREFIXES):
+            yield f"route /{path}", set(getattr(route.entry.callback, "actions", ())) - {"head"}
 
 
 def api_fields():
@@ -98,7 +93,7 @@ def commands():
         if app.split(".")[0] in OURS:
             for command, flags in _flags(f"manage.py {name}", management.load_command_class(app, name).create_parser("", name)):
                 yield command, flags - everywhere
-    for path in [*sources("__main__.py"), *filter(Path.exists, map(Path, RUNNABLE))]:
+    for path in sources("__main__.py"):
         name = module_of(path).removesuffix(".__main__")
         yield from _flags(f"python -m {name}", _parser_of("runners.agent.cli" if name == "runners.agent" else module_of(path)))
 
@@ -136,13 +131,37 @@ def variables():
         yield f"variable ASSIZE_{field.name.upper()}{'' if isinstance(field.default, int) else '_SECONDS'}", set()
 
 
+def public_modules():
+    table = Path("docs/reference/python.md").read_text().partition("## Find a module")[2]
+    rows = "\n".join(line for line in table.partition("##")[0].splitlines() if line.startswith("|"))
+    return set(re.findall(rf"`((?:{'|'.join(OURS)})\.[\w.]+)`", rows))
+
+
+def public_names():
+    """Return the modules of the manual's table, and as `module:name` what its examples take from them."""
+    modules = public_modules()
+    pages = [Path("README.md"), *Path("docs").rglob("*.md")]
+    examples = [code for page in pages for code in re.findall(r"```python\n(.*?)```", page.read_text(), re.DOTALL)]
+    code = "\n".join(examples)
+    names = set(modules)
+    for module, imported in re.findall(r"^\s*from ([\w.]+) import ([\w, ]+)", code, re.MULTILINE):
+        for name in imported.strip().split(", "):
+            if f"{module}.{name}" in modules:
+                used = re.findall(rf"(?<![\w./]){name}\.(\w+)\(", code)
+                names.update(f"{module}.{name}:{member}" for member in used)
+            elif module in modules:
+                names.add(f"{module}:{name}")
+    return sorted(names)
+
+
 def imports(names):
     for name in names:
         try:
             thing = pkgutil.resolve_name(name)
         except (ImportError, AttributeError):
             continue
-        yield f"import {name}", set(_members(thing))
+        has_members = inspect.isfunction(thing) or name.startswith(f"{JUDGE}:")
+        yield f"import {name}", set(_members(thing)) if has_members else set()
 
 
 def _members(thing):
@@ -151,11 +170,10 @@ def _members(thing):
         yield from _arguments(thing)
     if not inspect.isclass(thing):
         return
-    if not issubclass(thing, enum.Enum):
-        yield from _arguments(thing.__init__)
+    yield from _arguments(thing.__init__)
     for base in (base for base in thing.__mro__ if base.__module__.split(".")[0] in OURS):
         for name in {*vars(base), *inspect.get_annotations(base)}:
-            if not re.match(r"_|test_|get_(next|previous)_by|DoesNotExist|MultipleObjects", name):
+            if not name.startswith("_"):
                 yield f".{name}"
                 yield from (f".{name}({argument})" for argument in _arguments(vars(base).get(name)))
 
@@ -169,9 +187,9 @@ def _arguments(function):
             yield f"{parameter.name}="
 
 
-def offered(public_names):
+def offered(names):
     found = {}
-    for name, members in (*routes(), *api_fields(), *commands(), *variables(), *imports(public_names)):
+    for name, members in (*routes(), *api_fields(), *commands(), *variables(), *imports(names)):
         found.setdefault(name, set()).update(members)
     return found
 
@@ -180,6 +198,5 @@ if __name__ == "__main__":
     sys.path[0] = str(Path.cwd())
     os.environ.setdefault("DJANGO_SETTINGS_MODULE", "config.settings")
     django.setup()
-    before, now = stored(), offered(JOINING)
-    merged = {name: " ".join(sorted({*before.get(name, ()), *now.get(name, ())})) for name in sorted(before | now)}
-    STORED.write_text("".join(f"{name}\t{members}".rstrip() + "\n" for name, members in merged.items()))
+    lines = [f"{name}\t{' '.join(sorted(members))}" for name, members in offered(public_names()).items()]
+    STORED.write_text("".join(f"{line.rstrip()}\n" for line in sorted(lines)))

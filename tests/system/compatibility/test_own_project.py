@@ -1,17 +1,14 @@
-"""A site's own settings, app and script, as they worked with 0.4.0."""
+"""A site's own settings, app and script."""
 
 import os
 import subprocess
 import sys
-from importlib import import_module
 
-from config.earlier_names import MOVED
 from config.launch import PROJECT
 
 FILES = {
     "own_settings.py": """
 from config.settings import *
-DATABASES["default"]["ENGINE"] = "db_backend"
 INSTALLED_APPS += ["own.Config"]
 """,
     "own/__init__.py": """
@@ -37,7 +34,6 @@ admin.site.register(Runner, OwnPages)
     "own/management/commands/look.py": """
 from django.contrib import admin
 from django.core.management import BaseCommand
-from django.db import connection
 from runners.models import Pool, Runner
 
 class Command(BaseCommand):
@@ -45,7 +41,6 @@ class Command(BaseCommand):
 
     def handle(self, **options):
         print(type(admin.site.get_model_admin(Runner)).__name__, admin.site.is_registered(Pool))
-        print(connection.get_new_connection.__module__)
 """,
 }
 SCRIPT = """
@@ -69,19 +64,11 @@ def test_a_script_finds_the_whole_admin_after_setup():
     assert python("-c", SCRIPT, DJANGO_SETTINGS_MODULE="config.settings") == ["True", "True"]
 
 
-def test_an_own_app_changes_the_admin_under_our_command_line_and_keeps_its_engine(tmp_path):
+def test_an_own_app_changes_the_admin_under_our_command_line(tmp_path):
     for name, text in FILES.items():
         (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
         (tmp_path / name).write_text(text)
 
     said = python("-m", "config", "look", DJANGO_SETTINGS_MODULE="own_settings", PYTHONPATH=str(tmp_path))
 
-    assert said == ["OwnPages", "False", "config.db_backend.base"]
-
-
-def test_a_moved_module_is_one_module_under_both_names():
-    inside = {f"{engine}.base": "config.db_backend.base" for engine in ("db_backend", "config.postgresql")}
-
-    for earlier, present in (MOVED | inside).items():
-        assert import_module(earlier) is import_module(present), earlier
-        assert sys.modules[present].__spec__.name == present
+    assert said == ["OwnPages", "False"]

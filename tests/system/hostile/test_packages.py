@@ -15,12 +15,11 @@ from django.utils import timezone
 
 from contests.importing.problems import State, drop
 from contests.models import Assignment
-from contests.problems import packages
 from contests.problems.statements import conversion, statement_of
 from judging.errors import PayloadTooLarge
 from judging.files import package_check
 from judging.files.images import archive as image_archive
-from judging.models import StoredFile
+from judging.models import StoredFile, present_version
 from runners.agent.packages.formats import look_over
 from tests.factories import ActivityFactory, ProblemFactory
 from tests.support.caps import MB, capped
@@ -196,7 +195,7 @@ def test_the_library_reads_a_false_size_in_little_memory():
 def test_the_statements_of_a_package_share_one_budget_and_english_comes_first(contest, monkeypatch):
     monkeypatch.setattr(conversion, "PACKAGE_SECONDS", 0.001)
     texts = {f"statement/problem.{language}.md": f"Add, within a budget, in {language}." for language in ("de", "en", "fr")}
-    statement = statement_of(packages.newest_version(dropped(contest, OAK | texts).task))
+    statement = statement_of(present_version(dropped(contest, OAK | texts).task))
 
     pages = conversion.convert(statement.sources, statement.texts, conversion.pages_folder(statement.sources))
 

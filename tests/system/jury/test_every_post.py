@@ -155,7 +155,7 @@ def _rejudging(jury: Operating) -> None:
     queue.sweep()
     box = factories.box(problem_types=("icpc@1",))
     job = factories.claimed(box).row
-    queue.report(job.id, queue.Report("Wrong answer"), token=job.token, runner=box.id)
+    queue.report(job.id, queue.Report(verdict="Wrong answer"), token=job.token, runner=box.id)
     jury.send("contests_assignment_adjust", Assignment.objects.get(), seconds=3)
     jury.send("judging_rejudging_begin_again", Rejudging.objects.get(id=held))
     rejudging.cancel(Rejudging.objects.exclude(id=held).get().id, by="user:1")

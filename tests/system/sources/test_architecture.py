@@ -85,9 +85,7 @@ EXCEPTIONS = {
     "publishing": {"contests/standings/anchored.py"},  # A comment, which says where the server does the same.
 }
 # The runner is a program of its own, and an importer reads comments in other people's files.
-MAY_NAME = re.compile(
-    r"config/(features|earlier_names)\.py|.*/(models|migrations|locale|vendor)/|runners/agent/|contests/importing/(formats|teams)/"
-)
+MAY_NAME = re.compile(r"config/features\.py|.*/(models|migrations|locale|vendor)/|runners/agent/|contests/importing/(formats|teams)/")
 
 
 @pytest.mark.parametrize("feature", [name.removeprefix("contests.") for name in FEATURES])
@@ -146,12 +144,6 @@ def test_tests_import_nothing_from_a_conftest_or_another_test():
     pattern = re.compile(r"^\s*from tests\S*\.(conftest|test_\w+) import", re.MULTILINE)
 
     assert [path.name for path in (PROJECT / "tests").rglob("*.py") if pattern.search(path.read_text())] == []
-
-
-def test_no_code_of_ours_uses_the_admins_earlier_names():
-    earlier = re.compile(r"(from|import) config\.shared\.admin\.(actions|base|extending|earlier_names)\b")
-
-    assert [path for path in SOURCES if earlier.search(path.read_text())] == []
 
 
 def test_every_feature_has_a_quick_test():

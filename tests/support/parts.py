@@ -1,11 +1,9 @@
-"""Short forms of the changes to parts and personal time, for scripts that show no dialog."""
+"""Short forms of the changes to parts and personal time, which show no dialog."""
 
 from contests.access import Window
 from contests.models import Participant, Round
 from contests.schedule.part_changes import GiveExtraTime, SavePart
-from contests.schedule.store import change_times, start_window
-
-__all__ = ["give_extra_time", "save_part", "start_window"]
+from contests.schedule.store import change_times
 
 
 def save_part(part: Round, *, title: str, period: Window, minutes: int | None) -> None:
