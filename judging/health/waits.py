@@ -63,6 +63,8 @@ FROM unnest(%(lanes)s::uuid[], %(needs)s::text[]) w (lane, needs) JOIN judging_l
                 AND judge_kept_from_fallback(l.problem_type, j.priority, j.cap) = '') AS is_taken) taken
 GROUP BY w.lane, w.needs HAVING bool_or(taken.is_taken)
 """
+LANGUAGE_AT = 37
+"""In the needs, the language follows a version's id and one more character."""
 
 
 class Work(NamedTuple):
@@ -74,7 +76,7 @@ class Work(NamedTuple):
     @property
     def language(self) -> str:
         without_room, _, _ = self.needs.partition("MIB")
-        return without_room.partition(" ")[2]
+        return without_room[LANGUAGE_AT:]
 
     @property
     def needs_room(self) -> bool:

@@ -29,7 +29,7 @@ WHERE judge_held_back(u.id) <> '{}' ORDER BY u.id
 _LEAVES_WORK = f"""
 SELECT id, name FROM ({_HELD_BACK}) u, judge_held_back(u.id) versions WHERE EXISTS (
     SELECT FROM (SELECT DISTINCT lane_id, head_needs FROM judging_thread WHERE claimable OFFSET 0) work
-    WHERE split_part(head_needs, ' ', 1) = ANY (versions) AND judge_has_stand_in(u.id, lane_id, head_needs, %(seen)s::interval))
+    WHERE left(head_needs, 36) = ANY (versions) AND judge_has_stand_in(u.id, lane_id, head_needs, %(seen)s::interval))
     OR judge_left_to_fallback(versions, %(silent)s::interval, %(seen)s::interval) <> '{{}}'
 """
 # Half of the connected runners go on, because a fault that most show is not that of one machine.

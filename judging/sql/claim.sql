@@ -120,7 +120,7 @@ BEGIN
               AND judge_fits(h.head_needs, l.config, who.product, who.features, who.languages, who.missing_languages) = 'yes'
             ORDER BY h.head_priority, h.head_place, h.head
         LOOP
-            CONTINUE WHEN split_part(candidate.head_needs, ' ', 1) = ANY (held_back)
+            CONTINUE WHEN left(candidate.head_needs, 36) = ANY (held_back)
                 AND judge_has_stand_in(p_runner, candidate.id, candidate.head_needs, p_seen);
             -- BETWEEN, because with = the planner may walk the lane's other index, past all the jobs with other needs.
             SELECT t.id, t.n, t.tail, t.last_at, t.head, t.head_priority, t.head_needs, l.problem_type, l.config INTO held
@@ -140,7 +140,7 @@ BEGIN
             SELECT * FROM judge_fallback_jobs(p_runner, 4, least(held.head_priority - 1, 2), others_first) o
             ORDER BY o.priority, o.place, o.job
         LOOP
-            CONTINUE WHEN split_part(candidate.needs, ' ', 1) = ANY (held_back)
+            CONTINUE WHEN left(candidate.needs, 36) = ANY (held_back)
                 AND judge_has_stand_in(p_runner, candidate.lane_id, candidate.needs, p_seen);
             -- With the same number of records, the job is still what was offered.
             SELECT t.id, t.n, t.tail, t.last_at, t.head, t.head_priority, t.head_needs, l.problem_type, l.config INTO helped

@@ -26,7 +26,7 @@ BEGIN
             held_back := ARRAY(
                 SELECT d.runner_id FROM (SELECT DISTINCT runner_id FROM judging_delivery
                     WHERE failure <> '' AND is_fallback AND ended_at > (SELECT judge_now()) - interval '5 minutes' OFFSET 0) d
-                WHERE split_part(p_needs, ' ', 1) = ANY (judge_held_back(d.runner_id)));
+                WHERE left(p_needs, 36) = ANY (judge_held_back(d.runner_id)));
             SELECT answer INTO hindrance FROM (
                 SELECT CASE
                     WHEN h.fits = 'no sandbox' THEN h.fits

@@ -7,6 +7,6 @@ DECLARE
 BEGIN
     RETURN EXISTS (SELECT FROM judge_runners_for(p_lane, p_needs) u
         WHERE u.approved AND NOT u.paused AND NOT u.can_start AND judge_is_recent(u.seen_at, p_seen, moment) AND u.id <> p_runner
-            AND u.fits = 'yes' AND split_part(p_needs, ' ', 1) <> ALL (judge_held_back(u.id)));
+            AND u.fits = 'yes' AND left(p_needs, 36) <> ALL (judge_held_back(u.id)));
 END
 $$;

@@ -2,14 +2,16 @@
 --
 -- Needs are one text: the id of the problem's version, a space, and the submission's language. A claimable thread keeps those of
 -- its next job in an index, so that a claim steps over all jobs with the same needs at once.
+-- For a program of the jury's own, a star stands in the place of the space (is_of_jury.sql).
 -- After a runner had too little memory for the job, the text ends with MIB and the room that it asks for (least_room.sql).
 CREATE OR REPLACE FUNCTION judge_needs(p_job uuid) RETURNS text LANGUAGE plpgsql STABLE AS $$
 DECLARE
     job record;
     named text;
     room text := '';
+    mark text := ' ';
 BEGIN
-    SELECT j.version_id, j.fence, s.props, l.problem_type INTO job
+    SELECT j.version_id, j.fence, s.props, s.author, l.problem_type INTO job
         FROM judging_job j JOIN judging_submission s ON s.id = j.submission_id JOIN judging_lane l ON l.id = j.lane_id WHERE j.id = p_job;
     IF job.fence > 0 THEN
         -- Through JSON, because an early migration calls this function before the column exists.
@@ -21,7 +23,7 @@ BEGIN
     IF job.problem_type = 'generate-tests@1' THEN
         IF EXISTS (SELECT 1 FROM judging_versionfacts f WHERE f.version_id = job.version_id
                 AND f.features && '{recipes,function-calls,hidden-code,eval-macro}') THEN
-            RETURN job.version_id || ' GENERATING' || room;
+            RETURN job.version_id || '*GENERATING' || room;
         END IF;
         RETURN room;
     END IF;
@@ -33,6 +35,10 @@ BEGIN
             named := NULL;
         END;
     END IF;
-    RETURN coalesce(job.version_id || ' ' || coalesce(named, '') || room, '');
+    -- A team's run has no author either.
+    IF job.author IS NULL AND job.problem_type <> 'run@1' THEN
+        mark := '*';
+    END IF;
+    RETURN coalesce(job.version_id || mark || coalesce(named, '') || room, '');
 END
 $$;

@@ -10,5 +10,5 @@ SELECT h.id FROM (
     WHERE m.approved AND NOT m.paused AND m.fits = 'yes' AND u.max_members IS NULL OFFSET 0) h
 -- The costly question comes last.
 WHERE CASE WHEN judge_answers(h.id, h.product, h.last_seen_at, p_silent, p_connected)
-    THEN split_part(p_needs, ' ', 1) <> ALL (judge_held_back(h.id)) END
+    THEN left(p_needs, 36) <> ALL (judge_held_back(h.id)) END
 $$;
