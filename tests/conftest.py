@@ -22,6 +22,7 @@ from config.launch import OBJECTS_BETWEEN_COLLECTIONS
 from config.shared.apps import load_pages_and_hooks
 from config.shared.registry import COMPANIONS
 from tests.support import needs, own_site
+from tests.support.confirming import post_and_confirm
 from tests.support.emptying import empty_tables
 from tests.support.levels import is_quick_run
 from tests.support.patience import ANSWER_SECONDS
@@ -51,6 +52,7 @@ def _set_up() -> None:
 
     runners_handler()
     test_client.ClientHandler = type("ClientHandler", (TwoMiddlewareLists, test_client.ClientHandler), {})
+    test_client.Client.post = post_and_confirm
     # Hashing for real makes every test with a login slow and proves nothing about ours.
     from config.shared.accounts.passwords import PasswordHasher
 

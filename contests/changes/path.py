@@ -61,7 +61,8 @@ def current_attempt() -> Attempt:
 def make_change(contests: Collection[UUID], change: Callable[[], T], *, confirmed: str | None = None) -> T:
     """Save a change in one transaction, and return its result. Inside another change it is a part of that.
 
-    `confirmed` is the mark of the effects that a person has read, or empty. With None, a program asks, and gets no question.
+    `confirmed` is the mark of the effects that the sender has read, or empty. With None nothing is asked,
+    because the sender has said yes to whatever follows, or because the change does only what it names.
     Raises what the change raises, EffectsUnconfirmed, StorageBusy.
     """
     if _attempt.get() is not None:

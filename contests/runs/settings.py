@@ -12,8 +12,3 @@ class RunOptions(OptionsForm):
     def load_options(self, options: ContestOptions) -> None:
         super().load_options(options)
         self.place("runs", after="feedback")
-
-    def unknown_to_client(self) -> frozenset[str]:
-        """A client that does not know kinds is older than runs too."""
-        unknown = super().unknown_to_client()
-        return unknown if "kind" in self.data else unknown | {"runs"}

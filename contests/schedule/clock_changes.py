@@ -21,17 +21,12 @@ NOTHING_TO_MOVE = (
 )
 
 
-@dataclass(frozen=True, kw_only=True)
 class StopChange(Change):
     """A change to an interruption, whose time can be given back at the end."""
 
-    may_reopen: bool = False
-    is_published: bool = False
-    """True if the contest has published results."""
-
     def given_back(self, schedule: Schedule, stop: Stop, *, by: timedelta, now: datetime, switch: str) -> Schedule:
         """Return the schedule with its end and its deadlines so much later. Raises TimesRefused for the field `switch`."""
-        if not self.may_reopen or by == NO_TIME:
+        if by == NO_TIME:
             return end_later(schedule, by=by, now=now)
         running_at = now
         if schedule.closes_at and has_ended(schedule, at=now):
@@ -53,7 +48,7 @@ class StopChange(Change):
 
     def _why_end_stays(self, schedule: Schedule, *, by: timedelta, now: datetime) -> str:
         """Return why a contest that has ended cannot run again; empty if it can."""
-        if self.is_published:
+        if schedule.is_published:
             return "the results are published"
         if schedule.freeze_at and schedule.freeze_at <= now and not is_frozen(schedule, at=now):
             return "the results of the freeze are revealed"

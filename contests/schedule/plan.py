@@ -1,6 +1,6 @@
 """Work out a change of times: the new schedule, its consequences, and whether the jury must confirm them. Pure."""
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime
 
@@ -11,6 +11,7 @@ from contests.schedule import consequences
 from contests.schedule.consequences import PartChange, ProblemChange, WindowChange
 from contests.schedule.part_changes import GiveExtraTime, ends_too_late, new_long_windows, starts_too_early, with_extensions_kept
 from contests.schedule.values import Change, PartTimes, Schedule, SentSubmission
+from contests.standings.timetable import Part
 from judging.text import many
 
 
@@ -18,12 +19,10 @@ from judging.text import many
 class Consent:
     """What the sender of a change has confirmed.
 
-    `seen` is the mark of the plan that a dialog showed. A program has seen none, and agrees to whatever its request does.
-    `accepted_loss` is such a program's way to agree that so many submissions stop counting.
+    `seen` is the mark of the plan that a dialog showed. It is empty for a caller that cannot be asked, such as the Contest API.
     """
 
     seen: str = ""
-    accepted_loss: int | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -77,22 +76,34 @@ class Plan:
         return [one for one in self.windows if (one.team, one.part.id) in taken_back]
 
     @property
-    def reopened(self) -> list[tuple[str, datetime]]:
-        """Return the ends that have passed, and that an interruption moves into the future.
+    def reopened(self) -> list[tuple[str, datetime | None]]:
+        """Return the ends of work that was over and counts again. Late work is included, and None means no end.
 
         Each has the title of its part. That of the contest has an empty one, and stands for the parts that end with it.
         """
-        if not self.change.may_reopen:
+        if self.change.is_dictated:
             return []
-        ends: list[tuple[str, datetime]] = []
-        if self.after.closes_at and has_ended(self.before, at=self.now) and not has_ended(self.after, at=self.now):
-            ends.append(("", self.after.closes_at))
-        for part in self.parts:
-            was_over = part.before is not None and part.before.period.has_ended(self.now)
-            end = part.after.period.end
-            if was_over and end and end > self.now and end != self.after.closes_at:
-                ends.append((part.after.title, end))
-        return ends
+        ends: dict[str, list[datetime | None]] = {}
+        if has_ended(self.before, at=self.now) and not has_ended(self.after, at=self.now):
+            ends[""] = [self.after.closes_at]
+        for part, end in self._reopened_windows():
+            if [end] != ends.get(""):
+                ends.setdefault(part.title, []).append(end)
+        return [(title, None if None in found else max(filter(None, found))) for title, found in ends.items()]
+
+    def _reopened_windows(self) -> Iterator[tuple[Part, datetime | None]]:
+        old, new = self.before.timetable(), self.after.timetable()
+        old_parts = {part.id: part for part in old.parts}
+        places: list[tuple[Part, str | None]] = [(part, None) for part in new.parts]
+        # To let one team work again is the very purpose of extra time, and is routine until results are published.
+        if self.after.is_published or not isinstance(self.change, GiveExtraTime):
+            places += [(one.part, one.team) for one in self.windows]
+        for part, team in places:
+            if part.id not in old_parts or part.is_cancelled or old_parts[part.id].is_cancelled:
+                continue
+            window = new.counting_window(part, team)
+            if old.counting_window(old_parts[part.id], team).has_ended(self.now) and not window.has_ended(self.now):
+                yield part, window.end
 
     @property
     def ends_freeze(self) -> bool:
@@ -142,6 +153,7 @@ class Plan:
             "parts move": has_started(before, at=now) and before.opens_at != after.opens_at and self._has_parts_that_move(),
             "ends": has_ended(after, at=now) and not has_ended(before, at=now),
             "reopens": [title for title, _ in self.reopened],
+            "reopens published": after.is_published and bool(self.reopened),
             "windows over": any(one.after.has_ended(now) for one in moved_windows),
             "stop counting": len(self.stop_counting),
             "could count": self.passes_late_submissions,
@@ -172,8 +184,7 @@ class Plan:
             return True
         if consent.seen:
             return is_confirmed(self.warnings, consent.seen)
-        # Programs were never asked about anything else, and must keep working.
-        return not self.stop_counting or consent.accepted_loss == len(self.stop_counting)
+        return not self.stop_counting
 
 
 def plan_change(before: Schedule, change: Change, submissions: Sequence[SentSubmission], now: datetime) -> Plan:

@@ -231,6 +231,7 @@ def schedule_of(contest: Activity) -> Schedule:
         extra_minutes={key: own.extra_minutes for key, own in personal.items() if own.extra_minutes},
         feedback_level=contest.feedback_level,
         disqualified=frozenset(map(str, contest.participants.filter(disqualification__isnull=False).values_list("id", flat=True))),
+        is_published=contest.publications.filter(withdrawal=None).exists(),
     )
 
 

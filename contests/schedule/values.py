@@ -99,6 +99,8 @@ class Schedule:
     feedback_level: str = Feedback.EVERYTHING
     """No change writes it. An exam's results appear when its time is over, so a plan must know it."""
     disqualified: frozenset[str] = frozenset()
+    is_published: bool = False
+    """True if the contest has published results."""
 
     def timetable(self, team: UUID | None = None) -> Timetable:
         """Return when teams may work. It holds every team, whichever one is named."""
@@ -143,8 +145,6 @@ class Change:
     """True if the times are copied from another contest, so the jury confirms nothing."""
     extensions_stay = False
     """True if a team's own deadline keeps its date when that of its part moves."""
-    may_reopen = False
-    """True if an interruption can move an end that has passed. Only a person can be asked about that."""
 
     def apply(self, schedule: Schedule, now: datetime) -> Schedule:
         """Return the new schedule. `plan_change` fits its parts into the contest afterwards. May raise a Refusal."""

@@ -15,8 +15,3 @@ class SolutionOptions(OptionsForm):
     def load_options(self, options: ContestOptions) -> None:
         super().load_options(options)
         self.place("model_solutions", after="feedback")
-
-    def unknown_to_client(self) -> frozenset[str]:
-        """A client that does not know kinds is older than this switch too."""
-        unknown = super().unknown_to_client()
-        return unknown if "kind" in self.data else unknown | {"model_solutions"}

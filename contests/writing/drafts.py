@@ -67,9 +67,6 @@ class Draft:
         """End this form's draft, and the one that it continues."""
         _end(self._continued() | self._of_all_forms().filter(form=self.form))
 
-    def discard_all(self) -> None:
-        _end(self._of_all_forms())
-
     def _continued(self) -> QuerySet[ProblemDraft]:
         """Return the draft that this form began with, unless its own form has changed it since."""
         forms = [kept.form for kept in self.kept_forms() if kept.digest == self.continues] if self.continues else []

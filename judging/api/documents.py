@@ -56,12 +56,6 @@ class WithReasonSerializer(serializers.Serializer):
     reason = serializers.CharField(default="", allow_blank=True, max_length=REASON_LENGTH)
 
 
-class RejudgeSerializer(WithReasonSerializer):
-    """`urgent` puts it before everything else."""
-
-    urgent = serializers.BooleanField(default=False)
-
-
 class JobOpened(Document):
     """The job of a new attempt."""
 

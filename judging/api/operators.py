@@ -1,9 +1,11 @@
 """Operators' decisions about jobs and maintenance."""
 
+from functools import partial
 from http import HTTPStatus
 from uuid import UUID
 
 from drf_spectacular.utils import extend_schema
+from rest_framework import serializers
 from rest_framework.decorators import action
 from rest_framework.request import Request
 from rest_framework.response import Response
@@ -12,10 +14,23 @@ from config.shared.contests import contests
 from config.shared.limit import is_for_single_contests
 from judging import queue
 from judging.api.base import PeopleViewSet, actor
-from judging.api.documents import AttemptDocument, JobOpened, LevelSerializer, MaintenanceDocument, RejudgeSerializer, WithReasonSerializer
+from judging.api.documents import AttemptDocument, JobOpened, LevelSerializer, MaintenanceDocument, WithReasonSerializer
 from judging.api.permissions import IsOperator, IsOperatorOfSite
+from judging.api.strict import ConfirmMember
 from judging.errors import NotAllowed, NotFound
-from judging.models import Job, Maintenance
+from judging.models import Job, Maintenance, Submission
+
+
+class CancelSerializer(WithReasonSerializer):
+    """An act whose reason is kept with it."""
+
+    confirm = ConfirmMember()
+
+
+class RejudgeSerializer(CancelSerializer):
+    """`urgent` puts it before everything else."""
+
+    urgent = serializers.BooleanField(default=False)
 
 
 class AttemptViewSet(PeopleViewSet):
@@ -42,7 +57,11 @@ class AttemptViewSet(PeopleViewSet):
         asked = self.validated(request.data)
         if asked["urgent"] and is_for_single_contests(contests().limit_of(request.user)):
             raise NotAllowed("An urgent rejudging goes before every running contest. Only the site's operators can ask for one.")
-        job = queue.rejudge(submission, by=actor(request), **asked)
+        row = Submission.objects.filter(id=submission).first()
+        if row is None:
+            raise NotFound
+        change = partial(queue.rejudge, submission, by=actor(request), reason=asked["reason"], urgent=asked["urgent"])
+        job = contests().change_for_program(request.user, row, change, confirmed=asked.get("confirm", ""))
         return Response(JobOpened({"jobId": job}).data, status=HTTPStatus.CREATED)
 
     @extend_schema(responses=AttemptDocument)
@@ -50,7 +69,7 @@ class AttemptViewSet(PeopleViewSet):
         detail=True,
         methods=["post"],
         url_path="attempts/<uuid:job>/cancel",
-        serializer_class=WithReasonSerializer,
+        serializer_class=CancelSerializer,
         required_permission="judging.cancel_job",
     )
     def cancel(self, request: Request, submission: UUID, job: UUID) -> Response:
@@ -58,7 +77,9 @@ class AttemptViewSet(PeopleViewSet):
         attempt = Job.objects.filter(id=job, submission=submission)
         if not contests().reaches_submission(request.user, submission) or not attempt.exists():
             raise NotFound
-        queue.cancel(job, by=actor(request), **self.validated(request.data))
+        asked = self.validated(request.data)
+        change = partial(queue.cancel, job, by=actor(request), reason=asked["reason"])
+        contests().change_for_program(request.user, attempt.get(), change, confirmed=asked.get("confirm", ""))
         return Response(AttemptDocument(attempt.get()).data)
 
 

@@ -26,19 +26,13 @@ UNFIT = frozenset({Obstacle.NO_LANGUAGE, Obstacle.TOO_OLD})
 
 
 @runners_lock()
-def stranded_by(
-    change: Callable[[], object],
-    *,
-    within: timedelta | None = SOON,
-    only_unmatched: bool = False,
-) -> list[str]:
+def stranded_by(change: Callable[[], object], *, within: timedelta = SOON) -> list[str]:
     """Return a sentence for each contest or waiting work that the change leaves worse off.
 
-    The change is rolled back. Contests count if they begin `within` that time, and with None
-    not at all. With `only_unmatched`, any approved runner of the right type and pool will do.
+    The change is rolled back. Contests count if they begin `within` that time.
     Raises what the change raises.
     """
-    expected = [] if within is None else expected_work(within)
+    expected = expected_work(within)
     waiting = waiting_work()
     ids = {work.lane for work in expected} | {work.lane for work in waiting}
     involved = Lane.objects.filter(id__in=ids).only("problem_type", "pools")
@@ -58,7 +52,7 @@ def stranded_by(
         is_moved = lanes[lane].pools != lanes_before[lane].pools
         if _is_among(later, UNMATCHED) and (is_moved or not _is_among(earlier, UNMATCHED)):
             return True
-        return not only_unmatched and _hardship(later) > _hardship(earlier)
+        return _hardship(later) > _hardship(earlier)
 
     lost: Covers = {}
     for (problem, language), later in after.items():

@@ -81,8 +81,6 @@ class PoolChoiceMixin(ConfirmWarningsMixin):
         return cleaned_data | {"tags": pool_names([*cleaned_data.get("pools", []), *typed])}
 
     def get_consequences(self) -> list[str]:
-        if not self.is_from_person:
-            return []
         return list(new_pool_warnings(self.cleaned_data.get("tags", ()), worn=self.get_pools_in_use()))
 
 

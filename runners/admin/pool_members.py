@@ -152,7 +152,6 @@ class ResumePoolForm(RunnersLockMixin, ConfirmSummaryMixin, NoteForm):
 class GiveBackForm(StrandingMixin, ConfirmSummaryMixin, NoteForm):
     """Name a pool's borrowed and reserved runners, and ask if any work cannot do without them."""
 
-    # A program that knows only of loans does not send it.
     ends_reservation = forms.BooleanField(
         label="End the reservation too",
         required=False,

@@ -31,19 +31,17 @@ class StrandingMixin(RunnersLockMixin, ConfirmWarningsMixin):
         self,
         change: Callable[[], object],
         *,
-        within: timedelta | None = None,
+        within: timedelta = SOON,
         counts_workers: bool = False,
     ) -> list[str]:
-        """Try the change, and roll it back. Without `within`, a program hears only of waiting jobs.
+        """Try the change, and roll it back.
 
-        With `counts_workers`, a person also hears of contests that would have too few. Reserving,
+        With `counts_workers`, also name the contests that would have too few. Reserving,
         borrowing and giving back ask that.
         """
-        if within is None and self.is_from_person:
-            within = SOON
         try:
-            stranded = stranded_by(change, within=within, only_unmatched=not self.is_from_person)
-            if counts_workers and self.is_from_person and not stranded:
+            stranded = stranded_by(change, within=within)
+            if counts_workers and not stranded:
                 return left_short_by(change, within=LOOK_AHEAD)
         except (StorageBusy, StorageUnavailable):
             raise

@@ -1,5 +1,6 @@
-"""Mixins for a form that must be confirmed. A program has seen no dialog, so it is asked only what earlier releases asked."""
+"""Mixins for a form that must be confirmed. A program that posts it is asked the same as a person."""
 
+from collections.abc import Mapping
 from datetime import datetime, timedelta
 from functools import cached_property
 from typing import Any
@@ -10,7 +11,6 @@ from django.utils import timezone
 from unfold.widgets import UnfoldAdminPasswordWidget, UnfoldBooleanSwitchWidget
 
 from config.shared.admin.forms import ActionForm
-from config.shared.admin.merging import FORM_TOKEN
 from config.shared.confirmation import digest_of, is_confirmed
 
 CHANGED = "Something has changed since you last saw this. Check the current details shown here."
@@ -18,20 +18,21 @@ PASSWORD_LASTS = timedelta(minutes=10)
 PASSWORD_GIVEN_AT = "sworn_at"
 
 
+def agrees_to_all(posted: Mapping[str, Any]) -> bool:
+    """Return True if a program says yes to whatever follows. A page never does, because it always sends `confirm`."""
+    return "confirm" not in posted and str(posted.get("anyway")).lower() in ("on", "true", "1")
+
+
 class ConfirmWarningsMixin(ActionForm):
     """Refuse a change with consequences until `anyway` is switched on for exactly those."""
 
     anyway = forms.BooleanField(label="Do it anyway", required=False, widget=UnfoldBooleanSwitchWidget)
     warns_on_opening = False
-    """True if the consequences follow from no field. The dialog then opens with them, and a program is not asked."""
+    """True if the consequences follow from no field. The dialog then opens with them."""
 
     def get_consequences(self) -> list[str]:
         """Return a sentence for each. It is called after `clean`, also if a field has an error."""
         raise NotImplementedError
-
-    @property
-    def is_from_person(self) -> bool:
-        return not self.is_bound or FORM_TOKEN in self.data
 
     @cached_property
     def warnings(self) -> list[str]:
@@ -40,7 +41,7 @@ class ConfirmWarningsMixin(ActionForm):
 
     @property
     def warnings_digest(self) -> str:
-        return digest_of(self.warnings)
+        return digest_of(self.warnings) if self.warnings else ""
 
     def full_clean(self) -> None:
         super().full_clean()
@@ -49,13 +50,13 @@ class ConfirmWarningsMixin(ActionForm):
 
     def check_consequences(self) -> None:
         """Add errors, unless the present consequences are the confirmed ones."""
-        anyway = self.cleaned_data.get("anyway")
-        if not self.is_from_person and (anyway or self.warns_on_opening):
+        if agrees_to_all(self.data):
             return
+        anyway = self.cleaned_data.get("anyway")
         self.warnings = self.get_consequences()
         if is_confirmed(self.warnings, self.data.get("confirm") if anyway else None):
             return
-        if anyway and "confirm" in self.data:
+        if anyway and self.data.get("confirm"):
             self.add_error(None, CHANGED)
         # The switch comes back off: it was about other warnings.
         self.data = self.data.copy()

@@ -96,7 +96,7 @@ class ReasonForm(ActionForm):
 
 
 class NoteForm(ActionForm):
-    """An optional reason, for a change that cannot be disputed. The field keeps its name, since programs post it."""
+    """An optional reason, for a change that cannot be disputed."""
 
     reason = forms.CharField(
         label="Note",

@@ -15,12 +15,12 @@ Posted = list[str]
 """The values that a browser sends for one field."""
 
 FORM_TOKEN = "form_token"
-"""Every form of ours posts this. A program does not, so it is asked nothing, as in earlier releases."""
+"""Every form of ours posts this. It decides what a missing field means, and never what is asked."""
 CHANGED_MEANWHILE = "Somebody else has changed this to “{}” since you opened the form. Save again to replace that with yours."
 GONE_MEANWHILE = "Nothing was saved: “{}” can no longer be changed. Save again to keep the rest."
 UNREADABLE = "Nothing was saved: this form is too old. Check each field, and save again."
 MOST_SHOWN = 200
-NOT_STORED = frozenset({"opened", "seen", "accepted_loss", "reason"})
+NOT_STORED = frozenset({"opened", "seen", "reason"})
 """Fields that say what was shown and confirmed, and why."""
 _NOT_SHOWN_BACK = (forms.FileInput, forms.PasswordInput, forms.MultiWidget)
 

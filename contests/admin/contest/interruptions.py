@@ -34,12 +34,6 @@ class MovingEndForm(TimeChangeForm, ReasonForm):
             self.fields[self.switch_name].initial = False
             self.fields[self.switch_name].help_text = "The end has passed. If you turn this on, the clock runs again until the new end."
 
-    def reopening(self) -> dict[str, Any]:
-        """Return what the change must know to move an end that has passed. A program reopens nothing."""
-        if not self.is_from_person:
-            return {}
-        return {"may_reopen": True, "is_published": self.contest.publications.filter(withdrawal=None).exists()}
-
     def save(self, write: Callable[[Consent], Plan] | None = None) -> SavedChange:
         """If only the moving is refused, show the dialog with the switch off, so that the next click saves the rest."""
         try:
@@ -69,9 +63,8 @@ class AddInterruptionForm(MovingEndForm):
             self._offer_deadlines()
 
     def _offer_deadlines(self) -> None:
-        """A contest without an end can still have deadlines, as a class does. A program's call has never moved those."""
-        is_program = self.is_bound and not self.is_from_person
-        if is_program or not self.contest.rounds.exclude(closes_at=None).exists():
+        """A contest without an end can still have deadlines, as a class does."""
+        if not self.contest.rounds.exclude(closes_at=None).exists():
             del self.fields["ends_later"]
         else:
             self.fields["ends_later"] = switch(worded("The remaining $parts end later by as much", self.contest))
@@ -79,7 +72,7 @@ class AddInterruptionForm(MovingEndForm):
     def describe(self, cleaned_data: dict[str, Any]) -> Change:
         start, end = cleaned_data["starts_at"], cleaned_data["ends_at"]
         ends_later = cleaned_data.get("ends_later", False)
-        return Interrupt(start, end, cleaned_data.get("reason", ""), ends_later=ends_later, **self.reopening())
+        return Interrupt(start, end, cleaned_data.get("reason", ""), ends_later=ends_later)
 
 
 class EndInterruptionForm(MovingEndForm):
@@ -106,7 +99,7 @@ class EndInterruptionForm(MovingEndForm):
         return GoOn(database_now().replace(second=0, microsecond=0), moves_end=moves_end)
 
     def describe(self, cleaned_data: dict[str, Any]) -> Change:
-        return GoOn(cleaned_data["ends_at"], moves_end=cleaned_data.get("moves_end", False), **self.reopening())
+        return GoOn(cleaned_data["ends_at"], moves_end=cleaned_data.get("moves_end", False))
 
 
 class RemoveInterruptionForm(TimeChangeForm, ReasonForm):

@@ -74,16 +74,13 @@ class OptionsForm(forms.Form):
         return frozenset(self.fields) & {field.name for field in ContestOptions._meta.concrete_fields}
 
     def load_options(self, options: ContestOptions) -> None:
-        """Start from the stored options. A POST from a client that does not know them leaves them as they are."""
+        """Start from the stored options."""
         self.options = options
         self.initial.update({name: getattr(options, name) for name in self.option_names})
         self.initial.update(joining_code=bool(options.joining_code), languages=options.languages or [one.id for one in languages()])
         self.initial.update(time_factors=written(options.time_factors))
         for name in self.not_applicable():
             self.fields[name].widget = forms.HiddenInput()
-        if self.is_bound:
-            for name in self.unknown_to_client().difference(self.data):
-                self.fields[name].disabled = True
 
     def place(self, name: str, *, after: str) -> None:
         """Show a field right after another."""
@@ -104,12 +101,6 @@ class OptionsForm(forms.Form):
         """Return the stored languages in words, for the line that unfolds their list."""
         chosen = [language.title for language in languages() if language.id in self.options.languages]
         return ", ".join(chosen) or "all"
-
-    def unknown_to_client(self) -> frozenset[str]:
-        """Return the options that keep their values if the POST lacks them. A browser leaves out a switch that is off."""
-        if "feedback" not in self.data:
-            return self.option_names
-        return frozenset({"kind", "time_factors"})
 
     def changed_options(self) -> dict[str, Any]:
         """Return the values to store."""

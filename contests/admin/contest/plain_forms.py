@@ -5,6 +5,7 @@ from typing import Any
 from django import forms
 from django.http import HttpRequest
 
+from config.shared.admin.confirmation import agrees_to_all
 from config.shared.admin.merging import refusal_of
 from config.shared.pages.not_done import note_question
 from contests.access import Window
@@ -60,14 +61,15 @@ class ActivityForm(PlannedForm):
         plan = self.plan_for(self.instance, SetTimes(start, end))
         if plan.stop_counting:
             raise forms.ValidationError([*consequences_of(plan), "Nothing was saved. To make this change anyway, use Change times."])
-        attempt, is_confirmed = current_attempt(), plan.is_confirmed_by(Consent(said["seen"]))
+        attempt = current_attempt()
+        is_confirmed = agrees_to_all(self.data) or plan.is_confirmed_by(Consent(said["seen"] or NO_PLAN))
         if refusal_of(self.request) or not (is_confirmed or attempt.can_ask):
             note_question(self.request)
             self.data = self.data.copy()
             self.data["seen"] = plan.mark
             # The one path's own refusal says this too.
             unsaved = [] if refusal_of(self.request) else ["Nothing is saved yet. Save again to confirm."]
-            raise forms.ValidationError([*consequences_of(plan), *unsaved])
+            raise forms.ValidationError([*consequences_of(plan, contest=self.instance), *unsaved])
         attempt.must_ask = not is_confirmed
         attempt.said |= topics_of(plan)
         self.plan = plan

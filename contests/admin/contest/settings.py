@@ -18,7 +18,7 @@ from unfold.widgets import (
 )
 
 from config.shared.admin.forms import make_optional, word_fields
-from config.shared.admin.merging import MergingForm
+from config.shared.admin.merging import FORM_TOKEN, MergingForm
 from config.shared.pages.not_done import with_form_status
 from config.shared.signing import REASON_LENGTH
 from contests.admin.contest.options import OptionsForm
@@ -49,7 +49,7 @@ GROUPS = {
 
 
 class ScoreboardReaders(UnfoldAdminSelectWidget):
-    """Shows `scoreboard_hidden` as a choice. It takes what earlier releases posted for their switch too."""
+    """Shows `scoreboard_hidden` as a choice."""
 
     def format_value(self, value: Any) -> list[str]:
         return [str(forms.BooleanField().to_python(value))]
@@ -123,6 +123,10 @@ class SettingsForm(MergingForm, forms.ModelForm, OptionsForm):
         readers = {"False": "Everybody who sees the $contest", "True": "Only the $jury"}
         self.fields["scoreboard_hidden"].widget.choices = [(value, worded(text, self.instance)) for value, text in readers.items()]
         word_fields(self, self.instance)
+        if self.is_bound and FORM_TOKEN not in self.data:
+            # Only a browser leaves out a switch that is off. What a program leaves out keeps its value.
+            for name in self.fields.keys() - self.data.keys() - {"reason"}:
+                self.fields[name].disabled = True
 
     def not_applicable(self) -> frozenset[str]:
         unused = super().not_applicable()

@@ -81,8 +81,6 @@ class ChangeTimesForm(TimeChangeForm, ContestTimesForm, ReasonForm):
         widget=UnfoldAdminIntegerFieldWidget,
         help_text="For example, at the award ceremony. If this is empty, they appear when you press Reveal the scoreboard.",
     )
-    accepted_loss = forms.IntegerField(required=False, widget=forms.HiddenInput)
-    """The number of submissions that will stop counting, once the dialog has said it."""
     parts_stay = switch("$Parts keep their dates", "Otherwise they move by as much as the start.")
     field_order = ("title", "opens_at", "parts_stay", "length", "freeze", "reveal")
     while_running = ("length", "freeze", "reveal", "title", "opens_at", "parts_stay")

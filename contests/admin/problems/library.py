@@ -17,7 +17,7 @@ from unfold.widgets import UnfoldAdminFileFieldWidget, UnfoldAdminTextInputWidge
 
 from config.shared.admin import html
 from config.shared.admin.action_views import Secret
-from config.shared.admin.confirmation import ConfirmWarningsMixin
+from config.shared.admin.confirmation import ConfirmWarningsMixin, agrees_to_all
 from config.shared.admin.decorators import column, dialog_action
 from config.shared.admin.filters import SeenSelectFilter
 from config.shared.admin.forms import NoteForm, ReasonForm
@@ -118,7 +118,7 @@ class NewVersionForm(ConfirmWarningsMixin, ReasonForm):
         self.data["had_package"] = package is not None
         if package is None or self.is_unread:
             return cleaned_data
-        if self.is_from_person or not cleaned_data.get("anyway"):
+        if not agrees_to_all(self.data):
             self.faults = self._faults(package)
         if self.facts is None and cleaned_data.get("anyway"):
             # Facts that were read after the commit would change points unasked.

@@ -59,13 +59,12 @@ class RetagContestForm(NoteForm, RetagMixin):
         yield format_html("Judged now by {}.", ability(lanes))
 
     def get_consequences(self) -> list[str]:
-        """A person is also asked before other work joins a reserved pool."""
+        """Also ask before other work joins a reserved pool."""
         warnings = super().get_consequences()
-        if self.is_from_person:
-            joined = set(self.cleaned_data.get("tags", ())) - set(self.get_current_pools())
-            rooms = Reservation.objects.filter(pool__in=joined).exclude(activity=self.own_contest)
-            for room in rooms.select_related("activity").order_by("pool"):
-                warnings.append(f"{room.pool} is reserved for {room.activity.title}. Its runners leave when they are given back.")
+        joined = set(self.cleaned_data.get("tags", ())) - set(self.get_current_pools())
+        rooms = Reservation.objects.filter(pool__in=joined).exclude(activity=self.own_contest)
+        for room in rooms.select_related("activity").order_by("pool"):
+            warnings.append(f"{room.pool} is reserved for {room.activity.title}. Its runners leave when they are given back.")
         return warnings
 
     def retag(self, tags: list[str]) -> None:

@@ -1,7 +1,6 @@
 """What contests add to the pages of pools: which are judged in each, and renaming one everywhere."""
 
 from collections.abc import Iterable
-from functools import cached_property
 from typing import Any
 
 from django import forms
@@ -43,12 +42,10 @@ class RenamePoolForm(RunnersLockMixin, ConfirmWarningsMixin, NoteForm):
         if (room := Reservation.objects.filter(pool=self.obj.name).select_related("activity").first()) is not None:
             yield f"This pool is reserved for {room.activity}, and stays reserved under the new name. No other pool may have that name."
 
-    @cached_property
-    def fallback_changes(self) -> list[str]:
-        return list(fallbacks_changed_by_merge(self.obj, into=self.cleaned_data["name"]))
-
     def get_consequences(self) -> list[str]:
-        return self.fallback_changes if self.is_from_person and "name" in self.cleaned_data else []
+        if "name" not in self.cleaned_data:
+            return []
+        return list(fallbacks_changed_by_merge(self.obj, into=self.cleaned_data["name"]))
 
 
 def judged_in_pool(page: Context) -> dict[str, Any]:
@@ -100,7 +97,5 @@ class ContestPoolExtension(AdminExtension):
     )
     def rename(self, request: HttpRequest, pool: Pool, form: RenamePoolForm) -> str:
         name = form.cleaned_data["name"]
-        # A program was not asked, so it reads this afterwards.
-        unasked = [] if form.is_from_person else form.fallback_changes
         changed = usage.rename(pool.name, to=name)
-        return " ".join([f"{pool.name} is {name} now, on {many(changed.runners, 'runner')}.", *unasked])
+        return f"{pool.name} is {name} now, on {many(changed.runners, 'runner')}."

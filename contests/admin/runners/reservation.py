@@ -103,8 +103,6 @@ class ReserveRunnersForm(StrandingMixin, NoteForm):
 
     def _lost_help(self, runners: list[UUID]) -> Iterator[str]:
         """Yield the changes to fallbacks that the operator has not chosen in the field."""
-        if not self.is_from_person:
-            return
         if "fallback" not in self.fields and (present := _fallbacks_of(self.obj.pools)):
             yield f"{self.obj} loses its fallback {listed(present)}. To keep one, you need the right to retag runners."
         for pool, fallback in sorted(fallback_names().items()):

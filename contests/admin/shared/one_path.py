@@ -1,4 +1,4 @@
-"""How the jury's pages use the one path of changes (contests/changes): which request is asked, and how its form shows the question."""
+"""How the jury's pages use the one path of changes (contests/changes): what a request has confirmed, and how it is asked."""
 
 from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import contextmanager
@@ -10,7 +10,7 @@ from uuid import UUID
 from django.contrib import messages
 from django.http import HttpRequest
 
-from config.shared.admin.merging import FORM_TOKEN
+from config.shared.admin.confirmation import agrees_to_all
 from config.shared.pages.not_done import note_question
 from contests.changes.effects import Effects, mark_of, sentences_of
 from contests.changes.path import EffectsUnconfirmed, make_change
@@ -54,7 +54,7 @@ def show_effects(request: HttpRequest, effects: Sequence[Effects]) -> None:
 def asking_in(request: HttpRequest) -> Iterator[str | None]:
     """Provide what the request has `confirmed`, for `make_change`. After a Refusal, the caller shows its form with the question."""
     try:
-        yield request.POST.get(EFFECTS_SEEN, "") if FORM_TOKEN in request.POST else None
+        yield None if agrees_to_all(request.POST) else request.POST.get(EFFECTS_SEEN, "")
     except EffectsUnconfirmed as refusal:
         show_effects(request, refusal.effects)
         note_question(request)

@@ -1,4 +1,4 @@
-"""The sentences about an interruption that moves an end which has passed."""
+"""The sentences about a change that lets work count again which was over."""
 
 from collections.abc import Iterator
 from dataclasses import replace
@@ -12,7 +12,6 @@ from contests.changes.disclosures import disclosures
 from contests.changes.effects import Effect, Effects, sentences_of
 from contests.changes.sentences import DISCLOSED
 from contests.models import Activity
-from contests.schedule.clock_changes import StopChange
 from contests.schedule.plan import Plan
 from contests.site.wording import worded
 from contests.situations.secrets import NOTHING, PUBLIC, TEAMS, readable_by
@@ -29,22 +28,25 @@ def reopening_in_words(plan: Plan, contest: Activity) -> Iterator[str]:
     for title, end in plan.reopened:
         yield _time_left(title, end, plan, contest)
     yield worded("$Teams have read that their time is over. They may have left, or talked about the problems.", contest)
-    if isinstance(plan.change, StopChange) and plan.change.is_published:
+    if plan.after.is_published:
         yield "Results are published already, and can change again."
     yield from _seen_since(plan, contest)
 
 
-def _time_left(title: str, end: datetime, plan: Plan, contest: Activity) -> str:
+def _time_left(title: str, end: datetime | None, plan: Plan, contest: Activity) -> str:
     """Say how much of the time until the new end lies after now, and outside of interruptions."""
-    start, left = plan.now, end - plan.now
+    where = f" in {title}" if title else ""
+    teams = worded("$Teams", contest)
+    if end is None:
+        return f"{teams} can work again{where}, without an end."
+    start = max(plan.now, plan.after.opens_at or plan.now)
+    since, left = start, end - start
     for stopped, resumed in sorted(plan.after.timetable().stops):
-        if stopped < end and resumed > plan.now:
-            left -= min(resumed, end) - max(stopped, plan.now)
+        if stopped < end and resumed > since:
+            left -= min(resumed, end) - max(stopped, since)
         if stopped <= start < resumed:
             start = resumed
     minutes = many(left // MINUTE, "more minute") if left >= MINUTE else "less than a minute"
-    where = f" in {title}" if title else ""
-    teams = worded("$Teams", contest)
     return format_html("{} really get {}{}, from {} to {}.", teams, minutes, where, html.minute(start), html.minute(end))
 
 

@@ -16,6 +16,7 @@ from django.utils.safestring import SafeString
 from unfold.widgets import UnfoldBooleanSwitchWidget
 
 from config.shared.admin import html
+from config.shared.admin.confirmation import agrees_to_all
 from config.shared.admin.forms import ActionForm
 from config.shared.admin.merging import FORM_TOKEN, GONE_MEANWHILE, NOT_STORED, UNREADABLE, refusal_of
 from config.shared.confirmation import digest_of
@@ -43,7 +44,7 @@ COUNT_PERMISSION = "judging.exclude_submission"
 COUNT_REASON = "The deadline was extended."
 NO_PLAN = "none"
 """The mark of a dialog that has shown no consequences."""
-NOT_TYPED = NOT_STORED | {FORM_TOKEN, EFFECTS_SEEN, SHOWS_QUESTIONS, "csrfmiddlewaretoken"}
+NOT_TYPED = NOT_STORED | {FORM_TOKEN, EFFECTS_SEEN, SHOWS_QUESTIONS, "confirm", "anyway", "csrfmiddlewaretoken"}
 SAVED_ALREADY = "This was saved already. Reload the page to see it."
 TIME_HAS_PASSED = "Since you opened this dialog, the clock has reached a deadline, the freeze or the reveal of the scoreboard."
 READ_AGAIN = "Read the new result below, and save again if you still want it."
@@ -121,10 +122,6 @@ class TimeChangeForm(ActionForm):
         """Return the id of the team whose own time changes, if the dialog is about one."""
         return None
 
-    @property
-    def is_from_person(self) -> bool:
-        return FORM_TOKEN in self.data
-
     def describe(self, cleaned_data: dict[str, Any]) -> Change:
         """Return the change that valid fields ask for."""
         raise NotImplementedError
@@ -186,7 +183,7 @@ class TimeChangeForm(ActionForm):
     @cached_property
     def _is_stamped(self) -> bool:
         """Return True if the request sends back a dialog that was opened. A program's own call has opened none."""
-        return self.request.method == "POST" and self.is_from_person and bool(self.data.get("opened"))
+        return self.request.method == "POST" and bool(self.data.get("opened"))
 
     @cached_property
     def _opened(self) -> OpenedDialog | None:
@@ -297,7 +294,7 @@ class TimeChangeForm(ActionForm):
     def save(self, write: Callable[[Consent], Plan] | None = None) -> SavedChange:
         """Save the change, or `write` it where more belongs into its transaction. Raises a Refusal, which the dialog shows."""
         assert self.described is not None
-        consent = Consent(self.cleaned_data["seen"], self.cleaned_data.get("accepted_loss"))
+        consent = Consent(self.cleaned_data["seen"] or NO_PLAN)
         try:
             plan = self._write(write or partial(store.change_times, self.contest.id, self.described), consent)
         except TimesRefused as refusal:
@@ -321,12 +318,12 @@ class TimeChangeForm(ActionForm):
         try:
             plan = write(consent)
         except store.Unconfirmed as refusal:
-            if not attempt.can_ask:
+            if not (attempt.can_ask or agrees_to_all(self.data)):
                 self._ask_again(refusal.plan)
                 raise
-            # It is written all the same, and rolled back, so that one question has the plan's warnings and the effects.
+            # Without a yes it is rolled back, so that one question has the plan's warnings and the effects.
             plan = write(Consent(refusal.plan.mark))
-            attempt.must_ask = True
+            attempt.must_ask = attempt.can_ask
         attempt.said |= topics_of(plan)
         return plan
 
@@ -336,7 +333,6 @@ class TimeChangeForm(ActionForm):
         self.shown = plan
         self.data = self.data.copy()
         self.data["seen"] = plan.mark
-        self.data["accepted_loss"] = len(plan.stop_counting) or ""
         self.submit = "Save anyway" if plan.stop_counting or plan.has_side_effects else "Confirm"
 
     def get_summary(self) -> Iterator[object]:

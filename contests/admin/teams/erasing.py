@@ -39,7 +39,7 @@ class EraseForm(ConfirmPasswordMixin, ReasonForm):
 
 
 class EraseTeamForm(ConfirmSummaryMixin, EraseForm):
-    """Also offers to delete the account. A request without that field keeps it, as in earlier releases."""
+    """Also offers to delete the account. A request without that field keeps it."""
 
     reason_help_text = "Only operators read this. The reason is kept after erasing, so do not mention the name."
     with_account = forms.BooleanField(required=False, initial=True, widget=UnfoldBooleanWidget)

@@ -55,20 +55,12 @@ class MedalOptions(OptionsForm):
     def not_in_a_class(self) -> frozenset[str]:
         return super().not_in_a_class() | MEDALS | {"medal_shares", "shows_honors"}
 
-    def unknown_to_client(self) -> frozenset[str]:
-        # Only on a page does a missing switch mean off.
-        switches = set() if "form_token" in self.data else {"shows_honors"}
-        return super().unknown_to_client() | MEDALS | {"medal_shares"} | switches
-
     def changed_options(self) -> dict[str, Any]:
         changed = super().changed_options()
         changed |= {name: changed[name] or 0 for name in MEDALS.intersection(changed)}
         if follows_teams(self.options) and MEDALS.intersection(changed):
             changed |= {name: self.cleaned_data[name] or 0 for name in MEDALS}
             changed["fits_medals"] = False
-        if "medal_shares" not in self.data and MEDALS.intersection(self.data) and self.options.medal_shares:
-            # A client that does not know shares expects its numbers to count.
-            changed["medal_shares"] = ""
         return changed
 
     def clean_medal_shares(self) -> str:
@@ -80,7 +72,7 @@ class MedalOptions(OptionsForm):
             read_shares(text)
         except ValueError as error:
             raise forms.ValidationError(str(error)) from None
-        if "medal_shares" in self.data and MEDALS.intersection(self.changed_data) and "medal_shares" not in self.changed_data:
+        if MEDALS.intersection(self.changed_data) and "medal_shares" not in self.changed_data:
             raise forms.ValidationError("These shares override the medal numbers that you changed. To use your numbers, empty this field.")
         return text
 

@@ -35,7 +35,7 @@ from judging.errors import Refusal
 from judging.models import ProblemVersion
 
 HIDDEN_FIELDS = ("form", "continues", "problem", "base_version", "base_title", "base_time_limit")
-NOT_IN_DRAFT = frozenset({"csrfmiddlewaretoken", "overwrite", FORM_TOKEN, EFFECTS_SEEN, SHOWS_QUESTIONS})
+NOT_IN_DRAFT = frozenset({"csrfmiddlewaretoken", "overwrite", "confirm", "anyway", FORM_TOKEN, EFFECTS_SEEN, SHOWS_QUESTIONS})
 NO_DRAFT = "none"
 """In an address, in the place of the form whose draft is to be shown."""
 NEW_ROW_KEY = "__key__"
@@ -59,10 +59,7 @@ def page(request: HttpRequest, viewer: Viewer, letter: str = "") -> HttpResponse
     if request.method != "POST":
         return _open(request, viewer, subject)
     if "discard" in request.POST:
-        if "form" in request.POST:
-            subject.draft.discard()
-        else:
-            subject.draft.discard_all()  # A program of an earlier release knows of only one draft.
+        subject.draft.discard()
         return HttpResponseRedirect(subject.address())
     return _save(request, viewer, subject)
 

@@ -65,14 +65,12 @@ def settings_of(page):
 def test_the_kind_is_changed_in_the_settings_and_changes_nothing_else(cup, client):
     before = client.get(SETTINGS)
     assert "Teams can run programs" in words(before)
-    client.post(SETTINGS, settings_of(before) | {"kind": "class", "runs": "on", "reason": "It is one"})
+    assert client.post(SETTINGS, {"kind": "class", "runs": "on", "reason": "It is one"}).status_code == 302
 
     after = client.get(SETTINGS)
     assert "Pupils can run programs" in words(after)
     assert "Gold medals" not in words(after)
     assert client.post(SETTINGS, settings_of(after) | {"title": "7b"}).status_code == 302, "a class asks for no reason"
-    older_client = {name: value for name, value in settings_of(client.get(SETTINGS)).items() if name not in {"kind", "runs"}}
-    assert client.post(SETTINGS, older_client).status_code == 302
 
     options = ContestOptions.objects.get()
     assert (options.kind, options.runs, options.gold_medals, options.balloons_in_freeze) == ("class", True, 4, False)

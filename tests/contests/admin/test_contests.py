@@ -86,9 +86,9 @@ def test_other_pools_reach_the_lanes_at_once(client, contest):
 def test_a_round_s_own_pools_win(client, contest):
     _, main, assignment = contest
 
-    client.post(f"{ROUNDS}{main.id}/retag/", {"more": "hall-c", "reason": "its own room"})
+    client.post(f"{ROUNDS}{main.id}/retag/", {"more": "hall-c", "reason": "its own room", "anyway": "on"})
     own = pools_of(assignment)
-    client.post(f"{ROUNDS}{main.id}/retag/", {"reason": "back"})
+    client.post(f"{ROUNDS}{main.id}/retag/", {"reason": "back", "anyway": "on"})
 
     assert own == ["hall-c"]
     assert pools_of(assignment) == ["hall-a"]
@@ -101,7 +101,7 @@ def test_pools_that_strand_waiting_work_have_to_be_confirmed(client, contest):
 
     asked = client.post(f"{ACTIVITIES}{activity.id}/retag/", {"more": "attic", "reason": "try"})
 
-    assert "No runner would be left for the waiting jobs of the type standard-io@1 in attic." in words(asked)
+    assert "No runner would be left to judge Finals." in words(asked)
     assert pools_of(assignment) == ["hall-a"]
 
 

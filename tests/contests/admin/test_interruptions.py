@@ -56,16 +56,6 @@ def test_the_clock_stands_still_and_the_contest_ends_later(client, contest):
     assert "power cut" in words(client.get("/admin/contest/cup/settings/"))
 
 
-def test_a_contest_that_is_over_does_not_begin_again(client):
-    over = at(database_now() - 6 * HOUR)
-
-    act(client, over, "interrupt", cut(over.opens_at) | {"ends_later": "on"})
-
-    assert over.interruptions.exists()
-    over.refresh_from_db()
-    assert over.closes_at == over.opens_at + 5 * HOUR
-
-
 def taken_back(client, contest, **said):
     return act(client, contest, "take-back", {"interruption": contest.interruptions.get().id, "reason": "it was another hall"} | said)
 
@@ -249,13 +239,3 @@ def test_a_part_that_ends_with_the_contest_still_does_when_its_times_change(clie
 
     assert Activity.objects.get().closes_at == contest.opens_at + 5.5 * HOUR
     assert ends(contest) == [None, 4 * HOUR]
-
-
-def test_a_contest_that_is_over_does_not_begin_again_when_its_clock_goes_on_later(client, contest, clock):
-    act(client, contest, "interrupt", cut(contest.opens_at, 260, 320))
-    clock.forward(minutes=40)
-
-    act(client, contest, "go-on", {"ends_at": cut(contest.opens_at, ends=400)["ends_at"], "moves_end": "on", "reason": "still dark"})
-
-    assert contest.interruptions.get().ends_at == contest.opens_at + 400 * MINUTE
-    assert Activity.objects.get().closes_at == contest.closes_at

@@ -103,7 +103,7 @@ def test_a_reveal_that_waits_for_extra_time_moves_with_the_end(cup, end, client,
 
 
 @first_in_gate("is_person", [True, False])
-def test_deadlines_that_passed_during_the_interruption_move_for_a_person(cup, end, client, clock, is_person):
+def test_deadlines_that_passed_during_the_interruption_move(cup, end, client, clock, is_person):
     Activity.objects.update(closes_at=end + HOUR)
     Round.objects.update(closes_at=end - 30 * MINUTE)
     RoundFactory(activity=cup.activity, position=2, title="Second", closes_at=end)
@@ -118,7 +118,7 @@ def test_deadlines_that_passed_during_the_interruption_move_for_a_person(cup, en
         client.post(dialog(cup.activity, "interrupt"), power_cut(end) | {"ends_later": "on", "reason": "No power"})
 
     deadlines = list(Round.objects.order_by("position").values_list("closes_at", flat=True))
-    assert deadlines == [end - 30 * MINUTE, end + 20 * MINUTE if is_person else end]
+    assert deadlines == [end - 30 * MINUTE, end + 20 * MINUTE]
     assert stored_end() == end + 80 * MINUTE
 
 

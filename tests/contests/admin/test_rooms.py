@@ -48,6 +48,7 @@ def reserve(client, activity, boxes, **more):
     return client.post(f"/admin/contests/activity/{activity.id}/reserve/", said)
 
 
+@pytest.mark.exhaustive
 def test_a_room_is_reserved_in_one_dialog_and_given_back_as_it_was(client, finals, boxes):
     asked = words(client.get(f"/admin/contests/activity/{finals.id}/reserve/"))
     reserve(client, finals, boxes[:2])
@@ -70,7 +71,7 @@ def test_a_group_whose_name_cannot_be_typed_as_a_tag_is_refused_at_every_door(cl
     client.post("/admin/runners/pool/add/", {"name": name, "architecture": "x86_64", "cpu": 1, "memory_mib": 1, "disk_mib": 1})
     asked_again = words(reserve(client, finals, boxes[:1], pool=name))
     if "," not in name:
-        client.post(f"/admin/runners/runner/{boxes[0].id}/retag/", {"more": name} | reason)
+        client.post(f"/admin/runners/runner/{boxes[0].id}/retag/", {"more": name, "anyway": "on"} | reason)
         client.post(f"/admin/contests/activity/{finals.id}/retag/", {"more": name, "anyway": "on"} | reason)
         client.post(f"/api/v1/activities/{finals.slug}/tags", {"tags": [name]}, content_type="application/json")
     PoolFactory(name="hall-a")

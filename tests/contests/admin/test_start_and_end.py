@@ -106,6 +106,7 @@ def test_a_contest_that_has_not_started_is_neither_lengthened_nor_interrupted_no
     assert not contest.interruptions.exists()
 
 
+@pytest.mark.exhaustive
 def test_a_revealed_scoreboard_stays_revealed_in_a_longer_contest(client, contest):
     began(contest, 270 * MINUTE)
     act(client, contest, "reveal", reason="We show it live")

@@ -131,7 +131,8 @@ def test_the_plain_form_asks_before_it_opens_a_problem(cup, start, client):
     fields = {"title": "Cup", "opens_at": "", "closes_at": typed(start + 29 * HOUR), "rounds-TOTAL_FORMS": 0, "rounds-INITIAL_FORMS": 0}
 
     def save(page):
-        return client.post(dialog("change"), fields | {"seen": attributes(page, "[name=seen]", "value")[0]})
+        marks = {name: attributes(page, f"[name={name}]", "value") for name in ("seen", "effects_seen")}
+        return client.post(dialog("change"), fields | marks)
 
     asked = save(client.get(dialog("change")))
     assert "Problem A opens now." in words(asked)
@@ -229,7 +230,7 @@ def test_end_now_keeps_the_board_frozen_when_the_reveal_was_set_to_the_end(cup, 
 
 
 @first_in_gate("way", ["a shorter contest", "less extra time"])
-def test_a_page_asks_before_it_reveals_frozen_results_and_a_program_is_obeyed(cup, client, clock, way):
+def test_a_page_asks_before_it_reveals_frozen_results(cup, client, clock, way):
     cup.at("frozen")
     cup.judged(cup.otters, "Accepted")
     clock.forward(minutes=30)
@@ -245,7 +246,7 @@ def test_a_page_asks_before_it_reveals_frozen_results_and_a_program_is_obeyed(cu
     assert "The freeze ends now, and reveals the results of 1 submission." in said(asked)
     assert is_frozen(Activity.objects.get(), at=clock.now())
 
-    assert send(client, address, **fields, seen="").status_code == 302
+    assert send(client, address, asked, **fields).status_code == 302
     assert not is_frozen(Activity.objects.get(), at=database_now())
 
 

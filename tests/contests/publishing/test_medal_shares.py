@@ -65,7 +65,7 @@ def test_numbers_are_never_stored_without_effect(cup, client):
     client.post(SETTINGS, FORM)
     assert medals() == Medals(1, 0, 0)
 
-    client.post(SETTINGS, FORM | {"gold_medals": 2})
+    client.post(SETTINGS, FORM | {"gold_medals": 2, "medal_shares": ""})
 
     assert medals() == Medals(2, 4, 4)
 

@@ -11,6 +11,7 @@ from contests.models import ContestOptions
 from contests.pools.routing import assign
 from judging.models import Submission
 from tests import factories
+from tests.support.open_forms import OpenForm
 from tests.support.reading import attributes, texts, words
 
 SETTINGS = {"title": "Spring cup", "scoring": "icpc", "penalty_minutes": 20, "time_zone": "UTC", "reason": "The rules say so."}
@@ -57,7 +58,7 @@ def test_settings_keep_the_options_that_a_request_does_not_change(cup):
     before = ContestOptions.objects.values().get()
 
     assert save(jury).status_code == 302
-    assert "Tick at least one language." in words(save(jury, feedback="verdict"))
+    assert not OpenForm(jury, "/admin/contest/cup/settings/").send(languages=[])
     save(jury, feedback="subtasks", languages=["java"], joining_code="on", practice_after_end="on")
 
     assert before["joining_code"]

@@ -50,6 +50,7 @@ def test_the_clock_counts_to_the_next_deadline_and_names_its_part(cup, second, c
     assert [text.split()[:2] for text in texts(client.get("/contests/cup"), ".part")] == [["First", "Ended:"], ["Second", "Deadline:"]]
 
 
+@pytest.mark.exhaustive
 def test_times_that_cannot_hold_are_refused(cup, second):
     cup.sent(cup.ravens)
     client, first = cup.browser(Role.JURY), Round.objects.get(position=1)

@@ -203,9 +203,9 @@ def points(course):
 
 
 def opened(course, address):
-    """Return the fields of a dialog. Without its token, the change is not asked about."""
+    """Return the fields of a dialog, with a yes to whatever follows."""
     fields = values_in(form_with(course.jury.get(address).content.decode(), "form_token"))
-    return {name: value for name, value in fields.items() if name != "form_token"}
+    return {name: value for name, value in fields.items() if name not in ("form_token", "confirm")} | {"anyway": "on"}
 
 
 def grade_address(course):

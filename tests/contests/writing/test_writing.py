@@ -155,7 +155,7 @@ def test_a_draft_is_its_writer_s_alone_until_it_is_discarded(client):
     assert reopened.fields["title"] == ["Sum"]
     assert reopened.rows("input")[1][0].replace("\r", "") == "\nafter an empty line"
     assert Form(teacher(), WRITE).fields["title"] == [""]
-    client.post(WRITE, {"discard": ""})
+    reopened.post(discard="")
     assert Form(client, WRITE).fields["title"] == [""]
 
 
@@ -388,7 +388,7 @@ def test_a_submission_waits_for_a_missing_limit_which_one_field_sets(client, con
     [address] = links(client.get(LIST), "Set the limit")
     dialog = client.get(address)
     assert attributes(dialog, "#dialog :is(input:not([type=hidden]), textarea)[autofocus]", "value") == ["2"]
-    assert set(filled(dialog)) <= {"seconds", "csrfmiddlewaretoken", "form_token"}
+    assert set(filled(dialog)) <= {"seconds", "csrfmiddlewaretoken", "form_token", "confirm"}
     client.post(address, filled(dialog))
 
     assert factories.claimed(runner).row.submission == sent.submission

@@ -15,6 +15,7 @@ from tests.support.fleets import Fleet
 from tests.support.levels import first_in_gate
 from tests.support.machines import FULL, fall_silent, reference_runner, send
 from tests.support.open_forms import OpenForm
+from tests.support.reading import words
 
 PASSWORD = "a long pass phrase"
 STRANDED = "No runner would be left to judge Programming 1."
@@ -91,10 +92,14 @@ def test_a_program_confirms_with_anyway_alone(lesson, hall_1, operator):
 
 
 @pytest.mark.parametrize("act", TYPED)
-def test_a_program_is_not_asked(hall_1, operator, act):
+def test_a_program_is_asked_too_and_can_say_yes_in_advance(hall_1, operator, act):
     before = decisions()
 
-    answer = operator.post(address_of(hall_1, act), {"reason": "by a script", **TYPED[act]})
+    fields = {"reason": "by a script", **TYPED[act]}
+    assert STRANDED in words(operator.post(address_of(hall_1, act), fields))
+    assert decisions() == before
+
+    answer = operator.post(address_of(hall_1, act), fields | {"anyway": "on"})
 
     assert answer.status_code == 302
     assert decisions() != before

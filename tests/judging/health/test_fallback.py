@@ -329,15 +329,6 @@ def test_a_merge_that_changes_who_helps_asks_first(spare_1, operator, pool, name
     assert dialog.send(name=name, anyway="on" if warning else False), dialog.errors
 
 
-def test_a_script_that_merges_is_not_asked_but_told(spare_1, operator):
-    note_pools(["lab", "unused"])
-    queue.name_fallback("lab", "spare")
-
-    answer = operator.post(pool_page("lab", "rename"), {"name": "unused"}, follow=True)
-
-    assert "lab is unused now, on 0 runners. The work of lab loses its fallback spare." in words(answer)
-
-
 @pytest.mark.parametrize("path", ["jobs?pool=%20DEFAULT", "runners?pool=Spare", "pools?name=SPARE%20"])
 def test_a_filter_reads_a_pools_name_as_a_tag_is_read(lesson, spare_1, path):
     send(lesson.problem)

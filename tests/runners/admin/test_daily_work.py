@@ -172,7 +172,7 @@ def test_only_a_change_that_somebody_could_dispute_needs_a_reason(client, held):
     client.post(f"{RUNNERS}{box.id}/revoke/", {"password": "secret"})
     assert Job.objects.get().state == "running"
 
-    client.post(f"{RUNNERS}{box.id}/retag/", {"more": "hall"})
+    client.post(f"{RUNNERS}{box.id}/retag/", {"more": "hall", "anyway": "on"})
     client.post(f"{RUNNERS}{box.id}/pause/", {})
     client.post(f"{JOBS}{claimed.row.id}/give-back/", {})
     runner = Runner.objects.get()

@@ -112,7 +112,7 @@ def test_retagging_by_boxes_to_tick_and_new_names(client):
     box = factories.box(tags=("hall-a",))
     PoolFactory(name="hall-b")
 
-    act(client, box, "retag", reason="new signs", pools=["hall-b"], more=" Lab-1 ,lab-1")
+    act(client, box, "retag", reason="new signs", pools=["hall-b"], more=" Lab-1 ,lab-1", anyway="on")
 
     assert Runner.objects.get(id=box.id).tags == ["hall-b", "lab-1"]
     assert Pool.objects.filter(name="lab-1").exists()
@@ -136,6 +136,7 @@ def test_retagging_that_strands_nothing_is_not_asked_twice(client):
     box = factories.box(tags=("hall-a",))
     factories.box(tags=("hall-a",))
     factories.submission(factories.work(pools=("hall-a",)))
+    PoolFactory(name="hall-b")
 
     act(client, box, "retag", reason="new signs", more="hall-b")
 
@@ -147,7 +148,7 @@ def test_retagging_many_at_once(client):
     chosen = {"action": "retag_many", "_selected_action": [box.id for box in boxes], "confirmed": "1"}
 
     asked = words(client.post(RUNNERS, {name: chosen[name] for name in ("action", "_selected_action")}))
-    client.post(RUNNERS, chosen | {"more": "hall-z"})
+    client.post(RUNNERS, chosen | {"more": "hall-z", "anyway": "on"})
 
     assert "2 runners; 0 jobs being judged now" in asked
     assert [runner.tags for runner in Runner.objects.all()] == [["hall-z"], ["hall-z"]]
@@ -316,7 +317,7 @@ def test_a_paused_runner_is_given_nothing_until_it_is_resumed(client, admin):
     factories.submission()
 
     asked = words(client.get(f"{RUNNERS}{box.id}/pause/"))
-    act(client, box, "pause", reason="It needs a new disk.")
+    act(client, box, "pause", reason="It needs a new disk.", anyway="on")
     paused = queue.claim(box.id)
     listed, asked_again = words(client.get(f"{RUNNERS}?paused=yes")), words(client.get(f"{RUNNERS}{box.id}/resume/"))
     act(client, box, "resume", reason="It has one.")
@@ -353,7 +354,7 @@ def test_a_channel_key_in_use_is_replaced_with_a_warning(client):
 
 
 def test_a_runner_that_knows_only_the_channel_is_added_with_its_key(client, admin):
-    said = {"reason": "an old client", "name": "Bench 1", "problem_types": "a@1, b@2", "pools": [], "more": "Lab"}
+    said = {"reason": "an old client", "name": "Bench 1", "problem_types": "a@1, b@2", "pools": [], "more": "Lab", "anyway": "on"}
 
     shown = client.post(f"{RUNNERS}add-for-channel/", said)
 

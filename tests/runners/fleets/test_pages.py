@@ -34,7 +34,7 @@ def token_in(answer) -> str:
 
 
 def test_an_operator_adds_a_fleet_and_sees_each_token_once(client, admin):
-    added = client.post(reverse("admin:runners_runner_add_fleet"), {"name": "cloud", "max_members": "2", "more": "lab"})
+    added = client.post(reverse("admin:runners_runner_add_fleet"), {"name": "cloud", "max_members": "2", "more": "lab", "anyway": "on"})
     fleet = Fleet(Runner.objects.get().id, token_in(added))
     assert fleet.join().box.runner.tags == ["lab"]
 

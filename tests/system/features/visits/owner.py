@@ -79,7 +79,7 @@ with served() as host, httpx.Client(base_url=f"http://{host}/api/v1/runner/", ti
     runner = Runner.objects.get()
     page = f"/admin/runners/runner/{runner.id}"
     assert operator.post(f"{page}/approve/", {"compared": "on"}).status_code == 302
-    assert operator.post(f"{page}/retag/", {"more": "hall"}).status_code == 302
+    assert operator.post(f"{page}/retag/", {"more": "hall", "anyway": "on"}).status_code == 302
     assert Runner.objects.get().tags == ["hall"]
 
     tagged = operator.post(f"/api/v1/runners/{runner.id}/tags", {"tags": ["hall"]}, content_type="application/json")
