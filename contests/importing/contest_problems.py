@@ -48,7 +48,6 @@ class PreparedProblem:
     format: str
     doubt: str
     passed_over: tuple[str, ...]
-    is_read_as_ever: bool = False
     hides_output: bool = False
     config: str | None = None
     """Of an own type."""
@@ -142,7 +141,6 @@ def _add(problems: ContestProblems, found: Found, folder: Path | None) -> None:
             format=str(format_of(found.folder) or ""),
             doubt=found.doubt,
             passed_over=found.passed_over,
-            is_read_as_ever=found.is_read_as_ever,
             hides_output=entry.hides_output,
             hides_messages=entry.hides_messages,
         )

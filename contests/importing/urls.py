@@ -15,7 +15,6 @@ OF_THE_JURY = [
     path("<slug:slug>/problems/add", dropping.add, name="jury_add"),
     path("<slug:slug>/problems/example.zip", example.download, name="jury_example_problem"),
     path("<slug:slug>/problems/leave-out", dropping.leave_out, name="jury_leave_out"),
-    path("<slug:slug>/drops/", dropping.listed, name="jury_drops"),
     path("<slug:slug>/drops/<uuid:drop>/confirm", dropping.confirm, name="jury_drop_confirm"),
     path("<slug:slug>/drops/<uuid:drop>/cancel", dropping.cancel, name="jury_drop_cancel"),
     path("<slug:slug>/drops/<uuid:drop>/hide", dropping.hide, name="jury_drop_hide"),

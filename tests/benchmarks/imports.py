@@ -110,8 +110,8 @@ class Director:
     def _wait_for(self, line: HTTPConnection, slug: str, problems: int) -> None:
         deadline = time.monotonic() + MAX_IMPORT_SECONDS
         while time.monotonic() < deadline:
-            line.request("GET", f"/admin/contest/{slug}/drops/", headers=self._cookie())
-            (drop,) = json.loads(line.getresponse().read())["drops"]
+            line.request("GET", f"/api/v1/activities/{slug}/drops", headers=self._cookie())
+            (drop,) = json.loads(line.getresponse().read())["results"]
             if drop["state"] not in ("waiting", "running"):
                 break
             time.sleep(POLL_SECONDS)

@@ -25,6 +25,8 @@ EXCEPTIONS = (
     "tests/system/kill/test_killed_sessions.py",
     # It opens each page twice, to compare their costs.
     "tests/judging/health/test_kinds.py::test_a_thousand_runners",
+    # Each case makes one change twice: unconfirmed, and confirmed.
+    "tests/contests/changes/test_same_question.py",
     # The journeys.
     "tests/judging/channel/test_agent.py",
     "tests/system/browser/test_team.py",

@@ -49,9 +49,9 @@ def tar(files):
 
 
 def drop(client, contest, **zips):
-    """Drop a ZIP for each keyword, and return the list of problems."""
+    """Drop a ZIP for each keyword, agree to its effects, and return the list of problems."""
     files = [SimpleUploadedFile(f"{name}.zip", archive(content)) for name, content in zips.items()]
-    return client.post(f"/admin/contest/{contest.slug}/problems/add", {"package": files}, follow=True)
+    return client.post(f"/admin/contest/{contest.slug}/problems/add", {"package": files, "anyway": "on"}, follow=True)
 
 
 def drop_from_page(client, contest, files, **fields):

@@ -38,7 +38,7 @@ def confirmed_rows(exercise, answers):
 
 @pytest.fixture
 def dropped(tmp_path):
-    """Returns the package and its notes. Without `answers`, a script must get no question."""
+    """Returns the package and its notes. Without `answers`, there must be no question."""
 
     def drop(files, answers=None):
         shutil.rmtree(tmp_path / "package", ignore_errors=True)

@@ -10,6 +10,7 @@ from django.core import signing
 from django.template.loader import render_to_string
 from unfold.widgets import UnfoldAdminFileFieldWidget, UnfoldBooleanWidget
 
+from config.shared.admin.confirmation import agrees_to_all
 from config.shared.admin.forms import ActionForm
 from contests.admin.shared.consequences import effects_on_parts
 from contests.admin.shared.page import limit_in
@@ -109,12 +110,12 @@ class ImportPackageForm(ActionForm):
             states.cancel_all([drop])
             raise
         self.data["kept"] = signing.dumps(str(drop.kept_id), salt=SALT)
-        if cleaned_data.get("background") and cleaned_data.get("past_start"):
+        if cleaned_data.get("past_start") and not agrees_to_all(self.data):
             self._refuse_opening_parts(reading)
         return {"drop": drop, "reading": reading, "lines": lines}
 
     def _refuse_opening_parts(self, reading: ContestReading) -> None:
-        """The page's preview was of the contest's own start, so it has not said that later parts open. A program is obeyed."""
+        """The preview was of the contest's own start, so it has not said that later parts open."""
         if import_contest.plan_times(reading.package, self.obj, past_start=True).has_side_effects:
             self.fields["past_start"].widget = UnfoldBooleanWidget()
             self.add_error("past_start", "This start would open later parts. Set the times with Change times first.")
@@ -122,9 +123,10 @@ class ImportPackageForm(ActionForm):
     def _is_unseen(self, cleaned_data: dict[str, Any], reading: ContestReading, *, was_shown: bool) -> bool:
         if self.is_link or cleaned_data.get("file"):
             return True
-        # A program may confirm a dropped ZIP without asking for its preview, but not a guess that 0.3.0 did not make.
-        guesses = [problem for problem in reading.problems.ready if problem.doubt and not problem.is_read_as_ever]
-        return not was_shown and bool(guesses)
+        if was_shown:
+            return False
+        # A yes to whatever follows takes the place of the preview, but it confirms no guess.
+        return not agrees_to_all(self.data) or any(problem.doubt for problem in reading.problems.ready)
 
     def _kept_file(self, token: str) -> StoredFile | None:
         with suppress(signing.BadSignature):

@@ -5,11 +5,12 @@ from uuid import UUID
 from django.contrib import messages
 from django.contrib.auth.models import User
 from django.core.exceptions import PermissionDenied
-from django.http import HttpRequest, HttpResponse, HttpResponseRedirect, JsonResponse
+from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from django.shortcuts import get_object_or_404
 from django.urls import reverse
 from django.views.decorators.http import require_POST
 
+from config.shared.admin.confirmation import agrees_to_all
 from config.shared.pages.not_done import NOT_DONE, complain
 from contests.admin.problems import list_view
 from contests.admin.problems.list_view import ADD, back_to_list, require
@@ -65,7 +66,7 @@ def _receive(request: HttpRequest, viewer: Viewer, part_id: UUID | None, *, in_b
     drops = receive_files(uploads, like=like, in_background=in_background)
     if not in_background:
         for drop in drops:
-            import_now(drop)
+            import_now(drop, is_agreed=agrees_to_all(request.POST))
     return drops
 
 
@@ -127,39 +128,6 @@ def leave_out(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     require(request, ADD)
     states.dismiss_refusals(viewer.contest.id, [storable(request.POST.get("file", ""))])
     return back_to_list(request, viewer)
-
-
-@contest_page(VIEW)
-def listed(request: HttpRequest, viewer: Viewer) -> HttpResponse:
-    """Tell a program how far the contest's drops are, oldest first."""
-    drops = viewer.contest.drops.prefetch_related("candidates__assignment")
-    return JsonResponse({"drops": [_document(drop) for drop in drops]})
-
-
-def _document(drop: Drop) -> dict[str, object]:
-    return {
-        "id": drop.id,
-        "name": drop.name,
-        "state": drop.state,
-        "done": drop.done,
-        "total": drop.total,
-        "skipped": drop.skipped,
-        "candidates": [_candidate_document(candidate) for candidate in drop.candidates.all()],
-    }
-
-
-def _candidate_document(candidate: DropCandidate) -> dict[str, object]:
-    return {
-        "candidate": candidate.position,
-        "path": candidate.key,
-        "name": candidate.name,
-        "state": candidate.state,
-        "letter": candidate.assignment.slug if candidate.assignment else None,
-        "reason": candidate.reason,
-        "doubt": candidate.doubt,
-        "ticked": candidate.is_ticked,
-        "passedOver": candidate.passed_over,
-    }
 
 
 def _own_drop(request: HttpRequest, viewer: Viewer, drop: UUID) -> Drop:

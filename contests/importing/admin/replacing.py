@@ -12,6 +12,7 @@ from unfold.widgets import (
     UnfoldBooleanWidget,
 )
 
+from config.shared.admin.confirmation import agrees_to_all
 from config.shared.admin.forms import ReasonForm
 from contests.admin.shared.page import limit_in
 from contests.errors import PackageRefused
@@ -57,16 +58,17 @@ def replace_package(request: HttpRequest, problem: Assignment, file: UploadedFil
     drop.asks_again = asks_again
     receiving.receive(drop, [receiving.Upload(name, file.file)], in_background=in_background)
     if not in_background:
-        import_now(drop)
+        import_now(drop, is_agreed=agrees_to_all(request.POST))
 
     if drop.state == DropState.WAITING:
         return f"{name} was uploaded as the next package of problem {problem.slug}."
     if drop.state == DropState.ASKING:
-        if not in_background:
-            raise PackageRefused(f"Assize had to guess what {name} holds. Confirm the guess on the page of problem {problem.slug}.")
         is_guess = any(one.is_guess for one in drop.candidates.filter(state=CandidateState.UNCONFIRMED))
         why = f"Assize had to guess what {name} holds." if is_guess else f"{name} would change more than the package."
-        return f"{why} Problem {problem.slug} keeps its package until you confirm on its page."
+        question = f"{why} Problem {problem.slug} keeps its package until you confirm on its page."
+        if not in_background:
+            raise PackageRefused(question)
+        return question
     # The dialog tells the result, so the pages need not.
     result = drop.candidates.last()
     drop.delete()

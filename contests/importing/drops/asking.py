@@ -1,7 +1,6 @@
 """Settle the question about dropped unit tests with what the teacher has answered, now or before."""
 
 import filecmp
-import re
 from collections.abc import Iterator, Mapping
 from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import replace
@@ -10,14 +9,14 @@ from pathlib import Path
 
 from contests.importing.formats.source import Unconvertible, files_below
 from contests.importing.formats.unit_tests.choosing import tested_names
-from contests.importing.formats.unit_tests.layout import HIDDEN_TESTS, LAYOUT_FILE, Hidden, Layout, Role, layout_among
+from contests.importing.formats.unit_tests.layout import LAYOUT_FILE, Layout, Role, layout_among
 from contests.importing.formats.unit_tests.modules import Modules
 from contests.importing.formats.unit_tests.roles import Exercise, Row
 from contests.importing.problems.found import Found, Readings
 from contests.importing.problems.places import by_name
 from contests.importing.problems.unit_tests import AS_UNIT_TESTS, write_layout
 from contests.importing.problems.unpacking import unpacked
-from contests.models import Assignment, Drop, DropCandidate, DropPurpose
+from contests.models import Assignment, Drop, DropPurpose
 from contests.problems import packages
 from contests.problems.statements import statement_of
 from judging.files.blobs import has_content, open_file
@@ -29,16 +28,16 @@ NEW_PROBLEM, REPLACE = "add a new problem", "replace that problem"
 READ_BY_PUPILS = (Role.GIVEN, Role.STARTER)
 
 
-def with_earlier_answers(drop: Drop, readings: Readings, *, on_page: bool = False) -> Readings:
+def with_earlier_answers(drop: Drop, readings: Readings) -> Readings:
     """Return the readings, in which unit tests ask only what is still open."""
-    candidates = [answered(drop, found, {}, on_page=on_page) for found in readings.candidates]
+    candidates = [answered(drop, found, {}) for found in readings.candidates]
     # Unit tests that replace unit tests need no other reading.
     certain = [found for found in candidates if found.exercise and not found.doubt]
     settled = {key for found in certain for key in found.excludes}
     return Readings([found for found in candidates if found.key not in settled])
 
 
-def answered(drop: Drop, found: Found, answers: Mapping[str, str], *, on_page: bool = False) -> Found:
+def answered(drop: Drop, found: Found, answers: Mapping[str, str]) -> Found:
     """Return a candidate as the answers make it. It has a doubt if a row is still open."""
     exercise = found.exercise
     if exercise is None:
@@ -58,8 +57,8 @@ def answered(drop: Drop, found: Found, answers: Mapping[str, str], *, on_page: b
         ]
         hint = f"Problem {problem.slug} {problem.problem.title} has the name that Assize made up for this one."
         rows.insert(0, Row(SAME_NAME, NEW_PROBLEM, [NEW_PROBLEM, REPLACE], True, hint))
-    if drop.asks_again or on_page or (not answers and any(row.is_open for row in rows)):
-        rows = [replace(row, is_open=drop.asks_again or row.is_open or row.is_unconfirmed) for row in rows]
+    if drop.asks_again:
+        rows = [replace(row, is_open=True) for row in rows]
     rows = exercise.answered(rows, {row.name: answers.get(storable(row.name), "") for row in rows})
 
     if rows[0].name == SAME_NAME and rows[0].answer == NEW_PROBLEM and answers:
@@ -155,28 +154,3 @@ def _with_kept_answers(exercise: Exercise, earlier: Mapping[str, Path]) -> list[
 def _is_unchanged(name: str, exercise: Exercise, earlier: Mapping[str, Path]) -> bool:
     now = exercise.modules.files.get(name)
     return now is not None and name in earlier and filecmp.cmp(now, earlier[name], shallow=False)
-
-
-def answers_of(candidate: DropCandidate, exercise: Exercise) -> dict[str, str]:
-    """Return what a confirmed candidate says. One of 0.8.0 has no rows, and says it in its doubt."""
-    if candidate.rows or "Tick this" not in candidate.doubt:
-        return {row["name"]: row["answer"] for row in candidate.rows}
-    ticked = re.search(r"write\? Tick this if it is (.*?\.py)(?: and \d+ more)?\.(?: |$)", candidate.doubt)
-    unclear = re.search(r"Is your (.*?\.py)(?: and \d+ more)? finished\?", candidate.doubt)
-    answers = {}
-    for row in exercise.rows:
-        answer = row.answer
-        if row.name == HIDDEN_TESTS:
-            answer = Hidden.LEFT_OUT if "leave them out" in candidate.doubt else Hidden.SHOWN
-        elif row.name in exercise.programs:
-            is_present = Role.GIVEN in row.choices
-            if ticked and row.name not in ticked[1].split(", "):
-                answer = Role.GIVEN if is_present else Role.UNUSED
-            elif not is_present:
-                answer = Role.PUPILS
-            elif unclear and row.name in unclear[1].split(", "):
-                answer = Role.STARTER if "starter code for pupils" in candidate.doubt else Role.SOLUTION
-            elif ticked and answer == Role.GIVEN:
-                answer = Role.SOLUTION
-        answers[storable(row.name)] = answer
-    return answers

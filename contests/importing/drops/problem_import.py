@@ -15,16 +15,16 @@ from config.shared.signing import sign
 from contests.access import has_started
 from contests.changes.effects import Topic, sentences_of
 from contests.changes.path import EffectsUnconfirmed, current_attempt, make_change
-from contests.changes.trial import new_problem_may_have_effects
 from contests.errors import ContestHasBegun, PackageRefused
 from contests.importing.drops import states
-from contests.importing.drops.asking import answered, answers_of, with_earlier_answers
+from contests.importing.drops.asking import answered, with_earlier_answers
 from contests.importing.drops.turns import Turn
-from contests.importing.formats import Format
 from contests.importing.problems.adding import (
     PreparedPackage,
     State,
+    changed_namesake,
     label_of,
+    may_have_effects,
     prepare_limited,
     summarize_limited,
     typed_work_lost,
@@ -45,10 +45,17 @@ from judging.text import cut, storable
 from judging.transactions import one_transaction
 
 
-def import_problems_of(drop: Drop, upload: Path, *, for_program: bool = False, turn: Turn | None = None) -> None:
+def import_problems_of(
+    drop: Drop,
+    upload: Path,
+    *,
+    for_program: bool = False,
+    is_agreed: bool = False,
+    turn: Turn | None = None,
+) -> None:
     """Search the upload, record its candidates, and import those that are recognised or confirmed.
 
-    A program that waits for the import also gets the guesses that 0.3.0 made without asking, and is asked nothing else.
+    With `is_agreed`, the sender has said yes to all effects. That confirms no guess.
     Raises DropEnded, TurnOver, a Refusal.
     """
     search = Search()
@@ -61,27 +68,19 @@ def import_problems_of(drop: Drop, upload: Path, *, for_program: bool = False, t
             for imported in drop.candidates.exclude(assignment=None):
                 _prove(imported, for_program=for_program)
         else:
-            asked = with_earlier_answers(drop, readings, on_page=not (for_program or drop.actor))
-            _record(drop, _without_old_questions(asked) if for_program else asked, search)
+            _record(drop, with_earlier_answers(drop, readings), search)
         by_key = {storable(found.key): found for found in readings.candidates}
         while candidate := _next_or_finish(drop):
             turn.end_if_due()
-            _import(drop, candidate, _found_as(candidate, by_key), asks=not for_program)
+            _import(drop, candidate, by_key.get(candidate.key), for_program=for_program, is_agreed=is_agreed)
             turn.note_step()
 
 
-def _found_as(candidate: DropCandidate, by_key: dict[str, Found]) -> Found | None:
-    if candidate.format == Format.UNIT_TESTS:
-        # 0.8.0 made a numbered candidate of each possible answer.
-        return by_key.get(candidate.key) or by_key.get(candidate.key.rpartition(" (")[0])
-    return by_key.get(candidate.key)
-
-
-def import_unread(drop: Drop, *, for_program: bool) -> None:
+def import_unread(drop: Drop, *, for_program: bool, is_agreed: bool) -> None:
     """Make the upload itself the package of one problem. Raises DropEnded, a Refusal."""
     _record(drop, Readings([Found(drop.name, key=drop.name)]), Search())
     while candidate := _next_or_finish(drop):
-        _import(drop, candidate, None, asks=not for_program)
+        _import(drop, candidate, None, for_program=for_program, is_agreed=is_agreed)
 
 
 def _prepare(drop: Drop, found: Found | None) -> PreparedPackage:
@@ -93,13 +92,6 @@ def _prepare(drop: Drop, found: Found | None) -> PreparedPackage:
     if found is None:
         raise PackageRefused("Assize was updated, and now reads this file differently. Drop it again.")
     return prepare_limited(found)
-
-
-def _without_old_questions(readings: Readings) -> Readings:
-    """Settle the guesses that 0.3.0 made too: they lose their doubts, and their rivals are left out."""
-    rivals = {key for found in readings.candidates if found.is_read_as_ever for key in found.excludes}
-    kept = [found for found in readings.candidates if found.key not in rivals]
-    return Readings([replace(found, doubt="") if found.is_read_as_ever else found for found in kept])
 
 
 def _record(drop: Drop, readings: Readings, search: Search) -> None:
@@ -184,16 +176,16 @@ def _next_or_finish(drop: Drop) -> DropCandidate | None:
     return None
 
 
-def _import(drop: Drop, candidate: DropCandidate, found: Found | None, *, asks: bool) -> None:
+def _import(drop: Drop, candidate: DropCandidate, found: Found | None, *, for_program: bool, is_agreed: bool) -> None:
     try:
         if found and found.exercise:
-            found = answered(drop, found, answers_of(candidate, found.exercise), on_page=asks and not drop.actor)
+            found = answered(drop, found, {row["name"]: row["answer"] for row in candidate.rows})
             # The answers may not fit together, or another drop has taken the name since.
             was_told = bool(found.fault) and storable(found.fault) == candidate.reason
             if found.doubt and not was_told:
                 _ask_about_rows(drop, candidate, found)
                 return
-        _add_or_ask(drop, candidate, _prepare(drop, found), asks=asks)
+        _add_or_ask(drop, candidate, _prepare(drop, found), is_agreed=is_agreed)
     except (StorageBusy, StorageUnavailable):
         raise
     except Refusal as refusal:
@@ -202,7 +194,7 @@ def _import(drop: Drop, candidate: DropCandidate, found: Found | None, *, asks: 
             if _is_waiting(candidate):
                 mark(candidate, CandidateState.REFUSED, reason=storable(refusal.detail))
     else:
-        _prove(candidate, for_program=not asks)
+        _prove(candidate, for_program=for_program)
 
 
 def _ask_about_rows(drop: Drop, candidate: DropCandidate, found: Found) -> None:
@@ -213,7 +205,7 @@ def _ask_about_rows(drop: Drop, candidate: DropCandidate, found: Found) -> None:
         _ask_again(candidate, **{column: getattr(anew, column) for column in columns})
 
 
-def _add_or_ask(drop: Drop, candidate: DropCandidate, prepared: PreparedPackage, *, asks: bool) -> None:
+def _add_or_ask(drop: Drop, candidate: DropCandidate, prepared: PreparedPackage, *, is_agreed: bool) -> None:
     """Import a candidate, or make one question of all that a director has not agreed to: typed work, points and secrets."""
     about_typed_work: dict[str, object] = {}
 
@@ -229,12 +221,9 @@ def _add_or_ask(drop: Drop, candidate: DropCandidate, prepared: PreparedPackage,
             attempt.must_ask = bool(about_typed_work)
             _add(row, candidate, prepared)
 
-    # A contest can have hundreds of new problems, and to look for effects takes time.
-    may_have_effects = asks and (
-        _replaced_by(drop, prepared) is not None or new_problem_may_have_effects(drop.contest, digest=prepared.package.digest)
-    )
+    asks = not is_agreed and may_have_effects(drop.contest, prepared, replaced=_replaced_by(drop, prepared))
     try:
-        make_change([drop.contest_id], write, confirmed=candidate.effects_mark if may_have_effects else None)
+        make_change([drop.contest_id], write, confirmed=candidate.effects_mark if asks else None)
     except EffectsUnconfirmed as question:
         # The trial has marked it as done.
         candidate.refresh_from_db()
@@ -277,11 +266,9 @@ def _replaced_by(drop: Drop, prepared: PreparedPackage) -> Assignment | None:
     if drop.purpose == DropPurpose.REPLACEMENT:
         assert drop.replaces_id is not None
         return Assignment.objects.filter(id=drop.replaces_id, round__activity=drop.contest_id).first()
-    known = packages.namesake(drop.contest, prepared.package, prepared.file)
-    if known is None or packages.was_edited_since(known, prepared.package, prepared.file):
-        return None
+    known = changed_namesake(drop.contest, prepared)
     now = database_now()
-    return None if has_started(drop.contest, at=now) and has_started(known.round, at=now) else known
+    return None if known and has_started(drop.contest, at=now) and has_started(known.round, at=now) else known
 
 
 def _is_waiting(candidate: DropCandidate) -> bool:

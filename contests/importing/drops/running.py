@@ -63,13 +63,17 @@ def resume_if_stalled(*, drop: str, done: int) -> None:
         import_drops.defer(contest=str(row.contest_id))
 
 
-def import_now(drop: Drop) -> None:
-    """Work off a drop in this process, after the contest's earlier ones. A task may run beside it: no step happens twice."""
+def import_now(drop: Drop, *, is_agreed: bool = False) -> None:
+    """Work off a drop in this process, after the contest's earlier ones. A task may run beside it: no step happens twice.
+
+    With `is_agreed`, its sender has said yes to all effects.
+    """
     unfinished = Drop.objects.filter(contest=drop.contest_id, state__in=IN_PROGRESS)
     try:
         while unfinished.filter(id=drop.id).exists():
             oldest = unfinished.first() or drop
-            _run(oldest, for_program=oldest.id == drop.id)
+            is_own = oldest.id == drop.id
+            _run(oldest, for_program=is_own, is_agreed=is_own and is_agreed)
     except Refusal as refusal:
         _fail_now(drop, refusal.detail)
     except Exception:
@@ -85,7 +89,7 @@ def confirm_and_import(drop: Drop, keys: Collection[str], *, by: User, actor: st
         import_drops.defer_first(contest=str(drop.contest_id))
 
 
-def _run(drop: Drop, *, for_program: bool = False, turn: Turn | None = None) -> None:
+def _run(drop: Drop, *, for_program: bool = False, is_agreed: bool = False, turn: Turn | None = None) -> None:
     """Do all that can be done for one drop. Raises StorageBusy, StorageUnavailable, TurnOver; then it can be run again."""
     try:
         with one_transaction():
@@ -96,9 +100,9 @@ def _run(drop: Drop, *, for_program: bool = False, turn: Turn | None = None) -> 
             if drop.purpose == DropPurpose.CONTEST:
                 read_contest_drop(drop, path)
             elif drop.problem_type:
-                import_unread(drop, for_program=for_program)
+                import_unread(drop, for_program=for_program, is_agreed=is_agreed)
             else:
-                import_problems_of(drop, path, for_program=for_program, turn=turn)
+                import_problems_of(drop, path, for_program=for_program, is_agreed=is_agreed, turn=turn)
     except states.DropEnded:
         return
     except (StorageBusy, StorageUnavailable, TurnOver):

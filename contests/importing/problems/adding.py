@@ -6,10 +6,11 @@ from enum import StrEnum
 
 from config.shared.database import database_now
 from contests.access import has_started
-from contests.changes.effects import sentences_of
-from contests.changes.path import find_effects, make_change
+from contests.changes.effects import Topic, sentences_of
+from contests.changes.path import EffectsUnconfirmed, current_attempt, make_change
+from contests.changes.trial import new_problem_may_have_effects
 from contests.errors import ContestHasBegun
-from contests.importing.drops.asking import answered, with_earlier_answers
+from contests.importing.drops.asking import with_earlier_answers
 from contests.importing.problems.finding import Search
 from contests.importing.problems.found import Found
 from contests.importing.problems.limits import limits_of, set_limits
@@ -41,6 +42,9 @@ class State(StrEnum):
     SKIPPED = "Not taken for a problem"
     NOT_IMPORTED = "Not imported"
     UNCONFIRMED = "Not confirmed"
+    """It is a guess, or it has effects."""
+    UNANSWERED = "Not answered"
+    """Somebody must say what the files of its unit tests are."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -71,11 +75,19 @@ class PreparedPackage:
 
 
 def drop(
-    contest: Activity, source: Source, *, name: str = "", after_start: bool = False, part: Round | None = None, accept_guesses: bool = False
+    contest: Activity,
+    source: Source,
+    *,
+    name: str = "",
+    after_start: bool = False,
+    part: Round | None = None,
+    accept_guesses: bool = False,
+    is_agreed: bool = False,
 ) -> Iterator[Outcome]:
     """Add each problem to `part`, by default the first, or replace it. Once its part has begun, only `after_start` allows replacing.
 
-    A problem in doubt is only described, unless `accept_guesses` confirms the best reading, or 0.3.0 read it in the same way.
+    A problem in doubt is only described, unless `accept_guesses` confirms the best reading.
+    So is one with effects on points, secrets or typed work, unless `is_agreed`.
     """
     search = Search()
     with search.readings_of(source, name=name) as readings:
@@ -83,13 +95,12 @@ def drop(
         for found in with_earlier_answers(like, readings).candidates:
             if not found.ticked:
                 yield Outcome(found.key, State.SKIPPED, reason=_describe(found))
-            elif found.stops_a_program and not accept_guesses:
+            elif found.question:
+                yield Outcome(found.key, State.UNANSWERED, reason=_describe(found))
+            elif found.doubt and not accept_guesses:
                 yield Outcome(found.key, State.UNCONFIRMED, reason=_describe(found))
             else:
-                # Accepting our guesses does not say that anybody has checked the given files.
-                guesses = {row.name: row.answer for row in found.rows if found.doubt and not row.is_unconfirmed}
-                confirmed = answered(like, found, guesses)
-                yield _add(contest, confirmed, after_start=after_start, part=part)
+                yield _add(contest, found, after_start=after_start, part=part, is_agreed=is_agreed)
         keys = {found.key for found in readings.candidates}
         passed_over = [path for found in readings.best() for path in found.passed_over]
     copies = [path for path in passed_over if path not in keys]
@@ -99,21 +110,49 @@ def drop(
         yield Outcome(", ".join(sorted(search.contest_files)), State.NOT_IMPORTED, reason=ONLY_PROBLEMS)
 
 
-def _add(contest: Activity, found: Found, *, after_start: bool, part: Round | None) -> Outcome:
+def _add(contest: Activity, found: Found, *, after_start: bool, part: Round | None, is_agreed: bool) -> Outcome:
+    """Add or replace one problem, and ask what a drop on the page asks."""
+    loss = ""
+    effects: list[str] = []
+
+    def write() -> tuple[State, Assignment]:
+        nonlocal loss
+        with packages.adding_transaction():
+            replaced = changed_namesake(contest, prepared)
+            loss = typed_work_lost(replaced, prepared) if replaced else ""
+            attempt = current_attempt()
+            attempt.said.add(Topic.TYPED_WORK)
+            attempt.must_ask = bool(loss)
+            return use_prepared(contest, prepared, after_start=after_start, part=part)
+
     try:
         prepared = prepare_limited(found)
-
-        def write() -> tuple[State, Assignment]:
-            with packages.adding_transaction():
-                return use_prepared(contest, prepared, after_start=after_start, part=part)
-
-        replaces = packages.from_file(contest, prepared.file.name) is not None
-        effects = find_effects([contest.id], write) if replaces else []
-        state, task = make_change([contest.id], write)
+        asks = may_have_effects(contest, prepared, replaced=changed_namesake(contest, prepared))
+        try:
+            state, task = make_change([contest.id], write, confirmed="" if asks else None)
+        except EffectsUnconfirmed as question:
+            effects = [loss] if loss else []
+            for one in question.effects:
+                effects += sentences_of(one.with_new_problems_by_title(), limit=None)
+            if not is_agreed:
+                return Outcome(label_of(found), State.UNCONFIRMED, effects=tuple(effects))
+            state, task = make_change([contest.id], write)
     except Refusal as refusal:
         return Outcome(label_of(found), State.REFUSED, reason=refusal.detail)
-    sentences = tuple(sentence for one in effects for sentence in sentences_of(one, limit=None))
-    return Outcome(label_of(found), state, task, reason=found.doubt, effects=sentences)
+    return Outcome(label_of(found), state, task, reason=found.doubt, effects=tuple(effects))
+
+
+def changed_namesake(contest: Activity, prepared: PreparedPackage) -> Assignment | None:
+    """Return the problem that a package may change. None if the package is new, or was dropped before and edited since."""
+    known = packages.namesake(contest, prepared.package, prepared.file)
+    if known is None or packages.was_edited_since(known, prepared.package, prepared.file):
+        return None
+    return known
+
+
+def may_have_effects(contest: Activity, prepared: PreparedPackage, *, replaced: Assignment | None) -> bool:
+    """Return False if a package surely has no effects. A contest can have hundreds of new problems, and to look for effects takes time."""
+    return replaced is not None or new_problem_may_have_effects(contest, digest=prepared.package.digest)
 
 
 def label_of(found: Found) -> str:

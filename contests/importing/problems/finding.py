@@ -9,7 +9,6 @@ and has a doubt for the director. Whatever has tests and is not a candidate is n
    `contest_pdfs` adds a whole contest's PDF, and `stray_settings` warns of unread settings.
 3. `copies` unticks the copies.
 4. `naming` gives names and titles.
-5. `earlier_reading` marks the guesses that a program need not confirm.
 """
 
 import os
@@ -28,7 +27,6 @@ from contests.importing.formats.unit_tests.layout import TEST_WORD
 from contests.importing.problems import unit_tests
 from contests.importing.problems.contest_pdfs import join_contest_pdfs
 from contests.importing.problems.copies import exports_among, mark_copies
-from contests.importing.problems.earlier_reading import read_alike
 from contests.importing.problems.found import Found, Readings
 from contests.importing.problems.joining import (
     join_built_tests,
@@ -70,9 +68,6 @@ class Search:
     _documents: Files = field(default_factory=list, init=False)
     _programs: Files = field(default_factory=list, init=False)
     _settings: Files = field(default_factory=list, init=False)
-    _top: Path = field(default_factory=Path, init=False)
-    _inner_zips: dict[Path, Path] = field(default_factory=dict, init=False)
-    """The folder into which each ZIP inside the drop was unpacked."""
 
     _roots: dict[PurePosixPath, Path] = field(default_factory=dict, init=False)
     """The folders of the drop and of the ZIPs in it, by their paths in the drop."""
@@ -133,9 +128,6 @@ class Search:
             if place.is_other_reading and place.rival_of:
                 first = place.rival_of
                 place.name, place.title, place.entry = first.name, first.title, first.entry
-        if guesses := [place for place in places if place.doubt]:
-            for place in read_alike(guesses, self._top, self._inner_zips):
-                place.is_read_as_ever = True
         return [*places, *self._unit_tests_beside(places, workspace)]
 
     def _exercises(self) -> Iterator[tuple[Place, dict[str, Path]]]:
@@ -207,10 +199,6 @@ class Search:
         else:
             root, archive = workspace.cleanup.enter_context(unpacked(source, name=name, usage=self.usage)), source
             depth += 1
-        if not path.parts:
-            self._top = root
-        elif isinstance(source, Path):
-            self._inner_zips[source] = root
         self._roots[path] = root
         walk = Walk(root, path, workspace, self.skipped, self.contest_files)
         only_problem = walk.only_problem() if archive else None
@@ -358,7 +346,6 @@ def _candidates(places: list[Place], usage: Usage) -> list[Found]:
             usage,
             key=keys[place],
             doubt=place.doubt,
-            is_read_as_ever=place.is_read_as_ever,
             ticked=place.ticked,
             excludes=frozenset(excluded[place]),
             passed_over=tuple(place.passed_over),

@@ -32,9 +32,6 @@ class Found:
     doubt: str = ""
     """The reason to ask the director. It is empty for a recognised problem."""
 
-    is_read_as_ever: bool = False
-    """True if it has a doubt, but 0.3.0 imported the same folder without asking. A program still gets it imported."""
-
     ticked: bool = True
     """True if it is part of the best reading."""
 
@@ -67,13 +64,8 @@ class Found:
 
     @property
     def needs_answers(self) -> bool:
-        """Return True if only a drop can import it, because the teacher must say what its files are."""
+        """Return True if it cannot be imported yet, because the teacher must say what its files are."""
         return bool(self.exercise and self.doubt)
-
-    @property
-    def stops_a_program(self) -> bool:
-        """Return True if even a program, which cannot be asked, must confirm it."""
-        return bool(self.doubt) and not self.is_read_as_ever
 
 
 @dataclass(frozen=True, slots=True)

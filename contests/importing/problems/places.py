@@ -38,7 +38,6 @@ class Place:
     fault: str = ""
     title: str = ""
     doubt: str = ""
-    is_read_as_ever: bool = False
     ticked: bool = True
     rivals: list["Place"] = field(default_factory=list)
     """The other reading of its folder: the problems in it, or its finished ZIPs."""

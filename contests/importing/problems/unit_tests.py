@@ -166,7 +166,6 @@ def offer_beside(tests: Place, others: list[Place]) -> bool:
     for place in others:
         place.add_doubt(f"{AS_DATA} {listed(exercise.tests)}.")
         place.ticked = place.ticked and not is_likely
-        place.is_read_as_ever = place.is_read_as_ever and not is_likely
     tests.ticked = not any(place.ticked and not place.fault for place in others)
     tests.excludes = others
     tests.doubt = f"{AS_UNIT_TESTS} {tests.doubt}".strip()

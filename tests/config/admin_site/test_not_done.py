@@ -140,34 +140,28 @@ def test_a_complaint_for_the_next_page_leads_only_a_browser_there(client, contes
         (pairs("sum1", "sum2", "max1", "max2"), "could be one problem"),
     ],
 )
-def test_the_command_imports_a_guess_that_an_earlier_release_made_and_prints_the_doubt(contest, tmp_path, files, doubt):
+def test_the_command_imports_a_guess_only_if_that_is_accepted_and_prints_the_doubt(contest, tmp_path, files, doubt):
     write(tmp_path / "moat", files)
 
-    call_command("import_problems", "cup", str(tmp_path / "moat"), stdout=(out := io.StringIO()))
+    with pytest.raises(CommandError, match="add --accept-guesses"):
+        call_command("import_problems", "cup", str(tmp_path / "moat"), "--yes", stdout=io.StringIO())
+    assert not Assignment.objects.exists()
+
+    call_command("import_problems", "cup", str(tmp_path / "moat"), "--accept-guesses", stdout=(out := io.StringIO()))
 
     assert out.getvalue().startswith("Added: A moat: ")
     assert doubt in out.getvalue().splitlines()[0]
     assert Assignment.objects.count() == 1
 
 
-def test_the_command_still_stops_at_another_reading(contest, tmp_path):
-    # 0.3.0 took these for one problem.
-    write(tmp_path / "round", pairs("a1", "a2", "b1", "b2") | {"a.md": "First", "b.md": "Second"})
-
-    with pytest.raises(CommandError, match="add --accept-guesses"):
-        call_command("import_problems", "cup", str(tmp_path / "round"), stdout=io.StringIO())
-
-    assert not Assignment.objects.exists()
-
-
-def test_a_program_s_drop_is_imported_as_ever_and_the_page_s_is_asked_about(client, contest):
+def test_a_guess_is_asked_about_also_if_a_program_waits_for_the_import(client, contest):
     drop_from_page(client, contest, {name: text.encode() for name, text in ONLY_SAMPLES.items()})
     run_tasks()
     assert not Assignment.objects.exists()
 
     assert drop(client, contest, moat=ONLY_SAMPLES, sum=problem("Sum")).status_code == 200
 
-    assert Assignment.objects.count() == 2
+    assert [one.problem.title for one in Assignment.objects.all()] == ["Sum"]
 
 
 def write(folder, files):

@@ -3,7 +3,6 @@
 import pytest
 from django.contrib.admin.models import LogEntry
 from django.core.files.uploadedfile import SimpleUploadedFile
-from django.core.management import call_command
 from django.db import connection
 
 from config.shared.database import database_now
@@ -59,14 +58,6 @@ def test_a_confirmation_holds_only_for_what_was_shown(lesson, teacher):
     assert "Ravens: A from 100 points to 40 points." in form.effects
     assert not form.send(points=30)
     assert form.send()
-
-
-def test_a_program_without_the_token_is_not_asked(lesson, teacher):
-    judged(lesson, lesson.otters)
-
-    answer = teacher.post(dialog(problem(), "adjust"), {"letter": "A", "color": "#112233", "points": 40, "reason": "Too easy"})
-
-    assert (answer.status_code, points_of(lesson.otters)) == (302, 40)
 
 
 @pytest.mark.exhaustive
@@ -269,16 +260,6 @@ def test_a_new_version_in_the_library_asks_about_typed_work(lesson, teacher):
 
     assert not form.send(package=SimpleUploadedFile("echo.zip", echo_package()))
     assert form.effects == ["Problem A was written or edited on this site. Its text and tests are replaced."]
-
-
-def test_the_command_asks_nothing_and_prints_the_effects(lesson, tmp_path, capsys):
-    judged(lesson, lesson.otters)
-    (tmp_path / "echo.zip").write_bytes(echo_package(points=60))
-
-    call_command("import_problems", "cup", tmp_path / "echo.zip", "--after-start")
-
-    assert "Otters: A from 100 points to 60 points." in capsys.readouterr().out
-    assert points_of(lesson.otters) == 60
 
 
 @pytest.mark.exhaustive

@@ -210,7 +210,7 @@ def test_a_guess_waits_for_one_click_and_a_recognised_package_does_not(client, c
 def test_another_reading_can_be_chosen_once_but_never_both(client, contest):
     page = drop(client, contest, cup=under("gate/data", ALL_TESTS) | {"gate/gate_easy.zip": archive(OAK)})
     (address,) = attributes(page, "[data-guesses]", "action")
-    numbers = {one["path"]: one["candidate"] for one in client.get(f"{DESK}drops/").json()["drops"][0]["candidates"]}
+    numbers = dict(Drop.objects.get().candidates.values_list("key", "position"))
 
     def choose(*candidates):
         return words(client.post(address, {"candidate": candidates}, follow=True))
@@ -326,7 +326,7 @@ def test_a_contest_package_is_read_by_a_task_once_and_its_guesses_are_shown(clie
 
 def test_a_task_finishes_what_a_killed_request_was_to_import(client, contest, monkeypatch):
     with monkeypatch.context() as killed:
-        killed.setattr("contests.importing.admin.dropping.import_now", lambda drop: None)
+        killed.setattr("contests.importing.admin.dropping.import_now", lambda drop, is_agreed: None)
         drop(client, contest, elm=ELM, oak=OAK)
     assert letters() == []
     assert backlogs() == [], "it is not due while the request may be at work"

@@ -95,7 +95,7 @@ def address(contest):
     return f"/admin/contests/activity/{contest.id}/import-package/"
 
 
-def test_the_page_opens_no_later_part_by_a_past_start_but_a_program_does(client, contest):
+def test_a_past_start_opens_later_parts_only_after_a_yes_to_all(client, contest):
     now = timezone.now()
     Activity.objects.update(opens_at=now + timedelta(days=1), closes_at=now + timedelta(days=3))
     contest.rounds.all().delete()
@@ -111,7 +111,7 @@ def test_the_page_opens_no_later_part_by_a_past_start_but_a_program_does(client,
     assert "would open later parts" in words(from_page)
     assert Activity.objects.get().opens_at > now
 
-    client.post(address(contest), fields)
+    client.post(address(contest), fields | {"anyway": "on"})
 
     assert Activity.objects.get().opens_at < now
 

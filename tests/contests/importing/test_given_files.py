@@ -68,9 +68,9 @@ def refusal(files, answers):
 )
 def test_only_tests_and_declared_modules_are_given_without_a_row_to_confirm(files, asked):
     with readings(files) as found:
-        rows = [row for row in found.best()[0].exercise.rows if row.is_unconfirmed]
+        rows = [row for row in found.best()[0].exercise.rows if row.is_open]
 
-        assert not found.has_doubt
+        assert found.has_doubt == bool(asked)
     assert [row.name for row in rows] == asked
     assert all("If pupils or their programs write it, do not give it." in row.hint for row in rows)
 

@@ -4,14 +4,16 @@ import io
 import json
 import zipfile
 from datetime import timedelta
+from importlib import import_module
 
 import pytest
+from django.apps import apps
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.utils import timezone
 
+from contests.importing.drops.running import import_now
 from contests.importing.problems.adding import State, drop
-from contests.importing.problems.finding import Search
-from contests.models import Assignment, Drop, DropCandidate
+from contests.models import Assignment, Drop
 from judging.files.blobs import open_file
 from judging.models import present_version
 from tests.support.dropping import archive, confirm, drop_from_page, problem
@@ -96,7 +98,6 @@ def test_the_page_has_a_row_for_each_file_and_takes_the_answers(teacher):
 
 
 REPORT = {"test_twice.py": TESTS + "    assert open('report.txt').read()", "twice.py": RIGHT, "report.txt": "6"}
-UNASKED = "nobody was asked. If pupils or their programs write one, it must not be given: report.txt."
 
 
 def test_the_page_asks_before_it_gives_a_file(teacher):
@@ -105,38 +106,28 @@ def test_the_page_asks_before_it_gives_a_file(teacher):
 
     assert "report.txt If pupils or their programs write it, do not give it." in words(teacher.jury.get(PROBLEMS))
     assert not teacher.problems()
-    assert "nobody was asked" not in words(confirm(teacher.jury, teacher.contest))
+    confirm(teacher.jury, teacher.contest)
     assert teacher.layout()["given"] == {"report.txt": "report.txt"}
 
 
-def test_a_script_still_gets_no_question_but_a_warning_until_somebody_has_answered(teacher):
-    for files, fields in ((REPORT, {}), (REPORT | {"README.md": "Double it."}, {"replaces": "A"})):
-        assert teacher.send_zip(files, **fields) == []
-        assert [UNASKED in warning for warning in teacher.candidates[0]["warnings"]] == [True]
+def test_the_api_asks_before_it_gives_a_file_and_all_later_imports_keep_the_answer(teacher):
+    assert open_rows(teacher.send_zip(REPORT)) == {"report.txt": "given"}
+    teacher.answer({"report.txt": "not used"})
 
-    teacher.act("replace", package=SimpleUploadedFile("week.zip", archive(REPORT)), reason="Again", background="1")
-    run_tasks()
-    assert "Check these rows: report.txt." in words(teacher.jury.get(f"{PROBLEMS}A/"))
-    assert open_rows(teacher.send_zip(REPORT, replaces="A", askAgain="true")).keys() == {"twice.py", "report.txt"}
-    teacher.answer()
-    assert not teacher.candidates[0].get("warnings")
     assert teacher.send_zip(REPORT | {"README.md": "Twice."}, replaces="A") == []
-    assert not teacher.candidates[0].get("warnings")
+    changed = io.BytesIO(archive(REPORT | {"README.md": "Double it."}))
+    assert [one.state for one in drop(teacher.contest, changed, name="week.zip", after_start=True)] == [State.REPLACED]
+    assert teacher.layout()["given"] == {}
+    assert open_rows(teacher.send_zip(REPORT, replaces="A", askAgain="true")).keys() == {"twice.py", "report.txt"}
 
 
-def test_the_command_and_a_search_give_the_file_with_a_warning(teacher):
-    assert [found.fault for found in Search().problems_in(io.BytesIO(archive(REPORT)), name="week.zip")] == [""]
-    assert [one.state for one in drop(teacher.contest, io.BytesIO(archive(REPORT)), name="week.zip")] == [State.ADDED]
+def test_an_original_of_0_10_0_asks_about_the_file_that_it_gave_unasked(teacher):
+    layout = {"tests": ["test_twice.py"], "expected": ["twice.py"], "model": {"twice.py": "twice.py"}}
+    layout |= {"given": {"report.txt": "report.txt"}, "unconfirmed": ["report.txt"]}
 
-    assert UNASKED in words(teacher.jury.get(PROBLEMS))
+    candidates = teacher.send_zip(REPORT | {"assize-unit-tests.json": json.dumps(layout)})
 
-
-def test_accepted_guesses_give_the_file_with_a_warning_and_leave_it_unanswered(teacher):
-    outcomes = drop(teacher.contest, io.BytesIO(archive(REPORT | {"grades.csv": "7"})), name="week.zip", accept_guesses=True)
-
-    assert [one.state for one in outcomes] == [State.ADDED]
-    assert UNASKED in words(teacher.jury.get(PROBLEMS))
-    assert teacher.layout()["unconfirmed"] == ["report.txt"]
+    assert list(open_rows(candidates)) == ["report.txt"]
 
 
 def test_a_form_with_too_many_fields_is_refused_with_the_limit(teacher):
@@ -150,7 +141,7 @@ def test_a_form_with_too_many_fields_is_refused_with_the_limit(teacher):
 
 def test_a_script_that_knows_no_rows_confirms_our_reading(teacher):
     [candidate] = teacher.send_zip(PROJECT)
-    assert (candidate["recommended"], candidate["questions"]) == (True, ["Check these rows: maths.py, twice.py."])
+    assert (candidate["recommended"], candidate["questions"]) == (True, ["Check these rows: maths.py and twice.py."])
 
     assert teacher.answer() == []
     assert teacher.layout()["expected"] == ["maths.py", "twice.py"]
@@ -312,7 +303,7 @@ def test_a_made_up_name_replaces_nothing_unasked(teacher):
     assert teacher.send_zip(PLAIN, "autograder.zip") == []
     assert teacher.candidates[0]["state"] == "unchanged"
     next_week = {"test_twice.py": TESTS.replace("double", "triple")}
-    assert [one.state for one in drop(teacher.contest, io.BytesIO(archive(next_week)), name="autograder.zip")] == [State.UNCONFIRMED]
+    assert [one.state for one in drop(teacher.contest, io.BytesIO(archive(next_week)), name="autograder.zip")] == [State.UNANSWERED]
 
     assert open_rows(teacher.send_zip(next_week, "autograder.zip")) == {"Same name": "add a new problem"}
     teacher.answer()
@@ -320,39 +311,20 @@ def test_a_made_up_name_replaces_nothing_unasked(teacher):
     assert [one.problem.title for one in teacher.problems()] == ["twice", "twice-2"]
 
 
-@pytest.mark.parametrize(
-    ("key", "doubt", "expected", "starter"),
-    [
-        (".", "Which file do pupils write? Tick this if it is maths.py.", ["maths.py"], {}),
-        (". (3)", "Which file do pupils write? Tick this if it is maths.py, twice.py.", ["maths.py", "twice.py"], {}),
-        (
-            ". (2)",
-            "Is your twice.py finished? Tick this if it is starter code for pupils.",
-            ["maths.py", "twice.py"],
-            {"twice.py": "twice.py"},
-        ),
-        (
-            ". (2)",
-            (
-                "Which file do pupils write? Tick this if it is twice.py. Is your twice.py finished? "
-                "Tick this if it is starter code for pupils."
-            ),
-            ["twice.py"],
-            {"twice.py": "twice.py"},
-        ),
-    ],
-)
-def test_a_candidate_that_0_8_0_offered_keeps_its_meaning(teacher, key, doubt, expected, starter):
+@pytest.mark.parametrize("was_confirmed", [False, True])
+def test_the_candidates_that_0_8_0_offered_become_one_that_asks_anew(teacher, was_confirmed):
     teacher.send_zip(PROJECT)
-    DropCandidate.objects.filter(drop=Drop.objects.get()).update(key=key, doubt=doubt, rows=[])
+    asking = Drop.objects.get()
+    old = {"doubt": "Which file do pupils write? Tick this if it is maths.py.", "rows": [], "format": "Unit tests"}
+    asking.candidates.update(**old, state="left out" if was_confirmed else "unconfirmed")
+    asking.candidates.create(position=1, key=". (2)", excludes=["."], state="waiting" if was_confirmed else "unconfirmed", **old)
 
-    assert teacher.answer() == []
-    assert (teacher.layout()["expected"], teacher.layout()["starter"]) == (expected, starter)
+    import_module("contests.migrations.0061_ask_about_unit_tests_anew").ask_anew(apps, None)
 
-
-def test_an_autograder_that_waited_in_0_8_0_still_gives_its_own_module(teacher):
-    teacher.send_zip(PROJECT | HIDDEN | {"run_autograder": "cp submission/twice.py ."})
-    DropCandidate.objects.update(doubt="These tests are meant to be hidden: test_late. Tick this to leave them out.", rows=[])
-
-    assert teacher.answer() == []
-    assert (teacher.layout()["expected"], teacher.layout()["hidden"]) == (["twice.py"], "leave out")
+    if was_confirmed:
+        Drop.objects.update(state="waiting", total=1)
+        import_now(asking)
+    asked = teacher.asked() if was_confirmed else teacher.answer()
+    assert open_rows(asked).keys() == {"twice.py", "maths.py"}
+    assert teacher.answer(GIVEN) == []
+    assert teacher.layout()["expected"] == ["twice.py"]

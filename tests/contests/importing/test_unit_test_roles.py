@@ -61,7 +61,7 @@ def rows(files):
             PLAIN | {"twice.py": RIGHT, "grades_2026.csv": "Ada,1", "twice_answers.txt": "6"},
             {"twice.py": "solution", "grades_2026.csv": "not used?", "twice_answers.txt": "not used?"},
         ),
-        ({"test_twice.py": READS, "answers.txt": "42"}, {"twice.py": "pupils write it", "answers.txt": "given"}),
+        ({"test_twice.py": READS, "answers.txt": "42"}, {"twice.py": "pupils write it", "answers.txt": "given?"}),
         (PLAIN | {f"scans/{at}.dat": "" for at in range(30)}, {"twice.py": "pupils write it", "scans/": "not used?"}),
         (
             {"test_twice.py": READS, "answers.txt": "42", "twice.py": RIGHT} | script("twice.py .", "answers.txt ."),
@@ -250,7 +250,7 @@ def test_data_files_hide_no_unit_tests(files):
         others = [one for one in found.candidates if one is not tests]
         assert format_of(tests.folder) is Format.UNIT_TESTS
         assert tests.excludes == {one.key for one in others} != set()
-        assert all(one.stops_a_program for one in found.candidates)
+        assert all(one.doubt for one in found.candidates)
 
 
 def test_tests_that_name_no_data_are_named_in_a_note_and_a_package_keeps_its_format():

@@ -53,7 +53,6 @@ class Graded(unittest.TestCase):
         (PLAIN | {"starter/twice.py": STARTER, "solution/twice.py": RIGHT}, [RIGHT], [STARTER]),
         ({"lab/tests/test_all.py": TESTS, "lab/src/twice.py": RIGHT}, [RIGHT], []),
         (under("starter", PLAIN | {"twice.py": STARTER}) | under("solution", PLAIN | {"twice.py": RIGHT}), [RIGHT], [STARTER]),
-        (PLAIN | {"twice/__init__.py": "from .twice import double", "twice/twice.py": RIGHT}, [RIGHT], []),
         (under("twice", EXERCISM), [RIGHT], [STARTER]),
     ],
 )
@@ -123,7 +122,7 @@ def test_the_teacher_says_which_files_pupils_write(dropped):
 def test_a_helper_of_starter_code_and_solution_comes_with_the_tests(dropped):
     starter, model = ({"twice.py": "import given\n" + code, "given.py": "X = 1"} for code in (STARTER, RIGHT))
 
-    package, _ = dropped(PLAIN | under("starter", starter) | under("solution", model))
+    package, _ = dropped(PLAIN | under("starter", starter) | under("solution", model), answers={})
 
     assert failures(package, {"main.py": model["twice.py"]}) == [""]
 
@@ -144,7 +143,8 @@ def test_pupils_write_a_file_that_the_tests_reach_through_another(dropped, start
     files = {starter + name: text for name, text in unsolved.items()}
     files |= {solution + name: text for name, text in solved.items()}
 
-    package, notes = dropped(PLAIN | files)
+    # A package's __init__.py is given, and so asked about.
+    package, notes = dropped(PLAIN | files, answers={} if INIT.keys() <= solved.keys() else None)
 
     assert RIGHT not in contents(package, "attachments") + contents(package, "include")
     assert contents(package, "submissions/other") == []
@@ -343,7 +343,7 @@ OWN_TESTS = {
     ],
 )
 def test_the_driver_and_pytest_pass_only_a_right_program(dropped, more, files, message):
-    package, notes = dropped({"test_twice.py": HEAD + more + BOTH_STYLES, "numbers.txt": "2 3 0"})
+    package, notes = dropped({"test_twice.py": HEAD + more + BOTH_STYLES, "numbers.txt": "2 3 0"}, answers={})
     assert ("needs: pytest" in notes) == bool(more)
 
     found = failures(package, files)
@@ -354,7 +354,7 @@ def test_the_driver_and_pytest_pass_only_a_right_program(dropped, more, files, m
 
 @pytest.mark.parametrize("more", ["", "pytest.approx"], ids=["alone", "pytest"])
 def test_a_program_that_skips_its_test_fails(dropped, more):
-    package, _ = dropped({"test_twice.py": HEAD + more + BOTH_STYLES, "numbers.txt": "2 3 0"})
+    package, _ = dropped({"test_twice.py": HEAD + more + BOTH_STYLES, "numbers.txt": "2 3 0"}, answers={})
 
     found = failures(package, {"main.py": SKIPPING})
 

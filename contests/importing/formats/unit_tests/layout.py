@@ -57,7 +57,7 @@ class Layout:
     takes_hidden: bool = True
     hidden: Hidden | None = None
     unconfirmed: list[str] = field(default_factory=list)
-    """The files that were given because a script could not be asked."""
+    """The files that 0.10.0 gave without asking. The next drop asks about them."""
 
     def answers(self) -> dict[str, str]:
         """Return what it says of each file, and of hidden tests."""

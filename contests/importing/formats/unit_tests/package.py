@@ -24,7 +24,6 @@ USUAL_SECONDS = 5
 MAX_INCLUDED = 200
 """Each test's sandbox gets them all."""
 GRADESCOPE_SCRIPTS = ("run_autograder", "make_autograder")
-GIVEN_UNASKED = "Every submission gets these files, but nobody was asked. If pupils or their programs write one, it must not be given"
 UNCHECKED_LIBRARIES = "Given files or starter code import these libraries. If a runner's python3 lacks one, right programs fail"
 INSTRUCTIONS = re.compile(r"(?:readme|instructions?|assignment|exercise)\.(?:md|pdf)", re.IGNORECASE)
 
@@ -131,8 +130,6 @@ def _mark_harmless(modules: Modules, layout: Layout, source: Source) -> None:
 
 def _warn_of_given_files(modules: Modules, layout: Layout, needed: list[str], source: Source) -> None:
     given = layout.given or {}
-    if layout.unconfirmed:
-        source.warn("given unasked", GIVEN_UNASKED, detail=listed(sorted(set(given.values())), MAX_INCLUDED))
     sources = [name for name in (*given, *layout.starter.values()) if name.endswith(".py")]
     _, absent = modules.follow(sources, expected=layout.expected)
     folders = {part for name in (*modules.files, *layout.expected) for part in Path(name).parts[:-1]}

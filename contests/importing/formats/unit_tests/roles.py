@@ -31,8 +31,6 @@ class Row:
     choices: list[str]
     is_open: bool
     hint: str = ""
-    is_unconfirmed: bool = False
-    """True if it gives a file without being open. Only a page asks then, because scripts never had to answer."""
 
 
 class Exercise(Reach):
@@ -50,8 +48,9 @@ class Exercise(Reach):
             choices = [Role.GIVEN, Role.UNUSED] if name.endswith("/") else list(Role)
             # Pupils cannot be meant to write a module that the complete list of their files lacks.
             is_declared = name.endswith(".py") and self.declared[1] and not self._is_namesake(name)
-            is_unconfirmed = role == Role.GIVEN and not (is_open or is_declared)
-            rows.append(Row(name, role, [*choices], is_open, self._hint(name, role), is_unconfirmed))
+            # A given file could be one that the program must write, and a wrong program would then pass.
+            is_open = is_open or (role == Role.GIVEN and not is_declared)
+            rows.append(Row(name, role, [*choices], is_open, self._hint(name, role)))
         if hidden:
             hint = f"{listed(hidden, 5)}. A determined pupil can still read a test that counts."
             rows.append(Row(HIDDEN_TESTS, Hidden.POINTS, list(Hidden), True, hint))
@@ -69,7 +68,7 @@ class Exercise(Reach):
         found = []
         for row in rows:
             answer = answers.get(row.name) or answers.get(self.files_of_rows.get(row.name, [""])[0])
-            found.append(replace(row, answer=answer, is_open=False, is_unconfirmed=False) if answer in row.choices else row)
+            found.append(replace(row, answer=answer, is_open=False) if answer in row.choices else row)
         return found
 
     def layout(self, rows: Sequence[Row]) -> Layout:
@@ -94,7 +93,6 @@ class Exercise(Reach):
                 given.setdefault(target, name)
         hidden = Hidden(answers[HIDDEN_TESTS]) if HIDDEN_TESTS in answers else None
         stated_downloads = self.stated.downloads if self.stated else []
-        unconfirmed = [row for row in rows if row.is_unconfirmed]
         layout = Layout(
             self.tests,
             expected,
@@ -105,7 +103,6 @@ class Exercise(Reach):
             downloads=[name for name in stated_downloads if name in given],
             takes_hidden=hidden != Hidden.LEFT_OUT,
             hidden=hidden,
-            unconfirmed=[name for row in unconfirmed for name in self.files_of_rows[row.name]],
         )
         for name in code_of_tests(layout.modules(self.modules.files), layout)[0]:
             if name in answers and name not in given:
@@ -151,7 +148,7 @@ class Exercise(Reach):
         return versions
 
     def _is_namesake(self, name: str) -> bool:
-        """Return True for an imported module such as `model.py`, about which scripts never had to answer."""
+        """Return True for an imported module such as `model.py`, whose name only sounds like a version of a program."""
         program = self._named_after(name, self.imported)
         is_finished = self._versions.get(program) == {None: program} and not any(self.modules.gaps(program))
         return program not in ("", name) and self.is_used_in_place(name) and not (is_finished and role_by_name(name, program))
