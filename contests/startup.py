@@ -7,10 +7,11 @@ from django_otp.plugins.otp_totp.models import TOTPDevice
 from config.shared.registry import PERIODIC, Every, Periodic
 from contests import audited
 from contests.accounts.login_addresses import delete_old_logins
-from contests.matters import alerts_of_contests
+from contests.matters import TROUBLES, alerts_of_contests
 from contests.pools.awaited import awaited_pools
 from contests.pools.expected import coming_contests, expected_work, patient_lanes
 from contests.pools.forecast import forecasts, needed_workers
+from contests.problems import holds
 from contests.problems.measured_limits import set_measured_limits
 from contests.problems.offered import allowed_for_own_judge
 from contests.problems.statements.upkeep import prepare_statements, remove_unused_statements
@@ -25,11 +26,14 @@ from judging.health.needs import FORECASTS
 from judging.health.spare_runners import NEEDED_WORKERS
 from judging.ledger import covered
 from judging.queue.allowed_languages import ALLOWED_LANGUAGES
+from judging.queue.submit import HOLD_REVIEWS
 from judging.text import many
 
 covered.TABLES += audited.TABLES
 ALERTS.add(alerts_of_contests)
 ALERTS.add(alerts_of_tasks)
+TROUBLES.add(holds.troubles)
+HOLD_REVIEWS.add(holds.review_hold)
 SETTLED.add(Q(submission__manual_verdict__isnull=False))
 EXPECTED_WORK.add(expected_work)
 PATIENT_LANES.add(patient_lanes)
@@ -60,6 +64,7 @@ def _restore_pruned() -> str:
 
 PERIODIC.add(Periodic(Every.SWEEP, delete_old_logins, "forgetting old logins"))
 PERIODIC.add(Periodic(Every.SWEEP, set_measured_limits, "setting measured time limits"))
+PERIODIC.add(Periodic(Every.SWEEP, holds.review_holds, "ending the holds of new problems"))
 PERIODIC.add(Periodic(Every.MINUTE, prepare_statements, "converting statements"))
 PERIODIC.add(Periodic(Every.MINUTE, remove_old_exports, "removing old exports"))
 PERIODIC.add(Periodic(Every.DAY, _finish_erasing, "deleting files of erased teams"))

@@ -20,8 +20,8 @@ from contests.api.changes import change_if_confirmed
 from contests.errors import ProblemUnknown
 from contests.pools.routing import configure
 from contests.problems import packages, trials
+from contests.problems.holds import answer
 from contests.problems.own_types import validate_config, validate_limits
-from contests.problems.review import mark_checked
 from contests.problems.same_judging import outdated_in
 from judging.api.base import actor
 from judging.api.documents import Document
@@ -172,13 +172,13 @@ class ProblemViewSet(ContestViewSet):
     @extend_schema(request=ActSerializer, responses=ProblemReview)
     @action(detail=True, methods=["post"])
     def check(self, request: Request, slug: str, problem: str) -> Response:
-        """Mark its open warnings as checked. They are the `consequences` to confirm."""
+        """Say that it is right despite its open warnings, and so end its hold. They are the `consequences` to confirm."""
         self.require(CHANGE)
         row = self._row(problem)
         asked = self.validated(request.data, ActSerializer)
         require_confirmed(row.urgent_notes, asked.get("confirm"))
         if row.urgent_notes:
-            mark_checked(row.task, row.grave_findings)
+            answer(row.task, row.open_findings)
             self.note(self.contest, f"Warnings of problem {problem} checked. {asked['reason']}")
         return self.retrieve(request, slug, problem)
 

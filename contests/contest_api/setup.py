@@ -12,8 +12,10 @@ from contests.contest_api.formats import digest, reltime
 from contests.models import Activity, Assignment, Participant, external_ids
 from contests.models.problems import HANDOUT
 from contests.problems.limits import limits_of
+from contests.problems.review import hidden_statements
 from contests.problems.statements import Statement, statement_of
 from contests.problems.statements.cache import Download
+from contests.problems.statements.statement import without_text
 from contests.problems.statements.translations import with_handout
 from contests.scoreboard.board import assignments_of, rules_of
 from contests.standings.compute import Rules, Scoring
@@ -37,6 +39,7 @@ SELECT judge_now(), {SERVER_RUN}, c.xmin::text,
             (SELECT concat(max(v.number), '/', count(f.version_id))
                 FROM judging_problemversion v LEFT JOIN judging_versionfacts f ON f.version_id = v.id WHERE v.problem_id = p.id),
             (SELECT f.external_id FROM contests_assignmentprofile f WHERE f.assignment_id = a.id),
+            (SELECT w.xmin FROM contests_checkedwarnings w WHERE w.assignment_id = a.id),
             (SELECT sum(s.xmin::text::bigint) FROM contests_statementpdf s WHERE s.assignment_id = a.id)), ',' ORDER BY a.id))
         FROM contests_round r JOIN contests_assignment a ON a.round_id = r.id
             JOIN judging_problem p ON p.id = a.problem_id JOIN judging_lane l ON l.id = a.lane_id
@@ -128,10 +131,13 @@ def _problems(contest: Activity) -> list[ProblemEntry]:
     ids = external_ids.problem_ids(contest)
     tasks = assignments_of(contest).filter(id__in=ids).select_related("lane").prefetch_related("statement_pdfs__file")
     versions = present_versions(tasks)
+    hidden = hidden_statements(versions)
     found = []
     for ordinal, task in enumerate(tasks):
         version = versions.get(task.id)
         statement, limits = _statement(task, version), limits_of(version, task.lane.config)
+        if task.id in hidden:
+            statement = without_text(statement)
         found.append(ProblemEntry(ids[task.id], ordinal, task, version, limits, statement, _pdfs(task, statement)))
     return found
 

@@ -26,6 +26,7 @@ from contests.problems.statements import statement_of
 from contests.problems.statements.contents import extracted
 from contests.problems.statements.pdf import pdf_fault
 from contests.problems.statements.sources import MAX_FILE_MB
+from contests.problems.trials import prove_later
 from contests.tasks import LimitExceeded
 from judging.errors import Refusal
 from judging.files import store
@@ -243,6 +244,7 @@ def use_problem(contest: Activity, problem: PreparedProblem) -> None:
     points = task.points if problem.points is None else problem.points
     Assignment.objects.filter(id=task.id).update(slug=letter, color=package.color or task.color, points=points)
     keep_problem_id(task, problem.external_id)
+    prove_later.defer(assignment=str(task.id))
     if not packages.was_edited_since(task, package, problem.file):
         set_limits(task, problem.limits)
     if problem.config is not None:

@@ -15,6 +15,7 @@ from contests.models.options import is_class
 from contests.models.teams import SCHOOL_FIELDS, CodeState, profile_of
 from contests.pools.routing import assign
 from contests.problems.packages import letter_at
+from contests.problems.trials import prove_later
 from contests.schedule.copied_times import AddParts, Shift
 from contests.schedule.part_changes import AddProblems
 from contests.schedule.plan import Consent, Plan
@@ -158,5 +159,6 @@ def copy_assignment(task: Assignment, part: Round, *, letter: str, position: int
     made = assign(part, task.problem, slug=letter, position=position, version=task.version, config=task.lane.config)
     Assignment.objects.filter(id=made.id).update(**{name: getattr(task, name) for name in PROBLEM_SETTINGS})
     keep_problem_id(made, external_id)
+    prove_later.defer(assignment=str(made.id))
     for pdf in task.statement_pdfs.all():
         made.statement_pdfs.create(language=pdf.language, file_id=pdf.file_id)

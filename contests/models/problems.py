@@ -1,7 +1,9 @@
 """What is kept of a problem beside its package."""
 
+from collections.abc import Iterable
+
 from django.contrib.postgres.fields import ArrayField
-from django.db import models
+from django.db import models, transaction
 
 from contests.models.contests import Activity, Assignment
 from judging.models import Lane, ProblemVersion
@@ -145,7 +147,7 @@ class ReadSolution(models.Model):
 
 
 class CheckedWarnings(models.Model):
-    """The warnings about a problem that a director has checked. They are known by their texts, so a new one is open again."""
+    """The warnings about a problem that the jury has answered. They are known by their digests, so a new one is open again."""
 
     assignment = models.OneToOneField(Assignment, on_delete=models.CASCADE, primary_key=True, related_name="checked_warnings")
     digests = ArrayField(models.CharField(max_length=64), default=list)
@@ -159,6 +161,17 @@ class CheckedWarnings(models.Model):
 
     def __str__(self) -> str:
         return f"checked warnings of {self.assignment}"
+
+
+def add_answers(assignment: Assignment, digests: Iterable[str]) -> None:
+    """Store that the warnings with these digests are answered."""
+    added = set(digests)
+    if not added:
+        return
+    with transaction.atomic():
+        row, _ = CheckedWarnings.objects.select_for_update().get_or_create(assignment=assignment)
+        row.digests = sorted(added.union(row.digests))
+        row.save(update_fields=["digests"])
 
 
 class StatementPdf(models.Model):

@@ -5,6 +5,7 @@ The effective pools live on the lanes, so that retagging is one UPDATE and a cla
 
 import json
 from collections.abc import Iterable
+from itertools import chain
 from uuid import UUID
 
 from django.conf import settings
@@ -14,12 +15,12 @@ from django.db.models import Exists, OuterRef, Q, QuerySet
 from config.shared.atomic import atomic
 from contests.access import ended_now
 from contests.models import Activity, Assignment, ContestOptions, Round, options_of
-from contests.models.problems import LANES_OF_A_PART, HiddenOutput
+from contests.models.problems import LANES_OF_A_PART, CheckedWarnings, HiddenOutput, add_answers
 from judging import queue
 from judging.errors import NotFound
 from judging.health.coverage import WITH_LANGUAGES
 from judging.json_documents import read_object
-from judging.models import Lane, Problem, ProblemVersion, VerificationState
+from judging.models import Hold, Lane, Problem, ProblemVersion, VerificationState
 from judging.notify import announce
 from judging.notify.events import Everyone
 from judging.queue.runner_locks import runners_lock
@@ -62,6 +63,9 @@ def assign(
         # The secret is the problem's, so one more contest must not give it away.
         if HiddenOutput.objects.filter(assignment__problem=problem).exists():
             HiddenOutput.objects.create(assignment=made)
+        # So are the jury's answers to its warnings.
+        answers = CheckedWarnings.objects.filter(assignment__problem=problem)
+        add_answers(made, chain.from_iterable(answers.values_list("digests", flat=True)))
         return made
 
 
@@ -75,6 +79,7 @@ def _lane(round_: Round, problem: Problem, *, version: ProblemVersion | None, co
         config=_with_contests_factors(config, problem, round_.activity),
         version=version,
         priority=round_.activity.priority,
+        hold=Hold.TRIAL,
     )
 
 

@@ -21,6 +21,7 @@ from config.shared.database import database_now
 from contests.access import has_started
 from contests.errors import ContestHasBegun, PackageRefused, ProblemInUse
 from contests.models import Activity, Assignment, Round, VersionOrigin
+from contests.models.problems import add_answers
 from contests.pools.routing import assign, configure, pin
 from contests.problems.own_types import is_own_type
 from contests.problems.sharing import free_slug, unshare
@@ -66,6 +67,8 @@ class Package:
     is_typed: bool = False
     numbered_digest: str = ""
     """Its digest as releases up to 0.5.0 converted it: with numbers for the tests' names."""
+    answers: tuple[str, ...] = ()
+    """The digests of the warnings that were answered before it was exported."""
 
 
 def add(contest: Activity, content: IO[bytes], *, name: str) -> Assignment:
@@ -237,6 +240,7 @@ def _replace(task: Assignment, package: Package, kept: StoredFile, *, props: str
         # A pinned version need not have the newest image.
         image = present.image
     made = _add_version(task.problem_id, package, kept, props=props, image=image)
+    add_answers(task, package.answers)
     if task.version_id:
         pin(task.id, made)
     task.refresh_from_db()
@@ -322,6 +326,7 @@ def add_new(contest: Activity, package: Package, kept: StoredFile, part: Round |
     keeps_letter = package.letter and package.letter.upper() not in map(str.upper, taken)
     letter = package.letter if keeps_letter else free
     task = assign(part, problem, slug=letter, position=_make_room(part, letter if keeps_letter else ""))
+    add_answers(task, package.answers)
     if package.color:
         task.color = package.color
         task.save(update_fields=["color"])

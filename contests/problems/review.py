@@ -1,18 +1,20 @@
 """List everything that was dropped, cut or guessed when a problem's package was read."""
 
 import hashlib
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
+from uuid import UUID
 
 from contests.access import is_exam
-from contests.models import Assignment
-from contests.models.problems import CheckedWarnings
+from contests.models import Assignment, VersionOrigin
+from contests.models.problems import CheckedWarnings, add_answers
 from contests.problems.packages import time_limit
 from contests.problems.statements import Statement, statement_of
 from contests.problems.stored_findings import stored_findings
 from judging.models import ProblemVersion, PromiseState, VerificationItem
 from judging.verification import checker_trial, wrong_programs
-from judging.verification.expected import has_demands
+from judging.verification.expected import has_demands, must_pass
+from runners.agent.rules.finding_kinds import Effect
 from runners.agent.rules.findings import Finding, Gravity, finding_of, listed
 from runners.agent.rules.harmless_settings import MIN_MEMORY_MB, MIN_TIME_MS
 from runners.agent.rules.sizes import MB
@@ -21,6 +23,7 @@ from runners.agent.rules.verdicts import Verdict
 SUGGESTED_TIME = "suggested time limit"
 COULD_MATTER = ", which could matter for judging, but has no effect here."
 NONE_ACCEPTED = "None of its solutions was accepted. Check the tests, and whether it needs a checker, a grader or other files."
+FAILED_SOLUTION = "A solution that should be accepted is not: {files} gets {detail}."
 UNCOMPILED = "These were tried as solutions, and do not compile: {detail}. Check that none is a grader."
 ANSWERS_REJECTED = "The checker does not accept the jury's own answers. That is right only if they are mere hints for it."
 LACKING_LIBRARY = (
@@ -39,19 +42,21 @@ def findings_on(version: ProblemVersion, task: Assignment) -> list[Finding]:
     """Return those of the import and of the reader, warnings first. The statement has its own."""
     origin, own, seconds = getattr(version, "origin", None), statement_of(version), time_limit(task)
     found = [*(stored_findings(origin).values() if origin else ()), *own.findings]
-    found = [_rated(one, seconds) for one in found if one.gravity != "for the author"]
+    found = [one for one in found if one.gravity != "for the author"]
     found += _on_impossible_limits(statement_of(version, task.lane.config))
     if seconds and own.time_ms and round(seconds * 1000) != own.time_ms:
         note = f"This contest's time limit of {seconds:g} s replaces the package's {own.seconds} s."
         found.append(finding_of(note))
-    found += _on_lost_points(version)
     if own.runs_unit_tests and is_exam(task.round.activity):
         found.append(Finding("unit tests in an exam", FAKED_IN_EXAM))
     if own.has_old_driver:
         found.append(Finding("old driver", OLD_DRIVER))
     else:
         found += [Finding("weakness", "{detail}", detail=text) for text in own.weaknesses]
-    return sorted(dict.fromkeys(found), key=lambda one: one.gravity != "warning")
+    # Warnings that change no verdict become notes, and stay in front of the other notes.
+    found.sort(key=lambda one: one.gravity != "warning")
+    rated = dict.fromkeys(_rated(one, seconds) for one in found)
+    return sorted(rated, key=lambda one: one.gravity != "warning")
 
 
 def notes_on(version: ProblemVersion, task: Assignment) -> list[str]:
@@ -64,7 +69,7 @@ def _rated(finding: Finding, seconds: float | None) -> Finding:
         return replace(finding, gravity="note")
     if finding.kind == "unknown key":
         return replace(finding, text=finding.text + COULD_MATTER, gravity="warning")
-    return finding
+    return replace(finding, gravity="note") if finding.effect is Effect.NOTE else finding
 
 
 def _on_impossible_limits(statement: Statement) -> list[Finding]:
@@ -77,19 +82,46 @@ def _on_impossible_limits(statement: Statement) -> list[Finding]:
     return [Finding("tiny limit", text, detail=limit) for limit in limits]
 
 
-def warnings_of_trial(items: Iterable[VerificationItem]) -> list[Finding]:
-    """Return what a finished trial shows beyond its broken promises. A solution of which nothing is expected breaks none."""
-    checker = None
-    judged = []
-    warnings = []
-    for item in items:
-        if item.name == checker_trial.NAME:
-            checker = item
-        elif item.name.startswith(wrong_programs.PREFIX):
-            if item.found and item.state == PromiseState.BROKEN:
-                warnings.append(Finding("wrong program", "{detail}", detail=item.note))
-        elif item.found:
-            judged.append(item)
+def findings_of_trial(items: Sequence[VerificationItem]) -> list[Finding]:
+    """Return what a trial has shown so far."""
+    found = [_finding_of_broken(item) for item in items if item.state == PromiseState.BROKEN]
+    if not any(is_open(item) and may_be_correct(item) for item in items):
+        found += _on_unproven_tests(items)
+    return [_rated(one, None) for one in found if one]
+
+
+def is_open(item: VerificationItem) -> bool:
+    return item.state in (PromiseState.WAITING, PromiseState.SENT)
+
+
+def may_be_correct(item: VerificationItem) -> bool:
+    """Return True for a solution that should be accepted, or of which nothing is expected."""
+    return is_solution(item.name) and (must_pass(item.promise) or not has_demands(item.promise))
+
+
+def _finding_of_broken(item: VerificationItem) -> Finding | None:
+    if item.name == checker_trial.NAME:
+        kind = "wrong program" if item.note in checker_trial.WEAK_TESTS else "checker's trial"
+        return Finding(kind, "{detail}.", detail=item.note.rstrip("."))
+    # A job that was given up has no verdict, so it shows no wrong one.
+    if not item.found:
+        return None
+    if wrong_programs.is_beside_grader(item.name) and item.found == Verdict.COMPILATION_ERROR:
+        return Finding("broken grader", "{detail}", detail=item.note)
+    if not is_solution(item.name):
+        return Finding("wrong program", "{detail}", detail=item.note)
+    if not must_pass(item.promise):
+        return None
+    # Which test runs out of time differs from run to run, and an answer must last.
+    detail = item.found if item.found == Verdict.TIME_LIMIT else f"{item.found} ({item.note})"
+    return Finding("failed solution", FAILED_SOLUTION, (item.name,), detail)
+
+
+def _on_unproven_tests(items: Sequence[VerificationItem]) -> list[Finding]:
+    """A solution of which nothing is expected breaks no promise, so look at all together."""
+    checker = next((item for item in items if item.name == checker_trial.NAME), None)
+    judged = [item for item in items if is_solution(item.name) and item.found]
+    warnings = _on_lost_points(judged)
     without_promise = [item for item in judged if not has_demands(item.promise)]
     has_accepted = any(item.found == Verdict.ACCEPTED for item in judged)
     uncompiled = [item.name for item in without_promise if item.found == Verdict.COMPILATION_ERROR]
@@ -98,9 +130,8 @@ def warnings_of_trial(items: Iterable[VerificationItem]) -> list[Finding]:
         warnings.append(Finding("none accepted", NONE_ACCEPTED))
     if uncompiled:
         warnings.append(Finding("uncompiled", UNCOMPILED, detail=", ".join(uncompiled[:10])))
-    if checker and checker.state == PromiseState.BROKEN:
-        warnings.append(Finding("checker's trial", "{detail}.", detail=checker.note.rstrip(".")))
-    elif checker and checker.found == Verdict.WRONG_ANSWER and not has_accepted:
+    is_kept = checker is not None and checker.state == PromiseState.KEPT
+    if checker and is_kept and checker.found == Verdict.WRONG_ANSWER and not has_accepted:
         warnings.append(Finding("answers rejected", ANSWERS_REJECTED))
     return warnings
 
@@ -109,11 +140,11 @@ def why_unit_tests_are_unproven(statement: Statement, items: Iterable[Verificati
     """Return what the teacher can do while no program has passed all tests. `failed` has the model's failed tests, with their messages."""
     judged = [item for item in items if item.found]
     # No test runs for a program that does not compile, as starter code with blanks.
-    are_uncompiled = [item.found == Verdict.COMPILATION_ERROR and not _is_solution(item.name) for item in judged]
+    are_uncompiled = [item.found == Verdict.COMPILATION_ERROR and not is_solution(item.name) for item in judged]
     if statement.test_libraries and all(are_uncompiled):
         return LACKING_LIBRARY.format(", ".join(statement.test_libraries))
     for item in judged:
-        if item.state == PromiseState.BROKEN and _is_solution(item.name):
+        if item.state == PromiseState.BROKEN and is_solution(item.name):
             # The note outlasts the report, but has only the names of the tests' files.
             why = f"it fails {listed(list(failed))}." if failed else f"{item.note}."
             if any(message.startswith("AssertionError") for message in failed.values()):
@@ -126,10 +157,8 @@ def digest_of(warning: str) -> str:
     return hashlib.sha256(warning.encode(errors="replace")).hexdigest()
 
 
-def _digests_of(warning: Finding | str) -> set[str]:
+def _digests_of(warning: Finding) -> set[str]:
     """The digest of a record outlasts a rewording. Earlier releases stored that of the sentence."""
-    if isinstance(warning, str):
-        return {digest_of(warning)}
     record = "\0".join([warning.kind, warning.detail, *warning.files])
     return {digest_of(record), digest_of(warning.sentence)}
 
@@ -138,24 +167,37 @@ def is_checked(warning: Finding, digests: Collection[str]) -> bool:
     return not _digests_of(warning).isdisjoint(digests)
 
 
-def mark_checked(assignment: Assignment, warnings: Iterable[Finding | str]) -> None:
-    """Store that a director has checked these warnings, and no others."""
-    digests = sorted(digest for warning in warnings for digest in _digests_of(warning))
-    CheckedWarnings.objects.update_or_create(assignment=assignment, defaults={"digests": digests})
+def hidden_statements(versions: Mapping[UUID, ProblemVersion]) -> frozenset[UUID]:
+    """Take versions by their assignments' ids. Return the ids of those whose statement is only a guess."""
+    origins = VersionOrigin.objects.filter(version__in=versions.values()).only("version", "notes", "findings")
+    guesses = {}
+    for origin in origins:
+        found = stored_findings(origin).values()
+        guesses[origin.version_id] = [one for one in found if one.effect is Effect.HIDES_STATEMENT]
+    guessed = {key: guesses[version.id] for key, version in versions.items() if guesses.get(version.id)}
+    answers = CheckedWarnings.objects.filter(assignment__in=guessed)
+    checked = dict(answers.values_list("assignment", "digests"))
+    hidden = set()
+    for key, findings in guessed.items():
+        if not all(is_checked(one, checked.get(key, ())) for one in findings):
+            hidden.add(key)
+    return frozenset(hidden)
 
 
-def _on_lost_points(version: ProblemVersion) -> list[Finding]:
+def mark_checked(assignment: Assignment, warnings: Iterable[Finding]) -> None:
+    """Store the jury's answer that these warnings need no correction. Earlier answers stay."""
+    add_answers(assignment, [digest for warning in warnings for digest in _digests_of(warning)])
+
+
+def _on_lost_points(solutions: Sequence[VerificationItem]) -> list[Finding]:
     """Name the jury's solutions that are as expected, but got only a part of the points."""
-    as_expected = VerificationItem.objects.filter(verification__version=version, state=PromiseState.KEPT)
-    # The newest trial of a solution replaces the earlier ones.
-    trials = as_expected.order_by("id").values_list("name", "note", "found")
-    remarks = {name: remark for name, remark, _ in trials}
     # If another solution gets all points, the tests and the checker can be met.
-    verdicts = [verdict for name, _, verdict in trials if _is_solution(name)]
-    gravity: Gravity = "note" if Verdict.ACCEPTED in verdicts else "warning"
+    has_accepted = any(item.found == Verdict.ACCEPTED for item in solutions)
+    gravity: Gravity = "note" if has_accepted else "warning"
     lost = Finding("partial solution", "{files}: {detail}.", gravity=gravity)
-    return [replace(lost, files=(name,), detail=text) for name, text in remarks.items() if text]
+    partial = [item for item in solutions if item.state == PromiseState.KEPT and item.found == Verdict.PARTIAL]
+    return [replace(lost, files=(item.name,), detail=item.note) for item in partial if item.note]
 
 
-def _is_solution(name: str) -> bool:
+def is_solution(name: str) -> bool:
     return name != checker_trial.NAME and not name.startswith(wrong_programs.PREFIX)

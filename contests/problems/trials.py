@@ -13,14 +13,15 @@ from contests.models import Assignment, options_of
 from contests.pools.routing import with_factors
 from contests.problems.packages import with_time_limit
 from contests.problems.statements import Statement, statement_of
+from contests.tasks import Queue, task
 from judging import queue, verification
 from judging.errors import Refusal
 from judging.json_documents import read_object
 from judging.models import ProblemVersion, PromiseState, Verification, VerificationItem, VerificationState, present_version
 from judging.models.facts import lacks_tests
-from judging.verification.expected import may_lose_points
+from judging.verification.expected import may_lose_points, must_pass
 from judging.verification.progress import Row
-from runners.agent.packages.expected import AC, TLE, Demand
+from runners.agent.packages.expected import TLE, Demand
 from runners.agent.rules.findings import Finding
 from runners.agent.rules.harmless_settings import MAX_SECONDS
 from runners.agent.rules.language_table import find_language
@@ -113,6 +114,13 @@ def prove(assignment: Assignment, *, by: str) -> None:
             begin(assignment, version, by=by)
 
 
+@task(Queue.IMPORTS)
+def prove_later(*, assignment: str) -> None:
+    """Do what `prove` does, for a problem that a contest has taken from the library or from another contest."""
+    for found in Assignment.objects.filter(id=assignment).select_related("lane", "round__activity"):
+        prove(found, by="system")
+
+
 def _stop(task: Assignment, outdated: QuerySet[Verification], *, by: str) -> None:
     """Runners need not finish the measurement of a problem that has its limit, or a replaced version. Another contest may need them."""
     if Assignment.objects.filter(problem=task.problem_id).exclude(id=task.id).exists():
@@ -183,16 +191,12 @@ def _timing(row: Row) -> Timing:
         seconds=spent / 1000 if has_run and isinstance(spent, int | float) and 0 <= spent < 10**9 else None,
         verdict=row.item.found or row.item.note or row.now,
         is_open=row.item.state in (PromiseState.WAITING, PromiseState.SENT),
-        must_pass=may_lose_points(row.item.promise) or any(map(_demands_acceptance, demands)),
+        must_pass=must_pass(row.item.promise),
         must_time_out=any(one.results == {Verdict.TIME_LIMIT} or one.required == {TLE} for one in demands),
         is_accepted=row.item.found == Verdict.ACCEPTED or (row.item.state == PromiseState.KEPT and may_lose_points(row.item.promise)),
         is_skipped=row.item.state == PromiseState.SKIPPED,
         language=row.item.language,
     )
-
-
-def _demands_acceptance(demand: Demand) -> bool:
-    return demand.results == {Verdict.ACCEPTED} or (demand.permitted == {AC} and not demand.tests)
 
 
 def propose(found: list[Timing], statement: Statement) -> Proposal:

@@ -53,7 +53,7 @@ def page(request: HttpRequest, slug: str, letter: str) -> HttpResponse:
         if lane != task.lane_id:
             # The link was made before the letters changed.
             return redirect(reverse("problem", args=[slug, _task(viewer, str(lane)).slug], query=request.GET))
-    view = statement_view(request, viewer.problem_set, task)
+    view = statement_view(request, viewer, task)
     viewer = viewer.looking_at(str(task.round_id))
     board = board_of(viewer.contest, viewer.access, now=viewer.now)
     context: dict[str, Any] = {
@@ -89,7 +89,7 @@ def statements(request: HttpRequest, slug: str) -> HttpResponse:
     viewer = _viewer(request, slug)
     board = board_of(viewer.contest, viewer.access, now=viewer.now)
     balloons = {balloon.id: balloon for balloon in board.balloons}
-    found = [(balloons[str(task.lane_id)], statement_view(request, viewer.problem_set, task)) for task in viewer.assignments]
+    found = [(balloons[str(task.lane_id)], statement_view(request, viewer, task)) for task in viewer.assignments]
     pdfs = [(balloon, view) for balloon, view in found if view.translation and view.translation.pdf]
     if found and len(pdfs) == len(found):
         from contests.problems.joined_pdf import joined  # noqa: PLC0415 - pypdf is large, and seldom needed
@@ -183,7 +183,7 @@ def _task(viewer: Viewer, letter: str) -> Assignment:
 
 def _view(request: HttpRequest, slug: str, letter: str) -> StatementView:
     viewer = _viewer(request, slug)
-    return statement_view(request, viewer.problem_set, _task(viewer, letter))
+    return statement_view(request, viewer, _task(viewer, letter))
 
 
 def _own(viewer: Viewer, task: Assignment, board: Any, program: tuple[str, str], file_name: str) -> dict[str, Any]:

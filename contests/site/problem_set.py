@@ -9,6 +9,7 @@ from django.db.models import Exists, OuterRef
 from config.shared.database import prepared_cursor
 from contests.models import Activity, Assignment, StatementPdf
 from contests.problems.offered import offered, offered_by_problem
+from contests.problems.review import hidden_statements
 from contests.problems.statements import statement_of
 from contests.scoreboard.board import assignments_of
 from judging.errors import StorageUnavailable
@@ -28,9 +29,11 @@ SELECT md5(ROW({SERVER_RUN},
     (SELECT ROW(o.xmin, o.ctid) FROM contests_contestoptions o WHERE o.activity_id = %(contest)s),
     ARRAY(SELECT ROW(r.xmin, r.ctid, a.xmin, a.ctid, p.xmin, p.ctid, l.problem_type, l.external, l.pools, l.config,
             ARRAY(SELECT ROW(v.xmin, v.ctid, (SELECT ROW(f.xmin, f.ctid) FROM judging_versionfacts f WHERE f.version_id = v.id),
+                    (SELECT ROW(o.xmin, o.ctid) FROM contests_versionorigin o WHERE o.version_id = v.id),
                     (SELECT s.sha256 FROM judging_storedfile s WHERE s.id = v.package_id))
                 FROM judging_problemversion v WHERE v.problem_id = p.id ORDER BY v.number),
-            EXISTS (SELECT FROM contests_statementpdf s WHERE s.assignment_id = a.id))
+            EXISTS (SELECT FROM contests_statementpdf s WHERE s.assignment_id = a.id),
+            (SELECT ROW(w.xmin, w.ctid) FROM contests_checkedwarnings w WHERE w.assignment_id = a.id))
         FROM contests_round r JOIN contests_assignment a ON a.round_id = r.id JOIN judging_problem p ON p.id = a.problem_id
             JOIN judging_lane l ON l.id = a.lane_id
         WHERE r.activity_id = %(contest)s ORDER BY a.id),
@@ -52,6 +55,8 @@ class ProblemSet:
     languages_by_letter: Mapping[str, list[Language]]
     is_complete: bool
     """False if the storage did not give a package, whose languages are then unknown."""
+    hidden_statements: frozenset[UUID]
+    """The assignments whose statement only the jury reads, until it has confirmed the document."""
 
 
 _kept: dict[UUID, tuple[str, ProblemSet]] = {}
@@ -85,7 +90,8 @@ def read_problem_set(contest: Activity) -> ProblemSet:
     assignments = list(assignments_of(contest).select_related("lane").annotate(has_pdfs=has_pdfs))
     versions, languages = present_versions(assignments), offered(contest)
     is_complete = _can_be_read(versions.values())
-    return ProblemSet(assignments, versions, languages, offered_by_problem(assignments, languages), is_complete)
+    by_letter = offered_by_problem(assignments, languages)
+    return ProblemSet(assignments, versions, languages, by_letter, is_complete, hidden_statements(versions))
 
 
 def _can_be_read(versions: Iterable[ProblemVersion]) -> bool:

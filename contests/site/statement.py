@@ -14,9 +14,10 @@ from django.utils.translation import get_language
 from contests.models import Assignment
 from contests.problems.statements import Sample, Statement, statement_of
 from contests.problems.statements.converter.source import NEXT_SAMPLE, REMAINING_SAMPLES
+from contests.problems.statements.statement import without_text
 from contests.problems.statements.translations import Translation, choose, translations_of, with_handout
 from contests.problems.time_factors import other_limits
-from contests.site.problem_set import ProblemSet
+from contests.site.viewer import Viewer
 from judging.json_documents import read_object
 from runners.agent.rules.limits import FACTORS
 
@@ -35,9 +36,12 @@ class StatementView:
     other_limits: dict[str, list[str]]
 
 
-def statement_view(request: HttpRequest, problems: ProblemSet, task: Assignment) -> StatementView:
+def statement_view(request: HttpRequest, viewer: Viewer, task: Assignment) -> StatementView:
+    problems = viewer.problem_set
     version = problems.versions.get(task.id)
     statement = statement_of(version, task.lane.config) if version else Statement()
+    if task.id in problems.hidden_statements and not viewer.access.early:
+        statement = without_text(statement)
     with_uploads = task if getattr(task, "has_pdfs", True) else None
     statement = with_handout(statement, with_uploads)
     translations = translations_of(statement, with_uploads)

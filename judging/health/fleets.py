@@ -41,7 +41,7 @@ SELECT f.id, f.name, f.tags, s.gets_work,
         SELECT count(*) AS depth FROM (
             SELECT FROM judging_thread t WHERE t.lane_id = l.id AND t.claimable AND t.head_needs BETWEEN w.needs AND w.needs
             ORDER BY t.head_needs, t.head_priority, t.head_place, t.head LIMIT %(most)s) o) h
-        WHERE s.gets_work AND l.active AND l.paused_at IS NULL
+        WHERE s.gets_work AND l.active AND l.paused_at IS NULL AND NOT judge_is_held(l.hold, w.needs)
             AND judge_matches(l.problem_type, l.external, l.pools, f.problem_types, f.external, f.tags)
             AND (SELECT u.fits FROM judge_runners_for(l.id, w.needs) u WHERE u.id = f.id) = 'yes')
         + (SELECT count(*)::int FROM judge_fallback_jobs(f.id, %(most)s) WHERE s.gets_work),
@@ -63,7 +63,7 @@ SELECT f.id, f.name, f.tags, s.gets_work,
         SELECT FROM judging_lane l, judge_waiting_needs(l.id) w, judge_obstacles(l.id, w.needs, %(silent)s, %(connected)s) o (causes)
         WHERE l.active AND l.paused_at IS NULL AND judge_shares_pool(l.pools, f.tags)
             -- No new member would remove these.
-            AND o.causes <> '{}' AND NOT o.causes && '{external off,no tests,no limit,no time limit}') ELSE false END,
+            AND o.causes <> '{}' AND NOT o.causes && '{external off,no tests,no limit,no time limit,trial,doubt}') ELSE false END,
     f.member_due_at IS NOT NULL, coalesce(f.member_due_at <= judge_now(), false)
 FROM runners_runner f LEFT JOIN judging_installation i ON i.id = 1, LATERAL (
     SELECT f.state = 'approved' AND f.paused_at IS NULL AND coalesce(i.level, 'open') = 'open' AS is_open) a, LATERAL (

@@ -116,6 +116,13 @@ def _left_to_fallback(stopped: dict[UUID, list[str]]) -> set[UUID]:
     return {job for job, helps in help_with_jobs(lacking_runners).items() if is_helped(helps)}
 
 
+def obstacles_of(jobs: list[UUID]) -> dict[UUID, list[str]]:
+    """Return the obstacles of those waiting jobs that no runner can claim."""
+    with connection.cursor() as cursor:
+        cursor.execute(_OBSTACLES, {"jobs": jobs, **silence_limits()})
+        return {job: causes for job, causes in cursor.fetchall() if causes}
+
+
 def waiting_of(jobs: Iterable[Job]) -> dict[UUID, Waiting]:
     """Return the obstacle of each of a team's queued jobs that has one, and the place of the first of the others.
 
@@ -124,9 +131,7 @@ def waiting_of(jobs: Iterable[Job]) -> dict[UUID, Waiting]:
     in_order = sorted(jobs, key=lambda job: (job.priority, job.place))
     if not in_order:
         return {}
-    with connection.cursor() as cursor:
-        cursor.execute(_OBSTACLES, {"jobs": [job.id for job in in_order], **silence_limits()})
-        stopped = {job: causes for job, causes in cursor.fetchall() if causes}
+    stopped = obstacles_of([job.id for job in in_order])
     helped = _left_to_fallback(stopped)
     found = {job: Waiting(None, None, None if job in helped else Obstacle(causes[0])) for job, causes in stopped.items()}
     if first := next((job for job in in_order if job.id not in found), None):

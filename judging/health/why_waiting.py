@@ -24,6 +24,10 @@ class Obstacle(StrEnum):
     """Maintenance is draining: what runs is finished, nothing is handed out. An operator reopens."""
     PAUSED = "paused"
     """Its lane is paused. An operator resumes it."""
+    DOUBT = "doubt"
+    """Its problem is doubtful. The jury corrects the problem, or says that it is right."""
+    TRIAL = "trial"
+    """Its problem is new, and is first tried with the jury's own programs."""
     EXTERNAL_OFF = "external off"
     """The work is external, and external judging is switched off for the installation."""
     NO_TESTS = "no tests"
@@ -72,6 +76,8 @@ WAITS_FOR = {
     Obstacle.DRAINING: WaitsFor.PAUSE,
     Obstacle.PAUSED: WaitsFor.PAUSE,
     Obstacle.EXTERNAL_OFF: WaitsFor.PAUSE,
+    Obstacle.DOUBT: WaitsFor.PROBLEM,
+    Obstacle.TRIAL: WaitsFor.PROBLEM,
     Obstacle.NO_TESTS: WaitsFor.PROBLEM,
     Obstacle.NO_LIMIT: WaitsFor.PROBLEM,
     Obstacle.NO_LANGUAGE: WaitsFor.LANGUAGE,
@@ -87,9 +93,10 @@ ABOUT_RUNNERS = frozenset(obstacle for obstacle, what in WAITS_FOR.items() if wh
 """More runners would remove these. They are about the pool's own, so they stay visible while a fallback helps."""
 LASTING = frozenset(WAITS_FOR)
 """While one of these holds, no runner can claim the job. The others end as the queue moves on."""
-URGENT = LASTING - {Obstacle.DRAINING}
+HOLDS = frozenset({Obstacle.DOUBT, Obstacle.TRIAL})
+URGENT = LASTING - {Obstacle.DRAINING, Obstacle.TRIAL}
 """The causes that pages show in red."""
-STEPPED_OVER = frozenset({Obstacle.NO_TESTS, Obstacle.NO_LIMIT, Obstacle.TOO_OLD, Obstacle.NO_LANGUAGE})
+STEPPED_OVER = HOLDS | frozenset({Obstacle.NO_TESTS, Obstacle.NO_LIMIT, Obstacle.TOO_OLD, Obstacle.NO_LANGUAGE})
 """Under these causes, later jobs of the same lane go first. Under the other lasting ones, the whole line stands still."""
 
 
@@ -303,6 +310,8 @@ _WORDS = {
     Obstacle.NO_TYPE: "No approved runner can judge {kind}.",
     Obstacle.NO_FLAG: "Runners can judge this type, but all of them are {other}.",
     Obstacle.NO_POOL: "No approved runner for {kind} serves the pool {pools}.",
+    Obstacle.DOUBT: "Its problem is doubtful, and gives no verdict until the jury has answered.",
+    Obstacle.TRIAL: "Its problem is new. Judging begins once its checker and a correct solution were tried.",
     Obstacle.NO_TESTS: NO_TESTS_YET,
     Obstacle.NO_LIMIT: "The problem has no time limit. Set one in the contest's list of problems, and judging begins.",
     Obstacle.ALL_PAUSED: "{paused} paused, and no other runner that could judge it is responding.",

@@ -11,6 +11,6 @@ from judging.models.outcomes import Outcome, OutcomeKind
 from judging.models.present import present_version, present_versions
 from judging.models.problems import Adapter, Problem, ProblemVersion, StoredFile
 from judging.models.rejudging import ItemState, Rejudging, RejudgingItem, RejudgingState
-from judging.models.submissions import Lane, Submission, SubmissionFile, Thread, Ticket
+from judging.models.submissions import Hold, Lane, Submission, SubmissionFile, Thread, Ticket
 from judging.models.tokens import ApiToken
 from judging.models.verification import PromiseState, Verification, VerificationFile, VerificationItem, VerificationState

@@ -21,6 +21,13 @@ def is_private(path: str) -> models.Q:
     return models.Q(**{f"{path}__problem_type__in": list(PRIVATE_WORK)})
 
 
+class Hold(models.TextChoices):
+    """Why teams' jobs in a lane are not handed out yet. The jury's own programs go on."""
+
+    TRIAL = "trial", "until the jury's solutions were tried"
+    DOUBT = "doubt", "until the jury has answered a doubt"
+
+
 class Lane(models.Model):
     """How a stream of work is routed. `pools` are the effective ones, never empty.
 
@@ -39,6 +46,8 @@ class Lane(models.Model):
     priority = models.PositiveSmallIntegerField(choices=PRIORITIES, default=Priority.CONTEST)
     paused_at = models.DateTimeField(null=True, blank=True, editable=False)
     paused_reason = models.CharField(max_length=500, blank=True, default="", editable=False)
+    hold = models.CharField(max_length=8, choices=Hold, blank=True, default="", db_default="", editable=False)
+    """A lane can begin with a hold. Once that has ended, it never gets another."""
     active = models.BooleanField(default=False, editable=False)
 
     class Meta:

@@ -1,16 +1,17 @@
 """carry_over: a waiting job is replaced by an attempt at the present version.
 
-The queue's contract lets a job keep its version, unless that lacks tests or a time limit, or the jury rejudges.
+The queue's contract lets a job keep its version, unless that lacks tests or a time limit, or its lane
+is held, or the jury rejudges.
 The new attempt keeps the class and the place of the old one, and its part in a rejudging.
 """
 
 from functools import partial
 from uuid import UUID
 
-from django.db.models import Exists, OuterRef, Q
+from django.db.models import Exists, OuterRef, Q, QuerySet
 
 from judging.models import ItemState, Job, Lane, RejudgingItem, RejudgingState, Submission, facts_of, present_versions
-from judging.models.carried import HAS_LIMIT, HAS_TESTS, IS_REJUDGED
+from judging.models.carried import HAS_LIMIT, HAS_TESTS, IS_REJUDGED, WAS_HELD
 from judging.models.facts import versions_without_tests
 from judging.models.present import HAS_TIME_LIMIT, lanes_without_tests, present_version_id
 from judging.queue.batches import each_safely
@@ -70,11 +71,23 @@ def _are_rejudged(most: int) -> list[UUID]:
     lanes = set(items.order_by().values_list("submission__lane", flat=True).distinct())
     if not lanes:
         return []
+    ready = at_replaced_version().filter(lane__in=lanes - lanes_without_tests())
+    return list(ready.values_list("id", flat=True)[:most])
+
+
+def carry_over_held(lane: UUID) -> None:
+    """Give the present version to the jobs that wait in a held lane."""
+    with one_read():
+        jobs = list(at_replaced_version().filter(lane=lane).values_list("id", flat=True))
+    each_safely(jobs, partial(_replace, reason=WAS_HELD), of="carry_over")
+
+
+def at_replaced_version() -> QuerySet[Job]:
+    """Return the waiting jobs that lack their lane's present version, in the order of the queue."""
     present = Lane.objects.annotate(present=present_version_id())
     is_present = Exists(present.filter(id=OuterRef("lane"), present=OuterRef("version")))
     waiting = Job.objects.filter(~is_present, state=JobState.QUEUED, admitted=False)
-    ready = waiting.filter(lane__in=lanes - lanes_without_tests()).order_by("place", "id")
-    return list(ready.values_list("id", flat=True)[:most])
+    return waiting.order_by("place", "id")
 
 
 def _replace(job: UUID, *, reason: str) -> bool:

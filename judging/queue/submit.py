@@ -4,19 +4,21 @@ import hashlib
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from datetime import datetime
+from functools import partial
 from typing import Any
 from uuid import UUID
 
-from django.db import IntegrityError
+from django.db import IntegrityError, transaction
 from django.db.models import QuerySet
 
 from config.shared.database import prepared_cursor
+from config.shared.hooks import StartupHook
 from config.shared.prepared import Parameter, prepared
 from judging.errors import KeyReused, SubmissionBusy
 from judging.ledger.covered import SUBMISSION, TICKET
 from judging.ledger.records import canonical
 from judging.ledger.salts import new_salt
-from judging.models import Lane, ProblemVersion, Submission, SubmissionFile, Thread, Ticket, present_versions
+from judging.models import Hold, Lane, ProblemVersion, Submission, SubmissionFile, Thread, Ticket, present_versions
 from judging.queue.lock import LockedThread, lock_thread
 from judging.queue.sending_limits import one_at_a_time, require_allowance
 from judging.rules.job import Scalar
@@ -27,6 +29,8 @@ from runners.keys import new_id
 
 TOO_LATE = "It arrived after the end."
 WAITED_FOR = "more urgent work waits for it"
+HOLD_REVIEWS = StartupHook[Callable[[UUID], None]]()
+"""Each gets a new lane's id after a team has sent to it, and may end its hold. It raises nothing."""
 
 
 def open_job(
@@ -64,11 +68,14 @@ def open_job(
     new = locked.move(job, RecordType.SUBMITTED, actor=actor, **data, **sent)
     for row in holding_up(new, locked.jobs.values()):
         locked.move(row.id, RecordType.PRIORITISED, actor="system", priority=new.priority, reason=WAITED_FOR)
+    if lane.hold == Hold.TRIAL and attempt == 1 and submission.author:
+        for review in HOLD_REVIEWS:
+            transaction.on_commit(partial(review, lane.id))
 
 
 @prepared
 def _lane(lane: Parameter) -> QuerySet[Lane]:
-    return Lane.objects.filter(id=lane).only("priority", "version_id", "problem_id").order_by()
+    return Lane.objects.filter(id=lane).only("priority", "hold", "version_id", "problem_id").order_by()
 
 
 @prepared

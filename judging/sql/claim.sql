@@ -83,13 +83,14 @@ BEGIN
                 WHERE o.claimable AND coalesce((SELECT i.level = 'open' AND (i.external_judging OR NOT who.external)
                     FROM judging_installation i WHERE i.id = 1), NOT who.external)
                 ORDER BY o.head_priority, o.head_place, o.head LIMIT 16) c,
-            LATERAL (SELECT n.id, n.problem_type, n.config FROM judging_lane n
+            LATERAL (SELECT n.id, n.problem_type, n.config, n.hold FROM judging_lane n
                 WHERE n.id = c.lane_id AND judge_matches(n.problem_type, n.external, n.pools, who.problem_types, who.external, who.tags)
                     AND n.paused_at IS NULL OFFSET 0) l,
             LATERAL (SELECT f.id, f.n, f.tail, f.last_at, f.head, f.head_priority, f.head_needs FROM judging_thread f
                 WHERE judge_fits(f.head_needs, l.config, who.product, who.features, who.languages, who.missing_languages) = 'yes'
                     AND NOT judge_withdrawn(f.head_needs, who.withdrawn)
                     AND (who.room_mib < judge_least_room(l.id, f.head_needs)) IS NOT TRUE
+                    AND NOT judge_is_held(l.hold, f.head_needs)
                     AND f.id = c.id AND f.lane_id = l.id AND f.claimable AND f.head <> ALL (others_first) FOR NO KEY UPDATE SKIP LOCKED) t
         WHERE held_back = '{}' LIMIT 1;
 
@@ -113,7 +114,7 @@ BEGIN
                         WHERE o.lane_id = l.id AND o.head_needs > firsts.head_needs AND o.claimable AND o.head <> ALL (others_first)
                         ORDER BY o.head_needs, o.head_priority, o.head_place, o.head LIMIT 1) following)
                 SELECT * FROM firsts) h
-            WHERE l.active AND l.paused_at IS NULL
+            WHERE l.active AND l.paused_at IS NULL AND NOT judge_is_held(l.hold, h.head_needs)
               AND judge_matches(l.problem_type, l.external, l.pools, who.problem_types, who.external, who.tags)
               AND NOT judge_withdrawn(h.head_needs, who.withdrawn)
               AND (who.room_mib < judge_least_room(l.id, h.head_needs)) IS NOT TRUE

@@ -12,14 +12,17 @@ DECLARE
     heap record;
 BEGIN
     FOR lane IN
-        SELECT l.id, l.problem_type, l.config FROM judging_lane l
+        SELECT l.id, l.problem_type, l.config, l.hold FROM judging_lane l
         WHERE l.active AND l.paused_at IS NULL
             AND l.pools && ARRAY(SELECT p.name FROM runners_pool p JOIN runners_pool f ON f.id = p.fallback_id
                 WHERE judge_shares_pool(ARRAY[f.name], (SELECT u.tags FROM runners_runner u WHERE u.id = p_runner)))
             AND (SELECT t.head_priority FROM judging_thread t WHERE t.lane_id = l.id AND t.claimable
                 ORDER BY t.head_priority, t.head_place, t.head LIMIT 1) <= p_last_class
     LOOP
-        FOR heap IN SELECT w.needs FROM judge_waiting_needs(lane.id) w WHERE w.priority <= p_last_class LOOP
+        FOR heap IN
+            SELECT w.needs FROM judge_waiting_needs(lane.id) w
+            WHERE w.priority <= p_last_class AND NOT judge_is_held(lane.hold, w.needs)
+        LOOP
             -- BETWEEN, as in claim.sql.
             RETURN QUERY SELECT t.id, t.n, t.head, t.head_priority, t.head_place, lane.id, t.head_needs, lane.config
                 FROM judging_thread t, LATERAL (SELECT o.fence, o.cap FROM judging_job o WHERE o.id = t.head OFFSET 0) j

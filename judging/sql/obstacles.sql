@@ -12,10 +12,11 @@ DECLARE
     asking text[];
     room integer := judge_least_room(p_lane, p_needs);
 BEGIN
-    SELECT l.problem_type, l.external,
+    SELECT l.problem_type, l.external, judge_is_held(l.hold, p_needs) AS is_held,
             array_remove(ARRAY[
                 nullif(i.level::text, 'open'),
                 CASE WHEN l.paused_at IS NOT NULL THEN 'paused' END,
+                CASE WHEN l.hold = 'doubt' AND judge_is_held(l.hold, p_needs) THEN 'doubt' END,
                 CASE WHEN l.external AND i.external_judging IS NOT TRUE THEN 'external off' END,
                 -- A runner that declares only these fits every job that any runner can take.
                 nullif(judge_fits(p_needs, l.config, '', '{recipes,time-factors}', NULL, NULL), 'yes')], NULL) AS causes,
@@ -27,7 +28,8 @@ BEGIN
         FROM judging_lane l LEFT JOIN judging_installation i ON i.id = 1 WHERE l.id = p_lane;
     causes := coalesce(lane.causes, '{}');
     IF lane.is_served IS NOT FALSE THEN
-        RETURN causes;
+        -- A trial ends by itself, so any other cause is the one to name.
+        RETURN CASE WHEN causes = '{}' AND lane.is_held THEN '{trial}' ELSE causes END;
     END IF;
 
     SELECT array_agg(m.fits) AS of_all, array_agg(m.fits) FILTER (WHERE m.answers AND NOT m.paused) AS of_working,

@@ -41,6 +41,16 @@ def may_lose_points(promise: str) -> bool:
     return list(_demands(json.loads(promise))[:2]) == [ACCEPTED_BY_GRADER, IN_TIME]
 
 
+def must_pass(promise: str) -> bool:
+    """Return True for a solution that is promised to be correct."""
+    demands = _demands(json.loads(promise))
+    return may_lose_points(promise) or any(map(_demands_acceptance, demands))
+
+
+def _demands_acceptance(demand: Demand) -> bool:
+    return demand.results == {Verdict.ACCEPTED} or (demand.permitted == {AC} and not demand.tests)
+
+
 def in_words(promise: str) -> str:
     """Return what is expected, for a table."""
     said = json.loads(promise)
@@ -59,8 +69,8 @@ def not_kept(promise: str, verdict: str, details: bytes | None, log: bytes | Non
         demands = [demand for demand in demands if demand != IN_TIME]
     faults = broken(demands, said["unclear"], judgement)
     failed = [one.test.name.rpartition("/")[2] for one in judgement.tests if one.failed]
-    must_pass = any(one.permitted == {AC} and not one.tests for one in demands)
-    if must_pass and failed and b'"shownName"' in (details or b""):
+    must_pass_all = any(one.permitted == {AC} and not one.tests for one in demands)
+    if must_pass_all and failed and b'"shownName"' in (details or b""):
         # Named tests each check something else, so the first alone says too little.
         return [f"it fails {listed(failed)}"]
     return faults

@@ -27,6 +27,8 @@ EXCEPTIONS = (
     "tests/judging/health/test_kinds.py::test_a_thousand_runners",
     # Each case makes one change twice: unconfirmed, and confirmed.
     "tests/contests/changes/test_same_question.py",
+    # Each imports a problem, and guards its verdicts.
+    "tests/contests/problems/test_holds.py",
     # The journeys.
     "tests/judging/channel/test_agent.py",
     "tests/system/browser/test_team.py",

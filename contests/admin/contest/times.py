@@ -20,6 +20,7 @@ from contests.admin.problems.rows import rows_of
 from contests.admin.shared.time_change import TimeChangeForm, switch
 from contests.models import Activity, WindowLength, countdown_pause_of
 from contests.models.options import is_class
+from contests.problems.holds import in_brief
 from contests.schedule.contest_changes import AddMinutes, EndNow, Reveal, SetTimes, StartNow
 from contests.schedule.part_changes import KeepTimes
 from contests.schedule.values import KEEP, Change, Keep
@@ -230,7 +231,7 @@ class StartNowForm(FixedChangeForm):
         with suppress(OSError, StorageUnavailable):
             for row in rows_of(self.contest):
                 if row.fault or row.open_findings:
-                    why = " ".join(one.sentence for one in row.why_unsolvable) or f"{row.fault or row.warning}."
+                    why = f"{row.fault or row.warning}. {in_brief(row)}".strip()
                     yield format_html("<b>Problem {} is not ready:</b> {}", row.task.slug, why)
         if self.change.dates_stay:
             yield "All deadlines stay as they are."

@@ -1,6 +1,6 @@
 """List the matters that need a person: the cause, the effect on a team, and the one button that leads to the cure."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from datetime import datetime, timedelta
 from uuid import UUID
@@ -11,22 +11,21 @@ from django.urls import reverse
 from contests.access import has_ended
 from contests.admin.overview.doubted_tests import LEAST_PROGRAMS, doubt_about
 from contests.admin.overview.faults import fault_matters
-from contests.admin.overview.packages import Versions, failed_trials
 from contests.admin.overview.timetable import timetable_matters
 from contests.admin.problems.detail_view import failing_tests
+from contests.admin.problems.doubts import doubt_matter
 from contests.admin.problems.fitting import unfitting_matters
-from contests.admin.problems.rows import rows_of
 from contests.admin.rejudgings.outdated import count_outdated
 from contests.admin.shared.replaced import awaiting_rejudge
 from contests.matters import Matter
 from contests.models import Activity, Assignment
+from contests.problems.doubts import reviews_of
 from contests.problems.earlier_code import what_changed
 from contests.problems.failed_tests import ReportedTest, name_tests
 from contests.problems.limits import limits_of
 from contests.problems.offered import leaves_no_language, offered
 from contests.problems.own_types import is_own_type
 from contests.problems.statements import statement_of
-from contests.problems.wrong_programs.unsolvable import UNSOLVABLE_KINDS
 from contests.registry import MATTERS
 from contests.scoreboard.board import Balloon, Board, assignments_of
 from contests.site.wording import worded
@@ -46,19 +45,22 @@ SUSPECT = 0.8
 """The test is named when at least this part of all tries fails on it."""
 LATELY = timedelta(minutes=30)
 
+Versions = Mapping[Assignment, ProblemVersion]
+"""The version that judges each problem now."""
+
 
 def lines(contest: Activity, board: Board, *, now: datetime, alerts: Sequence[Alert] | None = None) -> list[Matter]:
     """Return all matters that need a person, the worst first. Pass the `alerts` if they have been read already."""
-    tasks = list(assignments_of(contest).select_related("lane"))
+    tasks = list(assignments_of(contest).select_related("lane", "round__activity"))
     versions = _versions(tasks)
     found = list(fault_matters(contest, tasks, now, RECENT_ALERTS.get(is_polled=False) if alerts is None else alerts))
-    found += [*_doubted(contest, board, versions), *_packages(contest, versions)]
+    found += [*_doubted(contest, board, versions), *_reviewed(contest, tasks), *_outdated(contest, versions)]
     found += _negative_scores(contest, tasks, versions) if board.has_points else ()
     found += unfitting_matters(contest) if board.lacks_facts else ()
     found += timetable_matters(contest, now)
     found += of_features(contest, now)
     if not has_ended(contest, at=now):  # after the end, the list of what is left to do names rejudgings
-        found += [*_without_language(contest, versions), *_unsolvable(contest, versions), *_on_hold(contest)]
+        found += [*_without_language(contest, versions), *_on_hold(contest)]
     return sorted(found, key=lambda line: not line.red)
 
 
@@ -94,23 +96,6 @@ def _without_language(contest: Activity, versions: Versions) -> Iterator[Matter]
         yield Matter("no language", f"No language is left for {letters}.", rest, "Open settings", address)
 
 
-def _unsolvable(contest: Activity, versions: Versions) -> Iterator[Matter]:
-    """Yield the problems whose tests no program can pass."""
-    try:
-        with storage():
-            kinds = {one.kind for version in versions.values() for one in statement_of(version).findings}
-            # The rows cost many queries, and this page is polled.
-            rows = rows_of(contest) if kinds & UNSOLVABLE_KINDS else []
-    except StorageUnavailable:
-        return
-    for row in rows:
-        rest = " ".join(one.sentence for one in row.why_unsolvable)
-        if rest:
-            bold = f"Nobody can solve {row.task.slug}."
-            address = reverse("jury_problems", args=[contest.slug])
-            yield Matter(f"unsolvable {row.task.id}", bold, rest, "Open problems", address)
-
-
 def _negative_scores(contest: Activity, tasks: list[Assignment], versions: Versions) -> Iterator[Matter]:
     """Yield a line about judges that seem to take a lower score for a better one."""
     lanes = [task.lane_id for task in tasks if is_own_type(task.lane.problem_type)]
@@ -138,14 +123,27 @@ def _versions(tasks: list[Assignment]) -> Versions:
     return {task: present[task.id] for task in tasks if task.id in present}
 
 
-def _packages(contest: Activity, versions: Versions) -> Iterator[Matter]:
-    """Yield the problems whose jury solutions failed, and those with verdicts from earlier tests or limits."""
-    for task, trial, tally in failed_trials(versions):
-        what = "got another verdict than expected" if tally.broken else "could not be judged"
-        rest = f"{tally.broken or tally.unjudged} of {tally.total} {what}."
-        address = reverse("admin:judging_verification_change", args=[trial.id])
-        bold = worded("$Jury solutions of {}:", contest).format(task.slug)
-        yield Matter(f"trial {task.id}", bold, rest, "Look at them", address, red=False)
+def _reviewed(contest: Activity, tasks: list[Assignment]) -> Iterator[Matter]:
+    """Yield the doubtful problems, and those whose jury solutions did not fare as expected."""
+    try:
+        with storage():
+            reviews = reviews_of(tasks)
+    except StorageUnavailable:
+        return
+    for review in reviews:
+        task, trial, tally = review.task, review.trial, review.tally
+        if review.open_findings:
+            yield doubt_matter(review)
+        elif trial and tally and (tally.broken or tally.unjudged):
+            what = "got another verdict than expected" if tally.broken else "could not be judged"
+            rest = f"{tally.broken or tally.unjudged} of {tally.total} {what}."
+            address = reverse("admin:judging_verification_change", args=[trial.id])
+            bold = worded("$Jury solutions of {}:", contest).format(task.slug)
+            yield Matter(f"trial {task.id}", bold, rest, "Look at them", address, red=False)
+
+
+def _outdated(contest: Activity, versions: Versions) -> Iterator[Matter]:
+    """Yield the problems with verdicts from earlier tests or limits."""
     outdated = awaiting_rejudge({task.lane_id: version for task, version in versions.items()})
     for task in versions:
         if count := outdated[task.lane_id]:

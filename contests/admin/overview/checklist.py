@@ -12,8 +12,9 @@ from django.utils.html import format_html
 from config.shared.admin import html
 from contests.access import is_frozen, who_sees_the_scoreboard, window_of
 from contests.admin.overview.attention import serves
+from contests.admin.problems.doubts import doubt_check
 from contests.admin.problems.python_limits import python_checks
-from contests.admin.problems.rows import Row, tried, unused_points
+from contests.admin.problems.rows import DOUBTFUL, Row, tried, unused_points
 from contests.admin.submissions.downloads import READ_SOURCE
 from contests.matters import BUSY, DONE, TO_DO, WARNING, WRONG, Check
 from contests.models import Activity, Participant, options_of
@@ -76,10 +77,10 @@ def _problems(contest: Activity, rows: Sequence[Row], steps: str) -> Iterator[Ch
         is_measured = row.needs_limit and row.is_being_tried and not row.lacks_language
         if is_measured:
             yield Check(BUSY, f"Measuring the time limit of {row.balloon.letter}", *show)
-        elif row.fault:
+        elif row.fault and row.fault != DOUBTFUL:
             yield Check(WRONG, f"Problem {row.balloon.letter} {row.fault}", *show)
-        if row.urgent_notes:
-            yield Check(WARNING, f"Problem {row.balloon.letter} has {many(len(row.urgent_notes), 'warning')}", *show)
+        if row.open_findings:
+            yield doubt_check(row)
         if row.needs_submission:
             yield Check(WARNING, f"{row.balloon.letter}: {row.untried_program}", *show)
         if row.readability.state is State.INCOMPLETE:

@@ -18,6 +18,7 @@ from config.shared.admin.merging import MergingModelForm
 from config.shared.admin.options import BaseAdmin
 from config.shared.signing import actor
 from contests.admin.problems.adjusting import AdjustProblemForm, FirstLimitForm, already
+from contests.admin.problems.doubts import DoubtsForm
 from contests.admin.problems.fitting import FitPointsForm
 from contests.admin.problems.moving import MoveForm
 from contests.admin.problems.statement_pdf import StatementPdfForm, save_pdf
@@ -29,10 +30,12 @@ from contests.models import Assignment
 from contests.pools import routing
 from contests.problems import hidden_output
 from contests.problems import packages as problem_packages
+from contests.problems.holds import answer
 from contests.problems.limits import limits_of
 from contests.problems.metric_bounds import validate_bounds
 from contests.problems.own_types import validate_limits, validate_own_members
 from contests.problems.time_factors import refuse_factors
+from contests.problems.trials import prove_later
 from judging.health import queries
 from judging.markup.json_preview import JsonField
 from judging.models import ProblemVersion, present_version
@@ -98,6 +101,7 @@ class AssignmentAdmin(JuryPageMixin, BaseAdmin):
     when_empty = "Drop the problems' ZIP files on the contest's page Problems."
     actions_detail = [
         "fit_points",
+        "answer_doubts",
         "adjust",
         "set_limit",
         "try_solution",
@@ -129,6 +133,7 @@ class AssignmentAdmin(JuryPageMixin, BaseAdmin):
             return
         more = {name: cleaned_data[name] for name in ("slug", "position", "version", "submission_limit", "config")}
         made = routing.assign(cleaned_data[ROUND], cleaned_data[PROBLEM], **more)
+        prove_later.defer(assignment=str(made.id))
         obj.__dict__.update(made.__dict__)
 
     name = column("Letter", lambda row: format_html("<strong>{}</strong>", row.slug))
@@ -157,6 +162,18 @@ class AssignmentAdmin(JuryPageMixin, BaseAdmin):
     )
     def fit_points(self, request: HttpRequest, assignment: Assignment, form: FitPointsForm) -> str:
         return form.save()
+
+    @dialog_action(
+        description="Answer the doubts",
+        permissions=["contests.change_assignment"],
+        help_text="Correct the problem, or say that it is right as it is. Your answer also holds for later versions.",
+        form_submit_text="It is right",
+        form_class=DoubtsForm,
+        is_available=lambda row: False,  # The doubt has the button.
+    )
+    def answer_doubts(self, request: HttpRequest, assignment: Assignment, form: DoubtsForm) -> str:
+        answer(assignment, form.review.open_findings)
+        return f"Problem {assignment.slug} is right as it is."
 
     @dialog_action(
         description="Set the limit",

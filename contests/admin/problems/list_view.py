@@ -21,7 +21,8 @@ from contests.models import Round
 from contests.models.options import is_class
 from contests.problems import packages as problem_packages
 from contests.problems import trials
-from contests.problems.review import is_checked, mark_checked
+from contests.problems.holds import answer
+from contests.problems.review import is_checked
 from contests.schedule.prepare import ONLY_PART
 from contests.site.viewer import Viewer
 from judging.errors import Refusal
@@ -161,9 +162,7 @@ def check_warnings(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     for row in rows_of(viewer.contest):
         seen = request.POST.get(str(row.task.id))
         if seen == row.warnings_mark:
-            digests = meant.union(row.checked)
-            closed = [one for one in row.grave_findings if not meant or is_checked(one, digests)]
-            mark_checked(row.task, closed)
+            answer(row.task, [one for one in row.open_findings if not meant or is_checked(one, meant)])
             note(request, viewer.contest, f"Warnings of problem {row.task.slug} checked")
         elif seen:
             complaints.append(f"The warnings of problem {row.task.slug} have changed meanwhile. Look at them again.")

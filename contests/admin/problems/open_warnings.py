@@ -14,7 +14,6 @@ class SharedWarning:
 
     kind: str
     sentence: str
-    can_be_checked: bool
     rows: list[Row] = field(default_factory=list)
     rows_by_text: defaultdict[str, list[Row]] = field(default_factory=lambda: defaultdict(list))
 
@@ -38,7 +37,7 @@ class SharedWarning:
 
 @dataclass(frozen=True, slots=True)
 class OpenWarnings:
-    """The warnings that the same problems have. One button marks them as checked."""
+    """The warnings that the same problems have. One button answers them all."""
 
     shared: list[SharedWarning]
 
@@ -57,17 +56,16 @@ class OpenWarnings:
 
 
 def open_warnings(rows: Iterable[Row]) -> list[OpenWarnings]:
-    by_sentence: dict[tuple[str, bool], SharedWarning] = {}
+    by_sentence: dict[str, SharedWarning] = {}
     for row in rows:
         for finding in row.open_findings:
-            key = finding.heading, finding not in row.why_unsolvable
-            warning = by_sentence.setdefault(key, SharedWarning(finding.kind, *key))
+            warning = by_sentence.setdefault(finding.heading, SharedWarning(finding.kind, finding.heading))
             warning.rows_by_text[finding.sentence].append(row)
             if not warning.rows or warning.rows[-1] is not row:
                 warning.rows.append(row)
-    by_letters: defaultdict[tuple[str, bool], list[SharedWarning]] = defaultdict(list)
+    by_letters: defaultdict[str, list[SharedWarning]] = defaultdict(list)
     for warning in by_sentence.values():
-        by_letters[warning.letters, warning.can_be_checked].append(warning)
+        by_letters[warning.letters].append(warning)
     return [OpenWarnings(shared) for shared in by_letters.values()]
 
 

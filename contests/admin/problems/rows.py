@@ -1,9 +1,8 @@
 """The problems of a contest as its director sees them: whether each is ready, and what its jury's solutions showed."""
 
-from collections import defaultdict
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Iterable
 from contextlib import suppress
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from datetime import timedelta
 from functools import cached_property
 from uuid import UUID
@@ -12,71 +11,51 @@ from django.db.models import Exists
 from django.db.models.functions import Now
 from django.http import HttpRequest
 
-from contests.models import Activity, Assignment
-from contests.models.problems import CheckedWarnings, GeneratorRun, GeneratorState
+from contests.models import Activity
+from contests.models.problems import GeneratorRun, GeneratorState
 from contests.pools.routing import with_factors
 from contests.problems import trials
+from contests.problems.doubts import Review, reviews_of
 from contests.problems.generating import Generating
 from contests.problems.offered import leaves_no_language, offered
 from contests.problems.own_types import is_own_type
 from contests.problems.review import (
     SUGGESTED_TIME,
     digest_of,
-    findings_on,
-    is_checked,
-    warnings_of_trial,
     why_unit_tests_are_unproven,
 )
-from contests.problems.same_judging import versions_alike
-from contests.problems.statements import Readability, State, Statement, readability, statement_of
+from contests.problems.statements import Readability, State, readability
 from contests.problems.statements.translations import translations_of, with_handout
-from contests.problems.wrong_programs.unsolvable import UNSOLVABLE_KINDS
 from contests.registry import GENERATING, INCOMING, IncomingProblems
 from contests.scoreboard.board import POINTS, Balloon, assignments_of, balloon
 from contests.site.viewer import Viewer
 from contests.submissions.details import Test, tests_of
-from judging import verification
 from judging.errors import StorageUnavailable
-from judging.models import Job, ProblemVersion, PromiseState, Result, Verification, VerificationItem, VerificationState, present_versions
+from judging.models import Job, ProblemVersion, PromiseState, VerificationItem
 from judging.text import many
 from judging.verification import Tally, checker_trial, wrong_programs
 from judging.verification.expected import has_demands
 from runners.agent.packages.formats import KINDS
-from runners.agent.rules.findings import Finding
 from runners.agent.rules.verdicts import Verdict
 
 STATEMENT_WARNINGS = {State.MISSING: "no statement", State.CONVERTING: "converting the statement", State.INCOMPLETE: "incomplete statement"}
+DOUBTFUL = "waits for your answer"
 MEASURED_LIMIT = "The package names no time limit, so the jury's solutions were timed for it."
 TRIAL_BEGINS_WITHIN = timedelta(minutes=1)
 LIMIT_AT = 60
 """Where the chart draws the time limit, in percent of its width."""
 
 
-@dataclass(frozen=True)
-class Row:
-    """One problem. `trial` is the last run of the jury's solutions with its limits, `measurement` the last one to find a limit."""
+@dataclass(frozen=True, kw_only=True)
+class Row(Review):
+    """One problem in the list."""
 
-    task: Assignment
-    version: ProblemVersion | None
     balloon: Balloon
-    statement: Statement
-    trial: Verification | None
-    tally: Tally | None
-    measurement: Verification | None
     readability: Readability
-    generating: Generating | None = None
+    generating: Generating | None
     """None if it has its tests."""
 
-    alike: Collection[UUID] = ()
-    """The versions that judge as `version` does."""
-
-    checked: Collection[str] = ()
-    """The digests of the warnings that a director has checked."""
-
-    items: Sequence[VerificationItem] = ()
-    """Of the trial, or else of the measurement."""
-
-    lacks_language: bool = False
+    lacks_language: bool
     """True if it takes none of the languages that teams are offered."""
 
     @property
@@ -96,7 +75,9 @@ class Row:
             return "has no language left"
         if self.generating:
             return self.generating.label
-        return "needs a time limit" if self.needs_limit else ""
+        if self.needs_limit:
+            return "needs a time limit"
+        return DOUBTFUL if self.is_held else ""
 
     @property
     def warning(self) -> str:
@@ -151,15 +132,15 @@ class Row:
     @cached_property
     def untried_program(self) -> str:
         """Return what has yet to show that the package's own program works; empty if nothing has."""
-        if is_own_type(self.task.lane.problem_type) and not self._has_given(Verdict.ACCEPTED):
+        if is_own_type(self.task.lane.problem_type) and not self.has_given(Verdict.ACCEPTED):
             return "Its judge has accepted nothing yet. Open the problem, and choose Try a solution."
-        if self.statement.runs_unit_tests and not self._has_given(Verdict.ACCEPTED):
+        if self.statement.runs_unit_tests and not self.has_given(Verdict.ACCEPTED):
             return why_unit_tests_are_unproven(self.statement, self.items, {test.name: test.message for test in self.failed_by_model})
         program = self.statement.own_program
-        if program and not self._has_given(Verdict.ACCEPTED, Verdict.PARTIAL):
+        if program and not self.has_given(Verdict.ACCEPTED, Verdict.PARTIAL):
             return f"Its {program} has accepted nothing yet, and may not even compile. Put a correct solution into the package and try it."
         has_rejected = self.checker_trial is not None and self.checker_trial.state == PromiseState.KEPT
-        if self.statement.accepts_by_default and not has_rejected and not self._has_given(Verdict.WRONG_ANSWER):
+        if self.statement.accepts_by_default and not has_rejected and not self.has_given(Verdict.WRONG_ANSWER):
             return (
                 "Its checker has rejected nothing yet. A checker that only prints a score, as CMS checkers do, accepts every output. "
                 "Put a wrong solution into the package and try it."
@@ -186,35 +167,6 @@ class Row:
         has_solutions_left = self.tally.open if self.tally else self.statement.solutions
         return not has_solutions_left and not self.is_being_tried and bool(self.untried_program)
 
-    def _has_given(self, *verdicts: Verdict) -> bool:
-        """Return True if these tests gave anybody one of the verdicts. Those of the jury's solutions outlive pruned jobs."""
-        items = VerificationItem.objects.filter(verification__version__in=self.alike, found__in=verdicts)
-        results = Result.objects.filter(job__version__in=self.alike, verdict__in=verdicts)
-        # An interactor rejects an empty program before any checker has been asked.
-        wrong = items.filter(name__startswith=wrong_programs.PREFIX)
-        return items.exclude(id__in=wrong).exists() or results.exclude(job__in=wrong.values("job")).exists()
-
-    @cached_property
-    def _findings(self) -> list[Finding]:
-        return findings_on(self.version, self.task) if self.version else []
-
-    @cached_property
-    def grave_findings(self) -> list[Finding]:
-        """Return all that could matter for verdicts, whether it was checked or not."""
-        of_trial = [] if self.is_being_tried else warnings_of_trial(self.items)
-        return [*(one for one in self._findings if one.gravity == "warning"), *of_trial]
-
-    @cached_property
-    def why_unsolvable(self) -> list[Finding]:
-        """Return the warnings that no mark closes."""
-        found = [one for one in self._findings if one.kind in UNSOLVABLE_KINDS]
-        # An accepted program disproves them. A checker can take a large answer as a mere hint.
-        return [] if found and self._has_given(Verdict.ACCEPTED) else found
-
-    @cached_property
-    def open_findings(self) -> list[Finding]:
-        return [one for one in self.grave_findings if one in self.why_unsolvable or not is_checked(one, self.checked)]
-
     @property
     def warnings(self) -> list[str]:
         return [one.sentence for one in self.grave_findings]
@@ -233,7 +185,7 @@ class Row:
     def plain_notes(self) -> list[str]:
         """Return the checked warnings, and all else that was dropped, cut or guessed."""
         checked = [f"Checked: {warning}" for warning in self.warnings if warning not in self.urgent_notes]
-        others = [one.sentence for one in self._findings if one.gravity != "warning"]
+        others = [one.sentence for one in self.findings if one.gravity != "warning"]
         return [*checked, *self._notes_on_limit, *self.readability.notes, *others]
 
     @cached_property
@@ -273,7 +225,7 @@ class Row:
             own = trials.propose(self.timings, self.statement)
         elif self.statement.solutions:
             own = trials.Proposal(None, "Not measured yet.")
-        suggested = [one for one in self._findings if one.kind == SUGGESTED_TIME]
+        suggested = [one for one in self.findings if one.kind == SUGGESTED_TIME]
         return trials.with_suggestion(own, suggested[0]) if suggested else own
 
     @property
@@ -293,6 +245,11 @@ class Row:
         return f"Change problem {self.balloon.letter}"
 
     @property
+    def answer(self) -> str:
+        """Return what a screen reader says of the button that opens the doubts."""
+        return f"Answer the doubts about problem {self.balloon.letter}"
+
+    @property
     def leave(self) -> str:
         """Return what a screen reader says of the button that removes the problem."""
         return f"Remove {self.balloon.title}"
@@ -307,33 +264,22 @@ class Row:
 def rows_of(contest: Activity) -> list[Row]:
     """Return the problems in their order."""
     tasks = list(assignments_of(contest).select_related("lane", "round__activity"))
-    versions = present_versions(tasks)
-    alike = versions_alike(versions.values())
-    batches = list(Verification.objects.filter(version__in=set().union(*alike.values())).select_related("lane"))
-    tallies = verification.tallies(batches)
-    batches = [one for one in batches if not _is_void(one, tallies[one.id])]
+    reviews = reviews_of(tasks)
     generating: dict[UUID, Generating] = {}
     for find in GENERATING:
-        generating.update(find(versions.values()))
-    checked = dict(CheckedWarnings.objects.filter(assignment__in=tasks).values_list("assignment", "digests"))
-    items: defaultdict[UUID, list[VerificationItem]] = defaultdict(list)
-    for item in VerificationItem.objects.filter(verification__in=batches).order_by("id"):
-        items[item.verification_id].append(item)
+        generating.update(find([review.version for review in reviews if review.version]))
     usable = offered(contest) if tasks else []
     rows = []
-    for place, task in enumerate(tasks):
-        version = versions.get(task.id)
-        own = alike[version.id] if version else set()
-        trial, measurement = trials.latest(task, (batch for batch in batches if batch.version_id in own))
-        statement = statement_of(version, task.lane.config) if version else Statement()
-        # A trial can consist of the checker alone.
-        tally = tallies[trial.id] if trial and tallies[trial.id].total else None
-        newest = trial or measurement
-        progress = generating.get(version.id) if version else None
-        readable = readability(version, task)
-        row = Row(task, version, balloon(task, place), statement, trial, tally, measurement, readable, progress, own)
-        row = replace(row, lacks_language=bool(statement.tests) and leaves_no_language(statement.limits, usable))
-        rows.append(replace(row, checked=checked.get(task.id, ()), items=items[newest.id] if newest else ()))
+    for place, review in enumerate(reviews):
+        statement, version = review.statement, review.version
+        row = Row(
+            **vars(review),
+            balloon=balloon(review.task, place),
+            readability=readability(version, review.task),
+            generating=generating.get(version.id) if version else None,
+            lacks_language=bool(statement.tests) and leaves_no_language(statement.limits, usable),
+        )
+        rows.append(row)
     return rows
 
 
@@ -346,11 +292,6 @@ def incoming_of(request: HttpRequest, viewer: Viewer, *, replacing: UUID | None 
     facts = {name: value for one in found for name, value in one.facts.items()}
     checks = [check for one in found for check in one.checks]
     return IncomingProblems(facts, checks, is_busy=any(one.is_busy for one in found))
-
-
-def _is_void(batch: Verification, tally: Tally) -> bool:
-    """Return True for a trial that was cancelled before any verdict. A cancelled measurement counts, so that it does not begin again."""
-    return batch.state == VerificationState.CANCELLED and batch.reason != trials.MEASURING and not (tally.kept or tally.broken)
 
 
 def unused_points(contest: Activity, rows: Iterable[Row]) -> str:

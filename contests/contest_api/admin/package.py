@@ -2,6 +2,7 @@
 
 import json
 from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import asdict
 from typing import Any
 
 from django.core.exceptions import PermissionDenied
@@ -20,7 +21,9 @@ from contests.contest_api.snapshot import snapshot_of
 from contests.contest_api.view import JURY, View, current_view
 from contests.importing.contest_rules import SCORING_KEY, SCORINGS
 from contests.importing.problems.listing import (
+    ANSWERS_KEY,
     CONFIG_KEY,
+    DOUBTS_KEY,
     HANDOUT_FILE,
     HIDES_MESSAGES_KEY,
     HIDES_OUTPUT_KEY,
@@ -28,14 +31,17 @@ from contests.importing.problems.listing import (
     OWN_TYPE_KEY,
     POINTS_KEY,
 )
-from contests.models import Assignment, options_of
-from contests.models.problems import HANDOUT
+from contests.models import Assignment, VersionOrigin, options_of
+from contests.models.problems import HANDOUT, CheckedWarnings
 from contests.problems.hidden_output import is_marked
 from contests.problems.own_types import is_own_type
+from contests.problems.review import is_checked
+from contests.problems.stored_findings import stored_findings
 from contests.site.viewer import Viewer
 from contests.visibility import submissions_in
 from judging.files import open_file
-from judging.models import Problem, StoredFile
+from judging.models import Problem, StoredFile, present_version
+from runners.agent.rules.finding_kinds import Effect
 
 PERMISSIONS = (READ_SOURCE, CHANGE_PACKAGES, "contests.view_participant", "contests.view_clarification")
 LIBRARY_SETTINGS = {
@@ -135,12 +141,24 @@ def _own_members(assignment: Assignment) -> Document:
     members: Document = {HIDES_OUTPUT_KEY: True} if is_marked(assignment.id) else {}
     if not assignment.problem.shows_messages:
         members[HIDES_MESSAGES_KEY] = True
+    members |= _doubts_and_answers(assignment)
     lane = assignment.lane
     if is_own_type(lane.problem_type):
         members |= {OWN_TYPE_KEY: lane.problem_type, CONFIG_KEY: lane.config, POINTS_KEY: assignment.points}
         if changed := _changed_settings(assignment.problem):
             members[LEFT_BEHIND_KEY] = "; ".join(changed)
     return members
+
+
+def _doubts_and_answers(assignment: Assignment) -> Document:
+    """An import finds the warnings of the package and of its trial again, but not those of the conversion."""
+    checked = CheckedWarnings.objects.filter(assignment=assignment).first()
+    answers = checked.digests if checked else []
+    origin = VersionOrigin.objects.filter(version=present_version(assignment)).first()
+    findings = stored_findings(origin).values() if origin else ()
+    warnings = [one for one in findings if one.effect is not Effect.NOTE]
+    doubts = [asdict(one) for one in warnings if not is_checked(one, answers)]
+    return without_nulls(**{DOUBTS_KEY: doubts or None, ANSWERS_KEY: answers or None})
 
 
 def _changed_settings(problem: Problem) -> list[str]:

@@ -36,7 +36,6 @@ from contests.models import Assignment, CandidateState, Drop, DropCandidate, Dro
 from contests.pools.routing import configure
 from contests.problems import packages, trials
 from contests.problems.measured_limits import give_way_to_package, set_usual_limit
-from contests.problems.statements import statement_of
 from contests.problems.titles import title_from_name
 from contests.visibility import limit_of
 from judging.errors import Refusal, StorageBusy, StorageUnavailable
@@ -66,7 +65,7 @@ def import_problems_of(
         if drop.candidates.exists():
             # The last attempt may have been killed between adding a problem and trying it.
             for imported in drop.candidates.exclude(assignment=None):
-                _prove(imported, for_program=for_program)
+                _prove(imported)
         else:
             _record(drop, with_earlier_answers(drop, readings), search)
         by_key = {storable(found.key): found for found in readings.candidates}
@@ -194,7 +193,7 @@ def _import(drop: Drop, candidate: DropCandidate, found: Found | None, *, for_pr
             if _is_waiting(candidate):
                 mark(candidate, CandidateState.REFUSED, reason=storable(refusal.detail))
     else:
-        _prove(candidate, for_program=for_program)
+        _prove(candidate)
 
 
 def _ask_about_rows(drop: Drop, candidate: DropCandidate, found: Found) -> None:
@@ -329,16 +328,8 @@ def permitted_user(drop: Drop) -> User:
     raise PackageRefused("The account that dropped it may no longer change this contest. Drop it again.")
 
 
-def _prove(candidate: DropCandidate, *, for_program: bool) -> None:
-    """Have the problem's solutions and its checker tried. A program gets only the measurement that a missing time limit needs."""
-    problem = candidate.assignment
-    version = present_version(problem) if problem else None
-    if problem is None or version is None:
-        return
-    statement = statement_of(version, problem.lane.config)
-    is_needed = trials.can_be_tried(statement) or candidate.state == CandidateState.REPLACED
-    if not is_needed or (for_program and not (statement.needs_limit and statement.solutions)):
-        return
-    drop = Drop.objects.select_related("user").filter(id=candidate.drop_id).first()
-    if drop and drop.user and drop.user.has_perm("judging.verify_problemversion"):
-        trials.prove(problem, by=drop.actor or f"user:{drop.user_id}")
+def _prove(candidate: DropCandidate) -> None:
+    """Have the problem's solutions and its checker tried."""
+    drop = Drop.objects.filter(id=candidate.drop_id).first()
+    if drop and candidate.assignment:
+        trials.prove(candidate.assignment, by=drop.actor or f"user:{drop.user_id}")

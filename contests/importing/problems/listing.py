@@ -14,6 +14,7 @@ from contests.errors import PackageRefused
 from contests.models import HEX
 from judging.text import storable
 from runners.agent.errors import Invalid
+from runners.agent.rules.findings import Finding
 from runners.agent.rules.sizes import MB, megabytes
 from runners.agent.rules.yaml_documents import parse_document
 
@@ -23,6 +24,8 @@ MAX_BYTES = 2 * MB
 HIDES_OUTPUT_KEY = "assize_hides_output"
 HIDES_MESSAGES_KEY = "assize_hides_messages"
 OWN_TYPE_KEY, CONFIG_KEY, POINTS_KEY = "assize_problem_type", "assize_config", "assize_points"
+DOUBTS_KEY, ANSWERS_KEY = "assize_doubts", "assize_answers"
+DIGEST = re.compile(r"[0-9a-f]{64}")
 LEFT_BEHIND_KEY = "assize_left_behind"
 HANDOUT_FILE = "handout.assize.zip"
 LISTS = ("problems", "problemset", "tasks")
@@ -53,6 +56,10 @@ class Entry:
     has_no_tests: bool = False
     """Release 0.7.0 exported an own type so, without naming it."""
     hides_messages: bool = False
+    doubts: tuple[str, ...] = ()
+    """The open warnings of the problem's first import. Its converted package no longer shows them."""
+    answers: tuple[str, ...] = ()
+    """The digests of the warnings that the jury has answered."""
 
 
 def entries_in(folder: Path) -> list[Entry]:
@@ -113,6 +120,8 @@ def _entry(file: str, row: Mapping[str, Any]) -> Entry:
         has_no_tests=row.get("test_data_count") == "0" and "time_limit" not in row,
         hides_output=str(row.get(HIDES_OUTPUT_KEY)).casefold() == "true",
         hides_messages=str(row.get(HIDES_MESSAGES_KEY)).casefold() == "true",
+        doubts=tuple(map(_doubt, _list_of(row.get(DOUBTS_KEY)))),
+        answers=tuple(filter(DIGEST.fullmatch, map(str, _list_of(row.get(ANSWERS_KEY))))),
         letter=next(filter(LETTER.fullmatch, values("label", "letter")), ""),
         color=next((color.upper() for color in map(_six_digits, values("rgb", "color")) if re.fullmatch(HEX, color)), ""),
         time_limit=amount("time_limit", "time-limit", "timelimit"),
@@ -121,6 +130,18 @@ def _entry(file: str, row: Mapping[str, Any]) -> Entry:
         files=(*_file_names(row.get("package")), *_file_names(row.get("statement"))),
         unused=tuple(key for key in ("output_limit", "code_limit", "attachments") if _is_set(row.get(key)) and row[key] != ours.get(key)),
     )
+
+
+def _list_of(value: object) -> list[Any]:
+    return value if isinstance(value, list) else []
+
+
+def _doubt(record: object) -> str:
+    """Return an exported warning as a note. One that cannot be read is still a warning."""
+    members = record if isinstance(record, Mapping) else {"text": record}
+    kind = str(members.get("kind") or DOUBTS_KEY)
+    files = tuple(map(str, _list_of(members.get("files"))))
+    return Finding(kind, str(members.get("text")), files, str(members.get("detail", ""))).note
 
 
 def _is_set(value: object) -> bool:

@@ -88,9 +88,15 @@ def _read(root: Path, problem_type: str, folder: str, unpacking_notes: tuple[str
         notes=(NO_DIALOGUE,) if has_dialogues(package) and not samples else tuple(notes),
     )
     weaknesses = weaknesses_of(package, own_program=statement.own_program, model=_model_solution(root))
-    statement = replace(statement, weaknesses=weaknesses.warnings, wrong_programs=weaknesses.programs)
-    unsolvable = map(finding_of, why_unsolvable(package, own_program=statement.own_program))
-    statement = replace(statement, findings=(*statement.findings, *unsolvable))
+    unsolvable = why_unsolvable(package, own_program=statement.own_program)
+    # A weakness without a kind of its own only lets wrong programs pass.
+    found = [finding_of(note) for note in (*weaknesses.warnings, *unsolvable)]
+    statement = replace(
+        statement,
+        weaknesses=tuple(one.text for one in found if not one.kind),
+        wrong_programs=weaknesses.programs,
+        findings=(*statement.findings, *(one for one in found if one.kind)),
+    )
     return _with_texts(statement, root, folder, list(offered.values()))
 
 

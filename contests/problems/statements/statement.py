@@ -137,5 +137,10 @@ def with_limits(statement: Statement, limits: Limits) -> Statement:
     )
 
 
+def without_text(statement: Statement) -> Statement:
+    """Return what teams get while the statement's document is only a guess."""
+    return replace(statement, texts=(), pdfs={}, pdf_faults={}, sources=None)
+
+
 def contents_folder(sha256: str, problem_type: str) -> str:
     return cache.folder_of(f"{sha256}-{slugify(problem_type)}")

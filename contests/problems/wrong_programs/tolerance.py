@@ -9,6 +9,7 @@ from contests.problems.functions.shipped.validator import SMALL, UNREADABLE, are
 from runners.agent.packages.icpc.data import Case
 from runners.agent.packages.icpc.flags import FLOAT, BadFlags
 from runners.agent.packages.icpc.package import Package, default_flags
+from runners.agent.rules.findings import warning
 
 MAX_TESTS, MAX_BYTES = 200, 1000
 """Only the beginning of so many answers is read."""
@@ -17,6 +18,7 @@ RARE = 10
 """Less than a tenth of the tests gives no warning: a careful jury has a test whose answer is nearly 0."""
 
 WHOLE = re.compile(rb"[+-]?[0-9]+")
+ROUNDING_ERROR = "Test {detail}, and 0 fails it. If that is a rounding error, type the expected value with 0."
 NOISE, NOISE_DIGITS = (1e-19, 1e-12), 14
 """Rounding errors turn a 0 into a number of this size, such as 6.123233995736766e-17 for cos(pi / 2)."""
 
@@ -66,7 +68,7 @@ def _rounding_errors(numbers: dict[int, list[float]]) -> Iterator[str]:
         for number in of_test:
             digits = repr(abs(number)).partition("e")[0]
             if NOISE[0] < abs(number) < NOISE[1] and len(digits) > NOISE_DIGITS:
-                yield f"Test {test} expects {number!r}, and 0 fails it. If that is a rounding error, type the expected value with 0."
+                yield warning("rounding error", ROUNDING_ERROR, detail=f"{test} expects {number!r}")
                 return
 
 

@@ -13,7 +13,6 @@ from runners.agent.rules.judgement import Test
 from runners.agent.rules.sizes import MB
 
 LARGE_ANSWERS, CONTRADICTING_TESTS = "large answers", "contradicting tests"
-UNSOLVABLE_KINDS = {LARGE_ANSWERS, CONTRADICTING_TESTS}
 TOO_LARGE = (
     "No program can print these answers within the output limit of {detail}: {files}. "
     "Raise it in the package's settings, and replace the ZIP."

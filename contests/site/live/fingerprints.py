@@ -38,6 +38,7 @@ WITH contest AS MATERIALIZED (
             (SELECT string_agg(i::text, ',' ORDER BY i.id) FROM contests_interruption i WHERE i.activity_id = a.id),
             (SELECT string_agg(concat(task, p.title, (SELECT count(*) FROM judging_problemversion v WHERE v.problem_id = p.id),
                         (SELECT l.config FROM judging_lane l WHERE l.id = task.lane_id),
+                        (SELECT w.digests FROM contests_checkedwarnings w WHERE w.assignment_id = task.id),
                         ARRAY(SELECT s.file_id FROM contests_statementpdf s WHERE s.assignment_id = task.id ORDER BY s.language)),
                     ',' ORDER BY task.id)
                 FROM contests_round r JOIN contests_assignment task ON task.round_id = r.id JOIN judging_problem p ON p.id = task.problem_id

@@ -1,10 +1,12 @@
 """The record of what was dropped, cut or guessed in a problem, and the rule for guesses."""
 
 import re
+import warnings
 from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Literal
 
+from runners.agent.rules.finding_kinds import Effect, effect_of
 from runners.agent.text import listed as in_words
 
 Gravity = Literal["warning", "note", "for the author"]
@@ -35,6 +37,14 @@ class Finding:
     gravity: Gravity = "warning"
     amount: float | None = None
     """The limit that it proposes."""
+
+    @property
+    def effect(self) -> Effect:
+        """Return what it does until the jury has answered it."""
+        if self.gravity != "warning":
+            return Effect.NOTE
+        # Releases up to 0.5.0 stored no kinds. To wait is the safe choice for their warnings.
+        return effect_of(self.kind) or Effect.HOLDS
 
     @property
     def sentence(self) -> str:
@@ -76,6 +86,9 @@ def warning(
     basis: Basis = "settings",
 ) -> Note:
     """Return a warning. A text without a place for them gets the detail or files after a colon."""
+    if effect_of(kind) is None:
+        # This fails every test that meets the kind.
+        warnings.warn(f"Enter the kind {kind!r} in finding_kinds.py.", stacklevel=2)
     names = tuple(files)
     if (detail or names) and not PLACEHOLDER.search(text):
         text += ": {detail}." if detail else ": {files}."

@@ -75,16 +75,16 @@ def mark_as_checked(client, page, within=""):
 @pytest.mark.exhaustive
 def test_a_problem_is_ready_only_after_its_warnings_were_checked(client, contest):
     page = dropped(client, contest, TASK | {"lib/judge.py": ""})
-    assert state(page) == "1 warning"
+    assert state(page) == "waits for your answer"
     assert "look like checkers or graders, but the format does not use them: lib/judge.py" in words(page)
-    assert "Problem A has 1 warning" in words(client.get("/admin/contest/cup/"))
+    assert "Problem A is doubtful" in words(client.get("/admin/contest/cup/"))
 
     assert state(mark_as_checked(client, page)) == "ready"
 
     more = {"lib/judge.py": "", "helper.py": DRIVER, "att/a.txt": "new"}
-    assert state(dropped(client, contest, TASK | more)) == "1 warning"
+    assert state(dropped(client, contest, TASK | more)) == "waits for your answer"
     stale = mark_as_checked(client, page)
-    assert state(client.get(PAGE)) == "1 warning"
+    assert state(client.get(PAGE)) == "waits for your answer"
     assert "have changed meanwhile" in words(stale)
 
 
@@ -97,7 +97,7 @@ def test_equal_warnings_stand_once_with_one_button(client, contest):
     sentence, details = texts(page, ".az-warnings p")[0], texts(page, ".az-warnings .az-detail")
     assert sentence.startswith("A, B, C: These programs are not used.")
     assert details == ["A, B: helper.py.", "C: tool.py."]
-    assert texts(page, ".az-warnings button") == ["Mark as checked"]
+    assert texts(page, ".az-warnings button") == ["It is right"]
     assert not texts(mark_as_checked(client, page), ".az-warnings")
 
 

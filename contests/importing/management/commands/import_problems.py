@@ -12,7 +12,6 @@ from contests.models import Activity, Assignment
 from contests.problems import trials
 from contests.problems.review import notes_on
 from contests.problems.statements import statement_of
-from judging.errors import Refusal
 from judging.models import present_version
 from judging.text import many
 
@@ -85,15 +84,11 @@ def _faults(outcomes: list[Outcome]) -> Iterator[str]:
 
 
 def _follow_up(task: Assignment) -> Iterator[str]:
-    """Yield the notes on a new package, and have its solutions timed if it has no time limit."""
+    """Yield the notes on a new package, and have its solutions tried."""
     version = present_version(task)
     assert version is not None
     yield from notes_on(version, task)
     statement = statement_of(version, task.lane.config)
     if statement.needs_limit:
         yield "It needs a time limit: see the contest's page Problems."
-        try:
-            if statement.solutions:
-                trials.measure(task, version, by="system")
-        except Refusal as refusal:
-            yield refusal.detail
+    trials.prove(task, by="system")

@@ -1,0 +1,71 @@
+"""The one dialog in which the jury answers a problem's warnings, and the lines that lead to it."""
+
+from collections.abc import Iterable, Iterator
+from typing import Any
+
+from django.urls import reverse
+from django.utils.html import format_html
+
+from config.shared.admin.confirmation import ConfirmSummaryMixin
+from config.shared.admin.forms import NoteForm
+from config.shared.confirmation import digest_of
+from contests.matters import WARNING, WRONG, Check, Matter
+from contests.models import Assignment
+from contests.problems.doubts import Review, review_of
+from contests.problems.holds import in_brief
+from judging.models import Hold
+
+PERMISSION = "contests.change_assignment"
+LINK = '<a class="az-link" href="{}">{}</a>'
+
+
+def _address(review: Review) -> str:
+    return reverse("admin:contests_assignment_answer_doubts", args=[review.task.id])
+
+
+def doubt_matter(review: Review) -> Matter:
+    """Return the overview's line. It is red once a team waits."""
+    return Matter(
+        matter=f"doubt {review.task.id}",
+        bold=f"Problem {review.task.slug} is doubtful.",
+        rest=f"{in_brief(review)} {review.consequence}".strip(),
+        button=f"Answer for {review.task.slug}",
+        address=_address(review),
+        red=review.is_held and review.task.lane.hold == Hold.DOUBT,
+        icon="help",
+        permission=PERMISSION,
+    )
+
+
+def doubt_check(review: Review) -> Check:
+    """Return the line for the list before the start."""
+    state = WRONG if review.is_held else WARNING
+    words = f"Problem {review.task.slug} is doubtful. {in_brief(review)} {review.consequence}"
+    return Check(state, words.strip(), "Answer", _address(review), "dialog", PERMISSION)
+
+
+class DoubtsForm(ConfirmSummaryMixin, NoteForm):
+    """Shows the open warnings, and where to correct them. It answers only those that it showed."""
+
+    def __init__(self, *args: Any, obj: Assignment, **kwargs: Any) -> None:
+        self.review = review_of(obj.id)
+        super().__init__(*args, obj=obj, **kwargs)
+
+    def get_digest(self) -> str:
+        return digest_of([one.sentence for one in self.review.open_findings])
+
+    def get_refusal(self) -> str:
+        return "" if self.review.open_findings else f"Nothing is doubtful about problem {self.obj.slug}."
+
+    def get_summary(self) -> Iterable[object]:
+        sentences = [one.sentence for one in self.review.open_findings]
+        return [*sentences, *filter(None, [self.review.consequence]), *self._links()]
+
+    def _links(self) -> Iterator[str]:
+        place = [self.review.task.round.activity.slug, self.obj.slug]
+        yield format_html(LINK, reverse("jury_problem", args=place), "Correct the problem")
+        yield format_html(LINK, reverse("jury_preview", args=place), "Read its statement and its notes")
+        trial = self.review.trial or self.review.measurement
+        if trial:
+            address = reverse("admin:judging_verification_change", args=[trial.id])
+            yield format_html(LINK, address, "See how its solutions fared")

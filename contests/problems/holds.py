@@ -1,0 +1,153 @@
+"""Decide when a new problem begins to judge teams.
+
+Every problem enters a contest with a hold. The hold is looked at only while a team's submission
+waits, and it ends for good. So nothing that happens later can stop a problem that is being judged.
+"""
+
+from collections.abc import Iterable, Iterator
+from contextlib import suppress
+from datetime import datetime
+from functools import partial
+from uuid import UUID
+
+from django.db import transaction
+from django.db.models import Exists, OuterRef, QuerySet
+from django.urls import reverse_lazy
+
+from contests.matters import Trouble
+from contests.models import Activity, Assignment
+from contests.problems import trials
+from contests.problems.doubts import Review, review_of, reviews_of
+from contests.problems.review import mark_checked, may_be_correct
+from judging import queue
+from judging.errors import JobStateWrong
+from judging.health.alerts import Mend
+from judging.health.place_in_queue import obstacles_of
+from judging.health.why_waiting import HOLDS
+from judging.models import Hold, Job
+from judging.models.facts import lacks_tests
+from judging.queue.batches import each_safely
+from judging.rules.states import JobState, Priority
+from judging.transactions import one_read
+from runners.agent.rules.findings import Finding
+
+WAITED_FOR = "teams' submissions wait for this trial"
+MOST_NAMED = 3
+
+
+def review_holds() -> None:
+    """Look at each hold that a team waits for. Begin the trials that are missing."""
+    with one_read():
+        held = list(_with_waiting_teams().values_list("lane", flat=True))
+    each_safely(held, partial(_review, may_begin_trial=True), of="holds")
+
+
+def review_hold(lane: UUID) -> None:
+    """Look at one hold at once, after a submission or an answer. If that fails, the sweep does it."""
+    each_safely([lane], partial(_review, may_begin_trial=False), of="holds")
+
+
+def answer(assignment: Assignment, findings: Iterable[Finding]) -> None:
+    """Store that these warnings need no correction, and let the submissions go that waited for it."""
+    mark_checked(assignment, findings)
+    transaction.on_commit(partial(review_hold, assignment.lane_id))
+
+
+def _with_waiting_teams() -> QuerySet[Assignment]:
+    held = Assignment.objects.filter(lane__active=True).exclude(lane__hold="")
+    return held.filter(Exists(_teams_jobs().filter(lane=OuterRef("lane"))))
+
+
+def _teams_jobs() -> QuerySet[Job]:
+    return Job.objects.filter(state=JobState.QUEUED, submission__author__isnull=False)
+
+
+def _review(lane: UUID, *, may_begin_trial: bool) -> bool:
+    with one_read():
+        waiting = _teams_jobs().filter(lane=lane).exclude(lane__hold="")
+        first = waiting.select_related("lane__assignment").order_by("priority", "place").first()
+        if first is None:
+            return False
+        assignment = first.lane.assignment.id
+        review = review_of(assignment)
+    if _lacks_trial(review):
+        # To open a package can take long, so a team's request leaves that to the sweep.
+        if not may_begin_trial:
+            return False
+        trials.prove(review.task, by="system")
+        review = review_of(assignment)
+
+    if review.doubts:
+        queue.keep_hold(lane, Hold.DOUBT)
+    elif _waits_for_trial(review, first):
+        queue.keep_hold(lane, Hold.TRIAL)
+        _put_first(review, priority=first.priority)
+    elif review.version:
+        queue.end_hold(lane, version=review.version.id, config=review.task.lane.config)
+    return True
+
+
+def _lacks_trial(review: Review) -> bool:
+    """Return True if a trial or a measurement could begin now, and none has."""
+    if review.version is None or not trials.can_be_tried(review.statement) or lacks_tests(review.version):
+        return False
+    return (review.measurement if review.statement.needs_limit else review.trial) is None
+
+
+def _waits_for_trial(review: Review, first: Job) -> bool:
+    """Return True while the trial is unfinished, unless runners can judge the team but not the trial."""
+    if review.version and lacks_tests(review.version):
+        return True
+    follows_limit = review.statement.needs_limit and trials.can_be_tried(review.statement)
+    if not review.awaited and not follows_limit:
+        return False
+    jobs = [item.job for item in review.awaited if item.job]
+    if len(jobs) < len(review.awaited):
+        return True
+    # One statement, so that a runner that comes or goes meanwhile counts for all or for none.
+    stopped = obstacles_of([first.id, *jobs])
+    is_team_stopped = not HOLDS.issuperset(stopped.get(first.id, ()))
+    return is_team_stopped or any(job not in stopped for job in jobs)
+
+
+def _put_first(review: Review, *, priority: int) -> None:
+    """Give the awaited jobs the class of the teams' own, so that other work cannot starve them."""
+    sent = [item for item in review.awaited if item.job]
+    stopped = obstacles_of([item.job for item in sent if item.job])
+    sent.sort(key=lambda item: item.job in stopped)
+    # One accepted solution is enough, so the others do not go before the teams.
+    spare = [item for item in sent if may_be_correct(item)][1:]
+    first = Job.objects.filter(id__in=[item.job for item in sent if item not in spare])
+    behind = first.filter(state=JobState.QUEUED, priority__gt=priority)
+    for job in behind.values_list("id", flat=True):
+        with suppress(JobStateWrong):
+            queue.prioritise(job, Priority(priority), by="system", reason=WAITED_FOR)
+
+
+def in_brief(review: Review) -> str:
+    """Return the first open warnings, with the number of the others."""
+    findings = review.doubts or review.open_findings
+    sentences = [one.sentence for one in findings[:MOST_NAMED]]
+    if len(findings) > MOST_NAMED:
+        sentences.append(f"And {len(findings) - MOST_NAMED} more.")
+    return " ".join(sentences)
+
+
+def troubles(contest: Activity | None, _now: datetime) -> Iterator[Trouble]:
+    """Yield a red alert for each doubt that a team waits for."""
+    # A contest's overview has its own lines, also for the doubts that nobody waits for.
+    if contest is not None:
+        return
+    held = _with_waiting_teams().filter(lane__hold=Hold.DOUBT)
+    doubtful = list(held.select_related("lane", "round__activity"))
+    for review in reviews_of(doubtful) if doubtful else ():
+        if review.doubts:
+            yield Trouble(
+                matter=f"doubt {review.task.id}",
+                bold=f"Problem {review.task.slug} is doubtful, and its submissions wait.",
+                rest=f"{in_brief(review)} Correct the problem, or say that it is right.",
+                mend=Mend.CONTEST,
+                address=reverse_lazy("admin:contests_assignment_answer_doubts", args=[review.task.id]),
+                where=review.task.round.activity,
+                red=True,
+            )

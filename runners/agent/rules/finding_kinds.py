@@ -1,0 +1,142 @@
+"""Decide, for each kind of warning about a problem, whether it can change a verdict or points."""
+
+from enum import Enum, auto
+from fnmatch import fnmatchcase
+
+
+class Effect(Enum):
+    """What a warning does until the jury has answered it."""
+
+    HOLDS = auto()
+    """It can change a verdict or points, so teams' submissions wait."""
+    HOLDS_UNTIL_ACCEPTED = auto()
+    """It holds too, but an accepted solution disproves it."""
+    HIDES_STATEMENT = auto()
+    """Teams do not see the statement. Verdicts are not affected."""
+    ASKS = auto()
+    """The jury is asked, and nothing waits."""
+    NOTE = auto()
+    """It changes no verdict, and needs no answer."""
+
+
+# Kinds are stored, so one stays here after the code that found it is gone. A * stands for any text.
+_KINDS = {
+    Effect.HOLDS: (
+        # Tests that are lost, or may be the wrong ones.
+        "empty answers",
+        "generating",
+        "missing tests",
+        "not joined",
+        "old tests",
+        "only samples",
+        "other sample",
+        "rival_answer",
+        "rounding error",
+        "test",
+        "tests with *",
+        "unpaired tests",
+        # How output is compared, and what is compiled with a program.
+        "any answer",
+        "broken grader",
+        "clash",
+        "exact digits",
+        "jury_program",
+        "only diff",
+        "stray checker",
+        "unused checker",
+        "unused * of *",
+        # Settings and limits that are not used.
+        "* memory limit",
+        "* time limit",
+        "computed setting",
+        "foreign settings",
+        "memory limit",
+        "no settings",
+        "stray settings",
+        "time limit",
+        "tiny limit",
+        "tiny limits",
+        "unknown key",
+        "unread limit",
+        "unused settings",
+        # Points.
+        "all or nothing",
+        "answers together",
+        "later need",
+        "lost points",
+        "lost subtasks",
+        "partial pass",
+        "points of DOMjudge",
+        "subtask folders",
+        # Unit tests and function exercises.
+        "dependent tests",
+        "given unasked",
+        "hooks",
+        "libraries of programs",
+        "load_tests",
+        "old driver",
+        "partial credit",
+        "points of a workflow",
+        "pytest's settings",
+        "removed names",
+        "tests not found",
+        "tests outside TestCase",
+        "tests without input",
+        "unit tests in an exam",
+        "unread points",
+        "weight",
+        # What a trial has shown.
+        "answers rejected",
+        "checker's trial",
+        "failed solution",
+        "none accepted",
+        "partial solution",
+    ),
+    Effect.HOLDS_UNTIL_ACCEPTED: (
+        "absolute path",
+        "buffered output",
+        "checker",
+        "checker's call",
+        "contradicting tests",
+        "grader",
+        "guessed checker",
+        "guessed interactor",
+        "hidden code",
+        "large answers",
+        "outer files",
+        "program",
+        "uncompiled",
+        "unused grader",
+    ),
+    Effect.HIDES_STATEMENT: ("namesake", "shared statement", "statement"),
+    # A guessed statement that teams could read before an upgrade.
+    Effect.ASKS: ("shown statement",),
+    Effect.NOTE: (
+        # Weak tests. The verdict follows the jury's tests, and only the jury can write better ones.
+        "caught assertion",
+        "no assertion",
+        "weakness",
+        "wrong program",
+        # The statement.
+        "missing statement",
+        "missing values",
+        "not unicode",
+        "unread statement",
+        "unused parts",
+        "unwritten statement",
+        # Things that take no part in judging.
+        "harmless key",
+        "renamed tests",
+        "tests without subtask",
+        "unknown",
+        "unused validator",
+    ),
+}
+
+
+def effect_of(kind: str) -> Effect | None:
+    """Return None for a kind that nobody has decided."""
+    for effect, patterns in _KINDS.items():
+        if any(fnmatchcase(kind, pattern) for pattern in patterns):
+            return effect
+    return None

@@ -1,0 +1,310 @@
+"""A doubtful problem gives no verdict until the jury has answered, and a new one waits for its trial."""
+
+import io
+import json
+import zipfile
+from datetime import timedelta
+
+import pytest
+from django.urls import reverse
+from django.utils import timezone
+
+from contests.importing.copying import copy_problems
+from contests.models import Assignment
+from contests.submissions.submit import submit
+from judging import queue
+from judging.models import Job, Verification, present_version
+from judging.queue import Report
+from tests import factories
+from tests.support.dropping import archive, drop, problem
+from tests.support.foreign_problems import ADD, pairs
+from tests.support.ledger import equal
+from tests.support.levels import first_in_gate
+from tests.support.machines import alerts, reference_runner
+from tests.support.queue import report
+from tests.support.reading import attributes, texts, words
+from tests.support.tasks import run_tasks
+
+pytestmark = pytest.mark.django_db(transaction=True)
+PAGE = "/admin/contest/cup/problems/"
+MISSPELT = problem("Sum", "limits: {time_limit: 2}\nvalidator_flag: float_tolerance 1e-4")
+SOLVED = problem("Sum") | {"submissions/accepted/a.cpp": "int main() {}"}
+CHECKED = problem("Sum", "limits: {time_limit: 2}\nvalidation: custom") | {"output_validators/v/v.py": "exit(42)"}
+FOLDER = pairs("{}.in", "{}.out") | {"statement.md": "Add.\n\nTime limit: 1 s"}
+NOTES = pairs("{}.in", "{}.out") | {".timelimit": "1", "notes.md": "The trick is to add them."}
+
+
+@pytest.fixture
+def jury():
+    return factories.logged_in(factories.UserFactory(is_staff=True, is_superuser=True))
+
+
+@pytest.fixture
+def cup():
+    return factories.ActivityFactory(slug="cup", opens_at=timezone.now() - timedelta(minutes=5))
+
+
+@pytest.fixture
+def box():
+    """A runner of another maker."""
+    return factories.box(problem_types=("icpc@1",))
+
+
+def added(jury, contest, files):
+    drop(jury, contest, sum=files)
+    queue.sweep()
+    return Assignment.objects.get(round__activity=contest)
+
+
+def replace_zip(jury, task, files):
+    zipped = io.BytesIO(archive(files))
+    zipped.name = "sum.zip"
+    jury.post(f"/admin/contests/assignment/{task.id}/replace/", {"package": zipped, "reason": "A test", "anyway": "on"})
+    assert present_version(task).number > 1
+
+
+def send(task):
+    team = factories.ParticipantFactory(activity=task.round.activity)
+    source = factories.stored_file(ADD.encode())
+    files = (queue.SourceFile("source", "a.py", source.id, source.sha256),)
+    return submit(team, task, files=files, props='{"language":"python3"}', key=None)
+
+
+def claim(box):
+    held = queue.claim(box.id)
+    return held if isinstance(held, queue.ClaimedJob) else None
+
+
+def is_of_team(held):
+    return Job.objects.get(id=held.row.id).submission.author is not None
+
+
+def tried(box, verdict, **props):
+    held = claim(box)
+    assert not is_of_team(held)
+    report(held, Report(verdict=verdict, props=json.dumps(props)))
+    queue.sweep()
+
+
+def dialog(task):
+    return reverse("admin:contests_assignment_answer_doubts", args=[task.id])
+
+
+def say_it_is_right(jury, task):
+    [seen] = attributes(jury.get(dialog(task)), "[name=seen]", "value")
+    jury.post(dialog(task), {"seen": seen})
+
+
+def state(jury):
+    return texts(jury.get(PAGE), "#problem-list tbody .az-badge")
+
+
+DOUBTFUL = {
+    "a misspelt key": (MISSPELT, "unknown key 'validator_flag'"),
+    "an allowed error": (
+        FOLDER | {"2.out": "0.333333\n", "statement.md": "An absolute error of 1e-4 is allowed.\n\nTime limit: 1 s"},
+        "exactly the digits",
+    ),
+    "any answer": (FOLDER | {"statement.md": "If there are several, print any of them.\n\nTime limit: 1 s"}, "only one answer"),
+    "a test without an answer": (FOLDER | {"7.in": "1 1\n"}, "7.in"),
+    "text with CR LF": (problem("Sum") | {"data/secret/1.in": "one two\r\n"}, "Windows line ends"),
+    "a checker that is not used": (problem("Sum") | {"lib/checker.py": "import sys"}, "lib/checker.py"),
+}
+
+
+@first_in_gate("case", list(DOUBTFUL))
+def test_a_doubtful_problem_gives_no_verdict_until_the_jury_says_that_it_is_right(jury, cup, box, case):
+    files, doubt = DOUBTFUL[case]
+    task = added(jury, cup, files)
+    receipt = send(task)
+    queue.sweep()
+    assert claim(box) is None
+    assert state(jury) == ["waits for your answer"]
+    assert doubt in words(jury.get(dialog(task)))
+
+    say_it_is_right(jury, task)
+
+    assert claim(box).row.id == receipt.job
+    assert state(jury) != ["waits for your answer"]
+
+
+def test_the_row_the_overview_and_the_alert_name_the_doubt_and_lead_to_the_dialog(jury, cup, box):
+    task = added(jury, cup, MISSPELT)
+    assert not [alert for alert in alerts() if "doubtful" in alert]
+    send(task)
+
+    assert [alert for alert in alerts() if "Problem A is doubtful" in alert]
+    for address in (PAGE, "/admin/contest/cup/", reverse("health")):
+        page = jury.get(address)
+        assert "validator_flag" in words(page)
+        assert dialog(task) in page.text
+
+
+def test_the_list_before_the_start_names_the_doubt(jury, box):
+    coming = factories.ActivityFactory(slug="cup", opens_at=timezone.now() + timedelta(days=1))
+    task = added(jury, coming, MISSPELT)
+
+    page = jury.get("/admin/contest/cup/")
+
+    assert "validator_flag" in words(page)
+    assert dialog(task) in page.text
+
+
+def test_after_a_correction_the_waiting_submission_is_judged_by_the_new_version(jury, cup, box):
+    task = added(jury, cup, MISSPELT)
+    receipt = send(task)
+
+    replace_zip(jury, task, problem("Sum"))
+    assert claim(box) is None
+    queue.sweep()
+
+    held = claim(box)
+    assert (held.row.submission, held.row.version) == (receipt.submission, present_version(task).id)
+    equal()
+
+
+def test_the_dialog_answers_no_doubt_that_it_did_not_show(jury, cup, box):
+    task = added(jury, cup, MISSPELT)
+    [seen] = attributes(jury.get(dialog(task)), "[name=seen]", "value")
+    replace_zip(jury, task, MISSPELT | {"lib/checker.py": "import sys"})
+
+    jury.post(dialog(task), {"seen": seen})
+
+    assert state(jury) == ["waits for your answer"]
+
+
+def test_the_jury_s_own_program_is_judged_while_teams_wait(jury, cup, box):
+    task = added(jury, cup, MISSPELT)
+    send(task)
+    source = io.BytesIO(ADD.encode())
+    source.name = "a.py"
+
+    jury.post(reverse("admin:contests_assignment_try_solution", args=[task.id]), {"solution": source, "language": "python3"})
+
+    assert not is_of_team(claim(box))
+    assert claim(box) is None
+
+
+def test_submissions_wait_for_the_first_accepted_solution_and_not_for_the_others(jury, cup, box):
+    others = {"submissions/accepted/b.cpp": "int main() { }", "submissions/wrong_answer/c.cpp": "int main() {  }"}
+    task = added(jury, cup, SOLVED | others)
+    receipt = send(task)
+    assert not [alert for alert in alerts() if "problem" in alert.lower()]
+
+    tried(box, "Accepted")
+
+    assert claim(box).row.id == receipt.job
+
+
+def test_an_awaited_trial_goes_before_later_submissions_to_other_problems(jury, cup, box):
+    send(added(jury, cup, SOLVED))
+    other = factories.ActivityFactory(slug="other", opens_at=cup.opens_at)
+    send(added(jury, other, problem("Other")))
+
+    assert not is_of_team(claim(box))
+
+
+def test_an_accepted_solution_that_fails_holds_the_problem(jury, cup, box):
+    task = added(jury, cup, SOLVED)
+    send(task)
+
+    tried(box, "Wrong answer")
+
+    assert claim(box) is None
+    assert "accepted/a.cpp gets Wrong answer" in words(jury.get(dialog(task)))
+
+
+@pytest.mark.parametrize(("finding", "is_held"), [({"rejects_garbled": False}, True), ({"accepts_nothing": True}, False)])
+def test_a_checker_that_accepts_garbage_holds_and_weak_tests_do_not(jury, cup, box, finding, is_held):
+    send(added(jury, cup, CHECKED))
+
+    tried(box, "Accepted", checkerTrial={"tests": 2, "rejects_garbled": True} | finding)
+
+    assert (claim(box) is None) == is_held
+
+
+def test_a_guess_is_no_doubt_once_a_solution_was_accepted(jury, cup, box):
+    task = added(jury, cup, FOLDER | {"solution.py": ADD, "helper.py": "import pupil"})
+    send(task)
+    assert state(jury) != ["waits for your answer"]
+
+    tried(box, "Accepted")
+
+    assert is_of_team(claim(box))
+
+
+def test_a_trial_that_no_runner_can_do_holds_nothing(jury, cup):
+    task = added(jury, cup, SOLVED)
+    receipt = send(task)
+    only_python = reference_runner("judge-1", languages=("python3",)).box
+    reference_runner("judge-2", languages=("cpp",), fault="Its disk is full.")
+
+    queue.sweep()
+
+    assert claim(only_python).row.id == receipt.job
+
+
+def test_a_problem_that_is_being_judged_is_not_stopped_and_the_overview_asks(jury, cup, box):
+    task = added(jury, cup, problem("Sum"))
+    send(task)
+    report(claim(box))
+
+    replace_zip(jury, task, MISSPELT)
+    receipt = send(task)
+
+    assert claim(box).row.id == receipt.job
+    assert "its verdicts may be wrong" in words(jury.get("/admin/contest/cup/"))
+
+
+def test_an_answer_lasts_for_later_versions_and_copies(jury, cup, box):
+    task = added(jury, cup, MISSPELT)
+    say_it_is_right(jury, task)
+    replace_zip(jury, task, MISSPELT | {"data/secret/2.in": "2 2\n", "data/secret/2.ans": "4\n"})
+    copy = factories.ActivityFactory(slug="copy", opens_at=timezone.now() + timedelta(days=1))
+
+    copy_problems(copy.id, source=cup)
+
+    for slug in ("cup", "copy"):
+        assert "waits for your answer" not in words(jury.get(f"/admin/contest/{slug}/problems/"))
+
+
+def test_a_copy_for_other_runners_is_tried_by_itself(jury, cup, box):
+    added(jury, cup, SOLVED)
+    tried(box, "Accepted")
+    copy = factories.ActivityFactory(slug="copy", pools=["lab"], opens_at=timezone.now() + timedelta(days=1))
+
+    copy_problems(copy.id, source=cup)
+    run_tasks()
+
+    assert Verification.objects.filter(lane__pools=["lab"]).exists()
+
+
+@pytest.mark.parametrize("is_answered", [False, True])
+def test_an_exported_problem_keeps_its_doubts_and_its_answers(jury, cup, is_answered):
+    task = added(jury, cup, FOLDER | {"7.in": "1 1\n", "2.in": "one two\u00a0"})
+    if is_answered:
+        say_it_is_right(jury, task)
+    with zipfile.ZipFile(io.BytesIO(jury.get("/admin/contest/cup/package.zip").getvalue())) as exported:
+        files = {name: exported.read(name) for name in exported.namelist()}
+    other = factories.ActivityFactory(slug="other", opens_at=timezone.now() + timedelta(days=1))
+
+    imported = added(jury, other, files)
+
+    asked = words(jury.get(dialog(imported)))
+    assert ("7.in" in asked, "special space" in asked) == (not is_answered, not is_answered)
+
+
+def test_a_guessed_statement_is_hidden_until_the_jury_answers_and_holds_no_verdict(jury, cup, box):
+    task = added(jury, cup, NOTES)
+    team = factories.logged_in(factories.ParticipantFactory(activity=cup).user)
+    addresses = [reverse("problem", args=["cup", "A"]), reverse("statements", args=["cup"])]
+    run_tasks()
+    send(task)
+
+    assert is_of_team(claim(box))
+    assert not [address for address in addresses if "The trick" in team.get(address).text]
+    assert "The trick" in jury.get(reverse("jury_preview_frame", args=["cup", "A"])).text
+
+    say_it_is_right(jury, task)
+
+    assert all("The trick" in team.get(address).text for address in addresses)
