@@ -23,6 +23,8 @@ ACCEPTED_EVERYWHERE = {
     "accepts_first_answer": "a program that always prints the first test's answer",
 }
 """By the name of the finding."""
+WEAK_TESTS = frozenset(map(full_points_for, ACCEPTED_EVERYWHERE.values()))
+"""The notes that blame the tests, and not the checker."""
 
 
 def without_verdict(note: str) -> str:

@@ -153,7 +153,7 @@ def test_limits_keys_and_files_of_any_format_get_their_warnings(client, contest,
     assert warning in warnings_on(dropped(client, contest, files))
 
 
-@first_in_gate(("verdict", "after"), [("Accepted", "ready"), ("Wrong answer", "1 warning")])
+@first_in_gate(("verdict", "after"), [("Accepted", "ready"), ("Wrong answer", "waits for your answer")])
 def test_a_solution_without_a_promise_is_tried_and_one_must_be_accepted(client, contest, verdict, after):
     assert state(dropped(client, contest, TASK | {"total_sol.py": ADD})) == "being tried"
 
