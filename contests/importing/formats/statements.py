@@ -9,7 +9,6 @@ from urllib.parse import unquote
 
 from contests.importing.formats.problem import Files
 from contests.importing.formats.source import UNDECODED, Source, Unconvertible, beginning
-from contests.problems.statements.converter.source import decoded
 
 LANGUAGE_TABLE = """
     afrikaans:af arabic:ar armenian:hy azerbaijani:az belarusian:be bengali:bn bosnian:bs bulgarian:bg catalan:ca chinese:zh
@@ -137,8 +136,8 @@ def _as_saved(text: str, name: str, path: Path, source: Source) -> Path | str:
         raw = text.encode(errors="surrogateescape")
     except UnicodeEncodeError:
         return text
-    if decoded(raw) is None:
-        source.warn(NOT_UNICODE, SAVE_AS_UTF_8, [source.name(path)])
+    # `set_aside_unreadable` withdraws this if the site can read the file.
+    source.warn(NOT_UNICODE, SAVE_AS_UTF_8, [source.name(path)])
     file = source.scratch / "statement" / name
     file.parent.mkdir(exist_ok=True)
     file.write_bytes(raw)

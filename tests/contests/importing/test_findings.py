@@ -173,7 +173,7 @@ def test_a_checked_warning_stays_checked_when_it_is_reworded(client, contest, mo
     ("more", "warning"),
     [
         ({"data/secret/2.ans": "1234567890\n" * 10**6}, "output limit of 8 MB: secret/2."),
-        ({"data/secret/1.ans": "5\n"}, "same input but other answers: sample/1, secret/1."),
+        ({"data/secret/1.ans": "5\n"}, "same input but other answers: sample/1 and secret/1."),
         ({"data/secret/1.ans": " 3 \n"}, ""),
     ],
     ids=["large answer", "contradiction", "other spaces"],

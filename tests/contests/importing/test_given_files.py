@@ -160,7 +160,7 @@ def test_pupils_can_write_a_file_in_a_folder_that_is_named_like_a_solution(dropp
 
 @pytest.mark.parametrize(
     ("imports", "named"),
-    [("import day.main, night.main", "day/main.py, night/main.py"), ("import shop.__main__", "shop/__main__.py")],
+    [("import day.main, night.main", "day/main.py and night/main.py"), ("import shop.__main__", "shop/__main__.py")],
 )
 def test_an_answer_that_no_submission_could_satisfy_is_refused(imports, named):
     fault = refusal({"test_all.py": f"{imports}\n{TESTS}"}, {})

@@ -189,7 +189,7 @@ def test_only_the_files_that_gradescope_discovers_count(dropped, pattern, count)
     package, notes = dropped(files)
 
     assert len(names(package)) == count
-    assert ("Not used: run_tests.py, test/disabled_extra.py, test_old.py" in notes) == (count == 1)
+    assert ("Not used: run_tests.py, test/disabled_extra.py and test_old.py" in notes) == (count == 1)
     assert "warning" not in notes
 
 
