@@ -75,7 +75,7 @@ def test_an_included_grader_is_compiled_with_the_program_and_its_lines_are_no_li
     in_c = {"problem": "B", "language": "c"}
 
     assert texts(ran("int add(int a, int b) { return a + b; }", own="30 12", **in_c), "[data-output]") == ["42"]
-    assert set(texts(ran("\nint add(int a, int b) { return c; }", **in_c), "[data-line]")) == {"./main.c:2"}
+    assert set(texts(ran("\nint add(int a, int b) { return c; }", **in_c), "[data-line]")) == {"./submitted.c:2"}
 
 
 @pytest.mark.parametrize("files", [STANDARD, SUM | {"output_validator/check.py": VALIDATOR}], ids=["standard-io", "icpc"])

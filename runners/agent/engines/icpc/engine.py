@@ -22,7 +22,8 @@ from runners.agent.errors import Invalid, WrongLanguage
 from runners.agent.packages.features import FUNCTION_CALLS, TEST_NAMES
 from runners.agent.packages.icpc import TYPE
 from runners.agent.packages.icpc.data import Case
-from runners.agent.packages.icpc.package import Package
+from runners.agent.packages.icpc.included_names import name_for_source
+from runners.agent.packages.icpc.package import FUNCTIONS_FILE, Package
 from runners.agent.packages.icpc.unit_tests import DriverSettings, read_driver_settings
 from runners.agent.packages.icpc.validators import TEAM_SOURCE, Validator
 from runners.agent.packages.output_only import LANGUAGE
@@ -35,7 +36,6 @@ from runners.agent.rules.languages import Language
 from runners.agent.rules.verdicts import Verdict
 from runners.agent.sandbox.memfd import Blob, holding
 
-FUNCTIONS_FILE = "main.py"
 LimitsOf = Callable[[Case], RunLimits]
 
 
@@ -156,17 +156,19 @@ class IcpcEngine(Engine):
 
     def _sources(self, package: Package, language: Language, submission: Submission, stack: contextlib.ExitStack) -> Submission:
         """Return the submission together with what the package includes, which may be what is started."""
-        included = {name: Blob.of_file(path) for name, path in package.included(language).items()}
+        paths = package.included(language)
+        included = {name: Blob.of_file(path) for name, path in paths.items()}
         stack.enter_context(holding(*included.values()))
         name = source_name(submission.file_name, language)
-        if name in included and demanded_name(included[name].read(), language) not in {None, name}:
+        # Of several files that pupils write, only the name tells which one was sent.
+        needs_name = len(read_driver_settings(package.root).expected) > 1 and name not in included
+        if not submission.others and not needs_name and any(map(language.takes, included)):
+            name = name_for_source(package.source_names(language), name, paths)
+        elif name in included and demanded_name(included[name].read(), language) not in {None, name}:
             # The included file only starts the grader, and is compiled under the name of its class. It must not replace the team's.
             name = f"submitted{PurePosixPath(name).suffix}"
         files = dict(submission.others) | {name: submission.source} | included
-        drivers = [entry for entry in language.entry if entry in included]
-        if not package.metadata.version.is_new:  # Kattis finds a driver in a subfolder too.
-            drivers += [path for path in included if PurePosixPath(path).name in set(language.entry) - {"__main__.py"}]
-        name = next(iter(drivers), name)
+        name = package.driver(language) or name
         folder = name.rpartition("/")[0]
         return Submission(files.pop(name), name, submission.language, files, folder)
 

@@ -1,14 +1,14 @@
 """An unpacked ICPC package, read whole: every fault and every oddity in it is named with its file."""
 
 import re
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from functools import partial
 from pathlib import Path
 from typing import Any
 
 from runners.agent.errors import Invalid
-from runners.agent.packages.features import HIDDEN_CODE, TESTS_TO_GENERATE
+from runners.agent.packages.features import FUNCTION_CALLS, HIDDEN_CODE, TESTS_TO_GENERATE
 from runners.agent.packages.icpc import TYPE
 from runners.agent.packages.icpc.data import Case, DataReader
 from runners.agent.packages.icpc.domjudge import INI, with_named_programs
@@ -16,6 +16,7 @@ from runners.agent.packages.icpc.flags import BadFlags, Flags, read_flags
 from runners.agent.packages.icpc.grading_notes import notes_on_grading
 from runners.agent.packages.icpc.hidden_code import FOLDER as HIDDEN_FOLDER
 from runners.agent.packages.icpc.hidden_code import read_hidden_code
+from runners.agent.packages.icpc.included_names import driver_among, languages_in, possible_names, warning_of_name
 from runners.agent.packages.icpc.limits import PackageLimits, read_limits
 from runners.agent.packages.icpc.metadata import FILE, Metadata, Version, read_metadata
 from runners.agent.packages.icpc.own_file import OWN_FILE, Declared, read_declared
@@ -55,6 +56,7 @@ CHECKER = re.compile(r"(?:check|(?:\w+[-_])?(?:checkers?|compare|interactor|scor
 ALL_TESTS = "allTests"
 """Of a job's configuration: run the tests after a failed one too, as a comparison with the jury's promises needs."""
 
+FUNCTIONS_FILE = "main.py"
 NO_TIME = "the package says no time limit: give limits.timeMs in the configuration"
 
 
@@ -151,6 +153,18 @@ class Package:
             found |= {str(path.relative_to(folder)): path for path in sorted(folder.rglob("*")) if path.is_file()}
         return found
 
+    def driver(self, language: Language) -> str | None:
+        """Return the included file that is started in place of a submission."""
+        # Kattis finds a driver in a subfolder too.
+        return driver_among(self.included(language), language, in_subfolders=not self.metadata.version.is_new)
+
+    def source_names(self, language: Language) -> list[str]:
+        """Return the names that the included files may need for a team's only source."""
+        if FUNCTION_CALLS in self.declared.features:
+            return [FUNCTIONS_FILE]
+        has_driver = self.driver(language) is not None
+        return possible_names(self.root, self.included(language), language, has_driver=has_driver)
+
 
 def read_package(root: Path, *, notes: tuple[str, ...] = ()) -> Package:
     """Read the package unpacked at `root`; `notes` are those of the unpacking. Raises Invalid with every fault found."""
@@ -179,10 +193,19 @@ def read_package(root: Path, *, notes: tuple[str, ...] = ()) -> Package:
     if reading.faults:
         raise Invalid("package", reading.faults)
     package = Package(root, metadata, limits, cases, validators, inputs, (*notes, *reading.notes), tree, points, grader, static, declared)
-    package = replace(package, hidden_code=hidden_code)
+    package = replace(package, hidden_code=hidden_code, notes=(*package.notes, *_on_unknown_names(package)))
     if points:
         return package
     return replace(package, notes=(*package.notes, *notes_on_grading(tree, package.subtasks)))
+
+
+def _on_unknown_names(package: Package) -> Iterator[str]:
+    allowed = package.metadata.languages
+    for language in languages_in(package.root / "include"):
+        names = package.source_names(language)
+        is_allowed = not allowed or not names_of_family(language.family).isdisjoint(allowed)
+        if is_allowed and len(names) != 1:
+            yield warning_of_name(package.driver(language) or "include/", names, language)
 
 
 def default_flags(case: Case) -> Flags:
@@ -235,8 +258,9 @@ def _output_validators(root: Path, metadata: Metadata, reading: Reading) -> tupl
         reading.note(f"{other}/", f"in {metadata.version} it is called {wanted}/, but understood")
         wanted = other
     if not new and not metadata.custom:
-        if _filled(root / wanted):
-            reading.note(f"{wanted}/", "not used: validation is default")
+        if read_validators(root / wanted, Reading(), one_only=False):
+            advice = "If outputs need it, add validation: custom to problem.yaml"
+            reading.warn("unused checker", f"{wanted}/", f"not used: validation is default. {advice}")
         return ()
     found = read_validators(root / wanted, reading, one_only=new or wanted == NEW_FOLDER)
     _check_number(found, metadata, wanted, reading)
