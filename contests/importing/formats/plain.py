@@ -10,7 +10,7 @@ from contests.importing.formats.documents import (
     statements_text,
 )
 from contests.importing.formats.evidence import is_compilers_output, modules_driven_by
-from contests.importing.formats.graders import include
+from contests.importing.formats.graders import GRADER_LANGUAGES, include
 from contests.importing.formats.pairs import by_test, pairs_among, say_the_same
 from contests.importing.formats.problem import Checking, Files, Group, Problem, Solution, Test
 from contests.importing.formats.programs import family_of, headers_beside, mentions
@@ -35,7 +35,9 @@ from contests.importing.formats.statements import (
 )
 from contests.importing.formats.testlib import with_header
 from runners.agent.packages.icpc.domjudge import DEFAULT_PROGRAMS, INI, read_ini, read_name
+from runners.agent.packages.icpc.included_names import missing_files
 from runners.agent.rules.findings import choice, warning
+from runners.agent.rules.language_table import known_language
 
 TEST_FOLDER = re.compile(
     r"(?:tests?[-_ ]?)?(?:data|cases)?|in|out|ans|secret|(?:input|output|answer|sample|example)s?"
@@ -64,6 +66,10 @@ EXACT_DIGITS = "Programs must print exactly the digits of the answers. If they m
 UNKNOWN_DOCUMENT = "The only document is taken as the statement. Check that teams may see it"
 WITHOUT_PARTNER = "Left out, because the matching input or answer is missing"
 NO_OTHER_ANSWER = "Without a checker, only one answer is accepted. But the statement says"
+HAS_MAIN = rb"\bmain\s*\("
+PUBLIC_FOLDER = re.compile(r"public|contestants?|participants?|downloads?|handouts?|attachments|samples?", re.IGNORECASE)
+"""Such a folder usually holds the files that teams get."""
+
 JURY_PROGRAM = re.compile(r"check(?:er)?|chk|spj|interactor|grader|manager", re.IGNORECASE)
 
 
@@ -169,6 +175,7 @@ def read(source: Source) -> Problem:
         source.warn("old tests", text, sorted(stale), basis="name")
     tests = {source.name(given): Test(given, answer) for given, answer in find_pairs(files, source)}
     samples = [name for name in tests if SAMPLE.search(name)]
+    graders = graders_among(files)
     if len(samples) == len(tests):
         source.warn("only samples", ONLY_SAMPLES, basis="name")
         samples = []
@@ -181,14 +188,17 @@ def read(source: Source) -> Problem:
         name=source.root.name,
         groups=[Group("", list(tests.values()))],
         samples=[tests[name] for name in samples],
-        checking=_checking(files, source),
+        checking=_checking([path for path in files if path not in graders], source),
         text_tests=True,
         statements=_statements(files, list(tests.values()), source),
         attachments=attachments,
         solutions=named_solutions(files, source),
     )
     _take_settings(problem, source)
-    _use_driver(problem, files, source)
+    if graders:
+        _use_graders(problem, graders, source)
+    else:
+        _use_driver(problem, files, source)
     if problem.checking is None:
         answers = [test.answer for test in problem.tests if test.answer]
         source.notes += warnings_without_checker(statements_text(problem), answers, source.root)
@@ -217,6 +227,30 @@ def _take_settings(problem: Problem, source: Source) -> None:
     for key, default in DEFAULT_PROGRAMS.items():
         if settings.get(key, "") not in ("", default):
             source.note_ignored(INI, [key])
+
+
+def graders_among(files: list[Path]) -> list[Path]:
+    """Return the programs called grader, if one has the `main` that a solution in its language lacks. A checker can have that name too."""
+    graders = [path for path in files if path.stem.lower() == "grader" and family_of(path) in GRADER_LANGUAGES]
+    starting = {family_of(path) for path in graders if mentions(path, HAS_MAIN)}
+    solutions = [path for path in files if _is_named_as_solution(path) and path not in graders]
+    is_needed = any(family_of(path) in starting and not mentions(path, HAS_MAIN) for path in solutions)
+    return graders if is_needed else []
+
+
+def _use_graders(problem: Problem, graders: list[Path], source: Source) -> None:
+    """Take those of one folder. The graders that teams get can check less than the jury's own, and are downloads."""
+    public = [path for path in graders if PUBLIC_FOLDER.fullmatch(path.parent.name)]
+    folder = next(iter([path for path in graders if path not in public] or public)).parent
+    files = {path.name: path for path in graders if path.parent == folder}
+    files |= {path.name: path for path in headers_beside(folder / "grader", source)}
+    imported = missing_files(files, known_language("python3"), has_driver=True)
+    include(problem, source, files, module=Path(imported[0]).stem if imported else source.root.name)
+    for path in public:
+        problem.attachments |= {one.name: one for one in (path, *headers_beside(path, source))}
+    problem.solutions = [solution for solution in problem.solutions if solution.path not in graders]
+    names = listed([source.name(path) for path in files.values()])
+    source.notes.append(f"Compiled with submissions, since a solution has no main function: {names}.")
 
 
 def _use_driver(problem: Problem, files: list[Path], source: Source) -> None:
@@ -361,7 +395,11 @@ def _statements(files: list[Path], tests: list[Test], source: Source) -> Files:
 
 def named_solutions(files: list[Path], source: Source) -> list[Solution]:
     """Find the solutions where the format has no place for them: by their own name or their folder's."""
-    return guessed_solutions([one for one in files if MODEL_SOLUTION.fullmatch(one.stem) or one.parent.name == "solutions"], source)
+    return guessed_solutions(list(filter(_is_named_as_solution, files)), source)
+
+
+def _is_named_as_solution(path: Path) -> bool:
+    return bool(MODEL_SOLUTION.fullmatch(path.stem)) or path.parent.name == "solutions"
 
 
 def guessed_solutions(files: list[Path], source: Source) -> list[Solution]:

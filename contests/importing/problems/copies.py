@@ -16,9 +16,6 @@ from runners.agent.packages.facts import digest_of_file
 Sizes = frozenset[tuple[int, int]]
 """Of the input and the answer of each test."""
 
-PUBLIC_FOLDER = re.compile(r"public|contestants?|participants?|downloads?|handouts?|attachments|samples?", re.IGNORECASE)
-"""Such a folder usually holds the files that teams get."""
-
 TPS_NAME = re.compile(r'"(name|code)"\s*:\s*"([^"]+)"')
 MAX_SAMPLES = 5
 VERSION = re.compile(r"(?<![a-z])(?:final|draft|old)(?![a-z])", re.IGNORECASE)
@@ -26,7 +23,7 @@ VERSION = re.compile(r"(?<![a-z])(?:final|draft|old)(?![a-z])", re.IGNORECASE)
 
 
 def is_public(place: Place) -> bool:
-    return any(PUBLIC_FOLDER.fullmatch(name) for name in place.path.parts)
+    return any(plain.PUBLIC_FOLDER.fullmatch(name) for name in place.path.parts)
 
 
 def exports_among(places: list[Place]) -> list[Place]:

@@ -5,6 +5,7 @@ from pathlib import Path
 
 from contests.importing.formats import plain
 from contests.importing.formats.pairs import pairs_among
+from contests.importing.formats.programs import family_of
 from contests.importing.formats.source import files_below
 from contests.importing.problems.places import Place
 from contests.importing.problems.unpacking import is_ignored, target_within
@@ -37,6 +38,11 @@ def finished_zips(place: Place, folder: Path, root: Path) -> dict[Path, int]:
         if count and (is_package or (not place.is_package and count > len(place.tests))):
             finished[path] = count
     return finished
+
+
+def holds_only_tests(archive: Path) -> bool:
+    """Return True for a ZIP without settings, a statement or programs."""
+    return not any(name.name in PACKAGE_SETTINGS or plain.is_document(name) or family_of(name) for name in _names_in(archive))
 
 
 def unreadable_archives(folder: Path) -> list[Path]:

@@ -47,32 +47,53 @@ MAX_COMPARED = 20
 
 def join_with_folder(tests: Place, around: Place, workspace: Workspace, *, without: Path) -> bool:
     """Give mere tests the other files of the folder around them. Return True if that was done."""
-    if tests.format is not Format.PLAIN or tests.has_document or (tests.folder / INI).exists():
+    if tests.format is not Format.PLAIN or (tests.folder / INI).exists():
         return False
-    others = [path for path in around.files if not path.is_relative_to(without)]
-    files = by_name(others, around.folder)
+    files = _beside_tests(around, without)
+    if tests.has_document:
+        # They are a whole problem, which gets no other statement or solutions.
+        own = {path.name for path in tests.files}
+        unused = [name for name, path in files.items() if _is_named_as_checker(path) and path.name not in own]
+        if unused:
+            tests.notes.append(warning("stray checker", STRAY_CHECKER, unused, basis="name"))
+        return False
     if other_problems := _problems_among(files):
         tests.notes.append(warning("not joined", NOT_JOINED, other_problems, basis="name"))
         return False
-    own_checkers = list(filter(_is_named_as_checker, tests.files))
-    checkers = [name for name, path in files.items() if _is_named_as_checker(path)]
+    graders = plain.graders_among([*files.values(), *tests.files])
+    own_checkers = [path for path in tests.files if _is_named_as_checker(path) and path not in graders]
+    checkers = [name for name, path in files.items() if _is_named_as_checker(path) and path not in graders]
     if own_checkers:
         # The tests keep their own checker. A copy of it adds nothing.
         stray = [name for name in checkers if not say_the_same(files[name], own_checkers[0])]
-        files = {name: path for name, path in files.items() if name not in checkers}
     else:
         # Only one checker of testlib can be called. With any other, the problem would be refused.
         is_usable = len(checkers) == 1 and plain.is_testlib_checker(files[checkers[0]])
         stray = [] if is_usable else checkers
     if stray:
         tests.notes.append(warning("stray checker", STRAY_CHECKER, stray, basis="name"))
-        return False
+    if stray or own_checkers:
+        files = {name: path for name, path in files.items() if name not in checkers}
     for name, path in by_name(tests.files, tests.folder).items():
         files[f"tests/{name}"] = path
     files |= _limit_files(around) | _limit_files(tests)
     tests.move_to(workspace.assemble(around.name, files))
-    tests.home = (around.folder, around.root)
+    tests.home, tests.around = (around.folder, around.root), around
     return True
+
+
+def _beside_tests(around: Place, without: Path) -> dict[str, Path]:
+    """Return a folder's other files by their new names. Of its own tests only those for teams stay, as samples."""
+    files = by_name([path for path in around.files if not path.is_relative_to(without)], around.folder)
+    for path in {path for pair in around.tests for path in pair}:
+        name = str(path.relative_to(around.folder))
+        if files.pop(name, None) and is_for_teams(path, around.folder):
+            files[name if plain.is_sample(path, around.folder) else f"samples/{name}"] = path
+    return files
+
+
+def is_for_teams(test: Path, folder: Path) -> bool:
+    return plain.is_sample(test, folder) or bool(plain.PUBLIC_FOLDER.fullmatch(test.parent.name))
 
 
 def _is_named_as_checker(path: Path) -> bool:

@@ -56,6 +56,7 @@ def give_titles(places: list[Place], top: str) -> None:
 
 def _trail(place: Place, top: str) -> list[str]:
     """Return the names of the folders and ZIPs from the top of the drop down to a place."""
-    names = [re.sub(r"(?i)(?<=[^.])\.zip$", "", name) for name in place.path.parts]
+    path = (place.around or place).path
+    names = [re.sub(r"(?i)(?<=[^.])\.zip$", "", name) for name in path.parts]
     is_wrapped = place.archive is not None and place.folder != place.root and place.folder.name not in names
     return [top, *names, place.folder.name] if is_wrapped else [top, *names]

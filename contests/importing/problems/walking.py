@@ -14,9 +14,10 @@ from contests.importing.formats.pairs import unknown_pairs
 from contests.importing.formats.programs import family_of
 from contests.importing.formats.source import beginning, files_below, listed
 from contests.importing.formats.statements import SECRET_TEXT
-from contests.importing.problems.finished_zips import OTHER_ARCHIVES, finished_zips, unreadable_archives, zip_beside
+from contests.importing.problems.finished_zips import OTHER_ARCHIVES, finished_zips, holds_only_tests, unreadable_archives, zip_beside
+from contests.importing.problems.joining import is_for_teams
 from contests.importing.problems.listing import Entry, entries_in
-from contests.importing.problems.namesakes import Files, Name, spellings_among
+from contests.importing.problems.namesakes import Files, Name, says_what_it_holds, spellings_among
 from contests.importing.problems.other_readings import ask_for_answers, readings_of_pairs
 from contests.importing.problems.own_tests import describes_tests
 from contests.importing.problems.places import Place, Workspace, by_name
@@ -119,6 +120,8 @@ class Walk:
         if len(places) == 1 and _are_tests_of(folder, places[0]):
             around = Place(folder.name, self._path(folder), folder, self.root, Format.PLAIN)
             places[0].around = around
+            if not _names_tests(places[0].name):
+                places[0].name = folder.name
         if any(place.path.parent == self._path(folder) for place in places):
             self._skip(*others)
         else:
@@ -171,8 +174,8 @@ class Walk:
             return certain
         if place.format is not Format.PLAIN and (certain := self._package_or_collection(place)):
             return certain
-        if not place.rivals:
-            self._folder_or_zips(place)
+        if not place.rivals and (zipped := self._folder_or_zips(place)):
+            return [zipped]
         if not place.rivals and place.format is Format.PLAIN:
             ask_for_answers(place, self.workspace)
         for rival in place.rivals:
@@ -322,8 +325,11 @@ class Walk:
             return [folder]
         return [found for path in _children(folder) for found in self._problem_folders(path)]
 
-    def _folder_or_zips(self, place: Place) -> None:
-        """Offer the finished ZIPs of a working folder. A package's only ZIP is its own export, and is just named."""
+    def _folder_or_zips(self, place: Place) -> Place | None:
+        """Offer the finished ZIPs of a working folder. A package's only ZIP is its own export, and is just named.
+
+        Return the ZIP instead if it certainly has the folder's tests. It is then joined with the folder.
+        """
         folder = self.root / place.path.relative_to(self.prefix)
         finished = finished_zips(place, folder, self.root)
         self._skip(*(path for path in zip_beside(folder, self.root) if path not in finished))
@@ -331,14 +337,21 @@ class Walk:
             divide_it = len(finished) > 1 and max(finished.values()) < len(place.tests)
             if not divide_it:
                 self._skip(*finished)
-                return
+                return None
         elif archives := unreadable_archives(folder):
             names = listed([str(self._path(path)) for path in archives], 5)
             place.add_doubt(f"Its real tests may be in {names}. Only ZIP files are opened.")
-        if finished:
+        zips = [self._place(path) for path in finished]
+        if len(zips) == 1 and place.format is Format.PLAIN and holds_only_tests(zips[0].folder):
+            zips[0].around = Place(folder.name, place.path, folder, self.root, Format.PLAIN)
+            if not place.doubt and all(is_for_teams(given, folder) for given, _ in place.tests):
+                zips[0].name = place.name
+                return zips[0]
+        if zips:
             names = listed([path.name for path in finished], 5)
             question = f"{_shown(place)} looks like a working folder. What was used in the contest is more likely in {names}."
-            _ask(place, [self._place(path) for path in finished], question, prefers_rivals=True)
+            _ask(place, zips, question, prefers_rivals=True)
+        return None
 
     def _as_listed(self, places: list[Place], folder: Path) -> list[Place]:
         """Put the problems that a file in the folder lists first, in the list's order. A listed problem is certain."""
@@ -408,13 +421,26 @@ class Walk:
 
 
 def _are_tests_of(folder: Path, inner: Place) -> bool:
-    """Return True for a ZIP or a folder that is named as tests, beside a statement or programs."""
-    is_called_so = plain.TEST_FOLDER.fullmatch(inner.name) or OTHER_TESTS.fullmatch(inner.name)
-    is_own_zip = inner.name == folder.name and inner.folder.is_file()
-    if inner.folder.parent != folder or inner.rivals or not (is_called_so or is_own_zip):
+    """Return True for a ZIP or a folder that is named as tests or lies among tests, beside a statement or programs."""
+    if inner.rivals or inner.around or folder not in inner.folder.parents:
         return False
-    files = plain.entries_of(folder)[0]
+    between = inner.folder.parent.relative_to(folder).parts
+    if inner.folder.is_file():
+        is_called_so = bool(between) or inner.name == folder.name or any(map(_names_tests, [inner.name, *plain.words_of(inner.name)]))
+    else:
+        is_called_so = not between and _names_tests(inner.name)
+    if not is_called_so or not all(map(_names_tests, between)):
+        return False
+    files, folders = plain.entries_of(folder)
+    if inner.folder.is_file():
+        if _names_tests(folder.name) and folder != inner.root:
+            return False  # The folder above is the problem.
+        files += [path for below in folders if says_what_it_holds(below.name) for path in plain.entries_of(below)[0]]
     return any(plain.is_document(path) or family_of(path) for path in files)
+
+
+def _names_tests(name: str) -> bool:
+    return bool(name and (plain.TEST_FOLDER.fullmatch(name) or OTHER_TESTS.fullmatch(name)))
 
 
 def _ask(place: Place, rivals: list[Place], question: str, *, prefers_rivals: bool) -> None:

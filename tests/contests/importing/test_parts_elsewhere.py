@@ -442,11 +442,10 @@ def test_an_error_that_only_the_statement_allows_gets_a_warning(tmp_path, name, 
     ("files", "warns"),
     [
         ({"sum.zip": archive(SUM), "max.md": STATEMENT}, False),
-        ({"data.zip": archive(SUM), "checker.py": OWN_CHECKER}, True),
         ({"data.zip": archive(SUM | {"domjudge-problem.ini": ""}), "std.py": SOLUTION}, False),
         ({"data.zip": archive(SUM), "A.md": STATEMENT} | under("B", UNBUILT_PROBLEM), True),
     ],
-    ids=["other name", "own checker", "own settings", "other problem"],
+    ids=["other name", "own settings", "other problem"],
 )
 def test_tests_stay_alone_if_the_folder_around_them_does_not_fit(files, warns):
     with Search().readings_of(io.BytesIO(archive(under("day", files)))) as readings:

@@ -50,6 +50,7 @@ TASK = "## Input\n\n## Output\n"
 WITH_MORE = package("Sum", SUM) | {"x.py": ""}
 WITH_FEWER = package("Sum", numbered("sum", count=2))
 CERTAIN = {
+    "tests in a zip beside samples": (under("samples", SAMPLES) | {"tests.zip": archive(SUM)}, "cup"),
     "settings above packages": (
         {"problem.yaml": ""} | under("oak", problem("Oak")) | under("elm", problem("Elm")),
         "elm oak",
@@ -168,7 +169,6 @@ GUESSED = {
         under("7/cases", SUM) | {"7/gen.py": "", "export/7.zip": archive(SUM)} | under("all/Ferry", SUM),
         "cup-7? [Ferry?] [export-7?]",
     ),
-    "tests in a zip beside samples": (under("samples", SAMPLES) | {"tests.zip": archive(SUM)}, "[cup?] tests?"),
     "built tests of rime": (under("B", rime()) | under("Data/B", SUM), "B?"),
     "public samples of rime": (under("B", rime()) | under("public/B", SAMPLES), "B? [B-2?]"),
 }
