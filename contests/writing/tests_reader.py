@@ -24,7 +24,7 @@ from contests.writing.content import (
 )
 from contests.writing.functions import package_files
 from contests.writing.tests_writer import SOLUTIONS_FILE, flags_of
-from runners.agent.packages.features import EVAL_MACRO, TESTS_TO_GENERATE
+from runners.agent.packages.features import EVAL_MACRO, LINE_RULES, TESTS_TO_GENERATE
 from runners.agent.packages.icpc.data import SAMPLE, SECRET, Case
 from runners.agent.packages.icpc.flags import read_flags
 from runners.agent.packages.icpc.generating_plan import FOLDER, PLAN_NAME, read_plan
@@ -68,7 +68,7 @@ def _check_programs(package: Package, written: Written) -> None:
         raise NotEditable("it has its own checker, interactor or grader")
     if metadata.version is not Version.NEW:
         raise NotEditable("its package has an older format")
-    if metadata.answers or package.declared.features - {TESTS_TO_GENERATE, EVAL_MACRO} - package_files.FEATURES[written]:
+    if metadata.answers or package.declared.features - {TESTS_TO_GENERATE, EVAL_MACRO, *LINE_RULES} - package_files.FEATURES[written]:
         raise NotEditable("it has settings that the form does not have")
     if _has_own_generators(package):
         raise NotEditable("its tests come from generators")

@@ -29,7 +29,7 @@ from contests.writing.content import (
     WrittenTests,
 )
 from contests.writing.functions import checks, package_files
-from runners.agent.packages.features import EVAL_MACRO, TESTS_TO_GENERATE
+from runners.agent.packages.features import EVAL_MACRO, LINE_RULES, TESTS_TO_GENERATE
 from runners.agent.packages.icpc.generating_plan import FOLDER, PLAN_FILE, Plan, PlannedProgram, PlannedTest
 from runners.agent.packages.icpc.limits import OUTPUT_MIB
 from runners.agent.packages.icpc.own_file import OWN_FILE
@@ -86,10 +86,10 @@ def write_tests(root: Path, tests: WrittenTests, *, was_written: Written, title:
 
 
 def _lasting_features(root: Path) -> set[str]:
-    """A task of an olympiad is compiled as before, whatever its tests are."""
+    """A task of an olympiad is compiled as before and its lines count, whatever its tests are."""
     path = root / OWN_FILE
     declared = (parse_yaml(path.read_bytes(), OWN_FILE) if path.is_file() else None) or {}
-    return {EVAL_MACRO}.intersection(declared.get("features", []))
+    return {EVAL_MACRO, *LINE_RULES}.intersection(declared.get("features", []))
 
 
 def _test_files(tests: WrittenTests, files: Files, folder: Path) -> list[Test]:

@@ -44,7 +44,7 @@ CODE_PAGES = {Format.HYDRO: "gb18030", Format.UOJ: "gb18030", Format.SINOL: "cp1
 
 @dataclass(frozen=True, slots=True)
 class Conversion:
-    """The `notes` on what was dropped or guessed, and what the first revision of the conversion got wrong about the problem."""
+    """The `notes` on what was dropped or guessed, and what earlier revisions of the conversion got wrong about the problem."""
 
     notes: tuple[str, ...]
     mended: frozenset[Mistake]
@@ -54,6 +54,8 @@ def read_problem(found: Format, source: Source) -> Problem:
     """Return what the format's importer reads, with what else the folder has for it. Raises Unconvertible."""
     source.code_page = CODE_PAGES.get(found, "")
     problem = IMPORTERS[found](source)
+    if found is Format.PLAIN:
+        hydro.take_limits(problem, source)
     complete(problem, source)
     return problem
 
@@ -82,7 +84,8 @@ def run_conversion(folder: Path, target: Path) -> Conversion:
             else:
                 write(read_problem(found, source), source, target)
             for name in foreign_settings(folder):
-                source.warn("foreign settings", FOREIGN_SETTINGS, [name], basis="name")
+                if name not in source.understood:
+                    source.warn("foreign settings", FOREIGN_SETTINGS, [name], basis="name")
             account_for_rest(source)
         read_package(target)
     except Invalid as error:

@@ -9,6 +9,7 @@ from contests.importing.formats.problem import Checking, Group, Limits, Problem,
 from contests.importing.formats.programs import family_of, mentions
 from contests.importing.formats.source import Source, Unconvertible
 from contests.importing.formats.statements import KINDS, statement
+from runners.agent.packages.facts import digest_of_file
 
 INFO = "description/problem.info"
 SETTING = re.compile(r"(?m)^[ \t]*(\w+)[ \t]*=(.*)$")
@@ -16,10 +17,6 @@ ECHO = re.compile(r"""echo\s+["']?([0-9]{1,9}(?:\.[0-9]{1,9})?)["']?""")
 SCRIPT_ORDER = {"cpp": -3, "cc": -2, "c": -1, "py2": 1}
 """The first script stands for the problem. Python 2 comes last, so that the limits of Python 3 count for both."""
 
-COMPARING_COMMAND = re.compile(r"(?:if \[|echo\b|exit\b|w?diff\b|wd=|(?:then|else|fi)$)")
-"""BOCA's own compare script has no other commands."""
-
-STRICT_DIFF = re.compile(r"diff(?:\s+-[qbBZ]+)*\s+[^-\s]\S*\s+[^-\s]\S*\s*(?:$|[0-9&]?>)")
 RUNS_ALONE = rb"\A\x7fELF|\A#!(?s:.*?)\bexit\W{1,2}4\b"
 NEEDS_OTHER_FILES = rb"\A#!(?s:.*?)(?:\.\./|\.exe\b)"
 TALKS_TO_PROGRAM = rb"(?m)^[^#\n]*\binteractor"
@@ -108,31 +105,21 @@ def _checking(source: Source) -> Checking | None:
         return None
     script, name = scripts[0], source.name(scripts[0])
     source.used.update(scripts)
-    if not mentions(script, rb"\A\x7fELF") and _accepts_only_equal(_commands(script, source)):
-        text = "{files} is not used: it only calls diff. Output is compared word by word, "
-        source.warn("only diff", text + "so other spacing is accepted.", [name])
-        return None
+    if not mentions(script, rb"\A\x7fELF"):
+        # A shell cannot run a script with the line ends of Windows.
+        script = source.scratch / "compare"
+        script.write_text(source.text(scripts[0]), encoding="utf-8")
     if mentions(script, RUNS_ALONE) and not mentions(script, NEEDS_OTHER_FILES):
-        text = "{files} is the checker for all languages. Try it with a solution."
-        source.warn("checker", text, [name])
+        text = "{files} is the checker for all languages."
+        if len(set(map(digest_of_file, scripts))) > 1:
+            source.warn("checker", f"{text} The scripts of the other languages differ.", [name])
+        else:
+            source.notes.append(text.format(files=name))
         return Checking("boca", script)
     text = "{files} is a checker that cannot be run here, and is not used. "
     text += "Output is compared word by word, so other right answers are rejected."
     source.warn("unused checker", text, [name])
     return None
-
-
-def _accepts_only_equal(commands: list[str]) -> bool:
-    """Return True if a script only compares, and says Yes only after a `diff` that ignores at most spacing."""
-    comparison = ""
-    for command in commands:
-        if not COMPARING_COMMAND.match(command):
-            return False
-        if re.search(r"\bw?diff\b", command) and not command.startswith("echo"):
-            comparison = command
-        elif re.match(r"exit\W+4\b", command) and not STRICT_DIFF.match(comparison):
-            return False
-    return True
 
 
 def _add_description(problem: Problem, name: str, source: Source) -> None:

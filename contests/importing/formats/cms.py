@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Any
 
 from contests.importing.formats.cms_generating import CASES, GEN, Listing, has_generator, planned_tests, read_listing
-from contests.importing.formats.cms_rules import SCORE_MODES, connect_stubs, note_scoring, summed_tests, use_checker, use_communication
+from contests.importing.formats.cms_rules import connect_stubs, summed_tests, take_scoring, use_checker, use_communication
 from contests.importing.formats.cms_statements import read_statements
 from contests.importing.formats.graders import Streams, include
 from contests.importing.formats.plain import find_pairs, guessed_solutions
@@ -22,7 +22,7 @@ OF_TASK_MAKER = "task.yaml.orig"
 """task-maker writes task.yaml from it, so repositories keep only this file."""
 
 SETTINGS_FILES = ("task.yaml", OF_TASK_MAKER, "task.yml")
-TASK_MAKERS_DEFAULTS = {"infile": "", "outfile": "", "user_io": "std_io", "score_mode": "max_subtask"}
+TASK_MAKERS_DEFAULTS = {"infile": "", "outfile": "", "user_io": "std_io"}
 
 OLD_KEYS = {"nome_breve": "name", "nome": "title", "timeout": "time_limit", "memlimit": "memory_limit"}
 OTHER_SPELLINGS = {"input_file": "infile", "output_file": "outfile"}
@@ -36,7 +36,6 @@ KEYS = frozenset(
 NOT_GENERATED = "Generate the tests with cmsMake or task-maker, and drop the task with them."
 MODEL_SOLUTIONS = ("solution", "soluzione")
 NO_SOLUTIONS = ("grader", "stub", "template")
-DEFAULT_SCORE_MODE = "max_tokened_last"
 MAX_PATTERN_OPERATORS = 8
 """A subtask's regular expression with more could keep the server busy."""
 
@@ -81,9 +80,7 @@ def read(source: Source) -> Problem:
     else:
         _add_sources(problem, task, source, communicates=bool(partner))
     recipe.finish(problem, [path for path in source.files("sol") if path.stem in MODEL_SOLUTIONS and path.suffix])
-    # CMS also takes its default for a mode that it does not know.
-    score_mode = task["score_mode"] if str(task.get("score_mode")) in SCORE_MODES else DEFAULT_SCORE_MODE
-    note_scoring(problem, source, score_mode=score_mode, precision=task.get("score_precision") or 0)
+    take_scoring(problem, source, score_mode=task.get("score_mode"), precision=task.get("score_precision"))
     return problem
 
 

@@ -1,5 +1,6 @@
 """What tasks of CMS and of TPS share: checkers, managers, and the scoring of several submissions."""
 
+import math
 from collections.abc import Iterable
 from dataclasses import replace
 from pathlib import Path
@@ -7,8 +8,9 @@ from pathlib import Path
 from contests.importing.formats.graders import STANDARD_STREAMS, Streams
 from contests.importing.formats.mistakes import Mistake
 from contests.importing.formats.problem import Checking, Group, Problem, Test
-from contests.importing.formats.programs import LINES_IGNORED, family_of, headers_beside, mentions
+from contests.importing.formats.programs import compare_by_lines, family_of, headers_beside, mentions
 from contests.importing.formats.source import Source, Unconvertible, number
+from runners.agent.packages.features import BLANK_LINES
 
 PIPES = Streams("assize-from-manager", "assize-to-manager", are_pipes=True)
 WRITES_FIRST_PIPE = rb'argv\[1\]\s*,\s*(?:["\'][wa]|O_WRONLY)|ofstream\s+\w+\s*[({]\s*argv\[1\]'
@@ -21,11 +23,12 @@ CLOSES_FILES = rb"close\s*\(|\bofstream\b|\bwith\s+open\b|\btry\s*\(|\A\x7fELF"
 DECIMALS = 2
 """So many decide places here."""
 
-SCORE_MODES = {
-    "max": "a team's best submission",
-    "max_subtask": "the best result of each subtask in any submission",
-    "max_tokened_last": "a team's last submission, or a better one with a token",
-}
+GIVES_PARTS = rb"(?i)quitp|_pc\s*\(|par[tz]ial|\b0\.[0-9]*[1-9]|%[.0-9]*l?f"
+LAST_SUBMISSION = (
+    "CMS counts a team's last submission, or a better one with a token (score_mode max_tokened_last). "
+    "Here the contest's ranking decides which submissions count."
+)
+OTHER_ROUNDING = f"CMS rounds the points to {{detail}} decimals (score_precision). Here they are rounded to {DECIMALS}, so ties can differ."
 
 
 def use_checker(problem: Problem, checker: Path | None, source: Source) -> None:
@@ -33,7 +36,7 @@ def use_checker(problem: Problem, checker: Path | None, source: Source) -> None:
     if checker:
         problem.checking = Checking("cms", checker, resources=headers_beside(checker, source))
     else:
-        source.notes.append(LINES_IGNORED)
+        compare_by_lines(problem, source, BLANK_LINES)
 
 
 def use_communication(problem: Problem, manager: Path, source: Source, *, processes: object, checker: Path | None = None) -> None:
@@ -94,18 +97,18 @@ def summed_tests(tests: list[Test], points: float, source: Source, *, output_onl
     return [Group(str(at), [test], points) for at, test in enumerate(tests, start=1)]
 
 
-def note_scoring(problem: Problem, source: Source, *, score_mode: object, precision: object) -> None:
-    """Say where a team's points for the task can differ from those in CMS, although each test gets the same result."""
-    if counted := SCORE_MODES.get(str(score_mode)):
-        source.notes.append(f"CMS counts {counted} (score_mode {score_mode}). Here the contest's ranking decides that for all problems.")
-    decimals = int(number(precision, "score_precision"))
-    rounds_subtasks = score_mode == "max_subtask" and problem.checking is not None
-    if decimals != DECIMALS or rounds_subtasks:
-        rounded = "each subtask's points" if score_mode == "max_subtask" else "the points"
-        source.notes.append(
-            f"CMS rounds {rounded} to {decimals} decimals (score_precision). "
-            f"Here only the sum is rounded, to {DECIMALS}, so ties can differ."
-        )
+def take_scoring(problem: Problem, source: Source, *, score_mode: object, precision: object) -> None:
+    """Let a team's submissions count together as in CMS, or ask. Where the task says nothing, the contest's ranking decides."""
+    has_subtasks = sum(group.total > 0 for group in problem.groups) > 1
+    # The answers to an output-only task add up in every mode.
+    if score_mode == "max" and has_subtasks and not problem.output_only:
+        problem.is_one_subtask = True
+        source.notes.append("As in CMS, only a team's best submission counts (score_mode max), so the task is one subtask.")
+        source.mended.add(Mistake.BEST_SUBMISSION)
+    if score_mode == "max_tokened_last":
+        source.warn("last submission", LAST_SUBMISSION)
+    if precision is not None and _is_rounded_otherwise(problem, int(number(precision, "score_precision"))):
+        source.warn("rounded points", OTHER_ROUNDING, detail=str(precision))
     if not problem.output_only:
         return
     source.notes.append(
@@ -115,3 +118,14 @@ def note_scoring(problem: Problem, source: Source, *, score_mode: object, precis
     if any(len(group.tests) > 1 and group.total for group in problem.groups):
         text = "Unlike in CMS, a team must send all answers of a subtask in one submission."
         source.warn("answers together", f"{text} Say so in the statement.")
+
+
+def _is_rounded_otherwise(problem: Problem, decimals: int) -> bool:
+    """Return True if a score can have digits that CMS keeps and Assize does not, or the reverse."""
+    if decimals == DECIMALS or not problem.total:
+        return False
+    programs = (problem.checking.checker, problem.checking.interactor) if problem.checking else ()
+    if any(mentions(program, GIVES_PARTS) for program in programs):
+        return True
+    parts = [group.points or 0 for group in problem.groups] + [test.points for test in problem.tests]
+    return any(not math.isclose(round(part, min(decimals, DECIMALS)), part) for part in parts)

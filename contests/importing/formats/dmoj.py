@@ -43,8 +43,8 @@ def read(source: Source) -> Problem:
     add_checking(problem, top, source)
     if not problem.checking and not all(test.answer for group in problem.groups for test in group.tests):
         raise Unconvertible("A test has no answer (out), and there is no checker.")
-    if top.get("unbuffered"):
-        source.notes.append("Programs must flush their output themselves. Say so in the statement.")
+    if top.get("unbuffered") and problem.checking and problem.checking.interactor:
+        source.warn("unbuffered programs", "Unlike on DMOJ, programs must flush their output themselves. Say so in the statement.")
     files = mapping(top.get("file_io") or {}, "file_io")
     include(problem, source, _graders(top, source), streams=Streams(str(files.get("input", "")), str(files.get("output", ""))))
     return problem
@@ -56,5 +56,6 @@ def _graders(top: Settings, source: Source) -> dict[str, Path]:
         return {}
     said = mapping(top["signature_grader"], "signature_grader")
     entry, header = source.file(said.get("entry", "entry")), source.file(said.get("header", "header"))
-    source.notes.append(f"Unlike on DMOJ, submissions must include {header.name} themselves and must have no main function.")
+    text = "Unlike on DMOJ, submissions must include {files} themselves and must have no main function. Say so in the statement."
+    source.warn("signature grader", text, [header.name])
     return {"grader.cpp": entry, header.name: header} | ({"grader.c": entry} if family_of(entry) == "c" else {})

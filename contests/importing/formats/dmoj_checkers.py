@@ -10,7 +10,7 @@ from typing import Any
 from contests.importing.formats.dmoj_tests import Settings
 from contests.importing.formats.mistakes import Mistake
 from contests.importing.formats.problem import Checking, Files, Problem, Protocol
-from contests.importing.formats.programs import LINES_IGNORED, SHIPPED, family_of, headers_beside, mentions
+from contests.importing.formats.programs import SHIPPED, compare_by_lines, family_of, headers_beside, mentions
 from contests.importing.formats.shipped.dmoj_python import OFFERED
 from contests.importing.formats.source import Source, Unconvertible, listed, mapping, number, sequence
 from runners.agent.packages.icpc.validators import TEAM_SOURCE
@@ -33,7 +33,11 @@ GRADER_HOOKS = frozenset({"grade", "check_result", "_generate_binary", "_launch_
 MAX_PYTHON_KB = 200
 FLUSHES = rb"flush|\bendl\b|\bsetv?buf\b|\bunitbuf\b"
 GIVES_PARTS = rb"""CheckerResult\(\s*+True\s*+,(?!\s*+(?:point_value|case\.points)\s*+[,)])|\bquitp\s*\(|["'](?:partial|points) """
-REJECTS_WITH_POINTS = rb"CheckerResult\(\s*+(?!True\b)[^,\n]{1,200}+,(?!\s*+0(?:\.0)?\s*+[,)])"
+REJECTS_WITH_POINTS = rb"CheckerResult\(\s*+(?!True\b)[^,\n]{1,200}+,(?!(?:[^,\n]{1,200}\belse)?\s*+0(?:\.0)?\s*+[,)])"
+PASSES_WITH_POINTS = (
+    "A test that is rejected with points counts as passed with those points. On DMOJ it also ends its batch, "
+    "and the batches that depend on it are not judged."
+)
 
 
 def add_checking(problem: Problem, top: Settings, source: Source) -> None:
@@ -55,12 +59,11 @@ def _keep_passed_tests(problem: Problem, source: Source) -> None:
     jury = checking.extra_files.get("dmoj_jury.py")
     program = jury if isinstance(jury, Path) else checking.checker or checking.interactor
     may_reject_with_points = mentions(program, REJECTS_WITH_POINTS)
-    if may_reject_with_points:
-        source.notes.append(
-            "A test that is rejected with points counts as passed with those points. On DMOJ it also ends its batch, "
-            "and the batches that depend on it are not judged."
-        )
-    if not any(group.needs or any(test.needs for test in group.tests) for group in problem.groups):
+    has_needs = any(group.needs or any(test.needs for test in group.tests) for group in problem.groups)
+    has_batches = any(group.points and len(group.tests) > 1 for group in problem.groups)
+    if may_reject_with_points and (has_needs or has_batches):
+        source.warn("rejected with points", PASSES_WITH_POINTS)
+    if not has_needs:
         return
     problem.checking = replace(checking, passes_without_points=True)
     if mentions(program, GIVES_PARTS) or may_reject_with_points:
@@ -79,9 +82,9 @@ def _add_checker(problem: Problem, checker: Any, source: Source) -> None:
         problem.comparison += ("space_change_sensitive",)
     elif mode in TOLERANCES:
         problem.comparison += (TOLERANCES[mode], f"1e-{int(number(args.get('precision', 6), 'precision'))}")
-        source.notes.append(LINES_IGNORED)
+        compare_by_lines(problem, source)
     elif name == "standard":
-        source.notes.append(LINES_IGNORED)
+        compare_by_lines(problem, source)
     else:
         raise Unconvertible(f"The checker {name:.100} is not supported. Use standard, identical, floats, bridged or a Python file.")
 

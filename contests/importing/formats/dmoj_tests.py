@@ -23,7 +23,7 @@ UNSUPPORTED = {
 }
 FOR_ALL_TESTS = ("checker", "custom_judge", "interactive", "signature_grader", "binary_data", "file_io")
 CASE_KEYS = frozenset({"in", "out", "points", "batched", "dependencies", *FOR_ALL_TESTS})
-KEYS = CASE_KEYS | {"archive", "test_cases", "pretest_test_cases", "time_limit"}
+KEYS = CASE_KEYS | {"archive", "test_cases", "pretest_test_cases", "time_limit", "unbuffered"}
 OTHER_SPELLINGS = {"test-cases": "test_cases", "pretest-test-cases": "pretest_test_cases"}
 DEFAULT_POINTS = 1
 BATCH_IN_NAME = re.compile(r"(?:^|\W)([0-9]+)[^0-9\s]+[0-9]+[^0-9\s]*$")

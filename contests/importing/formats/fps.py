@@ -9,9 +9,10 @@ from xml.etree.ElementTree import Element
 from contests.importing.formats.fps_files import ITEM_FILE, items_in
 from contests.importing.formats.fps_statements import read_statement
 from contests.importing.formats.problem import Checking, Group, Problem, Protocol, Solution, Test
-from contests.importing.formats.programs import INCLUDES_TESTLIB, LINES_IGNORED, as_on_online_judge, mentions
+from contests.importing.formats.programs import INCLUDES_TESTLIB, as_on_online_judge, compare_by_lines, mentions
 from contests.importing.formats.source import Source, Unconvertible, listed, number
 from contests.importing.formats.testlib import with_header
+from runners.agent.packages.features import BLANK_LINES, INNER_SPACES
 from runners.agent.rules.sums import add_points
 
 UNITS = {"time_limit": {"s": 1, "ms": 1000}, "memory_limit": {"mb": 1, "kb": 1024}}
@@ -58,6 +59,8 @@ def read(source: Source) -> Problem:
         has_named_files=False,
         solutions=as_on_online_judge(_solutions(item, completed, source), source),
     )
+    if problem.checking is None:
+        compare_by_lines(problem, source, BLANK_LINES, INNER_SPACES)
     pairs = zip_longest(_texts(item, "sample_input"), _texts(item, "sample_output"), fillvalue="")
     samples = [(given, answer) for given, answer in pairs if given.strip() or answer.strip()]
     source.count_tests(len(samples))
@@ -165,7 +168,6 @@ def _checking(item: Element, source: Source) -> Checking | None:
             raise Unconvertible(f"Its checker is in {language:.50}. Checkers must be in C, C++ or Python 3.")
         checker = _written(f"{element.tag}.{ENDINGS[language]}", element.text or "", source)
         return with_header(Checking(_protocol(checker, source), checker, rejects_by_failing=True), source)
-    source.notes.append(LINES_IGNORED)
     return None
 
 

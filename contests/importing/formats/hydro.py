@@ -1,18 +1,20 @@
 """Read a problem of Hydro: its export with `problem.yaml` and `testdata/`, or the tests alone with their `config.yaml`."""
 
 import re
+from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 
 from contests.importing.formats.graders import STANDARD_STREAMS, Streams, include
 from contests.importing.formats.hydro_statements import add_statements
-from contests.importing.formats.hydro_tests import Settings, read_groups, read_ini
+from contests.importing.formats.hydro_tests import Settings, limits_in, read_groups, read_ini
 from contests.importing.formats.limits import use_largest
 from contests.importing.formats.plain import named_solutions
-from contests.importing.formats.problem import Checking, Files, Problem, Protocol, Solution
-from contests.importing.formats.programs import HEADERS, LINES_IGNORED, as_on_online_judge, family_of, headers_beside, mentions
+from contests.importing.formats.problem import Checking, Files, Limits, Problem, Protocol, Solution
+from contests.importing.formats.programs import HEADERS, as_on_online_judge, compare_by_lines, family_of, headers_beside, mentions
 from contests.importing.formats.source import Source, Unconvertible, beginning, listed, number, sequence
-from contests.importing.formats.testlib import compare_lines_exactly, use_standard_checker, with_header
+from contests.importing.formats.testlib import EXACT, use_standard_checker, with_header
+from runners.agent.packages.features import INNER_SPACES
 from runners.agent.packages.icpc.validators import TEAM_SOURCE
 
 CONFIG_FILES = ("testdata/config.yaml", "testdata/config.yml", "config.yaml", "config.yml", "data/config.yaml", "data/config.yml")
@@ -91,6 +93,19 @@ def read(source: Source) -> Problem:
     return problem
 
 
+def take_limits(problem: Problem, source: Source) -> None:
+    """Give a plain folder the limits of a file that has nothing else, and names their units."""
+    for name in CONFIG_FILES:
+        lines = [line for line in beginning(source.root / name).splitlines() if line.partition("#")[0].strip()]
+        if lines and all(map(LIMIT.match, lines)):
+            with suppress(Unconvertible):
+                said = {key.lower(): value for key, value in source.settings(name).items()}
+                limits = limits_in(said, Limits(0, 0))
+                problem.seconds = limits.seconds or problem.seconds
+                problem.memory_mib = limits.memory_mib or problem.memory_mib
+                source.understood.add(name)
+
+
 def _config_in_testdata(source: Source) -> str:
     """Return the first file that Hydro looks for and finds, or else the usual name."""
     names = [name for name in (*CONFIG_FILES, *INI_FILES) if name.startswith("testdata/")]
@@ -129,13 +144,13 @@ def _add_checking(problem: Problem, config: Settings, files: dict[str, Path], so
         interactor = _file(_program_name(config.get("interactor")), "interactor", files)
         problem.checking = _checking(Checking("hydro", interactor=interactor), interactor, config, files, source)
     elif kind == "default":
-        source.notes.append(LINES_IGNORED)
+        compare_by_lines(problem, source, INNER_SPACES)
         if checker:
             source.explained.update(path for name, path in files.items() if name == checker)
             text = "As in Hydro, the checker {files} is not used, because checker_type is not set."
             source.warn("unused checker", text, [checker[:100]])
     elif kind == "strict":
-        compare_lines_exactly(problem, source)
+        problem.comparison, problem.final_newline = EXACT, True
     elif kind not in PROTOCOLS:
         raise Unconvertible(f"The checker_type {kind:.50} is not supported. These are: default, strict, {', '.join(PROTOCOLS)}.")
     elif kind == "testlib" and checker and "." not in checker and checker not in files:

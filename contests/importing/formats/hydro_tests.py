@@ -34,7 +34,7 @@ FIRST_NUMBER = re.compile(r"[0-9]+[-_]")
 def read_groups(config: Settings, files: dict[str, Path], source: Source) -> list[Group]:
     """Return the subtasks. `files` are the test data by name."""
     subtasks = _subtasks(config, files, source)
-    general = _limits_in(config, DEFAULT_LIMITS)
+    general = limits_in(config, DEFAULT_LIMITS)
     rates = _rates(config)
     groups = []
     for subtask, points in zip(subtasks, _divided(TOTAL_POINTS, subtasks), strict=True):
@@ -42,12 +42,12 @@ def read_groups(config: Settings, files: dict[str, Path], source: Source) -> lis
         source.count_tests(len(cases))
         source.note_ignored("the subtasks", subtask.keys() - SUBTASK_KEYS)
         source.note_ignored("the subtasks", (key for case in cases for key in case.keys() - CASE_KEYS))
-        of_subtask = _limits_in(subtask, general)
+        of_subtask = limits_in(subtask, general)
         tests = []
         for case in cases:
             if not any(settings.get("time") for settings in (config, subtask, case)):
                 note_default_time("Hydro", DEFAULT_LIMITS, source)
-            limits = _with_rates(_limits_in(case, of_subtask), rates)
+            limits = _with_rates(limits_in(case, of_subtask), rates)
             tests.append(Test(_file(case.get("input"), files), _file(case.get("output"), files), limits=limits))
         groups.append(_group(subtask, cases, tests, points))
     return in_order_of_needs(groups)
@@ -93,7 +93,7 @@ def _with_rates(limits: Limits, rates: dict[str, tuple[float, float]]) -> TestLi
     )
 
 
-def _limits_in(settings: Settings, inherited: Limits) -> Limits:
+def limits_in(settings: Settings, inherited: Limits) -> Limits:
     """Return the limits that `time` and `memory` give. Bare numbers are milliseconds and megabytes."""
     limits = inherited
     if settings.get("time"):

@@ -1,10 +1,16 @@
-"""The mistakes of the first revision of the conversion, which release 0.3.0 has.
+"""What earlier revisions of the conversion got wrong. Release 0.3.0 has the first, and the releases up to 0.10.0 have the second.
 
-An importer names one in `Source.mended` where it treats a problem otherwise than that revision did, and verdicts or points can differ.
+An importer names a mistake in `Source.mended` where it treats a problem otherwise than they did, and verdicts or points can differ.
 That is how the site tells which stored problems must be converted again.
 """
 
 from enum import Enum
+
+NEW_QUESTIONS = frozenset(
+    {"checker's percent", "given unasked", "last submission", "partial pass", "points by time", "rejected with points"}
+    | {"rounded points", "signature grader", "too many points", "unbuffered programs", "ungenerated tests"}
+)
+"""The kinds of warnings that earlier revisions gave as mere notes, or not at all. A stored problem gets them when it is examined."""
 
 
 class Mistake(Enum):
@@ -21,8 +27,18 @@ class Mistake(Enum):
     TEST_POINTS = "Tests have other points or dependencies than on DMOJ."
     PARTIAL_PASS = "A checker's partial points decide whether later tests count, and not its verdict."
     BUFFERED_INTERACTOR = "The interactor's output does not reach the program, which then exceeds the time limit."
+    LINES_IGNORED = "A line break in the output counts as a space, although the original system compares line by line."
+    LAST_LINE = "An output without a line break at its end is rejected."
+    BEST_SUBMISSION = "The subtasks of different submissions add up, although CMS counts only the best submission."
+    EXTRA_TESTS = "A program that fails only an extra test keeps all points."
+
+    @property
+    def last_revision(self) -> int:
+        """The last revision that made this mistake."""
+        of_second = {Mistake.LINES_IGNORED, Mistake.LAST_LINE, Mistake.BEST_SUBMISSION, Mistake.EXTRA_TESTS}
+        return 2 if self in of_second else 1
 
     @property
     def needs_subtask_ranking(self) -> bool:
         """True if it changes no verdict and no score, but only how the subtasks of several submissions combine."""
-        return self in {Mistake.SPLIT_SUBTASK, Mistake.JOINED_ANSWERS}
+        return self in {Mistake.SPLIT_SUBTASK, Mistake.JOINED_ANSWERS, Mistake.BEST_SUBMISSION}

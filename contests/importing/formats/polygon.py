@@ -197,15 +197,16 @@ def _check_partial_points(problem: Problem, checking: Checking, source: Source) 
     programs = (checking.checker, checking.interactor)
     gives_points, gives_parts = (any(mentions(one, call) for one in programs) for call in (CALLS_QUITP, rb"\b_pc\s*\("))
     if gives_parts and problem.total:
-        source.notes.append("The checker's _pc(n) is taken as n percent of a test's points.")
+        source.warn("checker's percent", "The checker's _pc(n) is taken as n percent of a test's points. Check that it means that.")
     if gives_points and not checking.percent:
         if not problem.total:
             problem.groups = [_unbounded(group, problem.samples) for group in problem.groups]
             source.notes.append("The tests have no points, so a program gets the checker's.")
             source.notes.append("As in Polygon, a test that the checker accepts without quitp earns no points.")
         source.notes.append("The checker's quitp(x) is taken as x points for the test, or for its group if that is scored as a whole.")
-    if (gives_points or gives_parts) and any(group.needs for group in problem.groups):
-        source.notes.append("A group with a part of its points counts as passed: it does not lower the groups that depend on it.")
+    needed = {name for group in problem.groups for name in group.needs}
+    if (gives_points or gives_parts) and any(group.total for group in problem.groups if group.name in needed):
+        source.warn("partial pass", "A group with a part of its points counts as passed: it does not lower the groups that depend on it.")
 
 
 def _unbounded(group: Group, samples: list[Test]) -> Group:

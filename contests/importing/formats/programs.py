@@ -9,8 +9,9 @@ from pathlib import Path
 
 from contests.importing.formats.includes import with_headers
 from contests.importing.formats.mistakes import Mistake
-from contests.importing.formats.problem import Checking, Files, Solution
+from contests.importing.formats.problem import Checking, Files, Problem, Solution
 from contests.importing.formats.source import MAX_TEXT_MB, Source, Unconvertible
+from runners.agent.packages.features import LINE_BREAKS
 from runners.agent.rules.language_table import language_of
 
 SHIPPED = Path(__file__).parent / "shipped"
@@ -22,7 +23,6 @@ CLOSES_OUTPUT = rb"close\s*\(\s*(?:stdout|1|STDOUT_FILENO|fileno\s*\(\s*stdout|s
 INCLUDES_TESTLIB = rb'#\s*include\s*["<]testlib\.h'
 INCLUDES_FROM_ELSEWHERE = rb'#\s*include\s*"(?!\./[^/]+")[^"\n]*/'
 UNBUFFERED = "assize_unbuffered.c"
-LINES_IGNORED = "Output is compared word by word. Unlike in the original system, a line break counts as a space."
 
 
 def family_of(path: Path) -> str:
@@ -37,6 +37,14 @@ def mentions(program: Path | None, pattern: bytes) -> bool:
         return False
     with program.open("rb") as file:
         return bool(re.search(pattern, file.read(MAX_TEXT_MB << 20)))
+
+
+def compare_by_lines(problem: Problem, source: Source, *rules: str) -> None:
+    """Let line breaks count in the comparison without a checker. `rules` are the features for what else counts."""
+    problem.features |= {LINE_BREAKS, *rules}
+    source.notes.append("As in the original system, output is compared line by line.")
+    if any(mentions(test.answer, rb"\S\s++\S") for test in problem.tests):
+        source.mended.add(Mistake.LINES_IGNORED)
 
 
 def headers_beside(program: Path, source: Source) -> tuple[Path, ...]:

@@ -9,13 +9,15 @@ from pathlib import Path
 from contests.importing.formats import plain
 from contests.importing.formats.evidence import reads_files
 from contests.importing.formats.includes import with_headers
+from contests.importing.formats.mistakes import Mistake
 from contests.importing.formats.pairs import pairs_among
 from contests.importing.formats.problem import Checking, Group, Problem, Protocol, Solution, Test
-from contests.importing.formats.programs import COMPILERS, LINES_IGNORED, family_of, headers_beside
+from contests.importing.formats.programs import COMPILERS, family_of, headers_beside
 from contests.importing.formats.recipes import MAX_FILES_BESIDE, Recipe
 from contests.importing.formats.rime_calls import Call, calls_in
 from contests.importing.formats.rime_statements import read_statements
 from contests.importing.formats.source import Source, Unconvertible, beginning, number, sequence
+from contests.importing.formats.testlib import EXACT
 from contests.problems.naming_tests import safe_name
 
 BUILT = "rime-out"
@@ -95,6 +97,10 @@ def read(source: Source) -> Problem:
         statements=read_statements(source),
         solutions=list(solutions.values()),
     )
+    if problem.checking is None:
+        problem.comparison, problem.final_newline = EXACT, True
+        source.notes.append("As in Rime, the output must equal the answer. Every space and line break counts.")
+        source.mended.add(Mistake.LINES_IGNORED)
     reference = str(described.value("reference_solution", 1))
     correct = [solution.path for name, solution in solutions.items() if solution.expected == "accepted" and name != reference]
     if not correct and reference not in solutions:
@@ -179,7 +185,6 @@ def _matches(test: Test, patterns: list[str]) -> bool:
 def _checking(calls: list[Call], testset: Path, source: Source) -> Checking | None:
     judges = [call for call in calls if JUDGE.fullmatch(call.function)]
     if not judges:
-        source.notes.append(LINES_IGNORED)
         return None
     if len(judges) > 1:
         raise Unconvertible("TESTSET has several judges. A problem can have one.")

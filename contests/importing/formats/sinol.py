@@ -8,9 +8,11 @@ from typing import Any
 from contests.importing.formats import plain
 from contests.importing.formats.limits import by_family, family_called, note_default_time, use_largest
 from contests.importing.formats.problem import Checking, Files, Group, Limits, Problem, Solution, Test, whole_shares
-from contests.importing.formats.programs import HEADERS, LINES_IGNORED, family_of, headers_beside
+from contests.importing.formats.programs import HEADERS, compare_by_lines, family_of, headers_beside
 from contests.importing.formats.source import Source, Unconvertible, beginning, listed, mapping, natural, number, sequence
 from contests.importing.formats.statements import language_code, statement
+from runners.agent.packages.features import BLANK_LINES
+from runners.agent.rules.findings import warning
 
 Settings = dict[str, Any]
 
@@ -30,6 +32,9 @@ SAMPLES, UNSCORED = "0", "ocen"
 NOT_GENERATED = "Generate the tests first, with sinol-make gen."
 TEX_TITLE = re.compile(r"(?m)^[^%\n]*\\title\{(.+)\}")
 TEX_MEMORY = re.compile(r"(?m)^[^%\n]*\\RAM\{([0-9]{1,6})\}")
+
+HANDWRITTEN_BYTES = 4096
+POINTS_BY_TIME = "In the Polish olympiad a test earns less if it takes over half the time limit. Here it earns all its points."
 
 
 def is_sinol(folder: Path) -> bool:
@@ -73,11 +78,13 @@ def read(source: Source) -> Problem:
     )
     if checking and checking.interactor:
         problem.arguments = ("0",)  # Each process of a submission is told its number.
+    if checking is None:
+        compare_by_lines(problem, source, BLANK_LINES)
     use_largest(problem, source)
     _add_libraries(problem, config, source)
     problem.solutions = _solutions(problem, task, config, source)
     if config.get("sinol_contest_type") == "oi":
-        source.notes.append("In the Polish olympiad a test earns less if it takes over half the time limit. Here it earns all its points.")
+        source.warn("points by time", POINTS_BY_TIME)
     return problem
 
 
@@ -120,7 +127,10 @@ def _tests(task: str, source: Source, *, needs_answers: bool) -> list[Test]:
         answer = f"out/{path.stem}.out"
         tests.append(Test(path, source.file(answer, NOT_GENERATED) if needs_answers else source.find(answer), name=name))
     if source.files("prog", f"{task}ingen.*"):
-        source.notes.append(f"The generator {task}ingen is not run. Only the tests in in/ count.")
+        text = f"The generator {task}ingen is not run. Only the tests in in/ count."
+        # sinol-make leaves this file. Tests that are written by hand are small.
+        has_run = source.find("in/.md5sums") or any(test.input and test.input.stat().st_size > HANDWRITTEN_BYTES for test in tests)
+        source.notes.append(text if has_run else warning("ungenerated tests", f"{text} Check that it has written them."))
     return tests
 
 
@@ -209,7 +219,6 @@ def _checking(task: str, config: Settings, source: Source) -> Checking | None:
         return Checking("sinol", interactor=interactor, resources=headers_beside(interactor, source), rounding="up")
     if checker:
         return Checking("sinol", checker, resources=headers_beside(checker, source), rounding="up")
-    source.notes.append(LINES_IGNORED)
     return None
 
 

@@ -74,6 +74,9 @@ class Source:
     code_page: str = ""
     """That of the format's home, for a text that is not Unicode."""
 
+    understood: set[str] = field(default_factory=set)
+    """The settings of an unknown system that were read whole all the same."""
+
     tests: int = 0
     mended: set[Mistake] = field(default_factory=set)
     """What the first revision of the conversion got wrong about this problem."""

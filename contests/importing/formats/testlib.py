@@ -3,15 +3,17 @@
 from dataclasses import replace
 from pathlib import Path
 
+from contests.importing.formats.mistakes import Mistake
 from contests.importing.formats.problem import Checking, Problem
-from contests.importing.formats.programs import INCLUDES_TESTLIB, LINES_IGNORED, SHIPPED, mentions, shipped
+from contests.importing.formats.programs import INCLUDES_TESTLIB, SHIPPED, compare_by_lines, mentions, shipped
 from contests.importing.formats.source import Source, Unconvertible, listed
+from runners.agent.packages.features import BLANK_LINES
 
 WORDS = ("case_sensitive",)
 EXACT = ("case_sensitive", "space_change_sensitive")
 STANDARD_CHECKERS = {
     **dict.fromkeys(("wcmp", "ncmp", "icmp", "hcmp", "lcmp", "caseicmp", "casencmp", "casewcmp"), WORDS),
-    **dict.fromkeys(("fcmp", "bcmp"), EXACT),
+    "bcmp": EXACT,
     **dict.fromkeys(("yesno", "nyesno"), ()),
     **dict.fromkeys(("acmp", "rcmp"), ("float_absolute_tolerance", "1.5e-6")),
     **dict.fromkeys(("dcmp", "rcmp6"), ("float_tolerance", "1e-6")),
@@ -21,26 +23,22 @@ STANDARD_CHECKERS = {
 }
 """The flags of the default output validator that compare in the same way."""
 
+SHIPPED_CHECKERS = {"uncmp": "unordered.py", "fcmp": "same_lines.py"}
+
 
 def use_standard_checker(problem: Problem, name: str, source: Source) -> None:
     """Compare as the checker of this name does."""
-    if name == "uncmp":
-        problem.checking = Checking("testlib", SHIPPED / "unordered.py")
-    elif name == "fcmp":
-        compare_lines_exactly(problem, source)
+    if name in SHIPPED_CHECKERS:
+        problem.checking = Checking("testlib", SHIPPED / SHIPPED_CHECKERS[name])
     elif name in STANDARD_CHECKERS:
         problem.comparison = STANDARD_CHECKERS[name]
     else:
-        known = listed(sorted([*STANDARD_CHECKERS, "uncmp"]), 30)
+        known = listed(sorted([*STANDARD_CHECKERS, *SHIPPED_CHECKERS]), 30)
         raise Unconvertible(f"The built-in checker {name:.50} is not supported. These are: {known}.")
     if name == "lcmp":
-        source.notes.append(LINES_IGNORED)
-
-
-def compare_lines_exactly(problem: Problem, source: Source) -> None:
-    problem.comparison = EXACT
-    problem.final_newline = True
-    source.notes.append("Every space in the output counts. Unlike in the original system, the last line must end with a line break too.")
+        compare_by_lines(problem, source, BLANK_LINES)
+    if name == "fcmp":
+        source.mended.add(Mistake.LAST_LINE)
 
 
 def with_header(checking: Checking, source: Source) -> Checking:

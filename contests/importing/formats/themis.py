@@ -11,7 +11,7 @@ from contests.importing.formats import plain
 from contests.importing.formats.graders import Streams, include
 from contests.importing.formats.pairs import pairs_among
 from contests.importing.formats.problem import Group, Problem, Test
-from contests.importing.formats.programs import LINES_IGNORED, family_of
+from contests.importing.formats.programs import compare_by_lines, family_of
 from contests.importing.formats.source import MAX_TEXT_MB, Source, Unconvertible, limit, number
 
 SETTINGS = "Settings.cfg"
@@ -66,8 +66,6 @@ def read(source: Source) -> Problem:
     checkers = [path for path in files if plain.JURY_PROGRAM.fullmatch(path.stem)]
     if checkers and "EvaluatorName" not in settings.attrib:
         raise Unconvertible(f"Nothing says how to call {source.name(checkers[0])}: {SETTINGS} is missing.")
-    if "lines" in evaluator.lower():
-        source.notes.append(LINES_IGNORED)
     problem = Problem(
         name=source.root.name,
         groups=[Group("", _tests(files, settings, source))],
@@ -78,6 +76,8 @@ def read(source: Source) -> Problem:
         statements=plain.guessed_statements(files, source),
         solutions=plain.guessed_solutions([path for path in files if family_of(path) and path not in checkers], source),
     )
+    if "lines" in evaluator.lower():
+        compare_by_lines(problem, source)
     # Themis runs on Windows, where a program finds SUM.INP as SUM.inp too.
     streams = Streams(_file(settings, "InputFile", "UseStdIn"), _file(settings, "OutputFile", "UseStdOut"), any_case=True)
     include(problem, source, {}, streams=streams)

@@ -8,7 +8,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from contests.importing.formats.cms_rules import connect_stubs, note_scoring, summed_tests, use_checker, use_communication
+from contests.importing.formats.cms_rules import connect_stubs, summed_tests, take_scoring, use_checker, use_communication
 from contests.importing.formats.graders import Streams, include
 from contests.importing.formats.mistakes import Mistake
 from contests.importing.formats.problem import Files, Group, Problem, Solution, Test
@@ -106,7 +106,7 @@ def read(source: Source) -> Problem:
     problem.samples = _samples(problem, source)
     if output_only:
         _ask_for_answers(problem, source)
-    note_scoring(problem, source, score_mode=task.get("score_mode", "max_subtask"), precision=task.get("score_precision", 2))
+    take_scoring(problem, source, score_mode=task.get("score_mode"), precision=task.get("score_precision"))
     return problem
 
 

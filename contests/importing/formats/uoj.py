@@ -7,11 +7,13 @@ from pathlib import Path
 
 from contests.importing.formats.graders import include
 from contests.importing.formats.limits import by_family, note_default_time, use_largest
+from contests.importing.formats.mistakes import Mistake
 from contests.importing.formats.plain import named_solutions
 from contests.importing.formats.problem import Checking, Group, Limits, Problem, Test
 from contests.importing.formats.programs import HEADERS, as_on_online_judge, family_of, headers_beside
 from contests.importing.formats.source import Source, Unconvertible, number
 from contests.importing.formats.testlib import use_standard_checker, with_header
+from runners.agent.packages.features import EXTRA_TESTS
 
 CONF = "problem.conf"
 TOTAL_POINTS = 100
@@ -193,7 +195,8 @@ def _make_up_total(problem: Problem, source: Source) -> None:
     """UOJ gives 100 points for passing all tests, also if three tests have only 33 each."""
     missing = TOTAL_POINTS - problem.total
     if missing < 0:
-        source.notes.append(f"Its points add up to {problem.total:g}. UOJ would give {TOTAL_POINTS} to a program that passes all tests.")
+        text = f"Its points add up to {problem.total:g}. UOJ would give {TOTAL_POINTS} to a program that passes all tests."
+        source.warn("too many points", text)
     if missing <= 0:
         return
     source.notes.append(f"Its points add up to {problem.total:g}. As in UOJ, passing all tests earns the other {missing:g}.")
@@ -215,7 +218,9 @@ def _add_extra_tests(problem: Problem, conf: Conf, source: Source) -> None:
     if extra[samples:]:
         problem.groups.append(Group("extra", extra[samples:], 0, tuple(group.name for group in problem.groups), is_whole=True))
     if extra:
-        source.notes.append("UOJ takes 3 points from a program that fails only an extra test. Here it keeps them, but is not accepted.")
+        problem.features.add(EXTRA_TESTS)
+        source.notes.append("As in UOJ, a program that fails only an extra test loses 3 points.")
+        source.mended.add(Mistake.EXTRA_TESTS)
 
 
 def _graders(conf: Conf, source: Source) -> dict[str, Path]:

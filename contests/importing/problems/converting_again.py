@@ -8,20 +8,23 @@ from functools import partial
 
 from contests.changes.path import make_change
 from contests.errors import PackageRefused
-from contests.importing.formats import run_conversion
-from contests.importing.formats.mistakes import Mistake
+from contests.importing.formats import Conversion, Format, run_conversion
+from contests.importing.formats.mistakes import NEW_QUESTIONS, Mistake
 from contests.importing.problems.finding import Found, Search
 from contests.importing.problems.listing import Entry
-from contests.importing.problems.preparing import prepare
+from contests.importing.problems.preparing import CONVERTED, prepare
+from contests.importing.problems.unpacking import unpacked
 from contests.models import Assignment, VersionOrigin
 from contests.models.problems import CONVERSION_REVISION
 from contests.problems import packages
 from contests.problems.limits import limits_of
+from contests.problems.stored_findings import records_of, stored_findings
 from judging.errors import StorageUnavailable
 from judging.files.blobs import open_file, storage
 from judging.models import ProblemVersion, StoredFile, present_version
 from judging.text import storable
 from runners.agent.errors import Invalid
+from runners.agent.rules.findings import finding_of
 
 _examining = threading.Lock()
 """An open overview refreshes itself. While one request reads a large original, the others must not begin the same."""
@@ -57,22 +60,49 @@ def wrong_conversion(assignment: Assignment) -> WrongConversion | None:
             _examine(origin, origin.original)
         finally:
             _examining.release()
-    mistakes = tuple(mistake for mistake in Mistake if mistake.name in (origin.mistakes or ()))
+    named = [mistake for mistake in Mistake if mistake.name in (origin.mistakes or ())]
+    mistakes = tuple(mistake for mistake in named if origin.revision <= mistake.last_revision)
     if not mistakes and not origin.refusal:
         return None
     return WrongConversion(version, origin.original, mistakes, origin.refusal)
 
 
 def _examine(origin: VersionOrigin, original: StoredFile) -> None:
-    """Convert the original on trial. If the storage or the disk fails, nothing is stored, and the next call tries again."""
+    """Convert the original on trial, and store its mistakes and the warnings that it lacks.
+
+    If the storage or the disk fails, nothing is stored, and the next call tries again.
+    """
+    conversion = Conversion((), frozenset())
     try:
-        with _problem_in(original) as found, packages.scratch() as scratch:
-            origin.mistakes = sorted(mistake.name for mistake in run_conversion(found.folder, scratch / "converted").mended)
+        if _may_be_wrong(origin):
+            conversion = _on_trial(original, has_unit_tests=f"{Format.UNIT_TESTS}{CONVERTED}" in origin.notes)
     except Invalid as error:
-        origin.mistakes, origin.refusal = [], storable(packages.refusal(error.faults).detail)
+        origin.refusal = storable(packages.refusal(error.faults).detail)
     except (StorageUnavailable, PackageRefused):
         return
-    VersionOrigin.objects.filter(pk=origin.pk, mistakes=None).update(mistakes=origin.mistakes, refusal=origin.refusal)
+    origin.mistakes = sorted(mistake.name for mistake in conversion.mended)
+    unasked = NEW_QUESTIONS - {finding.kind for finding in stored_findings(origin).values()}
+    questions = [note for note in conversion.notes if finding_of(note).kind in unasked]
+    origin.notes.extend(map(storable, questions))
+    origin.findings = (origin.findings or {}) | records_of(questions)
+    found = {name: getattr(origin, name) for name in ("mistakes", "refusal", "notes", "findings")}
+    VersionOrigin.objects.filter(pk=origin.pk, mistakes=None).update(**found)
+
+
+def _may_be_wrong(origin: VersionOrigin) -> bool:
+    """The second revision made no mistake with a plain folder, which is the one format that gets no such note."""
+    return origin.revision == 1 or any(note.endswith(CONVERTED) for note in origin.notes)
+
+
+def _on_trial(original: StoredFile, *, has_unit_tests: bool) -> Conversion:
+    """Raises Invalid, PackageRefused, StorageUnavailable."""
+    with packages.scratch() as scratch:
+        if has_unit_tests:
+            # A search would ask about their files anew, and so forget what was answered.
+            with open_file(original) as content, storage(), unpacked(content, name=original.name) as folder:
+                return run_conversion(folder, scratch / "converted")
+        with _problem_in(original) as found:
+            return run_conversion(found.folder, scratch / "converted")
 
 
 @contextmanager

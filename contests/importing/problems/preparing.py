@@ -29,6 +29,7 @@ from runners.agent.packages.settings_files import check_settings
 from runners.agent.rules.findings import warning
 from runners.agent.rules.harmless_settings import MAX_SECONDS
 
+CONVERTED = ": converted to an ICPC package."
 LETTERED = re.compile(r"([A-Za-z])|([A-Z])(?:_|\.| -|-(?!th\b)).+")
 """Names that give a problem's letter: B, B-bellows, B_bellows."""
 
@@ -126,7 +127,7 @@ def _needs_no_repacking(found: Found, files: dict[str, str]) -> bool:
 def _converted(given: Path, found: Format | None, target: Path, notes: list[str]) -> Path:
     # Which system a problem comes from is a guess. A plain folder comes from none.
     if found is not Format.PLAIN:
-        notes.append(f"{found}: converted to an ICPC package.")
+        notes.append(f"{found}{CONVERTED}")
     notes += convert(given, target)
     return target
 

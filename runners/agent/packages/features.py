@@ -42,9 +42,24 @@ TIME_FACTORS = "time-factors"
 TEST_NAMES = "test-names"
 """Teams can read the names of the tests."""
 
+LINE_BREAKS = "line-breaks"
+"""The default output validator wants a line break between two words exactly where the answer has one."""
+
+BLANK_LINES = "blank-lines"
+"""With `line-breaks`: empty lines must match too, except at the end."""
+
+INNER_SPACES = "inner-spaces"
+"""With `line-breaks`: the spaces in a line must match too, except at its end."""
+
+LINE_RULES = frozenset({LINE_BREAKS, BLANK_LINES, INNER_SPACES})
+
+EXTRA_TESTS = "extra-tests"
+"""As in UOJ, a program that earns all points but fails a test loses 3 of them."""
+
 FEATURES = frozenset(
     {*NO_LONGER_ASKED, CMS_ANSWER_NAMES, FUNCTION_CALLS, HIDDEN_CODE, JAVA_STARTER, LIMIT_FACTORS, RECIPES}
     | {EVAL_MACRO, OUTPUT_FILE, OWN_HEADERS, SHARED_FOLDER, TEST_NAMES, TIME_FACTORS}
+    | {EXTRA_TESTS, *LINE_RULES}
 )
 """The features of this runner."""
 

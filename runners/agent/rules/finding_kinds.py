@@ -25,6 +25,7 @@ _KINDS = {
         # Tests that are lost, or may be the wrong ones.
         "empty answers",
         "generating",
+        "misnamed tests",
         "missing tests",
         "not joined",
         "old tests",
@@ -34,6 +35,7 @@ _KINDS = {
         "rounding error",
         "test",
         "tests with *",
+        "ungenerated tests",
         "unpaired tests",
         # How output is compared, and what is compiled with a program.
         "any answer",
@@ -41,8 +43,11 @@ _KINDS = {
         "clash",
         "exact digits",
         "jury_program",
+        "name of the source",
         "only diff",
+        "signature grader",
         "stray checker",
+        "unbuffered programs",
         "unused checker",
         "unused * of *",
         # Settings and limits that are not used.
@@ -62,12 +67,18 @@ _KINDS = {
         # Points.
         "all or nothing",
         "answers together",
+        "checker's percent",
+        "last submission",
         "later need",
         "lost points",
         "lost subtasks",
         "partial pass",
+        "points by time",
         "points of DOMjudge",
+        "rejected with points",
+        "rounded points",
         "subtask folders",
+        "too many points",
         # Unit tests and function exercises.
         "dependent tests",
         "given unasked",

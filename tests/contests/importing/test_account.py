@@ -22,7 +22,7 @@ ICPC = {"problem.yaml": "name: Sum\nlimits: {time_limit: 1}\n"} | pairs("data/se
 OWN = {"config.yml": "limits: {timeMs: 1000, memoryBytes: 268435456}\ngroups: [{group: 1, points: 1}]\n"}
 OWN |= {"tests/1a.in": "1 2\n", "tests/1a.out": "3\n"}
 UNIT_TESTS = {
-    LAYOUT_FILE: json.dumps({"tests": ["test_sum.py"], "expected": ["adding.py"]}),
+    LAYOUT_FILE: json.dumps({"tests": ["test_sum.py"], "expected": ["adding.py"], "unconfirmed": []}),
     "test_sum.py": "import adding\ndef test_sum(): assert adding.add(1, 2) == int(open('sum.txt').read())",
     "sum.txt": "3\n",
 }

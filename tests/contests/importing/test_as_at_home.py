@@ -9,7 +9,7 @@ from contests.writing.tests_reader import read_tests
 from contests.writing.tests_writer import write_tests
 from runners.agent.errors import Invalid
 from runners.agent.packages.examples import promised_by
-from runners.agent.packages.features import EVAL_MACRO, OUTPUT_FILE, OWN_HEADERS
+from runners.agent.packages.features import BLANK_LINES, EVAL_MACRO, LINE_BREAKS, LINE_RULES, OUTPUT_FILE, OWN_HEADERS
 from runners.agent.packages.icpc.generating_plan import read_plan
 from runners.agent.packages.icpc.package import read_package
 from runners.agent.programs.compiler_flags import flags_for
@@ -40,17 +40,17 @@ def texts(root, pattern):
     ],
 )
 def test_a_task_declares_what_older_runners_would_do_otherwise(tmp_path, files, features):
-    assert converted(tmp_path, files)[0].declared.features == features
+    assert converted(tmp_path, files)[0].declared.features - LINE_RULES == features
 
 
-def test_a_task_keeps_its_macro_when_its_tests_are_edited(tmp_path):
+def test_a_task_keeps_its_macro_and_its_lines_when_its_tests_are_edited(tmp_path):
     package, _ = converted(tmp_path, cms())
     tests = read_tests(package)
     (tmp_path / "scratch").mkdir()
 
     write_tests(package.root, tests, was_written=tests.written, title="Sum", files={}, scratch=tmp_path / "scratch")
 
-    assert read_package(package.root).declared.features == {EVAL_MACRO}
+    assert read_package(package.root).declared.features == {EVAL_MACRO, LINE_BREAKS, BLANK_LINES}
 
 
 def test_a_compiler_gets_only_the_flags_of_declared_features():

@@ -238,10 +238,7 @@ def test_what_cannot_be_converted_is_refused_by_name(tmp_path, files, reason):
     ("files", "note"),
     [
         (dmoj_tests("test_cases: [{1}, {2}, {3}]"), "worth the sum of its tests' points, 3. DMOJ's site scales"),
-        (cms(), "CMS rounds the points to 0 decimals (score_precision)"),
-        (cms(), "CMS counts a team's last submission"),
-        (cms("score_mode: max_subtask\nscore_precision: 1"), "CMS rounds each subtask's points to 1 decimals"),
-        (tps(score_precision=0), "to 0 decimals"),
+        (cms("score_precision: 1") | {"gen/GEN": "1\n2\n3\n"}, "warning: CMS rounds the points to 1 decimals"),
         (cms("output_only: true"), "must send all answers of a subtask in one submission"),
     ],
 )

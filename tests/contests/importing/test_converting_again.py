@@ -1,6 +1,7 @@
 """The overview names the problems that a release converted wrongly, and the jury converts their originals again."""
 
 import io
+import json
 import zipfile
 from dataclasses import replace
 from datetime import timedelta
@@ -9,9 +10,11 @@ import pytest
 from django.urls import reverse
 from django.utils import timezone
 
+from contests.importing.formats.unit_tests.layout import LAYOUT_FILE
 from contests.importing.problems import converting_again, prepare_one
 from contests.models import Activity, VersionOrigin
 from contests.problems import packages
+from contests.problems.stored_findings import stored_findings
 from contests.standings.compute import Scoring
 from judging.errors import StorageUnavailable
 from judging.files.blobs import open_file
@@ -73,7 +76,7 @@ def test_the_original_becomes_a_new_version_and_the_rejudging_is_offered(contest
 
     version = present_version(assignment)
     assert (version.number, version.facts.max_score, version.facts.time_limit_ms, version.problem.title) == (2, 100, 3000, "Renamed")
-    assert (version.origin.revision, version.origin.original.name) == (2, "sum.zip")
+    assert (version.origin.revision, version.origin.original.name) == (3, "sum.zip")
     assert "Earlier verdicts of A stay until it is rejudged." in words(after)
     assert f"{OVERVIEW}rejudge/?problem={assignment.lane_id}" in attributes(after, "a[hx-get]", "hx-get")
     assert WRONG not in words(director.get(OVERVIEW))
@@ -146,7 +149,7 @@ def test_a_problem_that_is_converted_today_is_not_named(contest, director):
     drop(director, contest, sum=PRETEST)
 
     assert WRONG not in words(director.get(OVERVIEW))
-    assert VersionOrigin.objects.values_list("revision", "mistakes").get() == (2, None)
+    assert VersionOrigin.objects.values_list("revision", "mistakes").get() == (3, None)
 
 
 @first_in_gate(("scoring", "is_named"), [(Scoring.SUBTASKS, True), (Scoring.BEST, False)])
@@ -168,3 +171,46 @@ def test_an_original_is_examined_later_if_the_storage_is_away(contest, director,
         assert director.get(OVERVIEW).status_code == 200
 
     assert WRONG in words(director.get(OVERVIEW))
+
+
+def converted_by_0_10_0(contest, original, system):
+    assignment = converted_by_a_release(contest, original)
+    VersionOrigin.objects.update(revision=2, notes=[f"{system}: converted to an ICPC package."])
+    return assignment
+
+
+def test_the_second_revision_is_blamed_only_for_its_own_mistakes(contest, director):
+    converted_by_0_10_0(contest, PRETEST, "DMOJ problem")
+
+    assert WRONG not in words(director.get(OVERVIEW))
+
+
+def test_the_overview_names_a_task_whose_lines_did_not_count(contest, director):
+    converted_by_0_10_0(contest, cms() | {"output/output0.txt": "1 2\n3 4\n"}, "CMS task")
+
+    assert f"{WRONG} A line break in the output counts as a space" in words(director.get(OVERVIEW))
+
+
+UNIT_TESTS = {"test_taxi.py": "import taxi\ndef test_report():\n    taxi.run()\n    assert open('report.txt').read()", "report.txt": "1"}
+LAYOUT = {"tests": ["test_taxi.py"], "expected": ["taxi.py"]}
+GIVEN = {"given": {"report.txt": "report.txt"}}
+
+
+@pytest.mark.parametrize(
+    ("system", "original", "kinds"),
+    [
+        ("CMS task", cms("score_mode: max_tokened_last"), ["last submission"]),
+        ("Unit tests", UNIT_TESTS | {LAYOUT_FILE: json.dumps(LAYOUT)}, ["given unasked"]),
+        ("Unit tests", UNIT_TESTS | {LAYOUT_FILE: json.dumps(LAYOUT | GIVEN)}, ["given unasked"]),
+        ("Unit tests", UNIT_TESTS | {LAYOUT_FILE: json.dumps(LAYOUT | GIVEN | {"unconfirmed": []})}, []),
+    ],
+    ids=["CMS", "0.8.0", "0.9.0", "0.10.0"],
+)
+def test_a_stored_problem_gets_the_warning_that_its_release_left_out(contest, director, system, original, kinds):
+    converted_by_0_10_0(contest, original, system)
+
+    for _ in range(2):
+        director.get(OVERVIEW)
+
+    findings = stored_findings(VersionOrigin.objects.get()).values()
+    assert [finding.kind for finding in findings if finding.gravity == "warning"] == kinds

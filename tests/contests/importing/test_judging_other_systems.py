@@ -154,7 +154,7 @@ def test_a_uoj_interactor_reads_the_program_as_its_output_file(runner, tmp_path)
 def test_a_program_that_fails_only_an_extra_test_of_uoj_is_not_accepted(runner, tmp_path):
     files = uoj("use_builtin_checker ncmp\nn_ex_tests 3") | pairs("ex_t{}.in", "ex_t{}.out") | {"ex_t3.out": "0"}
 
-    assert results(runner, tmp_path, files, ADD) == ["Partial, 100 of 100"]
+    assert results(runner, tmp_path, files, ADD) == ["Partial, 97 of 100"]
 
 
 def test_answers_to_a_uoj_problem_are_named_like_its_own(runner, tmp_path):

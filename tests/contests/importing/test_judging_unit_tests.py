@@ -52,7 +52,7 @@ def test_tests_that_fail_the_model_are_named_and_an_exam_hides_them(course):
 
     problems = course.drop_files({"test_leap.py": TESTS + more, "leap.py": MODEL})
 
-    assert "it fails test_b, test_c. Each test runs alone" in problems
+    assert "it fails test_b and test_c. Each test runs alone" in problems
     assert "test_b: AssertionError The model solution does not" in problems
     course.set_feedback(Feedback.EXAM)
     course.send(MODEL, name="leap.py")

@@ -51,7 +51,7 @@ def test_limits_alone_do_not_make_a_hydro_problem(tmp_path, name):
 
     assert len({case.input.read_text() for case in package.cases}) == 7
     assert "checker.cpp is taken as the checker" in notes
-    assert f"warning: {name} is of a system that Assize does not know" in notes
+    assert (package.limits.time_ms, package.metadata.scoring) == (2000, False)
 
 
 @pytest.mark.parametrize(

@@ -78,7 +78,7 @@ def test_title_limits_tests_and_statement_are_carried_over(tmp_path, kind, saved
     assert list(dict.fromkeys(data(package))) == TESTS
     assert ("name: sum" if kind is Format.UOJ else "name: Sum") in (package.root / "problem.yaml").read_text()
     assert len(files_in(package, "statement")) == (kind is not Format.UOJ)
-    assert len(warnings(notes)) == (kind is Format.BOCA)
+    assert warnings(notes) == []
 
 
 @pytest.mark.parametrize(
@@ -173,7 +173,7 @@ def test_a_boca_script_that_computes_its_limits_is_not_run(tmp_path):
         (fps(SAMPLE.format(1, 1), names=()), "FPS problem: It has no tests, at most a sample"),
         (fps("<test_input>4</test_input>"), "lack their test_input or test_output: test3"),
         (fps('<append language="C++">int main() {}</append>'), "only a part of a program"),
-        (cms() | {"input/input0.txt": None}, "input/ has input1.txt, input2.txt"),
+        (cms() | {"input/input0.txt": None}, "input/ has input1.txt and input2.txt"),
     ],
 )
 def test_what_cannot_be_converted_is_refused_with_the_reason(tmp_path, files, reason):

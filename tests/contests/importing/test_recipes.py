@@ -6,7 +6,7 @@ import pytest
 
 from contests.importing.generating.filling import fill_in_tests
 from runners.agent.errors import Invalid
-from runners.agent.packages.features import EVAL_MACRO, OUTPUT_FILE, RECIPES, TESTS_TO_GENERATE
+from runners.agent.packages.features import EVAL_MACRO, LINE_RULES, OUTPUT_FILE, RECIPES, TESTS_TO_GENERATE
 from runners.agent.packages.icpc.generating_plan import read_plan
 from runners.agent.packages.icpc.package import read_package
 from tests.support.converted_problems import generate, result
@@ -26,7 +26,7 @@ def inputs_of(root):
 def test_a_recipe_becomes_a_plan_that_older_runners_do_not_get(tmp_path, files):
     package, notes = converted(tmp_path, files)
 
-    assert package.declared.features - {EVAL_MACRO, OUTPUT_FILE} == {TESTS_TO_GENERATE, RECIPES}
+    assert package.declared.features - {EVAL_MACRO, OUTPUT_FILE, *LINE_RULES} == {TESTS_TO_GENERATE, RECIPES}
     assert package.max_score == 100
     assert read_plan(package.root).solution is not None
     assert "warning" not in notes
@@ -39,7 +39,7 @@ def test_the_generated_problem_gives_the_expected_points(runner, tmp_path, files
     package = read_package(root)
 
     assert inputs_of(root) == {"1 2\n", "20 30\n", "400 500\n"}
-    assert package.declared.features <= {EVAL_MACRO, OUTPUT_FILE}
+    assert package.declared.features <= {EVAL_MACRO, OUTPUT_FILE, *LINE_RULES}
     assert "warning" not in notes
     assert result(runner.judge(package, ADD)) == "Accepted, 100 of 100"
     assert runner.judge(package, SMALL_ONLY).score == 30
@@ -90,7 +90,7 @@ def test_as_in_rime_a_generator_overwrites_an_earlier_test_of_the_same_name(runn
 
     assert inputs_of(root) == {"1 2\n", "20 30\n", "600 700\n"}
     assert {path.read_text() for path in root.glob("data/**/*.ans")} == {"3\n", "50\n", "1300\n"}
-    assert "a generator has replaced earlier tests of the same name: large_1, small_1." in notes
+    assert "a generator has replaced earlier tests of the same name: large_1 and small_1." in notes
 
 
 @pytest.mark.box

@@ -24,6 +24,10 @@ USUAL_SECONDS = 5
 MAX_INCLUDED = 200
 """Each test's sandbox gets them all."""
 GRADESCOPE_SCRIPTS = ("run_autograder", "make_autograder")
+GIVEN_UNASKED = (
+    "Every submission gets {files}, but nobody was asked. If pupils or their programs must write such a file, "
+    "choose Replace ZIP and tick Ask again what each file is."
+)
 UNCHECKED_LIBRARIES = "Given files or starter code import these libraries. If a runner's python3 lacks one, right programs fail"
 INSTRUCTIONS = re.compile(r"(?:readme|instructions?|assignment|exercise)\.(?:md|pdf)", re.IGNORECASE)
 
@@ -34,6 +38,9 @@ def read(source: Source) -> Problem:
     source.used.add(files[LAYOUT_FILE])
     if layout.given is None:
         layout = replace(layout, given=_given_by_0_8_0(Exercise(Modules(files), layout), layout))
+    # Only the releases that asked about every given file write this key.
+    if '"unconfirmed"' not in text_of(files[LAYOUT_FILE]):
+        _warn_of_unasked_files(layout, source)
     modules = layout.modules(files)
     _mark_harmless(modules, layout, source)
     tests = chosen_tests(modules, layout, source)
@@ -100,6 +107,13 @@ def _given_by_0_8_0(exercise: Exercise, layout: Layout) -> dict[str, str]:
     names = [name for files in exercise.files_of_rows.values() for name in files if not lies_apart(name)]
     needed = [name for name in names if name in exercise.reached or not name.endswith(".py")]
     return {name: name for name in (*needed, *layout.downloads) if layout.answers().get(name, Role.GIVEN) == Role.GIVEN}
+
+
+def _warn_of_unasked_files(layout: Layout, source: Source) -> None:
+    """0.8.0 and 0.9.0 gave data files and `__init__.py` without a question."""
+    unasked = [name for name in layout.given or () if not name.endswith(".py") or Path(name).name == "__init__.py"]
+    if unasked:
+        source.warn("given unasked", GIVEN_UNASKED, sorted(unasked))
 
 
 def tests_without_input(package: Path) -> list[str]:

@@ -8,10 +8,13 @@ import hashlib
 import operator
 import re
 from collections.abc import Iterator
-from itertools import chain, compress, islice, zip_longest
+from collections.abc import Set as AbstractSet
+from functools import lru_cache, partial
+from itertools import chain, compress, count, islice, zip_longest
 
 from runners.agent.engines.compare import WHITESPACE, Difference, canonical, first_difference, same_but_for_the_end, same_bytes
 from runners.agent.engines.icpc.numbers import all_numbers_near
+from runners.agent.packages.features import BLANK_LINES, INNER_SPACES, LINE_BREAKS
 from runners.agent.packages.icpc.flags import FLOAT, NUMBER_CHARACTERS, Flags
 from runners.agent.sandbox.memfd import Blob
 
@@ -39,6 +42,35 @@ def validate(output: Blob, answer: Blob, flags: Flags) -> Difference | None:
     if flags.floats or flags.space_change_sensitive:
         return _by_batches(_runs(output, flags), _runs(answer, flags), flags)
     return first_difference(*(canonical(folded(blob.pieces(), flags)) for blob in (output, answer)))
+
+
+def compare_lines(output: Blob, answer: Blob, features: AbstractSet[str]) -> Difference | None:
+    """Compare the whitespace before each token, for an output whose tokens are accepted. The format itself has no such rule."""
+    if LINE_BREAKS not in features or same_but_for_the_end(output, answer):
+        return None
+    differs = map(operator.ne, _gaps(output, features), _gaps(answer, features))
+    token = next(compress(count(1), differs), None)
+    return None if token is None else Difference(token, "space")
+
+
+def _gaps(blob: Blob, features: AbstractSet[str]) -> Iterator[bytes]:
+    """Return what counts of the whitespace before each token."""
+    runs = _runs(blob, Flags(space_change_sensitive=True))
+    # The whitespace at the end has no token, and is dropped.
+    gaps = map(operator.itemgetter(0), zip(runs, runs, strict=False))
+    # The first token begins a line too.
+    first = b"\n" + next(gaps, b"")
+    # A text has few different gaps, and millions of tokens.
+    counted = lru_cache(maxsize=BATCH)(partial(_counted, features=features))
+    return map(counted, chain([first], gaps))
+
+
+def _counted(gap: bytes, features: AbstractSet[str]) -> bytes:
+    breaks = gap.count(b"\n")
+    if BLANK_LINES not in features:
+        breaks = min(breaks, 1)
+    spaces = gap.rpartition(b"\n")[2] if INNER_SPACES in features else b""
+    return b"\n" * breaks + spaces
 
 
 def folded(pieces: Iterator[bytes], flags: Flags) -> Iterator[bytes]:

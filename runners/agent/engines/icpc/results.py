@@ -4,6 +4,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from runners.agent.errors import InfrastructureFailure
+from runners.agent.packages.features import EXTRA_TESTS
 from runners.agent.packages.icpc.data import SAMPLE
 from runners.agent.packages.icpc.package import Package
 from runners.agent.packages.icpc.points import BadPoints, Points, Tally, verdict_of
@@ -12,6 +13,8 @@ from runners.agent.packages.icpc.subtasks import ROOT_NAME, score_subtask
 from runners.agent.rules.judgement import Group, Judged, Judgement
 from runners.agent.rules.scoring import overall, score_group
 from runners.agent.rules.verdicts import Verdict
+
+EXTRA_TEST_POINTS = 3
 
 
 def with_results(judgement: Judgement, package: Package, play: Play, grader: Grader | None = None) -> Judgement:
@@ -61,6 +64,8 @@ def _tallied(judgement: Judgement, package: Package, points: Points, play: Play)
     except BadPoints as error:
         raise InfrastructureFailure(str(error)) from error
     verdict = verdict_of(score, package.max_score, tally.tests, points)
+    if EXTRA_TESTS in package.declared.features and verdict is not Verdict.ACCEPTED and score == package.max_score:
+        score = max(score - EXTRA_TEST_POINTS, 0)
     return _with_subtasks(replace(judgement, verdict=verdict, total=score), package, tally)
 
 

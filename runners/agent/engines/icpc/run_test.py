@@ -11,7 +11,7 @@ from runners.agent.engines.checkers import files_left_by, provokes, was_wronged
 from runners.agent.engines.data import open_answer, open_input
 from runners.agent.engines.evidence import MOST_BYTES, Excerpt, Written
 from runners.agent.engines.icpc.answers import Answers, answer_to
-from runners.agent.engines.icpc.compare import validate
+from runners.agent.engines.icpc.compare import compare_lines, validate
 from runners.agent.engines.icpc.output_file import with_file_as_output, with_output_folder
 from runners.agent.engines.icpc.verdicts import FEEDBACK, NEXT, REFUSED, Word, all_of, blamed, carried, gave_word, word_of
 from runners.agent.errors import InfrastructureFailure
@@ -217,6 +217,7 @@ class Bout:
         if self.validators:
             return self._validated(case, turn, output, answer)
         difference = validate(output, answer, default_flags(case))
+        difference = difference or compare_lines(output, answer, self.package.declared.features)
         turn.bad = (Verdict.WRONG_ANSWER, str(difference)) if difference else None
         return {}
 

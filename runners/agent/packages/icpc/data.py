@@ -118,7 +118,12 @@ class DataReader:
         if self._version is not Version.NEW:
             return entries
         for path in entries:
-            if not VISIBLE.fullmatch(path.name):
+            if VISIBLE.fullmatch(path.name):
+                continue
+            has_tests = path.suffix == ".in" or any(path.glob("**/*.in"))
+            if has_tests and not path.name.startswith("."):
+                self._reading.warn("misnamed tests", self._name(path), "not a name of the format, so its tests are left out")
+            else:
                 self._reading.note(self._name(path), "not a name of the format, ignored")
         return [path for path in entries if VISIBLE.fullmatch(path.name)]
 

@@ -47,7 +47,7 @@ def missing_files(included: Mapping[str, Path], language: Language, *, has_drive
     """Return the sources that the included files load, and that are not among them."""
     known = {part for name in included for part in (*PurePosixPath(name).parts, PurePosixPath(name).stem)}
     sources = [path for name, path in included.items() if language.takes(name)]
-    missing = []
+    missing: list[str] = []
     for text in map(_code_in, sources):
         missing += filter(language.takes, QUOTED_FILE.findall(text))
         # Without a driver the team's source is started, so what a library imports is another library.

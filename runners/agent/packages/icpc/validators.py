@@ -14,6 +14,7 @@ NOT_RUN = {".ctd": "checktestdata", ".viva": "VIVA"}
 TEAM_SOURCE = "assize-team-source"
 """An output validator that has a file of this name finds the submission's source in it."""
 
+SCRIPTS = frozenset({".sh", ".pl", ".php", ".lua", ".scala"})
 PASSIVE = frozenset({"", ".md", ".txt", ".h", ".hpp", ".hh"})
 
 
@@ -51,6 +52,8 @@ def read_validators(folder: Path, reading: Reading, *, one_only: bool) -> tuple[
             if tool := NOT_RUN.get(PurePosixPath(name).suffix):
                 sentence = f"is written for {tool}, which is not run here: check the inputs with {tool} itself before you upload them"
                 reading.note(f"{folder.name}/{name}", sentence)
+            elif folder.name.startswith("output") and PurePosixPath(name).suffix in SCRIPTS:
+                reading.warn("unused checker", f"{folder.name}/{name}", "in no language this runner knows, so it does not judge")
             elif PurePosixPath(name).suffix.lower() not in PASSIVE:
                 reading.note(f"{folder.name}/{name}", "in no language this runner knows, ignored")
     return tuple(sorted((validator for validator in found if validator), key=lambda validator: validator.name))

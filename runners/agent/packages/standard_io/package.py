@@ -97,7 +97,7 @@ def read_tests(folder: Path, reading: Reading) -> tuple[Test, ...]:
         found[key][parts["kind"]] = path
     for files in found.values():
         if "in" not in files:
-            reading.note(f"tests/{files['out'].name}", "has no .in beside it, ignored")
+            reading.warn("unpaired tests", f"tests/{files['out'].name}", "has no .in beside it, ignored")
     whole = [(key, files) for key, files in sorted(found.items()) if "in" in files]
     return tuple(
         Test(number, files["in"].stem, key[0], files["in"], files.get("out")) for number, (key, files) in enumerate(whole, start=1)
