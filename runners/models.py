@@ -2,7 +2,6 @@
 
 from collections.abc import Iterable
 from datetime import datetime
-from functools import cached_property
 
 from django.contrib.postgres.fields import ArrayField
 from django.contrib.postgres.functions import RandomUUID
@@ -13,7 +12,6 @@ from django.db.models.expressions import RawSQL
 from django.db.models.functions import Now
 
 from config.shared.prepared import InArray
-from runners.abilities import machine_document
 from runners.agent import PRODUCT
 from runners.keys import new_id
 from runners.releases import OLDEST, is_too_old
@@ -225,6 +223,12 @@ class Runner(models.Model):
         editable=False,
         help_text="The memory that a program can get there. Empty if the runner does not say.",
     )
+    lacks_sandbox = models.BooleanField(
+        default=False,
+        db_default=False,
+        editable=False,
+        help_text="Its machine says so. Other makers' runners need not say anything. The trigger that sets `kind` keeps this too.",
+    )
     kind = models.UUIDField(
         db_default=RandomUUID(),
         editable=False,
@@ -285,11 +289,6 @@ class Runner(models.Model):
         if self.is_too_old:
             return f"Its release, {self.version or 'unknown'}, is too old for this server: upgrade it to {OLDEST} or newer."
         return self.fault
-
-    @cached_property
-    def lacks_sandbox(self) -> bool:
-        """Return True only if it says so. Other makers' runners need not declare anything."""
-        return not self.is_fleet and machine_document(self.machine).get("isolated") is False
 
     def can_start(self, now: datetime) -> bool:
         """Return True for a fleet that is trusted to start a member when there is work: it has not left any waiting for too long."""

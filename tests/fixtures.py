@@ -20,4 +20,5 @@ from tests.support.runs import lesson, tools
 from tests.support.site import cup
 from tests.support.statements import drop, pandoc
 from tests.support.tasks import as_server, forking
+from tests.support.trusting import without_sandbox
 from tests.support.visiting import log_in, operator, scene, shoot, visit

@@ -31,7 +31,6 @@ CONTEST_SETTINGS = (
     "penalty_minutes",
     "compile_errors_cost",
     "printing",
-    "demo",
 )
 
 

@@ -80,6 +80,7 @@ def _lane(round_: Round, problem: Problem, *, version: ProblemVersion | None, co
         version=version,
         priority=round_.activity.priority,
         hold=Hold.TRIAL,
+        is_trial=round_.activity.demo,
     )
 
 

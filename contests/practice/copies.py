@@ -94,7 +94,6 @@ def _make(original: Activity) -> PracticeCopy:
         pools=own_pools(original),
         time_zone=original.time_zone,
         scoring=original.scoring,
-        demo=original.demo,
         priority=Priority.PRACTICE,
         scoreboard_hidden=True,
         submissions_per_minute=original.submissions_per_minute or SUBMISSIONS_PER_MINUTE,

@@ -124,7 +124,13 @@ def _lane_for(assignment: Assignment) -> UUID:
 def _setup_from(judged_in: Lane) -> dict[str, object]:
     # Behind the submissions of every ordinary contest, and behind this contest's even if it has a low priority.
     priority = min(max(Priority.PRACTICE, judged_in.priority + 1), Priority.JURY)
-    return {"problem_id": judged_in.problem_id, "pools": judged_in.pools, "config": judged_in.config, "priority": priority}
+    return {
+        "problem_id": judged_in.problem_id,
+        "pools": judged_in.pools,
+        "config": judged_in.config,
+        "priority": priority,
+        "is_trial": judged_in.is_trial,
+    }
 
 
 def _is_set_up_as(lane: Lane, judged_in: Lane) -> bool:

@@ -25,10 +25,10 @@ from runners.models import Runner, RunnerState
 
 STANDING = """
 SELECT level, reason, runner, product, problem_types, external, tags, state, languages, features, withdrawn, room_mib,
-    remaining, unseen
+    lacks_sandbox, remaining, unseen
 FROM judge_authenticate(%s)
 """
-_RUNNER = ("id", "product", "problem_types", "external", "tags", "state", "languages", "features", "withdrawn", "room_mib")
+_RUNNER = ("id", "product", "problem_types", "external", "tags", "state", "languages", "features", "withdrawn", "room_mib", "lacks_sandbox")
 """The columns that are read of the runner, in the order of the model's fields, as from_db needs them."""
 ADDRESS_NOTED_SECONDS = 600
 

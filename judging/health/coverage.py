@@ -196,7 +196,18 @@ def able_kinds(
 def samples_of(lanes: Collection[UUID]) -> dict[UUID, Sample]:
     """Return a sample for each lane that has a version. A school's thousand problems need few."""
     found = Lane.objects.filter(id__in=lanes).annotate(present=present_version_id(), has_limit=HAS_TIME_LIMIT)
-    columns = ("id", "present", "problem_type", "external", "pools", "paused_at", "config", "has_limit", "problem__max_deliveries")
+    columns = (
+        "id",
+        "present",
+        "problem_type",
+        "external",
+        "pools",
+        "paused_at",
+        "config",
+        "has_limit",
+        "problem__max_deliveries",
+        "is_trial",
+    )
     rows = list(found.exclude(present=None).order_by("id").values_list(*columns))
     facts = VersionFacts.objects.filter(version__in=[row[1] for row in rows])
     demands = {
@@ -208,12 +219,12 @@ def samples_of(lanes: Collection[UUID]) -> dict[UUID, Sample]:
     alike: dict[tuple[object, ...], Sample] = {}
     first: dict[tuple[object, ...], Work] = {}
     samples = {}
-    for lane, version, problem_type, external, pools, paused_at, config, has_limit, leases in rows:
+    for lane, version, problem_type, external, pools, paused_at, config, has_limit, leases, is_trial in rows:
         features, needs_limit = demands.get(version, ((), False))
         lacks_limit = needs_limit and not has_limit
         # A version that a runner withholds stands only for itself.
         own = version if str(version) in withheld else None
-        kind = (problem_type, external, paused_at is None, features, lacks_limit, FACTORS in config, leases == 1, own)
+        kind = (problem_type, external, paused_at is None, features, lacks_limit, FACTORS in config, leases == 1, is_trial, own)
         if (kind, *pools) not in alike:
             work = Work(lane, f"{version} ")
             has_languages = problem_type in WITH_LANGUAGES

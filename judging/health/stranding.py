@@ -22,7 +22,7 @@ from judging.transactions import joint_transaction
 AWAY = frozenset({Obstacle.NONE_CONNECTED, Obstacle.UNWELL})
 """A runner would take the work, and may come back by itself."""
 UNMATCHED = frozenset({Obstacle.NO_TYPE, Obstacle.NO_FLAG, Obstacle.NO_POOL, Obstacle.ALL_PAUSED})
-UNFIT = frozenset({Obstacle.NO_LANGUAGE, Obstacle.TOO_OLD})
+UNFIT = frozenset({Obstacle.NO_LANGUAGE, Obstacle.TOO_OLD, Obstacle.NO_SANDBOX})
 
 
 @runners_lock()

@@ -48,6 +48,8 @@ class Obstacle(StrEnum):
     """Runners serve its lane, but they are too old for its package."""
     NO_LANGUAGE = "no runner with its language"
     """Runners serve its lane, but they lack its language."""
+    NO_SANDBOX = "no runner with a sandbox"
+    """Runners serve its lane, but without a sandbox they judge only the jury's programs and trial runs."""
     NONE_CONNECTED = "none connected"
     """Approved runners match, but none has been seen lately."""
     UNWELL = "unwell"
@@ -82,6 +84,7 @@ WAITS_FOR = {
     Obstacle.NO_LIMIT: WaitsFor.PROBLEM,
     Obstacle.NO_LANGUAGE: WaitsFor.LANGUAGE,
     Obstacle.TOO_OLD: WaitsFor.RUNNER,
+    Obstacle.NO_SANDBOX: WaitsFor.RUNNER,
     Obstacle.NO_TYPE: WaitsFor.RUNNER,
     Obstacle.NO_FLAG: WaitsFor.RUNNER,
     Obstacle.NO_POOL: WaitsFor.RUNNER,
@@ -222,7 +225,7 @@ def strength(need: Need, squads: Iterable[Squad]) -> Strength:
 def sentence(obstacle: Obstacle, wait: Wait) -> str:
     """Return the cause, with the names and numbers of this work."""
     need, able = wait.need, wait.able
-    if obstacle in {Obstacle.TOO_OLD, Obstacle.NO_LANGUAGE}:
+    if obstacle in {Obstacle.TOO_OLD, Obstacle.NO_LANGUAGE, Obstacle.NO_SANDBOX}:
         words = _of_unfit(obstacle, wait)
     elif obstacle in {Obstacle.NONE_CONNECTED, Obstacle.UNWELL}:
         words = _of_absent(obstacle, wait)
@@ -274,7 +277,10 @@ def _of_unfit(obstacle: Obstacle, wait: Wait) -> str:
     asking = [each for each in approved if "connected" in each.counted] or approved
     resting = [each for each in approved if each.is_able]
     other = f" Or start or resume {_names(resting)}." if resting else ""
+    if obstacle is Obstacle.NO_SANDBOX:
+        return f"A runner without a sandbox judges no team, except in a trial run. Start {_names(asking)} without --unsafe.{other}"
     if obstacle is Obstacle.NO_LANGUAGE:
+        asking = [each for each in asking if each.fits != "no sandbox"]
         which = "working runner" if resting else "runner"
         return f"No {which} has {language_title(wait.language)}. Install it on {_names(asking)}.{other}"
     old = [each for each in asking if each.fits == "old"]

@@ -34,6 +34,7 @@ class Lane(models.Model):
     `config` is compact JSON or empty, passed to runners verbatim. `version` pins what rejudges judge by; None: the
     newest. `active` says claimable work may be here: set with the work, cleared by the sweep; it may be true in vain.
     It is false in vain only until the next sweep, if the work came while a change had locked the lane.
+    `is_trial` says that it belongs to a trial run, whose teams a runner without a sandbox may judge.
     """
 
     id = models.UUIDField(primary_key=True, default=new_id, editable=False)
@@ -49,6 +50,7 @@ class Lane(models.Model):
     hold = models.CharField(max_length=8, choices=Hold, blank=True, default="", db_default="", editable=False)
     """A lane can begin with a hold. Once that has ended, it never gets another."""
     active = models.BooleanField(default=False, editable=False)
+    is_trial = models.BooleanField(default=False, db_default=False, editable=False)
 
     class Meta:
         verbose_name = "queue"

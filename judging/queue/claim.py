@@ -62,7 +62,7 @@ def waits_for(runner: Runner, answer: Nothing) -> Fits:
     """Return the work whose announcement wakes a runner that was answered this; a paused one hears only of itself."""
     types = frozenset() if answer is Nothing.PAUSED else frozenset(runner.problem_types)
     languages = None if runner.languages is None else tuple(runner.languages)
-    abilities = (runner.is_ours, runner.room_mib, languages, tuple(runner.withdrawn), *(runner.features or ()))
+    abilities = (runner.is_ours, runner.lacks_sandbox, runner.room_mib, languages, tuple(runner.withdrawn), *(runner.features or ()))
     # A runner that is held back must not use up the wake of its equals.
     own = runner.id if answer is Nothing.HELD_BACK else None
     return Fits(types, runner.external, runner.pools, abilities=hash(own or abilities))

@@ -13,8 +13,7 @@ from runners.models import IS_FLEET, Runner
 
 # Nothing here names a machine, so equal members leave the fleet's row as it is, and the caches that depend on it.
 _KINDS = """
-SELECT DISTINCT product, version, problem_types, external, languages, missing_languages, features, versions::text, room_mib,
-    judge_json_member(machine, 'isolated') = 'false'
+SELECT DISTINCT product, version, problem_types, external, languages, missing_languages, features, versions::text, room_mib, lacks_sandbox
 FROM runners_runner WHERE fleet_id = %s AND state = 'approved'
 """
 
@@ -51,7 +50,7 @@ def abilities_of_members(fleet: UUID) -> dict[str, Any]:
         "versions": _merged(compilers),
         "room_mib": None if None in rooms else max(rooms),
     }
-    # Members without a sandbox take nothing as a fallback, so that work must not start more of them.
+    # Members without a sandbox judge no team, so such work must not start more of them.
     machine: dict[str, Any] = {"isolated": False} if all(unsafe) else {}
     if any(declared is not None for declared in features):
         columns["features"] = _union(features)

@@ -52,7 +52,7 @@ BEGIN
     -- who wait. The statement reads nothing, because only later ones see all that was committed during the wait.
     PERFORM FROM runners_runner u WHERE u.id = p_runner FOR NO KEY UPDATE;
     SELECT u.state, u.paused_at, u.external, u.problem_types, u.tags,
-            u.product, u.features, u.languages, u.missing_languages, u.withdrawn, u.room_mib, u.fleet_id,
+            u.product, u.features, u.languages, u.missing_languages, u.withdrawn, u.room_mib, u.fleet_id, u.lacks_sandbox,
             judge_is_unwell(u.fault, u.product, u.version, u.max_members) AS is_unwell,
             EXISTS (SELECT 1 FROM judging_delivery d
                 WHERE d.runner_id = p_runner AND d.failure <> '' AND d.ended_at > now() - interval '10 minutes') AS has_failed,
@@ -83,12 +83,13 @@ BEGIN
                 WHERE o.claimable AND coalesce((SELECT i.level = 'open' AND (i.external_judging OR NOT who.external)
                     FROM judging_installation i WHERE i.id = 1), NOT who.external)
                 ORDER BY o.head_priority, o.head_place, o.head LIMIT 16) c,
-            LATERAL (SELECT n.id, n.problem_type, n.config, n.hold FROM judging_lane n
+            LATERAL (SELECT n.id, n.problem_type, n.config, n.hold, n.is_trial FROM judging_lane n
                 WHERE n.id = c.lane_id AND judge_matches(n.problem_type, n.external, n.pools, who.problem_types, who.external, who.tags)
                     AND n.paused_at IS NULL OFFSET 0) l,
             LATERAL (SELECT f.id, f.n, f.tail, f.last_at, f.head, f.head_priority, f.head_needs FROM judging_thread f
                 WHERE judge_fits(f.head_needs, l.config, who.product, who.features, who.languages, who.missing_languages) = 'yes'
                     AND NOT judge_withdrawn(f.head_needs, who.withdrawn)
+                    AND NOT (who.lacks_sandbox AND judge_needs_sandbox(f.head_needs, l.is_trial))
                     AND (who.room_mib < judge_least_room(l.id, f.head_needs)) IS NOT TRUE
                     AND NOT judge_is_held(l.hold, f.head_needs)
                     AND f.id = c.id AND f.lane_id = l.id AND f.claimable AND f.head <> ALL (others_first) FOR NO KEY UPDATE SKIP LOCKED) t
@@ -117,6 +118,7 @@ BEGIN
             WHERE l.active AND l.paused_at IS NULL AND NOT judge_is_held(l.hold, h.head_needs)
               AND judge_matches(l.problem_type, l.external, l.pools, who.problem_types, who.external, who.tags)
               AND NOT judge_withdrawn(h.head_needs, who.withdrawn)
+              AND NOT (who.lacks_sandbox AND judge_needs_sandbox(h.head_needs, l.is_trial))
               AND (who.room_mib < judge_least_room(l.id, h.head_needs)) IS NOT TRUE
               AND judge_fits(h.head_needs, l.config, who.product, who.features, who.languages, who.missing_languages) = 'yes'
             ORDER BY h.head_priority, h.head_place, h.head

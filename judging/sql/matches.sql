@@ -6,7 +6,8 @@
 --   3. Does it serve one of the work's pools? (shares_pool.sql; p_any_pool leaves this out)
 --   4. Is no other attempt at the submission being judged? That is the thread's `claimable`, which write.sql keeps.
 --
--- Assize adds what one job needs: fits.sql, withdrawn.sql and least_room.sql. To ask for all of it, call runners_for.sql.
+-- Assize adds what one job needs: fits.sql, withdrawn.sql, least_room.sql and needs_sandbox.sql.
+-- To ask for all of it, call runners_for.sql.
 --
 -- One expression, so that PostgreSQL puts it into the query that calls it.
 CREATE OR REPLACE FUNCTION judge_matches(p_type text, p_external boolean, p_pools varchar[],

@@ -54,6 +54,7 @@ BEGIN
         WHEN asking && '{yes,unwell}' THEN CASE WHEN fleet.needs_resuming THEN 'all paused' ELSE 'none connected' END
         WHEN 'no limit' = ANY (asking) THEN 'no time limit'
         WHEN 'old' = ANY (asking) THEN 'no runner that is new enough'
-        ELSE 'no runner with its language' END;
+        WHEN 'language' = ANY (asking) THEN 'no runner with its language'
+        ELSE 'no runner with a sandbox' END;
 END
 $$;

@@ -1,7 +1,8 @@
 -- The runners that match a lane (matches.sql), approved or not yet, and whether each has these needs (fits.sql).
 -- Those with too little memory (least_room.sql) are left out. With p_any_pool, those that a retag would make match count too.
 --
--- `fits` is 'unwell' for a runner that will fit again when it is upgraded, or when its machine or its compiler is repaired.
+-- `fits` is 'no sandbox' for a runner that lacks one and would need it (needs_sandbox.sql).
+-- It is 'unwell' for a runner that will fit again when it is upgraded, or when its machine or its compiler is repaired.
 -- `can_start` is true for a fleet that is trusted to start a member when there is work. `Runner.can_start` repeats it.
 --
 -- One SELECT, so that PostgreSQL can put it into the query that calls it, and stop at the first runner that will do.
@@ -9,7 +10,8 @@ CREATE OR REPLACE FUNCTION judge_runners_for(p_lane uuid, p_needs text, p_any_po
 RETURNS TABLE (id uuid, approved boolean, paused boolean, product text, seen_at timestamptz, fits text, can_start boolean)
 LANGUAGE sql STABLE AS $$
 SELECT u.id, u.state = 'approved', u.paused_at IS NOT NULL, u.product::text, u.last_seen_at,
-    CASE WHEN (judge_is_unwell(u.fault, u.product, u.version, u.max_members) OR judge_withdrawn(p_needs, u.withdrawn))
+    CASE WHEN u.lacks_sandbox AND judge_needs_sandbox(p_needs, l.is_trial) THEN 'no sandbox'
+        WHEN (judge_is_unwell(u.fault, u.product, u.version, u.max_members) OR judge_withdrawn(p_needs, u.withdrawn))
             AND judge_fits(p_needs, l.config, u.product, u.features, u.languages, u.missing_languages) = 'yes'
         THEN 'unwell'
         ELSE judge_fits(p_needs, l.config, u.product, u.features, u.languages, u.missing_languages) END,

@@ -4,12 +4,14 @@
 -- A `migrate` that installs the functions again sets all kinds anew.
 CREATE OR REPLACE FUNCTION judge_set_kind() RETURNS trigger LANGUAGE plpgsql SET search_path FROM CURRENT AS $$
 DECLARE
+    is_unsafe boolean := (judge_json_member(NEW.machine, 'isolated') = 'false') IS TRUE;
     traits text := ROW(NEW.state, NEW.paused_at IS NULL, NEW.tags, NEW.fleet_id,
         CASE WHEN NEW.max_members IS NOT NULL THEN NEW.id END,
         NEW.product, NEW.version, NEW.problem_types, NEW.external, NEW.features, NEW.languages, NEW.missing_languages,
-        NEW.fault = '', NEW.broken_languages = '{}', NEW.withdrawn, NEW.versions, judge_json_member(NEW.machine, 'isolated'),
+        NEW.fault = '', NEW.broken_languages = '{}', NEW.withdrawn, NEW.versions, is_unsafe,
         judge_json_member(NEW.machine, 'languages'), judge_json_member(NEW.machine, 'arch'), judge_json_member(NEW.machine, 'judges'));
 BEGIN
+    NEW.lacks_sandbox := is_unsafe;
     NEW.kind := left(encode(sha256(convert_to(traits, 'UTF8')), 'hex'), 32);
     RETURN NEW;
 END
@@ -17,7 +19,7 @@ $$;
 -- An upgrade installs the functions before the column is there, and again afterwards.
 DO $triggers$
 BEGIN
-    IF EXISTS (SELECT FROM pg_attribute WHERE attrelid = to_regclass('runners_runner') AND attname = 'kind') THEN
+    IF EXISTS (SELECT FROM pg_attribute WHERE attrelid = to_regclass('runners_runner') AND attname = 'lacks_sandbox') THEN
         CREATE OR REPLACE TRIGGER runners_have_kinds
             BEFORE INSERT OR UPDATE OF kind, state, paused_at, tags, fleet_id, max_members, product, version, problem_types, external,
                 features, languages, missing_languages, fault, broken_languages, withdrawn, versions, machine ON runners_runner

@@ -20,7 +20,6 @@ from judging.errors import FleetDecides, Refusal
 from judging.files.images import IMAGE_TYPE
 from judging.health import waits
 from judging.health.queries import silent_namesakes
-from judging.health.sandboxes import sandbox_warning
 from judging.markup import pieces
 from judging.models import Job
 from judging.queue.runners import FLEET_IS_PAUSED, end_keys, pause_runners, retag_runners, take_back_revoked
@@ -99,8 +98,6 @@ class ApproveRunnerForm(ConfirmSummaryMixin, ConfirmPasswordMixin, RunnerNameMix
                 keys = listed(f"{old} in {', '.join(sorted(old.pools))}" for old in earlier)
                 verb = "is" if len(earlier) == 1 else "are"
                 yield f"It may have been reinstalled: {keys} {verb} approved and not connected. But anybody can register with that name."
-        if unsafe := [runner.name for runner in self.objects if runner.lacks_sandbox]:
-            yield format_html('<strong class="az-bad">{}</strong>', sandbox_warning(unsafe))
         if waiting := waits.heaps():
             yield f"May take {_share(self.objects, waiting)} now."
 

@@ -152,7 +152,7 @@ def _class_with_a_problem() -> Activity:
     package = files.store([content.getvalue()], name="sum.zip", most_bytes=settings.LIMITS.upload_bytes)
     problem = Problem.objects.create(slug="sum", title="Sum", problem_type=icpc.TYPE)
     ProblemVersion.objects.create(problem=problem, number=1, package=package)
-    activity = Activity.objects.create(slug="class", title="Class")
+    activity = Activity.objects.create(slug="class", title="Class", demo=True)
     ContestOptions.objects.create(activity=activity, runs=True)
     assign(Round.objects.create(activity=activity, title="Lesson"), problem, slug="A")
     return activity

@@ -8,7 +8,6 @@ from django.conf import settings
 from django.db.models import Q
 from django.http import HttpRequest
 from django.template.defaultfilters import pluralize
-from django.urls import reverse
 
 from contests.admin.shared.page import contests_of, limit_in
 from contests.matters import WARNING, Check
@@ -22,7 +21,6 @@ from judging.health.coverage import SOON, ExpectedWork
 from judging.health.needs import Need, Needs
 from judging.health.pool_alerts import own_runners
 from judging.health.runner_states import working
-from judging.health.sandboxes import NO_SANDBOX, sandbox_warning
 from judging.health.spare_runners import RETAG
 from judging.health.work_alerts import of_work
 from judging.text import listed, many
@@ -78,8 +76,6 @@ def forecast_panel(request: HttpRequest, forecast: Forecast, alerts: Sequence[Al
     }
     if any(outlook.is_too_small for outlook in panel["outlooks"]):
         panel["doubt"] = "The fallback would not be enough"
-    if _without_sandbox(forecast):
-        panel["doubt"] = "A runner has no sandbox"
     is_unknown = not known and (forecast.teams or 0) >= MANY_TEAMS
     if is_unknown or (known and any(work.is_urgent for work in uncounted)):
         panel["doubt"] = "It is not known whether the runners are enough"
@@ -106,9 +102,6 @@ def _outlooks(forecast: Forecast, needs: Needs, rows: list[Pool], *, name: str) 
 
 
 def _checks(request: HttpRequest, forecast: Forecast, need: Need, uncounted: list[ExpectedWork]) -> Iterator[Check]:
-    if unsafe := _without_sandbox(forecast):
-        manual = reverse("manual") + NO_SANDBOX.manual_section
-        yield Check(WARNING, sandbox_warning(unsafe), "How to fix it", manual)
     if uncounted:
         titles = _titles(request, uncounted)
         yield Check(WARNING, f"The pool also judges {titles} at that time. That work is not counted.")
@@ -158,8 +151,3 @@ def _basis(forecast: Forecast) -> str:
     if letters:
         basis += f" Not measured: {listed(letters)}."
     return basis
-
-
-def _without_sandbox(forecast: Forecast) -> set[str]:
-    groups = working(group for demand in forecast.demands for group in demand.members)
-    return {name for group in groups if group.sample.lacks_sandbox for name in group.names}

@@ -173,6 +173,7 @@ CURES = {
     Obstacle.NO_POOL: ("Open runners", RUNNERS, "runners.view_runner"),
     Obstacle.TOO_OLD: ("Open runners", RUNNERS, "runners.view_runner"),
     Obstacle.NO_LANGUAGE: ("Open runners", RUNNERS, "runners.view_runner"),
+    Obstacle.NO_SANDBOX: ("Open runners", RUNNERS, "runners.view_runner"),
     Obstacle.NONE_CONNECTED: ("Open runners", RUNNERS, "runners.view_runner"),
     Obstacle.UNWELL: ("Open runners", RUNNERS, "runners.view_runner"),
     Obstacle.ALL_PAUSED: ("Open runners", RUNNERS, "runners.view_runner"),

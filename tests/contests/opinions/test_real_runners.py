@@ -18,7 +18,7 @@ pytestmark = [pytest.mark.box, pytest.mark.exhaustive]
 
 
 @pytest.fixture
-def machine(hall):
+def machine(hall, without_sandbox):
     with ExitStack() as stack:
         site = stack.enter_context(serving())
 

@@ -127,26 +127,6 @@ def test_a_colleague_and_a_team_get_neither_panel_nor_forecast(site, operator):
         assert client.get(FORECAST).status_code == 403
 
 
-def test_a_runner_without_a_sandbox_is_named_and_red_only_in_a_real_contest(site, operator):
-    new = factories.RunnerFactory(name="laptop", tags=["lab"], machine=UNSAFE, last_seen_at=site.clock.now())
-    assert "No sandbox on laptop" in words(operator.get(f"/admin/runners/runner/{new.id}/approve/"))
-    assert words(operator.get("/admin/runners/runner/")).count("no sandbox") == 1
-    assert not alerts("sandbox")
-
-    queue.approve(new.id)
-    [alert] = alerts("sandbox")
-    assert alert.red
-    assert alert.headline.startswith("No sandbox on laptop:")
-    assert "sandbox" not in words(operator.get("/admin/contest/seniors/"))
-
-    Activity.objects.update(demo=True)
-    assert not alerts("sandbox")
-    Activity.objects.update(demo=False)
-    move(site)
-    assert not alerts("sandbox")
-    assert "No sandbox on laptop" in panel(operator)
-
-
 def test_a_dead_pool_borrows_and_is_asked_before_it_gives_back(site, operator):
     runners("spare").update(tags=[])
     runners("lab").update(last_seen_at=None)

@@ -47,6 +47,7 @@ REASONS = {
     "pause": lambda work: {"paused_at": Clock()},
     "fault": lambda work: {"fault": "The disk is full."},
     "too old": lambda work: {"version": "0.9.0"},
+    "no sandbox": lambda work: {"machine": '{"isolated":false}'},
     "language": lambda work: {"languages": ["c"], "missing_languages": ["java"]},
     "broken compiler": lambda work: {"withdrawn": ["java"]},
     "feature": lambda work: {"features": []},
@@ -55,7 +56,7 @@ REASONS = {
 }
 """The columns in which the runner differs from a sound one."""
 
-OF_ONE_JOB = {"language", "broken compiler", "feature", "withheld version", "memory"}
+OF_ONE_JOB = {"no sandbox", "language", "broken compiler", "feature", "withheld version", "memory"}
 OF_ONE_TEAM = {"language", "broken compiler", "memory"}
 DIFFERENCES = {
     "a fleet replaces a member that is unwell": ("fleet's demand", {"fault", "too old", "broken compiler", "withheld version"}),
@@ -79,7 +80,7 @@ class Scene:
 
     def send(self) -> UUID:
         """Return a waiting job in Java that is known to need over 512 MiB."""
-        job = factories.submission(self.work, props=json.dumps({"language": "java"})).job
+        job = factories.submission(self.work, author=uuid4(), props=json.dumps({"language": "java"})).job
         report(claimed(self.sound), Report(infrastructure_failure=True, failure_reason="no room", room_mib=512))
         self.clock.forward(minutes=1)
         Runner.objects.filter(id=self.runner).update(last_seen_at=Clock())
@@ -228,11 +229,10 @@ def test_the_claim_decides_alike_far_down_the_queue(reason, clock):
     assert by_the_claim(scene, scene.send()) == (reason in {"none", "only a fallback"})
 
 
-@pytest.mark.parametrize("reason", [*sorted(REASONS.keys() - {"pool", "only a fallback"}), "no sandbox"])
+@pytest.mark.parametrize("reason", sorted(REASONS.keys() - {"pool", "only a fallback"}))
 def test_all_other_conditions_hold_for_a_fallback(reason, clock):
-    scene = make_scene("none" if reason == "no sandbox" else reason, clock)
-    machine = '{"isolated":false}' if reason == "no sandbox" else ""
-    Runner.objects.filter(id=scene.runner).update(tags=["spare"], machine=machine)
+    scene = make_scene(reason, clock)
+    Runner.objects.filter(id=scene.runner).update(tags=["spare"])
 
     counted = who_counts_the_runner(scene, FALLBACKS_ASKERS)
 

@@ -12,7 +12,7 @@ from tests.system.kill.machines import Group, Machine
 
 
 @pytest.fixture
-def machine(lesson):
+def machine(lesson, without_sandbox):
     """`machine("hall-1")`: one that is not started yet."""
     Runner.objects.all().delete()
     with ExitStack() as stack:

@@ -69,7 +69,7 @@ def gates(tmp_path):
 
 
 @pytest.fixture
-def start(movable_clock, clock, tmp_path):
+def start(movable_clock, clock, without_sandbox, tmp_path):
     """`start(name, transport)`: an approved runner with one worker, at a served site."""
     with ExitStack() as stack:
         site = stack.enter_context(serving(port=free_port()))
