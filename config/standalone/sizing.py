@@ -1,4 +1,4 @@
-"""Choose how `start` judges, by the machine's cores and memory."""
+"""How `start` judges, and how many servers the machine's memory allows."""
 
 from dataclasses import dataclass
 
@@ -7,10 +7,6 @@ from judging.text import many
 GIB = 1 << 30
 SITE_BYTES = 3 * GIB // 2
 """For all processes of a busy site, with their caches and a compiler."""
-TEST_BYTES = GIB
-"""Few programs use more. One that lacks memory beside others is run again alone."""
-MOST_PARALLEL_TESTS = 8
-"""One interpreter prepares and checks all tests, so more would mostly wait for it."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -20,19 +16,13 @@ class Sizing:
     cores: int
     memory_bytes: int
     workers: int = 1
-    asked_parallel_tests: int | None = None
+    parallel_tests: int = 1
     cgroup: str | None = None
 
     @property
     def is_small(self) -> bool:
         """Return True if programs need the memory that a second server would take."""
         return self.memory_bytes <= SITE_BYTES
-
-    @property
-    def parallel_tests(self) -> int:
-        # Half of the cores stay for the site. Often two of them are threads of one real core, too.
-        fitting = min(self.cores // 2, (self.memory_bytes - SITE_BYTES) // TEST_BYTES)
-        return self.asked_parallel_tests or max(min(fitting, MOST_PARALLEL_TESTS), 1)
 
     def runner_options(self) -> list[str]:
         options = [f"--workers={self.workers}", f"--parallel-tests={self.parallel_tests}"]

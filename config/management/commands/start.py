@@ -37,10 +37,10 @@ class Command(BaseCommand):
         parser.add_argument("--data", metavar="DIR", help="where everything is kept (ASSIZE_DATA); give other commands the same")
         parser.add_argument("--no-runner", action="store_true", help="leave the judging to other runners")
         parser.add_argument("--workers", type=int, default=1, metavar="N", help="submissions that are judged at a time (1)")
-        parser.add_argument("--parallel-tests", type=int, metavar="N", help="tests that run at a time (by cores and memory)")
+        parser.add_argument("--parallel-tests", type=int, default=1, metavar="N", help="tests that run at a time (1)")
         parser.add_argument("--cgroup", metavar="NAME", help="the control group below which programs run")
 
-    def check_arguments(self, *, port: int, no_runner: bool, workers: int, parallel_tests: int | None, **_: Any) -> None:
+    def check_arguments(self, *, port: int, no_runner: bool, workers: int, parallel_tests: int, **_: Any) -> None:
         """Raise CommandError. This also runs before the data folder is made."""
         if port not in range(1, 65536):
             raise CommandError(f"There is no port {port}: they are 1 to 65535.")
@@ -49,7 +49,7 @@ class Command(BaseCommand):
                 f"Teams' programs can read /usr, and so the tests and keys in {settings.DATA_DIR}. Move it, and name it with --data DIR."
             )
         try:
-            require_cores(workers=workers, parallel_tests=1 if parallel_tests is None else parallel_tests)
+            require_cores(workers=workers, parallel_tests=parallel_tests)
         except Unavailable as error:
             raise CommandError(f"{error.reason}. Choose {error.remedy}.") from error
 

@@ -5,6 +5,7 @@ import os
 import pytest
 from django.core.management import CommandError, call_command
 
+from config.management.commands.start import Command
 from config.standalone.sizing import GIB, Sizing
 from runners.agent import machine_size as size
 from runners.agent.cli import parser
@@ -12,38 +13,26 @@ from runners.agent.cli import parser
 pytestmark = pytest.mark.quick
 
 MEMORY_GIB = (0.5, 1, 1.9, 3.8, 7.7, 16, 256)
-PARALLEL_TESTS = {
-    range(1, 4): (1, 1, 1, 1, 1, 1, 1),
-    range(4, 6): (1, 1, 1, 2, 2, 2, 2),
-    range(6, 8): (1, 1, 1, 2, 3, 3, 3),
-    range(8, 10): (1, 1, 1, 2, 4, 4, 4),
-    range(10, 12): (1, 1, 1, 2, 5, 5, 5),
-    range(12, 14): (1, 1, 1, 2, 6, 6, 6),
-    range(14, 16): (1, 1, 1, 2, 6, 7, 7),
-    range(16, 65): (1, 1, 1, 2, 6, 8, 8),
-}
 
 
-@pytest.mark.parametrize("row", PARALLEL_TESTS, ids=str)
-def test_the_choices_for_1_to_64_cores(row):
-    for cores in row:
-        chosen = [Sizing(cores, int(memory * GIB)) for memory in MEMORY_GIB]
+def test_no_machine_runs_tests_in_parallel_unasked():
+    chosen = [Sizing(64, int(memory * GIB)) for memory in MEMORY_GIB]
+    asked = Command().create_parser("assize", "start").parse_args([])
 
-        assert tuple(one.parallel_tests for one in chosen) == PARALLEL_TESTS[row]
-        assert [one.is_small for one in chosen] == [True] * 2 + [False] * 5
-        assert {one.workers for one in chosen} == {1}
+    assert {(one.workers, one.parallel_tests) for one in (*chosen, asked)} == {(1, 1)}
+    assert [one.is_small for one in chosen] == [True] * 2 + [False] * 5
 
 
 @pytest.mark.parametrize("tests", [1, 12])
 def test_the_operators_choice_reaches_the_runner(tests):
-    options = Sizing(16, 8 * GIB, workers=3, asked_parallel_tests=tests, cgroup="/").runner_options()
+    options = Sizing(16, 8 * GIB, workers=3, parallel_tests=tests, cgroup="/").runner_options()
     asked = parser().parse_args(["run", "--server=x", "--state=x", *options])
 
     assert (asked.workers, asked.parallel_tests, asked.cgroup) == (3, tests, "/")
 
 
 def test_the_choice_is_said_with_its_options():
-    assert Sizing(8, 16 * GIB).sentence() == (
+    assert Sizing(8, 16 * GIB, parallel_tests=4).sentence() == (
         "8 cores and 16.0 GiB: judging 1 submission and 4 tests at a time. --workers and --parallel-tests change that."
     )
 
