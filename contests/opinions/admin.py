@@ -15,22 +15,18 @@ from config.shared.admin.action_views import ActionResult, Redirect
 from config.shared.admin.decorators import dialog_action
 from config.shared.admin.extensions import AdminExtension, register_extension
 from config.shared.admin.forms import NoteForm
-from config.shared.database import Clock
 from config.shared.signing import actor
 from contests.admin.submissions.rejudge_dialogs import REJUDGE
-from contests.models import ContestSubmission, Opinion
 from contests.opinions.alerts import names_of
-from contests.opinions.faults import take_back_opinions
+from contests.opinions.wrong_runners import REASON, rejudge_work, work_of
 from judging import queue, rejudging
 from judging.admin.actors import with_members
-from judging.models import Delivery, Job, Rejudging
+from judging.models import Job, Rejudging
 from judging.rejudging.start import TooManyChosen
-from judging.rules.states import JobState
 from judging.text import many
 from runners.admin.stranding import StrandingMixin
 from runners.models import Runner, RunnerState
 
-REASON = "A runner may have given wrong verdicts"
 PERIODS = {1: "The last 24 hours", 7: "The last 7 days", 36_500: "All of it"}
 """By their days."""
 
@@ -52,12 +48,16 @@ class RejudgeWorkForm(StrandingMixin, NoteForm):
         super().__init__(*args, **kwargs)
         counted = []
         for days, period in PERIODS.items():
-            counted.append((days, f"{period}: {many(len(self.work_of(days)), 'submission')}"))
+            counted.append((days, f"{period}: {many(work_of(self.runners, timedelta(days=days)).count(), 'submission')}"))
         cast("forms.ChoiceField", self.fields["days"]).choices = counted
 
     @cached_property
     def runner_id(self) -> UUID | None:
         return self.obj.id if isinstance(self.obj, Runner) else _judge_of(self.obj)
+
+    @cached_property
+    def runners(self) -> list[UUID]:
+        return with_members(self.runner_id) if self.runner_id else []
 
     @cached_property
     def object_name(self) -> str:
@@ -81,34 +81,18 @@ class RejudgeWorkForm(StrandingMixin, NoteForm):
             queue.pause_runner(approved.id, reason=reason, by=actor(self.request))
         return approved is not None
 
-    def work_of(self, days: int) -> list[UUID]:
-        """Return the submissions whose verdict is this runner's, and those that it is judging."""
-        runners = with_members(self.runner_id) if self.runner_id else []
-        since = Clock() - timedelta(days=days)
-        leases = Delivery.objects.filter(runner__in=runners, claimed_at__gt=since)
-        held = Job.objects.filter(runner__in=runners, state=JobState.RUNNING).values("submission")
-        sent = ContestSubmission.objects.among(leases.values("job__submission")).existing()
-        its_own = sent.filter(Q(result__runner__in=runners) | Q(id__in=held), team__isnull=False)
-        return list(its_own.order_by("created_at").values_list("id", flat=True)[: rejudging.MOST + 1])
-
     def save(self) -> ActionResult:
         """Raises TooManyChosen."""
         name, reason = self.object_name, self.cleaned_data["reason"] or REASON
         # First, because that locks the runner: it can then claim nothing that the rejudging would miss.
         state = "is paused" if self.pause(reason) else "judges no more"
-        submissions = self.work_of(self.cleaned_data["days"])
-        if len(submissions) > rejudging.MOST:
+        within = timedelta(days=self.cleaned_data["days"])
+        if work_of(self.runners, within).count() > rejudging.MOST:
             raise TooManyChosen(f"That is over {rejudging.MOST:,} submissions. Choose a shorter time.")
-        wanted = rejudging.Wanted(reason, chosen=f"the work of {name}", aside=True)
-        begun = None
-        if submissions:
-            begun = rejudging.begin(submissions, by=actor(self.request), wanted=wanted)
-        opinions = Opinion.objects.filter(runner_id__in=with_members(self.runner_id) if self.runner_id else [])
-        for runner in opinions.values_list("runner_id", flat=True).distinct():
-            take_back_opinions(runner, within=timedelta(days=self.cleaned_data["days"]))
-        if begun is None:
+        begun = rejudge_work(self.runners, within, name=name, reason=reason, by=actor(self.request))
+        if not begun:
             return f"{name} {state}. There is nothing to rejudge, because it has no verdict from that time that still counts."
-        address = html.page_of(Rejudging.objects.get(id=begun))
+        address = html.page_of(Rejudging.objects.get(id=begun[0]))
         return Redirect(f"{name} {state}, and others judge its work again.", address)
 
 

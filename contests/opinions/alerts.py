@@ -12,6 +12,7 @@ from django.urls import reverse_lazy
 from contests.models import ContestSubmission, SubmissionKind
 from contests.models.opinions import Finding, VerdictCheck
 from contests.opinions.faults import accusations, advice_on_ties, lone_results
+from contests.opinions.wrong_runners import MISJUDGED
 from judging.health.alerts import Alert, Kind, Link, Mend, source
 from judging.health.survey import Survey
 from judging.text import listed, many
@@ -20,6 +21,7 @@ from runners.models import Runner, RunnerState
 TIE_BREAK = timedelta(seconds=30)
 """A sound runner is not named while a third runner or the jury's solutions are about to clear it."""
 REMEDY = "Choose Pause and rejudge its work. Then look at that computer, and apply the rejudging."
+REMEDY_AFTER_REAPER = "The reaper has paused it, and others judge its work again. Apply that rejudging, and look at the computer."
 
 
 class Dispute(NamedTuple):
@@ -52,7 +54,10 @@ def alerts_of_opinions(survey: Survey) -> Iterator[Alert]:
         headline = f"{names[runner]} gives wrong verdicts."
         if all(dispute.check.finding == Finding.UNSTEADY for dispute in its_disputes):
             headline = f"{names[runner]} is wrong now and then, or slow."
-        yield _alert(runner, headline, "Its other work may not be checked yet.", its_disputes)
+        alert = _alert(runner, headline, "Its other work may not be checked yet.", its_disputes)
+        if runner in runners and runners[runner].paused_reason.startswith(MISJUDGED):
+            alert = replace(alert, remedy=REMEDY_AFTER_REAPER)
+        yield alert
 
     # A runner that is wrong elsewhere explains its ties too.
     unexplained = [one for one in disputes if proved.keys().isdisjoint(one.check.suspects)]

@@ -141,7 +141,7 @@ class Evidence:
         supporters.add(self.first.runner_id)
         if len(supporters) != len(opponents):
             return Finding.DECIDED, min(supporters, opponents, key=len)
-        wrong_sides = [side for side in (supporters, opponents) if side & self._promise_breakers()]
+        wrong_sides = [side for side in (supporters, opponents) if side & self.promise_breakers()]
         if len(wrong_sides) == 1:
             return Finding.DECIDED, wrong_sides[0]
         return Finding.TIED, supporters | opponents
@@ -169,7 +169,7 @@ class Evidence:
             return True
         return not all(agree(run, self.dissent[0]) for run in self.dissent)
 
-    def _promise_breakers(self) -> set[UUID]:
+    def promise_breakers(self) -> set[UUID]:
         """Return the runners that misjudged a jury's solution which another judged as expected."""
         breakers: set[UUID] = set()
         for kept_by in self.promises_kept.values():

@@ -1,8 +1,12 @@
-"""The app's alerts. Every command imports this, so keep it light."""
+"""The app's alerts and periodic work. Every command imports this, so keep it light."""
 
+from config.shared.registry import PERIODIC, Every, Periodic
 from contests.opinions.alerts import alerts_of_opinions, doubted_runners
+from contests.opinions.wrong_runners import pause_wrong_runners
 from judging.health.alerts import ALERTS
 from judging.health.spare_runners import DISTRUSTED
+from judging.queue.reap import Swept
 
 ALERTS.add(alerts_of_opinions)
 DISTRUSTED.add(doubted_runners)
+PERIODIC.add(Periodic(Every.SWEEP, lambda: Swept(paused=pause_wrong_runners()), "pausing runners that give wrong verdicts"))

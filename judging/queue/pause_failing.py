@@ -50,12 +50,12 @@ FROM runners_runner WHERE state = 'approved' AND last_seen_at > (SELECT judge_no
 def pause_failing() -> int:
     """Return how many runners were paused."""
     # Nearly every sweep ends here, and so never waits for an operator.
-    if not any(_can_be_spared(runner) for runner, _, _ in _at_fault()):
+    if not any(can_be_spared(runner) for runner, _, _ in _at_fault()):
         return 0
     paused = []
     with runners_lock():
         for runner, name, reason in _at_fault():
-            if _can_be_spared(runner):
+            if can_be_spared(runner):
                 # A member may have left its fleet.
                 with suppress(NotFound):
                     pause_runner(runner, reason=reason)
@@ -90,7 +90,8 @@ def held_back_runners() -> dict[UUID, str]:
         return dict(cursor.fetchall())
 
 
-def _can_be_spared(runner: UUID) -> bool:
+def can_be_spared(runner: UUID) -> bool:
+    """Return True if other runners can do all of its work, and half of the connected ones would go on."""
     with connection.cursor() as cursor:
         cursor.execute(_CAN_BE_SPARED, {"runner": runner, "seen": str(settings.LIMITS.connected_within)})
         return bool(cursor.fetchone()[0])

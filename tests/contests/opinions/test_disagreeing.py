@@ -7,7 +7,9 @@ from django.urls import reverse
 
 from contests.models import ContestSubmission, Opinion, VerdictCheck
 from contests.models.options import ContestKind, ContestOptions
+from contests.opinions.alerts import REMEDY_AFTER_REAPER
 from contests.opinions.faults import take_back_opinions
+from contests.opinions.wrong_runners import pause_wrong_runners
 from contests.pools.routing import configure
 from contests.submissions.erase import erase_participant
 from contests.submissions.rulings import disqualify
@@ -142,6 +144,62 @@ def test_the_jurys_solutions_tell_which_of_two_runners_is_wrong(hall, tried_by):
     hall.idle(sound, liar)
 
     assert [words.split(".")[0] for _, words in alerts()] == ["liar gives wrong verdicts"]
+
+
+def paused_by_the_reaper():
+    queue.sweep()
+    return list(Runner.objects.filter(paused_by="system").values_list("name", "paused_reason"))
+
+
+@pytest.mark.gate
+def test_two_teams_cannot_have_a_runner_paused_and_three_can(hall):
+    liar, _ = hall.runner("liar", accept_all), hall.runner("hall-1").ask()
+    lesson, paused = hall.lesson, []
+    for team in (lesson.ada, lesson.ada, lesson.bob, factories.ParticipantFactory(activity=lesson.contest)):
+        result = hall.judged(liar, "wrong", team=team).jobs.get().result
+        now = result.created_at
+        VerdictCheck.objects.create(result=result, finding="decided", suspects=[liar.id], asked_at=now, found_at=now)
+        paused.append(pause_wrong_runners())
+
+    assert paused == [0, 0, 0, 1]
+
+
+def test_the_reaper_pauses_a_runner_that_misjudged_three_teams_and_rejudges_on_hold(hall):
+    liar = hall.runner("liar", accept_all)
+    sound = [hall.runner("hall-1"), hall.runner("hall-2")]
+    teams = [hall.lesson.ada, hall.lesson.bob, factories.ParticipantFactory(activity=hall.lesson.contest)]
+    *sent, last = [hall.judged(liar, "wrong", team=team) for team in teams]
+    hall.idle(*sound, liar)
+
+    assert paused_by_the_reaper() == [("liar", "Second opinions show that it misjudged programs of 3 teams.")]
+    queue.sweep()
+    batch = Rejudging.objects.get()
+    assert {item.submission for item in batch.items.all()} == {*sent, last}
+    for _ in teams:
+        sound[0].judge()
+    assert verdict_of(last) == "Accepted"
+    assert [alert.remedy for alert in current_alerts() if alert.kind.name == "verdicts"] == [REMEDY_AFTER_REAPER]
+
+    rejudging.apply(batch.id, by="user:1")
+    queue.resume_runner(liar.id)
+    assert (verdict_of(last), paused_by_the_reaper(), alerts()) == ("Wrong answer", [], [])
+    assert_sound()
+
+
+@pytest.mark.parametrize("is_needed", [False, True])
+def test_the_reaper_pauses_a_runner_that_misjudged_the_jury_if_others_can_do_its_work(hall, is_needed):
+    problem = hall.lesson.add(SUM | {"submissions/accepted/a.py": "# right", "submissions/wrong_answer/b.py": "# wrong"})
+    liar, sound = hall.runner("liar", accept_all), hall.runner("hall-1")
+    try_solutions(problem, by=sound)
+    hall.judged(liar, "wrong", problem=problem)
+    hall.idle(sound, liar)
+    if is_needed:
+        queue.retag(sound.id, tags=["elsewhere"])
+
+    paused = pause_wrong_runners()
+
+    assert paused == Rejudging.objects.count() == (0 if is_needed else 1)
+    assert Runner.objects.get(id=liar.id).paused_reason.endswith("misjudged a solution of the jury.") != is_needed
 
 
 def test_a_jurys_solution_that_is_too_slow_once_blames_nobody(hall, clock):
