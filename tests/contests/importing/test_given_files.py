@@ -184,12 +184,10 @@ def test_only_a_lone_file_is_compiled_before_the_tests(dropped, more, compiles_f
         ({"twice.py": "import os, pytest\ntry: import numpy\nexcept ImportError: pass\n" + STARTER}, None, ""),
     ],
 )
-def test_the_libraries_of_starters_and_given_files_are_named_but_not_needed(dropped, files, answers, named):
-    package, notes = dropped(PLAIN | files, answers)
+def test_the_libraries_of_starters_and_given_files_are_needed(dropped, files, answers, named):
+    package, _ = dropped(PLAIN | files, answers)
 
-    warned = [line.rpartition(": ")[2] for line in notes.splitlines() if "import these libraries" in line]
-    assert warned == ([f"{named}."] if named else [])
-    assert package.cases[0].flags == ()
+    assert package.cases[0].flags == tuple(named.split())
 
 
 @pytest.mark.parametrize("rows", ["[{}]", "ROWS"])

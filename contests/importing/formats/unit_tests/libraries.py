@@ -45,7 +45,7 @@ def can_lack(absent: list[Import]) -> set[str]:
 
 
 def libraries_for(tests: list[UnitTest], trees: Trees, absent: list[Import]) -> list[str]:
-    """`trees` are the sources that the tests need, and `absent` their imports of other modules."""
+    """`trees` are the sources that the tests need, and `absent` the imports that lead to none of the exercise's files."""
     libraries = can_lack(absent)
     nodes = [node for tree in trees.values() for node in ast.walk(tree)]
     plugins = set(_plugins_for_fixtures(tests, trees, nodes))

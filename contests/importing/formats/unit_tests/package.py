@@ -14,8 +14,8 @@ from contests.importing.formats.statements import SECRET_HEADING, named_statemen
 from contests.importing.formats.unit_tests.choosing import chosen_tests, code_of_tests, hidden_tests, tested_names, warn_of_differences
 from contests.importing.formats.unit_tests.collecting import UnitTest
 from contests.importing.formats.unit_tests.layout import LAYOUT_FILE, Hidden, Layout, Role, is_test_file, layout_among, lies_apart
-from contests.importing.formats.unit_tests.libraries import can_lack, libraries_for
-from contests.importing.formats.unit_tests.modules import Modules, strings_in, text_of
+from contests.importing.formats.unit_tests.libraries import libraries_for
+from contests.importing.formats.unit_tests.modules import Import, Modules, strings_in, text_of
 from contests.importing.formats.unit_tests.roles import Exercise
 from contests.problems.naming_tests import names_of_unit_tests, safe_name
 from runners.agent.packages.features import TEST_NAMES
@@ -28,7 +28,6 @@ GIVEN_UNASKED = (
     "Every submission gets {files}, but nobody was asked. If pupils or their programs must write such a file, "
     "choose Replace ZIP and tick Ask again what each file is."
 )
-UNCHECKED_LIBRARIES = "Given files or starter code import these libraries. If a runner's python3 lacks one, right programs fail"
 INSTRUCTIONS = re.compile(r"(?:readme|instructions?|assignment|exercise)\.(?:md|pdf)", re.IGNORECASE)
 
 
@@ -53,7 +52,7 @@ def read(source: Source) -> Problem:
     if len({modules.files[name] for name in included}) > MAX_INCLUDED:
         raise Unconvertible(f"Its tests come with more than the limit of {MAX_INCLUDED} files.")
 
-    libraries = libraries_for(tests, {name: modules.tree(name) for name in code}, absent)
+    libraries = libraries_for(tests, {name: modules.tree(name) for name in code}, absent + _imports_of_programs(modules, layout))
     # A runner sends the message of the first failed test, and that must not be a hidden one.
     tests.sort(key=lambda test: test in hidden)
     taken = {"conftest.py", *(Path(name).name for name in included), *(f"{one.top}.py" for one in absent)}
@@ -98,7 +97,6 @@ def read(source: Source) -> Problem:
         problem.other_files[f"attachments/templates/python3/{Path(name).name}"] = text_of(modules.files[version])
     _add_notes(source, layout, included, libraries, [test.function.name for test in hidden])
     warn_of_differences(modules, code, source, uses_pytest="pytest" in libraries)
-    _warn_of_given_files(modules, layout, libraries, source)
     return problem
 
 
@@ -142,13 +140,13 @@ def _mark_harmless(modules: Modules, layout: Layout, source: Source) -> None:
             source.explained.add(path)
 
 
-def _warn_of_given_files(modules: Modules, layout: Layout, needed: list[str], source: Source) -> None:
+def _imports_of_programs(modules: Modules, layout: Layout) -> list[Import]:
+    """Return what the starter code and the given files import from elsewhere. A right program needs that too."""
     given = layout.given or {}
     sources = [name for name in (*given, *layout.starter.values()) if name.endswith(".py")]
     _, absent = modules.follow(sources, expected=layout.expected)
     folders = {part for name in (*modules.files, *layout.expected) for part in Path(name).parts[:-1]}
-    if libraries := sorted(can_lack(absent) - folders - set(needed)):
-        source.warn("libraries of programs", UNCHECKED_LIBRARIES, detail=listed(libraries, MAX_INCLUDED))
+    return [one for one in absent if one.top not in folders]
 
 
 def _groups(tests: list[UnitTest], source: Source) -> list[Group]:
