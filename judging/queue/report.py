@@ -27,6 +27,7 @@ from judging.rules.job import JobRow, Scalar
 from judging.rules.states import OPEN, Cause, JobState, RecordType
 from judging.text import cut, storable
 from judging.transactions import one_read, one_statement
+from runners.agent.rules.verdicts import known_verdict
 from runners.keys import new_id
 
 _FIELDS = Result._meta.concrete_fields
@@ -250,8 +251,8 @@ def _repeat(row: JobRow, *, token: UUID, runner: UUID) -> Reported | None:
 
 
 def verdict_in(said: Report) -> str:
-    """Raises VerdictMissing, VerdictTooLong."""
-    verdict = storable(said.verdict or "")
+    """Return the verdict as it is stored: one of ours in our spelling. Raises VerdictMissing, VerdictTooLong."""
+    verdict = known_verdict(storable(said.verdict or ""))
     if not verdict.strip():
         raise VerdictMissing
     if len(verdict) > settings.LIMITS.verdict_length:

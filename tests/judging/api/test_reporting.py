@@ -137,6 +137,16 @@ def test_a_report_that_is_not_as_it_should_be_leaves_the_lease(api, job, said, s
     assert api.about(job, "report", verdict="Accepted").json()["state"] == "completed"
 
 
+@pytest.mark.parametrize(
+    ("said", "stored"),
+    [("accepted", "Accepted"), (" COMPILATION  error", "Compilation error"), ("almost Accepted", "almost Accepted")],
+)
+def test_one_of_our_verdicts_is_stored_in_our_spelling(api, job, said, stored):
+    assert api.about(job, "report", verdict=said).status_code == 200
+
+    assert Result.objects.get().verdict == stored
+
+
 def test_no_setting_allows_a_verdict_that_does_not_fit_its_column(api, job, settings, monkeypatch):
     monkeypatch.setenv("ASSIZE_VERDICT_LENGTH", "100")
     with pytest.warns(UserWarning, match="ASSIZE_VERDICT_LENGTH is taken as 64"):
