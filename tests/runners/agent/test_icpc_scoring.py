@@ -268,3 +268,18 @@ def test_without_any_bound_there_is_no_most_to_report(judge):
 
     assert (judgement.verdict, judgement.score) == ("Accepted", 12)
     assert details(judgement)["maxScore"] is None
+
+
+def test_a_rejected_test_earns_nothing_whatever_the_validator_wrote(judge):
+    validator = """import sys
+is_first = open(sys.argv[1]).read().startswith("1 ")
+open(sys.argv[3] + "score.txt", "w").write("10" if is_first else "5")
+sys.exit(42 if is_first else 43)"""
+    files = {
+        "problem.yaml": "type: scoring\nvalidation: custom score\nlimits: {time_limit: 5}\n",
+        "output_validators/v.py": validator,
+        "data/testdata.yaml": "on_reject: continue\nrange: 0 20\ngrader_flags: accept_if_any_accepted\n",
+        **{f"data/secret/{n}.{ending}": f"{n} 1\n" for n in (1, 2) for ending in ("in", "ans")},
+    }
+
+    assert judge(files, "print(1)").score == 10

@@ -78,11 +78,11 @@ class Grading:
         return self.custom or self.any_accepted or self.verdicts == ALWAYS
 
     def grade_of(self, one: Judged) -> Grade:
-        """A test's: what a validator said it is worth, else what the folder says."""
+        """Return a test's grade. A validator's points count only if it accepts."""
         verdict = one.verdict or Verdict.ACCEPTED
-        if one.points is not None:
-            return Grade(verdict, one.points)
-        return Grade(verdict, self.accept if verdict is Verdict.ACCEPTED else self.reject)
+        if verdict is not Verdict.ACCEPTED:
+            return Grade(verdict, self.reject)
+        return Grade(verdict, self.accept if one.points is None else one.points)
 
     def verdict_of(self, grades: Sequence[Grade]) -> Verdict:
         """The default grader's."""
