@@ -177,6 +177,24 @@ def test_a_static_validator_reads_the_sources(judge):
     assert (judgement.verdict, judgement.tests[1].reason) == ("Wrong answer", "refused by the static validator")
 
 
+@pytest.mark.gate
+@pytest.mark.parametrize("more", [{}, {"output_validator/data.txt": "kept"}])
+def test_an_output_validator_finds_the_source_and_imports_nothing_of_it(judge, more):
+    validator = f"""import glob, sys
+try:
+    import helpful
+except ImportError:
+    pass
+assert {not more} or open("data.txt").read() == "kept"
+texts = [open(name).read() for name in glob.glob("*.py") if name != "check.py"]
+sys.exit(42 if len(texts) == 1 and "# short" in texts[0] else 43)"""
+    files = new(**{"output_validator/check.py": validator}, **more)
+
+    assert judge(files, ADD + "# short", name="a.py").verdict == "Accepted"
+    forged = "import sys\nsys.exit(42 if __name__ == 'helpful' else 0)"
+    assert judge(files, forged, name="helpful.py").verdict == "Wrong answer"
+
+
 def test_answers_that_a_package_brings_along_are_verified(tmp_path):
     folder = tmp_path / "package"
     files = {name: text for name, text in ANSWERS.items() if not name.startswith("submissions/")}

@@ -89,6 +89,8 @@ class IcpcEngine(Engine):
             source=sources,
             static=self._made(package.static_validator, stack),
             for_validators=_team_source(package, submission, stack),
+            # The validator of unit tests starts pytest, which would collect the sources.
+            shows_sources=package.metadata.version.is_new and not driver.expected,
             own_code=built.own_code,
             keeps_end_of_error=driver.shows_printed,
         )

@@ -24,6 +24,7 @@ from runners.agent.programs.ran import LEFT, Bad, Ran, interactor_first
 from runners.agent.rules.file_names import source_name
 from runners.agent.rules.hidden_code import OwnCode
 from runners.agent.rules.judgement import Judged, RunLimits, Submission
+from runners.agent.rules.languages import SCRIPT
 from runners.agent.rules.verdicts import Verdict
 from runners.agent.sandbox import Ended, Outcome
 from runners.agent.sandbox.artefacts import BadArtefact
@@ -78,6 +79,9 @@ class Bout:
     for_validators: Mapping[str, Blob] = field(default_factory=dict)
     """Files that replace the output validators' own."""
 
+    shows_sources: bool = False
+    """True if the output validators find the submission's sources in their working directory."""
+
     own_code: OwnCode | None = None
     """Set if hidden code surrounds the submission."""
 
@@ -113,9 +117,8 @@ class Bout:
         if not (self.static and self.program and self.source):
             raise InfrastructureFailure("there is nothing for the static validator to read")
         language = self.program.language
-        # As its author called it, but never a path that leads elsewhere.
         name = source_name(self.source.file_name, language)
-        sources, entry = {**self.source.others, name: self.source.source}, self.program.main if language.jar else name
+        sources, entry = self._sources(), self.program.main if language.jar else name
         arguments = (FORMATS_NAMES.get(language.family, language.family), entry, f"{FEEDBACK}/", *case.flags)
         limits = self.package.limits.validation
         command = self.engine.executor.jury_command(self.static.below(VALIDATOR), {}, *arguments, limits=limits)
@@ -127,6 +130,23 @@ class Bout:
         turn.close()
         turn.bad = None if turn.word and turn.word.accepted else REFUSED_SOURCES
         return _summed(case, [turn])
+
+    def _sources(self) -> dict[str, Blob]:
+        """Return the submission's files with the included ones, as their author called them. No name leads elsewhere."""
+        assert self.source is not None
+        assert self.program is not None
+        return {**self.source.others, source_name(self.source.file_name, self.program.language): self.source.source}
+
+    def _sources_for(self, validator: Program) -> dict[str, Blob]:
+        """Return those that an output validator gets. It must never load one of them in place of a library."""
+        if not self.shows_sources or self.program is None:
+            return {}
+        language = self.program.language
+        helpers = [name for name in validator.files if name.endswith(".py") and name != "__init__.py" and f"./{name}" != validator.entry]
+        if language.family == "python" and (helpers or validator.language == SCRIPT):
+            # It may start a Python of its own, which would import from the working directory.
+            return {}
+        return {name: blob for name, blob in self._sources().items() if language.takes(name) and "/" not in name}
 
     def _answered(self, case: Case, answers: Answers) -> Judged:
         """Judge the answer that was sent. Nobody has to send those to the samples."""
@@ -284,8 +304,12 @@ class Bout:
         data = {"input": turn.given, "answer": answer}
         limits = replace(self.package.limits.validation, output_bytes=self._most_feedback())
         arguments = (*data, f"{FEEDBACK}/", *case.flags)
+        sources, own = self._sources_for(validator), {**validator.files, **self.for_validators}
+        if sources and validator.language.keep is None:
+            # An interpreter imports from the folder of its script. The copies beside the sources are for relative paths.
+            validator = replace(validator, files=own).below(VALIDATOR)
         command = self.engine.executor.jury_command(validator, data, *arguments, limits=limits, extra_wall_ms=extra_wall_ms)
-        return self._with_feedback(replace(command, files={**command.files, **self.for_validators}), turn.feedback)
+        return self._with_feedback(replace(command, files={**sources, **command.files, **own}), turn.feedback)
 
     def _with_feedback(self, command: ProgramCommand, feedback: Mapping[str, Blob]) -> ProgramCommand:
         """Give a validator its feedback directory, with what is in it."""
