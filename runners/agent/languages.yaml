@@ -11,6 +11,7 @@
 #   names          other names by which clients may call the language; capital letters do not matter
 #   extensions     of its sources; any other one is a compilation error
 #   version        the command that says which version is installed
+#   since          the oldest version that has the language, such as '1.85'. A runner with an older one does not offer it
 #   compile        the command that makes a program of a source, or only checks the source
 #   lenient        flags for a second attempt if `compile` refuses a source, so that a new compiler takes what older ones took. Each
 #                  stands behind a regular expression with one group, and is used if the source has a match
@@ -350,7 +351,7 @@ go:
 rust:
   extensions: [.rs]
   version: rustc --version
-  compile: rustc --edition 2021 -C opt-level=2 --crate-name main --crate-type bin -o main {source}
+  compile: rustc --edition={standard} -C opt-level=2 --crate-name main --crate-type bin -o main {source}
   keep: main
   run: ./{program}
   entry: [main.rs]
@@ -358,7 +359,9 @@ rust:
   out_of_memory: memory allocation of
   try: fn main() { let mut line = String::new(); std::io::stdin().read_line(&mut line).unwrap(); print!("{}", line); }
   languages:
-    rust: {title: Rust, names: [rs, rustc]}
+    # `cargo new` has chosen the edition of 2024 since Rust 1.85.
+    rust: {title: Rust, standard: '2021', names: [rs, rustc], lenient: {(.): --edition=2024}}
+    rust2024: {title: Rust 2024, standard: '2024', since: '1.85'}
 
 haskell:
   extensions: [.hs]

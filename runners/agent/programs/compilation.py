@@ -156,12 +156,31 @@ def build(box: Box, toolchains: Toolchains, language: Language, source: Source, 
     """Compile. The program's blobs are the caller's to close."""
     if language == SCRIPT:
         return _build_by_script(box, source, cancelled)
+    compile_one = _check_script_or_module if language.keep is None and language.takes("a.mjs") else _compile
     for name in _imported(language, source):
-        checked = _compile(box, toolchains, language, replace(source, name=name), cancelled)
+        checked = compile_one(box, toolchains, language, replace(source, name=name), cancelled)
         if checked.program is None:
             return checked
         checked.program.close()
-    return _compile(box, toolchains, language, source, cancelled)
+    return compile_one(box, toolchains, language, source, cancelled)
+
+
+def _check_script_or_module(box: Box, toolchains: Toolchains, language: Language, source: Source, cancelled: Cancelled) -> Built:
+    """Check JavaScript. Node.js passes any `.js` file that looks like a module, so it must pass under a clearer ending too."""
+    built = _compile(box, toolchains, language, source, cancelled)
+    if built.program is None or not source.name.endswith(".js"):
+        return built
+    with contextlib.ExitStack() as unless_passed:
+        unless_passed.callback(built.program.close)
+        for ending in (".cjs", ".mjs"):
+            name = source.name.removesuffix(".js") + ending
+            renamed = replace(source, name=name, files={name: source.files[source.name]})
+            checked = _compile(box, toolchains, language, renamed, cancelled)
+            if checked.program:
+                checked.program.close()
+                unless_passed.pop_all()
+                return built
+    return replace(checked, log=checked.log.replace(name, source.name))
 
 
 def _imported(language: Language, source: Source) -> list[str]:
@@ -194,6 +213,9 @@ def compiler_command(toolchains: Toolchains, language: Language, source: Source)
     """Return the table's command for these sources."""
     words = _with_all(language.compile, source) if language.compiles_all else language.compile
     if source.flags and "{source}" in words:
+        # A flag such as --edition=2024 replaces the table's, because rustc refuses a second one.
+        replaced = tuple(flag.partition("=")[0] + "=" for flag in source.flags if flag.startswith("--"))
+        words = tuple(word for word in words if not word.startswith(replaced))
         at = words.index("{source}")
         words = (*words[:at], *source.flags, *words[at:])
     argv = toolchains.command(words, source=f"./{source.name}")

@@ -18,7 +18,7 @@ SHIPPED = Path(__file__).parents[1] / "languages.yaml"
 VARIABLE = "ASSIZE_LANGUAGES"
 """Names the operator's file."""
 
-TEXTS = frozenset({"title", "standard", "keep", "named_by", "bad_names", "out_of_memory", "crash", "try", "note_for"})
+TEXTS = frozenset({"title", "standard", "since", "keep", "named_by", "bad_names", "out_of_memory", "crash", "try", "note_for"})
 FREE_TEXTS = frozenset({"library", "library_script", "note"})
 """Of any length. An empty one takes back what the shipped table says."""
 LISTS = frozenset({"names", "extensions", "entry", "sees"})
@@ -98,6 +98,7 @@ def _language(family: str, name: str, said: Mapping[str, Any], reading: Reading)
         extensions=tuple(extension if extension == ".C" else extension.lower() for extension in lists.get("extensions", ())) or (".",),
         version=commands.get("version", ("?",)),
         compile=tuple(word.replace("{standard}", texts.get("standard", "")) for word in commands.get("compile", ("?",))),
+        since=texts.get("since", ""),
         keep=texts.get("keep"),
         named_by=_pattern(texts.get("named_by", ""), f"{where}.named_by", reading),
         bad_names=_pattern(texts.get("bad_names", ""), f"{where}.bad_names", reading),

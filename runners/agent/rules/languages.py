@@ -4,11 +4,15 @@ Times are the same for all: an assignment that wants to give a slow language mor
 `overrideLimits`.
 """
 
+import functools
 import re
 import shutil
+import subprocess
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
+
+from runners.agent.versions import numbers_of
 
 SEARCHED = "/usr/local/bin:/usr/bin:/bin:/usr/local/go/bin"
 SEEN_INSIDE = "/usr/"
@@ -48,6 +52,7 @@ class Language:
     library_script: str = ""
     note: str = field(default="", compare=False)
     note_for: str = ""
+    since: str = ""
 
     @property
     def compiles_all(self) -> bool:
@@ -144,8 +149,27 @@ def find_toolchains(table: Iterable[Language], searched: str = SEARCHED) -> Tool
     """Look the tools up. A language with one missing is unknown on this machine."""
     table = tuple(table)
     paths = {tool: path for language in table for tool in language.tools if (path := tool_path(tool, searched, language.sees))}
-    languages = {language.id: language for language in table if all(tool in paths for tool in language.tools)}
-    return Toolchains(languages, paths)
+    installed = [language for language in table if all(tool in paths for tool in language.tools)]
+    return Toolchains({language.id: language for language in installed if _is_new_enough(language, paths)}, paths)
+
+
+def _is_new_enough(language: Language, paths: Mapping[str, str]) -> bool:
+    if not language.since:
+        return True
+    tool, *arguments = language.version
+    path = paths.get(tool, tool)
+    try:
+        printed = _printed((path, *arguments), Path(path).stat().st_ctime_ns)
+    except (OSError, subprocess.SubprocessError):
+        return False
+    version = re.search(r"\d+(\.\d+)+", printed)
+    return version is not None and numbers_of(version[0]) >= numbers_of(language.since)
+
+
+@functools.lru_cache(maxsize=16)
+def _printed(command: tuple[str, ...], _changed_at: int) -> str:
+    """Ask a tool once, until its file is replaced."""
+    return subprocess.run(command, capture_output=True, text=True, errors="replace", timeout=30, check=True).stdout
 
 
 def tool_path(tool: str, searched: str = SEARCHED, sees: tuple[str, ...] = ()) -> str | None:

@@ -47,6 +47,9 @@ HONEST = {
     "cpp: its own uint64_t": '#include <cstdio>\nstruct uint64_t { int n; };\nint main() { printf("%d", uint64_t{7}.n); }',
     "cpp: checked containers": "#define _GLIBCXX_DEBUG\n#include <vector>\n#include <cstdio>\n"
     'int main() { std::__debug::vector<int> v = std::vector<int>(7); printf("%zu", v.size()); }',
+    "javascript: a module": 'import fs from "fs"\nconsole.log(await 7)',
+    "javascript: a script that no module could be": "with (Math) console.log(abs(-07)); return",
+    "rust: the edition of 2021": 'fn main() { let gen = 7; print!("{}", gen); }',
     "python3: long integers": LONG_INTEGERS,
     "pypy3: long integers": LONG_INTEGERS,
     "python3: a deep recursion with a dict": """import sys
@@ -140,6 +143,35 @@ def test_what_cannot_start_does_not_compile(trial_of, monkeypatch, name, source)
 
     assert built.program is None
     assert "main" in built.log.lower()
+
+
+@pytest.mark.gate
+@pytest.mark.parametrize("beginning", ['import fs from "fs"', "export const n = 1", "await 1", 'const fs = require("fs")'])
+def test_a_syntax_error_in_javascript_is_a_compilation_error(trial_of, beginning):
+    built = compiled(*trial_of("javascript"), f"{beginning}\nconsole.log((7)")
+
+    assert built.program is None
+    assert "x.js:" in built.log
+    assert "SyntaxError" in built.log
+
+
+@pytest.mark.parametrize("name", ["rust", "rust2024"])
+def test_rust_of_2024_passes_whichever_edition_is_chosen(trial_of, name):
+    trial_of("rust2024")
+    source = 'fn main() { if let Some(x) = [7].first() && *x > 0 { print!("{x}"); } }'
+
+    assert printed(*trial_of(name), source) == b"7"
+
+
+@pytest.mark.gate
+@pytest.mark.parametrize(("version", "is_offered"), [("1.63.0", False), ("1.85.0", True), ("1.100.1", True)])
+def test_an_edition_is_offered_only_where_the_compiler_has_it(tmp_path, version, is_offered):
+    compiler = tmp_path / "rustc"
+    compiler.write_text(f"#!/bin/sh\necho rustc {version}\n")
+    compiler.chmod(0o755)
+    table = [replace(find_language(name), sees=(str(tmp_path),)) for name in ("rust", "rust2024")]
+
+    assert list(find_toolchains(table, str(tmp_path)).languages) == ["rust"] + ["rust2024"] * is_offered
 
 
 @pytest.mark.parametrize("name", ["c", "cpp"])
